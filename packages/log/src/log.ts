@@ -230,7 +230,7 @@ export class Log {
   async take(batches: readonly Batch[] | Batch, isUrgent = true): Promise<MeshError | undefined> {
     this.#checkOpen();
     let why: MeshError | undefined;
-    const accepted = [batches].flat().filter((batch) => {
+    const accepted = ("bytes" in batches ? [batches] : batches).filter((batch) => {
       const refusal = this.#refusalOf(batch);
       why ??= refusal;
       return refusal === undefined;
@@ -413,23 +413,14 @@ export class Log {
     files: () => this.#files.all,
     held: () => this.held,
     isClosed: () => this.#isClosed,
-    changed: (signal) =>
-      new Promise((resolve) => {
-        const end = () => {
-          this.#listeners.delete(end);
-          signal?.removeEventListener("abort", end);
-          resolve();
-        };
-        this.#listeners.add(end);
-        signal?.addEventListener("abort", end);
-        if (signal?.aborted || this.#isClosed) end();
-      }),
+    listeners: this.#listeners,
     report: (damage) => this.#files.report(damage),
     checkFiles: () => this.#files.checkMissing(),
   };
 
   #notify(): void {
-    for (const listener of [...this.#listeners]) listener();
+    for (const listener of this.#listeners) listener();
+    this.#listeners.clear();
   }
 
   /** Reads everything. Resolves with the damage, and when what it destroyed counts as missing. */

@@ -40,6 +40,7 @@ export const ALL_STARTS: number = Number.POSITIVE_INFINITY;
  */
 export function encodeHas(log: Log, writer?: string, starts?: number): TopicSeen {
   const position = encodePosition(writer === undefined ? log.seen : log.seen.of(writer), writer ? starts : ALL_STARTS);
+  if (log.deleted.writerCount === 0) return { position };
   const deleted = writer === undefined ? log.deleted : upToLast(log.deleted, writer);
   return deleted.count === 0 ? { position } : { position, deleted: encodePosition(deleted) };
 }

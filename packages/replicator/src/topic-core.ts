@@ -342,7 +342,7 @@ export class TopicCore {
     const known = view.has;
     // On the lane `give`, it speaks of this node's events only.
     const isPart = lane === "give" && known !== undefined;
-    view.has = isPart ? { seen: known.seen.with(self, has.seen), held: known.held.with(self, has.held) } : has;
+    view.has = isPart ? withOwn(known, self, has) : has;
     view.told = view.has.seen;
     view.knowsAll ||= lane !== "give";
     if (view.lanes.give.failures > 0 && !this.#owes(view)) view.lanes.give.failures = 0;
@@ -412,7 +412,8 @@ export class TopicCore {
   #ask(view: View, nowMs: number): void {
     const isUrgent = (this.isAwaited || view.has === undefined) && !this.#omits(8);
     if (!isUrgent && nowMs < view.askedAtMs + ASK_MS) return;
-    Object.assign(view, { isAsked: true, askedAtMs: nowMs });
+    view.isAsked = true;
+    view.askedAtMs = nowMs;
     this.#decisions.push({ kind: "ask", keeper: view.keeper.id });
   }
 
@@ -432,9 +433,9 @@ export class TopicCore {
   get #offersAll(): boolean {
     const { keeps, log, self } = this.#options;
     if (keeps && !this.#isClosing) return false;
-    const isOther = (writer: string) => writer !== self;
+    const hasOthers = (events: Position) => events.writerCount > (events.endsOf(self).length > 0 ? 1 : 0);
     // Nearly all nodes that write have only their own events, and need not look further.
-    return [...log.seen.writers].some(isOther) && [...log.held.writers].some(isOther);
+    return hasOthers(log.seen) && hasOthers(log.held);
   }
 
   /** What keepers should have. */
@@ -489,6 +490,13 @@ export class TopicCore {
   #omits(invariant: number): boolean {
     return this.#options.omit === invariant;
   }
+}
+
+/** What a keeper had, but of one writer what it says now. */
+function withOwn(known: KeeperHas, writer: string, has: KeeperHas): KeeperHas {
+  const seen = known.seen.with(writer, has.seen);
+  const hasDeleted = known.held !== known.seen || has.held !== has.seen;
+  return { seen, held: hasDeleted ? known.held.with(writer, has.held) : seen };
 }
 
 /** With many waits, a look at each of them after each event would take most of a writer's time. */

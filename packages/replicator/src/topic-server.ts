@@ -80,7 +80,8 @@ export class TopicServer {
     adoptStarts(log, theirs);
     const confirm = (starts?: number) => {
       const mayWaitMs = this.#liveReaders > 0 ? 0 : MAY_WAIT_MS;
-      return sendSeen(channel, { ...encodeHas(log, writer, starts), mayWaitMs });
+      const { position, deleted } = encodeHas(log, writer, starts);
+      return sendSeen(channel, deleted === undefined ? { position, mayWaitMs } : { position, deleted, mayWaitMs });
     };
     const hurry = () => void confirm()?.catch(() => {});
     this.#writers.add(hurry);
@@ -91,6 +92,8 @@ export class TopicServer {
       /** Chunks of events. Somebody waits for those up to `wanted`, although they may not have reached the log yet. */
       let received = 0;
       let wanted = 0;
+      /** They are stored one after the other. */
+      let unstored = 0;
       let storing: Promise<void> = Promise.resolve();
       let fail: (error: unknown) => void = () => {};
       const failed = new Promise<never>((_, reject) => {
@@ -108,8 +111,8 @@ export class TopicServer {
             adoptStartsOf(log, theirs, welcome);
             refusal ??= await this.#replicator.store(welcome, number <= wanted || this.#liveReaders > 0);
           };
-          storing = storing.then(() => receive(batches, store));
-          storing.catch(fail);
+          storing = unstored++ === 0 ? receive(batches, store) : storing.then(() => receive(batches, store));
+          storing.then(() => unstored--, fail);
         }
         if (!isUrgent) return undefined;
         log.hurry();

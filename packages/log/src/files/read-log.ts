@@ -33,11 +33,40 @@ export interface LogSource {
   /** What is on this disk now. */
   held(): Position;
   isClosed(): boolean;
-  /** Resolves after the next change, or when the signal aborts or the log closes. */
-  changed(signal: AbortSignal | undefined): Promise<void>;
+  /** The log calls and removes them after its next change, and when it closes. */
+  readonly listeners: Set<() => void>;
   report(damage: Damage): void;
   /** To be called when a file has gone that should be there. Resolves when it is back, or no file of the log any more. */
   checkFiles(): Promise<void>;
+}
+
+/** Lets a reader wait for the log. It listens to the signal once, because a listener for each wait would take longer than the rest of a live read. */
+class Changes {
+  readonly #source: LogSource;
+  readonly #signal: AbortSignal | undefined;
+  #wake = () => {};
+  readonly #onAbort = () => {
+    this.#source.listeners.delete(this.#wake);
+    this.#wake();
+  };
+
+  constructor(source: LogSource, signal: AbortSignal | undefined) {
+    this.#source = source;
+    this.#signal = signal;
+    signal?.addEventListener("abort", this.#onAbort);
+  }
+
+  /** Resolves after the next change, or when the signal aborts or the log closes. Neither may have happened before. */
+  next(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#wake = resolve;
+      this.#source.listeners.add(resolve);
+    });
+  }
+
+  close(): void {
+    this.#signal?.removeEventListener("abort", this.#onAbort);
+  }
 }
 
 /** Yields batches of which the position lacks an event, and adds them to it. */
@@ -58,53 +87,59 @@ export async function* readLog(source: LogSource, position: Position, options: R
   };
   let entry = source.files().find((file) => file.name === place.file) ?? (await firstUnread(source, position));
   let gone: LogFile | undefined;
-  while (!isOver()) {
-    if (entry === undefined) {
-      if (!live) return;
-      await source.changed(signal);
-      entry = source.files()[0];
-      continue;
-    }
-    const { name } = entry;
-    options.onFile?.(name);
-    const file = await OpenLogFile.open(source.disk(), name).catch(async (error: unknown) => {
-      if (!source.files().includes(entry!)) return;
-      if ((error as NodeJS.ErrnoException).code !== "ENOENT" || gone === entry) throw error;
-      gone = entry;
-      await source.checkFiles();
-    });
-    if (file === undefined) {
-      entry = source.files().find((each) => placeOf(each.name) >= placeOf(name));
-      continue;
-    }
-    try {
-      let at = (place.file === name && place.at) || file.start;
-      while (!isOver()) {
-        const { newest, size } = entry;
-        const isInMemory = newest?.at === at && (unsynced || newest.read.next <= size);
-        if (!isInMemory && at >= size) {
-          if (source.files().at(-1) !== entry) break;
-          if (!live) return;
-          await source.changed(signal);
-          continue;
-        }
-        const read = isInMemory ? newest.read : await file.read(at, size);
-        if (read.damagedBytes > 0) source.report({ file: name, at, bytes: read.damagedBytes });
-        Object.assign(place, { file: name, at });
-        at = read.next;
-        const batches: Batch[] = [];
-        for (const batch of read.batches) {
-          const { writer } = batch;
-          if (!clarified.has(writer)) await clarify(writer);
-          if (isNew(batch)) batches.push(batch);
-        }
-        if (batches.length > 0) yield batches;
+  const changes = new Changes(source, signal);
+  try {
+    while (!isOver()) {
+      if (entry === undefined) {
+        if (!live) return;
+        await changes.next();
+        entry = source.files()[0];
+        continue;
       }
-    } finally {
-      await file.close();
-      // Files can have been deleted meanwhile.
-      entry = source.files().find((each) => placeOf(each.name) > placeOf(name));
+      const { name } = entry;
+      options.onFile?.(name);
+      const file = await OpenLogFile.open(source.disk(), name).catch(async (error: unknown) => {
+        if (!source.files().includes(entry!)) return;
+        if ((error as NodeJS.ErrnoException).code !== "ENOENT" || gone === entry) throw error;
+        gone = entry;
+        await source.checkFiles();
+      });
+      if (file === undefined) {
+        entry = source.files().find((each) => placeOf(each.name) >= placeOf(name));
+        continue;
+      }
+      try {
+        let at = (place.file === name && place.at) || file.start;
+        while (!isOver()) {
+          const { newest, size } = entry;
+          const isInMemory = newest?.at === at && (unsynced || newest.read.next <= size);
+          if (!isInMemory && at >= size) {
+            if (source.files().at(-1) !== entry) break;
+            if (!live) return;
+            await changes.next();
+            continue;
+          }
+          const read = isInMemory ? newest.read : await file.read(at, size);
+          if (read.damagedBytes > 0) source.report({ file: name, at, bytes: read.damagedBytes });
+          place.file = name;
+          place.at = at;
+          at = read.next;
+          const batches: Batch[] = [];
+          for (const batch of read.batches) {
+            const { writer } = batch;
+            if (!clarified.has(writer)) await clarify(writer);
+            if (isNew(batch)) batches.push(batch);
+          }
+          if (batches.length > 0) yield batches;
+        }
+      } finally {
+        await file.close();
+        // Files can have been deleted meanwhile.
+        entry = source.files().find((each) => placeOf(each.name) > placeOf(name));
+      }
     }
+  } finally {
+    changes.close();
   }
 }
 

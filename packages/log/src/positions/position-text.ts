@@ -47,29 +47,34 @@ export function positionFromText(text: string, known?: Starts): Position {
 /** `namedStarts`: how many starts of each branch are named. */
 export function encodePosition(position: Position, namedStarts: number = NAMED_STARTS): Uint8Array {
   const bytes: number[] = [VERSION];
-  const ends = [...position.writers].sort().flatMap((writer) => {
-    const sorted = [...position.endsOf(writer)].sort((one, other) => (one.start < other.start ? -1 : 1));
-    return sorted.map((end) => [writer, end] as const);
-  });
-  pushNumber(bytes, ends.length);
-  for (const [writer, { start, n, gaps }] of ends) {
-    const line = lineOf(position.starts, writer, start, namedStarts);
-    pushHex(bytes, writer);
-    pushNumber(bytes, n);
-    pushNumber(bytes, line.names.length * 4 + (line.goesOn ? 2 : 0) + (gaps.length > 0 ? 1 : 0));
-    if (gaps.length > 0) pushNumber(bytes, gaps.length);
-    let after = 0;
-    for (const [first, last] of gaps) {
-      pushNumber(bytes, first - after);
-      pushNumber(bytes, last - first);
-      after = last;
-    }
-    line.names.forEach((name, index) => {
-      pushHex(bytes, name);
-      if (index < line.names.length - 1) pushNumber(bytes, line.froms[index]!);
-    });
+  const writers = [...position.writers].sort();
+  pushNumber(
+    bytes,
+    writers.reduce((sum, writer) => sum + position.endsOf(writer).length, 0),
+  );
+  for (const writer of writers) {
+    const ends = position.endsOf(writer);
+    for (const end of ends.length === 1 ? ends : ends.toSorted((one, other) => (one.start < other.start ? -1 : 1)))
+      pushEnd(bytes, writer, end, lineOf(position.starts, writer, end.start, namedStarts));
   }
-  return Uint8Array.from(bytes);
+  return new Uint8Array(bytes);
+}
+
+function pushEnd(bytes: number[], writer: string, { n, gaps }: End, line: ReturnType<typeof lineOf>): void {
+  pushHex(bytes, writer);
+  pushNumber(bytes, n);
+  pushNumber(bytes, line.names.length * 4 + (line.goesOn ? 2 : 0) + (gaps.length > 0 ? 1 : 0));
+  if (gaps.length > 0) pushNumber(bytes, gaps.length);
+  let after = 0;
+  for (const [first, last] of gaps) {
+    pushNumber(bytes, first - after);
+    pushNumber(bytes, last - first);
+    after = last;
+  }
+  line.names.forEach((name, index) => {
+    pushHex(bytes, name);
+    if (index < line.names.length - 1) pushNumber(bytes, line.froms[index]!);
+  });
 }
 
 function lineOf(starts: Starts, writer: string, start: string, most: number) {
@@ -108,7 +113,10 @@ export function decodePosition(bytes: Uint8Array, known?: Starts, isOwn = false)
   for (const [writer, branches] of ends)
     if (!isOwn && countSteps(starts, writer, branches.keys()) > POSITION_LIMITS.starts)
       throw new DecodeError("a writer with too many branches");
-  return new Position(starts, new Map([...ends].map(([writer, branches]) => [writer, [...branches.values()]])));
+  return new Position(
+    starts,
+    [...ends].map(([writer, branches]) => [writer, [...branches.values()]]),
+  );
 }
 
 /** Whether others could still read a position with a further branch of this writer, and some more. */
@@ -160,7 +168,13 @@ function readLine(reader: Reader, starts: Starts, writer: string, count: number,
 }
 
 function pushHex(bytes: number[], hex: string): void {
-  for (let at = 0; at < hex.length; at += 2) bytes.push(Number.parseInt(hex.slice(at, at + 2), 16));
+  for (let at = 0; at < hex.length; at += 2) bytes.push(digitAt(hex, at) * 16 + digitAt(hex, at + 1));
+}
+
+/** Bit 6 is set in letters, whose low four bits count from 1. */
+function digitAt(hex: string, at: number): number {
+  const code = hex.charCodeAt(at);
+  return (code & 15) + 9 * (code >> 6);
 }
 
 function pushNumber(bytes: number[], value: number): void {

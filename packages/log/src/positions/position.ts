@@ -25,11 +25,12 @@ const families = new WeakMap<
 
 export class Position {
   readonly starts: Starts;
-  readonly #ends: Map<string, readonly End[]>;
+  readonly #ends = new Map<string, readonly End[]>();
 
-  constructor(starts: Starts = new Starts(), ends: ReadonlyMap<string, readonly End[]> = new Map()) {
+  constructor(starts: Starts = new Starts(), ends?: Iterable<readonly [string, readonly End[]]>) {
     this.starts = starts;
-    this.#ends = new Map(ends);
+    // The constructor of a Map would take up to twice as long.
+    if (ends !== undefined) for (const entry of ends) this.#ends.set(entry[0], entry[1]);
   }
 
   get writers(): Iterable<string> {
@@ -57,7 +58,8 @@ export class Position {
     const [end] = ends;
     if (end === undefined) return [[first, last]];
     // Nearly every call in practice.
-    if (ends.length === 1 && end.start === start) return intersect([[first, last]], lackedBy(end, end.n));
+    if (ends.length === 1 && end.start === start && end.gaps.length === 0)
+      return last <= end.n || first > last ? [] : [[Math.max(first, end.n + 1), last]];
     if (ends.length === 1) {
       const shared = this.starts.shared(writer, end.start, end.n, start, last);
       return first > last ? [] : intersect([[first, last]], lackedBy(end, shared));
@@ -233,9 +235,8 @@ export class Position {
 
   /** This position, but for one writer what another one says. */
   with(writer: string, other: Position): Position {
-    const ends = new Map(this.#ends);
-    ends.delete(writer);
-    const joined = new Position(this.starts, ends);
+    const joined = this.copy();
+    joined.#ends.delete(writer);
     joined.merge(other.of(writer));
     return joined;
   }
@@ -247,7 +248,7 @@ export class Position {
 
   /** Only what it says about one writer. */
   of(writer: string): Position {
-    return new Position(this.starts, this.#ends.has(writer) ? new Map([[writer, this.endsOf(writer)]]) : undefined);
+    return new Position(this.starts, this.#ends.has(writer) ? [[writer, this.endsOf(writer)]] : undefined);
   }
 }
 

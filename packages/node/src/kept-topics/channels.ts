@@ -4,6 +4,7 @@ import { MAX_BATCH_BYTES, QUESTION } from "@meshwork/log";
 import { MeshError } from "@meshwork/protocol";
 import type { Channel, Receiver } from "@meshwork/replicator";
 import { type PlaceHolder, Places } from "../limits/places.js";
+import { ByteStream } from "../streams/byte-stream.js";
 
 export function channelOf(stream: Duplex): Channel {
   return {
@@ -18,7 +19,7 @@ const lost = () => new MeshError("MESH_E_PEER_LOST", "the stream has closed");
 
 function write(stream: Duplex, bytes: Uint8Array): Promise<void> | undefined {
   if (stream.destroyed) return Promise.reject(stream.errored ?? lost());
-  if (stream.write(bytes)) return undefined;
+  if ((stream instanceof ByteStream && stream.writeShort(bytes)) || stream.write(bytes)) return undefined;
   return new Promise((resolve, reject) => {
     const end = () => {
       stream.off("drain", end);
@@ -35,15 +36,27 @@ function write(stream: Duplex, bytes: Uint8Array): Promise<void> | undefined {
 function read(stream: Duplex, take: (chunk: Buffer) => Promise<void> | undefined): Promise<void> {
   return new Promise((resolve, reject) => {
     let taken: Promise<void> | undefined;
-    const takeAll = () => {
-      if (taken !== undefined) return;
+    let hasFailed = false;
+    const fail = (error: unknown) => {
+      hasFailed = true;
+      reject(error);
+    };
+    const isFree = () => taken === undefined && !hasFailed;
+    const takeOne = (chunk: Buffer) => {
+      if (!isFree()) return false;
       try {
-        for (let chunk = stream.read(); chunk !== null; chunk = stream.read()) {
-          taken = take(chunk);
-          if (taken !== undefined) return void taken.then(goOn, reject);
-        }
+        taken = take(chunk);
+        void taken?.then(goOn, fail);
       } catch (error) {
-        reject(error);
+        fail(error);
+      }
+      return true;
+    };
+    const takeAll = () => {
+      while (isFree()) {
+        const chunk = stream.read();
+        if (chunk === null) return;
+        takeOne(chunk);
       }
     };
     const goOn = () => {
@@ -51,6 +64,7 @@ function read(stream: Duplex, take: (chunk: Buffer) => Promise<void> | undefined
       takeAll();
     };
     stream.on("readable", takeAll);
+    if (stream instanceof ByteStream) stream.takeShort = takeOne;
     // This event does not wait for who still works with the last chunk.
     stream.once("end", () => resolve(taken));
     stream.once("close", () => reject(stream.errored ?? lost()));
@@ -124,16 +138,17 @@ class StreamBytes {
         this.#hold(this.#given);
         const taken = take(chunk);
         // More than one unfinished batch: complete ones wait for the disk, or for the turn of their mesh.
-        return taken ?? (this.#given > MAX_BATCH_BYTES ? this.#storing : undefined);
+        return taken ?? (this.#given > MAX_BATCH_BYTES ? this.#storing?.catch(() => {}) : undefined);
       });
-    const receiveCounted: Receiver = async (batches, store) => {
-      const storing = receive(batches, store);
-      this.#storing = storing.catch(() => {});
-      await storing;
-      const bytes = batches.reduce((sum, batch) => sum + batch.bytes.length, 0);
-      // A question may stand after each batch.
-      this.#given = Math.max(0, this.#given - bytes - QUESTION.length);
-      this.#hold(this.#given);
+    const receiveCounted: Receiver = (batches, store) => {
+      const stored = receive(batches, store).then(() => {
+        const bytes = batches.reduce((sum, batch) => sum + batch.bytes.length, 0);
+        // A question may stand after each batch.
+        this.#given = Math.max(0, this.#given - bytes - QUESTION.length);
+        this.#hold(this.#given);
+      });
+      this.#storing = stored;
+      return stored;
     };
     return [{ ...channel, read }, receiveCounted];
   }

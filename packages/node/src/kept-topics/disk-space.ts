@@ -19,6 +19,7 @@ export class DiskSpace {
   readonly #options: DiskSpaceOptions;
   #checkedAtMs = Number.NEGATIVE_INFINITY;
   #checking: Promise<void> = Promise.resolve();
+  #passed: Promise<void> | undefined;
 
   constructor(options: DiskSpaceOptions) {
     this.#options = options;
@@ -28,12 +29,21 @@ export class DiskSpace {
     return this.#options.directory;
   }
 
+  /** Whether `check` would resolve without another look at the disk. */
+  get isKnownEnough(): boolean {
+    return this.#passed === this.#checking && performance.now() - this.#checkedAtMs < CHECK_MS;
+  }
+
   /** Rejects with MESH_E_OVERLOADED if there is too little. */
   check(): Promise<void> {
     if (performance.now() - this.#checkedAtMs >= CHECK_MS) {
       this.#checkedAtMs = performance.now();
-      this.#checking = this.#check();
-      this.#checking.catch(() => {});
+      const checking = this.#check();
+      this.#checking = checking;
+      checking.then(
+        () => (this.#passed = checking),
+        () => {},
+      );
     }
     return this.#checking;
   }

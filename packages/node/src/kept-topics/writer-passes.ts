@@ -250,7 +250,7 @@ export class Receivers {
   ofKeeper(key: string, keeper: Shower): Receiver {
     const { passes, begin } = this.#options;
     return async (batches, store) => {
-      await this.#checkSpace(key);
+      await this.#spaceCheckOf(key)();
       const admitted = await passes.storable(key, keeper, batches);
       if (admitted.length > 0) await begin(key);
       await store(admitted);
@@ -278,24 +278,27 @@ export class Receivers {
       return admitted;
     };
     const limits = tenantOf(key) === undefined ? undefined : kept.limitsOf(key);
-    return async (batches, store) => {
-      await this.#checkSpace(key);
-      // The writer's program may wait for this, and each `await` takes a microsecond or two.
-      const work = async () => {
-        const admitted = batches.every(isProven) ? batches : await prove(batches);
-        const begun = admitted.length > 0 ? begin(key) : undefined;
-        if (begun !== undefined) await begun;
-        await store(admitted);
-      };
-      if (limits === undefined) return await work();
-      const events = batches.reduce((sum, { first, last }) => sum + last - first + 1, 0);
-      await tenants.run(key, events, limits, work, signal);
+    const checkSpace = this.#spaceCheckOf(key);
+    // The writer's program may wait for this, and each `await` takes a microsecond or two.
+    const work: Receiver = async (batches, store) => {
+      const admitted = batches.every(isProven) ? batches : await prove(batches);
+      const begun = admitted.length > 0 ? begin(key) : undefined;
+      if (begun !== undefined) await begun;
+      await store(admitted);
     };
+    const workInTurn: Receiver = (batches, store) => {
+      if (limits === undefined) return work(batches, store);
+      const events = batches.reduce((sum, { first, last }) => sum + last - first + 1, 0);
+      return tenants.run(key, events, limits, () => work(batches, store), signal);
+    };
+    return (batches, store) => checkSpace()?.then(() => workInTurn(batches, store)) ?? workInTurn(batches, store);
   }
 
-  #checkSpace(key: string): Promise<void> {
+  /** The check rejects if there is no space. It returns undefined if there certainly is. */
+  #spaceCheckOf(key: string): () => Promise<void> | undefined {
     const { space, share, kept } = this.#options;
     const hasShare = tenantOf(key) !== undefined && kept.limitsOf(key)?.bytes === undefined;
-    return hasShare ? space.check().then(() => share.check(realmOf(key))) : space.check();
+    if (hasShare) return () => space.check().then(() => share.check(realmOf(key)));
+    return () => (space.isKnownEnough ? undefined : space.check());
   }
 }

@@ -1,25 +1,75 @@
+import { once } from "node:events";
 import { text } from "node:stream/consumers";
+import { setImmediate as nextTurn } from "node:timers/promises";
+import type { OnFrame } from "@meshwork/transport";
 import { expect, test } from "vitest";
 import { ByteStream, type ByteStreamOptions } from "./byte-stream.js";
 
-test("a peer that stops reading fails the stream with its reason, even if that arrives later", async () => {
-  let stop = () => {};
-  const stopped = new Promise<void>((resolve) => (stop = resolve));
-  const reason = [Buffer.alloc(0), Buffer.from("\x03- the disk is full")];
+const control = (content: string) => [Buffer.alloc(0), Buffer.from(content)];
+
+function streamOn(send: object, each: (onFrame: OnFrame) => Promise<void>): ByteStream {
+  const channel = {
+    send: { queuedBytes: 0, finish: async () => {}, ...send },
+    recv: { each, takePieces: () => {}, stop: () => {} },
+  } as unknown as Pick<ByteStreamOptions, "send" | "recv">;
+  return new ByteStream({ ...channel, peer: "m.store.239dc9", operation: "file", isCaller: true });
+}
+
+test("short chunks do not overtake those in the buffer, in either direction", async () => {
+  const sent: number[] = [];
+  let arrive: OnFrame = () => undefined;
   const send = {
-    write: async () => {
-      setImmediate(stop);
-      throw new Error("the peer stopped reading");
-    },
-    tryWrite: () => true,
-    finish: async () => {},
+    write: async (frame: Uint8Array) => void sent.push(frame.length),
+    tryWrite: (frame: Uint8Array) => sent.push(frame.length) > 0,
   };
-  const recv = { next: () => stopped.then(() => reason.shift() ?? null), takePieces: () => {}, stop: () => {} };
-  const channel = { send, recv } as unknown as Pick<ByteStreamOptions, "send" | "recv">;
-  const stream = new ByteStream({ ...channel, peer: "m.store.239dc9", operation: "file", isCaller: true });
-  stream.write("bytes");
-  await expect(text(stream)).rejects.toMatchObject({
-    code: "MESH_E_HANDLER_FAILED",
-    detail: "file with m.store.239dc9: the disk is full",
+  const stream = streamOn(send, (onFrame) => {
+    arrive = onFrame;
+    return new Promise(() => {});
   });
+  expect(stream.writeShort(Buffer.alloc(1))).toBe(true);
+  expect(stream.writeShort(Buffer.alloc(5_000))).toBe(false);
+  stream.write(Buffer.alloc(5_000));
+  expect(stream.writeShort(Buffer.alloc(2))).toBe(false);
+  await nextTurn();
+  expect(stream.writeShort(Buffer.alloc(3))).toBe(true);
+  expect(sent).toEqual([1, 5_000, 3]);
+  expect(stream.sentBytes).toBe(5_004);
+
+  const taken: number[] = [];
+  stream.takeShort = (chunk) => taken.push(chunk.length) > 0;
+  for (const length of [1, 5_000, 2]) arrive(Buffer.alloc(length));
+  expect(stream.read()).toHaveLength(5_002);
+  arrive(Buffer.alloc(3));
+  expect(taken).toEqual([1, 3]);
+  expect(stream.receivedBytes).toBe(5_006);
 });
+
+test("a short chunk that is lost fails the stream", async () => {
+  const tryWrite = (_: Uint8Array, onLost?: (error: Error) => void) => onLost?.(new Error("the peer stopped reading"));
+  const stream = streamOn({ tryWrite }, async (onFrame) => control("\x01").forEach(onFrame));
+  stream.writeShort(Buffer.from("bytes"));
+  const [error] = await once(stream, "error");
+  expect(error).toMatchObject({ code: "MESH_E_PEER_LOST", detail: expect.stringContaining("stopped reading") });
+});
+
+test.each(["write", "writeShort"] as const)(
+  "a peer that stops reading fails the stream with its reason, even if that arrives later: %s",
+  async (method) => {
+    let stop = () => {};
+    const stopped = new Promise<void>((resolve) => (stop = resolve));
+    const refuse = () => {
+      setImmediate(stop);
+      return new Error("the peer stopped reading");
+    };
+    const send = {
+      write: () => Promise.reject(refuse()),
+      tryWrite: (_: Uint8Array, onLost?: (error: Error) => void) => onLost?.(refuse()) ?? true,
+    };
+    const stream = streamOn(send, (onFrame) => stopped.then(() => control("\x03- the disk is full").forEach(onFrame)));
+    stream[method](Buffer.from("bytes"));
+    await expect(text(stream)).rejects.toMatchObject({
+      code: "MESH_E_HANDLER_FAILED",
+      detail: "file with m.store.239dc9: the disk is full",
+    });
+  },
+);

@@ -25,6 +25,8 @@ const EMPTY = new Uint8Array(0);
 const FRAME_BYTES = 64 * 1024 - 4;
 /** What may wait in each direction before the other side is slowed down. */
 export const BUFFER_BYTES = 512 * 1024;
+/** For chunks up to this size, the way through a Duplex takes longer than all else that this stream does. Longer ones gain by being joined there. */
+const SHORT_BYTES = 4 * 1024;
 /** How long a failed write waits for the peer's reason, which can arrive after the news that it stopped reading. */
 const REASON_MS = 1_000;
 /** A caller may still write after it has the whole answer. It counts as done after one second without a write. */
@@ -50,6 +52,9 @@ export class ByteStream extends Duplex {
   readonly interruption = new AbortController();
   sentBytes = 0;
   receivedBytes = 0;
+  /** Gets a short chunk instead of the Duplex, if nothing waits there. Returns false to leave it to the Duplex. */
+  takeShort: (chunk: Buffer) => boolean = () => false;
+  #isControlNext = false;
   /** Resolves a read loop that waits until the program wants more. */
   #wanted: (() => void) | undefined;
   #onWritten = () => {};
@@ -112,27 +117,44 @@ export class ByteStream extends Duplex {
   }
 
   async #readAll(): Promise<void> {
-    const { recv } = this.#options;
+    // Whoever makes this stream has its turn before the frames that are already here.
+    await undefined;
     try {
-      for (let frame = await recv.next(); frame !== null; frame = await recv.next()) {
-        if (frame.length === 0) {
-          const control = await recv.next();
-          if (control === null) break;
-          this.#control(control);
-          continue;
-        }
-        this.receivedBytes += frame.length;
-        // Node's streams take a Buffer. This one shares the memory of the frame.
-        if (this.push(Buffer.from(frame.buffer, frame.byteOffset, frame.length))) continue;
-        // The answer to the own end may lie behind data that the program does not read. Waiting for it could take forever.
-        this.#finished();
-        await new Promise<void>((resolve) => (this.#wanted = resolve));
-      }
+      await this.#options.recv.each((frame) => this.#onFrame(frame));
       if (!this.#hasEnded) this.lose("the stream ended too early");
     } catch (error) {
       this.lose(textOf(error), error);
     }
   }
+
+  /** Returns a promise if the program has enough to read. */
+  #onFrame(frame: Uint8Array): Promise<void> | undefined {
+    const isControl = this.#isControlNext;
+    this.#isControlNext = !isControl && frame.length === 0;
+    if (isControl) this.#control(frame);
+    if (isControl || frame.length === 0) return undefined;
+    this.receivedBytes += frame.length;
+    // Node's streams take a Buffer. This one shares the memory of the frame.
+    const chunk = Buffer.from(frame.buffer, frame.byteOffset, frame.length);
+    const isNext = chunk.length <= SHORT_BYTES && this.readableLength === 0 && !this.#hasEnded && !this.destroyed;
+    if ((isNext && this.takeShort(chunk)) || this.push(chunk)) return undefined;
+    // The answer to the own end may lie behind data that the program does not read. Waiting for it could take forever.
+    this.#finished();
+    return new Promise<void>((resolve) => (this.#wanted = resolve));
+  }
+
+  /** Sends a short chunk past the buffer of the Duplex. Returns false if it has to take the way of `write`. */
+  writeShort(chunk: Uint8Array): boolean {
+    const { send } = this.#options;
+    const isShort = chunk.length > 0 && send.queuedBytes + chunk.length <= SHORT_BYTES;
+    if (!isShort || this.writableLength > 0 || !this.writable || send.ended) return false;
+    this.sentBytes += chunk.length;
+    send.tryWrite(chunk, this.#onShortLost);
+    this.#onWritten();
+    return true;
+  }
+
+  readonly #onShortLost = (error: Error) => void this.#failureOf(error).then((failure) => this.destroy(failure));
 
   #control(frame: Uint8Array): void {
     const [kind] = frame;
@@ -217,9 +239,13 @@ export class ByteStream extends Duplex {
       }
       await Promise.all(writing);
     } catch (error) {
-      await Promise.race([this.#reading, sleep(REASON_MS, undefined, { ref: false })]);
-      throw this.#lost(textOf(error), error);
+      throw await this.#failureOf(error);
     }
+  }
+
+  async #failureOf(writeError: unknown): Promise<MeshError> {
+    await Promise.race([this.#reading, sleep(REASON_MS, undefined, { ref: false })]);
+    return this.#lost(textOf(writeError), writeError);
   }
 
   override _final(callback: (error?: Error | null) => void): void {

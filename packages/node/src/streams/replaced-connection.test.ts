@@ -14,7 +14,7 @@ async function open(isEndless: boolean) {
   const replies = [encodeReply({ requestId: 1, outcome: "ok" })];
   const channel = {
     send: { tryWrite: () => true, write: async () => {}, finish: async () => {}, reset: () => {} },
-    recv: { next: async () => replies.shift() ?? never, takePieces: () => {}, stop: () => {} },
+    recv: { next: async () => replies.shift(), each: () => never, takePieces: () => {}, stop: () => {} },
     onRetired: (listener: () => void) => {
       retire = listener;
     },

@@ -315,10 +315,10 @@ export function decodeWriterPass(content: Uint8Array): WriterPass | undefined {
 
 /** With its length in front, because further messages or batches follow. */
 export function encodeTopicSeen(seen: TopicSeen): Uint8Array {
-  const content = SEEN.encode(seen);
-  const bytes = new Uint8Array(LENGTH_BYTES + content.length);
-  new DataView(bytes.buffer).setUint32(0, content.length);
-  bytes.set(content, LENGTH_BYTES);
+  const bytes = SEEN.encode(seen, [0, 0, 0, 0]);
+  // A DataView would move the few bytes out of the heap, which takes longer than to encode them.
+  const length = bytes.length - LENGTH_BYTES;
+  for (let at = 0; at < LENGTH_BYTES; at++) bytes[at] = length >>> (24 - 8 * at);
   return bytes;
 }
 
