@@ -7,7 +7,7 @@
  *   them, so a peer would reach a node on its own host.
  * - Each family gets up to half of the places, and more if the other one leaves some free.
  */
-import { networkInterfaces } from "node:os";
+import { knownInterfaces } from "../values/last-known.js";
 import { splitAddress } from "./host-lookup.js";
 
 export const MAX_ADDRESSES = 8;
@@ -57,7 +57,7 @@ export function isLoopback(socket: string): boolean {
 }
 
 function localInterfaces(): InterfaceAddress[] {
-  return Object.entries(networkInterfaces()).flatMap(([name, entries]) =>
+  return Object.entries(knownInterfaces()).flatMap(([name, entries]) =>
     (entries ?? []).map(({ address, family, internal }) => ({ name, address, family, internal })),
   );
 }

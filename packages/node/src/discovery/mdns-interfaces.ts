@@ -2,9 +2,10 @@
  * The interfaces on which a node uses mDNS, by their IPv4 addresses: those on which it listens. A node that listens only on loopback or on
  * one network is not announced on others.
  */
-import { type NetworkInterfaceInfo, networkInterfaces } from "node:os";
+import type { NetworkInterfaceInfo } from "node:os";
 import { splitAddress } from "../addresses/host-lookup.js";
 import { isLocalNode } from "../config/network-options.js";
+import { knownInterfaces } from "../values/last-known.js";
 
 export const LOOPBACK = "127.0.0.1";
 const MAX_INTERFACES = 16;
@@ -23,7 +24,7 @@ export function allInterfaces(): readonly string[] {
 }
 
 function addressesOf(isWanted: (entries: readonly NetworkInterfaceInfo[]) => boolean): readonly string[] {
-  return Object.values(networkInterfaces())
+  return Object.values(knownInterfaces())
     .flatMap((entries = []) =>
       isWanted(entries) ? (entries.find(({ family }) => family === "IPv4")?.address ?? []) : [],
     )

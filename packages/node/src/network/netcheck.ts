@@ -5,7 +5,6 @@
  * It connects as a guest with a key of its own. It therefore needs no pass, and a running node is not disturbed.
  */
 import { randomBytes } from "node:crypto";
-import { networkInterfaces } from "node:os";
 import { decodeRedeemAnswer, isSocketAddress, MeshError, type Seed } from "@meshwork/protocol";
 import {
   askAsGuest,
@@ -17,6 +16,7 @@ import {
 } from "@meshwork/transport";
 import { isLoopback } from "../addresses/advertised-addresses.js";
 import { lookUpHost, lookUpSockets, splitAddress } from "../addresses/host-lookup.js";
+import { knownInterfaces } from "../values/last-known.js";
 import { textOf } from "../values/user-values.js";
 import { pingRelay } from "./web-request.js";
 
@@ -119,7 +119,7 @@ const ipOf = (address: string) => splitAddress(address).host;
 
 /** Including those of the loopback interface. */
 function ownAddresses(): string[] {
-  return Object.values(networkInterfaces()).flatMap((entries) => (entries ?? []).map(({ address }) => address));
+  return Object.values(knownInterfaces()).flatMap((entries) => (entries ?? []).map(({ address }) => address));
 }
 
 function groupById(seeds: readonly Seed[]): Map<string, string[]> {

@@ -3,6 +3,8 @@
  * The node samples every 10 s for its load class, and a stats subscriber samples at its own interval.
  * If several nodes share a process, the figures are those of the process and say nothing about a single node.
  */
+import { orLastKnown } from "../values/last-known.js";
+
 const MIN_WINDOW_MS = 1_000;
 
 export interface ProcessLoad {
@@ -12,12 +14,14 @@ export interface ProcessLoad {
 }
 
 export class LoadSampler {
+  readonly #rssBytes = orLastKnown(() => process.memoryUsage.rss());
   #previous: { atMs: number; cpuMicros: number };
   #current: { atMs: number; cpuMicros: number };
 
   constructor() {
     this.#current = this.#read();
     this.#previous = this.#current;
+    this.#rssBytes();
   }
 
   sample(): ProcessLoad {
@@ -28,7 +32,7 @@ export class LoadSampler {
     }
     const elapsedMs = reading.atMs - this.#previous.atMs;
     const cpuUsedCores = elapsedMs <= 0 ? 0 : (reading.cpuMicros - this.#previous.cpuMicros) / 1_000 / elapsedMs;
-    return { cpuUsedCores, rssBytes: process.memoryUsage.rss() };
+    return { cpuUsedCores, rssBytes: this.#rssBytes() };
   }
 
   #read(): { atMs: number; cpuMicros: number } {
