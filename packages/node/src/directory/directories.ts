@@ -17,6 +17,7 @@ import type { DirectoryFilter, NodeDirectory, Target } from "../api/types.js";
 import { BoundedChannel } from "../limits/bounded-channel.js";
 import { peerWarnings } from "../logging/peer-warnings.js";
 import { checkFunction, checkTarget } from "../values/arguments.js";
+import { inOwnScope } from "../values/own-scope.js";
 import { describe, textOf } from "../values/user-values.js";
 import { hasTags } from "./remote-directory.js";
 
@@ -63,7 +64,7 @@ export class Directories implements NodeDirectory {
     // A call such as `setTags` changes the directory at once. The listeners do not belong to it.
     if (this.#listeners.size > 0)
       this.#inOwnContext(() => {
-        for (const listener of this.#listeners) void notify(this.#node, listener, change);
+        for (const listener of this.#listeners) void inOwnScope(() => notify(this.#node, listener, change));
       });
     for (const channel of this.#channels) channel.push(change);
   }

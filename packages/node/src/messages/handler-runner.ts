@@ -19,6 +19,7 @@ import type { Directories } from "../directory/directories.js";
 import { warnOnce } from "../logging/warn.js";
 import { BusyTime } from "../telemetry/busy-time.js";
 import { NotOffered, notOffered } from "../values/not-offered.js";
+import { inOwnScope } from "../values/own-scope.js";
 import { NOT_TOLD, tellsGuests } from "../values/told-to-guests.js";
 import { codeOf, describe, isThenable, readersOf, replyBytes, textOf } from "../values/user-values.js";
 import type { Handlers } from "./handlers.js";
@@ -82,7 +83,7 @@ export class HandlerRunner {
     const release = isLong ? this.#options.transport.hold(peerId, "request") : undefined;
     // Of an unsampled trace, the caller's span is used again.
     const active = trace.getSpan(parent) === span ? parent : trace.setSpan(parent, span);
-    const handled = context.with(active, () => this.#handle(call, from));
+    const handled = inOwnScope(() => context.with(active, () => this.#handle(call, from)));
     run.whenOver(handled, (settled) => {
       const outcome = settled ?? abortedOutcome(run.abortReason);
       onOutcome(from.guest === undefined ? outcome : toldToGuest(message.operation, outcome));

@@ -46,6 +46,32 @@ test("handlers do not run in the context of the first caller", async () => {
   expect(seen).toEqual({ ask: undefined, tell: undefined, upload: undefined, end: undefined });
 });
 
+test("what a handler or listener enters does not reach the next one", async () => {
+  const node = await nodes.start("shop");
+  const seen: (string | undefined)[] = [];
+  const enter = () => {
+    seen.push(user.getStore());
+    user.enterWith("alice");
+  };
+  node.handle("enter", enter);
+  node.handleStream("enter", async () => enter());
+  node.subscribe("prices", enter);
+  node.directory.onChange(enter);
+  const calls = [
+    () => node.request(node.id, "enter"),
+    () => node.send(node.id, "enter"),
+    async () => text((await node.openStream(node.id, "enter")).end()),
+    () => node.publish("prices", "1"),
+    () => node.setTags({ round: String(seen.length) }),
+  ];
+  for (const call of [...calls, ...calls]) {
+    const before = seen.length;
+    await call();
+    await expect.poll(() => seen.length).toBeGreaterThan(before);
+  }
+  expect(seen).not.toContain("alice");
+});
+
 test("an awaited call returns to its own context", async () => {
   const node = await nodes.start("shop");
   node.handle("ask", () => "yes");

@@ -6,6 +6,7 @@
  */
 import { type Context, context } from "@opentelemetry/api";
 import type { Subscription, TopicListener, TopicMessage } from "../api/topic-types.js";
+import { inOwnScope } from "../values/own-scope.js";
 import { isThenable } from "../values/user-values.js";
 
 const MAX_WAITING = 1_024;
@@ -49,7 +50,7 @@ export class TopicSubscription implements Subscription {
       this.#missedNow = 0;
       try {
         const arrived = { ...next.message, missed };
-        const handled = context.with(next.trace, () => this.#listener(arrived));
+        const handled = inOwnScope(() => context.with(next.trace, () => this.#listener(arrived)));
         // Only a promise needs a wait.
         if (isThenable(handled)) await handled;
       } catch (error) {
