@@ -226,8 +226,12 @@ function labelOf(frame: CallFrame): string {
   return `${nameOf(frame)} ${locationOf(frame)}`.trimEnd().replace(/[;\r\n]/g, ":");
 }
 
+/** V8 gives all calls into the native library the name of one of its classes, whichever was called. */
+const NATIVE_CLASSES = ["Native", "SigningKey", "VerifyingKey"];
+
 /** A function with neither a name nor a script is native, for example one of the network binding. */
 function nameOf({ functionName, url }: CallFrame): string {
+  if (url === "" && NATIVE_CLASSES.includes(functionName)) return "(native)";
   if (functionName !== "") return functionName;
   return url === "" ? "(native)" : "(anonymous)";
 }
