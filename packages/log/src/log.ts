@@ -227,22 +227,20 @@ export class Log {
    * waits for them. Otherwise the log writes them together with what comes soon. Returns why it has left out some of them: one writer that exceeds a limit must not
    * keep out the others.
    */
-  async take(batches: readonly Batch[] | Batch, isUrgent = true): Promise<MeshError | undefined> {
-    this.#checkOpen();
-    let why: MeshError | undefined;
-    const accepted = ("bytes" in batches ? [batches] : batches).filter((batch) => {
-      const refusal = this.#refusalOf(batch);
-      why ??= refusal;
-      return refusal === undefined;
-    });
-    const bytes = accepted.reduce((sum, batch) => sum + batch.bytes.length, 0);
-    if (accepted.length > 0) {
-      await new Promise<void>((resolve, reject) => {
-        const done = (error?: unknown) => (error === undefined ? resolve() : reject(error));
-        this.#queue.add({ batches: accepted, bytes, isUrgent, done });
+  take(batches: readonly Batch[] | Batch, isUrgent = true): Promise<MeshError | undefined> {
+    return new Promise((resolve, reject) => {
+      this.#checkOpen();
+      let why: MeshError | undefined;
+      const accepted = ("bytes" in batches ? [batches] : batches).filter((batch) => {
+        const refusal = this.#refusalOf(batch);
+        why ??= refusal;
+        return refusal === undefined;
       });
-    }
-    return why;
+      if (accepted.length === 0) return resolve(why);
+      const bytes = accepted.reduce((sum, batch) => sum + batch.bytes.length, 0);
+      const done = (error?: unknown) => (error === undefined ? resolve(why) : reject(error));
+      this.#queue.add({ batches: accepted, bytes, isUrgent, done });
+    });
   }
 
   /** Somebody waits for events that the log gathers. */

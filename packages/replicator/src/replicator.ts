@@ -371,12 +371,13 @@ export class Replicator {
   }
 
   /** Stores events of others. `isUrgent`: somebody waits for them. Returns why some were left out. */
-  async store(batches: readonly Batch[], isUrgent = true): Promise<MeshError | undefined> {
-    if (batches.length === 0) return undefined;
-    const refusal = await this.options.log.take(batches, isUrgent);
-    this.options.onStored();
-    this.handle({ kind: "changed" });
-    return refusal;
+  store(batches: readonly Batch[], isUrgent = true): Promise<MeshError | undefined> {
+    if (batches.length === 0) return Promise.resolve(undefined);
+    return this.options.log.take(batches, isUrgent).then((refusal) => {
+      this.options.onStored();
+      this.handle({ kind: "changed" });
+      return refusal;
+    });
   }
 
   /** Resolves when it is over. With the keeper, if it was for one. */

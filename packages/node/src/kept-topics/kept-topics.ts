@@ -212,6 +212,7 @@ export class KeptTopics {
       tenants: this.#tenants,
       kept,
       begin: (key) => this.#begin(key),
+      isBegun: (key) => this.#topics.ready(key) !== undefined,
     });
     this.#linked = new LinkedTopics({ ...options, has: (key) => this.#logs.has(key) });
     this.#keepers = new Keepers(
@@ -330,10 +331,10 @@ export class KeptTopics {
     if (refusal !== undefined) throw new TopicRefusal(refusal);
   }
 
-  /** Undefined if there is nothing to wait for. */
-  #begin(key: string): Promise<unknown> | undefined {
-    if (this.#topics.ready(key) !== undefined) return undefined;
-    return this.#tenants.add(key, this.#kept.limitsOf(key) ?? {}).then(() => this.#topics.open(key));
+  async #begin(key: string): Promise<void> {
+    if (this.#topics.ready(key) !== undefined) return;
+    await this.#tenants.add(key, this.#kept.limitsOf(key) ?? {});
+    await this.#topics.open(key);
   }
 
   readonly give: StreamHandler = async (stream, incoming) => {

@@ -234,8 +234,10 @@ interface ReceiversOptions {
   readonly tenants: Tenants;
   readonly share: TenantShare;
   readonly kept: KeptSet;
-  /** The topic gets events. Rejects if there is no place for it. Undefined if it already has some. */
-  readonly begin: (key: string) => Promise<unknown> | undefined;
+  /** The topic gets events. Rejects if there is no place for it. */
+  readonly begin: (key: string) => Promise<void>;
+  /** Whether `begin` has nothing to do. */
+  readonly isBegun: (key: string) => boolean;
 }
 
 /** Says which events a keeper takes from others: there must be space and a turn for them, and their writers must have signed them and had a pass. */
@@ -259,7 +261,7 @@ export class Receivers {
 
   /** For what a node gives by itself: its own events, and those of others that it has stopped keeping. */
   ofWriter(key: string, { from, signal }: Pick<IncomingStream, "from" | "signal">): Receiver {
-    const { realms, verify, passes, tenants, kept, begin } = this.#options;
+    const { realms, verify, passes, tenants, kept, begin, isBegun } = this.#options;
     const giver = { ...from, name: from.name ?? from.id };
     const topic = realms.signedNameOf(key);
     /**
@@ -279,13 +281,14 @@ export class Receivers {
     };
     const limits = tenantOf(key) === undefined ? undefined : kept.limitsOf(key);
     const checkSpace = this.#spaceCheckOf(key);
-    // The writer's program may wait for this, and each `await` takes a microsecond or two.
-    const work: Receiver = async (batches, store) => {
+    const proveAndStore: Receiver = async (batches, store) => {
       const admitted = batches.every(isProven) ? batches : await prove(batches);
-      const begun = admitted.length > 0 ? begin(key) : undefined;
-      if (begun !== undefined) await begun;
+      if (admitted.length > 0) await begin(key);
       await store(admitted);
     };
+    // Nearly always there is nothing to wait for, and each promise takes a microsecond or two.
+    const work: Receiver = (batches, store) =>
+      batches.every(isProven) && isBegun(key) ? store(batches) : proveAndStore(batches, store);
     const workInTurn: Receiver = (batches, store) => {
       if (limits === undefined) return work(batches, store);
       const events = batches.reduce((sum, { first, last }) => sum + last - first + 1, 0);
