@@ -26,7 +26,7 @@ async function serve() {
   const connection = await (await (await endpoint.acceptNext()).accept()).connect();
   const { send, recv } = await connection.acceptBi();
   for (;;) {
-    const bytes = await recv.read(65_536);
+    const bytes = await recv.read(65_536).catch(() => []);
     if (bytes.length === 0) break;
     await send.writeAll(bytes);
   }

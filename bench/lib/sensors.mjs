@@ -1,4 +1,7 @@
 /** What a keeper costs that hears of many sensors now and then, compared with one of an earlier version, at the same time. */
+import { existsSync } from "node:fs";
+import { dirname, join } from "node:path";
+import { PLATFORM } from "../../scripts/lib/native-library.mjs";
 import { hasCommit, hostOfCommit } from "../../tests/kit/earlier-version.mjs";
 import { Hosts } from "../../tests/kit/node-hosts.mjs";
 import { sleep } from "../../tests/kit/wait.mjs";
@@ -43,8 +46,11 @@ export async function measureSensors() {
 async function startMesh(number, program) {
   const hosts = new Hosts();
   const mesh = `sensors-${number}`;
-  const keeper = await (await hosts.spawn({}, undefined, program)).start({ mesh, type: "keeper", keep: [TOPIC] });
-  const host = await hosts.spawn({}, undefined, program);
+  // The earlier version would otherwise find today's native library.
+  const library = program && join(dirname(program), "packages", "iroh-native", "prebuilt", `${PLATFORM}.node`);
+  const env = library !== undefined && existsSync(library) ? { MESH_IROH_BINDING: library } : {};
+  const keeper = await (await hosts.spawn(env, undefined, program)).start({ mesh, type: "keeper", keep: [TOPIC] });
+  const host = await hosts.spawn(env, undefined, program);
   const sensors = [];
   while (sensors.length < SENSORS)
     sensors.push(await host.start({ mesh, type: "sensor", seeds: [keeper.seed], sharedProcess: true }));
