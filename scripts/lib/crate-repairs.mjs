@@ -1,5 +1,5 @@
 /**
- * What the native library changes in three crates:
+ * What the native library changes in four crates:
  *
  * - iroh queues 64 datagrams for a relay. While the relay refuses connections, nothing takes them out. The full queue then blocks the datagrams for
  *   all other relays, for a minute or for as long as the relay is away. The repair drops what waits for a relay that cannot be reached.
@@ -7,15 +7,76 @@
  *   dials. With the repair, the panic ends only this connection, and everybody who uses it learns that.
  * - noq sends an acknowledgement only when it must, and then often as a packet of its own. With the change, each packet that is sent anyway brings
  *   one along. A request then takes 20 % less time.
+ * - noq sends any other acknowledgement after 25 ms, so a node with many peers wakes up once more for each packet. With the change, those of all
+ *   connections leave at the same moments, every 16 ms and never later than before.
  * - noq sends at most 1,452 bytes at once, the most that all networks carry. Between two nodes of one machine it now finds out how much more is
  *   possible, up to 65,000 bytes, which nearly doubles the rate of bulk data. It waits until there is so much to send, because the search would
  *   hold back the first messages of each connection.
  * - In noq, only the network thread sends. With the change, the thread of JavaScript sends a short message itself if the connection has nothing else
  *   to do. A request then takes 10 % less time.
+ * - tokio runs its tasks only in a call that also waits for them. With the change, another event loop can do the waiting (`network_thread.rs`).
  */
 const DRIVER = "struct ConnectionDriver(ConnectionRef);";
 /** For each crate the lines to replace. `$&` is the old line. */
 export const REPAIRS = {
+  tokio: [
+    {
+      file: "src/runtime/runtime.rs",
+      line: "impl Runtime {",
+      repaired: `$&
+    /// Runs the tasks that are ready, without waiting. Returns false if some are left, or if another thread runs them.
+    pub fn run_ready(&self) -> bool {
+        let _enter = self.enter();
+        match &self.scheduler {
+            Scheduler::CurrentThread(scheduler) => scheduler.run_ready(&self.handle.inner),
+            #[cfg(feature = "rt-multi-thread")]
+            Scheduler::MultiThread(_) => false,
+        }
+    }
+
+    /// Becomes readable when a socket or another thread has work for \`run_ready\`. Timers do not show here.
+    #[cfg(all(target_os = "linux", feature = "net"))]
+    pub fn poll_fd(&self) -> std::os::fd::RawFd {
+        self.handle.inner.driver().io().poll_fd()
+    }
+`,
+    },
+    {
+      file: "src/runtime/io/driver.rs",
+      line: "impl Handle {",
+      repaired: `$&
+    #[cfg(all(target_os = "linux", feature = "net"))]
+    pub(crate) fn poll_fd(&self) -> std::os::fd::RawFd {
+        std::os::fd::AsRawFd::as_raw_fd(&self.registry)
+    }
+`,
+    },
+    {
+      file: "src/runtime/scheduler/current_thread/mod.rs",
+      line: "impl CurrentThread {",
+      repaired: `$&
+    pub(crate) fn run_ready(&self, handle: &scheduler::Handle) -> bool {
+        crate::runtime::context::enter_runtime(handle, false, |_| {
+            let handle = handle.as_current_thread();
+            let Some(guard) = self.take_core(handle) else { return false };
+            guard.enter(|core, context| {
+                let mut core = context.park_yield(core, handle);
+                for _ in 0..handle.shared.config.event_interval {
+                    core.tick();
+                    core = match core.next_task(handle) {
+                        Some(task) => context.run_task(handle.shared.owned.assert_owner(task), core),
+                        None if context.defer.is_empty() => return (core, true),
+                        None => context.park_yield(core, handle),
+                    };
+                }
+                // Tasks that have yielded would be forgotten with this context.
+                (context.park_yield(core, handle), false)
+            })
+        })
+    }
+`,
+    },
+  ],
   iroh: [
     {
       file: "src/socket.rs",
@@ -61,6 +122,16 @@ export const REPAIRS = {
       line: "let mut transmit = TransmitBuf::new(buf, max_datagrams, pmtu);",
       repaired: `let max_datagrams = max_datagrams.min(NonZeroUsize::new(65_000 / pmtu).unwrap_or(NonZeroUsize::MIN));
         $&`,
+    },
+    {
+      file: "src/connection/mod.rs",
+      line: "now + self.ack_frequency.max_ack_delay,",
+      repaired: `{
+                        static ORIGIN: std::sync::OnceLock<Instant> = std::sync::OnceLock::new();
+                        let latest = now + self.ack_frequency.max_ack_delay;
+                        let past_step = (latest - *ORIGIN.get_or_init(|| now)).as_nanos() % 16_000_000;
+                        now.max(latest - Duration::from_nanos(past_step as u64))
+                    },`,
     },
     {
       file: "src/connection/spaces.rs",

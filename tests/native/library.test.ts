@@ -123,6 +123,36 @@ test("streams that nobody reads do not block the others", async () => {
   }
 });
 
+test("data that need not wake the program arrives nevertheless, in order, and before the end", async () => {
+  const [client, server] = await pair();
+  const stream = await client.openUni();
+  await stream.write(Buffer.from("a"));
+  const inbound = (await server.acceptUni())!;
+  await inbound.read(1);
+  inbound.wakeOnlyFor!(Buffer.from("now!").readUInt32BE());
+  const passedMs = async (text: string) => {
+    const startMs = performance.now();
+    void stream.write(Buffer.from(text));
+    expect(Buffer.from((await inbound.read(100))!).toString()).toBe(text);
+    return performance.now() - startMs;
+  };
+  const quickest = async (text: string) => {
+    const times = [];
+    while (times.length < 5) times.push(await passedMs(text));
+    return Math.min(...times);
+  };
+  // Other events take gathered data along, and a busy machine delays urgent data.
+  await expect.poll(() => quickest("later")).toBeGreaterThan(20);
+  await expect.poll(() => quickest("but now! please")).toBeLessThan(10);
+  await expect.poll(() => quickest("w!")).toBeLessThan(10);
+  inbound.wakeOnlyFor!(undefined);
+  await expect.poll(() => quickest("later")).toBeLessThan(10);
+  inbound.wakeOnlyFor!(1);
+  await stream.write(Buffer.from("last"));
+  await stream.finish();
+  expect(await bytesIn(inbound)).toBe(4);
+});
+
 test("a process whose event loop is blocked takes little data of its peers", async () => {
   const peer = await startPeer(`
     await stream.send.write(Uint8Array.of(1));

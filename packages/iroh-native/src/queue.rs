@@ -4,6 +4,7 @@ use std::collections::VecDeque;
 use std::sync::Mutex;
 use std::sync::atomic::{AtomicBool, AtomicU32, AtomicUsize, Ordering};
 use std::task::Waker;
+use std::time::Duration;
 
 use bytes::{Buf, Bytes};
 use napi::Status;
@@ -52,6 +53,9 @@ const DATAGRAMS: u32 = 1024;
 pub const DATAGRAM_BYTES: usize = 1452;
 /// Bytes that wait for JavaScript. Beyond it, streams are not read until half of them are gone.
 const BYTES: usize = 8 << 20;
+/// Data that is not urgent waits this long for other events, or until this many bytes wait.
+pub const GATHERING: Duration = Duration::from_millis(25);
+const GATHERED_BYTES: usize = 16 * 1024;
 
 pub struct Queue {
     events: Mutex<VecDeque<Event>>,
@@ -60,6 +64,7 @@ pub struct Queue {
     readers: Mutex<Vec<Waker>>,
     datagrams: AtomicU32,
     poked: AtomicBool,
+    is_gathering: AtomicBool,
     closed: AtomicBool,
     wake: Wake,
 }
@@ -72,6 +77,7 @@ impl Queue {
             readers: Mutex::default(),
             datagrams: AtomicU32::new(0),
             poked: AtomicBool::new(false),
+            is_gathering: AtomicBool::new(false),
             closed: AtomicBool::new(false),
             wake,
         }
@@ -82,16 +88,53 @@ impl Queue {
     }
 
     pub fn push_all(&self, events: impl Iterator<Item = (Kind, u32, u32, Bytes)>) {
+        if self.add(events) {
+            self.poke();
+        }
+    }
+
+    /// The same without a wake-up, unless much waits. Returns true if the caller must call `end_gathering` after `GATHERING`.
+    pub fn gather(&self, events: impl Iterator<Item = (Kind, u32, u32, Bytes)>) -> bool {
+        if self.add(events) && self.bytes.load(Ordering::Relaxed) >= GATHERED_BYTES {
+            self.poke();
+        }
+        !self.is_gathering.swap(true, Ordering::AcqRel)
+    }
+
+    pub fn end_gathering(&self) {
+        self.is_gathering.store(false, Ordering::Release);
+        if !lock(&self.events).is_empty() {
+            self.poke();
+        }
+    }
+
+    /// Returns false if nobody takes events any more.
+    fn add(&self, events: impl Iterator<Item = (Kind, u32, u32, Bytes)>) -> bool {
         if self.is_closed() {
-            return;
+            return false;
         }
         lock(&self.events).extend(events.map(|(kind, handle, aux, payload)| {
             self.bytes.fetch_add(payload.len(), Ordering::Relaxed);
             Event { kind, handle, aux, payload }
         }));
+        true
+    }
+
+    /// Makes JavaScript call `drain`.
+    pub fn poke(&self) {
         if !self.poked.swap(true, Ordering::AcqRel) {
             self.wake.call((), ThreadsafeFunctionCallMode::NonBlocking);
         }
+    }
+
+    /// For work on JavaScript's own thread, which needs no wake-up. Returns whether events wait. JavaScript must then call `drain`.
+    #[cfg_attr(not(target_os = "linux"), allow(dead_code))]
+    pub fn collect(&self, work: impl FnOnce()) -> bool {
+        let was_poked = self.poked.swap(true, Ordering::AcqRel);
+        work();
+        // Before the look at the events: another thread may add one at any time.
+        self.poked.store(was_poked, Ordering::SeqCst);
+        !lock(&self.events).is_empty()
     }
 
     pub fn push_datagram(&self, connection: u32, payload: Bytes) {

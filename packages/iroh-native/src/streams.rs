@@ -14,7 +14,7 @@ use tokio::task::AbortHandle;
 
 use crate::connections::Conn;
 use crate::errors::{read_failure, write_failure};
-use crate::queue::Kind;
+use crate::queue::{GATHERING, Kind};
 use crate::{Core, lock, runtime};
 
 /// Bytes of one stream that JavaScript has not taken yet. Beyond it, QUIC's flow control holds the peer.
@@ -24,6 +24,8 @@ const CHUNKS: usize = 32;
 const WRITE_AHEAD: usize = 256 * 1024;
 /// A message of up to this size fits into one packet. JavaScript's thread sends it itself, unless the connection is busy.
 const SENT_AT_ONCE: usize = 1_100;
+/// Longer chunks are bulk data, and always urgent.
+const SEARCHED_BYTES: usize = 1_500;
 
 pub struct Stream {
     pub connection: u32,
@@ -52,6 +54,8 @@ struct Receiving {
     ahead: usize,
     /// JavaScript holds `READ_AHEAD` bytes, and nobody reads them.
     is_unread: bool,
+    /// If set, only data with these bytes is urgent.
+    urgent_mark: Option<[u8; 4]>,
     parked: Option<Waker>,
     task: Option<AbortHandle>,
 }
@@ -85,8 +89,16 @@ impl Core {
                     task: None,
                 })
             }),
-            recv: recv
-                .map(|stream| Mutex::new(Receiving { stream, ahead: 0, is_unread: false, parked: None, task: None })),
+            recv: recv.map(|stream| {
+                Mutex::new(Receiving {
+                    stream,
+                    ahead: 0,
+                    is_unread: false,
+                    urgent_mark: None,
+                    parked: None,
+                    task: None,
+                })
+            }),
             conn,
             _permit: permit,
         });
@@ -107,12 +119,12 @@ impl Core {
     }
 
     /// Hands over all that has arrived, because nobody will ask for more.
-    pub fn read_rest(&self, handle: u32, stream: &Stream) {
+    pub fn read_rest(self: &Arc<Self>, handle: u32, stream: &Stream) {
         let _ = self.poll_recv(handle, stream, usize::MAX, &mut Context::from_waker(Waker::noop()));
     }
 
     /// The connection has ended. The tasks of its streams would wait for ever.
-    pub fn abandon(&self, handle: u32, stream: &Stream) {
+    pub fn abandon(self: &Arc<Self>, handle: u32, stream: &Stream) {
         let [writing, reading] = stream.take_tasks();
         if reading.as_ref().is_some_and(|task| !task.is_finished()) {
             self.read_rest(handle, stream);
@@ -123,7 +135,7 @@ impl Core {
     }
 
     /// Takes all that has arrived, up to `limit` bytes ahead of JavaScript, with one wake-up for it.
-    fn poll_recv(&self, handle: u32, stream: &Stream, limit: usize, cx: &mut Context<'_>) -> Poll<()> {
+    fn poll_recv(self: &Arc<Self>, handle: u32, stream: &Stream, limit: usize, cx: &mut Context<'_>) -> Poll<()> {
         let Some(recv) = &stream.recv else { return Poll::Ready(()) };
         let mut receiving = lock(recv);
         loop {
@@ -141,7 +153,17 @@ impl Core {
                 Poll::Pending => return Poll::Pending,
                 Poll::Ready(Ok(Some(count))) => {
                     receiving.ahead += chunks.iter().take(count).map(Bytes::len).sum::<usize>();
-                    self.queue.push_all(chunks.into_iter().take(count).map(|chunk| (Kind::Data, handle, 0, chunk)));
+                    let is_urgent = chunks.iter().take(count).any(|chunk| receiving.is_urgent(chunk));
+                    let events = chunks.into_iter().take(count).map(|chunk| (Kind::Data, handle, 0, chunk));
+                    if is_urgent {
+                        self.queue.push_all(events);
+                    } else if self.queue.gather(events) {
+                        let core = self.clone();
+                        runtime().spawn(async move {
+                            tokio::time::sleep(GATHERING).await;
+                            core.queue.end_gathering();
+                        });
+                    }
                 }
                 Poll::Ready(Ok(None)) => {
                     self.queue.push(Kind::End, handle, 0, Bytes::new());
@@ -156,7 +178,8 @@ impl Core {
     }
 
     /// `WRITTEN`; `BLOCKED`: wait for `Writable` or `WriteFailed`; otherwise the code with which the peer stopped the stream, or -1.
-    pub fn write(self: &Arc<Self>, handle: u32, data: &[u8]) -> f64 {
+    /// `on_queued` is called, without any lock, if bytes wait for the task of the stream.
+    pub fn write(self: &Arc<Self>, handle: u32, data: &[u8], on_queued: impl FnOnce()) -> f64 {
         let Some(stream) = self.stream(handle) else { return -1.0 };
         let Some(send) = &stream.send else { return -1.0 };
         let mut sending = lock(send);
@@ -177,6 +200,7 @@ impl Core {
         sending.is_blocked = sending.waiting_bytes > WRITE_AHEAD;
         let answer = if sending.is_blocked { BLOCKED } else { WRITTEN };
         self.go_on(handle, &stream, sending);
+        on_queued();
         answer
     }
 
@@ -288,6 +312,18 @@ impl Core {
         }
     }
 
+    pub fn wake_only_for(&self, handle: u32, mark: Option<[u8; 4]>) {
+        if let Some(stream) = self.stream(handle)
+            && let Some(recv) = &stream.recv
+        {
+            lock(recv).urgent_mark = mark;
+        }
+        if mark.is_none() {
+            // For what has been gathered.
+            self.queue.poke();
+        }
+    }
+
     fn stream(&self, handle: u32) -> Option<Arc<Stream>> {
         lock(&self.streams).get(&handle).cloned()
     }
@@ -312,6 +348,12 @@ impl Drop for Stream {
 }
 
 impl Receiving {
+    /// A chunk that is shorter than the mark may be its end, if the mark lies across two packets.
+    fn is_urgent(&self, chunk: &[u8]) -> bool {
+        let Some(mark) = self.urgent_mark else { return true };
+        !(mark.len()..=SEARCHED_BYTES).contains(&chunk.len()) || chunk.windows(mark.len()).any(|bytes| bytes == mark)
+    }
+
     fn set_unread(&mut self, conn: &Conn, is_unread: bool) {
         if self.is_unread != is_unread {
             self.is_unread = is_unread;

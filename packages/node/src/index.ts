@@ -2,6 +2,7 @@
  * @module @meshwork/node: a node of a mesh. Users import it from `meshwork`, which re-exports this module.
  */
 
+export { readSwitch } from "@meshwork/protocol";
 export { AUTHORITY_SUFFIX, Authority } from "./admission/authority.js";
 export { createInvitation, MAX_USES } from "./admission/invitations.js";
 export { LinksFile } from "./admission/links-file.js";
@@ -13,7 +14,7 @@ export { relayCertificates } from "./config/network-options.js";
 export { DRAIN_MS } from "./config/option-table.js";
 export { isTelemetryDisabled } from "./config/otel-variables.js";
 export { type TicketOptions, ticketOptions } from "./config/ticket-options.js";
-export { NODE_VARIABLES, type NodeVariable, readEnvironment, readSwitch } from "./config/variables.js";
+export { NODE_VARIABLES, type NodeVariable, readEnvironment } from "./config/variables.js";
 export { lockOwner } from "./identity/directory-lock.js";
 export { awaitHandover } from "./identity/handover.js";
 export { makeDirectory } from "./identity/make-directory.js";

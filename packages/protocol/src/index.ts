@@ -32,6 +32,7 @@ export * from "./name-resolution.js";
 export * from "./names.js";
 export * from "./peer/index.js";
 export * from "./quantities.js";
+export * from "./read-switch.js";
 export * from "./relay-url.js";
 export * from "./seeds.js";
 export * from "./socket-address.js";

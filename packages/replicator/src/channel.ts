@@ -21,6 +21,8 @@ export interface Channel {
   destroy(): void;
   /** Hands over each chunk after the promise for the one before. Resolves at the end, and rejects if the stream fails. */
   read(take: (chunk: Buffer) => Promise<void> | undefined): Promise<void>;
+  /** Short chunks without these four bytes may arrive a little later, together with those of other streams. Undefined ends that. */
+  wakeOnlyFor?(mark: number | undefined): void;
 }
 
 /** How a replicator reaches other nodes. */

@@ -13,6 +13,7 @@ import {
   joined,
   MAX_WRITERS,
   Position,
+  QUESTION,
   writerOf,
 } from "@meshwork/log";
 import {
@@ -78,8 +79,12 @@ export class TopicServer {
     const writer = writerOf(from);
     const theirs = decodePosition(decodeTopicGive(body).starts);
     adoptStarts(log, theirs);
+    let mayWaitMs = 0;
     const confirm = (starts?: number) => {
-      const mayWaitMs = this.#liveReaders > 0 ? 0 : MAY_WAIT_MS;
+      const before = mayWaitMs;
+      mayWaitMs = this.#liveReaders > 0 ? 0 : MAY_WAIT_MS;
+      // What may wait at its writer need not wake this node either.
+      if (mayWaitMs !== before) channel.wakeOnlyFor?.(mayWaitMs === 0 ? undefined : QUESTION.readUInt32BE());
       const { position, deleted } = encodeHas(log, writer, starts);
       return sendSeen(channel, deleted === undefined ? { position, mayWaitMs } : { position, deleted, mayWaitMs });
     };

@@ -18,6 +18,7 @@ const PASSED = new Set([
   "NODE_EXTRA_CA_CERTS",
   "NODE_V8_COVERAGE",
   "MESH_IROH_BINDING",
+  "MESH_QUICK_MESSAGES",
   ...inheritedVariables(),
   "MESH_TELEMETRY_MESH",
   "MESH_LOG_LEVEL",

@@ -7,6 +7,7 @@ import {
   MeshError,
   parseListenAddress,
   parseSeedList,
+  readSwitch,
   relayUrl,
   type Ticket,
   withLoopback,
@@ -17,7 +18,7 @@ import { readMembership } from "../identity/stored-membership.js";
 import { decodeText } from "../values/text-file.js";
 import { textOf } from "../values/user-values.js";
 import { DISCOVERY_FORMS, type DiscoverySetting, parseDiscovery } from "./discovery-settings.js";
-import { type Environment, type NodeVariable, readSwitch, readVariable } from "./variables.js";
+import { type Environment, type NodeVariable, readVariable } from "./variables.js";
 
 export type NetworkOptions = Readonly<ReturnType<typeof networkOptions>>;
 

@@ -13,12 +13,6 @@ export const NODE_VARIABLES = { ...variablesOf(OPTIONS), ...OTHER_VARIABLES } as
 export type { NodeVariable };
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Undefined if the text means neither on nor off. */
-export function readSwitch(text: string): boolean | undefined {
-  if (/^(?:1|true|yes|on)$/i.test(text)) return true;
-  return /^(?:0|false|no|off)$/i.test(text) ? false : undefined;
-}
-
 /** Undefined if the variable is unset or empty. Names are in lower case, and a path contains no `~`. */
 export function readVariable(env: Environment, name: NodeVariable): string | undefined {
   const value = env[name]?.trim();

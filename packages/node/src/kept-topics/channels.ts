@@ -12,6 +12,7 @@ export function channelOf(stream: Duplex): Channel {
     end: () => void stream.end(),
     destroy: () => void stream.destroy(),
     read: (take) => read(stream, take),
+    ...(stream instanceof ByteStream && { wakeOnlyFor: (mark) => stream.wakeOnlyFor(mark) }),
   };
 }
 
@@ -32,7 +33,7 @@ function write(stream: Duplex, bytes: Uint8Array): Promise<void> | undefined {
   });
 }
 
-/** Takes everything that has arrived at once, so that one signature check covers many batches. */
+/** A short chunk is taken as it comes. Otherwise everything that has arrived is taken at once, so that one signature check covers many batches. */
 function read(stream: Duplex, take: (chunk: Buffer) => Promise<void> | undefined): Promise<void> {
   return new Promise((resolve, reject) => {
     let taken: Promise<void> | undefined;

@@ -143,6 +143,11 @@ export class ByteStream extends Duplex {
     return new Promise<void>((resolve) => (this.#wanted = resolve));
   }
 
+  /** As of `LinkRecvStream`. */
+  wakeOnlyFor(mark: number | undefined): void {
+    this.#options.recv.wakeOnlyFor(mark);
+  }
+
   /** Sends a short chunk past the buffer of the Duplex. Returns false if it has to take the way of `write`. */
   writeShort(chunk: Uint8Array): boolean {
     const { send } = this.#options;

@@ -42,6 +42,11 @@ export interface LinkRecvStream {
   readonly readBytes?: number;
   /** Up to `maxBytes` bytes, or `null` at the clean end. Rejects with `LinkError` if the stream is reset or lost. */
   read(maxBytes: number): Promise<Uint8Array | null>;
+  /**
+   * Short data may wait up to 25 ms for that of other streams, unless it contains these four bytes (big-endian). To wake up for it costs more than to handle
+   * it. Undefined ends that. Absent if the link cannot gather data.
+   */
+  wakeOnlyFor?(mark: number | undefined): void;
   /** Tells the writer that nobody reads any more. Does not wait for a pending read. */
   stop(code: number): void;
 }

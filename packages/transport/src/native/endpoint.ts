@@ -1,4 +1,5 @@
 /** The endpoint on the native library of `packages/iroh-native`. */
+
 import { X509Certificate } from "node:crypto";
 import { hexToBytes, MeshError } from "@meshwork/protocol";
 import { type Clock, systemClock, withTimeout } from "../clock.js";
@@ -20,6 +21,7 @@ import { AsyncQueue, limitDial, MAX_CONCURRENT_STREAMS } from "../link/link-rule
 import { NativeConnection } from "./connection.js";
 import { NativeEvents, type Receiver, textOf } from "./events.js";
 import { type BindOptions, Kind, type NativeModule } from "./interface.js";
+import { sharesEventLoop } from "./quick-messages.js";
 
 /** The library accepts at most this many connections that wait here. */
 const MAX_PENDING_INBOUND = 256;
@@ -39,7 +41,7 @@ export function nativeBackend(module: NativeModule): Backend {
   return {
     async open(options, sockets) {
       const bindOptions = bindOptionsOf(options, sockets);
-      events ??= new NativeEvents(module);
+      events ??= new NativeEvents(module, sharesEventLoop());
       const from = events;
       const { native } = from;
       const handle = native.bind(options.secretKey, bindOptions);

@@ -31,6 +31,24 @@ function libraryWith(events: readonly { kind: number; handle: number }[]) {
   return { events: new NativeEvents(module), wake: () => wake() };
 }
 
+test("wake-ups that follow each other for long give the event loop a turn", async () => {
+  const now = vi.spyOn(performance, "now").mockReturnValue(1_000);
+  const { events, wake } = libraryWith([]);
+  const drain = vi.spyOn(events.native, "drain");
+  wake();
+  now.mockReturnValue(1_009);
+  wake();
+  expect(drain).toHaveBeenCalledTimes(2);
+  now.mockReturnValue(1_010);
+  wake();
+  wake();
+  expect(drain).toHaveBeenCalledTimes(2);
+  await new Promise(setImmediate);
+  expect(drain).toHaveBeenCalledTimes(3);
+  wake();
+  expect(drain).toHaveBeenCalledTimes(4);
+});
+
 test("an exception in one receiver or in the collector does not keep events from the others", () => {
   const later = vi.spyOn(globalThis, "queueMicrotask").mockReturnValue();
   const { events, wake } = libraryWith([1, 2].map((handle) => ({ kind: Kind.end, handle })));

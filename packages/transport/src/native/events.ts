@@ -5,6 +5,8 @@
  * keeps these objects alive while nothing else refers to them.
  */
 
+import { performance } from "node:perf_hooks";
+import timers from "node:timers";
 import { getHeapStatistics } from "node:v8";
 import { findCollector } from "../collector.js";
 import { throwLater } from "../streams/stream-handler.js";
@@ -15,6 +17,10 @@ const BUFFER_BYTES = 256 * 1024;
 const SPARE_BYTES = 64 * 1024;
 /** After eight full buffers, other work gets its turn. */
 const ROUNDS = 8;
+/** Node delivers up to 1,000 wake-ups in a row. If the loop has not slept for this long, timers and sockets get their turn before the next one. */
+const TURN_MS = 10;
+/** The real one. If the fake timers of a program's test lost a call, no node of this thread would get events again. */
+const { setImmediate } = timers;
 
 /** The payload of an event is valid only during the call. */
 export interface Receiver {
@@ -28,8 +34,16 @@ export class NativeEvents {
   readonly #buffer = new Uint8Array(BUFFER_BYTES);
   readonly #numbers = new Uint32Array(this.#buffer.buffer);
 
-  constructor(module: NativeModule) {
-    this.native = new module.Native(() => this.#drain(), this.#buffer);
+  /** How long the loop had slept in all, and when that changed or the loop had its last turn. */
+  #idleMs = -1;
+  #turnAtMs = 0;
+  #isPostponed = false;
+
+  /** `sharesLoop`: this thread may run the network itself. */
+  constructor(module: NativeModule, sharesLoop = false) {
+    const wake = () => this.#onWake();
+    this.native = new module.Native(wake, this.#buffer);
+    if (sharesLoop) this.native.shareEventLoop?.(wake);
     // Otherwise the peers of a process that calls `process.exit()` notice only its silence.
     process.once("exit", () => this.native.sayFarewell());
   }
@@ -47,6 +61,25 @@ export class NativeEvents {
     });
   }
 
+  #onWake(): void {
+    if (this.#isPostponed) return;
+    const nowMs = performance.now();
+    const { idleTime } = performance.nodeTiming;
+    if (idleTime !== this.#idleMs) this.#turnAtMs = nowMs;
+    this.#idleMs = idleTime;
+    if (nowMs - this.#turnAtMs < TURN_MS) this.#drain();
+    else this.#drainLater();
+  }
+
+  #drainLater(): void {
+    this.#isPostponed = true;
+    setImmediate(() => {
+      this.#isPostponed = false;
+      this.#turnAtMs = performance.now();
+      this.#drain();
+    });
+  }
+
   #drain(): void {
     for (let round = 0; round < ROUNDS; round++) {
       // Before anything that may throw: the library wakes this thread again only after this call.
@@ -60,7 +93,7 @@ export class NativeEvents {
       }
       if (end < BUFFER_BYTES - SPARE_BYTES) return;
     }
-    setImmediate(() => this.#drain());
+    this.#drainLater();
   }
 
   #collectGarbage(): void {

@@ -41,6 +41,10 @@ export interface NativeStats extends ReturnType<LinkConnection["stats"]> {
 
 export interface Native {
   drain(): number;
+  /** Lets this thread run the network while short messages follow each other quickly. It has an effect only on Linux. Earlier builds lack it. */
+  shareEventLoop?(wake: () => void): void;
+  /** How often it has done so, and how often its loop has polled for an answer. */
+  borrowing?(): { readonly turns: number; readonly polls: number };
   /** Closes all connections before the process exits. */
   sayFarewell(): void;
   bind(secret: Uint8Array, options: BindOptions): number;
@@ -65,6 +69,8 @@ export interface Native {
   consumed(stream: number, count: number): void;
   /** Nobody reads what has arrived, so the library may hold back only this stream. Undone by `consumed`. */
   unread(stream: number): void;
+  /** Earlier builds lack it. */
+  wakeOnlyFor?(stream: number, mark: number | undefined): void;
   release(stream: number): void;
 }
 

@@ -197,6 +197,10 @@ class NativeRecvStream implements LinkRecvStream {
     return this.#arrived.read(maxBytes);
   }
 
+  wakeOnlyFor(mark: number | undefined): void {
+    this.#events.native.wakeOnlyFor?.(this.#handle, mark);
+  }
+
   stop(code: number): void {
     checkStreamCode(code);
     this.#arrived.drop();

@@ -60,6 +60,10 @@ export class StreamReader implements FramedReader {
     this.#decoder.inPieces = true;
   }
 
+  wakeOnlyFor(mark: number | undefined): void {
+    this.#recv.wakeOnlyFor?.(mark);
+  }
+
   next(): Promise<Uint8Array | null> {
     const frame = this.#take();
     return frame === undefined ? this.#read() : Promise.resolve(frame);

@@ -1,0 +1,56 @@
+/**
+ * A process or worker for borrowing.test.ts with one endpoint. It sends back each byte that arrives on the first stream, and takes some as orders.
+ */
+import { readdirSync } from "node:fs";
+import { createRequire } from "node:module";
+import { parentPort } from "node:worker_threads";
+import { bindIrohEndpoint } from "@meshwork/transport";
+import { NATIVE_LIBRARY } from "../../scripts/lib/native-library.mjs";
+
+const tell = (message) => (parentPort === null ? process.send(message) : parentPort.postMessage(message));
+
+let native;
+const { prototype } = createRequire(import.meta.url)(NATIVE_LIBRARY).Native;
+const { shareEventLoop } = prototype;
+prototype.shareEventLoop = function (wake) {
+  native = this;
+  shareEventLoop.call(this, wake);
+};
+
+const secretKey = crypto.getRandomValues(new Uint8Array(32));
+const endpoint = await bindIrohEndpoint({ secretKey, alpns: ["/test/1"] });
+tell({ id: endpoint.id, addresses: endpoint.boundAddresses() });
+const connection = await endpoint.accept();
+const { send, recv } = await connection.acceptBi();
+let uncaught = 0;
+process.on("uncaughtException", () => uncaught++);
+
+/** By their letters. Those that return something answer with it. */
+const ORDERS = {
+  c: () => ({ ...native.borrowing(), uncaught, files: readdirSync("/proc/self/fd").length }),
+  b: () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0),
+  t: () =>
+    process.nextTick(() => {
+      throw new Error("of the program");
+    }),
+  x: () => process.exit(0),
+  // Needs several packets, and the loop has no further turn. The exit code is 1 if the loan has ended meanwhile.
+  l: () => {
+    const { turns } = native.borrowing();
+    void send.write(new Uint8Array(4_000));
+    process.exit(native.borrowing().turns > turns ? 0 : 1);
+  },
+};
+
+for (let counts = native.borrowing(); ; ) {
+  const bytes = await recv.read(1).catch(() => null);
+  if (bytes === null) break;
+  const before = counts;
+  counts = native.borrowing();
+  const answer = ORDERS[String.fromCharCode(bytes[0])]?.();
+  if (answer !== undefined) tell(answer);
+  // 0: the network thread has received the byte. 1: this thread. 2: it has polled for it, too.
+  await send.write(Uint8Array.of(counts.polls > before.polls ? 2 : Number(counts.turns > before.turns)));
+}
+await endpoint.close(0, "over");
+process.disconnect?.();
