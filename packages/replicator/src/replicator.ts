@@ -363,7 +363,8 @@ export class Replicator {
       take: (batches) =>
         receive(batches, async (admitted) => {
           adoptStartsOf(log, theirs, admitted);
-          refusal ??= await this.store(admitted);
+          const why = await this.store(admitted);
+          refusal ??= why;
         }),
     });
     // What came behind it is stored.

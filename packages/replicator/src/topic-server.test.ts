@@ -1,14 +1,58 @@
-/** What a keeper sends to a reader that wants few keys. */
+/** What a keeper takes from a node that gives events, and what it sends to a reader that wants few keys. */
 
-import { Position } from "@meshwork/log";
+import { encodeBatch, encodePosition, NO_HASH, Position, QUESTION } from "@meshwork/log";
 import { openLog, SimulatedDisk } from "@meshwork/log/testing";
-import { encodeEvent, encodeTopicRead } from "@meshwork/protocol";
+import { encodeEvent, encodeTopicGive, encodeTopicRead, MeshError } from "@meshwork/protocol";
 import { expect, test } from "vitest";
 import { type Channel, readAnswer } from "./channel.js";
 import type { Replicator } from "./replicator.js";
 import { TopicServer } from "./topic-server.js";
 
 const KEYS = 1_000;
+
+/** A keeper gets one event of each of these writers, in chunks of their own. */
+async function given(ids: readonly string[], store: Replicator["store"]) {
+  const log = await openLog(new SimulatedDisk());
+  const server = new TopicServer({ options: { log }, store } as unknown as Replicator);
+  const head = {
+    start: "a1".repeat(6),
+    origin: { from: 1, previous: undefined },
+    timeMs: 0,
+    first: 1,
+    before: NO_HASH,
+  };
+  const marks: (number | undefined)[] = [];
+  const channel: Channel = {
+    write: () => undefined,
+    end: () => {},
+    destroy: () => {},
+    wakeOnlyFor: (mark) => void marks.push(mark),
+    read: async (take) => {
+      for (const id of ids)
+        await take(encodeBatch("sales", { ...head, id, events: [Buffer.from("tea")] }, () => new Uint8Array(64)).bytes);
+      if (ids.length === 0) server.readLive();
+    },
+  };
+  const body = encodeTopicGive({ topic: "sales", starts: encodePosition(new Position()) });
+  await server.give(channel, body, "cc".repeat(32), (batches, keep) => keep(batches));
+  return marks;
+}
+
+test("a writer that exceeds a limit does not keep out what follows on the same stream", async () => {
+  const [greedy, other] = ["aa".repeat(32), "bb".repeat(32)];
+  const stored: string[] = [];
+  const giving = given([greedy, other], async ([batch]) => {
+    if (batch?.id === greedy) return new MeshError("MESH_E_OVERLOADED", "too many branches");
+    stored.push(batch!.id);
+    return undefined;
+  });
+  await expect(giving).rejects.toThrow("too many branches");
+  expect(stored).toEqual([other]);
+});
+
+test("only questions wake a keeper, until somebody reads live", async () => {
+  expect(await given([], async () => undefined)).toEqual([QUESTION.readUInt32BE(), undefined]);
+});
 
 test("a reader that wants one of a thousand keys gets at most 2 % of the bytes, and hears what was left out", async () => {
   const log = await openLog(new SimulatedDisk());

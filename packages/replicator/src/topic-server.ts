@@ -114,7 +114,8 @@ export class TopicServer {
           const store = async (admitted: readonly Batch[]) => {
             const welcome = admitted.filter((batch) => batch.writer === writer || this.#hasPlace(batch));
             adoptStartsOf(log, theirs, welcome);
-            refusal ??= await this.#replicator.store(welcome, number <= wanted || this.#liveReaders > 0);
+            const why = await this.#replicator.store(welcome, number <= wanted || this.#liveReaders > 0);
+            refusal ??= why;
           };
           storing = unstored++ === 0 ? receive(batches, store) : storing.then(() => receive(batches, store));
           storing.then(() => unstored--, fail);
