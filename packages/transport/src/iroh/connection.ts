@@ -146,7 +146,8 @@ export class IrohConnection implements LinkConnection {
 
   close(code: number, reason: string): void {
     checkClose(code, reason);
-    if (this.#isClosed || this.#local !== undefined) return;
+    // A dial can succeed after its endpoint has closed.
+    if (this.#isClosed || this.#local !== undefined || this.#objects.isCleared) return;
     this.#local = { code, reason };
     this.#native.close(BigInt(code), asciiToNative(reason));
   }
