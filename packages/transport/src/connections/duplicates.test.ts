@@ -277,6 +277,22 @@ test("on the gossip ALPN, the newest connection is used for sending and all are 
   await a.close();
 });
 
+test("a neighbour on the gossip ALPN keeps all its connections, because it may send on the older one", async () => {
+  const clock = new ManualClock();
+  const network = new MemoryNetwork({ clock });
+  const a = createMemoryTransport(network, { id: SMALL, hello: helloOf(1) });
+  const foreign = network.bind({ id: LARGE, alpns: [ALPN_GOSSIP] });
+  const dial = () => settled(foreign.connect(a.id, a.boundAddresses(), ALPN_GOSSIP, { timeoutMs: HANG_LIMIT_MS }));
+  await dial();
+  await dial();
+  const release = a.hold(LARGE, "neighbor");
+  await clock.advance(120_000);
+  expect(a.sizes().connections).toBe(2);
+  release();
+  await clock.advance(61_000);
+  expect(a.sizes().connections).toBe(0);
+});
+
 test("the number of connections per peer is limited", async () => {
   const network = new MemoryNetwork({ clock: new SteadyClock() });
   const a = createMemoryTransport(network, { id: SMALL, hello: helloOf(1) });

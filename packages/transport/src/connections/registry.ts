@@ -15,7 +15,7 @@
  * - Otherwise the newer connection stays, and the older one is drained and closed as `superseded`.
  *
  * The two ends may measure the 2 s differently. For connections dialled from opposite ends within 4 s, only the smaller id therefore closes.
- * On `/iroh-gossip/1` we send on the newest connection and read all of them until they are idle.
+ * On `/iroh-gossip/1` we send on the newest connection and read all of them until they are idle. A hold keeps them all.
  */
 import type { Clock, TimerHandle } from "../clock.js";
 import { LINKED_MESH_SHARES, type TransportLimits } from "../limits.js";
@@ -29,6 +29,11 @@ interface PeerEntry {
 
 /** `news`: the peer had no connection, or it has restarted (new boot nonce). */
 export type AddOutcome = "news" | "further" | "refused";
+
+/** Whether a hold of its peer applies to the connection. iroh-gossip drops a neighbour if the one ends on which it would send, which can be any. */
+function isInUse(connection: PeerConnection, current: PeerConnection): boolean {
+  return connection === current || current.alpn !== ALPN_MESHWORK;
+}
 
 export class Registry {
   readonly #ownId: string;
@@ -232,7 +237,7 @@ export class Registry {
     const held = this.#heldPeers;
     for (const [peerId, { current, connections }] of this.#entries) {
       for (const connection of connections) {
-        if (connection === current && held.has(peerId)) continue;
+        if (held.has(peerId) && isInUse(connection, current)) continue;
         inMs = Math.min(inMs, this.#idleLimitMs(connection) - connection.idleSinceMs());
       }
     }
@@ -244,7 +249,7 @@ export class Registry {
     const held = this.#heldPeers;
     for (const [peerId, { current, connections }] of [...this.#entries]) {
       for (const connection of [...connections]) {
-        const isKept = connection.draining || connection.closing || (connection === current && held.has(peerId));
+        const isKept = connection.draining || connection.closing || (held.has(peerId) && isInUse(connection, current));
         if (!isKept && connection.idleSinceMs() >= this.#idleLimitMs(connection)) connection.close(CloseCode.idle);
       }
     }
