@@ -117,7 +117,7 @@ export class ByteStream extends Duplex {
   }
 
   async #readAll(): Promise<void> {
-    // Whoever makes this stream has its turn before the frames that are already here.
+    // The constructor returns before the first frame is handled, so that its caller can add listeners.
     await undefined;
     try {
       await this.#options.recv.each((frame) => this.#onFrame(frame));
