@@ -119,7 +119,7 @@ export interface FramedReader {
   each(onFrame: OnFrame): Promise<void>;
   /** From now on, `next` returns long frames in the pieces in which they arrive. */
   takePieces(): void;
-  /** As of `LinkRecvStream`. */
+  /** See `LinkRecvStream.wakeOnlyFor`. */
   wakeOnlyFor(mark: number | undefined): void;
   stop(code: number): void;
 }

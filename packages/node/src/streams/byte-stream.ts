@@ -143,7 +143,7 @@ export class ByteStream extends Duplex {
     return new Promise<void>((resolve) => (this.#wanted = resolve));
   }
 
-  /** As of `LinkRecvStream`. */
+  /** See `LinkRecvStream.wakeOnlyFor`. */
   wakeOnlyFor(mark: number | undefined): void {
     this.#options.recv.wakeOnlyFor(mark);
   }

@@ -30,7 +30,7 @@ interface PeerEntry {
 /** `news`: the peer had no connection, or it has restarted (new boot nonce). */
 export type AddOutcome = "news" | "further" | "refused";
 
-/** Whether a hold of its peer applies to the connection. iroh-gossip drops a neighbour if the one ends on which it would send, which can be any. */
+/** Whether a hold of its peer applies to the connection. A peer that runs iroh-gossip may send on any of its connections, so all of them stay. */
 function isInUse(connection: PeerConnection, current: PeerConnection): boolean {
   return connection === current || current.alpn !== ALPN_MESHWORK;
 }
