@@ -5,7 +5,8 @@
  * - A regular check: every two minutes, each node examines a member that has lost at least half of its declared neighbours. The others
  *   may have dropped their links since, so perhaps nobody watches it. Without such a member, the node sometimes examines a random one.
  * - In the minute after a death, such members are examined every ten seconds, by three nodes on average. Perhaps the network has split, and most of the mesh
- *   is on the other side. Those that are here have chosen new neighbours by then, and published them.
+ *   is on the other side. Those that are here have chosen new neighbours by then, and published them. A node that the member's record names as a
+ *   neighbour always takes part, because the other nodes rely on it to watch that member.
  * - This node has lost all neighbours. Perhaps everybody has left, and it missed their goodbyes. It examines the others, eight each second.
  * - A suspect answers for which there was no witness for 5 s. This node was cut off, or the whole mesh has restarted. It examines the others, because it may
  *   have missed their goodbyes.
@@ -173,14 +174,16 @@ export class Examinations {
     const { members, random, neighbors, role } = this.#options;
     if (this.#isAlone) return members.sample(CHECKED_ALONE, random, (id) => !this.#open.has(id));
     if (role === "observer") return [];
-    const isMember = (id: string) => members.versionOf(id) !== undefined;
+    // A record may still name this node after their link has ended. This node then knows that it does not watch.
+    const mayWatch = (id: string) => id !== members.self && members.versionOf(id) !== undefined;
     const isUnwatched = (id: string) => {
       const declared = members.neighborsOf(id);
-      return declared.length > 0 && !neighbors.has(id) && 2 * declared.filter(isMember).length <= declared.length;
+      return declared.length > 0 && !neighbors.has(id) && 2 * declared.filter(mayWatch).length <= declared.length;
     };
     if (isAfterDeath) {
-      const isChosen = () => random() * members.size < CHECKERS_AFTER_DEATH;
-      return members.sample(MAX_EXAMINATIONS, random, (id) => isUnwatched(id) && isChosen());
+      const isChosen = (id: string) =>
+        members.neighborsOf(id).includes(members.self) || random() * members.size < CHECKERS_AFTER_DEATH;
+      return members.sample(MAX_EXAMINATIONS, random, (id) => isUnwatched(id) && isChosen(id));
     }
     const unwatched = members.sample(1, random, isUnwatched);
     if (unwatched.length > 0 || random() > ANY_MEMBER_SHARE) return unwatched;

@@ -18,3 +18,24 @@ test.each([1, 2, 3, 4, 5, 6])(
     expect(listed).toEqual(cluster.running().map(({ index }) => (index < CUT_OFF ? CUT_OFF : NODES - CUT_OFF)));
   },
 );
+
+/**
+ * A newcomer's first record names only its seed as a neighbour. The seed soon gives that place to the next newcomer,
+ * and the record is outdated for up to 45 s.
+ */
+test.each([1, 2, 3, 4, 5, 6, 7, 8])(
+  "a seed and two nodes that are cut off also drop the nodes that have just joined (seed %i)",
+  (seed) => {
+    const cluster = new Cluster({ seed, profile: QUIC, membership: { mesh: "mesh1" } });
+    cluster.bootSequentially(9, 200);
+    cluster.world.runFor(20_000);
+    for (let newcomers = 0; newcomers < 5; newcomers++) {
+      cluster.boot(cluster.addHosts(1), [0]);
+      cluster.world.runFor(2_000);
+    }
+    cluster.network.paths.partition((host) => (host < CUT_OFF ? 0 : 1));
+    cluster.world.runFor(75_000);
+    const listed = cluster.running().map(({ membership }) => membership?.directory.size);
+    expect(listed.slice(0, CUT_OFF)).toEqual([CUT_OFF, CUT_OFF, CUT_OFF]);
+  },
+);
