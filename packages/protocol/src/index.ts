@@ -31,6 +31,7 @@ export * from "./membership/types.js";
 export * from "./name-resolution.js";
 export * from "./names.js";
 export * from "./peer/index.js";
+export * from "./promises.js";
 export * from "./quantities.js";
 export * from "./read-switch.js";
 export * from "./relay-url.js";

@@ -68,6 +68,8 @@ export class Cluster {
   readonly #disturbed = new Set<string>();
   /** Ids of nodes that a soak starts, stops or replaces beside the fault. Bounded by `MAX_CHANGING`; the oldest have been gone for long. */
   readonly #changing = new Set<string>();
+  /** The processes that this run is ending. Each stays here until the launcher no longer lists it. */
+  #endingPids: readonly number[] = [];
 
   /** Starts a temporary cluster. Resolves when all nodes know each other. */
   static async up({ lab, loopback, collector, meshes, types }: ClusterOptions): Promise<Cluster> {
@@ -214,6 +216,7 @@ export class Cluster {
 
   #leave(node: ClusterNode): void {
     node.leave();
+    this.#endingPids = [...this.#endingPids, node.pid];
     this.#known = this.#known.filter((other) => other !== node);
     this.#gone.push(node);
   }
@@ -338,8 +341,9 @@ export class Cluster {
     this.#hosts = (await this.#environment.lab?.hosts()) ?? {};
     for (const { name } of Object.values(this.#hosts)) this.#everyHost.add(name);
     const slots = new Set(this.#known.map(({ slot }) => slot));
+    this.#endingPids = this.#endingPids.filter((ending) => listed.some(({ pid }) => pid === ending));
     const fresh = listed
-      .filter(({ slot, state }) => !slots.has(slot) && state === "ready")
+      .filter(({ slot, state, pid = 0 }) => !slots.has(slot) && state === "ready" && !this.#endingPids.includes(pid))
       .map((process) => new ClusterNode(process, this.#processes, this.#directory, this.#hosts[process.slot]));
     await Promise.allSettled(fresh.map((node) => node.connect()));
     for (const node of fresh)

@@ -2,7 +2,7 @@
 import type { EventName } from "@meshwork/log";
 import type { MeshNode } from "@meshwork/node";
 import { keptTopicsOf } from "@meshwork/node/parts";
-import { MeshError } from "@meshwork/protocol";
+import { allSettled, MeshError } from "@meshwork/protocol";
 import { checkTopic } from "../access/permissions.js";
 import { ClientError } from "../errors.js";
 import { answer } from "../http/answer.js";
@@ -59,7 +59,7 @@ export function appendRoute(node: MeshNode, repeats: Repeats, appended: Appended
     while (progress.lines < lines.length) {
       const { lines: done } = progress;
       const portion = lines.slice(done, done + PORTION);
-      const outcomes = await Promise.allSettled(
+      const outcomes = await allSettled(
         portion.map((line, at) => append(wanted, line, areLines ? done + at + 1 : undefined)),
       );
       for (const [at, outcome] of outcomes.entries()) {

@@ -5,7 +5,7 @@
  * last addresses stay. The node's seed keeps the name.
  * Owner: the node. `stop` ends the look-ups.
  */
-import { isSocketAddress } from "@meshwork/protocol";
+import { allSettled, isSocketAddress } from "@meshwork/protocol";
 import { advertisedAddresses, MAX_ADDRESSES } from "./advertised-addresses.js";
 import { type LookUp, lookUpHost, lookUpSockets } from "./host-lookup.js";
 
@@ -53,9 +53,7 @@ export class OwnAddresses {
     if (names.length === 0) return;
     const refresh = async () => {
       const before = this.list().join();
-      await Promise.allSettled(
-        names.map(async (name) => this.#found.set(name, await lookUpSockets(name, this.#lookUp))),
-      );
+      await allSettled(names.map(async (name) => this.#found.set(name, await lookUpSockets(name, this.#lookUp))));
       if (this.#stopped) return;
       if (this.list().join() !== before) changed();
       this.#timer = setTimeout(refresh, LOOK_UP_INTERVAL_MS).unref();

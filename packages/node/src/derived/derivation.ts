@@ -9,14 +9,14 @@
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { encodePosition, MAX_EVENT_BYTES, positionToText } from "@meshwork/log";
-import { type EventSource, encodeEvent, MAX_EARLIER, MeshError } from "@meshwork/protocol";
+import { type EventSource, encodeEvent, isThenable, MAX_EARLIER, MeshError } from "@meshwork/protocol";
 import type { DeriveFunction, DeriveOptions } from "../api/kept-topic-types.js";
 import { checkedAppend, checkedLabels, eventBody } from "../kept-topics/arguments.js";
 import type { KeptTopics } from "../kept-topics/kept-topics.js";
 import type { ReadEvent } from "../kept-topics/topic-events.js";
 import { warn } from "../logging/warn.js";
 import { unlessAborted } from "../timers/unless-aborted.js";
-import { isThenable, textOf } from "../values/user-values.js";
+import { textOf } from "../values/user-values.js";
 import { Outbox } from "./outbox.js";
 import { findPlace, type Place, settlingEvent } from "./place.js";
 import { PlaceNotes } from "./place-notes.js";

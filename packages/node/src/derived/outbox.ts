@@ -4,7 +4,9 @@
  *
  * Owner: a Derivation. Bound: twice `MAX_EVENTS` or `MAX_BYTES`, and one more event.
  */
+
 import type { EventName } from "@meshwork/log";
+import { allSettled } from "@meshwork/protocol";
 
 const MAX_EVENTS = 1_000;
 const MAX_BYTES = 512 * 1024;
@@ -44,7 +46,7 @@ export class Outbox {
       this.#waiting = [];
       this.#waitingBytes = 0;
       this.#hasRoom();
-      const results = await Promise.allSettled(group.map((event) => this.#store(event)));
+      const results = await allSettled(group.map((event) => this.#store(event)));
       const failed = results.find((result) => result.status === "rejected");
       const last = results.at(-1);
       if (failed !== undefined) {

@@ -6,7 +6,7 @@
  * Owner: NodeNetwork. Bounds: `MAX_LOOK_UPS` at a time, `MAX_MISSES`, and one timer besides those of the discoveries. Ends with `stop`.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { setNewest } from "@meshwork/protocol";
+import { allSettled, setNewest } from "@meshwork/protocol";
 import { isLoopback } from "../addresses/advertised-addresses.js";
 import { type DiscoverySetting, staysOnMachine } from "../config/discovery-settings.js";
 import { isLocalNode } from "../config/network-options.js";
@@ -107,7 +107,7 @@ export class NodeDiscovery {
     clearInterval(this.#timer);
     this.#stopping.abort();
     for (const { publisher } of this.#running) publisher.stop();
-    const closed = Promise.allSettled(this.#running.map(({ discovery }) => discovery.close()));
+    const closed = allSettled(this.#running.map(({ discovery }) => discovery.close()));
     await Promise.race([closed, sleep(DISCOVERY_CLOSE_MS, undefined, { ref: false })]);
   }
 

@@ -12,7 +12,7 @@
  * - `lock` names the running owner (directory-lock.ts). With two processes under one identity, peers would reach either of them.
  */
 import { access } from "node:fs/promises";
-import { MeshError } from "@meshwork/protocol";
+import { allSettled, MeshError } from "@meshwork/protocol";
 import { warn } from "../logging/warn.js";
 import { takeLock } from "./directory-lock.js";
 import { makeDirectory } from "./make-directory.js";
@@ -48,7 +48,7 @@ export function loadIdentity(dataDir: string, keyFile?: string) {
     );
     const looking = setInterval(async () => {
       // Asynchronous, because a network file system may hang.
-      const found = await Promise.allSettled([access(path), access(lock.path)]);
+      const found = await allSettled([access(path), access(lock.path)]);
       const isMissing = found.some((look) => look.status === "rejected" && look.reason.code === "ENOENT");
       if (isMissing && !isReleased && !later.isPending && later.run())
         warnOfDisk(`files were missing in ${dataDir}`, "the node has written them again");

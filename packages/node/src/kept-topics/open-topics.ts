@@ -7,7 +7,7 @@ import { statfsSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
 import { Log, type LogOptions, NodeDisk } from "@meshwork/log";
-import { isTopicName, MeshError } from "@meshwork/protocol";
+import { allSettled, isTopicName, MeshError } from "@meshwork/protocol";
 import type { KeepLimits } from "../api/kept-topic-types.js";
 import { makeDirectory } from "../identity/make-directory.js";
 import { diskFiguresOf } from "../stats/disk-figures.js";
@@ -124,7 +124,7 @@ export class OpenTopics {
   /** Stores what was appended before. */
   async close(): Promise<void> {
     this.#isClosed = true;
-    await Promise.allSettled([...this.#topics.keys()].map((key) => this.#close(key)));
+    await allSettled([...this.#topics.keys()].map((key) => this.#close(key)));
   }
 }
 

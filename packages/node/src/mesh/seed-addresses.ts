@@ -6,7 +6,7 @@
  *
  * Owner: the node. There are at most MAX_SEEDS entries, and they stay until the node closes.
  */
-import { MeshError, parseHostAddress, type Seed } from "@meshwork/protocol";
+import { allSettled, MeshError, parseHostAddress, type Seed } from "@meshwork/protocol";
 import type { ConnectOptions, PeerInfo, Transport } from "@meshwork/transport";
 import { type LookUp, lookUpHost, lookUpSockets } from "../addresses/host-lookup.js";
 import { sample } from "../values/sample.js";
@@ -83,7 +83,7 @@ export class SeedAddresses {
     const transport = this.#transport;
     const names = [...(this.#names.get(id) ?? [])];
     if (names.length === 0 || transport.isConnected(id)) return undefined;
-    const found = await Promise.allSettled(names.map((name) => lookUpSockets(name, this.#lookUp)));
+    const found = await allSettled(names.map((name) => lookUpSockets(name, this.#lookUp)));
     const named = found.flatMap((result) => (result.status === "fulfilled" ? result.value : []));
     // Another node may have the fixed address now.
     const addresses = [...new Set([...named, ...(this.#fixed.get(id) ?? [])])];

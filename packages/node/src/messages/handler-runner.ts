@@ -4,6 +4,7 @@
  */
 import {
   type Hello,
+  isThenable,
   MAX_BODY_BYTES,
   MeshError,
   nodeName,
@@ -21,7 +22,7 @@ import { BusyTime } from "../telemetry/busy-time.js";
 import { NotOffered, notOffered } from "../values/not-offered.js";
 import { inOwnScope } from "../values/own-scope.js";
 import { NOT_TOLD, tellsGuests } from "../values/told-to-guests.js";
-import { codeOf, describe, isThenable, readersOf, replyBytes, textOf } from "../values/user-values.js";
+import { codeOf, describe, readersOf, replyBytes, textOf } from "../values/user-values.js";
 import type { Handlers } from "./handlers.js";
 import { HELD_FROM_MS } from "./request-client.js";
 import type { HandlerRun } from "./running-handlers.js";

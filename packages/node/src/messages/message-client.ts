@@ -2,9 +2,9 @@
  * Sends one-way messages. All messages to a peer share one long-lived stream, so they arrive in order.
  * Owner: the node. A stream is forgotten when its peer is lost, or when a message finds it ended.
  */
+import { isThenable } from "@meshwork/protocol";
 import { type FramedWriter, StreamTag, type Transport } from "@meshwork/transport";
 import { type Deadline, within } from "../timers/shared-timer.js";
-import { isThenable } from "../values/user-values.js";
 
 export class MessageClient {
   readonly #transport: Transport;

@@ -10,11 +10,10 @@
  * Owner: the node, which ends all runs with `drain`.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
-import { MeshError } from "@meshwork/protocol";
+import { isThenable, MeshError } from "@meshwork/protocol";
 import { type Linked, LinkedList } from "../limits/linked-list.js";
 import { type PlaceHolder, Places } from "../limits/places.js";
 import { type Limit, SharedTimer } from "../timers/shared-timer.js";
-import { isThenable } from "../values/user-values.js";
 import { LONG_BODIES, SHARED_STREAM_MAX_BODY_BYTES } from "./long-bodies.js";
 
 export const HANDLER_PLACES = { perPeer: 1_024, total: 8_192 };

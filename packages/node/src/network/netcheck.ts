@@ -5,7 +5,7 @@
  * It connects as a guest with a key of its own. It therefore needs no pass, and a running node is not disturbed.
  */
 import { randomBytes } from "node:crypto";
-import { decodeRedeemAnswer, isSocketAddress, MeshError, type Seed } from "@meshwork/protocol";
+import { allSettled, decodeRedeemAnswer, isSocketAddress, MeshError, type Seed } from "@meshwork/protocol";
 import {
   askAsGuest,
   bindIrohEndpoint,
@@ -135,7 +135,7 @@ async function checkMember(
   addresses: readonly string[],
   own: readonly string[],
 ): Promise<{ readonly check: MemberCheck; readonly sockets: readonly string[] }> {
-  const found = await Promise.allSettled(addresses.map(socketsOf));
+  const found = await allSettled(addresses.map(socketsOf));
   const sockets = found.flatMap((each) => (each.status === "fulfilled" ? each.value : []));
   const isOnThisMachine = sockets.some((socket) => isLoopback(socket) || own.includes(ipOf(socket)));
   const failed = found.find((each) => each.status === "rejected");

@@ -5,7 +5,7 @@
  * `close()` ends the node. It leaves the mesh, drains its handlers, closes its connections and flushes telemetry. Each step has a time limit.
  */
 import type { Duplex } from "node:stream";
-import { type DirectoryEntry, MeshError, parseSeedList } from "@meshwork/protocol";
+import { allSettled, type DirectoryEntry, MeshError, parseSeedList } from "@meshwork/protocol";
 import { ATTR, SPAN } from "@meshwork/telemetry";
 import { StreamTag, type TransportEvent } from "@meshwork/transport";
 import type { NodeProfile } from "../api/profile-types.js";
@@ -447,7 +447,7 @@ export class NodeRuntime implements MeshNode {
 
   async #close(reason: string, drainMs: number): Promise<void> {
     const { telemetry, transport, identity, spool } = this.#parts;
-    const attachedClosed = Promise.allSettled(this.#attached.map((part) => part.close()));
+    const attachedClosed = allSettled(this.#attached.map((part) => part.close()));
     if (spool.isUsed) await telemetry.flush(MESH_FLUSH_MS);
     await telemetry.withSpan(SPAN.nodeStopping, { attributes: { [ATTR.reason]: reason } }, async () => {
       clearInterval(this.#loadTimer);

@@ -1,3 +1,4 @@
+import { allSettled } from "@meshwork/protocol";
 import { restoreDefaultSignals, stopSignals } from "@meshwork/telemetry/process";
 import type { MeshNode, NodeOptions } from "../api/types.js";
 import { type BootHooks, bootNode } from "./boot.js";
@@ -58,7 +59,7 @@ function handleSignals(): () => void {
   const onSignal = async (signal: NodeJS.Signals) => {
     if (signalled) process.exit(1);
     signalled = true;
-    const closed = await Promise.allSettled([...stoppable].map((node) => node.close(signal)));
+    const closed = await allSettled([...stoppable].map((node) => node.close(signal)));
     process.exit(closed.every(({ status }) => status === "fulfilled") ? 0 : 1);
   };
   const signals = stopSignals();

@@ -11,6 +11,7 @@ import {
   encodeReply,
   encodeRequest,
   isReservedOperation,
+  isThenable,
   MeshError,
   type RequestFrame,
 } from "@meshwork/protocol";
@@ -28,7 +29,7 @@ import { asMeshError } from "../messages/request-client.js";
 import { deadlineOf, within } from "../timers/shared-timer.js";
 import type { CallLimits } from "../values/arguments.js";
 import { codeOfReply, notOffered } from "../values/not-offered.js";
-import { asError, isThenable, readersOf } from "../values/user-values.js";
+import { asError, readersOf } from "../values/user-values.js";
 import { BUFFER_BYTES, ByteStream, isRefusal } from "./byte-stream.js";
 import { OpenStreams } from "./open-streams.js";
 

@@ -2,7 +2,7 @@
  * Requests and one-way messages to whatever a program names. `Finder` turns the target into a node, and `Calls` calls it. If a node of a selection fails,
  * the next one gets the request.
  */
-import { type DirectoryEntry, isNodeId, parseName, toName } from "@meshwork/protocol";
+import { type DirectoryEntry, isNodeId, isThenable, parseName, toName } from "@meshwork/protocol";
 import { ATTR } from "@meshwork/telemetry";
 import type { Transport } from "@meshwork/transport";
 import { SpanKind } from "@opentelemetry/api";
@@ -55,7 +55,7 @@ export class Requests {
     const find = (call: Call) => {
       const found = this.#finder.find(target, call);
       // Without a further promise for each request, which takes a part of its time.
-      return found instanceof Promise ? found.then((node) => work(node, call)) : work(found, call);
+      return isThenable(found) ? found.then((node) => work(node, call)) : work(found, call);
     };
     return this.#calls.traced(kind, operation, body, options, find, () => {
       checkTarget(target);

@@ -4,10 +4,10 @@
  *
  * Owner: Topics. It ends with `close`. Bound: 1,024 waiting messages.
  */
+import { isThenable } from "@meshwork/protocol";
 import { type Context, context } from "@opentelemetry/api";
 import type { Subscription, TopicListener, TopicMessage } from "../api/topic-types.js";
 import { inOwnScope } from "../values/own-scope.js";
-import { isThenable } from "../values/user-values.js";
 
 const MAX_WAITING = 1_024;
 

@@ -4,7 +4,7 @@
  */
 import { Stream } from "node:stream";
 import { inspect, types } from "node:util";
-import { MeshError } from "@meshwork/protocol";
+import { isThenable, MeshError } from "@meshwork/protocol";
 import type { OutgoingReply } from "../api/types.js";
 
 const MAX_SHOWN_CHARS = 120;
@@ -66,14 +66,6 @@ function isErrorLike(thrown: unknown): thrown is Error {
   } catch {
     return false;
   }
-}
-
-/**
- * Whether something is a promise, of whatever kind. Not `instanceof Promise`: programs have promises of other libraries and realms, and may have
- * replaced the global class, which `async` functions ignore.
- */
-export function isThenable(value: unknown): value is PromiseLike<unknown> {
-  return typeof (value as PromiseLike<unknown> | null | undefined)?.then === "function";
 }
 
 /**

@@ -7,7 +7,7 @@
  *
  * Owner: the code that opened or accepted the stream. The writer ends by `finish`, `reset`, a failed write, or with its connection.
  */
-import { MeshError } from "@meshwork/protocol";
+import { isThenable, MeshError } from "@meshwork/protocol";
 import { Deferred } from "../clock.js";
 import { MAX_WRITE_BYTES } from "../link/bytes.js";
 import { LinkError, type LinkSendStream } from "../link/link.js";
@@ -70,7 +70,7 @@ export class StreamWriter implements FramedWriter {
   constructor(stream: LinkSendStream | Promise<LinkSendStream>, options: StreamWriterOptions) {
     this.#options = options;
     this.#prefix = options.prefix;
-    if (stream instanceof Promise) {
+    if (isThenable(stream)) {
       this.#writing = true;
       stream.then(
         (opened) => this.#opened(opened),

@@ -1,0 +1,22 @@
+/**
+ * Helpers that work with every kind of promise. A program may replace the global `Promise`, as zone.js and Bluebird do,
+ * while `async` functions still return the built-in one. The linter forbids the two constructs that then go wrong.
+ */
+
+/** Replaces a test with `instanceof`, which misses the promises of other classes and realms. */
+export function isThenable(value: unknown): value is PromiseLike<unknown> {
+  return typeof (value as PromiseLike<unknown> | null | undefined)?.then === "function";
+}
+
+/** Replaces `Promise.allSettled`, whose results have no `status`, `value` and `reason` fields in Bluebird. */
+export function allSettled<T>(work: readonly (T | PromiseLike<T>)[]): Promise<PromiseSettledResult<T>[]> {
+  return Promise.all(work.map(settled));
+}
+
+async function settled<T>(work: T | PromiseLike<T>): Promise<PromiseSettledResult<T>> {
+  try {
+    return { status: "fulfilled", value: await work };
+  } catch (reason) {
+    return { status: "rejected", reason };
+  }
+}
