@@ -52,6 +52,16 @@ describe("Dials", () => {
     expect(dials.length).toBeGreaterThan(10);
   });
 
+  test("A node without neighbours dials each member that has left before it dials one again", () => {
+    const { healing, dials, runTo, changed } = make();
+    healing.seed(target(1));
+    for (const number of [1, 2, 3]) healing.left(target(number));
+    changed();
+    runTo(10 * MINUTE_MS);
+    const turns = Array.from({ length: 20 }, (_, turn) => dials.slice(3 * turn, 3 * turn + 3).map(({ id }) => id));
+    expect(turns.filter((ids) => new Set(ids).size !== 3)).toEqual([]);
+  });
+
   test("All nodes together dial about as often in a large mesh as in a small one", () => {
     const perMinute = (live: number) => {
       const { healing, dials, runTo, changed } = make({ live, hasNeighbors: true });

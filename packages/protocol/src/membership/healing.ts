@@ -4,6 +4,7 @@
  * 1. A node dials members that it lost as dead or expired, and its seeds: every 5 s without neighbours, otherwise so that all nodes together
  *    dial three in 5 s. Every second dial goes to a member that was lost with the latest ones, because after many deaths a part that
  *    was cut off is only a few of all the lost. Without neighbours, it also dials members that have left: if all did, they may be back.
+ *    A node without neighbours takes its targets in turn, because a random choice could miss the only live target for minutes.
  * 2. A lost member that answers becomes a protected neighbour, and the two sync.
  * 3. If that brought news of more than the member itself, the node broadcasts a merged digest. Every node that hears it syncs with a neighbour
  *    within 3 s. Those that the digest lists as dead publish their records again.
@@ -56,6 +57,8 @@ export class Healing {
   readonly #seeds = new Map<string, HealingTarget>();
   /** Lost members that have answered. Their first sync decides whether there is something to announce. */
   readonly #found = new BoundedSet(MAX_SEEDS);
+  /** The targets that this node has dialled in the current turn without neighbours. A new turn empties the set. */
+  readonly #dialledAlone = new BoundedSet(MAX_LOST + MAX_LEFT + MAX_SEEDS);
   #dialling: { readonly id: string; readonly atMs: number } | undefined;
   nextAtMs = Number.POSITIVE_INFINITY;
   #announcedAtMs = Number.NEGATIVE_INFINITY;
@@ -167,9 +170,20 @@ export class Healing {
     const isForLatest = latest.length > 0 && this.#random() < 0.5;
     const seeds = [...this.#seeds.values()].filter(({ id }) => !isMember(id));
     const left = hasNeighbors ? [] : this.#left.values();
-    const targets = isForLatest
-      ? latest.map(({ target }) => target)
-      : [...lost.map(({ target }) => target), ...left, ...seeds];
+    if (isForLatest) return this.#anyOf(latest.map(({ target }) => target));
+    const targets = [...lost.map(({ target }) => target), ...left, ...seeds];
+    return hasNeighbors ? this.#anyOf(targets) : this.#nextOf(targets);
+  }
+
+  #anyOf(targets: readonly HealingTarget[]): HealingTarget | undefined {
     return targets[Math.floor(this.#random() * targets.length)];
+  }
+
+  /** Chooses each target once, in random order, before it chooses any of them again. */
+  #nextOf(targets: readonly HealingTarget[]): HealingTarget | undefined {
+    if (targets.every(({ id }) => this.#dialledAlone.has(id))) this.#dialledAlone.clear();
+    const target = this.#anyOf(targets.filter(({ id }) => !this.#dialledAlone.has(id)));
+    if (target !== undefined) this.#dialledAlone.add(target.id);
+    return target;
   }
 }
