@@ -39,6 +39,29 @@ test("a program ends after close(), even if handlers hang and calls and loops ar
   expect([end, output]).toEqual([0, "MESH_E_UNREACHABLE 0\n"]);
 });
 
+test("a reader that a program abandons causes no error or warning when it is collected", async () => {
+  const { end, output } = await run(`
+    const { startNode } = await import(library);
+    const { setTimeout: sleep } = await import("node:timers/promises");
+    (await import("node:v8")).setFlagsFromString("--expose-gc");
+    const gc = (await import("node:vm")).runInNewContext("gc");
+    process.on("warning", ({ message }) => console.log(message));
+    let isCollected = false;
+    const registry = new FinalizationRegistry(() => (isCollected = true));
+    await (async () => {
+      const node = await startNode({ mesh: "m", type: "a", dataDir: dir, keep: ["sales"] });
+      await node.append("sales", "tea");
+      const reader = node.read("sales");
+      registry.register(reader, undefined);
+      await reader.next();
+      await node.close();
+    })();
+    while (!isCollected) await sleep(10, gc());
+    await sleep(10, gc());
+  `);
+  expect([end, output]).toEqual([0, ""]);
+});
+
 test("a signal ends a program that appends in a loop when its node has closed, and not with an error", async () => {
   const { end, output } = await run(`
     const { startNode, stopOnSignals } = await import(library);

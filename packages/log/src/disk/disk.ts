@@ -106,11 +106,19 @@ async function ifPossible(sync: () => Promise<void>): Promise<void> {
 
 const isMissing = (error: unknown): boolean => (error as NodeJS.ErrnoException).code === "ENOENT";
 
+/**
+ * A program can abandon a reader without ending it, and the reader's file is then never closed. Node 26 ends
+ * the process when it collects an open handle. This registry keeps each handle alive, and closes it after its file
+ * was collected.
+ */
+const abandonedFiles = new FinalizationRegistry<FileHandle>((handle) => void handle.close().catch(() => {}));
+
 class NodeFile implements DiskFile {
   readonly #handle: FileHandle;
 
   constructor(handle: FileHandle) {
     this.#handle = handle;
+    abandonedFiles.register(this, handle, this);
   }
 
   async size(): Promise<number> {
@@ -169,6 +177,7 @@ class NodeFile implements DiskFile {
   }
 
   close(): Promise<void> {
+    abandonedFiles.unregister(this);
     return this.#handle.close();
   }
 }
