@@ -70,6 +70,8 @@ export class ClientServer {
       this.#certificate === undefined
         ? createServer(settings, handle)
         : createTlsServer({ ...settings, ...this.#certificate.read() }, handle);
+    // Newer versions of Node ask this function, and serve other offers as plain requests. Older ones need `handleAsPlain`.
+    Object.assign(this.#server, { shouldUpgradeCallback: (request: IncomingMessage) => this.#isUpgrade(request) });
     this.#server.prependListener("connection", (socket: Socket) => {
       const name = endOf(socket);
       // It comes a second time if it offered another protocol.
@@ -126,9 +128,15 @@ export class ClientServer {
     }
   }
 
+  /** Whether the request asks for a WebSocket that this server has. */
+  #isUpgrade(request: IncomingMessage): boolean {
+    const path = this.#webSockets?.path;
+    return path !== undefined && isWebSocket(request) && request.url?.split("?", 1)[0] === path;
+  }
+
   #upgrade(request: IncomingMessage, socket: Socket, head: Buffer): void {
     const { path, serve } = this.#webSockets!;
-    if (!isWebSocket(request) || request.url?.split("?", 1)[0] !== path) {
+    if (!this.#isUpgrade(request)) {
       const event = this.#certificate === undefined ? "connection" : "secureConnection";
       handleAsPlain(this.#server, event, request, socket, head);
       return;

@@ -138,13 +138,14 @@ test("a stranger may send little before it has logged in", async () => {
   const socket = connect(listeners.port, "127.0.0.1");
   socket.on("error", () => {});
   socket.resume().write(Buffer.alloc(200_000));
-  await once(socket, "close");
+  // The hub may close with a reset, at which `once` would reject.
+  await new Promise((resolve) => socket.once("close", resolve));
   // Of a frame that never ends, the broker sees nothing.
   const webPage = webSocket();
   webPage.on("error", () => {});
   await once(webPage, "open");
   webPage.send(Buffer.alloc(200_000), { fin: false });
-  await once(webPage, "close");
+  await new Promise((resolve) => webPage.once("close", resolve));
 });
 
 test("a renewed certificate is used without a restart", async () => {

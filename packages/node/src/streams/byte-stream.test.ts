@@ -38,7 +38,7 @@ test("short chunks do not overtake those in the buffer, in either direction", as
   const taken: number[] = [];
   stream.takeShort = (chunk) => taken.push(chunk.length) > 0;
   for (const length of [1, 5_000, 2]) arrive(Buffer.alloc(length));
-  expect(stream.read()).toHaveLength(5_002);
+  expect(stream.read(5_002)).toHaveLength(5_002);
   arrive(Buffer.alloc(3));
   expect(taken).toEqual([1, 3]);
   expect(stream.receivedBytes).toBe(5_006);
