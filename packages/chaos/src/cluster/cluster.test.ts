@@ -80,6 +80,20 @@ test("a node that someone else froze is reported and leaves the cluster until it
   expect(cluster.disturbances()).toEqual([]);
 });
 
+test.each(["retire", "destroy"] as const)(
+  "a node that is still listed during %s is not taken for a new one",
+  async (end) => {
+    const slowly = () => new Promise<void>(() => {});
+    cluster = await Cluster.open(processes, { ...harmless, dismiss: slowly, destroy: slowly }, directory);
+    void cluster[end](cluster.nodes[0]!);
+    await cluster.look();
+    expect(cluster.nodes).toEqual([]);
+    listed = [];
+    await cluster.look();
+    expect(cluster.disturbances()).toEqual([]);
+  },
+);
+
 test("nodes that share a process, have none or still boot are ignored", async () => {
   const [own] = listed as [RunningProcess];
   listed = [
