@@ -2,11 +2,9 @@
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
 import { afterEach, expect, test } from "vitest";
-import { hasCommit, hostOfCommit } from "../kit/earlier-version.mjs";
+import { COMMITS_WITH_TOPICS, hasCommit, hostOfCommit } from "../kit/earlier-version.mjs";
 import { type HostedNode, Hosts } from "../kit/node-hosts.mjs";
 
-/** The first commit with topics that keep their events. */
-const COMMIT = "957e41d9";
 const topic = "sales";
 
 const hosts = new Hosts();
@@ -21,58 +19,61 @@ const storedAt = async (node: HostedNode) => {
   return figures.find((each) => each.topic === topic)?.events ?? 0;
 };
 
-test("earlier and new nodes keep, read and complete each other's events", async ({ skip }) => {
-  if (!hasCommit(COMMIT)) skip(`commit ${COMMIT} is missing`);
-  const programs = { old: await hostOfCommit(COMMIT), new: undefined };
-  const seeds: string[] = [];
-  const start = async (version: keyof typeof programs, options: Record<string, unknown>) => {
-    const host = await hosts.spawn({}, undefined, programs[version]);
-    const node = await host.startAndJoin({ mesh: "shop", seeds, ...options });
-    seeds.push(node.seed);
-    return node;
-  };
-  const keep = [topic];
-  const keepers = {
-    old: await start("old", { type: "archive", keep }),
-    new: await start("new", { type: "archive", keep }),
-  };
-  const writers = [await start("old", { type: "till" }), await start("new", { type: "till" })];
-  const texts: string[] = [];
-  const appendAll = async (name: string, copies: number) => {
-    for (const [index, writer] of writers.entries()) {
-      texts.push(`${name} ${index}`);
-      await append(writer, `${name} ${index}`, copies);
+test.for(COMMITS_WITH_TOPICS)(
+  "nodes of commit %s and new ones keep, read and complete each other's events",
+  async (commit, { skip }) => {
+    if (!hasCommit(commit)) skip(`commit ${commit} is missing`);
+    const programs = { old: await hostOfCommit(commit), new: undefined };
+    const seeds: string[] = [];
+    const start = async (version: keyof typeof programs, options: Record<string, unknown>) => {
+      const host = await hosts.spawn({}, undefined, programs[version]);
+      const node = await host.startAndJoin({ mesh: "shop", seeds, ...options });
+      seeds.push(node.seed);
+      return node;
+    };
+    const keep = [topic];
+    const keepers = {
+      old: await start("old", { type: "archive", keep }),
+      new: await start("new", { type: "archive", keep }),
+    };
+    const writers = [await start("old", { type: "till" }), await start("new", { type: "till" })];
+    const texts: string[] = [];
+    const appendAll = async (name: string, copies: number) => {
+      for (const [index, writer] of writers.entries()) {
+        texts.push(`${name} ${index}`);
+        await append(writer, `${name} ${index}`, copies);
+      }
+      texts.sort();
+    };
+
+    await appendAll("both keepers", 2);
+    for (const node of [...writers, keepers.old, keepers.new]) expect(await textsOf(node)).toEqual(texts);
+
+    // Each of them comes back without its disk, and gets everything from the other one.
+    for (const version of ["old", "new"] as const) {
+      const { dataDir } = keepers[version];
+      await keepers[version].host.kill();
+      await rm(join(dataDir, "topics"), { recursive: true });
+      await appendAll(`without the ${version} one`, 1);
+      keepers[version] = await start(version, { type: "archive", keep, dataDir });
+      await expect.poll(() => storedAt(keepers[version])).toBe(texts.length);
     }
-    texts.sort();
-  };
 
-  await appendAll("both keepers", 2);
-  for (const node of [...writers, keepers.old, keepers.new]) expect(await textsOf(node)).toEqual(texts);
-
-  // Each of them comes back without its disk, and gets everything from the other one.
-  for (const version of ["old", "new"] as const) {
-    const { dataDir } = keepers[version];
-    await keepers[version].host.kill();
-    await rm(join(dataDir, "topics"), { recursive: true });
-    await appendAll(`without the ${version} one`, 1);
-    keepers[version] = await start(version, { type: "archive", keep, dataDir });
-    await expect.poll(() => storedAt(keepers[version])).toBe(texts.length);
-  }
-
-  // Each of them passes on what only it has.
-  for (const [version, other] of [
-    ["old", "new"],
-    ["new", "old"],
-  ] as const) {
-    const { dataDir } = keepers[other];
-    await keepers[other].host.kill();
-    await appendAll(`only at the ${version} one`, 1);
-    for (const writer of writers) await writer.host.kill();
-    keepers[other] = await start(other, { type: "archive", keep, dataDir });
-    await keepers[version].close();
-    expect(await storedAt(keepers[other])).toBe(texts.length);
-    keepers[version] = await start(version, { type: "archive", keep, dataDir: keepers[version].dataDir });
-    writers.splice(0, 2, await start("old", { type: "till" }), await start("new", { type: "till" }));
-  }
-  for (const node of [...writers, keepers.old, keepers.new]) expect(await textsOf(node)).toEqual(texts);
-});
+    // Each of them passes on what only it has.
+    for (const [version, other] of [
+      ["old", "new"],
+      ["new", "old"],
+    ] as const) {
+      const { dataDir } = keepers[other];
+      await keepers[other].host.kill();
+      await appendAll(`only at the ${version} one`, 1);
+      for (const writer of writers) await writer.host.kill();
+      keepers[other] = await start(other, { type: "archive", keep, dataDir });
+      await keepers[version].close();
+      expect(await storedAt(keepers[other])).toBe(texts.length);
+      keepers[version] = await start(version, { type: "archive", keep, dataDir: keepers[version].dataDir });
+      writers.splice(0, 2, await start("old", { type: "till" }), await start("new", { type: "till" }));
+    }
+    for (const node of [...writers, keepers.old, keepers.new]) expect(await textsOf(node)).toEqual(texts);
+  },
+);

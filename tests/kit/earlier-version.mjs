@@ -9,8 +9,10 @@ import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 
 /** Later versions must work with these. */
-export const RELEASED_COMMITS = ["fc2857f", "748fcc80", "957e41d9"];
-/** The first of them, with which benchmarks compare. */
+export const RELEASED_COMMITS = ["fc2857f", "748fcc80", "957e41d9", "45e3e005"];
+/** The versions that have topics that keep their events. */
+export const COMMITS_WITH_TOPICS = RELEASED_COMMITS.slice(RELEASED_COMMITS.indexOf("957e41d9"));
+/** The first released version, with which benchmarks compare. */
 export const RELEASED_COMMIT = "fc2857f";
 
 const root = fileURLToPath(new URL("../..", import.meta.url));
