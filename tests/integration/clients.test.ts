@@ -1,7 +1,7 @@
 /** The programs of examples/clients in other languages, while they and their node are killed. */
 import { expect, test } from "vitest";
 import { HttpNode } from "../kit/http-node.mjs";
-import { eventually, sleep } from "../kit/wait.mjs";
+import { eventually } from "../kit/wait.mjs";
 import { curl, DeliveryProgram, deliveries, go, python, store } from "./client-programs.js";
 
 const ORDERS = 40;
@@ -29,10 +29,11 @@ test.for([python, go, curl])(
     }
     const count = async () => new Set((await deliveries(node.url, token)).delivered).size;
     await eventually("all orders are delivered", async () => (await count()) === ORDERS);
-    // Whatever would come twice is on its way now.
-    await sleep(1_500);
+    // The program works in order, so it has repeated whatever it repeats before it delivers one more order.
+    await eventually("the last order is stored", () => store(`${node.url}/topics/orders`, token, "last", "cake"));
+    await eventually("the last order is delivered", async () => (await count()) === ORDERS + 1);
     const { orders, delivered } = await deliveries(node.url, token);
-    expect(orders).toHaveLength(ORDERS);
+    expect(orders).toHaveLength(ORDERS + 1);
     expect(delivered).toEqual(orders);
     await program.kill();
   },

@@ -2,7 +2,7 @@
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { hasCommit, hostOfCommit, RELEASED_COMMITS } from "../kit/earlier-version.mjs";
 import { listEachOther } from "../kit/listing.mjs";
-import { cable, namespaceProblem } from "../kit/namespaces.js";
+import { cable, namespaceProblem } from "../kit/namespaces.mjs";
 import { type HostedNode, Hosts } from "../kit/node-hosts.mjs";
 import { sleep } from "../kit/wait.mjs";
 

@@ -19,7 +19,7 @@ export const NOTES: Readonly<Record<string, Notes>> = {
     before: ["git clone -q $CHECKOUT meshwork && cd meshwork"],
     skipped: [["the suite `test`", "npm test"]],
   },
-  "CONTRIBUTING.md": { skipped: [["all of CI", "npm test", ".ci/run"]] },
+  "CONTRIBUTING.md": { skipped: [["all of CI", "npm test", "npm test -- changed", ".ci/run"]] },
   "docs/tour.md": {
     skipped: [["runs in tests/integration/tour.test.ts", ...commandsOf("docs/tour.md").map(({ text }) => text)]],
   },
@@ -165,7 +165,15 @@ export const NOTES: Readonly<Record<string, Notes>> = {
   "docs/how-to/testing.md": {
     before: [...CLUSTER, ...CHECKOUT],
     skipped: [
-      ["these suites", "npm test", "npm test -- unit packages/node", ".ci/run", "npm run test:full"],
+      [
+        "these suites",
+        "npm test",
+        "npm test -- changed",
+        "npm test -- integration",
+        "npm test -- unit packages/node",
+        ".ci/run",
+        "npm run test:full",
+      ],
       ["the suite `fuzz`", "npm run fuzz -- all --seconds 10"],
     ],
   },

@@ -2,7 +2,7 @@
 import { afterAll, expect, test } from "vitest";
 import { listEachOther } from "../kit/listing.mjs";
 import { Hosts } from "../kit/node-hosts.mjs";
-import { eventually, sleep } from "../kit/wait.mjs";
+import { eventually } from "../kit/wait.mjs";
 
 const hosts = new Hosts();
 afterAll(() => hosts.stop());
@@ -15,11 +15,9 @@ test("after a member was examined, no stream between the others is left", async 
   await listEachOther([...nodes, frozen]);
   frozen.host.freeze();
   await listEachOther(nodes);
-  // Helpers answer up to a second after the question.
-  await sleep(1_500);
-  await eventually("all streams are closed", async () => {
-    const sizes = await Promise.all(nodes.map(async (node) => (await node.call("stats")).sizes.peerStreams));
-    return sizes.every((size) => size === 0);
+  await eventually("all helpers have answered, and all streams are closed", async () => {
+    const stats = await Promise.all(nodes.map((node) => node.call("stats")));
+    return stats.every(({ sizes }) => sizes.auditEntries + sizes.witnessTries + sizes.peerStreams === 0);
   });
   expect(nodes.some(({ changes }) => changes.some(({ kind }) => kind === "dead"))).toBe(true);
 });

@@ -1,7 +1,7 @@
 /** Splits a mesh across two hosts by pulling their cable. Each half must declare the other dead, and both must merge again by themselves. */
 import { afterEach, expect, test } from "vitest";
 import { listEachOther } from "../kit/listing.mjs";
-import { cable, namespaceProblem } from "../kit/namespaces.js";
+import { cable, namespaceProblem } from "../kit/namespaces.mjs";
 import { type HostedNode, Hosts } from "../kit/node-hosts.mjs";
 import { sleep } from "../kit/wait.mjs";
 import { ids } from "./hosted-mesh.js";

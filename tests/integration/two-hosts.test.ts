@@ -6,10 +6,10 @@ import { converged, upArgs } from "../kit/cluster.mjs";
 import { firstLine } from "../kit/joined-node.mjs";
 import { killOnExit, temporaryDirectory } from "../kit/leftovers.mjs";
 import { MESH_BIN } from "../kit/mesh-command.mjs";
-import { type Cable, cable, namespaceProblem } from "../kit/namespaces.js";
+import { cable, namespaceProblem } from "../kit/namespaces.mjs";
 import { eventually } from "../kit/wait.mjs";
 
-let line: Cable | undefined;
+let line: ReturnType<typeof cable> | undefined;
 afterEach(() => line?.remove());
 
 test("a node on another host joins by mesh seed and both directories list it", async ({ skip }) => {

@@ -5,7 +5,7 @@
 import { blake3 } from "hash-wasm";
 import { afterEach, expect, test } from "vitest";
 import { DOMAIN, type PkarrServer, startPkarrServer } from "../../packages/node/src/testing/pkarr-server.js";
-import { cable, ip, namespaceProblem } from "../kit/namespaces.js";
+import { cable, ip, namespaceProblem } from "../kit/namespaces.mjs";
 import { Hosts } from "../kit/node-hosts.mjs";
 import { eventually } from "../kit/wait.mjs";
 import { startPeer, stopAll, untilNeighbor } from "./peer-process.js";

@@ -15,6 +15,9 @@ const nowMs = () => Number(process.hrtime.bigint()) / 1e6;
 let resume = () => {};
 /** Bytes that `pour` has written. */
 let poured = 0;
+/** How many requests of `load` each worker has answered, by its name. */
+const answers = {};
+let loadEndsAtMs = 0;
 const CHUNK = Buffer.alloc(64 * 1024);
 
 /** @type {Record<string, (node: import("meshwork").MeshNode, input: any) => unknown>} */
@@ -97,19 +100,27 @@ export const MESSAGE_WORK = {
       return node.name;
     });
   },
-  /** Sends requests to any worker for a given time, eight at a time. Returns how many succeeded and the codes of all failures. */
-  async load(node, { forMs, retry }) {
-    const [failures, endMs] = [[], performance.now() + forMs];
+  /** Sends requests to any worker for `forMs` or until `endLoad`, eight at a time. Returns how many succeeded and the codes of all failures. */
+  async load(node, { forMs = Number.POSITIVE_INFINITY, retry }) {
+    const failures = [];
+    loadEndsAtMs = performance.now() + forMs;
     let done = 0;
     const sendAll = async () => {
-      while (performance.now() < endMs) {
+      while (performance.now() < loadEndsAtMs) {
         await node.request({ type: "worker" }, "work", "", { retry, timeoutMs: 30_000 }).then(
-          () => done++,
+          (reply) => {
+            done++;
+            answers[reply.text()] = (answers[reply.text()] ?? 0) + 1;
+          },
           (error) => failures.push(`${error.code} ${error.mayHaveRun ?? false}`),
         );
       }
     };
     await Promise.all(Array.from({ length: 8 }, sendAll));
     return { done, failures };
+  },
+  answers: () => answers,
+  endLoad() {
+    loadEndsAtMs = 0;
   },
 };

@@ -4,7 +4,7 @@ import { Authority } from "@meshwork/node";
 import { detectAbilities, Lab, type LabHost } from "meshwork/chaos";
 import { afterEach, expect, test } from "vitest";
 import { temporaryDirectory } from "../kit/leftovers.mjs";
-import { ip } from "../kit/namespaces.js";
+import { ip } from "../kit/namespaces.mjs";
 import { Hosts } from "../kit/node-hosts.mjs";
 
 const abilities = detectAbilities();

@@ -34,6 +34,7 @@ afterEach(() => harness.console.close());
 
 test("a node's row combines three sources, and unknown fields are null", async () => {
   const views = { mesh1: [broker.id] };
+  const reportedFromMs = performance.now();
   harness.node.statsById.set(gateway.id, statsOf(gateway, { activeViews: views }));
   const { nodes } = schemas.NodeList.parse(await harness.get<NodeList>("/api/nodes"));
   expect(nodes.map((node) => node.name).sort()).toEqual(
@@ -54,7 +55,7 @@ test("a node's row combines three sources, and unknown fields are null", async (
     process: { pid: 4242, supervised: false, state: null },
     frames: { message: { sent: 1_000, received: 1_000 } },
   });
-  expect(known.statsAgeMs).toBeLessThan(1_000);
+  expect(known.statsAgeMs).toBeLessThanOrEqual(Math.ceil(performance.now() - reportedFromMs));
   const unknown = nodes.find((node) => node.name === broker.name)!;
   expect(unknown).toMatchObject({
     statsAgeMs: null,

@@ -73,9 +73,10 @@ test("a node that has lost its disk, and one that takes over, go on where the to
     takeOver = resolve;
   });
   const alone = async () => {
-    if (++asked > 1) await isOver;
-    // The first one has lost its turn for good.
-    if (asked > 2) await new Promise(() => {});
+    const request = ++asked;
+    if (request > 1) await isOver;
+    // The first node asks again when it has lost its turn, and never gets another one.
+    if (request > 2) await new Promise(() => {});
     return turn.signal;
   };
   const open = (node: MeshNode) => {

@@ -194,6 +194,7 @@ test("a key that fails does not stop others, an event that expires while it wait
     { labels: () => ({ key: "berlin" }) },
   );
   await office.append("sales", "late", { key: "berlin", expiresMs: 1_500 });
+  const expiredAtMs = Date.now() + 1_500;
   for (let number = 0; number < 5; number++) await office.append("sales", `lima ${number}`, { key: "lima" });
   const ran: string[] = [];
   let isRepaired = false;
@@ -203,7 +204,7 @@ test("a key that fails does not stop others, an event that expires while it wait
   };
   const work = await office.work("sales", { group: "fraud" }, handler);
   await until(() => ran.includes("lima 4"));
-  await new Promise((resolve) => setTimeout(resolve, 1_500));
+  await until(() => Date.now() > expiredAtMs);
   isRepaired = true;
   await until(() => ran.includes("10999"));
   expect(ran).not.toContain("late");

@@ -210,9 +210,9 @@ test("events that break off or cannot be stored make no others of their mesh wai
   const full = async () => {
     throw new Error("the disk is full");
   };
-  const startedAtMs = performance.now();
+  // If the lost or the failed events counted against the rate, the test would hang for at least 40 minutes.
   await next;
-  for (let run = 0; run < 20; run++) await tenants.run("shop/@acme/x", 50, limits, full, signal).catch(() => {});
-  expect(performance.now() - startedAtMs).toBeLessThan(5_000);
+  for (let run = 0; run < 5_000; run++)
+    await expect(tenants.run("shop/@acme/x", 50, limits, full, signal)).rejects.toThrow("the disk is full");
   expect(stored).toHaveBeenCalledTimes(1);
 });

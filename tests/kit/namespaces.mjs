@@ -1,10 +1,13 @@
 /** Network namespaces that act as hosts, connected by cables that a test can pull. Needs Linux and root. */
 import { execFileSync } from "node:child_process";
 
-export const ip = (...args: string[]) => execFileSync("ip", args, { stdio: "pipe" });
+const ETHERNET_HEADER_BYTES = 14;
+
+/** @param {...string} args */
+export const ip = (...args) => execFileSync("ip", args, { stdio: "pipe" });
 
 /** Returns why this machine cannot use network namespaces, or undefined if it can. */
-export function namespaceProblem(): string | undefined {
+export function namespaceProblem() {
   if (process.platform !== "linux") return "network namespaces need Linux";
   if (process.getuid?.() !== 0) return "network namespaces need root";
   try {
@@ -15,20 +18,15 @@ export function namespaceProblem(): string | undefined {
   }
 }
 
-export interface Cable {
-  /** The namespaces at both ends. */
-  readonly names: readonly [string, string];
-  readonly addresses: readonly [string, string];
-  pull(): void;
-  plug(): void;
-  remove(): void;
-}
-
-/** Creates two namespaces and a cable between them. `subnet` looks like "10.97.0". `tag` has at most six letters. */
-export function cable(tag: string, subnet: string): Cable {
-  const names = [`${tag}a${process.pid}`, `${tag}b${process.pid}`] as const;
-  const addresses = [`${subnet}.1`, `${subnet}.2`] as const;
-  const device = (end: 0 | 1) => `${tag}${end}`;
+/**
+ * Creates two namespaces and a cable between them. The result has the names and the addresses of both ends.
+ * @param {string} tag A name of at most six letters.
+ * @param {string} subnet For example "10.97.0".
+ */
+export function cable(tag, subnet) {
+  const names = [`${tag}a${process.pid}`, `${tag}b${process.pid}`];
+  const addresses = [`${subnet}.1`, `${subnet}.2`];
+  const device = (end) => `${tag}${end}`;
   const remove = () => {
     for (const name of names) {
       try {
@@ -44,7 +42,7 @@ export function cable(tag: string, subnet: string): Cable {
       ip("-n", name, "link", "set", "lo", "up");
     }
     ip("link", "add", device(0), "netns", names[0], "type", "veth", "peer", "name", device(1), "netns", names[1]);
-    for (const end of [0, 1] as const) {
+    for (const end of [0, 1]) {
       ip("-n", names[end], "addr", "add", `${addresses[end]}/24`, "dev", device(end));
       ip("-n", names[end], "link", "set", device(end), "up");
     }
@@ -57,6 +55,14 @@ export function cable(tag: string, subnet: string): Cable {
     addresses,
     pull: () => void ip("-n", names[0], "link", "set", device(0), "down"),
     plug: () => void ip("-n", names[0], "link", "set", device(0), "up"),
+    /** Returns the packets that have passed in both directions, and their bytes with IP headers. */
+    traffic() {
+      const [{ stats64 }] = JSON.parse(
+        ip("-n", names[0], "-json", "-statistics", "link", "show", device(0)).toString(),
+      );
+      const packets = stats64.rx.packets + stats64.tx.packets;
+      return { packets, bytes: stats64.rx.bytes + stats64.tx.bytes - packets * ETHERNET_HEADER_BYTES };
+    },
     remove,
   };
 }

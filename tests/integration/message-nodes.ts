@@ -1,0 +1,50 @@
+/** What the tests of messages do with their nodes. */
+import { listEachOther } from "../kit/listing.mjs";
+import { GONE, type HostedNode, type Hosts } from "../kit/node-hosts.mjs";
+import { eventually } from "../kit/wait.mjs";
+
+export const TOPIC = "news";
+
+export async function startAll(hosts: Hosts, types: readonly string[]): Promise<HostedNode[]> {
+  const first = await hosts.node({ mesh: "mesh1", type: types[0]! });
+  const others = types.slice(1).map((type) => hosts.node({ mesh: "mesh1", type, seeds: [first.seed] }));
+  const nodes = [first, ...(await Promise.all(others))];
+  await listEachOther(nodes);
+  return nodes;
+}
+
+/** Subscribes `nodes`, and waits until each node in `all` knows all of them as subscribers. */
+export async function subscribeAll(nodes: readonly HostedNode[], all = nodes): Promise<void> {
+  for (const node of nodes) await node.call("subscribe", { topic: TOPIC });
+  await eventually("all know all subscribers", async () => {
+    const known = await Promise.all(all.map((node) => node.call("subscribers", { topic: TOPIC })));
+    return known.every((ids) => ids.length === all.length);
+  });
+}
+
+/** Publishes from this node until all these nodes got the same message. */
+export async function reaches(from: HostedNode, nodes: readonly HostedNode[], body: string): Promise<void> {
+  let count = 0;
+  await eventually(`${body} reaches all`, async () => {
+    await from.call("publishTo", { topic: TOPIC, body: `${body} ${count++}` });
+    const got: string[][] = await Promise.all(nodes.map((node) => node.call("messages", { topic: TOPIC })));
+    return got.every((texts) => texts.some((text) => text.startsWith(body)));
+  });
+}
+
+/**
+ * Lets the client send requests to any worker. When the victim has answered one, `fault` strikes it. The requests end
+ * when the client has dropped the victim and has got further answers. Resolves with the codes of all failures.
+ */
+export async function failuresUnderLoad(client: HostedNode, victim: HostedNode, fault: () => unknown, retry?: string) {
+  const loaded = client.call("load", { retry });
+  const answers = (): Promise<Record<string, number>> => client.call("answers");
+  await eventually("the victim answers", async () => (await answers())[victim.name]! > 0);
+  await fault();
+  await client.until("the victim is gone", ({ id, kind }) => id === victim.id && GONE.includes(kind));
+  const sum = async () => Object.values(await answers()).reduce((total, count) => total + count);
+  const before = await sum();
+  await eventually("the other worker answers", async () => (await sum()) > before + 10);
+  await client.call("endLoad");
+  return (await loaded).failures as string[];
+}
