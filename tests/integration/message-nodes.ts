@@ -13,12 +13,12 @@ export async function startAll(hosts: Hosts, types: readonly string[]): Promise<
   return nodes;
 }
 
-/** Subscribes `nodes`, and waits until each node in `all` knows all of them as subscribers. */
-export async function subscribeAll(nodes: readonly HostedNode[], all = nodes): Promise<void> {
+/** Subscribes the nodes, and waits until each of them knows all the subscribers. */
+export async function subscribeAll(nodes: readonly HostedNode[]): Promise<void> {
   for (const node of nodes) await node.call("subscribe", { topic: TOPIC });
   await eventually("all know all subscribers", async () => {
-    const known = await Promise.all(all.map((node) => node.call("subscribers", { topic: TOPIC })));
-    return known.every((ids) => ids.length === all.length);
+    const known = await Promise.all(nodes.map((node) => node.call("subscribers", { topic: TOPIC })));
+    return known.every((ids) => ids.length === nodes.length);
   });
 }
 
