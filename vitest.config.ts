@@ -1,4 +1,8 @@
+import { existsSync } from "node:fs";
 import { defineConfig } from "vitest/config";
+import { NATIVE_LIBRARY } from "./scripts/lib/native-library.mjs";
+import { SlowestFirst } from "./scripts/test/slowest-first.mjs";
+import { BUILT_PACKAGES, ownBuild } from "./tests/kit/built-packages.mjs";
 
 /**
  * Unit, property and in-process tests next to the code, plus tests across packages that may not import each other. Tests on real
@@ -10,19 +14,23 @@ const isFull = process.env.MESH_TEST_FULL === "1";
 const places = ["packages/*/src/**", "tests/{scripts,simulator}"];
 
 export default defineConfig({
+  plugins: [ownBuild],
   test: {
     include: places.map((place) => `${place}/*.test.ts`),
     exclude: isFull ? [] : ["**/*.full.test.ts"],
-    setupFiles: ["tests/kit/property-runs.ts"],
-    // `npm run test:native` repeats the tests of the transport on the native library.
-    env: { MESH_IROH_BINDING: process.env.MESH_IROH_BINDING ?? "npm" },
+    setupFiles: ["tests/kit/file-cost.ts", "tests/kit/equal-bytes.ts", "tests/kit/property-runs.ts"],
+    // Nodes use the native library where it exists. The suite `npm-package` repeats tests on iroh's npm package.
+    env: { MESH_IROH_BINDING: process.env.MESH_IROH_BINDING ?? (existsSync(NATIVE_LIBRARY) ? "native" : "npm") },
     testTimeout: isFull ? 1_200_000 : 120_000,
     hookTimeout: 120_000,
     // Tests do not judge speed. A wait fails only if something hangs.
     expect: { poll: { timeout: 110_000, interval: 10 } },
+    server: { deps: { external: [BUILT_PACKAGES] } },
+    sequence: { sequencer: SlowestFirst },
     pool: "forks",
-    maxWorkers: 2,
-    // Loading every module again for each of 260 files took longer than the tests themselves.
+    // The tests wait for timers and disks for most of their time, so two cores can serve four files.
+    maxWorkers: 4,
+    // Loading every module again for each file would take longer than the tests themselves.
     isolate: false,
   },
 });

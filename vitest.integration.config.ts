@@ -1,7 +1,9 @@
 import { defineConfig } from "vitest/config";
+import { SlowestFirst } from "./scripts/test/slowest-first.mjs";
+import { BUILT_PACKAGES } from "./tests/kit/built-packages.mjs";
 
 /**
- * Tests on real processes. They mostly wait, so two files run at a time. `MESH_TEST_FULL=1` runs the slow tests in
+ * Tests on real processes. They mostly wait, so three files run at a time. `MESH_TEST_FULL=1` runs the slow tests in
  * `NAME.full.test.ts` instead. No test judges speed (`npm run bench` does), so the timeouts only stop tests that hang.
  */
 const isFull = process.env.MESH_TEST_FULL === "1";
@@ -11,11 +13,13 @@ export default defineConfig({
     include: [`tests/integration/*${isFull ? ".full" : ""}.test.ts`],
     exclude: isFull ? [] : ["**/*.full.test.ts"],
     globalSetup: isFull ? [] : ["tests/integration/shared-cluster.ts"],
-    setupFiles: ["tests/kit/setup.ts"],
+    setupFiles: ["tests/kit/file-cost.ts", "tests/kit/setup.ts"],
     testTimeout: isFull ? 1_200_000 : 300_000,
     hookTimeout: 300_000,
     expect: { poll: { timeout: 110_000, interval: 50 } },
+    server: { deps: { external: [BUILT_PACKAGES] } },
+    sequence: { sequencer: SlowestFirst },
     pool: "forks",
-    maxWorkers: 2,
+    maxWorkers: 3,
   },
 });

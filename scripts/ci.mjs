@@ -1,27 +1,35 @@
 /**
  * The program behind `.ci/run`. It installs what the suites need, runs three of them at a time, and prints a table of
- * durations and the line "N passed, N failed". A skipped test counts as a failure here.
+ * durations and the line "N passed, N failed". A skipped test counts as a failure here. A suite that names its inputs is
+ * left out while they are the same as when it last passed on this machine; `--all` runs it anyway.
  *
  * This script must work without any installed dependency, because it also starts the bootstrap.
  */
+import { stampOf } from "./lib/passed-suites.mjs";
 import { excerpt, failuresIn, runSuite, tableOf } from "./lib/run-suite.mjs";
-import { CI_SUITES, FULL_SUITES, MIDDLE_NODE, NEWER_NODE } from "./lib/suites.mjs";
+import { CI_SUITES, FULL_SUITES, OTHER_NODES } from "./lib/suites.mjs";
 
 const say = (text) => process.stdout.write(`${text}\n`);
 const startedMs = performance.now();
 const results = [];
 
 async function run(suite) {
+  const { hasPassed, markPassed } = stampOf(suite);
+  if (hasPassed && !process.argv.includes("--all")) {
+    say(`${suite.name}: left out, because it has passed on this machine and its inputs are unchanged`);
+    return true;
+  }
   const result = await runSuite(suite);
   results.push(result);
   const { name, seconds, passed, failed, skipped } = result;
-  if (failed + skipped > 0) say(`\n${excerpt(result.log)}\n`);
+  if (failed + skipped === 0) markPassed();
+  else say(`\n${excerpt(result.log)}\n`);
   say(`${name}: ${passed} passed, ${failed} failed, ${skipped} skipped in ${seconds} s`);
   return failed === 0;
 }
 
 const ready = await Promise.all([
-  run({ name: "tools", command: [".ci/install", MIDDLE_NODE, NEWER_NODE] }),
+  run({ name: "tools", command: [".ci/install", ...OTHER_NODES] }),
   run({ name: "build", command: [process.execPath, "scripts/bootstrap.mjs", "prepare"] }),
 ]);
 if (ready.every(Boolean)) {

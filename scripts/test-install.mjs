@@ -25,7 +25,7 @@ import { compareExports } from "./lib/declared-values.mjs";
 import { NATIVE_LIBRARY } from "./lib/native-library.mjs";
 import { publishedManifest } from "./lib/published-manifest.mjs";
 import { parseReportFlags, Report } from "./lib/report.mjs";
-import { MIDDLE_NODE, NEWER_NODE, nodeBinary } from "./lib/suites.mjs";
+import { nodeBinary, OTHER_NODES } from "./lib/suites.mjs";
 
 const run = promisify(execFile);
 const root = resolve(import.meta.dirname, "..");
@@ -141,7 +141,7 @@ async function checkAll(name, directory) {
   await attempt(`${name}: commonjs.cjs on Node ${process.version}`, () =>
     run(process.execPath, ["commonjs.cjs"], { cwd: directory }),
   );
-  for (const version of [MIDDLE_NODE, NEWER_NODE].filter((each) => existsSync(nodeBinary(each)))) {
+  for (const version of OTHER_NODES.filter((each) => existsSync(nodeBinary(each)))) {
     for (const file of ["esm.mjs", "commonjs.cjs"])
       await attempt(`${name}: ${file} on Node v${version}`, () => run(nodeBinary(version), [file], { cwd: directory }));
   }

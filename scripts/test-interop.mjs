@@ -9,7 +9,6 @@ import { spawnSync } from "node:child_process";
 import { writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { BUILT_CRATES, buildCrate, CARGO_MISSING, findCargo } from "./lib/cargo.mjs";
-import { markInteropPassed } from "./lib/interop-stamp.mjs";
 import { parseReportFlags, Report } from "./lib/report.mjs";
 import { runVitest } from "./lib/vitest-run.mjs";
 
@@ -32,7 +31,6 @@ if (cargo === undefined) {
 } else {
   await test();
   process.exitCode = report.finish({ cargo });
-  if (process.exitCode === 0 && flags.rest.length === 0) markInteropPassed();
 }
 
 function build(command) {

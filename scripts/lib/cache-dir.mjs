@@ -1,4 +1,4 @@
-/** The cache that all checkouts share: tools for the suites, builds, and the stamp of the interop tests. */
+/** The cache that all checkouts share: tools for the suites, builds, and the stamps of suites that have passed. */
 import { homedir } from "node:os";
 import { join } from "node:path";
 

@@ -1,9 +1,10 @@
 /** Runs one suite as a separate process, writes its output to a file, and reads its result. */
 import { spawn } from "node:child_process";
-import { closeSync, existsSync, mkdirSync, openSync, readFileSync, writeSync } from "node:fs";
+import { closeSync, mkdirSync, openSync, readFileSync, writeSync } from "node:fs";
 import { setPriority } from "node:os";
 import { join } from "node:path";
 import { createInterface } from "node:readline";
+import { endedChildrenSeconds } from "./processor-time.mjs";
 
 /** No suite takes this long unless it hangs. */
 const HANG_LIMIT_MS = 60 * 60_000;
@@ -12,14 +13,7 @@ const MOST_FAILURES = 10;
 const LONGEST_FAILURE = 300;
 const SUMMARY = /^(\d+) passed, (\d+) failed(?:, (\d+) skipped)?$/;
 
-/** Processor time of all ended child processes and of those that they waited for. Linux only; elsewhere 0. */
-function endedChildrenSeconds() {
-  if (!existsSync("/proc/self/stat")) return 0;
-  const fields = readFileSync("/proc/self/stat", "utf8").split(") ").at(-1).split(" ");
-  // cutime and cstime, in hundredths of a second.
-  return (Number(fields[13]) + Number(fields[14])) / 100;
-}
-/** The part of it that belongs to suites that have ended. */
+/** The part of `endedChildrenSeconds` that belongs to suites that have ended. */
 let accountedSeconds = 0;
 
 /**

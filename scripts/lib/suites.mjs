@@ -3,23 +3,27 @@
  *
  * | suite of CI | tests | processor seconds |
  * | --- | --- | --- |
- * | `test` | single parts, and real nodes, clusters and commands | about 850 |
+ * | `test` | the unit tests, and one integration file for each capability | 480 |
+ * | `integration` | all other tests on real nodes, clusters and commands | 230 |
  * | `browser` | the console's page in Chromium | 200 |
- * | `install` | installation from a tarball and a git URL, on three versions of Node | 150 |
- * | `newer-node` | code that uses Node's own interfaces, on the newest Node | 80 |
+ * | `install` | installation from a tarball and a git URL, on four versions of Node | 150 |
+ * | `newer-node` | HTTP, MQTT and other code that uses Node's own interfaces, on the newest Node | 110 |
  * | `lab` | the network lab, one fault, nodes behind NATs | 60 |
  * | `lint`, `types`, `rules`, `knip`, `documents`, `packages` | format, types, imports, dead code, generated pages, package contents | 40 |
  * | `native` | the transport on the native library, and meshes with both | 40; 15 minutes if it must be built |
+ * | `npm-package` | the transport on iroh's npm package | 30 |
  * | `fuzz` | hostile requests, telemetry and frames, ten seconds each | 30 |
+ * | `interop` | live Rust peers | 15 minutes if they must be built |
  *
  * | other suite | tests | minutes on two cores |
  * | --- | --- | --- |
- * | `interop` | live Rust peers | 15 |
  * | `unit-full`, `integration-full`, `browser-full`, `lab-full` | the same with more seeds, cases and nodes, and a soak of stored events | 18, 11, over 20, 38 |
  * | `networks` | a mesh between networks | 8 |
  * | `manual` | all commands and programs of the manual, but those in `tests/integration/manual-notes.ts` | 15 |
  * | `native-check` | the delivered library comes from its sources | 15 |
- * | `newer-node-full`, `fuzz-full` | all unit tests on the newest Node; longer fuzzing | 4, 30 |
+ * | `newer-node-full` | all unit and integration tests on the newest Node | |
+ * | `npm-package-full` | all unit tests on iroh's npm package | |
+ * | `fuzz-full` | longer fuzzing | 30 |
  * | `tracing` | traces in a real Jaeger and OpenTelemetry Collector, built with Go | |
  * | `platforms` | two nodes with musl, on arm64 under qemu, and with glibc 2.28 | |
  * | `chaos`, `chaos-blind` | all faults, and the check that they fail if nodes notice nothing | 5 each |
@@ -27,15 +31,16 @@
  *
  * `.ci/run` runs CI_SUITES, three at a time. Tests on processes often wait, so that other suites can use the processor meanwhile. On two cores, it
  * takes at least half of the processor seconds, those of the build (25) included.
- * The interop suite belongs to CI until it has passed for the current sources. It compiles for minutes, so it runs beside the others.
+ * It leaves out `interop` and `install` while their inputs are unchanged. `interop` compiles for minutes, so it runs beside the others.
  */
 import { dirname, join } from "node:path";
+import { CAPABILITIES } from "../test/capabilities.mjs";
 import { CACHE_DIR } from "./cache-dir.mjs";
-import { interopHasPassed } from "./interop-stamp.mjs";
 
-export const NEWER_NODE = "24.21.0";
-/** The other versions of Node that the package is installed under. */
-export const MIDDLE_NODE = "22.24.0";
+/** The newest release of Node. */
+export const NEWER_NODE = "26.15.1";
+/** The package is installed under these supported versions, besides the one that runs the suites. */
+export const OTHER_NODES = ["22.24.0", "24.24.0", NEWER_NODE];
 const promtool = join(CACHE_DIR, "promtool", "usr", "bin", "promtool");
 /** Code that uses Node's own APIs directly, which a newer Node could break. */
 const NODE_PLACES = [
@@ -43,7 +48,12 @@ const NODE_PLACES = [
   "packages/telemetry/",
   "packages/log/",
   "packages/supervisor/",
+  "packages/clients/",
+  "packages/mqtt/",
   ...["streams", "profile", "stats", "identity", "network"].map((name) => `packages/node/src/${name}/`),
+  ...["client-groups", "library", "mqtt", "mqtt-clients", "replaced-promise"].map(
+    (name) => `tests/integration/${name}.test.ts`,
+  ),
 ];
 
 const node = (...args) => [process.execPath, ...args];
@@ -54,31 +64,70 @@ const FULL = { MESH_TEST_FULL: "1" };
 /** A version of Node that `.ci/install` has fetched. */
 export const nodeBinary = (version) => join(CACHE_DIR, `node-${version}`, "bin", "node");
 const NEWER = { PATH: `${dirname(nodeBinary(NEWER_NODE))}:${process.env.PATH}` };
+const ON_NPM_PACKAGE = { MESH_IROH_BINDING: "npm" };
 
-/** @typedef {{ name: string, command: string[], env?: Record<string, string>, niceness?: number, isBeside?: boolean }} Suite */
+/**
+ * @typedef {object} Suite
+ * @property {string} name
+ * @property {string[]} command
+ * @property {Record<string, string>} [env]
+ * @property {number} [niceness]
+ * @property {boolean} [isBeside] The suite starts at once, and takes none of the three slots.
+ * @property {readonly string[]} [inputs] The files on which its result depends, as pathspecs of git (passed-suites.mjs).
+ */
 
 /** For suites that mostly compute. They leave the processor to the tests on processes. */
 const COMPUTING = { niceness: 10 };
 /** `test` fills the processor for most of the time. The page's tests do one thing after the other, and would wait for it at each step. */
 const LONG = { niceness: 5 };
 
-/** @type {Suite} */
-const INTEROP = { name: "interop", command: npm("run", "test:interop"), isBeside: true };
-const hasInteropPassed = interopHasPassed();
+/** The wire formats, the code that talks with other implementations, and the tests themselves. */
+const INTEROP_INPUTS = [
+  "packages/protocol/src/wire",
+  "packages/protocol/src/gossip",
+  "packages/node/src/relay",
+  "packages/node/src/discovery",
+  "packages/transport/src/gossip",
+  "interop",
+  "tests/interop",
+];
+/** Everything that goes into the package, builds it, or installs it. */
+const INSTALL_INPUTS = [
+  "packages",
+  "examples",
+  "scripts",
+  "package.json",
+  "package-lock.json",
+  "tsconfig*.json",
+  ".npmrc",
+  ".gitignore",
+  ".gitattributes",
+  ":!*.test.ts",
+  ":!packages/simulator",
+  ":!scripts/test/",
+];
+const BEYOND_NPM_TEST = CAPABILITIES.flatMap(({ file }) => ["--exclude", file]);
 
 /**
  * In the order in which they start: the longest first, so that none of them runs alone at the end.
  * @type {Suite[]}
  */
 export const CI_SUITES = [
-  ...(hasInteropPassed ? [] : [INTEROP]),
+  { name: "interop", command: npm("run", "test:interop"), inputs: INTEROP_INPUTS, isBeside: true },
   { name: "test", command: npm("test"), env: { MESH_PROMTOOL: promtool }, ...LONG },
   { name: "browser", command: npm("run", "test:browser") },
-  { name: "install", command: npm("run", "test:install"), ...COMPUTING },
+  { name: "integration", command: node("scripts/test.mjs", "integration", ...BEYOND_NPM_TEST), ...LONG },
+  { name: "install", command: npm("run", "test:install"), inputs: INSTALL_INPUTS, ...COMPUTING },
   { name: "lab", command: npm("run", "test:lab") },
-  { name: "newer-node", command: ["node", "scripts/test.mjs", "unit", ...NODE_PLACES], env: NEWER, ...COMPUTING },
+  { name: "newer-node", command: ["node", "scripts/test.mjs", ...NODE_PLACES], env: NEWER, ...COMPUTING },
   { name: "fuzz", command: npm("run", "fuzz", "--", "all", "--seconds", "10") },
   { name: "native", command: npm("run", "test:native"), ...COMPUTING },
+  {
+    name: "npm-package",
+    command: node("scripts/test.mjs", "unit", "packages/transport/"),
+    env: ON_NPM_PACKAGE,
+    ...COMPUTING,
+  },
   { name: "types", command: npm("run", "types"), ...COMPUTING },
   { name: "rules", command: npm("run", "rules"), ...COMPUTING },
   { name: "knip", command: npm("run", "knip"), ...COMPUTING },
@@ -95,8 +144,8 @@ export const FULL_SUITES = [
   { name: "browser-full", command: node("scripts/test-browser.mjs"), env: FULL },
   { name: "lab-full", command: node("scripts/test-lab.mjs", "--exclude", "tests/lab/networks.*"), env: FULL },
   { name: "networks", command: node("scripts/test-lab.mjs", "tests/lab/networks"), env: FULL },
-  { name: "newer-node-full", command: ["node", "scripts/test.mjs", "unit"], env: NEWER },
-  ...(hasInteropPassed ? [INTEROP] : []),
+  { name: "newer-node-full", command: ["node", "scripts/test.mjs", "unit", "integration"], env: NEWER },
+  { name: "npm-package-full", command: node("scripts/test.mjs", "unit"), env: ON_NPM_PACKAGE },
   { name: "native-check", command: npm("run", "native", "--", "--check"), ...COMPUTING },
   { name: "fuzz-full", command: npm("run", "fuzz", "--", "all", "--seconds", "600") },
   { name: "tracing", command: node("scripts/test-tracing.mjs") },

@@ -9,6 +9,7 @@ import { createInterface } from "node:readline";
  * `results`: the name of the file for vitest's results.
  * `unexplained`: the reason to report for a skipped test that gives none.
  * `prefix`: printed before each line, for suites that run at the same time.
+ * Resolves with the cost of each file, if the configuration measures it (tests/kit/file-cost.ts).
  */
 export async function runVitest(
   report,
@@ -22,9 +23,9 @@ export async function runVitest(
     prefix = "",
   },
 ) {
-  const resultsFile = resolve("out", report.command, `${resultsName}.json`);
+  // CI runs several suites of one command at the same time.
+  const resultsFile = resolve("out", report.command, `${resultsName}-${process.pid}.json`);
   mkdirSync(dirname(resultsFile), { recursive: true });
-  rmSync(resultsFile, { force: true });
   const reporters = ["--reporter=default", "--reporter=./scripts/lib/vitest-reporter.mjs"];
   const command = [
     join("node_modules", "vitest", "vitest.mjs"),
@@ -38,16 +39,17 @@ export async function runVitest(
   // The runner's own output goes to standard error, because standard output belongs to the summary.
   const child = spawn(process.execPath, command, {
     stdio: ["ignore", "pipe", "pipe"],
-    env: { ...process.env, ...env, MESH_VITEST_RESULTS: resultsFile, NO_COLOR: process.env.NO_COLOR ?? "1" },
+    env: { ...environmentOfTests(), ...env, MESH_VITEST_RESULTS: resultsFile, NO_COLOR: process.env.NO_COLOR ?? "1" },
   });
   for (const stream of [child.stdout, child.stderr])
     createInterface({ input: stream }).on("line", (line) => process.stderr.write(`${prefix}${line}\n`));
   const ended = await new Promise((done) => child.once("close", (status, signal) => done({ status, signal })));
   if (!existsSync(resultsFile)) {
     report.fail(suite, `the test runner ended with ${ended.signal ?? ended.status} before any result`);
-    return;
+    return {};
   }
-  const { results } = JSON.parse(readFileSync(resultsFile, "utf8"));
+  const { results, costs } = JSON.parse(readFileSync(resultsFile, "utf8"));
+  rmSync(resultsFile);
   for (const { id, state, message, note, durationMs } of results) {
     if (state === "passed") report.pass(id, { durationMs });
     else if (state === "failed") report.fail(id, (message ?? "failed").split("\n")[0]);
@@ -55,4 +57,14 @@ export async function runVitest(
   }
   if (ended.status !== 0 && !results.some((result) => result.state === "failed"))
     report.fail(suite, `the test runner ended with ${ended.signal ?? ended.status}`);
+  return costs;
+}
+
+/**
+ * With NODE_EXTRA_CA_CERTS, each of the thousands of processes reads all certificates at its start, which doubles the
+ * time of that start. Only the full tests need the variable, because they install earlier versions from the network.
+ */
+function environmentOfTests() {
+  const { NODE_EXTRA_CA_CERTS: _, ...withoutCertificates } = process.env;
+  return process.env.MESH_TEST_FULL === "1" ? process.env : withoutCertificates;
 }

@@ -1,0 +1,60 @@
+/**
+ * Remembers for which inputs a suite has passed on this machine, so that `.ci/run` can leave it out until they change.
+ * The stamps are in the cache that all checkouts share, one file for each suite.
+ */
+import { execFileSync } from "node:child_process";
+import { createHash } from "node:crypto";
+import { existsSync, mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { join } from "node:path";
+import { CACHE_DIR } from "./cache-dir.mjs";
+
+/**
+ * Takes a digest of the suite's inputs as they are now, before it runs. A suite without `inputs` never counts as
+ * passed, and neither does any suite outside a git checkout.
+ * @param {import("./suites.mjs").Suite} suite
+ * @param {{ checkout?: string, stamps?: string }} [places]
+ * @returns {{ hasPassed: boolean, markPassed: () => void }}
+ */
+export function stampOf({ name, inputs }, { checkout = ".", stamps = join(CACHE_DIR, "passed") } = {}) {
+  const digest = inputs === undefined ? undefined : digestOf(checkout, inputs);
+  if (digest === undefined) return { hasPassed: false, markPassed() {} };
+  const stamp = join(stamps, name);
+  return {
+    hasPassed: existsSync(stamp) && readFileSync(stamp, "utf8") === digest,
+    markPassed() {
+      mkdirSync(stamps, { recursive: true });
+      writeFileSync(stamp, digest);
+    },
+  };
+}
+
+/**
+ * Covers the version of Node and the names and contents of the files, also of those that are not committed yet. It
+ * also covers which files those are, because `install` tries the last commit beside the files as they are.
+ * @param {string} checkout
+ * @param {readonly string[]} pathspecs
+ */
+function digestOf(checkout, pathspecs) {
+  /** @param {...string} args */
+  const git = (...args) =>
+    execFileSync("git", [...args, "--", ...pathspecs], {
+      cwd: checkout,
+      encoding: "utf8",
+      stdio: ["ignore", "pipe", "ignore"],
+    });
+  let listed;
+  let uncommitted;
+  try {
+    listed = git("ls-files", "-z", "--cached", "--others", "--exclude-standard");
+    uncommitted = git("status", "--porcelain");
+  } catch {
+    return undefined;
+  }
+  const hash = createHash("sha256").update(process.version).update(uncommitted);
+  for (const file of listed.split("\0").sort()) {
+    if (file === "" || !existsSync(join(checkout, file))) continue;
+    const content = readFileSync(join(checkout, file));
+    hash.update(`\0${file}\0${content.length}\0`).update(content);
+  }
+  return hash.digest("hex");
+}

@@ -1,0 +1,35 @@
+/**
+ * `npm test` runs one integration file for each capability. The other files of `tests/integration` run in the suite
+ * `integration` of CI. `sources` are the folders for whose changes `npm test -- changed` prefers the file.
+ *
+ * @type {readonly { capability: string, file: string, sources: readonly string[] }[]}
+ */
+export const CAPABILITIES = [
+  ["`npm start` and the commands", "cluster", "supervisor/", "meshwork/"],
+  ["the library in a program", "library", "node/src/runtime/"],
+  ["membership", "membership", "protocol/src/membership/", "protocol/src/gossip/", "node/src/mesh/"],
+  [
+    "requests, publish and subscribe, byte streams",
+    "messages",
+    "transport/",
+    "node/src/messages/",
+    "node/src/topics/",
+    "node/src/streams/",
+  ],
+  ["topics that keep their events", "kept-topics", "log/", "replicator/", "node/src/kept-topics/"],
+  ["data of released versions", "stored-data", "log/", "node/src/identity/"],
+  ["tables", "tables", "node/src/tables/"],
+  ["groups", "job-queue", "node/src/groups/", "replicator/src/groups/"],
+  ["derived topics", "derived-topics", "node/src/derived/"],
+  ["HTTP clients", "client-groups", "clients/"],
+  ["MQTT", "mqtt", "mqtt/"],
+  ["closed meshes", "closed-mesh", "protocol/src/admission/", "node/src/admission/"],
+  ["linked meshes", "linked-meshes", "node/src/backbone/", "node/src/targets/"],
+  ["the console", "console", "console/"],
+  ["traces", "telemetry-mesh", "telemetry/", "node/src/telemetry/"],
+  ["chaos", "chaos", "chaos/"],
+].map(([capability, name, ...sources]) => ({
+  capability,
+  file: `tests/integration/${name}.test.ts`,
+  sources: sources.map((source) => `packages/${source}`),
+}));

@@ -1,0 +1,35 @@
+/**
+ * Lets tests run the built files of the packages, as users do. Vitest rewrites every file that it loads itself, which
+ * takes time and turns each use of an import into a call. Node loads the built files as they are.
+ */
+import { existsSync, readFileSync } from "node:fs";
+import { posix } from "node:path";
+
+export const BUILT_PACKAGES = /\/packages\/[^/]+\/dist\//;
+
+/** The builds of `meshwork` and `dashboard` are bundles, which have no file for each source. */
+const SOURCE = /\/packages\/(?!meshwork\/|dashboard\/)([^/]+)\/src\/(.*)\.[jt]s$/;
+
+/** Returns the built file of a source file, or undefined if there is none. @param {string} path */
+function builtFileOf(path) {
+  const built = path.replace(SOURCE, "/packages/$1/dist/$2.js");
+  // The compiler keeps the built file of a deleted source.
+  return built !== path && existsSync(built) && existsSync(path.replace(/\.js$/, ".ts")) ? built : undefined;
+}
+
+/**
+ * This plugin of Vite also gives each test the build of its own package, which `npm test` brings up to date first.
+ * A test that mocks a module keeps the sources, because only rewritten files can see a mock.
+ */
+export const ownBuild = {
+  name: "own-build",
+  enforce: /** @type {const} */ ("pre"),
+  /** @param {string} specifier @param {string} [importer] */
+  resolveId(specifier, importer = "") {
+    if (!specifier.startsWith(".") || builtFileOf(importer) !== undefined) return undefined;
+    const built = builtFileOf(posix.join(posix.dirname(importer), specifier));
+    return built === undefined || /\bvi\.(mock|doMock|resetModules)\(/.test(readFileSync(importer, "utf8"))
+      ? undefined
+      : built;
+  },
+};
