@@ -28,9 +28,9 @@ jobs:
           - { platform: linux-x64-gnu, target: x86_64-unknown-linux-gnu }
           - { platform: linux-arm64-gnu, target: aarch64-unknown-linux-gnu }
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 24
       - run: rustup toolchain install 1.95.0 --profile minimal --target ${{ matrix.target }}
       - run: npm run native -- --check ${{ matrix.platform }}

@@ -24,10 +24,10 @@ jobs:
           - { platform: win32-x64, runner: windows-2025 }
           - { platform: win32-arm64, runner: windows-11-arm }
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
-          node-version: 20
+          node-version: 24
       - run: rustup toolchain install 1.95.0 --profile minimal
       - if: matrix.target
         run: rustup target add --toolchain 1.95.0 ${{ matrix.target }}
@@ -40,28 +40,18 @@ jobs:
       - run: npm run test:native
       - run: node -e "fs.cpSync('packages/iroh-native/dist/${{ matrix.platform }}.node', 'libraries/${{ matrix.platform }}.node')"
       - if: github.ref_type == 'tag'
-        uses: actions/attest-build-provenance@v2
+        uses: actions/attest-build-provenance@v4
         with:
           subject-path: libraries/*.node
-      - uses: actions/upload-artifact@v4
+      - uses: actions/upload-artifact@v7
         with:
           name: library-${{ matrix.platform }}
           path: libraries/*.node
           if-no-files-found: error
   test:
-    name: Tests on ${{ matrix.runner }}
-    runs-on: ${{ matrix.runner }}
-    timeout-minutes: 60
-    strategy:
-      fail-fast: false
-      matrix:
-        runner: [ubuntu-24.04, macos-15, windows-2025]
-    steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
-        with:
-          node-version: 20
-      - run: npm test
+    uses: ./.github/workflows/test.yml
+    with:
+      runners: '["ubuntu-24.04", "macos-15", "windows-2025"]'
   publish:
     needs: [library, test]
     runs-on: ubuntu-24.04
@@ -70,11 +60,11 @@ jobs:
       contents: read
       id-token: write # npm accepts this workflow as a trusted publisher, and records the provenance
     steps:
-      - uses: actions/checkout@v4
-      - uses: actions/setup-node@v4
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
         with:
           node-version: 24
-      - uses: actions/download-artifact@v4
+      - uses: actions/download-artifact@v8
         with:
           pattern: library-*
           path: libraries
