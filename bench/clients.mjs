@@ -9,7 +9,7 @@ import { addClient } from "@meshwork/clients";
 import { freePort } from "../tests/kit/free-port.mjs";
 import { killOnExit, temporaryDirectory } from "../tests/kit/leftovers.mjs";
 import { Hosts } from "../tests/kit/node-hosts.mjs";
-import { pythonAppender, pythonLibraries } from "./lib/clients/python.mjs";
+import { PYTHON_LIBRARIES, pythonAppender, pythonLibraries } from "./lib/clients/python.mjs";
 import { cpuSeconds } from "./lib/proc.mjs";
 import { NATS_URL, startQueues } from "./lib/queues.mjs";
 import { percentile, round } from "./lib/stats.mjs";
@@ -74,7 +74,8 @@ export async function run({ log, options: { rounds, slow } }) {
     for (const [name, rate] of Object.entries(figures.rates)) log(`${name}: ${rate.toLocaleString("en")}/s`);
     log(`reading: ${figures.readPerSecond.toLocaleString("en")}/s`);
     log(`calls beside ${slow} slow clients: p99 ${figures.slowClients} × as long`);
-    return { figures, checks: [], skipped, goals: goalsOf(figures) };
+    const peers = { JetStream: queues.peers.JetStream, ...(libraries && PYTHON_LIBRARIES) };
+    return { figures, peers, checks: [], skipped, goals: goalsOf(figures) };
   } finally {
     for (const child of children) child.kill();
     agent.destroy();

@@ -13,6 +13,7 @@ import { sleep } from "../tests/kit/wait.mjs";
 import { firstView, launchChromium, openConsole, pan, ringSeenAt } from "./lib/page.mjs";
 import { cpuSeconds, memory } from "./lib/proc.mjs";
 import { percentile, round } from "./lib/stats.mjs";
+import { firstStatsAgeMs } from "./lib/stats-age.mjs";
 
 /** In its first minute, the console still meets the nodes and compiles its code. */
 const SETTLE_MS = 60_000;
@@ -74,6 +75,7 @@ async function costOf18(cluster, browser, log) {
   await sleep(SETTLE_MS + FORGET_MS);
   log(`18 nodes, page closed: ${WINDOW_MS / 1_000} s`);
   const unseen = await coresOf(pid);
+  const statsAgeMs = await firstStatsAgeMs(cluster);
   const view = await openConsole(browser, cluster);
   await firstView(view.page, 15_000);
   await sleep(OPENED_MS);
@@ -85,6 +87,7 @@ async function costOf18(cluster, browser, log) {
     figures: {
       consoleCoresUnseen: round(unseen, 5),
       consoleCoresWithPage: round(seen, 5),
+      firstStatsAgeMs: statsAgeMs,
       consoleRssMB: round(rssMB, 1),
       consolePssMB: round(pssMB, 1),
     },
@@ -92,6 +95,7 @@ async function costOf18(cluster, browser, log) {
       { id: "18 nodes, no page: console ≤ 0.008 core", ok: unseen <= 0.008 },
       { id: "18 nodes, page open: console ≤ 0.03 core", ok: seen <= 0.03 },
       { id: "18 nodes, page open: console ≤ 130 MB RSS", ok: rssMB <= 130 },
+      { id: "18 nodes: the first figures are ≤ 1 s old (p50)", ok: statsAgeMs <= 1_000 },
       { id: "the page threw nothing", ok: view.faults.length === 0 },
     ],
   };

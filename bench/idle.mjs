@@ -1,5 +1,5 @@
 /**
- * Measures what an idle node costs in a cluster of 18: CPU over 60 s, memory, traffic and new connections. Then compares its CPU use with that of an
+ * Measures what an idle node costs in a cluster of 18: CPU over 60 s, memory and new connections (wire.mjs counts its traffic). Then compares its CPU use with that of an
  * earlier version, and nodes that have silent topics with others that have none.
  */
 import { startCluster } from "../tests/kit/cluster.mjs";
@@ -7,7 +7,7 @@ import { eventually, sleep } from "../tests/kit/wait.mjs";
 import { compareIdle } from "./lib/idle-beside.mjs";
 import { compareTopics } from "./lib/idle-topics.mjs";
 import { cpuSeconds, memory, threads } from "./lib/proc.mjs";
-import { mean, ownBytes, round } from "./lib/stats.mjs";
+import { mean, round } from "./lib/stats.mjs";
 
 const SETTLE_S = 20;
 const WINDOW_S = 60;
@@ -54,7 +54,7 @@ async function measureCluster(log) {
       const [was, now] = [before.get(name), after.get(name)];
       const seconds = (now.uptimeMs - was.uptimeMs) / 1_000;
       const opened = now.connectionsOpened - was.connectionsOpened;
-      return { bytesPerSecond: (ownBytes(now) - ownBytes(was)) / seconds, opened: opened / (seconds / 60) };
+      return { opened: opened / (seconds / 60) };
     });
     const nodes = rows.filter((row) => !row.name.includes(".console."));
     const most = (key) => Math.max(...nodes.map((row) => row[key]));
@@ -66,8 +66,6 @@ async function measureCluster(log) {
         pssMBMean: round(mean(nodes.map((row) => row.pssMB)), 1),
         pssMBMax: round(most("pssMB"), 1),
         threadsMax: most("threads"),
-        bytesPerSecondMean: round(mean(flow.map((row) => row.bytesPerSecond)), 1),
-        bytesPerSecondMax: round(Math.max(...flow.map((row) => row.bytesPerSecond)), 1),
         connectionsOpenedPerMinuteMean: round(mean(flow.map((row) => row.opened)), 2),
         connectionsOpenedPerMinuteMax: round(Math.max(...flow.map((row) => row.opened)), 2),
         bootMsMean: round(mean(cluster.nodes.map((node) => node.bootMs)), 0),
@@ -85,10 +83,7 @@ async function measureCluster(log) {
         },
         { id: "converged ≤ 15 s", ok: cluster.converged.elapsedMs <= 15_000 },
       ],
-      goals: [
-        { id: "idle CPU per node ≤ 0.003 core (mean)", ok: mean(nodes.map((row) => row.cores)) <= 0.003 },
-        { id: "idle traffic per node ≤ 1,000 B/s (mean)", ok: mean(flow.map((row) => row.bytesPerSecond)) <= 1_000 },
-      ],
+      goals: [{ id: "idle CPU per node ≤ 0.003 core (mean)", ok: mean(nodes.map((row) => row.cores)) <= 0.003 }],
     };
   } finally {
     await cluster.stop();

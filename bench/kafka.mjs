@@ -7,58 +7,85 @@ import { startKafka } from "./lib/kafka.mjs";
 import { percentile, round } from "./lib/stats.mjs";
 
 export const title = "Many events at once, beside Kafka (each write is on disk before it is confirmed)";
-/** `rounds`: both take turns so often. `events`: of each turn. */
-export const options = { rounds: 3, events: 1_000_000 };
+/** All contestants take turns with `events` events each. The first `warmups` rounds do not count, and `rounds` rounds follow. */
+export const options = { warmups: 3, rounds: 5, events: 1_000_000 };
 
 const BYTES = 200;
 const BODY = Buffer.alloc(BYTES, "x");
 const IN_FLIGHT = 5_000;
+/** The events of a turn in which each one waits for the confirmation of the previous one. */
+const SINGLE_EVENTS = 2_000;
+const WITH_COPY = { copies: 1, timeoutMs: 60_000 };
 
-export async function run({ log, options: { rounds, events } }) {
+export async function run({ log, options: { warmups, rounds, events } }) {
   const hosts = new Hosts();
-  const keeper = await hosts.node({ mesh: "bench", type: "keeper", keep: ["sales"] });
+  const keeper = await hosts.node({ mesh: "bench", type: "keeper", keep: ["sales", "single"] });
   const node = await startNode({ mesh: "bench", type: "till", dataDir: temporaryDirectory(), seeds: [keeper.seed] });
-  const kafka = await startKafka(join(temporaryDirectory(), "kafka"), log);
+  const kafka = await startKafka(join(temporaryDirectory(), "kafka"), BYTES, log);
   const skipped = kafka === undefined ? [{ id: "Kafka", reason: "needs Java 17 and Maven" }] : [];
   try {
     await node.joined({ type: "keeper" });
-    await node.append("sales", BODY, { copies: 1, timeoutMs: 60_000 });
-    const contestants = {
-      appendAll: () => perSecond(events, () => node.appendAll("alone", many(events))),
-      "appendAll, one copy": () =>
-        perSecond(events, () => node.appendAll("sales", many(events), { copies: 1, timeoutMs: 60_000 })),
-      [`append, ${IN_FLIGHT} in flight`]: () => perSecond(events / 4, () => inFlight(node, events / 4)),
-      "read from a keeper": () => readSome(node, events),
-      "read from a keeper, one by one": () => readEach(node, events),
-      ...(kafka && {
-        "Kafka, produce": () => kafka.produce(events, BYTES),
-        "Kafka, consume": () => kafka.consume(events),
-      }),
-    };
+    await node.append("sales", BODY, WITH_COPY);
+    const contestants = { ...ownContestants(node, events), ...(kafka && kafkaContestants(kafka, events)) };
     const rates = {};
-    for (let turn = 0; turn <= rounds; turn++) {
-      for (const [name, measure] of Object.entries(contestants)) {
+    for (let turn = 0; turn < warmups + rounds; turn++) {
+      log(turn < warmups ? `warming up, ${turn + 1} of ${warmups}` : `round ${turn + 1 - warmups} of ${rounds}`);
+      // The order changes with each round, so that nobody always follows the writes of the other.
+      const order = Object.entries(contestants);
+      for (const [name, measure] of turn % 2 === 1 ? order.toReversed() : order) {
         const rate = await measure();
-        // The first round warms up.
-        if (turn > 0) rates[name] = [...(rates[name] ?? []), rate];
+        if (turn >= warmups) rates[name] = [...(rates[name] ?? []), rate];
       }
     }
     const middle = Object.fromEntries(
       Object.entries(rates).map(([name, list]) => [name, Math.round(percentile(list, 0.5))]),
     );
-    for (const [name, rate] of Object.entries(middle)) log(`${name}: ${rate.toLocaleString("en")}/s`);
+    for (const name of kafka === undefined ? [] : ["Kafka, produce", "Kafka, consume"]) {
+      const ways = Object.keys(middle).filter((way) => way.startsWith(`${name} in `));
+      middle[name] = Math.max(...ways.map((way) => middle[way]));
+    }
     const ratio = (own, other) => round(middle[own] / middle[other], 2);
     const ratios = kafka && {
       appendAll: ratio("appendAll", "Kafka, produce"),
       "appendAll, one copy": ratio("appendAll, one copy", "Kafka, produce"),
+      "one at a time": ratio("one at a time", "Kafka, one at a time"),
+      "one at a time, one copy": ratio("one at a time, one copy", "Kafka, one at a time"),
       "read from a keeper": ratio("read from a keeper", "Kafka, consume"),
     };
-    return { figures: { perSecond: middle, ratios }, checks: [], skipped, goals: goalsOf(middle, ratios) };
+    const peers = kafka && { Kafka: kafka.version };
+    return { figures: { perSecond: middle, ratios }, peers, checks: [], skipped, goals: goalsOf(middle, ratios) };
   } finally {
     kafka?.close();
     await node.close({ drainMs: 0 });
     await hosts.stop();
   }
+}
+
+function ownContestants(node, events) {
+  // A topic without a keeper takes at most 1 GiB, so each turn gets a new one.
+  let topics = 0;
+  const alone = () => `alone-${topics++}`;
+  const oneAtATime = (topic, options) =>
+    perSecond(SINGLE_EVENTS, async () => {
+      for (let sent = 0; sent < SINGLE_EVENTS; sent++) await node.append(topic, BODY, options);
+    });
+  return {
+    appendAll: () => perSecond(events, () => node.appendAll(alone(), many(events))),
+    "appendAll, one copy": () => perSecond(events, () => node.appendAll("sales", many(events), WITH_COPY)),
+    [`append, ${IN_FLIGHT} in flight`]: () => perSecond(events / 4, () => inFlight(node, alone(), events / 4)),
+    "one at a time": () => oneAtATime(alone()),
+    "one at a time, one copy": () => oneAtATime("single", WITH_COPY),
+    "read from a keeper": () => readSome(node, events),
+    "read from a keeper, one by one": () => readEach(node, events),
+  };
+}
+
+function kafkaContestants({ producers, consumers, produceEach }, events) {
+  return Object.fromEntries([
+    ...producers.map(([way, produce]) => [`Kafka, produce in ${way}`, () => produce(events)]),
+    ["Kafka, one at a time", () => produceEach(SINGLE_EVENTS)],
+    ...consumers.map(([way, consume]) => [`Kafka, consume in ${way}`, () => consume(events)]),
+  ]);
 }
 
 function* many(count) {
@@ -71,10 +98,10 @@ async function perSecond(events, work) {
   return (events * 1_000) / (performance.now() - startMs);
 }
 
-async function inFlight(node, count) {
+async function inFlight(node, topic, count) {
   let left = count;
   const worker = async () => {
-    while (left-- > 0) await node.append("alone", BODY);
+    while (left-- > 0) await node.append(topic, BODY);
   };
   await Promise.all(Array.from({ length: IN_FLIGHT }, worker));
 }

@@ -1,5 +1,6 @@
 /** Measures keepers of topics: what many writers cost them, and whether linked meshes disturb each other. */
 import { measureBusyKeeper } from "./lib/busy-keeper.mjs";
+import { measureFailedWrites } from "./lib/failed-writes.mjs";
 import { measureSensors } from "./lib/sensors.mjs";
 import { measureTenantFlood } from "./lib/tenant-flood.mjs";
 
@@ -14,9 +15,10 @@ export async function run({ options }) {
   const busy = await measureBusyKeeper();
   const sensors = await measureSensors();
   const tenants = await measureTenantFlood(options);
+  const failedWritesMs = await measureFailedWrites();
   return {
-    figures: { busy, sensors, tenants },
-    checks: [],
+    figures: { busy, sensors, tenants, failedWritesMs },
+    checks: [{ id: "lost and failed writes delay a linked mesh ≤ 5 s", ok: failedWritesMs <= 5_000 }],
     goals: [
       {
         id: `a keeper with 1,000 events a second ≤ 0.1 core, where a signature check takes ${MICROSECONDS_PER_SIGNATURE} µs`,

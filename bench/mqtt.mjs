@@ -44,7 +44,8 @@ export async function run({ log, options: { rounds, seconds, idle } }) {
     // One that has done nothing before, so that its memory is that of the clients.
     const idleCosts = await idleCostsOf(await startBroker(hosts), idle);
     const figures = { perSecond, ...(mosquitto && { ratios }), arrivalMs, idle: idleCosts };
-    return { figures, checks: [], skipped, goals: goalsOf(figures) };
+    const peers = mosquitto && { Mosquitto: mosquitto.version };
+    return { figures, peers, checks: [], skipped, goals: goalsOf(figures) };
   } finally {
     mosquitto?.child.kill();
     await hosts.stop();
@@ -63,11 +64,12 @@ async function startMosquitto() {
   if (program === undefined) return undefined;
   const port = await freePort();
   const config = join(temporaryDirectory(), "mosquitto.conf");
-  writeFileSync(config, `listener ${port} 127.0.0.1\nallow_anonymous true\npersistence false\n`);
+  // Without set_tcp_nodelay, Mosquitto holds small packets back.
+  writeFileSync(config, `listener ${port} 127.0.0.1\nallow_anonymous true\npersistence false\nset_tcp_nodelay true\n`);
   const child = spawn(program, ["-c", config], { stdio: "ignore" });
   killOnExit(child);
   await eventually("Mosquitto answers", () => answers(port));
-  return { port, child };
+  return { port, child, version: /version (\S+)/.exec(spawnSync(program, ["-h"]).stdout)?.[1] };
 }
 
 const answers = (port) =>

@@ -28,6 +28,7 @@ const LONG = [
   "strangers",
   "topics",
   "transport",
+  "wire",
 ];
 
 if (process.argv.includes("--help") || process.argv.includes("-h")) {
@@ -62,6 +63,7 @@ for (const [name, benchmark] of benchmarks) {
       options: { ...benchmark.options, ...Object.fromEntries(own.map((option) => [option, options.get(option)])) },
     });
     measured[name] = { at: new Date().toISOString(), commit: commitOf(), ...result };
+    for (const [peer, version] of Object.entries(result.peers ?? {})) report.log(`  beside ${peer} ${version}`);
     if (benchmark.tableOf === undefined) table(result.figures);
     else for (const line of benchmark.tableOf(result.figures)) report.log(`  ${line}`);
     for (const { id, ok } of result.checks) {

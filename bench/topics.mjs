@@ -6,19 +6,21 @@ import { startQueues } from "./lib/queues.mjs";
 import { percentile, round } from "./lib/stats.mjs";
 
 export const title = "Topics that keep their events, beside JetStream and Redis (each with a sync before the answer)";
-/** `rounds`: all contestants take turns so often. `seconds`: of each turn. */
+/** All contestants take turns of `seconds` seconds. One round warms them up, and `rounds` rounds follow. */
 export const options = { rounds: 5, seconds: 1 };
 
 const TOPIC = "sales";
 const BODY = Buffer.alloc(200, "x");
 const IN_FLIGHT = [1, 64];
+/** A queue with batches may send its events in flight as one batch, or as several that overlap. */
+const BATCH_SIZES = [64, 32];
 const ARRIVALS = 200;
 
 export async function run({ log, options: { rounds, seconds } }) {
   const hosts = new Hosts();
   const keeper = await hosts.node({ mesh: "bench", type: "keeper", keep: [TOPIC] });
   const node = await startNode({ mesh: "bench", type: "till", dataDir: temporaryDirectory(), seeds: [keeper.seed] });
-  const { contestants, skipped, close } = await startQueues(temporaryDirectory(), log);
+  const { contestants, batches, peers, skipped, close } = await startQueues(temporaryDirectory(), log);
   try {
     await node.joined({ type: "keeper" });
     await node.append(TOPIC, BODY, { copies: 1, timeoutMs: 60_000 });
@@ -26,18 +28,15 @@ export async function run({ log, options: { rounds, seconds } }) {
       append: () => node.append(TOPIC, BODY),
       "append, one copy": () => node.append(TOPIC, BODY, { copies: 1, timeoutMs: 60_000 }),
     };
-    const rates = await compare(
-      { ...appending, ...mapValues(contestants, (store) => () => store(BODY)) },
-      rounds,
-      seconds,
-    );
+    const stores = { ...appending, ...mapValues(contestants, (store) => () => store(BODY)) };
+    const rates = await compare(turnsOf(stores, batches, seconds), rounds);
     const figures = { rates: mapValues(rates, (list) => Math.round(percentile(list, 0.5))) };
     figures.ratios = ratiosTo(rates, "JetStream");
     const { perSecond, position } = await readAll(node);
     figures.readPerSecond = perSecond;
     figures.arrivalMs = await arrivals(node, position);
     for (const [name, rate] of Object.entries(figures.rates)) log(`${name}: ${rate.toLocaleString("en")}/s`);
-    return { figures, checks: [], skipped, goals: goalsOf(figures) };
+    return { figures, peers, checks: [], skipped, goals: goalsOf(figures) };
   } finally {
     await close();
     await node.close({ drainMs: 0 });
@@ -45,19 +44,32 @@ export async function run({ log, options: { rounds, seconds } }) {
   }
 }
 
-/** Rates by contestant and number in flight. The order changes with each round, so that a slow moment of the disk hits all alike. */
-async function compare(contestants, rounds, seconds) {
+/** Returns a function for each contestant and number of events in flight, which measures its rate once. */
+function turnsOf(stores, batches, seconds) {
+  const single = IN_FLIGHT.flatMap((inFlight) =>
+    Object.entries(stores).map(([name, store]) => [
+      `${name}, ${inFlight} in flight`,
+      () => load(store, inFlight, seconds),
+    ]),
+  );
+  const most = Math.max(...IN_FLIGHT);
+  const batched = Object.entries(batches).flatMap(([name, storeBatch]) =>
+    BATCH_SIZES.map((size) => [
+      `${name} in batches of ${size}, ${most} in flight`,
+      async () => size * (await load(() => storeBatch(Array(size).fill(BODY)), most / size, seconds)),
+    ]),
+  );
+  return [...single, ...batched];
+}
+
+/** Returns the rates of all rounds. The order changes with each round, so that a slow moment of the disk hits all alike. */
+async function compare(turns, rounds) {
   const rates = {};
   for (let turn = 0; turn <= rounds; turn++) {
-    const order = Object.entries(contestants);
-    if (turn % 2 === 1) order.reverse();
-    for (const inFlight of IN_FLIGHT) {
-      for (const [name, store] of order) {
-        const rate = await load(store, inFlight, seconds);
-        // The first round warms up.
-        const label = `${name}, ${inFlight} in flight`;
-        if (turn > 0) rates[label] = [...(rates[label] ?? []), rate];
-      }
+    for (const [label, measure] of turn % 2 === 1 ? turns.toReversed() : turns) {
+      const rate = await measure();
+      // The first round warms up.
+      if (turn > 0) rates[label] = [...(rates[label] ?? []), rate];
     }
   }
   return rates;
@@ -74,11 +86,14 @@ async function load(store, inFlight, seconds) {
   return (count * 1_000) / (performance.now() - startMs);
 }
 
+/** Compares each contestant with the fastest way of the peer that has as many events in flight. */
 function ratiosTo(rates, peer) {
   const ratios = {};
   for (const [name, list] of Object.entries(rates)) {
     const inFlight = name.slice(name.lastIndexOf(","));
-    const others = rates[`${peer}${inFlight}`];
+    const [others] = Object.entries(rates)
+      .flatMap(([label, each]) => (label.startsWith(peer) && label.endsWith(inFlight) ? [each] : []))
+      .sort((one, other) => percentile(other, 0.5) - percentile(one, 0.5));
     if (others === undefined || name.startsWith(peer)) continue;
     const ratio = percentile(
       list.map((rate, turn) => rate / others[turn]),

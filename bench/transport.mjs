@@ -2,7 +2,7 @@
  * Compares what applications get from meshwork: with its native library, with the npm package, and in an earlier commit. It also measures
  * js-libp2p and `node:tls`. All take turns in short rounds, so the ratios are meaningful on a busy machine, too.
  */
-import { existsSync } from "node:fs";
+import { existsSync, readFileSync } from "node:fs";
 import { NATIVE_LIBRARY } from "../scripts/lib/native-library.mjs";
 import { RELEASED_COMMIT } from "../tests/kit/earlier-version.mjs";
 import { startSink } from "../tests/kit/http-server.mjs";
@@ -11,6 +11,8 @@ import { memory } from "./lib/proc.mjs";
 import { mean, percentile } from "./lib/stats.mjs";
 import { Comparison, comparisonTable } from "./lib/transport/comparison.mjs";
 import { findContestants, startPair, stopAll } from "./lib/transport/contestants.mjs";
+
+const libp2pPeer = JSON.parse(readFileSync(new URL("./peers/libp2p/package.json", import.meta.url), "utf8"));
 
 const OWN = "native";
 const SETTLE_MS = 5_000;
@@ -78,7 +80,8 @@ export async function run({ log, options: { rounds, idle } }) {
       await measureTraffic(order, comparison, [REQUESTS_MS, PIPELINED_MS, BULK_MS]);
     }
     const figures = comparison.figures();
-    return { figures, checks: checksOf(figures), skipped };
+    const peers = found.libp2p && { "js-libp2p": libp2pPeer.dependencies.libp2p };
+    return { figures, peers, checks: checksOf(figures), skipped };
   } finally {
     stopAll();
     await sink.close();

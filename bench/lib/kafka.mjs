@@ -1,19 +1,36 @@
 /**
- * Kafka on this machine, which syncs each write to disk, and its own clients for measurements. Its programs come with Maven the first time. Needs Java 17.
+ * Kafka on this machine, which syncs each write to disk, and its Java clients (../peers/kafka/Client.java). Maven fetches
+ * it the first time. It needs Java 17.
  */
 import { execFileSync, spawn, spawnSync } from "node:child_process";
-import { cpSync, existsSync, mkdirSync, mkdtempSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { createInterface } from "node:readline";
 import { fileURLToPath } from "node:url";
 import { CACHE_DIR } from "../../scripts/lib/cache-dir.mjs";
 import { digestOf } from "../../scripts/lib/digest.mjs";
 import { killOnExit } from "../../tests/kit/leftovers.mjs";
+import { linesOf } from "../../tests/kit/processes.mjs";
 import { eventually } from "../../tests/kit/wait.mjs";
 
 const [PORT, CONTROLLER_PORT] = [29_092, 29_093];
 const SERVER = `127.0.0.1:${PORT}`;
-/** As its documentation recommends for throughput. */
-const BATCH_BYTES = 128 * 1024;
+/** The broker and the clients get the heap and the garbage collector with which Kafka's scripts start a broker. */
+const JVM = ["-server", "-Xms1g", "-Xmx1g", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20", "-XX:MaxInlineLevel=15"];
+/** The benchmark tries each of these settings, and Kafka counts with its fastest. */
+const PRODUCERS = {
+  "batches of 128 KiB": ["acks=all", "batch.size=131072", "linger.ms=10"],
+  "batches of 1 MB": ["acks=all", "batch.size=1000000", "linger.ms=10", "send.buffer.bytes=-1"],
+};
+const CONSUMERS = {
+  "fetches of 1 MiB": ["fetch.min.bytes=100000", "max.poll.records=10000", "receive.buffer.bytes=-1"],
+  "fetches of 8 MiB": [
+    "fetch.min.bytes=100000",
+    "max.poll.records=10000",
+    "receive.buffer.bytes=-1",
+    "max.partition.fetch.bytes=8388608",
+  ],
+};
 
 /** Returns the directory of the jars. Throws if Maven cannot get them. */
 function installKafka() {
@@ -32,12 +49,18 @@ function installKafka() {
   return directory;
 }
 
-/** Undefined without Java or Maven. */
-export async function startKafka(directory, log) {
+/**
+ * Returns undefined without Java or Maven. Each measuring function takes a number of events and resolves with their rate.
+ * @param {string} directory
+ * @param {number} eventBytes
+ * @param {(line: string) => void} log
+ */
+export async function startKafka(directory, eventBytes, log) {
   if (["java", "mvn"].some((program) => spawnSync(program, ["-version"]).status !== 0)) return undefined;
   log("starting Kafka; the first time, it is downloaded");
-  const jars = join(installKafka(), "jars", "*");
-  const java = (program, args) => ["-Xmx1g", "-cp", jars, program, ...args];
+  const installed = installKafka();
+  const jars = join(installed, "jars");
+  const java = (program, args) => [...JVM, "-cp", join(jars, "*"), program, ...args];
   const run = (program, args) =>
     execFileSync("java", java(program, args), { encoding: "utf8", stdio: ["ignore", "pipe", "ignore"] });
   mkdirSync(directory, { recursive: true });
@@ -51,6 +74,9 @@ export async function startKafka(directory, log) {
     "log.dirs": join(directory, "logs"),
     "offsets.topic.replication.factor": 1,
     "log.flush.interval.messages": 1,
+    // The system sizes the buffers of the sockets. Kafka's default of 100 KiB slows large batches down.
+    "socket.send.buffer.bytes": -1,
+    "socket.receive.buffer.bytes": -1,
   };
   writeFileSync(
     config,
@@ -70,29 +96,32 @@ export async function startKafka(directory, log) {
   killOnExit(server);
   const create = ["--bootstrap-server", SERVER, "--create", "--topic", "sales", "--partitions", "1", "--if-not-exists"];
   await eventually("Kafka answers", () => run("org.apache.kafka.tools.TopicCommand", create) !== "");
+  const client = startClient(java(join(installed, "Client.java"), [SERVER, `${eventBytes}`]));
+  const waysOf = (kind, ways) =>
+    Object.entries(ways).map(([name, settings]) => [name, (events) => client.ask([kind, events, ...settings])]);
   return {
-    /** Events a second, each on disk before it is confirmed. */
-    produce: (events, bytes) => {
-      const props = [`bootstrap.servers=${SERVER}`, "acks=all", `batch.size=${BATCH_BYTES}`, "linger.ms=5"];
-      const args = [
-        "--topic",
-        "sales",
-        "--num-records",
-        `${events}`,
-        "--record-size",
-        `${bytes}`,
-        "--throughput",
-        "-1",
-      ];
-      const output = run("org.apache.kafka.tools.ProducerPerformance", [...args, "--producer-props", ...props]);
-      return Number(/([\d.]+) records\/sec/.exec(output.trim().split("\n").at(-1))?.[1]);
+    version: /kafka-clients-([\d.]+)\.jar/.exec(readdirSync(jars).join())?.[1],
+    producers: waysOf("produce", PRODUCERS),
+    consumers: waysOf("consume", CONSUMERS),
+    produceEach: (events) => client.ask(["produce-each", events, "acks=all", "linger.ms=0"]),
+    close() {
+      for (const child of [client.child, server]) child.kill("SIGKILL");
     },
-    consume: (events) => {
-      const args = ["--bootstrap-server", SERVER, "--topic", "sales", "--messages", `${events}`, "--timeout", "60000"];
-      const [head, line] = run("org.apache.kafka.tools.ConsumerPerformance", args).trim().split("\n");
-      const at = head.split(", ").indexOf("fetch.nMsg.sec");
-      return Number(line.split(", ")[at]);
-    },
-    close: () => server.kill("SIGKILL"),
   };
+}
+
+/** @param {string[]} args The arguments of `java`. */
+function startClient(args) {
+  const child = spawn("java", args);
+  killOnExit(child);
+  const errors = linesOf(child.stderr);
+  const lines = createInterface({ input: child.stdout })[Symbol.asyncIterator]();
+  /** @param {(string | number)[]} order */
+  const ask = async (order) => {
+    child.stdin.write(`${order.join(" ")}\n`);
+    const { value, done } = await lines.next();
+    if (done) throw new Error(`Kafka's client has ended:\n${errors.slice(-20).join("\n")}`);
+    return Number(value);
+  };
+  return { child, ask };
 }

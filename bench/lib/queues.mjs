@@ -3,11 +3,12 @@
  * the first time, and Redis has to be installed.
  */
 import { spawn, spawnSync } from "node:child_process";
+import { randomUUID } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { jetstream, jetstreamManager } from "@nats-io/jetstream";
-import { connect } from "@nats-io/transport-node";
+import { connect, headers } from "@nats-io/transport-node";
 import { buildNatsServer, NATS_SERVER } from "../../scripts/lib/nats-server.mjs";
 import { killOnExit } from "../../tests/kit/leftovers.mjs";
 import { eventually } from "../../tests/kit/wait.mjs";
@@ -17,18 +18,30 @@ const [NATS_PORT, REDIS_PORT] = [24_222, 26_379];
 export const NATS_URL = `nats://127.0.0.1:${NATS_PORT}`;
 const TIMEOUT_MS = 30_000;
 
-/** Returns the functions that store an event, by name, why others are missing, and how to close the connections. */
+/**
+ * Starts the queues that this machine has. `contestants` are functions that store one event, and `batches` functions
+ * that store a list of events with one confirmation. `peers` has the version of each server.
+ */
 export async function startQueues(directory, log) {
-  const contestants = {};
+  const started = {};
   const skipped = [];
-  const connections = [];
   log("looking for nats-server; building it takes a minute");
-  if (buildNatsServer()) contestants.JetStream = await startJetStream(join(directory, "jetstream"), connections);
+  if (buildNatsServer()) started.JetStream = await startJetStream(join(directory, "jetstream"));
   else skipped.push({ id: "JetStream", reason: "nats-server cannot be built; it needs Go" });
   if (spawnSync("redis-server", ["--version"]).status !== 0)
     skipped.push({ id: "Redis", reason: "redis-server is not installed" });
-  else contestants.Redis = await startRedis(join(directory, "redis"), connections);
-  return { contestants, skipped, close: () => Promise.all(connections.map((connection) => connection.close())) };
+  else started.Redis = await startRedis(join(directory, "redis"));
+  const byName = (part) =>
+    Object.fromEntries(
+      Object.entries(started).flatMap(([name, queue]) => (part in queue ? [[name, queue[part]]] : [])),
+    );
+  return {
+    contestants: byName("store"),
+    batches: byName("storeBatch"),
+    peers: byName("version"),
+    skipped,
+    close: () => Promise.all(Object.values(started).map(({ connection }) => connection.close())),
+  };
 }
 
 /** Runs until this process exits, which does not wait for it. */
@@ -38,7 +51,7 @@ function startServer(program, args) {
   killOnExit(server);
 }
 
-async function startJetStream(directory, connections) {
+async function startJetStream(directory) {
   mkdirSync(directory, { recursive: true });
   const config = join(directory, "server.conf");
   writeFileSync(
@@ -47,14 +60,40 @@ async function startJetStream(directory, connections) {
   );
   startServer(NATS_SERVER, ["-c", config]);
   const connection = await eventually("NATS answers", () => connect({ servers: `127.0.0.1:${NATS_PORT}` }));
-  connections.push(connection);
   const manager = await eventually("JetStream answers", () => jetstreamManager(connection));
-  await manager.streams.add({ name: "sales", subjects: ["sales"], storage: "file" });
+  await manager.streams.add({ name: "sales", subjects: ["sales"], storage: "file", allow_atomic: true });
   const client = jetstream(connection, { timeout: TIMEOUT_MS });
-  return (body) => client.publish("sales", body, { timeout: TIMEOUT_MS });
+  return {
+    connection,
+    version: connection.info.version,
+    store: (body) => client.publish("sales", body, { timeout: TIMEOUT_MS }),
+    storeBatch: (bodies) => publishBatch(connection, bodies),
+  };
 }
 
-async function startRedis(directory, connections) {
+/**
+ * Stores an atomic batch. JetStream syncs once for such a batch, but once for each message that comes alone or in a
+ * fast-ingest batch. The client's `startBatch` waits for an answer to the first message; the protocol needs none.
+ */
+async function publishBatch(connection, bodies) {
+  const id = randomUUID();
+  const headersOf = (sequence) => {
+    const fields = headers();
+    fields.set("Nats-Batch-Id", id);
+    fields.set("Nats-Batch-Sequence", `${sequence}`);
+    if (sequence === bodies.length) fields.set("Nats-Batch-Commit", "1");
+    return fields;
+  };
+  for (const [at, body] of bodies.slice(0, -1).entries())
+    connection.publish("sales", body, { headers: headersOf(at + 1) });
+  const reply = await connection.request("sales", bodies.at(-1), {
+    headers: headersOf(bodies.length),
+    timeout: TIMEOUT_MS,
+  });
+  if (reply.json().count !== bodies.length) throw new Error(`JetStream has not stored the batch: ${reply.string()}`);
+}
+
+async function startRedis(directory) {
   mkdirSync(directory, { recursive: true });
   const storage = ["--dir", directory, "--appendonly", "yes", "--appendfsync", "always", "--save", ""];
   const args = ["--bind", "127.0.0.1", "--port", String(REDIS_PORT), ...storage];
@@ -63,6 +102,9 @@ async function startRedis(directory, connections) {
   const client = createClient({ url: `redis://127.0.0.1:${REDIS_PORT}` });
   client.on("error", () => {});
   await client.connect();
-  connections.push(client);
-  return (body) => client.xAdd("sales", "*", { body });
+  return {
+    connection: client,
+    version: /redis_version:(\S+)/.exec(await client.info("server"))?.[1],
+    store: (body) => client.xAdd("sales", "*", { body }),
+  };
 }

@@ -7,6 +7,9 @@ export const round = (value, digits = 3) => Number(value.toFixed(digits));
 
 /** Kinds of frames that a node sends without a console. The console's requests for figures do not count. */
 const OWN_KINDS = ["gossip", "probe", "sync", "hello"];
-/** Bytes that a node has sent and received by itself, by its statistics. */
+/**
+ * The payload that a node has sent and received by itself, according to its own counters. The wire carries several
+ * times as much, because the counters leave out acknowledgements and the headers of QUIC, UDP and IP (../wire.mjs).
+ */
 export const ownBytes = ({ frames }) =>
   OWN_KINDS.reduce((sum, kind) => sum + frames[kind].sentBytes + frames[kind].receivedBytes, 0);

@@ -7,7 +7,8 @@ import { fileURLToPath } from "node:url";
 import { CACHE_DIR } from "../../../scripts/lib/cache-dir.mjs";
 import { killOnExit } from "../../../tests/kit/leftovers.mjs";
 
-const LIBRARIES = ["nats-py==2.11.0", "requests==2.32.5"];
+export const PYTHON_LIBRARIES = { "nats-py": "2.11.0", requests: "2.32.5" };
+const LIBRARIES = Object.entries(PYTHON_LIBRARIES).map((pair) => pair.join("=="));
 const PROGRAM = fileURLToPath(new URL("./append.py", import.meta.url));
 
 /** The directory of the libraries. Undefined if they cannot be installed. */

@@ -1,0 +1,27 @@
+/** Measures how long a linked mesh waits for its rate limit after writes that broke off or could not be stored. */
+import { Tenants } from "../../packages/node/dist/kept-topics/tenants.js";
+import { temporaryDirectory } from "../../tests/kit/leftovers.mjs";
+import { round } from "./stats.mjs";
+
+const TOPIC = "shop/@acme/sales";
+const LIMITS = { eventsPerSecond: 100 };
+/** If the failed writes counted against the limit, they would take ten seconds. */
+const FAILED = { writes: 20, events: 50 };
+
+/** Resolves with the milliseconds that one stored write and all failed ones take together. */
+export async function measureFailedWrites() {
+  const realms = { ownerOf: () => "a".repeat(64) };
+  const tenants = new Tenants({ dataDir: temporaryDirectory(), realms, storedIn: async () => [] });
+  const { signal } = new AbortController();
+  const lost = new AbortController();
+  const stored = async () => {};
+  const full = () => Promise.reject(new Error("the disk is full"));
+  const flood = tenants.run(TOPIC, 1_000_000, LIMITS, stored, lost.signal).catch(() => {});
+  const next = tenants.run(TOPIC, FAILED.events, LIMITS, stored, signal);
+  const startMs = performance.now();
+  lost.abort();
+  await Promise.all([flood, next]);
+  for (let write = 0; write < FAILED.writes; write++)
+    await tenants.run(TOPIC, FAILED.events, LIMITS, full, signal).catch(() => {});
+  return round(performance.now() - startMs, 1);
+}
