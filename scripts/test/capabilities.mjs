@@ -5,7 +5,7 @@
  * @type {readonly { capability: string, file: string, sources: readonly string[] }[]}
  */
 export const CAPABILITIES = [
-  ["`npm start` and the commands", "cluster", "supervisor/", "meshwork/"],
+  ["`mesh up` and the commands", "inline", "supervisor/", "meshwork/"],
   ["the library in a program", "library", "node/src/runtime/"],
   ["membership", "membership", "protocol/src/membership/", "protocol/src/gossip/", "node/src/mesh/"],
   [
@@ -26,8 +26,8 @@ export const CAPABILITIES = [
   ["closed meshes", "closed-mesh", "protocol/src/admission/", "node/src/admission/"],
   ["linked meshes", "linked-meshes", "node/src/backbone/", "node/src/targets/"],
   ["the console", "console", "console/"],
-  ["traces", "telemetry-mesh", "telemetry/", "node/src/telemetry/"],
-  ["chaos", "chaos", "chaos/"],
+  ["monitoring", "metrics", "telemetry/", "node/src/telemetry/"],
+  ["chaos", "temporary-cluster", "chaos/"],
 ].map(([capability, name, ...sources]) => ({
   capability,
   file: `tests/integration/${name}.test.ts`,
