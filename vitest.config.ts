@@ -28,8 +28,8 @@ export default defineConfig({
     server: { deps: { external: [BUILT_PACKAGES] } },
     sequence: { sequencer: SlowestFirst },
     pool: "forks",
-    // The tests wait for timers and disks for most of their time, so two cores can serve four files.
-    maxWorkers: 4,
+    // The tests wait for timers and disks for most of their time, so two cores can serve five files.
+    maxWorkers: 5,
     // Loading every module again for each file would take longer than the tests themselves.
     isolate: false,
   },

@@ -3,11 +3,12 @@
  *
  * | suite of CI | tests | processor seconds |
  * | --- | --- | --- |
- * | `test` | the unit tests, and one integration file for each capability | 480 |
- * | `integration` | all other tests on real nodes, clusters and commands | 230 |
+ * | `test` | the unit tests, and one integration file for each capability | 460 |
+ * | `integration` | all other tests on real nodes, clusters and commands | 290 |
  * | `browser` | the console's page in Chromium | 200 |
  * | `install` | installation from a tarball and a git URL, on four versions of Node | 150 |
  * | `newer-node` | HTTP, MQTT and other code that uses Node's own interfaces, on the newest Node | 110 |
+ * | `simulator` | membership, gossip and admission of whole meshes in the simulator | 70 |
  * | `lab` | the network lab, one fault, nodes behind NATs | 60 |
  * | `lint`, `types`, `rules`, `knip`, `documents`, `packages` | format, types, imports, dead code, generated pages, package contents | 40 |
  * | `native` | the transport on the native library, and meshes with both | 40; 15 minutes if it must be built |
@@ -34,7 +35,7 @@
  * It leaves out `interop` and `install` while their inputs are unchanged. `interop` compiles for minutes, so it runs beside the others.
  */
 import { dirname, join } from "node:path";
-import { CAPABILITIES } from "../test/capabilities.mjs";
+import { CAPABILITIES, MESH_SIMULATIONS } from "../test/capabilities.mjs";
 import { CACHE_DIR } from "./cache-dir.mjs";
 
 /** The newest release of Node. */
@@ -120,6 +121,7 @@ export const CI_SUITES = [
   { name: "install", command: npm("run", "test:install"), inputs: INSTALL_INPUTS, ...COMPUTING },
   { name: "lab", command: npm("run", "test:lab") },
   { name: "newer-node", command: ["node", "scripts/test.mjs", ...NODE_PLACES], env: NEWER, ...COMPUTING },
+  { name: "simulator", command: node("scripts/test.mjs", "unit", ...MESH_SIMULATIONS), ...COMPUTING },
   { name: "fuzz", command: npm("run", "fuzz", "--", "all", "--seconds", "10") },
   { name: "native", command: npm("run", "test:native"), ...COMPUTING },
   {

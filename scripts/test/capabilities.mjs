@@ -33,3 +33,6 @@ export const CAPABILITIES = [
   file: `tests/integration/${name}.test.ts`,
   sources: sources.map((source) => `packages/${source}`),
 }));
+
+/** These folders simulate whole meshes, which takes a minute of processor time. CI runs them as the suite `simulator`. */
+export const MESH_SIMULATIONS = ["packages/simulator/src/scenarios/", "tests/simulator/"];
