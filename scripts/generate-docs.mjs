@@ -10,7 +10,8 @@ import { MESH_ERRORS } from "@meshwork/protocol";
 import { SUPERVISOR_ERRORS } from "@meshwork/supervisor";
 import { COMMAND_VARIABLES } from "meshwork";
 import { apiPage, optionsByVariable } from "./lib/api-page.mjs";
-import { measurementsPage, withHeadlines } from "./lib/measurements.mjs";
+import { withHeadlines } from "./lib/headlines.mjs";
+import { measurementsPage } from "./lib/measurements.mjs";
 import { networksSection } from "./lib/networks-section.mjs";
 import { nodeOptionsSource } from "./lib/node-options.mjs";
 
@@ -88,8 +89,9 @@ const metrics = [
 ];
 
 const report = JSON.parse(readFileSync("docs/measurements.json", "utf8"));
-const soak = JSON.parse(readFileSync("docs/evidence/soak-60m.json", "utf8"));
-const readme = withHeadlines(readFileSync("README.md", "utf8"), report, soak);
+const soakOf = (name) => JSON.parse(readFileSync(`docs/evidence/${name}.json`, "utf8"));
+const soaks = { plain: soakOf("soak-60m"), withEvents: soakOf("soak-events-60m") };
+const readme = withHeadlines(readFileSync("README.md", "utf8"), report, soaks);
 
 let stale = 0;
 for (const [path, lines] of [

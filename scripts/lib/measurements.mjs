@@ -8,16 +8,16 @@ const ROWS = {
     ["18 nodes converge after `mesh up` starts", "% ms", "convergedMs"],
     ["memory of a node's process: mean PSS, highest RSS", "% and %2 MB", "pssMBMean", "rssMBMax"],
     ["CPU of an idle node: mean, highest", "% and %2 core", "idleCoresMean", "idleCoresMax"],
-    [
-      "its traffic, sent and received; connections that it opens",
-      "% B/s, %2 a minute",
-      "bytesPerSecondMean",
-      "connectionsOpenedPerMinuteMean",
-    ],
+    ["connections that it opens", "% a minute", "connectionsOpenedPerMinuteMean"],
     ["CPU of an idle node: 64 silent topics, none", "% and %2 core", "topics.with.cores", "topics.without.cores"],
     ["the same: memory (PSS)", "% and %2 MB", "topics.with.pssMB", "topics.without.pssMB"],
-    ["the same: traffic", "% and %2 B/s", "topics.with.bytesPerSecond", "topics.without.bytesPerSecond"],
+    ["the same: payload", "% and %2 B/s", "topics.with.bytesPerSecond", "topics.without.bytesPerSecond"],
   ],
+  wire: [6, 18].map((size) => [
+    `IP packets of an idle node in a closed mesh of ${size}, in both directions`,
+    "% B/s in %2 packets a second, %3 GB a month",
+    ...["bytesPerSecond", "packetsPerSecond", "GBPerMonth"].map((figure) => `${size}.${figure}`),
+  ]),
   request: [
     ["request and response of 200 B, traced: p50, p99", "% and %2 ms", "traced.p50Ms", "traced.p99Ms"],
     [
@@ -49,7 +49,7 @@ const ROWS = {
       "start.ticketP50Ms",
       "start.openP50Ms",
     ],
-    ["idle node of a closed mesh ÷ open mesh: traffic, CPU", "% and %2", "idle.bytesRatio", "idle.coresRatio"],
+    ["idle node of a closed mesh ÷ open mesh: payload, CPU", "% and %2", "idle.bytesRatio", "idle.coresRatio"],
     [
       "a member connects while strangers do so, too: slowest",
       "% ms at %2 strangers a second",
@@ -61,13 +61,13 @@ const ROWS = {
     ["the guests of an ended link are out: p50, p99", "% and %2 ms", "unlinked.p50Ms", "unlinked.p99Ms"],
     ["another mesh refuses a removed node: p50, p99", "% and %2 ms", "removed.p50Ms", "removed.p99Ms"],
     [
-      "an idle node that may call 16 other meshes: traffic, connections",
+      "an idle node that may call 16 other meshes: payload, connections",
       "% B/s, %2",
       "idleLinks.bytesPerSecond",
       "idleLinks.connections",
     ],
     [
-      "a speaker in a backbone of 100 meshes: traffic, CPU",
+      "a speaker in a backbone of 100 meshes: payload, CPU",
       "% B/s, %2 core",
       "speaker.bytesPerSecond",
       "speaker.cores",
@@ -149,13 +149,13 @@ const ROWS = {
   ],
   topics: [
     [
-      "events of 200 B, confirmed when on two disks: one at a time, 64 in flight",
+      "events of 200 B, confirmed when writer and keeper have them: one at a time, 64 in flight",
       "% and %2/s",
       "rates.append, one copy, 1 in flight",
       "rates.append, one copy, 64 in flight",
     ],
     [
-      "the same ÷ NATS JetStream on one disk, with a sync for each",
+      "the same ÷ one NATS JetStream server, synced, at its fastest with or without batches",
       "% and %2",
       "ratios.append, one copy, 1 in flight",
       "ratios.append, one copy, 64 in flight",
@@ -164,17 +164,24 @@ const ROWS = {
   ],
   kafka: [
     [
-      "`appendAll`: events of 200 B a second, on one disk and at a keeper, too",
+      "`appendAll`: events of 200 B a second, stored by the writer, and also by a keeper",
       "% and %2/s",
       "perSecond.appendAll",
       "perSecond.appendAll, one copy",
     ],
     [
-      "the same ÷ Kafka 4.1 on one disk, with a sync for each write",
+      "the same ÷ Kafka with one broker, with a sync for each write",
       "% and %2",
       "ratios.appendAll",
       "ratios.appendAll, one copy",
     ],
+    [
+      "`append`, one event at a time, stored by the writer, and also by a keeper",
+      "% and %2/s",
+      "perSecond.one at a time",
+      "perSecond.one at a time, one copy",
+    ],
+    ["the same ÷ Kafka with one broker", "% and %2", "ratios.one at a time", "ratios.one at a time, one copy"],
     ["`append` with 5,000 events in flight", "%/s", "perSecond.append, 5000 in flight"],
     [
       "a long history is read from a keeper in batches; the same ÷ Kafka's consumer",
@@ -245,41 +252,6 @@ const ROWS = {
   ],
 };
 
-/** The lines of the README, with the section "Measured" from these reports. `soak`: the longest run with faults. */
-export function withHeadlines(readme, report, soak) {
-  const lines = readme.split("\n");
-  const start = lines.indexOf("## Measured") + 1;
-  const end = lines.findIndex((line) => line.startsWith("[Measurements]"));
-  if (start === 0 || end < start) throw new Error("the README has no section for its figures");
-  return [...lines.slice(0, start), ...headlines(report, soak), ...lines.slice(end)];
-}
-
-function headlines({ machine, node, measured }, { state }) {
-  const { idle, membership, request, transport, kafka } = measured;
-  const rate = (name) => Number(kafka.figures.perSecond[name].toPrecision(2)).toLocaleString("en");
-  const { kill } = membership.figures;
-  const { idleCoresMean, pssMBMean, rssMBMax, bytesPerSecondMean, convergedMs } = idle.figures;
-  const short = (figure) => String(Number(figure.toPrecision(2)));
-  const seconds = (ms) => `${short(ms / 1_000)} s`;
-  const { lost, verified } = state.messages;
-  return [
-    `On ${machine.cores} shared cores with Node ${node.slice(1).split(".")[0]} on Linux:`,
-    "",
-    "| | |",
-    "|---|---|",
-    `| 18 nodes start, until all know each other | ${seconds(convergedMs)} |`,
-    `| a killed node disappears from all other directories | ${seconds(kill.p50Ms)} p50, ${seconds(kill.p99Ms)} p99 |`,
-    `| request and response of 200 bytes, p50 | ${short(request.figures.traced.p50Ms)} ms |`,
-    `| bulk data on one stream | ${short(transport.figures.bulk.native)} MB/s |`,
-    `| events of 200 bytes stored a second, each write synced: one disk, two disks, Kafka 4.1 on one (\`npm run bench -- kafka\`) | ${rate("appendAll")}, ${rate("appendAll, one copy")}, ${rate("Kafka, produce")} |`,
-    `| the same read from a keeper, from Kafka | ${rate("read from a keeper")}, ${rate("Kafka, consume")} |`,
-    `| idle node | ${short(idleCoresMean)} core, ${short(bytesPerSecondMean)} B/s |`,
-    `| memory of a node | ${short(pssMBMean)} MB beside others that share its pages; plan ${Math.ceil(rssMBMax / 10) * 10} MB for a container |`,
-    `| ${state.elapsedMs / 60_000} minutes of injected faults and churn, 18 nodes | ${lost} of ${verified.toLocaleString("en")} verified messages lost |`,
-    "",
-  ];
-}
-
 /** `report`: as `npm run bench` writes it. `networks`: the section about meshes between networks. */
 export function measurementsPage({ node, machine, measured }, networks) {
   const names = Object.keys(ROWS).filter((name) => name in measured);
@@ -301,6 +273,10 @@ export function measurementsPage({ node, machine, measured }, networks) {
         ),
     ),
     "",
+    "Payload is what a node counts itself. It leaves out acknowledgements and the headers of QUIC, UDP and IP, so only `wire` tells what a metered connection would bill.",
+    "",
+    ...comparisonLines(measured),
+    "",
     ...networks,
     "",
     "## Missed",
@@ -312,6 +288,30 @@ export function measurementsPage({ node, machine, measured }, networks) {
     "",
     ...sourceLines([...names, "networks"], measured),
     "",
+  ];
+}
+
+/** How each benchmark runs the programs that it compares with. */
+const COMPARISONS = {
+  kafka:
+    "Kafka has one broker and one partition, `acks=all`, and a sync for each write, which it does not do by default. Its broker and its Java clients run throughout, and three rounds of a million events warm up both sides. It counts with the faster of two batch sizes (128 KiB, 1 MB) and of two fetch sizes (1 MiB, 8 MiB).",
+  topics:
+    "JetStream has `sync_interval: always`. With 64 events in flight, it counts with the fastest of single messages and atomic batches of 32 or 64, which need one sync each. Redis has `appendfsync always`; its rates are in [measurements.json](measurements.json). One round warms up all of them.",
+  clients:
+    "JetStream has `sync_interval: always`, and both Python programs keep one connection. One round warms up all of them.",
+  mqtt: "Mosquitto stores nothing, and has `set_tcp_nodelay`. One round warms up both brokers.",
+  transport:
+    "js-libp2p uses TCP, Noise and yamux with their defaults, and `node:tls` is that of the same Node. Twenty seconds of requests warm up each of them.",
+};
+
+function comparisonLines(measured) {
+  const compared = Object.entries(COMPARISONS).filter(([name]) => measured[name]?.peers !== undefined);
+  const versionsOf = (name) => Object.entries(measured[name].peers).map((peer) => peer.join(" "));
+  return [
+    "## Comparisons",
+    "The programs of a comparison take turns on one machine and share its disk. Each figure is the median of the rounds. A writer of meshwork stores an event in its own process, while the clients of the other programs send it to a server; with a keeper, the event also travels and is stored twice.",
+    "",
+    ...compared.map(([name, method]) => `- **\`${name}\`** ran ${versionsOf(name).join(", ")}. ${method}`),
   ];
 }
 

@@ -1,0 +1,67 @@
+/** The section "Measured" of the README, from the reports of the benchmarks and of the soaks. */
+
+/**
+ * Returns the lines of the README with a new section.
+ * @param {string} readme
+ * @param {any} report As `npm run bench` writes it.
+ * @param {{ plain: any, withEvents: any }} soaks The reports of the hours without and with stored events.
+ * @returns {string[]}
+ */
+export function withHeadlines(readme, report, soaks) {
+  const lines = readme.split("\n");
+  const start = lines.indexOf("## Measured") + 1;
+  const end = lines.findIndex((line) => line.startsWith("[Measurements]"));
+  if (start === 0 || end < start) throw new Error("the README has no section for its figures");
+  const { machine, node, measured } = report;
+  if (measured.kafka?.peers === undefined || measured.wire?.figures[6] === undefined)
+    throw new Error("the README needs the benchmarks kafka and wire, and one of them was skipped");
+  return [
+    ...lines.slice(0, start),
+    `On ${machine.cores} shared cores with Node ${node.slice(1).split(".")[0]} on Linux:`,
+    "",
+    ...eventTable(measured),
+    "",
+    ...meshTable(measured, soaks),
+    "",
+    ...lines.slice(end),
+  ];
+}
+
+/** @param {number} figure */
+const short = (figure) => Number(figure.toPrecision(2)).toLocaleString("en", { maximumFractionDigits: 6 });
+/** @param {number} ms */
+const seconds = (ms) => `${short(ms / 1_000)} s`;
+
+function eventTable({ kafka }) {
+  /** @param {string} name */
+  const rate = (name) => short(kafka.figures.perSecond[name]);
+  return [
+    `| events of 200 bytes a second, each write synced | at the writer | at the writer and a keeper | Kafka ${kafka.peers.Kafka}, at one broker |`,
+    "|---|---|---|---|",
+    `| one \`append\` at a time, as a till stores its sales | ${rate("one at a time")} | ${rate("one at a time, one copy")} | ${rate("Kafka, one at a time")} |`,
+    `| many at once, with \`appendAll\` | ${rate("appendAll")} | ${rate("appendAll, one copy")} | ${rate("Kafka, produce")} |`,
+    `| read in batches from the keeper or broker | | ${rate("read from a keeper")} | ${rate("Kafka, consume")} |`,
+  ];
+}
+
+function meshTable({ idle, membership, request, transport, wire }, { plain, withEvents }) {
+  const { kill } = membership.figures;
+  const { idleCoresMean, pssMBMean, rssMBMax, convergedMs } = idle.figures;
+  const { bytesPerSecond, GBPerMonth } = wire.figures[6];
+  return [
+    "| | |",
+    "|---|---|",
+    `| 18 nodes start, until all know each other | ${seconds(convergedMs)} |`,
+    `| a killed node disappears from all other directories | ${seconds(kill.p50Ms)} p50, ${seconds(kill.p99Ms)} p99 |`,
+    `| request and response of 200 bytes, p50 | ${short(request.figures.traced.p50Ms)} ms |`,
+    `| bulk data on one stream | ${short(transport.figures.bulk.native)} MB/s |`,
+    `| idle node | ${short(idleCoresMean)} core; in a mesh of 6, ${short(bytesPerSecond)} B/s on the wire, or ${GBPerMonth} GB a month |`,
+    `| memory of a node | ${short(pssMBMean)} MB beside others that share its pages; plan ${Math.ceil(rssMBMax / 10) * 10} MB for a container |`,
+    `| an hour of injected faults and churn, 18 nodes | ${soakResult(plain, plain.state.messages, "verified messages")} |`,
+    `| an hour that adds stored events, splits, backups and clones | ${soakResult(withEvents, withEvents.state.events, "confirmed events")} |`,
+  ];
+}
+
+function soakResult({ counts: { passed, failed } }, { lost, verified }, what) {
+  return `${lost} of ${(lost + verified).toLocaleString("en")} ${what} lost; [${failed} of ${passed + failed} checks failed](docs/soak.md#reports)`;
+}
