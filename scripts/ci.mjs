@@ -1,5 +1,5 @@
 /**
- * The program behind `.ci/run`. It installs what the suites need, runs three of them at a time, and prints a table of
+ * The program behind `.ci/run`. It installs what the suites need, runs them (lib/suites.mjs says in which order), and prints a table of
  * durations and the line "N passed, N failed". A skipped test counts as a failure here. A suite that names its inputs is
  * left out while they are the same as when it last passed on this machine; `--all` runs it anyway.
  *
@@ -33,11 +33,12 @@ const ready = await Promise.all([
   run({ name: "build", command: [process.execPath, "scripts/bootstrap.mjs", "prepare"] }),
 ]);
 if (ready.every(Boolean)) {
-  const waiting = CI_SUITES.filter(({ isBeside }) => isBeside !== true);
+  for (const suite of CI_SUITES.filter(({ isFirst }) => isFirst)) await run(suite);
+  const waiting = CI_SUITES.filter(({ isFirst, isBeside }) => !isFirst && !isBeside);
   const worker = async () => {
     while (waiting.length > 0) await run(waiting.shift());
   };
-  const beside = CI_SUITES.filter((suite) => !waiting.includes(suite)).map(run);
+  const beside = CI_SUITES.filter(({ isBeside }) => isBeside).map(run);
   await Promise.all([worker(), worker(), worker(), ...beside]);
 }
 

@@ -30,7 +30,7 @@
  * | `chaos`, `chaos-blind` | all faults, and the check that they fail if nodes notice nothing | 5 each |
  * | `swarm` | random faults from 200 seeds in the simulator | |
  *
- * `.ci/run` runs CI_SUITES, three at a time. Tests on processes often wait, so that other suites can use the processor meanwhile. On two cores, it
+ * `.ci/run` runs `test`, and then the other CI_SUITES three at a time. Tests on processes often wait, so that other suites can use the processor meanwhile. On two cores, it
  * takes at least half of the processor seconds, those of the build (25) included.
  * It leaves out `interop` and `install` while their inputs are unchanged. `interop` compiles for minutes, so it runs beside the others.
  */
@@ -73,13 +73,14 @@ const ON_NPM_PACKAGE = { MESH_IROH_BINDING: "npm" };
  * @property {string[]} command
  * @property {Record<string, string>} [env]
  * @property {number} [niceness]
- * @property {boolean} [isBeside] The suite starts at once, and takes none of the three slots.
+ * @property {boolean} [isFirst] The suite fills the processor by itself, so it runs alone before the others.
+ * @property {boolean} [isBeside] The suite runs beside the others, and takes none of the three slots.
  * @property {readonly string[]} [inputs] The files on which its result depends, as pathspecs of git (passed-suites.mjs).
  */
 
 /** For suites that mostly compute. They leave the processor to the tests on processes. */
 const COMPUTING = { niceness: 10 };
-/** `test` fills the processor for most of the time. The page's tests do one thing after the other, and would wait for it at each step. */
+/** `integration` can fill the processor. The page's tests do one thing after the other, and would wait for it at each step. */
 const LONG = { niceness: 5 };
 
 /** The wire formats, the code that talks with other implementations, and the tests themselves. */
@@ -115,7 +116,7 @@ const BEYOND_NPM_TEST = CAPABILITIES.flatMap(({ file }) => ["--exclude", file]);
  */
 export const CI_SUITES = [
   { name: "interop", command: npm("run", "test:interop"), inputs: INTEROP_INPUTS, isBeside: true },
-  { name: "test", command: npm("test"), env: { MESH_PROMTOOL: promtool }, ...LONG },
+  { name: "test", command: npm("test"), env: { MESH_PROMTOOL: promtool }, isFirst: true },
   { name: "browser", command: npm("run", "test:browser") },
   { name: "integration", command: node("scripts/test.mjs", "integration", ...BEYOND_NPM_TEST), ...LONG },
   { name: "install", command: npm("run", "test:install"), inputs: INSTALL_INPUTS, ...COMPUTING },

@@ -249,7 +249,8 @@ test.each([0, 10])("thousands of short requests at once are no overload, with %i
     for (let count = 0; count < awaits; count++) await null;
     return "done";
   }
-  const replies = await Promise.all(Array.from({ length: 3_000 }, () => caller.request(other.name, "short")));
+  const ask = () => caller.request(other.name, "short", "", { timeoutMs: 110_000 });
+  const replies = await Promise.all(Array.from({ length: 3_000 }, ask));
   remove();
   expect(replies).toHaveLength(3_000);
 });

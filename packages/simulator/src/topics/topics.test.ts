@@ -3,7 +3,8 @@ import { expect, test } from "vitest";
 import { runTopics } from "./run-topics.js";
 
 const SCHEDULES = process.env.MESH_TEST_FULL === "1" ? 200 : 40;
-const GROUP = 20;
+/** Each test runs few schedules, so that it stays far below its time limit on a busy machine. */
+const GROUP = 5;
 
 test.each(Array.from({ length: SCHEDULES / GROUP }, (_, group) => group * GROUP + 1))(
   "nothing that was confirmed is lost: schedules from %i",
