@@ -6,6 +6,8 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 
+const REMOVE_ATTEMPTS = 100;
+
 /** @type {Set<import("node:child_process").ChildProcess>} */
 const children = new Set();
 /** @type {Set<string>} */
@@ -26,9 +28,20 @@ export function temporaryDirectory(parent = tmpdir()) {
 /** Kills only direct children. If one of them is a launcher, its watchdog ends the other processes of the cluster. */
 export function removeLeftovers() {
   for (const child of children) child.kill("SIGKILL");
-  for (const directory of directories) rmSync(directory, { recursive: true, force: true });
+  for (const directory of directories) remove(directory);
   children.clear();
   directories.clear();
+}
+
+/** The nodes of a killed launcher may still create files, until its watchdog has ended them. @param {string} directory */
+function remove(directory) {
+  for (let attempt = 1; ; attempt++) {
+    try {
+      return rmSync(directory, { recursive: true, force: true });
+    } catch (error) {
+      if (/** @type {NodeJS.ErrnoException} */ (error).code !== "ENOTEMPTY" || attempt === REMOVE_ATTEMPTS) throw error;
+    }
+  }
 }
 
 process.once("exit", removeLeftovers);
