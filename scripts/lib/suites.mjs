@@ -3,16 +3,16 @@
  *
  * | suite of CI | tests | processor seconds |
  * | --- | --- | --- |
- * | `test` | the unit tests, and one integration file for each capability | 460 |
- * | `integration` | all other tests on real nodes, clusters and commands | 290 |
- * | `browser` | the console's page in Chromium | 200 |
- * | `install` | installation from a tarball and a git URL, on four versions of Node | 150 |
+ * | `test` | the unit tests, and one integration file for each capability | 500 |
+ * | `integration` | all other tests on real nodes, clusters and commands | 340 |
+ * | `browser` | the console's page in Chromium | 270 |
+ * | `install` | installation from a tarball and a git URL, on four versions of Node | 180 |
  * | `newer-node` | HTTP, MQTT and other code that uses Node's own interfaces, on the newest Node | 110 |
- * | `simulator` | membership, gossip and admission of whole meshes in the simulator | 70 |
- * | `lab` | the network lab, one fault, nodes behind NATs | 60 |
- * | `lint`, `types`, `rules`, `knip`, `documents`, `packages` | format, types, imports, dead code, generated pages, package contents | 40 |
- * | `native` | the transport on the native library, and meshes with both | 40; 15 minutes if it must be built |
- * | `npm-package` | the transport on iroh's npm package | 30 |
+ * | `simulator` | membership, gossip and admission of whole meshes in the simulator | 80 |
+ * | `lab` | the network lab, one fault, nodes behind NATs | 80 |
+ * | `lint`, `types`, `rules`, `knip`, `documents`, `packages` | format, types, imports, dead code, generated pages, package contents | 70 |
+ * | `native` | the transport on the native library, and meshes with both | 70; 15 minutes if it must be built |
+ * | `npm-package` | the transport on iroh's npm package | 50 |
  * | `fuzz` | hostile requests, telemetry and frames, ten seconds each | 30 |
  * | `interop` | live Rust peers | 15 minutes if they must be built |
  *
