@@ -9,6 +9,9 @@ import { stampOf } from "./lib/passed-suites.mjs";
 import { excerpt, failuresIn, runSuite, tableOf } from "./lib/run-suite.mjs";
 import { CI_SUITES, FULL_SUITES, OTHER_NODES } from "./lib/suites.mjs";
 
+/** With three suites at a time, two cores are idle for a quarter of the time. */
+const SLOTS = 4;
+
 const say = (text) => process.stdout.write(`${text}\n`);
 const startedMs = performance.now();
 const results = [];
@@ -17,13 +20,16 @@ async function run(suite) {
   const { hasPassed, markPassed } = stampOf(suite);
   if (hasPassed && !process.argv.includes("--all")) {
     say(`${suite.name}: left out, because it has passed on this machine and its inputs are unchanged`);
-    return true;
+    return suite.substitute === undefined || run(suite.substitute);
   }
+  const substitute = suite.substitute && stampOf(suite.substitute);
   const result = await runSuite(suite);
   results.push(result);
   const { name, seconds, passed, failed, skipped } = result;
-  if (failed + skipped === 0) markPassed();
-  else say(`\n${excerpt(result.log)}\n`);
+  if (failed + skipped === 0) {
+    markPassed();
+    substitute?.markPassed();
+  } else say(`\n${excerpt(result.log)}\n`);
   say(`${name}: ${passed} passed, ${failed} failed, ${skipped} skipped in ${seconds} s`);
   return failed === 0;
 }
@@ -39,7 +45,7 @@ if (ready.every(Boolean)) {
     while (waiting.length > 0) await run(waiting.shift());
   };
   const beside = CI_SUITES.filter(({ isBeside }) => isBeside).map(run);
-  await Promise.all([worker(), worker(), worker(), ...beside]);
+  await Promise.all([...Array.from({ length: SLOTS }, worker), ...beside]);
 }
 
 const sum = (key) => results.reduce((total, result) => total + result[key], 0);

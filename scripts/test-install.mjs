@@ -1,6 +1,6 @@
 /**
  * `npm run test:install`: installs the package from its tarball and from this repository's git URL into empty folders, and uses it there as an
- * engineer would: import, require, types, the `mesh` command and its page.
+ * engineer would: import, require, types, the `mesh` command and its page. `--without-git` tries only the tarball.
  */
 import { execFile, spawn } from "node:child_process";
 import { createHash } from "node:crypto";
@@ -71,10 +71,11 @@ const BUNDLERS = {
 };
 const COMPILERS = { nodenext: "nodenext", bundler: "preserve" };
 
-const report = new Report("install", parseReportFlags(process.argv.slice(2)));
+const flags = parseReportFlags(process.argv.slice(2));
+const report = new Report("install", flags);
 const scratch = mkdtempSync(join(tmpdir(), "meshwork-install-"));
 // npm builds the package after cloning, which takes long. Meanwhile, the tarball is tried.
-const cloned = install("git", `git+${pathToFileURL(root)}`);
+const cloned = flags.rest.includes("--without-git") ? undefined : install("git", `git+${pathToFileURL(root)}`);
 try {
   const { stdout } = await run(process.execPath, ["scripts/pack.mjs"], { cwd: root });
   // Nodes would otherwise use the npm package if the native library were missing.

@@ -7,11 +7,12 @@
  * | `integration` | all other tests on real nodes, clusters and commands | 340 |
  * | `browser` | the console's page in Chromium | 270 |
  * | `install` | installation from a tarball and a git URL, on four versions of Node | 180 |
+ * | `install-tarball` | the same without the git URL, if `install` is left out | 50 |
  * | `newer-node` | HTTP, MQTT and other code that uses Node's own interfaces, on the newest Node | 110 |
  * | `simulator` | membership, gossip and admission of whole meshes in the simulator | 80 |
  * | `lab` | the network lab, one fault, nodes behind NATs | 80 |
  * | `lint`, `types`, `rules`, `knip`, `documents`, `packages` | format, types, imports, dead code, generated pages, package contents | 70 |
- * | `native` | the transport on the native library, and meshes with both | 70; 15 minutes if it must be built |
+ * | `native` | the native library itself, and meshes with both libraries | 25; 15 minutes if it must be built |
  * | `npm-package` | the transport on iroh's npm package | 50 |
  * | `fuzz` | hostile requests, telemetry and frames, ten seconds each | 30 |
  * | `interop` | live Rust peers | 15 minutes if they must be built |
@@ -30,13 +31,16 @@
  * | `chaos`, `chaos-blind` | all faults, and the check that they fail if nodes notice nothing | 5 each |
  * | `swarm` | random faults from 200 seeds in the simulator | |
  *
- * `.ci/run` runs `test`, and then the other CI_SUITES three at a time. Tests on processes often wait, so that other suites can use the processor meanwhile. On two cores, it
- * takes at least half of the processor seconds, those of the build (25) included.
- * It leaves out `interop` and `install` while their inputs are unchanged. `interop` compiles for minutes, so it runs beside the others.
+ * `.ci/run` runs `test`, and then the other CI_SUITES four at a time. Tests on processes often wait, so other suites
+ * can use the processor meanwhile. On two cores, a run takes at least half of its processor seconds, those of the
+ * build (40) included. A suite with `inputs` is left out while they are unchanged. `interop` compiles for minutes, so
+ * it runs beside the others.
  */
+import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { CAPABILITIES, MESH_SIMULATIONS } from "../test/capabilities.mjs";
 import { CACHE_DIR } from "./cache-dir.mjs";
+import { NATIVE_LIBRARY } from "./native-library.mjs";
 
 /** The newest release of Node. */
 export const NEWER_NODE = "26.15.1";
@@ -74,8 +78,9 @@ const ON_NPM_PACKAGE = { MESH_IROH_BINDING: "npm" };
  * @property {Record<string, string>} [env]
  * @property {number} [niceness]
  * @property {boolean} [isFirst] The suite fills the processor by itself, so it runs alone before the others.
- * @property {boolean} [isBeside] The suite runs beside the others, and takes none of the three slots.
+ * @property {boolean} [isBeside] The suite runs beside the others, and takes none of the slots.
  * @property {readonly string[]} [inputs] The files on which its result depends, as pathspecs of git (passed-suites.mjs).
+ * @property {Suite} [substitute] A part of the suite that has more inputs. It runs when the suite is left out.
  */
 
 /** For suites that mostly compute. They leave the processor to the tests on processes. */
@@ -93,10 +98,13 @@ const INTEROP_INPUTS = [
   "interop",
   "tests/interop",
 ];
-/** Everything that goes into the package, builds it, or installs it. */
-const INSTALL_INPUTS = [
-  "packages",
-  "examples",
+/** An installation from a git URL builds the package. It depends on these files, besides the sources. */
+const BUILD_INPUTS = [
+  "packages/*/package.json",
+  "packages/*/tsconfig.json",
+  "packages/*/vite.config.ts",
+  "packages/meshwork/bin",
+  "examples/*/package.json",
   "scripts",
   "package.json",
   "package-lock.json",
@@ -104,10 +112,14 @@ const INSTALL_INPUTS = [
   ".npmrc",
   ".gitignore",
   ".gitattributes",
-  ":!*.test.ts",
-  ":!packages/simulator",
   ":!scripts/test/",
 ];
+/** Everything that goes into the package, builds it, or installs it. */
+const PACKAGE_INPUTS = [...BUILD_INPUTS, "packages", "examples", ":!*.test.ts", ":!packages/simulator"];
+/** The unit tests of every package depend on these files. */
+const UNIT_INPUTS = ["packages/protocol", "package-lock.json", "vitest.config.ts", "tests/kit", "scripts/test.mjs"];
+/** If the native library exists, `test` has run the tests of the transport on it. */
+const NATIVE_TESTS = existsSync(NATIVE_LIBRARY) ? ["--", "tests/native/"] : [];
 const BEYOND_NPM_TEST = CAPABILITIES.flatMap(({ file }) => ["--exclude", file]);
 
 /**
@@ -119,16 +131,33 @@ export const CI_SUITES = [
   { name: "test", command: npm("test"), env: { MESH_PROMTOOL: promtool }, isFirst: true },
   { name: "browser", command: npm("run", "test:browser") },
   { name: "integration", command: node("scripts/test.mjs", "integration", ...BEYOND_NPM_TEST), ...LONG },
-  { name: "install", command: npm("run", "test:install"), inputs: INSTALL_INPUTS, ...COMPUTING },
   { name: "lab", command: npm("run", "test:lab") },
+  {
+    name: "install",
+    command: npm("run", "test:install"),
+    inputs: BUILD_INPUTS,
+    substitute: {
+      name: "install-tarball",
+      command: npm("run", "test:install", "--", "--without-git"),
+      inputs: PACKAGE_INPUTS,
+      ...COMPUTING,
+    },
+    ...COMPUTING,
+  },
   { name: "newer-node", command: ["node", "scripts/test.mjs", ...NODE_PLACES], env: NEWER, ...COMPUTING },
-  { name: "simulator", command: node("scripts/test.mjs", "unit", ...MESH_SIMULATIONS), ...COMPUTING },
+  {
+    name: "simulator",
+    command: node("scripts/test.mjs", "unit", ...MESH_SIMULATIONS),
+    inputs: [...UNIT_INPUTS, "packages/simulator", "tests/simulator"],
+    ...COMPUTING,
+  },
   { name: "fuzz", command: npm("run", "fuzz", "--", "all", "--seconds", "10") },
-  { name: "native", command: npm("run", "test:native"), ...COMPUTING },
+  { name: "native", command: npm("run", "test:native", ...NATIVE_TESTS), ...COMPUTING },
   {
     name: "npm-package",
     command: node("scripts/test.mjs", "unit", "packages/transport/"),
     env: ON_NPM_PACKAGE,
+    inputs: [...UNIT_INPUTS, "packages/transport"],
     ...COMPUTING,
   },
   { name: "types", command: npm("run", "types"), ...COMPUTING },
