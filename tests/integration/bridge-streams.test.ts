@@ -48,7 +48,15 @@ async function fillWithManyWriters(directory: string, topic: string): Promise<vo
     const writer = publicKey.export({ format: "der", type: "spki" }).subarray(-32).toString("hex");
     const origin = { from: 1, previous: undefined };
     const events = [Buffer.from(`${index}`)];
-    const batch = { id: writer, start: "01".repeat(6), origin, first: 1, timeMs: Date.now(), before: NO_HASH, events };
+    const batch = {
+      id: writer,
+      incarnation: "01".repeat(6),
+      origin,
+      first: 1,
+      timeMs: Date.now(),
+      before: NO_HASH,
+      events,
+    };
     return encodeBatch(topic, batch, (message) => sign(null, message, privateKey));
   });
   await Promise.all(batches.map((batch) => log.take(batch)));

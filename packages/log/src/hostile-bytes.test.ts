@@ -4,9 +4,9 @@ import { Random } from "@meshwork/protocol/testing";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { areSigned, type Batch, BatchSplitter, decodeBatch, encodeBatch, eventsOf, NO_HASH } from "./batches/batch.js";
+import { Incarnations } from "./positions/incarnations.js";
 import { type End, Position } from "./positions/position.js";
 import { decodePosition, encodePosition, positionFromText, positionToText } from "./positions/position-text.js";
-import { Starts } from "./positions/starts.js";
 import { SimulatedDisk } from "./testing/simulated-disk.js";
 import { openLog, readEvents, testId, testSign, testVerify } from "./testing/test-log.js";
 
@@ -20,7 +20,7 @@ function run(texts: readonly string[][]): Batch[] {
     const events = each.map((text) => Buffer.from(text));
     const origin = { from: 1, previous: undefined };
     const numbers = { first: (last?.last ?? 0) + 1, timeMs: 7, before: last?.hash ?? NO_HASH };
-    batches.push(encodeBatch("sales", { id: ID, start: START, origin, ...numbers, events }, testSign(ID)));
+    batches.push(encodeBatch("sales", { id: ID, incarnation: START, origin, ...numbers, events }, testSign(ID)));
   }
   return batches;
 }
@@ -53,8 +53,8 @@ function decodes(valid: Uint8Array, read: (bytes: Buffer) => void): void {
 test("a position is read or refused with DecodeError, and what was read can be used", () => {
   const position = new Position();
   for (const [index, writer] of ["aaaaaaaaaaaaaaaa", "bbbbbbbbbbbbbbbb"].entries()) {
-    position.starts.learn(writer, START, { from: 1, previous: undefined });
-    position.starts.learn(writer, "ba9876543210", { from: 300, previous: START });
+    position.incarnations.learn(writer, START, { from: 1, previous: undefined });
+    position.incarnations.learn(writer, "ba9876543210", { from: 300, previous: START });
     position.add(writer, "ba9876543210", 400, 500 + index);
   }
   decodes(encodePosition(position), (bytes) => {
@@ -129,16 +129,16 @@ test("a log with damaged files opens, never reads a wrong event, and takes new o
 
 /** Counts the steps along the lines of starts, because a slow machine must not fail a test. */
 function stepsOf(work: () => void): number {
-  const original = Starts.prototype.originOf;
+  const original = Incarnations.prototype.originOf;
   let steps = 0;
-  Starts.prototype.originOf = function (this: Starts, ...where) {
+  Incarnations.prototype.originOf = function (this: Incarnations, ...where) {
     steps++;
     return original.apply(this, where);
   };
   try {
     work();
   } finally {
-    Starts.prototype.originOf = original;
+    Incarnations.prototype.originOf = original;
   }
   return steps;
 }
@@ -146,7 +146,7 @@ function stepsOf(work: () => void): number {
 test("whatever a position of a stranger says, a log compares it with few steps", () => {
   const writer = ID.slice(0, 16);
   const own = new Position();
-  own.starts.learn(writer, START, { from: 1, previous: undefined });
+  own.incarnations.learn(writer, START, { from: 1, previous: undefined });
   own.add(writer, START, 1, 100);
   const shapes = fc.record({ seed: fc.nat(), branches: fc.nat(400), lineLength: fc.nat(200), gaps: fc.nat(10) });
   fc.assert(
@@ -156,26 +156,29 @@ test("whatever a position of a stranger says, a log compares it with few steps",
       const hostile = new Position();
       // One long line, and many branches that leave it somewhere.
       for (let index = 0; index <= lineLength; index++)
-        hostile.starts.learn(writer, nameOf(index), {
+        hostile.incarnations.learn(writer, nameOf(index), {
           from: index + 1,
           previous: index === 0 ? undefined : nameOf(index - 1),
         });
       const ends: End[] = [];
       for (let index = 0; index < branches; index++) {
-        const start = nameOf(10_000 + index);
+        const incarnation = nameOf(10_000 + index);
         const previous = random.chance(0.5) ? random.int(lineLength + 1) : undefined;
         const from = previous === undefined ? 1 : previous + 2;
-        hostile.starts.learn(writer, start, { from, previous: previous === undefined ? undefined : nameOf(previous) });
+        hostile.incarnations.learn(writer, incarnation, {
+          from,
+          previous: previous === undefined ? undefined : nameOf(previous),
+        });
         const missing = Array.from(
           { length: random.int(gaps + 1) },
           (_, gap) => [from + 2 * gap, from + 2 * gap] as const,
         );
-        ends.push({ start, n: from + 2 * gaps + 1, gaps: missing });
+        ends.push({ incarnation, n: from + 2 * gaps + 1, gaps: missing });
       }
-      const bytes = encodePosition(new Position(hostile.starts, new Map([[writer, ends]])), 10_000);
+      const bytes = encodePosition(new Position(hostile.incarnations, new Map([[writer, ends]])), 10_000);
       const steps = stepsOf(() => {
         try {
-          const read = decodePosition(bytes, own.starts);
+          const read = decodePosition(bytes, own.incarnations);
           read.missing(writer, START, 1, 100);
           read.contains(own);
           own.countLacking(read);

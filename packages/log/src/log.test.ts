@@ -2,10 +2,10 @@ import { Random } from "@meshwork/protocol/testing";
 import { expect, test } from "vitest";
 import { type Batch, eventsOf, MAX_EVENT_BYTES } from "./batches/batch.js";
 import { inspectLog } from "./files/inspect.js";
-import type { ReaderPlace } from "./files/read-log.js";
+import type { ReadOffset } from "./files/read-log.js";
+import { Incarnations } from "./positions/incarnations.js";
 import { Position } from "./positions/position.js";
 import { positionFromText, positionToText } from "./positions/position-text.js";
-import { Starts } from "./positions/starts.js";
 import { SimulatedDisk } from "./testing/simulated-disk.js";
 import { copyLog, openLog, readEvents, testId } from "./testing/test-log.js";
 
@@ -80,7 +80,7 @@ test("a live reader gets events as they arrive, until it stops or the log closes
   const stop = new AbortController();
   const read = async (signal?: AbortSignal) => {
     let count = 0;
-    const position = new Position(new Starts(log.seen.starts));
+    const position = new Position(new Incarnations(log.seen.incarnations));
     for await (const batches of log.read(position, { live: true, ...(signal && { signal }) })) {
       count += batches.reduce((sum, { first, last }) => sum + last - first + 1, 0);
       if (count === 20) stop.abort();
@@ -98,7 +98,7 @@ test("a live reader gets new events without reading the disk, each once", async 
   const disk = newDisk();
   const log = await openLog(disk);
   await append(log, "first");
-  const reader = log.read(new Position(new Starts(log.seen.starts)), { live: true });
+  const reader = log.read(new Position(new Incarnations(log.seen.incarnations)), { live: true });
   await reader.next();
   const { reads } = disk;
   for (let n = 2; n <= 9; n++) {
@@ -236,7 +236,7 @@ test("after a failed write, new events are stored, and the failed one appears at
 test("a copy that gets events early goes on after a full disk, and gets only the first one that was refused", async () => {
   const disk = newDisk();
   const log = await openLog(disk);
-  const copy = log.read(new Position(new Starts(log.seen.starts)), { live: true, unsynced: true });
+  const copy = log.read(new Position(new Incarnations(log.seen.incarnations)), { live: true, unsynced: true });
   const copied: string[] = [];
   const copying = (async () => {
     for await (const batches of copy) for (const batch of batches) copied.push(...[...eventsOf(batch)].map(String));
@@ -290,7 +290,7 @@ test("a writer that leaves out ever more events is refused, until the missing on
   const office = await openLog(newDisk(), { id: testId(9) });
   for (let n = 1; n <= 2_010; n++) await append(till, `${n}`);
   const batches: Batch[] = [];
-  for await (const read of till.read(new Position(new Starts(till.seen.starts)))) batches.push(...read);
+  for await (const read of till.read(new Position(new Incarnations(till.seen.incarnations)))) batches.push(...read);
   let refused = 0;
   for (const batch of batches) if (batch.first % 2 === 0 && (await office.take([batch])) !== undefined) refused++;
   expect(refused).toBe(5);
@@ -304,7 +304,9 @@ test("a writer that leaves out ever more events is refused, until the missing on
 test("two machines that give their events the same names are noticed, and do not stop each other", async () => {
   const copied: string[] = [];
   const office = await openLog(newDisk(), { id: testId(9), onCopied: (id) => copied.push(id) });
-  const [one, other] = await Promise.all([1, 2].map(() => openLog(newDisk(), { randomStart: () => "0123456789ab" })));
+  const [one, other] = await Promise.all(
+    [1, 2].map(() => openLog(newDisk(), { randomIncarnation: () => "0123456789ab" })),
+  );
   await append(one!, "a");
   await append(other!, "b", "c");
   await copyLog(one!, office);
@@ -318,18 +320,18 @@ test("two machines that give their events the same names are noticed, and do not
 
 test("a process whose machine was set back with its memory leaves its start as soon as a keeper shows it", async () => {
   const office = await openLog(newDisk(), { id: testId(9) });
-  const starts = ["111111111111", "222222222222"];
-  const [till, copy] = [1, 2].map(() => openLog(newDisk(), { randomStart: () => starts[0]! }));
+  const incarnations = ["111111111111", "222222222222"];
+  const [till, copy] = [1, 2].map(() => openLog(newDisk(), { randomIncarnation: () => incarnations[0]! }));
   await append(await till!, "a");
   await copyLog(await till!, office);
-  expect((await till!).leaveCopiedStart(office.seen)).toBe(false);
+  expect((await till!).leaveCopiedIncarnation(office.seen)).toBe(false);
   // The copy has written the same event, and goes on.
   await append(await copy!, "a");
   await append(await copy!, "b", "c");
   await copyLog(await copy!, office);
-  starts.shift();
-  expect((await till!).leaveCopiedStart(office.seen)).toBe(true);
-  expect(await append(await till!, "d")).toEqual([{ start: "222222222222", n: 2 }]);
+  incarnations.shift();
+  expect((await till!).leaveCopiedIncarnation(office.seen)).toBe(true);
+  expect(await append(await till!, "d")).toEqual([{ incarnation: "222222222222", n: 2 }]);
   await copyLog(await till!, office);
   expect(textsOf(await readEvents(office))).toEqual(["a", "b", "c", "d"]);
 });
@@ -338,7 +340,7 @@ test("a reader that stops and comes back finds its place at once, and gets the r
   const disk = newDisk();
   const till = await openLog(disk, { maxFileBytes: 1_500 });
   for (let n = 1; n <= 40; n++) await append(till, `event ${n}`);
-  const place: ReaderPlace = {};
+  const place: ReadOffset = {};
   const texts: string[] = [];
   let position = new Position();
   // It stops after each chunk of each file.

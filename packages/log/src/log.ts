@@ -32,7 +32,7 @@ import type { Damage } from "./files/log-file.js";
 import { LogFiles, type LogFilesOptions } from "./files/log-files.js";
 import { type Beginning, type LogSource, leftOut, type ReadOptions, readLog } from "./files/read-log.js";
 import { countOf, type End, type Position } from "./positions/position.js";
-import { hasRoomForBranch, MAX_NUMBER, START_BYTES } from "./positions/position-text.js";
+import { hasRoomForBranch, INCARNATION_BYTES, MAX_NUMBER } from "./positions/position-text.js";
 
 const MAX_FILE_BYTES = 64 * 1024 * 1024;
 const MAX_WAITING_BYTES = 64 * 1024 * 1024;
@@ -56,18 +56,18 @@ export interface LogOptions extends Partial<Pick<LogFilesOptions, "keeps" | "max
   /** Finds signatures that the disk has damaged shortly before a crash. */
   readonly verify?: Verify | undefined;
   readonly clock?: Clock;
-  readonly randomStart?: () => string;
+  readonly randomIncarnation?: () => string;
   /** This node was copied with its memory, and both copies write. */
   readonly onCopied?: (id: string) => void;
 }
 
 export interface EventName {
-  readonly start: string;
+  readonly incarnation: string;
   readonly n: number;
 }
 
 /** Gets the name of the last event, or why it is not stored. */
-export type Appended = (error: unknown, start: string, n: number) => void;
+export type Appended = (error: unknown, incarnation: string, n: number) => void;
 
 class OwnItem implements Queued {
   readonly events: Uint8Array | PackedEvents;
@@ -75,7 +75,7 @@ class OwnItem implements Queued {
   readonly bytes: number;
   isUrgent = true;
   /** The start and the last number. */
-  start = "";
+  incarnation = "";
   n = 0;
   readonly #appended: Appended;
 
@@ -87,7 +87,7 @@ class OwnItem implements Queued {
   }
 
   done(error?: unknown): void {
-    this.#appended(error, this.start, this.n);
+    this.#appended(error, this.incarnation, this.n);
   }
 }
 
@@ -98,7 +98,7 @@ interface CopiedItem extends Queued {
 type Item = OwnItem | CopiedItem;
 
 /** What this process has written. */
-type Run = Pick<BatchHead, "start" | "origin" | "last" | "hash">;
+type Run = Pick<BatchHead, "incarnation" | "origin" | "last" | "hash">;
 
 export class Log {
   readonly #options: Required<LogOptions>;
@@ -138,7 +138,7 @@ export class Log {
       maxFileBytes: MAX_FILE_BYTES,
       now: Date.now,
       clock: REAL_CLOCK,
-      randomStart: () => randomBytes(START_BYTES).toString("hex"),
+      randomIncarnation: () => randomBytes(INCARNATION_BYTES).toString("hex"),
       onDamage: () => {},
       onCopied: () => {},
       ...given,
@@ -183,7 +183,7 @@ export class Log {
   }
 
   heldOf(writer: string): Position {
-    return this.seen.of(writer).without(this.deleted.of(writer));
+    return this.seen.onlyWriter(writer).without(this.deleted.onlyWriter(writer));
   }
 
   /** What the signatures of its batches name. */
@@ -206,8 +206,8 @@ export class Log {
    */
   append(event: Uint8Array, staysUntilStored = false): Promise<EventName> {
     return new Promise((resolve, reject) => {
-      this.add(event, staysUntilStored, (error, start, n) =>
-        error === undefined ? resolve({ start, n }) : reject(error),
+      this.add(event, staysUntilStored, (error, incarnation, n) =>
+        error === undefined ? resolve({ incarnation, n }) : reject(error),
       );
     });
   }
@@ -248,21 +248,22 @@ export class Log {
     this.#queue.hurry();
   }
 
-  #refusalOf({ id, writer, start, origin, first, last }: Batch): MeshError | undefined {
+  #refusalOf({ id, writer, incarnation, origin, first, last }: Batch): MeshError | undefined {
     const ends = this.seen.endsOf(writer);
     if (ends.length === 0 && this.seen.writerCount >= MAX_WRITERS) {
       return new MeshError("MESH_E_OVERLOADED", `a topic takes the events of ${MAX_WRITERS} nodes`);
     }
-    this.seen.starts.learn(writer, start, origin);
-    const isNewBranch = ends.length > 0 && !ends.some((end) => end.start === start || end.start === origin.previous);
-    if (isNewBranch && !hasRoomForBranch(this.seen, writer, start)) {
+    this.seen.incarnations.learn(writer, incarnation, origin);
+    const isNewBranch =
+      ends.length > 0 && !ends.some((end) => end.incarnation === incarnation || end.incarnation === origin.previous);
+    if (isNewBranch && !hasRoomForBranch(this.seen, writer, incarnation)) {
       return new MeshError("MESH_E_OVERLOADED", `the events of ${id} have too many branches`);
     }
-    const leavesGap = first > 1 && this.seen.missing(writer, start, first - 1, first - 1).length > 0;
+    const leavesGap = first > 1 && this.seen.missing(writer, incarnation, first - 1, first - 1).length > 0;
     if (leavesGap && ends.some(({ gaps }) => gaps.length >= MAX_GAPS)) {
       return new MeshError("MESH_E_OVERLOADED", `too many events of ${id} are missing in between`);
     }
-    const missing = countOf(this.seen.missing(writer, start, first, last));
+    const missing = countOf(this.seen.missing(writer, incarnation, first, last));
     // Two processes have given their events the same names. Readers get the first ones, and what only this batch has.
     if (missing > 0 && missing <= last - first) this.#options.onCopied(id);
     return undefined;
@@ -285,13 +286,13 @@ export class Log {
     await this.#write(batches, !own.some(({ staysUntilStored }) => staysUntilStored));
     if (haveReturned) this.returned++;
     if (own.length > 0) {
-      const { start, origin, last, hash } = batches.at(-1)!;
+      const { incarnation, origin, last, hash } = batches.at(-1)!;
       // Otherwise the start was left meanwhile.
-      if (this.#run?.start === start) this.#run = { start, origin, last, hash };
+      if (this.#run?.incarnation === incarnation) this.#run = { incarnation, origin, last, hash };
       let n = last - own.reduce((sum, { events }) => sum + countIn(events), 0);
       for (const item of own) {
         n += countIn(item.events);
-        item.start = start;
+        item.incarnation = incarnation;
         item.n = n;
       }
       this.onAppended();
@@ -299,19 +300,23 @@ export class Log {
     this.#notify();
   }
 
-  #has({ writer, start, first, last }: Batch): boolean {
-    return this.seen.missing(writer, start, first, last).length === 0;
+  #has({ writer, incarnation, first, last }: Batch): boolean {
+    return this.seen.missing(writer, incarnation, first, last).length === 0;
   }
 
   #nextBatches(events: OwnItem["events"][]): Batch[] {
-    const { topic, id, sign, now, randomStart } = this.#options;
-    this.#run ??= this.#newRun(randomStart());
-    const { start, origin } = this.#run;
+    const { topic, id, sign, now, randomIncarnation } = this.#options;
+    this.#run ??= this.#newRun(randomIncarnation());
+    const { incarnation, origin } = this.#run;
     let { last, hash: before } = this.#run;
     this.#writtenLast = last + events.reduce((sum, each) => sum + countIn(each), 0);
     const timeMs = Math.min(Math.max(0, Math.floor(now())), MAX_NUMBER);
     return groupsOf(events).map((group) => {
-      const batch = encodeBatch(topic, { id, start, origin, first: last + 1, timeMs, before, events: group }, sign);
+      const batch = encodeBatch(
+        topic,
+        { id, incarnation, origin, first: last + 1, timeMs, before, events: group },
+        sign,
+      );
       last = batch.last;
       before = batch.hash;
       return batch;
@@ -328,10 +333,14 @@ export class Log {
    * To be called with what a keeper has of this node's events. If it has more of this process's start than this process has written, the machine was copied
    * or set back with its memory, and two processes give their events the same names. Then this one draws a new start and returns true.
    */
-  leaveCopiedStart(kept: Position): boolean {
+  leaveCopiedIncarnation(kept: Position): boolean {
     const run = this.#run;
     const ends = kept.endsOf(writerOf(this.#options.id));
-    if (run === undefined || !ends.some(({ start, n }) => start === run.start && n > this.#writtenLast)) return false;
+    if (
+      run === undefined ||
+      !ends.some(({ incarnation, n }) => incarnation === run.incarnation && n > this.#writtenLast)
+    )
+      return false;
     this.#run = undefined;
     return true;
   }
@@ -345,17 +354,17 @@ export class Log {
   goOnAfter(kept: Position): void {
     const writer = writerOf(this.#options.id);
     this.#before = kept.endsOf(writer).filter(({ n }) => n < MAX_NUMBER / 2);
-    for (const { start } of this.#before) this.seen.starts.adopt(kept.starts, writer, start);
+    for (const { incarnation } of this.#before) this.seen.incarnations.adopt(kept.incarnations, writer, incarnation);
   }
 
   /** Goes on after the last event of this node. */
-  #newRun(start: string): Run {
+  #newRun(incarnation: string): Run {
     const ends = [...this.seen.endsOf(writerOf(this.#options.id)), ...this.#before];
-    const end = ends.reduce<{ start: string | undefined; n: number }>((a, b) => (b.n > a.n ? b : a), {
-      start: undefined,
+    const end = ends.reduce<{ incarnation: string | undefined; n: number }>((a, b) => (b.n > a.n ? b : a), {
+      incarnation: undefined,
       n: 0,
     });
-    return { start, origin: { from: end.n + 1, previous: end.start }, last: end.n, hash: NO_HASH };
+    return { incarnation, origin: { from: end.n + 1, previous: end.incarnation }, last: end.n, hash: NO_HASH };
   }
 
   async #write(batches: readonly Batch[], mayGiveEarly: boolean): Promise<void> {
@@ -378,7 +387,7 @@ export class Log {
   async leftOut(beginning: Beginning): Promise<Position> {
     const arrivals = [...this.#arrivals.since(this.#options.clock.nowMs() - (beginning.askedMsAgo ?? 0))];
     const left = await this.#leftOut(beginning, this.seen.copy());
-    for (const { writer, start, first, last } of arrivals) left.remove(writer, start, first, last);
+    for (const { writer, incarnation, first, last } of arrivals) left.remove(writer, incarnation, first, last);
     return left;
   }
 

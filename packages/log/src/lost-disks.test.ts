@@ -10,11 +10,11 @@ const newDisk = () => new SimulatedDisk(new Random(1));
 
 test("a writer goes on after what a keeper has, so that positions stay short and name one branch", async () => {
   const keeper = await openLog(newDisk(), { id: testId(2), keeps: "everything" });
-  for (let start = 1; start <= 30; start++) {
+  for (let incarnation = 1; incarnation <= 30; incarnation++) {
     const writer = await openLog(newDisk());
     expect(writer.hasWritten).toBe(false);
     writer.goOnAfter(keeper.seen);
-    expect((await writer.append(Buffer.from(`${start}`))).n).toBe(start);
+    expect((await writer.append(Buffer.from(`${incarnation}`))).n).toBe(incarnation);
     await copyLog(writer, keeper);
     await writer.close();
   }

@@ -5,11 +5,11 @@ import {
   type Clock,
   decodePosition,
   encodePosition,
+  type Incarnations,
   joined,
   type Log,
   Position,
   QUESTION,
-  type Starts,
 } from "@meshwork/log";
 import { encodeTopicSeen, type TopicSeen, takeTopicSeen } from "@meshwork/protocol";
 import type { KeeperHas } from "./topic-core.js";
@@ -32,16 +32,19 @@ export interface Network {
 }
 
 /** More of a writer's starts than a keeper should ever be behind. */
-export const NAMED_STARTS = 10_000;
+export const NAMED_INCARNATIONS = 10_000;
 /** All starts of a writer. Positions for programs name only the last ones. */
-export const ALL_STARTS: number = Number.POSITIVE_INFINITY;
+export const ALL_INCARNATIONS: number = Number.POSITIVE_INFINITY;
 
 /**
  * What this log has, of one writer or of all. A writer hears it after each of its events, so it gets one range of deleted events instead of hundreds. It asks for
  * all writers before it deletes anything.
  */
-export function encodeHas(log: Log, writer?: string, starts?: number): TopicSeen {
-  const position = encodePosition(writer === undefined ? log.seen : log.seen.of(writer), writer ? starts : ALL_STARTS);
+export function encodeHas(log: Log, writer?: string, incarnations?: number): TopicSeen {
+  const position = encodePosition(
+    writer === undefined ? log.seen : log.seen.onlyWriter(writer),
+    writer ? incarnations : ALL_INCARNATIONS,
+  );
   if (log.deleted.writerCount === 0) return { position };
   const deleted = writer === undefined ? log.deleted : upToLast(log.deleted, writer);
   return deleted.count === 0 ? { position } : { position, deleted: encodePosition(deleted) };
@@ -49,18 +52,18 @@ export function encodeHas(log: Log, writer?: string, starts?: number): TopicSeen
 
 /** All events of a writer up to the last one in this position. */
 function upToLast(position: Position, writer: string): Position {
-  const ends = position.endsOf(writer).flatMap(({ start, n, gaps }) => {
+  const ends = position.endsOf(writer).flatMap(({ incarnation, n, gaps }) => {
     const [from = n + 1, to = 0] = gaps.at(-1) ?? [];
     const last = to === n ? from - 1 : n;
-    return last > 0 ? [{ start, n: last, gaps: [] }] : [];
+    return last > 0 ? [{ incarnation, n: last, gaps: [] }] : [];
   });
-  return new Position(position.starts, new Map(ends.length > 0 ? [[writer, ends]] : []));
+  return new Position(position.incarnations, new Map(ends.length > 0 ? [[writer, ends]] : []));
 }
 
 /** `starts`: those that this node knows. */
-export function decodeHas({ position, deleted }: TopicSeen, starts: Starts): KeeperHas {
-  const seen = decodePosition(position, starts);
-  return { seen, held: deleted === undefined ? seen : seen.without(decodePosition(deleted, starts)) };
+export function decodeHas({ position, deleted }: TopicSeen, incarnations: Incarnations): KeeperHas {
+  const seen = decodePosition(position, incarnations);
+  return { seen, held: deleted === undefined ? seen : seen.without(decodePosition(deleted, incarnations)) };
 }
 
 export const sendSeen = (channel: Channel, seen: TopicSeen): Promise<void> | undefined =>
@@ -111,11 +114,11 @@ export async function readAnswer(channel: Channel, { seen, take, leftOut }: Answ
 }
 
 /** On a stream that reads as a keeper does: what does the other one have of all writers? The events that would follow are not needed. */
-export function readHas(channel: Channel, starts: Starts): Promise<KeeperHas> {
+export function readHas(channel: Channel, incarnations: Incarnations): Promise<KeeperHas> {
   channel.end();
   return new Promise((resolve, reject) => {
     const seen = (theirs: TopicSeen) => {
-      resolve(decodeHas(theirs, starts));
+      resolve(decodeHas(theirs, incarnations));
       return undefined;
     };
     const ended = readAnswer(channel, { seen, take: () => undefined });
@@ -124,17 +127,19 @@ export function readHas(channel: Channel, starts: Starts): Promise<KeeperHas> {
 }
 
 /** What another node says about the starts of writers. Only of those that this log has: names alone must not fill its memory. */
-export function adoptStarts(log: Log, theirs: Position): void {
+export function adoptIncarnations(log: Log, theirs: Position): void {
   for (const writer of theirs.writers)
     if (log.seen.endsOf(writer).length > 0)
-      for (const { start } of theirs.endsOf(writer)) log.seen.starts.adopt(theirs.starts, writer, start);
+      for (const { incarnation } of theirs.endsOf(writer))
+        log.seen.incarnations.adopt(theirs.incarnations, writer, incarnation);
 }
 
 /** The same for the writers of batches that this log is about to store. */
-export function adoptStartsOf(log: Log, theirs: Position, batches: readonly Batch[]): void {
-  const { starts } = log.seen;
-  for (const { writer, start } of batches)
-    if (starts.originOf(writer, start) === undefined) starts.adopt(theirs.starts, writer, start);
+export function adoptIncarnationsOf(log: Log, theirs: Position, batches: readonly Batch[]): void {
+  const { incarnations } = log.seen;
+  for (const { writer, incarnation } of batches)
+    if (incarnations.originOf(writer, incarnation) === undefined)
+      incarnations.adopt(theirs.incarnations, writer, incarnation);
 }
 
 const MAX_BYTES = 64 * 1024;
@@ -151,7 +156,7 @@ interface OutboxOptions {
 /**
  * The events on their way to one keeper. While nobody waits for them, they are gathered: a packet costs both nodes more than the events in it.
  *
- * Owner: a lane `give`. Bound: `MAX_BYTES`, and what the stream holds back.
+ * Owner: a lane `push`. Bound: `MAX_BYTES`, and what the stream holds back.
  */
 export class Outbox {
   readonly #options: OutboxOptions;

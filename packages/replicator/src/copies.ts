@@ -19,7 +19,7 @@ export interface CopyGroup {
 
 /** Adds an event that is on this disk. `first`: if these are several, up to that with this name. */
 export function named(group: CopyGroup, name: EventName, first: number, done: (isMet: boolean) => void): void {
-  group.names = { start: name.start, n: name.n, first: Math.min(first, group.names?.first ?? first) };
+  group.names = { incarnation: name.incarnation, n: name.n, first: Math.min(first, group.names?.first ?? first) };
   if (group.isMet === undefined) group.waiting.push(done);
   else done(group.isMet);
 }

@@ -37,7 +37,7 @@ export class Refusals {
   keepersChange(before: readonly Keeper[], now: readonly Keeper[]): void {
     for (const { id, boot } of before)
       if (!now.some((keeper) => keeper.id === id && keeper.boot === boot))
-        for (const lane of ["look", "give", "fetch"]) this.#byLane.delete(`${lane} ${id}`);
+        for (const lane of ["query", "push", "pull"]) this.#byLane.delete(`${lane} ${id}`);
   }
 
   /** If all keepers refuse, what one of them has said. */

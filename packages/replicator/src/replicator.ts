@@ -14,10 +14,10 @@ import {
   countIn,
   type EventName,
   encodePosition,
+  Incarnations,
   type Log,
   type PackedEvents,
   Position,
-  Starts,
   writerOf,
 } from "@meshwork/log";
 import {
@@ -29,11 +29,11 @@ import {
   type TopicSeen,
 } from "@meshwork/protocol";
 import {
-  adoptStarts,
-  adoptStartsOf,
+  adoptIncarnations,
+  adoptIncarnationsOf,
   type Channel,
   decodeHas,
-  NAMED_STARTS,
+  NAMED_INCARNATIONS,
   type Network,
   Outbox,
   readAnswer,
@@ -205,7 +205,7 @@ export class Replicator {
     else if (decision.kind === "answer") {
       this.#waits.get(decision.wait)?.(decision);
       this.#waits.delete(decision.wait);
-    } else if (decision.kind === "ask") this.#lanes.get(`give ${decision.keeper}`)?.outbox?.ask();
+    } else if (decision.kind === "ask") this.#lanes.get(`push ${decision.keeper}`)?.outbox?.ask();
     else if (decision.kind === "cancel") this.#cancel(`${decision.lane} ${decision.keeper}`);
     else void this.#run(decision);
   }
@@ -236,9 +236,9 @@ export class Replicator {
     };
     let failure: { readonly cause: unknown } | undefined;
     try {
-      if (kind === "give") await this.#give(decision, lane, open, said);
-      else if (kind === "look") said(await this.#look(open));
-      else await this.#fetch(keeper, isTold, open, said);
+      if (kind === "push") await this.#push(decision, lane, open, said);
+      else if (kind === "query") said(await this.#query(open));
+      else await this.#pull(keeper, isTold, open, said);
     } catch (cause) {
       failure = { cause };
     }
@@ -256,7 +256,7 @@ export class Replicator {
 
   /** Nobody waits for copies that no keeper takes. */
   #refused(): void {
-    if (this.refusals.ofAll("give", this.#keepers) === undefined) return;
+    if (this.refusals.ofAll("push", this.#keepers) === undefined) return;
     for (const [wait, end] of this.#waits) {
       if (wait.kind !== "copies") continue;
       this.#waits.delete(wait);
@@ -266,17 +266,17 @@ export class Replicator {
   }
 
   /** Sends what a keeper lacks, also while this disk still syncs. This node's own events go on until there are none for a while. */
-  async #give(
+  async #push(
     { keeper, has, wasRefused }: OpenLane,
     lane: Lane,
     open: Open,
     said: (theirs: KeeperHas) => void,
   ): Promise<void> {
     const { topic, id, log, clock } = this.options;
-    const givesAll = has !== undefined;
-    const offered = givesAll ? log.seen : log.seen.of(this.#writer);
-    const starts = encodeForRequest(offered);
-    const channel = await open(TOPIC_OPERATIONS.give, encodeTopicGive({ topic, starts }));
+    const pushesAll = has !== undefined;
+    const offered = pushesAll ? log.seen : log.seen.onlyWriter(this.#writer);
+    const incarnations = encodeForRequest(offered);
+    const channel = await open(TOPIC_OPERATIONS.give, encodeTopicGive({ topic, starts: incarnations }));
     let own: Position | undefined;
     let mayWaitMs = 0;
     let onAnswer = () => {};
@@ -291,14 +291,14 @@ export class Replicator {
       onSend: () => this.handle({ kind: "sent", keeper }),
     });
     const ended = readSeen(channel, (seen: TopicSeen) => {
-      const theirs = decodeHas(seen, log.seen.starts);
+      const theirs = decodeHas(seen, log.seen.incarnations);
       // An old backup does not know its writer's later starts. Only the first answer names them all.
-      if (own === undefined) adoptStarts(log, theirs.seen);
+      if (own === undefined) adoptIncarnations(log, theirs.seen);
       own = theirs.seen;
       mayWaitMs = seen.mayWaitMs ?? 0;
       // Somebody has begun to read live.
       if (mayWaitMs === 0) void outbox.flush()?.catch(() => {});
-      if (log.leaveCopiedStart(own)) this.options.onCopied();
+      if (log.leaveCopiedIncarnation(own)) this.options.onCopied();
       said(theirs);
       onAnswer();
     }).then(() => {
@@ -308,11 +308,13 @@ export class Replicator {
     ended.catch(() => end.abort());
     await Promise.race([answered, ended]);
     lane.outbox = outbox;
-    const position = (has ?? log.seen).over(new Starts(log.seen.starts)).with(this.#writer, own!);
+    const position = (has ?? log.seen)
+      .rebasedOn(new Incarnations(log.seen.incarnations))
+      .withWriter(this.#writer, own!);
     let cancelIdle = clock.after(IDLE_MS, () => end.abort());
     try {
-      for await (const batches of log.read(position, { live: !givesAll, unsynced: true, signal: end.signal })) {
-        const offers = givesAll ? batches : batches.filter((batch) => batch.id === id);
+      for await (const batches of log.read(position, { live: !pushesAll, unsynced: true, signal: end.signal })) {
+        const offers = pushesAll ? batches : batches.filter((batch) => batch.id === id);
         if (offers.length === 0) continue;
         // The disk may have damaged a signature unnoticed.
         const given = wasRefused ? offers.map((batch) => log.signedAgain(batch)) : offers;
@@ -330,14 +332,14 @@ export class Replicator {
   }
 
   /** What a keeper has of all writers. */
-  async #look(open: Open): Promise<KeeperHas> {
+  async #query(open: Open): Promise<KeeperHas> {
     const { topic, log } = this.options;
     const request = { topic, after: encodeForRequest(log.seen), live: false, isKeeper: true };
     const channel = await open(TOPIC_OPERATIONS.read, encodeTopicRead(request));
-    return readHas(channel, log.seen.starts);
+    return readHas(channel, log.seen.incarnations);
   }
 
-  async #fetch(keeper: string, isTold: boolean, open: Open, said: (theirs: KeeperHas) => void): Promise<void> {
+  async #pull(keeper: string, isTold: boolean, open: Open, said: (theirs: KeeperHas) => void): Promise<void> {
     const { topic, log, network, receiverOf } = this.options;
     if (!isTold) {
       const seen = log.seen.copy();
@@ -354,15 +356,15 @@ export class Replicator {
     let refusal: MeshError | undefined;
     await readAnswer(channel, {
       seen: (seen) => {
-        const has = decodeHas(seen, new Starts());
+        const has = decodeHas(seen, new Incarnations());
         theirs = has.seen;
-        adoptStarts(log, theirs);
+        adoptIncarnations(log, theirs);
         said(has);
         return undefined;
       },
       take: (batches) =>
         receive(batches, async (admitted) => {
-          adoptStartsOf(log, theirs, admitted);
+          adoptIncarnationsOf(log, theirs, admitted);
           const why = await this.store(admitted);
           refusal ??= why;
         }),
@@ -408,8 +410,8 @@ export class Replicator {
     hooks?: AppendHooks,
   ): Promise<EventName> {
     return new Promise((resolve, reject) => {
-      this.add(events, { copies, timeoutMs, hooks }, (error, start, n) => {
-        if (error === undefined) resolve({ start, n });
+      this.add(events, { copies, timeoutMs, hooks }, (error, incarnation, n) => {
+        if (error === undefined) resolve({ incarnation, n });
         else reject(error);
       });
     });
@@ -421,7 +423,7 @@ export class Replicator {
   add(events: Uint8Array | PackedEvents, how: Appending, done: Appended): void {
     const { log, keeps, maxOwnBytes } = this.options;
     const hasSpace = keeps || log.bytes <= TRIMMED_SHARE * maxOwnBytes;
-    const isRefused = !keeps && this.refusals.ofAll("give", this.#keepers) !== undefined;
+    const isRefused = !keeps && this.refusals.ofAll("push", this.#keepers) !== undefined;
     // Events stay in order: what comes while others wait here waits, too.
     if (log.hasWritten && hasSpace && !isRefused && this.#preparing === 0) return void this.#store(events, how, done);
     this.#preparing++;
@@ -443,7 +445,7 @@ export class Replicator {
       await this.#remembering;
     }
     if (keeps) return;
-    const refusal = this.refusals.ofAll("give", this.#keepers);
+    const refusal = this.refusals.ofAll("push", this.#keepers);
     // The next event asks again.
     if (refusal !== undefined) this.#remembering = undefined;
     if (refusal !== undefined) throw refusal;
@@ -457,14 +459,14 @@ export class Replicator {
     // The keepers are asked together with the event, which goes out before it has a name.
     const group =
       copies === 0 ? undefined : this.#copies.of(copies, timeoutMs, clock.nowMs(), (begun) => this.#await(begun));
-    log.add(events, hooks?.staysUntilStored === true, (error, start, n) => {
-      if (error === undefined) hooks?.onStored?.({ start, n });
-      if (group === undefined) return done(error, start, n);
+    log.add(events, hooks?.staysUntilStored === true, (error, incarnation, n) => {
+      if (error === undefined) hooks?.onStored?.({ incarnation, n });
+      if (group === undefined) return done(error, incarnation, n);
       group.unnamed--;
-      if (error !== undefined) done(error, start, n);
+      if (error !== undefined) done(error, incarnation, n);
       else {
-        const name = { start, n };
-        const end = (isMet: boolean) => done(isMet ? undefined : this.#withoutCopies(name, copies), start, n);
+        const name = { incarnation, n };
+        const end = (isMet: boolean) => done(isMet ? undefined : this.#withoutCopies(name, copies), incarnation, n);
         named(group, name, n - countIn(events) + 1, end);
       }
       if (group.unnamed > 0) return;
@@ -488,7 +490,7 @@ export class Replicator {
   }
 
   #withoutCopies(name: EventName, copies: number): MeshError {
-    const refusal = this.refusals.ofAll("give", this.#keepers);
+    const refusal = this.refusals.ofAll("push", this.#keepers);
     if (refusal !== undefined) {
       const why = `${refusal.detail}; event ${name.n} of ${this.options.name} stays on this disk, and arrives if that changes`;
       return new MeshError(refusal.code, why);
@@ -527,20 +529,21 @@ export class Replicator {
     let channel: Channel | undefined;
     try {
       channel = await network.open(keeper, TOPIC_OPERATIONS.give, body);
-      const { seen } = await readHas(channel, new Starts());
-      this.refusals.note("give", keeper);
+      const { seen } = await readHas(channel, new Incarnations());
+      this.refusals.note("push", keeper);
       return seen;
     } catch (error) {
-      this.refusals.note("give", keeper, error);
+      this.refusals.note("push", keeper, error);
       return undefined;
     } finally {
       channel?.destroy();
     }
   }
 
-  #copiesOf({ start, n }: EventName): number {
-    return this.#keepers.filter(({ id }) => this.#core.toldBy(id)?.missing(this.#writer, start, n, n).length === 0)
-      .length;
+  #copiesOf({ incarnation, n }: EventName): number {
+    return this.#keepers.filter(
+      ({ id }) => this.#core.toldBy(id)?.missing(this.#writer, incarnation, n, n).length === 0,
+    ).length;
   }
 
   /** Throws MESH_E_TOPIC_FULL if no keeper takes the events. */
@@ -590,11 +593,12 @@ export class Replicator {
     const untilMs = clock.nowMs() + CLARIFY_MS;
     const answered = new Set<string>();
     const ask = async ({ id }: Keeper) => {
-      const body = encodeTopicGive({ topic, starts: encodePosition(position.of(writer)) });
+      const body = encodeTopicGive({ topic, starts: encodePosition(position.onlyWriter(writer)) });
       try {
         const has = { position: await network.request(id, TOPIC_OPERATIONS.starts, body) };
-        const known = decodeHas(has, new Starts()).seen;
-        for (const { start } of known.endsOf(writer)) position.starts.adopt(known.starts, writer, start);
+        const known = decodeHas(has, new Incarnations()).seen;
+        for (const { incarnation } of known.endsOf(writer))
+          position.incarnations.adopt(known.incarnations, writer, incarnation);
       } catch (error) {
         if (SILENCE.includes((error as MeshError).code)) return;
       }
@@ -640,7 +644,7 @@ type Open = (operation: string, body: Uint8Array) => Promise<Channel>;
 
 /** Names as many starts as a request can carry. The keeper answers with all that it knows. */
 function encodeForRequest(position: Position): Uint8Array {
-  const bytes = encodePosition(position, NAMED_STARTS);
+  const bytes = encodePosition(position, NAMED_INCARNATIONS);
   return bytes.length <= MAX_REQUEST_BYTES ? bytes : encodePosition(position);
 }
 

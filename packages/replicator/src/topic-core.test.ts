@@ -11,7 +11,7 @@ const ARCHIVE: Keeper = { id: "archive", boot: "1" };
 function has(writers: Readonly<Record<string, number>>) {
   const seen = new Position();
   for (const [writer, count] of Object.entries(writers)) {
-    seen.starts.learn(writer, START, { from: 1, previous: undefined });
+    seen.incarnations.learn(writer, START, { from: 1, previous: undefined });
     seen.add(writer, START, 1, count);
   }
   return { seen, held: seen };
@@ -20,7 +20,7 @@ function has(writers: Readonly<Record<string, number>>) {
 /** A node with these events. Returns a function that hands over what happens, and returns the decisions in short. */
 function coreWith(writers: Readonly<Record<string, number>>, keeps = false) {
   const { held } = has(writers);
-  const log = { seen: held, held, heldOf: (writer: string) => held.of(writer) };
+  const log = { seen: held, held, heldOf: (writer: string) => held.onlyWriter(writer) };
   const core = new TopicCore({ self: SELF, log, keeps, isRemote: false, random: () => 0 });
   let nowMs = 0;
   const inShort = (decision: Decision) =>
@@ -38,23 +38,23 @@ function coreWith(writers: Readonly<Record<string, number>>, keeps = false) {
 
 test("a keeper that has lost its disk gets everything again as soon as it starts", () => {
   const { happens } = coreWith({ [SELF]: 3 });
-  expect(happens({ kind: "keepers", keepers: [OFFICE] })).toEqual(["give office"]);
-  happens({ kind: "said", keeper: "office", lane: "give", has: has({ [SELF]: 3 }) });
-  expect(happens({ kind: "ended", keeper: "office", lane: "give" })).toEqual([]);
+  expect(happens({ kind: "keepers", keepers: [OFFICE] })).toEqual(["push office"]);
+  happens({ kind: "said", keeper: "office", lane: "push", has: has({ [SELF]: 3 }) });
+  expect(happens({ kind: "ended", keeper: "office", lane: "push" })).toEqual([]);
   expect(happens({ kind: "tick" }, 3_600_000)).toEqual([]);
-  expect(happens({ kind: "keepers", keepers: [{ ...OFFICE, boot: "2" }] })).toEqual(["give office"]);
+  expect(happens({ kind: "keepers", keepers: [{ ...OFFICE, boot: "2" }] })).toEqual(["push office"]);
 });
 
 test("a failure delays only its own keeper, and an operator can see why", () => {
   const { core, happens } = coreWith({ [SELF]: 3 });
   happens({ kind: "keepers", keepers: [OFFICE, ARCHIVE] });
-  happens({ kind: "ended", keeper: "office", lane: "give", error: "the disk is full" });
+  happens({ kind: "ended", keeper: "office", lane: "push", error: "the disk is full" });
   expect(core.states).toMatchObject([
     { keeper: "office", error: "the disk is full", nextAtMs: 250 },
     { keeper: "archive", error: undefined, nextAtMs: undefined },
   ]);
   expect(happens({ kind: "tick" }, 200)).toEqual([]);
-  expect(happens({ kind: "tick" }, 50)).toEqual(["give office"]);
+  expect(happens({ kind: "tick" }, 50)).toEqual(["push office"]);
 });
 
 test("a node that closes waits for keepers that are there, and for no others", () => {
@@ -69,15 +69,15 @@ test("a node that closes waits for keepers that are there, and for no others", (
 test("a node deletes events only after a keeper has said, when asked for that, that it has them", () => {
   const { happens } = coreWith({ [SELF]: 3 });
   happens({ kind: "keepers", keepers: [OFFICE] });
-  happens({ kind: "said", keeper: "office", lane: "give", has: has({ [SELF]: 3 }) });
-  expect(happens({ kind: "full" })).toEqual(["look office"]);
-  expect(happens({ kind: "said", keeper: "office", lane: "look", has: has({ [SELF]: 3 }) })).toEqual(["trim"]);
+  happens({ kind: "said", keeper: "office", lane: "push", has: has({ [SELF]: 3 }) });
+  expect(happens({ kind: "full" })).toEqual(["query office"]);
+  expect(happens({ kind: "said", keeper: "office", lane: "query", has: has({ [SELF]: 3 }) })).toEqual(["trim"]);
 });
 
 test("keepers compare themselves after a change, and fetch what they lack", () => {
   const { happens } = coreWith({ bb: 1 }, true);
-  expect(happens({ kind: "keepers", keepers: [OFFICE] })).toEqual(["fetch office"]);
-  expect(happens({ kind: "ended", keeper: "office", lane: "fetch" })).toEqual([]);
+  expect(happens({ kind: "keepers", keepers: [OFFICE] })).toEqual(["pull office"]);
+  expect(happens({ kind: "ended", keeper: "office", lane: "pull" })).toEqual([]);
   expect(happens({ kind: "changed" })).toEqual([]);
-  expect(happens({ kind: "tick" }, 10_000)).toEqual(["fetch office"]);
+  expect(happens({ kind: "tick" }, 10_000)).toEqual(["pull office"]);
 });

@@ -43,9 +43,9 @@ export interface KeeperHas {
   readonly held: Position;
 }
 
-/** A conversation with a keeper. `look`: what does it have? `give`: sends what it lacks. `fetch`: compares, and gets what this node lacks. */
-export type LaneKind = "look" | "give" | "fetch";
-const LANES = ["look", "give", "fetch"] as const;
+/** A conversation with a keeper. `query`: what does it have? `push`: sends what it lacks. `pull`: compares, and gets what this node lacks. */
+export type LaneKind = "query" | "push" | "pull";
+const LANES = ["query", "push", "pull"] as const;
 
 /** Events that were written together, up to `n`. */
 export interface EventNames extends EventName {
@@ -100,7 +100,7 @@ export interface OpenLane {
 export type Decision =
   | OpenLane
   | { readonly kind: "cancel"; readonly keeper: string; readonly lane: LaneKind }
-  /** On the open lane `give`: what does it have by now? */
+  /** On the open lane `push`: what does it have by now? */
   | { readonly kind: "ask"; readonly keeper: string }
   | { readonly kind: "trim"; readonly kept: KeeperHas }
   /** For keepers in the linked mesh. */
@@ -147,8 +147,8 @@ interface View {
   told: Position | undefined;
   /** Whether `has` speaks of all writers. Otherwise only of this node. */
   knowsAll: boolean;
-  /** Whether the open lane `give` also brings what others wrote. */
-  givesAll: boolean;
+  /** Whether the open lane `push` also brings what others wrote. */
+  pushesAll: boolean;
   /** Both had the same, or are about to, and nothing has changed since. */
   isEven: boolean;
   /** It has told that they differ. If each answered by comparing, two keepers that never become equal would not come to rest. */
@@ -156,7 +156,7 @@ interface View {
   /** After the last event that it was sent. */
   isAsked: boolean;
   askedAtMs: number;
-  lookedAtMs: number;
+  queriedAtMs: number;
   readonly lanes: Readonly<Record<LaneKind, Lane>>;
 }
 
@@ -277,8 +277,8 @@ export class TopicCore {
     compareAt(view, nowMs);
     if (this.#options.keeps) return;
     // It has lost events of this node. An open lane is already behind them.
-    if (view.lanes.give.isOpen) this.#decisions.push({ kind: "cancel", keeper: view.keeper.id, lane: "give" });
-    view.lanes.give.isOpen = false;
+    if (view.lanes.push.isOpen) this.#decisions.push({ kind: "cancel", keeper: view.keeper.id, lane: "push" });
+    view.lanes.push.isOpen = false;
     Object.assign(view, { has: undefined, knowsAll: false });
   }
 
@@ -314,7 +314,7 @@ export class TopicCore {
     this.#unasked.set(wait, { above: this.#lanes, keepers: new Set(this.#views.keys()) });
     for (const view of this.#views.values()) {
       view.isEven = false;
-      view.lanes.fetch.notBeforeMs = nowMs;
+      view.lanes.pull.notBeforeMs = nowMs;
     }
   }
 
@@ -340,27 +340,27 @@ export class TopicCore {
   #said(view: View, lane: LaneKind, has: KeeperHas): void {
     const { self } = this.#options;
     const known = view.has;
-    // On the lane `give`, it speaks of this node's events only.
-    const isPart = lane === "give" && known !== undefined;
+    // On the lane `push`, it speaks of this node's events only.
+    const isPart = lane === "push" && known !== undefined;
     view.has = isPart ? withOwn(known, self, has) : has;
     view.told = view.has.seen;
-    view.knowsAll ||= lane !== "give";
-    if (view.lanes.give.failures > 0 && !this.#owes(view)) view.lanes.give.failures = 0;
+    view.knowsAll ||= lane !== "push";
+    if (view.lanes.push.failures > 0 && !this.#owes(view)) view.lanes.push.failures = 0;
     // It was asked after the log had become full.
-    if (lane === "look" && this.#fullAtMs <= view.lookedAtMs) this.#decisions.push({ kind: "trim", kept: has });
+    if (lane === "query" && this.#fullAtMs <= view.queriedAtMs) this.#decisions.push({ kind: "trim", kept: has });
   }
 
   #ended(view: View, kind: LaneKind, error: string | undefined, nowMs: number): void {
     const lane = view.lanes[kind];
     lane.isOpen = false;
     // Its last answers told only what it has of this node.
-    if (kind === "give" && view.givesAll) view.knowsAll = false;
+    if (kind === "push" && view.pushesAll) view.knowsAll = false;
     // A keeper leaves out what it does not accept. To give it again at once would not help.
-    const hasFailed = error !== undefined || (kind === "give" && this.#owes(view));
+    const hasFailed = error !== undefined || (kind === "push" && this.#owes(view));
     if (!hasFailed) {
       lane.failures = 0;
       lane.lastError = undefined;
-      if (kind !== "fetch") return;
+      if (kind !== "pull") return;
       if (this.#omits(9)) compareAt(view, nowMs + SEARCH_MS);
       for (const { above, keepers } of this.#unasked.values()) if (lane.number > above) keepers.delete(view.keeper.id);
       return;
@@ -368,10 +368,10 @@ export class TopicCore {
     lane.failures++;
     lane.lastError = error;
     const pauseMs = Math.min(FIRST_PAUSE_MS * 2 ** (lane.failures - 1), MAX_PAUSE_MS);
-    lane.notBeforeMs = this.#omits(2) && kind === "give" ? NEVER : nowMs + pauseMs * (0.5 + this.#options.random() / 2);
-    if (kind === "fetch") view.isEven = this.#omits(3);
+    lane.notBeforeMs = this.#omits(2) && kind === "push" ? NEVER : nowMs + pauseMs * (0.5 + this.#options.random() / 2);
+    if (kind === "pull") view.isEven = this.#omits(3);
     if (error === undefined) return;
-    if (kind === "look") view.lookedAtMs = Number.NEGATIVE_INFINITY;
+    if (kind === "query") view.queriedAtMs = Number.NEGATIVE_INFINITY;
     if (!this.#omits(1)) Object.assign(view, { has: undefined, knowsAll: false });
     if (this.#options.isRemote) this.#searchAtMs = Math.min(this.#searchAtMs, nowMs + SEARCH_MS);
   }
@@ -380,16 +380,16 @@ export class TopicCore {
   #decide(view: View, nowMs: number): void {
     const { lanes, keeper } = view;
     const offersAll = this.#offersAll;
-    if (lanes.give.isOpen && offersAll && !view.givesAll) {
-      this.#decisions.push({ kind: "cancel", keeper: keeper.id, lane: "give" });
-      lanes.give.isOpen = false;
+    if (lanes.push.isOpen && offersAll && !view.pushesAll) {
+      this.#decisions.push({ kind: "cancel", keeper: keeper.id, lane: "push" });
+      lanes.push.isOpen = false;
     }
-    const isFull = this.#fullAtMs > view.lookedAtMs && this.#fullAtMs !== NEVER && this.#isDue(this.#fullAtMs, nowMs);
-    if (isFull || (offersAll && !view.knowsAll)) this.#open(view, "look", nowMs);
-    if (!lanes.give.isOpen && (!offersAll || view.knowsAll) && this.#owes(view)) this.#open(view, "give", nowMs);
+    const isFull = this.#fullAtMs > view.queriedAtMs && this.#fullAtMs !== NEVER && this.#isDue(this.#fullAtMs, nowMs);
+    if (isFull || (offersAll && !view.knowsAll)) this.#open(view, "query", nowMs);
+    if (!lanes.push.isOpen && (!offersAll || view.knowsAll) && this.#owes(view)) this.#open(view, "push", nowMs);
     const wantsAll = this.#options.keeps && !this.#isClosing;
-    if (wantsAll && !view.isEven) this.#open(view, "fetch", nowMs);
-    if (!view.isAsked && lanes.give.isOpen) this.#ask(view, nowMs);
+    if (wantsAll && !view.isEven) this.#open(view, "pull", nowMs);
+    if (!view.isAsked && lanes.push.isOpen) this.#ask(view, nowMs);
   }
 
   #open(view: View, kind: LaneKind, nowMs: number): void {
@@ -398,11 +398,11 @@ export class TopicCore {
     lane.isOpen = true;
     lane.number = ++this.#lanes;
     const { keeper, isTold } = view;
-    if (kind === "look") view.lookedAtMs = nowMs;
-    else if (kind === "fetch") Object.assign(view, { isEven: true, isTold: false });
+    if (kind === "query") view.queriedAtMs = nowMs;
+    else if (kind === "pull") Object.assign(view, { isEven: true, isTold: false });
     // It answers first with what it has.
     else {
-      Object.assign(view, { givesAll: this.#offersAll, isAsked: true, askedAtMs: nowMs });
+      Object.assign(view, { pushesAll: this.#offersAll, isAsked: true, askedAtMs: nowMs });
     }
     const has = this.#offersAll ? view.has?.seen : undefined;
     const wasRefused = lane.failures > 0 && lane.lastError === undefined;
@@ -472,8 +472,10 @@ export class TopicCore {
       case "copies": {
         const of = wait.of();
         if (of === undefined) return undefined;
-        const { start, first: from, n } = of;
-        const having = views.filter(({ has }) => has?.seen.missing(this.#options.self, start, from, n).length === 0);
+        const { incarnation, first: from, n } = of;
+        const having = views.filter(
+          ({ has }) => has?.seen.missing(this.#options.self, incarnation, from, n).length === 0,
+        );
         return having.length >= wait.count ? first(having) : undefined;
       }
       case "keeper": {
@@ -494,9 +496,9 @@ export class TopicCore {
 
 /** What a keeper had, but of one writer what it says now. */
 function withOwn(known: KeeperHas, writer: string, has: KeeperHas): KeeperHas {
-  const seen = known.seen.with(writer, has.seen);
+  const seen = known.seen.withWriter(writer, has.seen);
   const hasDeleted = known.held !== known.seen || has.held !== has.seen;
-  return { seen, held: hasDeleted ? known.held.with(writer, has.held) : seen };
+  return { seen, held: hasDeleted ? known.held.withWriter(writer, has.held) : seen };
 }
 
 /** With many waits, a look at each of them after each event would take most of a writer's time. */
@@ -512,19 +514,19 @@ function newView(keeper: Keeper, nowMs: number): View {
     has: undefined,
     told: undefined,
     knowsAll: false,
-    givesAll: false,
+    pushesAll: false,
     isEven: false,
     isTold: false,
     isAsked: true,
     askedAtMs: nowMs,
-    lookedAtMs: Number.NEGATIVE_INFINITY,
-    lanes: { look: lane(), give: lane(), fetch: lane() },
+    queriedAtMs: Number.NEGATIVE_INFINITY,
+    lanes: { query: lane(), push: lane(), pull: lane() },
   };
 }
 
 /** They compare what they have at this time, or earlier if that was planned. After a failure, the lane keeps its pause. */
 function compareAt(view: View, atMs: number): void {
-  const lane = view.lanes.fetch;
+  const lane = view.lanes.pull;
   if (view.isEven) lane.notBeforeMs = atMs;
   else if (lane.failures === 0) lane.notBeforeMs = Math.min(lane.notBeforeMs, atMs);
   view.isEven = false;

@@ -13,11 +13,11 @@ import {
   type Clock,
   decodePosition,
   encodePosition,
+  Incarnations,
   type Log,
   MAX_WRITERS,
   Position,
-  type ReaderPlace,
-  Starts,
+  type ReadOffset,
   writerOf,
 } from "@meshwork/log";
 import { encodeTaken, encodeTopicRead, MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
@@ -56,9 +56,9 @@ export interface Reading {
   /** The program beside this node that reads. */
   readonly client?: string | undefined;
   /** Where an earlier read of the program has ended on this disk. */
-  readonly place?: ReaderPlace | undefined;
+  readonly place?: ReadOffset | undefined;
   /** Also events that have expired. */
-  readonly hasExpired?: boolean | undefined;
+  readonly includeExpired?: boolean | undefined;
 }
 
 export interface TopicReaderOptions<T> {
@@ -116,26 +116,27 @@ export class TopicReader<T> {
   async *#readComplete(reading: Reading): AsyncGenerator<readonly T[]> {
     let isComplete = false;
     while (!isComplete) {
-      await this.#fetchAll(reading);
+      await this.#pullAll(reading);
       const wanted = this.#log.held.copy();
       yield* atMost(reading, this.readDisk(reading));
-      const { starts } = this.#log.seen;
-      isComplete = reading.beginning !== undefined || reading.position.over(new Starts(starts)).contains(wanted);
+      const { incarnations } = this.#log.seen;
+      isComplete =
+        reading.beginning !== undefined || reading.position.rebasedOn(new Incarnations(incarnations)).contains(wanted);
     }
   }
 
   /** Resolves when this keeper has what the others had. */
-  async #fetchAll({ timeoutMs, signal }: Reading): Promise<void> {
+  async #pullAll({ timeoutMs, signal }: Reading): Promise<void> {
     const { clock } = this.#replicator.options;
-    const patience = new Patience(this.#replicator, timeoutMs, signal);
+    const idleTimeout = new IdleTimeout(this.#replicator, timeoutMs, signal);
     for (;;) {
       const untilMs = clock.nowMs() + PAUSE_MS;
       const { isMet } = await this.#replicator.wait({ kind: "everything", untilMs }, signal);
       if (isMet && this.#options.mesh().isKnown) return;
       signal.throwIfAborted();
-      const refusal = this.#replicator.refusals.ofAny("fetch", this.#replicator.keepers);
+      const refusal = this.#replicator.refusals.ofAny("pull", this.#replicator.keepers);
       if (refusal !== undefined) throw refusal;
-      if (patience.isOver(this.#log.bytes)) throw this.#unanswered(timeoutMs);
+      if (idleTimeout.isOver(this.#log.bytes)) throw this.#unanswered(timeoutMs);
       if (isMet) await this.#pause(signal);
     }
   }
@@ -150,17 +151,17 @@ export class TopicReader<T> {
       if (seenBefore !== undefined) left.removeAll(log.seen.without(seenBefore));
       position.merge(left);
     }
-    const session = position.over(new Starts(log.seen.starts));
+    const session = position.rebasedOn(new Incarnations(log.seen.incarnations));
     const clarify = (writer: string) => this.#replicator.clarify(session, writer, signal);
     for await (const batches of log.read(session, { live, signal, clarify, place })) {
-      learnStarts(position, log.seen, batches);
+      learnIncarnations(position, log.seen, batches);
       yield this.#options.eventsOf(batches, reading);
     }
   }
 
   /** This node's events on its disk, as a program's position names them. */
   get #own(): Position {
-    return this.#log.heldOf(writerOf(this.#replicator.options.id)).over(new Starts());
+    return this.#log.heldOf(writerOf(this.#replicator.options.id)).rebasedOn(new Incarnations());
   }
 
   /** Follows one keeper after the other. */
@@ -214,14 +215,14 @@ export class TopicReader<T> {
   async *#readAll(reading: Reading): AsyncGenerator<readonly T[]> {
     yield* this.#askEach(reading, (keeper, signal) => this.#readFrom(keeper, { ...reading, signal }));
     const { seen, held } = this.#log;
-    if (!reading.position.over(new Starts(seen.starts)).contains(held)) yield* this.readDisk(reading);
+    if (!reading.position.rebasedOn(new Incarnations(seen.incarnations)).contains(held)) yield* this.readDisk(reading);
   }
 
   /** The last events are at the keeper that has got most, and perhaps still on this disk. */
   async *#readLast(reading: Reading, last: number): AsyncGenerator<readonly T[]> {
     const own = this.#own;
     const answers: { readonly keeper: string; readonly seen: Position }[] = [];
-    for await (const answer of this.#askEach(reading, (keeper, signal) => this.#look(keeper, signal)))
+    for await (const answer of this.#askEach(reading, (keeper, signal) => this.#query(keeper, signal)))
       answers.push(answer);
     const [first, ...others] = answers;
     if (first === undefined) return yield* this.readDisk(reading);
@@ -245,7 +246,7 @@ export class TopicReader<T> {
     if (last > 0) yield found;
   }
 
-  async *#look(
+  async *#query(
     keeper: string,
     signal: AbortSignal,
   ): AsyncGenerator<{ readonly keeper: string; readonly seen: Position }> {
@@ -270,7 +271,7 @@ export class TopicReader<T> {
     { timeoutMs, signal }: Reading,
     ask: (keeper: string, signal: AbortSignal) => AsyncGenerator<Found>,
   ): AsyncGenerator<Found> {
-    const patience = new Patience(this.#replicator, timeoutMs, signal);
+    const idleTimeout = new IdleTimeout(this.#replicator, timeoutMs, signal);
     const asked = new Set<string>();
     const failed = new Map<string, unknown>();
     for (let progress = 0; ; ) {
@@ -279,25 +280,25 @@ export class TopicReader<T> {
         const { isKnown, isAlone } = this.#options.mesh();
         const isOnlyKeeper = this.#replicator.options.keeps && asked.size === 0;
         if (failed.size === 0 && (asked.size > 0 || isOnlyKeeper) && isKnown) return;
-        const isHopeless = asked.size === 0 && isAlone && patience.silentMs > NO_KEEPER_MS;
-        if (isHopeless || patience.isOver(progress)) throw this.#unanswered(timeoutMs, failed);
+        const isHopeless = asked.size === 0 && isAlone && idleTimeout.silentMs > NO_KEEPER_MS;
+        if (isHopeless || idleTimeout.isOver(progress)) throw this.#unanswered(timeoutMs, failed);
         // The directory still fills, or a keeper that has failed is gone soon.
         failed.clear();
         await this.#pause(signal);
         signal.throwIfAborted();
         continue;
       }
-      const limit = patience.limit();
+      const limit = idleTimeout.limit();
       try {
         for await (const found of ask(keeper, limit.signal)) {
           limit.stop();
           yield found;
-          patience.isOver(++progress);
+          idleTimeout.isOver(++progress);
           limit.renew();
         }
         limit.signal.throwIfAborted();
         asked.add(keeper);
-        patience.isOver(++progress);
+        idleTimeout.isOver(++progress);
       } catch (error) {
         signal.throwIfAborted();
         const refusal = readerRefusalIn(error);
@@ -350,7 +351,8 @@ export class TopicReader<T> {
         return yield* this.#readFrom(keeper, reading, onAnswer, 2 * tookMs);
       }
       // However short the time since, these are not new.
-      if (last === 0 && live && reading.seenBefore !== undefined) position.merge(reading.seenBefore.over(new Starts()));
+      if (last === 0 && live && reading.seenBefore !== undefined)
+        position.merge(reading.seenBefore.rebasedOn(new Incarnations()));
       // Otherwise a false keeper could hide everything.
       if (skipped !== undefined && reading.beginning !== undefined) position.merge(skipped);
       onAnswer(seen);
@@ -363,7 +365,7 @@ export class TopicReader<T> {
       if (last !== undefined && live) yield* this.#appendedSince(reading);
       for (let batches = await chunks.next(); batches !== undefined; batches = await chunks.next()) {
         for (const proven of portionsOf(await this.#options.prove(keeper, batches))) {
-          learnStarts(position, seen, proven);
+          learnIncarnations(position, seen, proven);
           const events = this.#options.eventsOf(proven, reading);
           // The keeper counts what it sends.
           given +=
@@ -434,7 +436,7 @@ export class TopicReader<T> {
 }
 
 /** Ends a read if nothing happens for so long. */
-class Patience {
+class IdleTimeout {
   readonly #replicator: Replicator;
   readonly #timeoutMs: number;
   readonly #signal: AbortSignal;
@@ -557,8 +559,9 @@ async function* atMost<T>(
 }
 
 /** A position names the last starts of each writer, also those whose events the reader never got. */
-function learnStarts(position: Position, known: Position, batches: readonly Batch[]): void {
-  for (const { writer, start } of batches) {
-    if (position.starts.originOf(writer, start) === undefined) position.starts.adopt(known.starts, writer, start);
+function learnIncarnations(position: Position, known: Position, batches: readonly Batch[]): void {
+  for (const { writer, incarnation } of batches) {
+    if (position.incarnations.originOf(writer, incarnation) === undefined)
+      position.incarnations.adopt(known.incarnations, writer, incarnation);
   }
 }

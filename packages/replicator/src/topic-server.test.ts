@@ -15,7 +15,7 @@ async function given(ids: readonly string[], store: Replicator["store"]) {
   const log = await openLog(new SimulatedDisk());
   const server = new TopicServer({ options: { log }, store } as unknown as Replicator);
   const head = {
-    start: "a1".repeat(6),
+    incarnation: "a1".repeat(6),
     origin: { from: 1, previous: undefined },
     timeMs: 0,
     first: 1,
@@ -34,7 +34,7 @@ async function given(ids: readonly string[], store: Replicator["store"]) {
     },
   };
   const body = encodeTopicGive({ topic: "sales", starts: encodePosition(new Position()) });
-  await server.give(channel, body, "cc".repeat(32), (batches, keep) => keep(batches));
+  await server.acceptPush(channel, body, "cc".repeat(32), (batches, keep) => keep(batches));
   return marks;
 }
 
@@ -79,9 +79,9 @@ test("a reader that wants one of a thousand keys gets at most 2 % of the bytes, 
     {
       seen: () => undefined,
       take: (batches) => {
-        for (const { writer, start, origin, first, last, bytes } of batches) {
-          position.starts.learn(writer, start, origin);
-          position.add(writer, start, first, last);
+        for (const { writer, incarnation, origin, first, last, bytes } of batches) {
+          position.incarnations.learn(writer, incarnation, origin);
+          position.add(writer, incarnation, first, last);
           if (bytes.includes("berlin/7")) found++;
         }
         return undefined;

@@ -25,7 +25,15 @@ import {
   TakenReader,
   type TopicRead,
 } from "@meshwork/protocol";
-import { ALL_STARTS, adoptStarts, adoptStartsOf, type Channel, encodeHas, NAMED_STARTS, sendSeen } from "./channel.js";
+import {
+  ALL_INCARNATIONS,
+  adoptIncarnations,
+  adoptIncarnationsOf,
+  type Channel,
+  encodeHas,
+  NAMED_INCARNATIONS,
+  sendSeen,
+} from "./channel.js";
 import { digestOf, type Receiver, type Replicator } from "./replicator.js";
 
 /** Writers may gather events for so long while nobody reads live here. */
@@ -74,24 +82,24 @@ export class TopicServer {
     };
   }
 
-  async give(channel: Channel, body: Uint8Array, from: string, receive: Receiver): Promise<void> {
+  async acceptPush(channel: Channel, body: Uint8Array, from: string, receive: Receiver): Promise<void> {
     const { log, omit } = this.#replicator.options;
     const writer = writerOf(from);
     const theirs = decodePosition(decodeTopicGive(body).starts);
-    adoptStarts(log, theirs);
+    adoptIncarnations(log, theirs);
     let mayWaitMs = 0;
-    const confirm = (starts?: number) => {
+    const confirm = (incarnations?: number) => {
       const before = mayWaitMs;
       mayWaitMs = this.#liveReaders > 0 ? 0 : MAY_WAIT_MS;
       // What may wait at its writer need not wake this node either.
       if (mayWaitMs !== before) channel.wakeOnlyFor?.(mayWaitMs === 0 ? undefined : QUESTION.readUInt32BE());
-      const { position, deleted } = encodeHas(log, writer, starts);
+      const { position, deleted } = encodeHas(log, writer, incarnations);
       return sendSeen(channel, deleted === undefined ? { position, mayWaitMs } : { position, deleted, mayWaitMs });
     };
     const hurry = () => void confirm()?.catch(() => {});
     this.#writers.add(hurry);
     try {
-      await confirm(NAMED_STARTS);
+      await confirm(NAMED_INCARNATIONS);
       const splitter = new BatchSplitter();
       let refusal: unknown;
       /** Chunks of events. Somebody waits for those up to `wanted`, although they may not have reached the log yet. */
@@ -113,7 +121,7 @@ export class TopicServer {
         if (batches.length > 0) {
           const store = async (admitted: readonly Batch[]) => {
             const welcome = admitted.filter((batch) => batch.writer === writer || this.#hasPlace(batch));
-            adoptStartsOf(log, theirs, welcome);
+            adoptIncarnationsOf(log, theirs, welcome);
             const why = await this.#replicator.store(welcome, number <= wanted || this.#liveReaders > 0);
             refusal ??= why;
           };
@@ -172,7 +180,7 @@ export class TopicServer {
     const isWanted = wantedBy(key);
     const beginning = { ...since, isWanted, signal };
     const { log } = this.#replicator.options;
-    const position = decodePosition(after, log.seen.starts);
+    const position = decodePosition(after, log.seen.incarnations);
     const isPart = beginning.last !== undefined || beginning.sinceMs !== undefined;
     const skipped = isPart ? await log.leftOut(beginning) : undefined;
     if (skipped !== undefined) position.merge(skipped);
@@ -215,9 +223,9 @@ export class TopicServer {
   }
 
   /** Tells another keeper what it knows about the starts of a writer. */
-  starts(body: Uint8Array): Uint8Array {
+  incarnations(body: Uint8Array): Uint8Array {
     const [writer = ""] = decodePosition(decodeTopicGive(body).starts).writers;
-    return encodePosition(this.#replicator.options.log.seen.of(writer), ALL_STARTS);
+    return encodePosition(this.#replicator.options.log.seen.onlyWriter(writer), ALL_INCARNATIONS);
   }
 }
 
@@ -236,9 +244,9 @@ class LeftOut {
   without(batches: readonly Batch[], isWanted: (event: Uint8Array) => boolean): Batch[] {
     return batches.filter((batch) => {
       if (eventsOf(batch).some(isWanted)) return true;
-      const { writer, start, origin, first, last } = batch;
-      this.#events.starts.learn(writer, start, origin);
-      this.#events.add(writer, start, first, last);
+      const { writer, incarnation, origin, first, last } = batch;
+      this.#events.incarnations.learn(writer, incarnation, origin);
+      this.#events.add(writer, incarnation, first, last);
       this.bytes += batch.bytes.length;
       return false;
     });

@@ -70,7 +70,7 @@ export function appendRoute(node: MeshNode, repeats: Repeats, appended: Appended
     return progress;
   };
 
-  const idOf = ({ start, n }: EventName) => `${node.id}/${start}/${n}`;
+  const idOf = ({ incarnation, n }: EventName) => `${node.id}/${incarnation}/${n}`;
 
   const run = async (exchange: Exchange): Promise<void> => {
     const { request, response, client, params } = exchange;

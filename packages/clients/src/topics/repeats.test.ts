@@ -10,7 +10,7 @@ test("the names of events that come back after a restored backup are known again
   const repeats = new Repeats({
     returnedTo: async () => returned,
     async *ownEvents() {
-      for (const [n, event] of events.entries()) yield { name: { start: "a", n: n + 1 }, event };
+      for (const [n, event] of events.entries()) yield { name: { incarnation: "a", n: n + 1 }, event };
     },
   });
   const linesOf = () => repeats.inTurn("m/sales", name, async ({ lines }: Progress) => lines);

@@ -29,7 +29,7 @@ function nodeBeside(keepers: readonly (Log | "silent")[]): Pick<MeshNode, "direc
   const openStream: MeshNode["openStream"] = async (target, _, { body } = {}) => {
     const log = keepers[entries.findIndex(({ id }) => id === target)];
     if (log === "silent" || log === undefined) throw new Error("no answer");
-    const known = decodePosition(decodeTopicRead(body as Uint8Array).after, log.seen.starts);
+    const known = decodePosition(decodeTopicRead(body as Uint8Array).after, log.seen.incarnations);
     const [position, deleted] = [log.seen, log.deleted].map((all) => encodePosition(all, Number.POSITIVE_INFINITY));
     const chunks = [encodeTopicSeen({ position: position!, deleted: deleted! })];
     for await (const batches of log.read(known)) chunks.push(joined(batches.map(({ bytes }) => bytes)));
@@ -77,7 +77,7 @@ test("a writer that has started anew since is still the same writer", async () =
   const disk = new SimulatedDisk();
   const stopped = await logWith(0);
   await copyLog(await logWith(3, disk), stopped);
-  for (let start = 0; start < 5; start++) await logWith(1, disk);
+  for (let incarnation = 0; incarnation < 5; incarnation++) await logWith(1, disk);
   const keeper = await logWith(0);
   await copyLog(await logWith(1, disk), keeper);
   expect(await ask(await everythingIn(stopped), keeper)).toHaveLength(1);

@@ -96,7 +96,7 @@ async function hasAll(node: MeshNode, keeper: string, topic: string, events: Pos
   const signal = AbortSignal.timeout(TIMEOUT_MS);
   const stream = await node.openStream(keeper, TOPIC_OPERATIONS.read, { body, signal });
   try {
-    return (await readHas(channelOf(stream), events.starts)).held.contains(events);
+    return (await readHas(channelOf(stream), events.incarnations)).held.contains(events);
   } finally {
     stream.destroy();
   }

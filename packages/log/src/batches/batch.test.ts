@@ -4,7 +4,7 @@ import { expect, test } from "vitest";
 import { BatchSplitter, encodeBatch, eventsOf, joined, NO_HASH, QUESTION } from "./batch.js";
 
 const origin = { from: 1, previous: undefined };
-const head = { id: "ab".repeat(32), start: "cd".repeat(6), origin, timeMs: 0, before: NO_HASH };
+const head = { id: "ab".repeat(32), incarnation: "cd".repeat(6), origin, timeMs: 0, before: NO_HASH };
 const batchOf = (first: number) =>
   encodeBatch("m/sales", { ...head, first, events: [Buffer.from(`event ${first}`)] }, () => new Uint8Array(64)).bytes;
 

@@ -9,9 +9,15 @@
  */
 import { hash as digest } from "node:crypto";
 import { DecodeError, type Verify } from "@meshwork/protocol";
+import type { Origin } from "../positions/incarnations.js";
 import { Position } from "../positions/position.js";
-import { decodePosition, encodePosition, MAX_NUMBER, START_BYTES, WRITER_BYTES } from "../positions/position-text.js";
-import type { Origin } from "../positions/starts.js";
+import {
+  decodePosition,
+  encodePosition,
+  INCARNATION_BYTES,
+  MAX_NUMBER,
+  WRITER_BYTES,
+} from "../positions/position-text.js";
 
 export const MAX_EVENT_BYTES = 1024 * 1024;
 export const HEAD_BYTES = 170;
@@ -21,9 +27,19 @@ export const LENGTH_BYTES = 4;
 export const MAX_BATCH_BYTES = HEAD_BYTES + LENGTH_BYTES + MAX_EVENT_BYTES;
 
 export const BATCH_MARKER = Buffer.from([0xb7, 0x6d, 0x6c, 0x31]);
-const AT = { length: 4, signature: 8, hash: 72, before: 88, id: 104, start: 136, from: 142, previous: 148, first: 154 };
+const AT = {
+  length: 4,
+  signature: 8,
+  hash: 72,
+  before: 88,
+  id: 104,
+  incarnation: 136,
+  from: 142,
+  previous: 148,
+  first: 154,
+};
 const HASH_BYTES = 16;
-const NO_START = "0".repeat(2 * START_BYTES);
+const NO_INCARNATION = "0".repeat(2 * INCARNATION_BYTES);
 export const NO_HASH = "0".repeat(2 * HASH_BYTES);
 
 export interface BatchHead {
@@ -31,7 +47,7 @@ export interface BatchHead {
   readonly id: string;
   /** Its name in positions. */
   readonly writer: string;
-  readonly start: string;
+  readonly incarnation: string;
   readonly origin: Origin;
   readonly first: number;
   readonly last: number;
@@ -68,16 +84,16 @@ export const sizeIn = (part: Uint8Array | PackedEvents): number =>
 
 /** `sign` gets the bytes of `signatureInput`. */
 export function encodeBatch(topic: string, batch: NewBatch, sign: (message: Uint8Array) => Uint8Array): Batch {
-  const { events, origin, id, start, first, timeMs, before } = batch;
+  const { events, origin, id, incarnation, first, timeMs, before } = batch;
   const bytes = Buffer.allocUnsafeSlow(events.reduce((sum, part) => sum + sizeIn(part), HEAD_BYTES));
   const count = events.reduce((sum, part) => sum + countIn(part), 0);
   BATCH_MARKER.copy(bytes);
   bytes.writeUInt32BE(bytes.length, AT.length);
   bytes.write(before, AT.before, "hex");
   bytes.write(id, AT.id, "hex");
-  bytes.write(start, AT.start, "hex");
+  bytes.write(incarnation, AT.incarnation, "hex");
   bytes.writeUIntBE(origin.from, AT.from, 6);
-  bytes.write(origin.previous ?? NO_START, AT.previous, "hex");
+  bytes.write(origin.previous ?? NO_INCARNATION, AT.previous, "hex");
   bytes.writeUIntBE(first, AT.first, 6);
   bytes.writeUInt32BE(count, AT.first + 6);
   bytes.writeUIntBE(timeMs, AT.first + 10, 6);
@@ -93,7 +109,7 @@ export function encodeBatch(topic: string, batch: NewBatch, sign: (message: Uint
   const hash = hashOf(bytes);
   bytes.write(hash, AT.hash, "hex");
   bytes.set(sign(signatureInput(topic, bytes)), AT.signature);
-  return { bytes, id, writer: writerOf(id), start, origin, first, last: first + count - 1, timeMs, hash, before };
+  return { bytes, id, writer: writerOf(id), incarnation, origin, first, last: first + count - 1, timeMs, hash, before };
 }
 
 /** The same batch with a new signature. Its writer can repair what its disk has damaged. */
@@ -111,17 +127,18 @@ export function decodeBatch(bytes: Buffer): Batch {
   if (hashOf(bytes) !== hash) throw new DecodeError("a damaged batch", 0);
   const id = hex(AT.id, 32);
   const from = bytes.readUIntBE(AT.from, 6);
-  const previous = hex(AT.previous, START_BYTES);
+  const previous = hex(AT.previous, INCARNATION_BYTES);
   const first = bytes.readUIntBE(AT.first, 6);
   const count = bytes.readUInt32BE(AT.first + 6);
-  if (from === 0 || (from === 1) !== (previous === NO_START)) throw new DecodeError("a start without origin", AT.from);
+  if (from === 0 || (from === 1) !== (previous === NO_INCARNATION))
+    throw new DecodeError("a start without origin", AT.from);
   if (first < from || count === 0 || first + count > MAX_NUMBER) throw new DecodeError("impossible numbers", AT.first);
   if (countEvents(bytes) !== count) throw new DecodeError("a wrong count of events", AT.first);
   return {
     bytes,
     id,
     writer: writerOf(id),
-    start: hex(AT.start, START_BYTES),
+    incarnation: hex(AT.incarnation, INCARNATION_BYTES),
     origin: { from, previous: from === 1 ? undefined : previous },
     first,
     last: first + count - 1,
@@ -202,7 +219,7 @@ export function areSigned(topic: string, batches: readonly Batch[], verify: Veri
   const lasts = new Map<string, Batch>();
   const unproven: Batch[] = [];
   for (const batch of batches) {
-    const run = batch.id + batch.start;
+    const run = batch.id + batch.incarnation;
     const last = lasts.get(run);
     if (last !== undefined && last.hash !== batch.before) unproven.push(last);
     lasts.set(run, batch);

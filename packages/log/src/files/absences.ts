@@ -107,9 +107,9 @@ export class Absences {
     if (this.#lost.count > 0) {
       // Some that came back may be among them.
       const found = new Position();
-      await checkFile(this.#disk, file, new Position(), ({ writer, start, origin, first, last }) => {
-        found.starts.learn(writer, start, origin);
-        found.add(writer, start, first, last);
+      await checkFile(this.#disk, file, new Position(), ({ writer, incarnation, origin, first, last }) => {
+        found.incarnations.learn(writer, incarnation, origin);
+        found.add(writer, incarnation, first, last);
       });
       this.#lost = this.#lost.without(found);
       await this.#store(LOST, this.#lost);

@@ -50,7 +50,7 @@ test("a group waits no longer once somebody waits for it", async () => {
 
 test("many nodes have written lately if sixteen have, however often each did", () => {
   const arrivals = new Arrivals();
-  const write = (writer: string, atMs: number) => arrivals.add({ writer, start: "s", first: 1, last: 1 }, atMs);
+  const write = (writer: string, atMs: number) => arrivals.add({ writer, incarnation: "s", first: 1, last: 1 }, atMs);
   for (let n = 1; n <= 15; n++) write(`node ${n}`, n);
   write("node 1", 16);
   expect(arrivals.areMany(0)).toBe(false);

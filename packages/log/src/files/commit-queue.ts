@@ -130,7 +130,7 @@ const MAX_ARRIVALS = 1_024;
 /** If so many nodes have written lately, each write waits for further events. */
 const MANY_WRITERS = 16;
 
-type Arrival = Pick<BatchHead, "writer" | "start" | "first" | "last"> & { readonly atMs: number };
+type Arrival = Pick<BatchHead, "writer" | "incarnation" | "first" | "last"> & { readonly atMs: number };
 
 /** When the last batches of a log arrived, and from whom. Owner: a log. Bounds: 1,024 batches and 16 writers. */
 export class Arrivals {
@@ -140,8 +140,8 @@ export class Arrivals {
   /** When each of the last writers wrote, the oldest time first. */
   readonly #writers = new Map<string, number>();
 
-  add({ writer, start, first, last }: BatchHead, atMs: number): void {
-    this.#arrivals[this.#count++ % MAX_ARRIVALS] = { writer, start, first, last, atMs };
+  add({ writer, incarnation, first, last }: BatchHead, atMs: number): void {
+    this.#arrivals[this.#count++ % MAX_ARRIVALS] = { writer, incarnation, first, last, atMs };
     setNewest(this.#writers, writer, atMs, MANY_WRITERS);
   }
 

@@ -74,8 +74,8 @@ export async function writeCompaction(
     onFile(name);
     made.push({ name, size: await writeFile(disk, name, before, batches) });
     const events = new EventRanges();
-    for (const { writer, start, first, last } of batches) events.add(writer, start, first, last);
-    before.merge(events.position(before.starts));
+    for (const { writer, incarnation, first, last } of batches) events.add(writer, incarnation, first, last);
+    before.merge(events.position(before.incarnations));
     batches = [];
   };
   let [number, taken] = [0, 0];
@@ -154,8 +154,8 @@ class NewestEvents {
   readonly #firsts: number[] = [];
   readonly #lasts: number[] = [];
   /** The writer and the start of each of them, as numbers of `#starts`. */
-  readonly #startOf: number[] = [];
-  readonly #starts: Pick<Batch, "writer" | "start">[] = [];
+  readonly #incarnationOf: number[] = [];
+  readonly #incarnations: Pick<Batch, "writer" | "incarnation">[] = [];
   readonly #numbers = new Map<string, number>();
   /** By source: batches with results that no later event settles. */
   readonly #unsettled = new Map<string, Set<number>>();
@@ -166,7 +166,7 @@ class NewestEvents {
 
   /** To be called for all batches of a log, in order. `mayGo` gets numbers from 0 on. A `young` batch has such a number, but stays. */
   add(batch: Batch, role: "mayGo" | "young" | "elsewhere"): void {
-    const { id, start, first, timeMs } = batch;
+    const { id, incarnation, first, timeMs } = batch;
     const number = role === "elsewhere" ? ELSEWHERE : this.#number(batch, role === "young");
     let n = first;
     for (const event of eventsOf(batch)) {
@@ -174,7 +174,7 @@ class NewestEvents {
       if (source !== undefined) this.#derived(source, key, number);
       // Tables ignore impossible times.
       if (key === undefined || changedAtMs > MAX_TIME_MS) this.#keep(number, 1);
-      else this.#note(key, { timeMs: changedAtMs, id: `${id}/${start}/${n}`, batch: number });
+      else this.#note(key, { timeMs: changedAtMs, id: `${id}/${incarnation}/${n}`, batch: number });
       n++;
     }
   }
@@ -190,10 +190,10 @@ class NewestEvents {
     }
   }
 
-  #number({ writer, start, first, last, bytes }: Batch, stays: boolean): number {
-    const name = writer + start;
-    if (!this.#numbers.has(name)) this.#numbers.set(name, this.#starts.push({ writer, start }) - 1);
-    this.#startOf.push(this.#numbers.get(name)!);
+  #number({ writer, incarnation, first, last, bytes }: Batch, stays: boolean): number {
+    const name = writer + incarnation;
+    if (!this.#numbers.has(name)) this.#numbers.set(name, this.#incarnations.push({ writer, incarnation }) - 1);
+    this.#incarnationOf.push(this.#numbers.get(name)!);
     this.#firsts.push(first);
     this.#lasts.push(last);
     this.#bytes.push(bytes.length);
@@ -222,8 +222,8 @@ class NewestEvents {
     const [found, staying] = [new EventRanges(), new EventRanges()];
     const bytes = { found: 0, staying: 0 };
     for (const [batch, length] of this.#bytes.entries()) {
-      const { writer, start } = this.#starts[this.#startOf[batch]!]!;
-      const events = [writer, start, this.#firsts[batch]!, this.#lasts[batch]!] as const;
+      const { writer, incarnation } = this.#incarnations[this.#incarnationOf[batch]!]!;
+      const events = [writer, incarnation, this.#firsts[batch]!, this.#lasts[batch]!] as const;
       found.add(...events);
       bytes.found += length;
       if (!stays(batch)) continue;
@@ -247,7 +247,7 @@ class NewestEvents {
     /** Those that the writer's next batch may continue. */
     const open = new Map<string, Stretch>();
     for (const [batch, count] of this.#staying.entries()) {
-      const { writer } = this.#starts[this.#startOf[batch]!]!;
+      const { writer } = this.#incarnations[this.#incarnationOf[batch]!]!;
       const hasGap = this.#firsts[batch] !== (lasts.get(writer) ?? 0) + 1;
       lasts.set(writer, this.#lasts[batch]!);
       if (count > 0 && !hasGap) {

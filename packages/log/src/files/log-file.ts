@@ -67,7 +67,7 @@ export class OpenLogFile {
   }
 
   /** Where the first batch begins. */
-  get start(): number {
+  get firstBatchAt(): number {
     return this.head?.length ?? 0;
   }
 
@@ -84,7 +84,7 @@ export class OpenLogFile {
   }
 
   /** Hands over all good batches. Returns the damage between them, and where the last of them ends. */
-  async readAll(size: number, take: (batch: Batch, at: number) => void, from = this.start) {
+  async readAll(size: number, take: (batch: Batch, at: number) => void, from = this.firstBatchAt) {
     const damage: Omit<Damage, "file">[] = [];
     let at = from;
     let end = from;
@@ -170,7 +170,7 @@ export async function completeSums(disk: Disk & LogDisk, name: string): Promise<
   const added: [number, Batch][] = [];
   await withLogFile(disk, name, async (file) => {
     const take = (batch: Batch, at: number) => void (at > lastAt && added.push([at, batch]));
-    await file.readAll(await file.size(), take, Math.max(file.start, lastAt));
+    await file.readAll(await file.size(), take, Math.max(file.firstBatchAt, lastAt));
   });
   const writer = new SumsWriter(disk, name);
   for (const [index, [at, batch]] of added.entries())

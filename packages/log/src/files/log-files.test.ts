@@ -116,7 +116,7 @@ test.each(["everything", "within limits"] as const)(
     const position = till.seen.copy();
     const [writer] = till.seen.writers;
     const [end] = till.seen.endsOf(writer!);
-    position.remove(writer!, end!.start, 1, 2);
+    position.remove(writer!, end!.incarnation, 1, 2);
     expect((await readEvents(till, position)).map(({ text }) => text)).toEqual(["event 1", "event 2"]);
   },
 );

@@ -5,8 +5,8 @@
  */
 import { type Batch, joined } from "../batches/batch.js";
 import type { Clock, Disk, DiskFile } from "../disk/disk.js";
+import { Incarnations } from "../positions/incarnations.js";
 import { Position } from "../positions/position.js";
-import { Starts } from "../positions/starts.js";
 import { Absences } from "./absences.js";
 import { type Compaction, planCompaction, writeCompaction } from "./compaction.js";
 import { isCompacted, logNames, nextName, removeLogFile } from "./file-names.js";
@@ -277,7 +277,7 @@ export class LogFiles {
 
   async #trim(maxBytes: number, keptElsewhere: Position | undefined): Promise<number> {
     let deleted = 0;
-    const known = keptElsewhere?.over(new Starts(this.seen.starts));
+    const known = keptElsewhere?.rebasedOn(new Incarnations(this.seen.incarnations));
     while (!this.#isClosed && this.bytes > maxBytes && this.#files.length > 1) {
       if (known !== undefined) {
         if (!(await isKept(this.#options.disk, this.#files[0]!, known))) break;
@@ -355,8 +355,8 @@ export class LogFiles {
     const isCurrent = () =>
       !this.#isClosed && !this.#hasUnknownLoss && files.every((file, index) => this.#files[index] === file);
     if (!isCurrent()) return 0;
-    const lost = this.#absences.lostWithout(found.position(before.starts));
-    const deleted = before.without(staying.position(before.starts)).without(lost);
+    const lost = this.#absences.lostWithout(found.position(before.incarnations));
+    const deleted = before.without(staying.position(before.incarnations)).without(lost);
     const made = await writeCompaction(disk, compaction, deleted, maxFileBytes, (name) => this.#replaced.push(name));
     // A look for missing files must not see the old names and the new ones.
     return this.#exclusively(async () => {

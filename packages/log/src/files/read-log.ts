@@ -19,10 +19,10 @@ export interface ReadOptions {
   /** Called with the name of each file before its events. */
   readonly onFile?: (name: string) => void;
   /** Where this reader has been. With it, another `read` from a later position finds its file and place at once. */
-  readonly place?: ReaderPlace | undefined;
+  readonly place?: ReadOffset | undefined;
 }
 
-export interface ReaderPlace {
+export interface ReadOffset {
   file?: string;
   at?: number;
 }
@@ -79,10 +79,11 @@ export async function* readLog(source: LogSource, position: Position, options: R
     clarified.add(writer);
     if (!position.isClear(writer)) await options.clarify?.(writer);
   };
-  const isNew = ({ writer, start, origin, first, last }: Batch) => {
-    if (position.starts.originOf(writer, start) === undefined) position.starts.learn(writer, start, origin);
-    if (position.missing(writer, start, first, last).length === 0) return false;
-    position.add(writer, start, first, last);
+  const isNew = ({ writer, incarnation, origin, first, last }: Batch) => {
+    if (position.incarnations.originOf(writer, incarnation) === undefined)
+      position.incarnations.learn(writer, incarnation, origin);
+    if (position.missing(writer, incarnation, first, last).length === 0) return false;
+    position.add(writer, incarnation, first, last);
     return true;
   };
   let entry = source.files().find((file) => file.name === place.file) ?? (await firstUnread(source, position));
@@ -109,7 +110,7 @@ export async function* readLog(source: LogSource, position: Position, options: R
         continue;
       }
       try {
-        let at = (place.file === name && place.at) || file.start;
+        let at = (place.file === name && place.at) || file.firstBatchAt;
         while (!isOver()) {
           const { newest, size } = entry;
           const isInMemory = newest?.at === at && (unsynced || newest.read.next <= size);
@@ -209,11 +210,11 @@ export async function leftOut(
   }
   if (first === files.length) return seen;
   let surplus = Math.max(0, wanted - last);
-  const position = (await beforeOldest(disk, files.slice(first))).over(seen.starts);
+  const position = (await beforeOldest(disk, files.slice(first))).rebasedOn(seen.incarnations);
   for (const file of files.slice(first)) {
     signal?.throwIfAborted();
     await readFile(disk, file, (batch) => {
-      const { writer, start } = batch;
+      const { writer, incarnation } = batch;
       let count = sizeOf(batch);
       if (isNew(batch)) {
         const wantedHere = countOf(batch);
@@ -221,10 +222,10 @@ export async function leftOut(
         surplus = Math.max(0, surplus - wantedHere);
       }
       const next = batch.first + count;
-      if (count > 0) position.add(writer, start, batch.first, next - 1);
+      if (count > 0) position.add(writer, incarnation, batch.first, next - 1);
       // The log may have lost these once, and got them again.
-      const isLeftOut = next <= batch.last && position.missing(writer, start, next, batch.last).length === 0;
-      if (isLeftOut) position.remove(writer, start, next, batch.last);
+      const isLeftOut = next <= batch.last && position.missing(writer, incarnation, next, batch.last).length === 0;
+      if (isLeftOut) position.remove(writer, incarnation, next, batch.last);
     });
   }
   return position;

@@ -6,8 +6,8 @@
  */
 import { BATCH_MARKER, type Batch, batchLength, decodeBatch, MAX_BATCH_BYTES } from "../batches/batch.js";
 import type { Disk, DiskFile } from "../disk/disk.js";
+import { Incarnations } from "../positions/incarnations.js";
 import { Position } from "../positions/position.js";
-import { Starts } from "../positions/starts.js";
 import { logNames, nextName, placeOf } from "./file-names.js";
 import { type Damage, type LogDisk, type LogFile, OpenLogFile, readFileHead, withLogFile } from "./log-file.js";
 
@@ -122,9 +122,9 @@ export function checkFile(
   });
 }
 
-export function note(seen: Position, { writer, start, origin, first, last }: Batch): void {
-  seen.starts.learn(writer, start, origin);
-  seen.add(writer, start, first, last);
+export function note(seen: Position, { writer, incarnation, origin, first, last }: Batch): void {
+  seen.incarnations.learn(writer, incarnation, origin);
+  seen.add(writer, incarnation, first, last);
 }
 
 /**
@@ -140,7 +140,7 @@ export async function lostEvents(
 ): Promise<Position> {
   // Both at the same moment: the last file grows.
   const files = all.map((file) => ({ ...file }));
-  let expected = seen.over(new Starts());
+  let expected = seen.rebasedOn(new Incarnations());
   const heads = async (index: number) => withLogFile(disk, files[index]!.name, async ({ head }) => head?.before);
   let end = files.findIndex((file) => placeOf(file.name) > placeOf(name));
   for (; end >= 0 && end < files.length; end++) {
@@ -194,9 +194,13 @@ export function timesOf(
 /** Whether another node has all events of this file. */
 export function isKept(disk: LogDisk, { name, size }: LogFile, kept: Position): Promise<boolean> {
   return withLogFile(disk, name, async (file) => {
-    for (let at = file.start; at < size; ) {
+    for (let at = file.firstBatchAt; at < size; ) {
       const { batches, next } = await file.read(at, size);
-      if (batches.some(({ writer, start, first, last }) => kept.missing(writer, start, first, last).length > 0))
+      if (
+        batches.some(
+          ({ writer, incarnation, first, last }) => kept.missing(writer, incarnation, first, last).length > 0,
+        )
+      )
         return false;
       at = next;
     }

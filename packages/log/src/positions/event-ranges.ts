@@ -1,30 +1,34 @@
 /** Gathers many events of a log, and makes a position of them. One by one, those with many gaps would take long. Owner: whoever fills it. */
+
+import { Incarnations } from "./incarnations.js";
 import { Position, type Range, subtract, unite } from "./position.js";
-import { Starts } from "./starts.js";
 
 export class EventRanges {
   /** By writer and start. */
   readonly #ranges = new Map<string, Map<string, [first: number, last: number][]>>();
 
-  add(writer: string, start: string, first: number, last: number): void {
+  add(writer: string, incarnation: string, first: number, last: number): void {
     const ofWriter = this.#ranges.get(writer) ?? new Map<string, [number, number][]>();
     this.#ranges.set(writer, ofWriter);
-    const ranges = ofWriter.get(start);
+    const ranges = ofWriter.get(incarnation);
     const before = ranges?.at(-1);
-    if (ranges === undefined) ofWriter.set(start, [[first, last]]);
+    if (ranges === undefined) ofWriter.set(incarnation, [[first, last]]);
     else if (before?.[1] === first - 1) before[1] = last;
     else ranges.push([first, last]);
   }
 
   /** `starts`: they have to know those of the events. */
-  position(starts: Starts): Position {
-    const position = new Position(new Starts(starts));
+  position(incarnations: Incarnations): Position {
+    const position = new Position(new Incarnations(incarnations));
     for (const [writer, ofWriter] of this.#ranges) {
-      for (const [start, ranges] of ofWriter) {
+      for (const [incarnation, ranges] of ofWriter) {
         const held: readonly Range[] = unite(ranges, []);
         const n = held.at(-1)![1];
         position.merge(
-          new Position(position.starts, new Map([[writer, [{ start, n, gaps: subtract([[1, n]], held) }]]])),
+          new Position(
+            position.incarnations,
+            new Map([[writer, [{ incarnation, n, gaps: subtract([[1, n]], held) }]]]),
+          ),
         );
       }
     }

@@ -9,15 +9,15 @@
  * A text names the last three starts of each branch: two or fewer were not always enough to relate a reader to a keeper that had lost its disk.
  */
 import { DecodeError } from "@meshwork/protocol";
+import { Incarnations } from "./incarnations.js";
 import { type End, Position, type Range } from "./position.js";
-import { Starts } from "./starts.js";
 
 /** A writer's name in positions: the first bytes of its id. */
 export const WRITER_BYTES = 8;
-export const START_BYTES = 6;
+export const INCARNATION_BYTES = 6;
 /** Numbers of events have six bytes in batches. */
 export const MAX_NUMBER = 2 ** 48 - 1;
-const NAMED_STARTS = 3;
+const NAMED_INCARNATIONS = 3;
 const VERSION = 1;
 /** A position of 10,000 writers takes 0.5 MB. */
 const MAX_TEXT_LENGTH = 16 * 1024 * 1024;
@@ -28,7 +28,7 @@ export const POSITION_LIMITS = {
   /** Of one writer. It has one for each restored backup, and in earlier versions for each start without its disk. */
   branches: 10_000,
   /** Starts along all branches of a writer. */
-  starts: 100_000,
+  incarnations: 100_000,
 } as const;
 const TEXT = /^[A-Za-z0-9_-]*$/;
 
@@ -38,14 +38,14 @@ export function positionToText(position: Position): string {
 }
 
 /** Throws only `DecodeError`. `known` are the starts of the log that the position is for. */
-export function positionFromText(text: string, known?: Starts): Position {
-  if (text === "") return new Position(new Starts(known));
+export function positionFromText(text: string, known?: Incarnations): Position {
+  if (text === "") return new Position(new Incarnations(known));
   if (text.length > MAX_TEXT_LENGTH || !TEXT.test(text)) throw new DecodeError("not a position");
   return decodePosition(Buffer.from(text, "base64url"), known);
 }
 
 /** `namedStarts`: how many starts of each branch are named. */
-export function encodePosition(position: Position, namedStarts: number = NAMED_STARTS): Uint8Array {
+export function encodePosition(position: Position, namedIncarnations: number = NAMED_INCARNATIONS): Uint8Array {
   const bytes: number[] = [VERSION];
   const writers = [...position.writers].sort();
   pushNumber(
@@ -54,8 +54,10 @@ export function encodePosition(position: Position, namedStarts: number = NAMED_S
   );
   for (const writer of writers) {
     const ends = position.endsOf(writer);
-    for (const end of ends.length === 1 ? ends : ends.toSorted((one, other) => (one.start < other.start ? -1 : 1)))
-      pushEnd(bytes, writer, end, lineOf(position.starts, writer, end.start, namedStarts));
+    for (const end of ends.length === 1
+      ? ends
+      : ends.toSorted((one, other) => (one.incarnation < other.incarnation ? -1 : 1)))
+      pushEnd(bytes, writer, end, lineOf(position.incarnations, writer, end.incarnation, namedIncarnations));
   }
   return new Uint8Array(bytes);
 }
@@ -77,10 +79,10 @@ function pushEnd(bytes: number[], writer: string, { n, gaps }: End, line: Return
   });
 }
 
-function lineOf(starts: Starts, writer: string, start: string, most: number) {
-  const names = [start];
+function lineOf(incarnations: Incarnations, writer: string, incarnation: string, most: number) {
+  const names = [incarnation];
   const froms: number[] = [];
-  for (const [, { from, previous }] of starts.line(writer, start)) {
+  for (const [, { from, previous }] of incarnations.line(writer, incarnation)) {
     if (previous === undefined) return { names, froms, goesOn: false };
     if (names.length >= most) break;
     froms.push(from);
@@ -90,10 +92,10 @@ function lineOf(starts: Starts, writer: string, start: string, most: number) {
 }
 
 /** Throws only `DecodeError`. `isOwn`: it comes from this disk, whatever its size. */
-export function decodePosition(bytes: Uint8Array, known?: Starts, isOwn = false): Position {
+export function decodePosition(bytes: Uint8Array, known?: Incarnations, isOwn = false): Position {
   const reader = new Reader(bytes);
   if (reader.byte() !== VERSION) throw new DecodeError("a position of an unknown version", 0);
-  const starts = new Starts(known);
+  const incarnations = new Incarnations(known);
   const ends = new Map<string, Map<string, End>>();
   const count = reader.number();
   if (count > POSITION_LIMITS.ends && !isOwn) throw new DecodeError("a position with too many writers", reader.at);
@@ -102,37 +104,37 @@ export function decodePosition(bytes: Uint8Array, known?: Starts, isOwn = false)
     const n = reader.positive();
     const shape = reader.number();
     const gaps = shape % 2 === 1 ? readGaps(reader, n) : [];
-    const start = readLine(reader, starts, writer, Math.floor(shape / 4), Math.floor(shape / 2) % 2 === 1);
+    const incarnation = readLine(reader, incarnations, writer, Math.floor(shape / 4), Math.floor(shape / 2) % 2 === 1);
     const branches = ends.get(writer) ?? new Map<string, End>();
-    if (branches.has(start)) throw new DecodeError("an end occurs twice", reader.at);
+    if (branches.has(incarnation)) throw new DecodeError("an end occurs twice", reader.at);
     if (branches.size >= POSITION_LIMITS.branches && !isOwn)
       throw new DecodeError("a writer with too many branches", reader.at);
-    ends.set(writer, branches.set(start, { start, n, gaps }));
+    ends.set(writer, branches.set(incarnation, { incarnation, n, gaps }));
   }
   if (reader.at < bytes.length) throw new DecodeError("bytes after the position", reader.at);
   for (const [writer, branches] of ends)
-    if (!isOwn && countSteps(starts, writer, branches.keys()) > POSITION_LIMITS.starts)
+    if (!isOwn && countSteps(incarnations, writer, branches.keys()) > POSITION_LIMITS.incarnations)
       throw new DecodeError("a writer with too many branches");
   return new Position(
-    starts,
+    incarnations,
     [...ends].map(([writer, branches]) => [writer, [...branches.values()]]),
   );
 }
 
 /** Whether others could still read a position with a further branch of this writer, and some more. */
-export function hasRoomForBranch(position: Position, writer: string, start: string): boolean {
+export function hasRoomForBranch(position: Position, writer: string, incarnation: string): boolean {
   let ends = 0;
   for (const each of position.writers) ends += position.endsOf(each).length;
-  const branches = position.endsOf(writer).map((end) => end.start);
+  const branches = position.endsOf(writer).map((end) => end.incarnation);
   if (ends >= POSITION_LIMITS.ends / 2 || branches.length >= POSITION_LIMITS.branches / 2) return false;
-  return countSteps(position.starts, writer, [start, ...branches]) <= POSITION_LIMITS.starts / 2;
+  return countSteps(position.incarnations, writer, [incarnation, ...branches]) <= POSITION_LIMITS.incarnations / 2;
 }
 
 /** Whoever compares positions goes along the lines of a writer's branches. A few bytes could describe very many long ones. */
-function countSteps(starts: Starts, writer: string, branches: Iterable<string>): number {
+function countSteps(incarnations: Incarnations, writer: string, branches: Iterable<string>): number {
   let steps = 0;
-  for (const start of branches)
-    for (const _ of starts.line(writer, start)) if (++steps > POSITION_LIMITS.starts) return steps;
+  for (const incarnation of branches)
+    for (const _ of incarnations.line(writer, incarnation)) if (++steps > POSITION_LIMITS.incarnations) return steps;
   return steps;
 }
 
@@ -149,21 +151,22 @@ function readGaps(reader: Reader, n: number): Range[] {
 }
 
 /** Returns the latest start. */
-function readLine(reader: Reader, starts: Starts, writer: string, count: number, goesOn: boolean): string {
+function readLine(reader: Reader, incarnations: Incarnations, writer: string, count: number, goesOn: boolean): string {
   if (count === 0) throw new DecodeError("an end without a start", reader.at);
-  const latest = reader.hex(START_BYTES);
-  let start = latest;
+  const latest = reader.hex(INCARNATION_BYTES);
+  let incarnation = latest;
   let below = Number.POSITIVE_INFINITY;
   for (let left = count - 1; left > 0; left--) {
     const from = reader.positive();
-    const previous = reader.hex(START_BYTES);
+    const previous = reader.hex(INCARNATION_BYTES);
     if (from === 1 || from >= below) throw new DecodeError("starts out of order", reader.at);
-    if (starts.originOf(writer, start) === undefined) starts.learn(writer, start, { from, previous });
+    if (incarnations.originOf(writer, incarnation) === undefined)
+      incarnations.learn(writer, incarnation, { from, previous });
     below = from;
-    start = previous;
+    incarnation = previous;
   }
-  if (!goesOn && starts.originOf(writer, start) === undefined)
-    starts.learn(writer, start, { from: 1, previous: undefined });
+  if (!goesOn && incarnations.originOf(writer, incarnation) === undefined)
+    incarnations.learn(writer, incarnation, { from: 1, previous: undefined });
   return latest;
 }
 

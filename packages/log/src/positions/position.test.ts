@@ -1,55 +1,55 @@
 import { Random } from "@meshwork/protocol/testing";
 import fc from "fast-check";
 import { expect, test } from "vitest";
+import { Incarnations } from "./incarnations.js";
 import { Position } from "./position.js";
 import { positionFromText, positionToText } from "./position-text.js";
-import { Starts } from "./starts.js";
 
 const WRITER = "aaaaaaaaaaaaaaaa";
-const startOf = (index: number) => index.toString(16).padStart(12, "0");
+const incarnationOf = (index: number) => index.toString(16).padStart(12, "0");
 
 interface Event {
-  readonly start: string;
+  readonly incarnation: string;
   readonly n: number;
 }
 
 /** A log with forks: each start follows a random event. */
-function randomTree(random: Random): { starts: Starts; events: Event[] } {
-  const starts = new Starts();
+function randomTree(random: Random): { incarnations: Incarnations; events: Event[] } {
+  const incarnations = new Incarnations();
   const events: Event[] = [];
   for (let index = 0; index < random.intBetween(1, 7); index++) {
     const previous = events.length > 0 && random.chance(0.9) ? random.pick(events) : undefined;
     const from = (previous?.n ?? 0) + 1;
-    starts.learn(WRITER, startOf(index), { from, previous: previous?.start });
-    for (let n = from; n < from + random.intBetween(1, 6); n++) events.push({ start: startOf(index), n });
+    incarnations.learn(WRITER, incarnationOf(index), { from, previous: previous?.incarnation });
+    for (let n = from; n < from + random.intBetween(1, 6); n++) events.push({ incarnation: incarnationOf(index), n });
   }
-  return { starts, events };
+  return { incarnations, events };
 }
 
-const nameOf = ({ start, n }: Event) => `${start}/${n}`;
+const nameOf = ({ incarnation, n }: Event) => `${incarnation}/${n}`;
 const contentOf = (position: Position, events: readonly Event[]) =>
-  events.filter(({ start, n }) => position.missing(WRITER, start, n, n).length === 0).map(nameOf);
+  events.filter(({ incarnation, n }) => position.missing(WRITER, incarnation, n, n).length === 0).map(nameOf);
 
 test("a position is a set of events, whatever the order, the forks and the gaps", () => {
   fc.assert(
     fc.property(fc.nat(), (seed) => {
       const random = new Random(seed);
-      const { starts, events } = randomTree(random);
+      const { incarnations, events } = randomTree(random);
       const sets = [new Set<string>(), new Set<string>()];
-      const positions = sets.map(() => new Position(starts));
+      const positions = sets.map(() => new Position(incarnations));
       for (let step = 0; step < 30; step++) {
         const which = random.int(2);
         const event = random.pick(events);
-        const { start, n } = event;
+        const { incarnation, n } = event;
         const change = random.weighted({ add: 8, remove: 1, merge: 1 });
         if (change === "remove") {
-          positions[which]!.remove(WRITER, start, n, n);
+          positions[which]!.remove(WRITER, incarnation, n, n);
           sets[which]!.delete(nameOf(event));
         } else if (change === "merge") {
           positions[which]!.merge(positions[1 - which]!);
           for (const name of sets[1 - which]!) sets[which]!.add(name);
         } else {
-          positions[which]!.add(WRITER, start, n);
+          positions[which]!.add(WRITER, incarnation, n);
           sets[which]!.add(nameOf(event));
         }
         expect(contentOf(positions[which]!, events).sort()).toEqual([...sets[which]!].sort());
@@ -60,7 +60,7 @@ test("a position is a set of events, whatever the order, the forks and the gaps"
         [...other].filter((name) => !one.has(name)).length,
       );
       expect(positions[0]!.distinctCount).toBe(one.size);
-      const read = positionFromText(positionToText(positions[0]!), starts);
+      const read = positionFromText(positionToText(positions[0]!), incarnations);
       expect(contentOf(read, events).sort()).toEqual([...one].sort());
     }),
   );
@@ -68,19 +68,19 @@ test("a position is a set of events, whatever the order, the forks and the gaps"
 
 test("events that were passed over are counted once, and are gaps until they turn up", () => {
   const position = new Position();
-  position.starts.learn(WRITER, startOf(1), { from: 1, previous: undefined });
-  const add = (first: number, last?: number) => position.add(WRITER, startOf(1), first, last);
+  position.incarnations.learn(WRITER, incarnationOf(1), { from: 1, previous: undefined });
+  const add = (first: number, last?: number) => position.add(WRITER, incarnationOf(1), first, last);
   expect([add(1, 3), add(6), add(7), add(10), add(4), add(5), add(8, 9)]).toEqual([0, 2, 0, 2, 0, 0, 0]);
-  expect(position.endsOf(WRITER)).toEqual([{ start: startOf(1), n: 10, gaps: [] }]);
+  expect(position.endsOf(WRITER)).toEqual([{ incarnation: incarnationOf(1), n: 10, gaps: [] }]);
 });
 
 test("a text has 24 to 51 characters for a writer, however often it restarted", () => {
   const position = new Position();
   for (let index = 0; index < 100; index++) {
     const from = index * 20_000 + 1;
-    const previous = index === 0 ? undefined : startOf(index - 1);
-    position.starts.learn(WRITER, startOf(index), { from, previous });
-    position.add(WRITER, startOf(index), from, from + 19_999);
+    const previous = index === 0 ? undefined : incarnationOf(index - 1);
+    position.incarnations.learn(WRITER, incarnationOf(index), { from, previous });
+    position.add(WRITER, incarnationOf(index), from, from + 19_999);
     const { length } = positionToText(position);
     expect(length).toBeGreaterThanOrEqual(24);
     expect(length).toBeLessThanOrEqual(51);
@@ -92,27 +92,27 @@ test("a program can store one text for each writer, and join them", () => {
   const all = new Position();
   const writers = ["aaaaaaaaaaaaaaaa", "bbbbbbbbbbbbbbbb"];
   for (const writer of writers) {
-    all.starts.learn(writer, startOf(1), { from: 1, previous: undefined });
-    all.add(writer, startOf(1), 1, 5);
+    all.incarnations.learn(writer, incarnationOf(1), { from: 1, previous: undefined });
+    all.add(writer, incarnationOf(1), 1, 5);
   }
   const joined = new Position();
-  for (const writer of writers) joined.merge(positionFromText(positionToText(all.of(writer))));
+  for (const writer of writers) joined.merge(positionFromText(positionToText(all.onlyWriter(writer))));
   expect(positionToText(joined)).toBe(positionToText(all));
 });
 
 test("a start that nobody can place makes a position unclear", () => {
   const reader = new Position();
   for (let index = 0; index < 9; index++) {
-    reader.starts.learn(WRITER, startOf(index), {
+    reader.incarnations.learn(WRITER, incarnationOf(index), {
       from: index + 1,
-      previous: index === 0 ? undefined : startOf(index - 1),
+      previous: index === 0 ? undefined : incarnationOf(index - 1),
     });
-    reader.add(WRITER, startOf(index), index + 1);
+    reader.add(WRITER, incarnationOf(index), index + 1);
   }
   const text = positionToText(reader);
   const isClear = (...known: number[]) => {
-    const log = new Starts();
-    for (const index of known) log.adopt(reader.starts, WRITER, startOf(index));
+    const log = new Incarnations();
+    for (const index of known) log.adopt(reader.incarnations, WRITER, incarnationOf(index));
     return positionFromText(text, log).isClear(WRITER);
   };
   expect([isClear(), isClear(5), isClear(6), isClear(8)]).toEqual([false, false, true, true]);
@@ -121,22 +121,22 @@ test("a start that nobody can place makes a position unclear", () => {
 test("a position keeps what it has read, also if it hears of a writer's processes in another order", () => {
   const [writer, a, b, c] = ["aa".repeat(8), "aa".repeat(6), "bb".repeat(6), "cc".repeat(6)];
   const reader = new Position();
-  reader.starts.learn(writer!, a!, { from: 1, previous: undefined });
+  reader.incarnations.learn(writer!, a!, { from: 1, previous: undefined });
   reader.add(writer!, a!, 1);
-  reader.starts.learn(writer!, c!, { from: 5, previous: b });
+  reader.incarnations.learn(writer!, c!, { from: 5, previous: b });
   reader.add(writer!, c!, 5);
-  reader.starts.learn(writer!, b!, { from: 2, previous: a });
+  reader.incarnations.learn(writer!, b!, { from: 2, previous: a });
   reader.add(writer!, b!, 2, 4);
   expect(reader.missing(writer!, c!, 1, 5)).toEqual([]);
 });
 
 test("a position without another one has the rest", () => {
-  const [writer, start] = ["aa".repeat(8), "aa".repeat(6)];
+  const [writer, incarnation] = ["aa".repeat(8), "aa".repeat(6)];
   const [all, some] = [new Position(), new Position()];
-  for (const each of [all, some]) each.starts.learn(writer!, start!, { from: 1, previous: undefined });
-  all.add(writer!, start!, 1, 10);
-  some.add(writer!, start!, 3, 4);
-  expect(all.without(some).missing(writer!, start!, 1, 10)).toEqual([[3, 4]]);
+  for (const each of [all, some]) each.incarnations.learn(writer!, incarnation!, { from: 1, previous: undefined });
+  all.add(writer!, incarnation!, 1, 10);
+  some.add(writer!, incarnation!, 3, 4);
+  expect(all.without(some).missing(writer!, incarnation!, 1, 10)).toEqual([[3, 4]]);
   expect(all.without(all).count).toBe(0);
   expect(some.without(all).count).toBe(0);
   expect(all.count).toBe(10);

@@ -7,10 +7,10 @@
  * 1. No end lies on the branch of another one.
  * 2. What two branches share is a gap in both or in none.
  */
-import { Starts } from "./starts.js";
+import { Incarnations } from "./incarnations.js";
 
 export interface End {
-  readonly start: string;
+  readonly incarnation: string;
   readonly n: number;
   readonly gaps: Ranges;
 }
@@ -24,11 +24,11 @@ const families = new WeakMap<
 >();
 
 export class Position {
-  readonly starts: Starts;
+  readonly incarnations: Incarnations;
   readonly #ends = new Map<string, readonly End[]>();
 
-  constructor(starts: Starts = new Starts(), ends?: Iterable<readonly [string, readonly End[]]>) {
-    this.starts = starts;
+  constructor(incarnations: Incarnations = new Incarnations(), ends?: Iterable<readonly [string, readonly End[]]>) {
+    this.incarnations = incarnations;
     // The constructor of a Map would take up to twice as long.
     if (ends !== undefined) for (const entry of ends) this.#ends.set(entry[0], entry[1]);
   }
@@ -53,18 +53,18 @@ export class Position {
   }
 
   /** Which of the events `first` to `last` are not in this position. `start` is that of event `last`. */
-  missing(writer: string, start: string, first: number, last: number): Ranges {
+  missing(writer: string, incarnation: string, first: number, last: number): Ranges {
     const ends = this.endsOf(writer);
     const [end] = ends;
     if (end === undefined) return [[first, last]];
     // Nearly every call in practice.
-    if (ends.length === 1 && end.start === start && end.gaps.length === 0)
+    if (ends.length === 1 && end.incarnation === incarnation && end.gaps.length === 0)
       return last <= end.n || first > last ? [] : [[Math.max(first, end.n + 1), last]];
     if (ends.length === 1) {
-      const shared = this.starts.shared(writer, end.start, end.n, start, last);
+      const shared = this.incarnations.shared(writer, end.incarnation, end.n, incarnation, last);
       return first > last ? [] : intersect([[first, last]], lackedBy(end, shared));
     }
-    return this.#missing(writer, this.starts.branch(writer, start, last), first, last);
+    return this.#missing(writer, this.incarnations.branch(writer, incarnation, last), first, last);
   }
 
   #missing(writer: string, branch: ReadonlyMap<string, number>, first: number, last: number): Ranges {
@@ -80,26 +80,26 @@ export class Position {
     if (ends.length <= FEW_ENDS) return ends;
     let family = families.get(ends);
     if (family === undefined) {
-      const isAlone = ({ start }: End) => {
-        const origin = this.starts.originOf(writer, start);
+      const isAlone = ({ incarnation }: End) => {
+        const origin = this.incarnations.originOf(writer, incarnation);
         return origin !== undefined && origin.previous === undefined;
       };
       family = {
-        alone: new Map(ends.filter(isAlone).map((end) => [end.start, end])),
+        alone: new Map(ends.filter(isAlone).map((end) => [end.incarnation, end])),
         others: ends.filter((end) => !isAlone(end)),
       };
       families.set(ends, family);
     }
     const { alone, others } = family;
-    return [...others, ...[...branch.keys()].flatMap((start) => alone.get(start) ?? [])];
+    return [...others, ...[...branch.keys()].flatMap((incarnation) => alone.get(incarnation) ?? [])];
   }
 
   /** The last number that an end's branch shares with another one; 0 if they share nothing. */
   #shared(writer: string, end: End, branch: ReadonlyMap<string, number>): number {
-    const own = branch.get(end.start);
+    const own = branch.get(end.incarnation);
     if (own !== undefined) return Math.min(own, end.n);
-    for (const [start, n] of this.starts.branch(writer, end.start, end.n)) {
-      const same = branch.get(start);
+    for (const [incarnation, n] of this.incarnations.branch(writer, end.incarnation, end.n)) {
+      const same = branch.get(incarnation);
       if (same !== undefined) return Math.min(same, n);
     }
     return 0;
@@ -108,20 +108,20 @@ export class Position {
   /**
    * Adds the events `first` to `last`. Returns how many events before them have now been passed over. They stay gaps until they turn up.
    */
-  add(writer: string, start: string, first: number, last: number = first): number {
+  add(writer: string, incarnation: string, first: number, last: number = first): number {
     const ends = this.endsOf(writer);
     const [end] = ends;
-    if (ends.length === 1 && end?.n === first - 1 && this.#goesOn(writer, end.start, start, first)) {
-      this.#ends.set(writer, [{ start, n: last, gaps: end.gaps }]);
+    if (ends.length === 1 && end?.n === first - 1 && this.#goesOn(writer, end.incarnation, incarnation, first)) {
+      this.#ends.set(writer, [{ incarnation, n: last, gaps: end.gaps }]);
       return 0;
     }
-    return this.#join(writer, { start, n: last, gaps: first === 1 ? [] : [[1, first - 1]] });
+    return this.#join(writer, { incarnation, n: last, gaps: first === 1 ? [] : [[1, first - 1]] });
   }
 
   /** Whether event `first` of a start follows the last one of `before`. */
-  #goesOn(writer: string, before: string, start: string, first: number): boolean {
-    if (before === start) return true;
-    const origin = this.starts.originOf(writer, start);
+  #goesOn(writer: string, before: string, incarnation: string, first: number): boolean {
+    if (before === incarnation) return true;
+    const origin = this.incarnations.originOf(writer, incarnation);
     return origin?.previous === before && origin.from === first;
   }
 
@@ -129,15 +129,16 @@ export class Position {
   merge(other: Position): void {
     for (const writer of other.writers) {
       const ends = other.endsOf(writer);
-      for (const { start } of ends) this.starts.adopt(other.starts, writer, start);
+      for (const { incarnation } of ends) this.incarnations.adopt(other.incarnations, writer, incarnation);
       if (this.#ends.has(writer)) for (const end of ends) this.#join(writer, end);
       else this.#ends.set(writer, ends);
     }
   }
 
   #join(writer: string, added: End): number {
-    const branch = this.starts.branch(writer, added.start, added.n);
-    const isWhole = ({ start, n, gaps }: End) => start === added.start && n >= added.n && gaps.length === 0;
+    const branch = this.incarnations.branch(writer, added.incarnation, added.n);
+    const isWhole = ({ incarnation, n, gaps }: End) =>
+      incarnation === added.incarnation && n >= added.n && gaps.length === 0;
     if (this.#relatives(writer, branch).some(isWhole)) return 0;
     const gaps = intersect(this.#missing(writer, branch, 1, added.n), added.gaps);
     const relatives = new Set(this.#relatives(writer, branch));
@@ -151,13 +152,13 @@ export class Position {
       else if (shared >= end.n) continue;
       others.push({ ...end, gaps: intersect(end.gaps, lackedBy({ ...added, gaps }, shared)) });
     }
-    this.#ends.set(writer, isCovered ? others : [...others, { start: added.start, n: added.n, gaps }]);
+    this.#ends.set(writer, isCovered ? others : [...others, { incarnation: added.incarnation, n: added.n, gaps }]);
     return countOf(intersect(gaps, [[known + 1, Number.POSITIVE_INFINITY]]));
   }
 
   /** Removes events, for example because the disk has damaged them. */
-  remove(writer: string, start: string, first: number, last: number): void {
-    const branch = this.starts.branch(writer, start, last);
+  remove(writer: string, incarnation: string, first: number, last: number): void {
+    const branch = this.incarnations.branch(writer, incarnation, last);
     const ends = this.endsOf(writer).map((end) => {
       const shared = Math.min(last, this.#shared(writer, end, branch));
       return shared < first ? end : { ...end, gaps: unite(end.gaps, [[first, shared]]) };
@@ -169,7 +170,7 @@ export class Position {
   removeAll(other: Position): void {
     for (const writer of other.writers) {
       const ends = this.endsOf(writer).map((end) => {
-        const branch = this.starts.branch(writer, end.start, end.n);
+        const branch = this.incarnations.branch(writer, end.incarnation, end.n);
         const removed = subtract([[1, end.n]], other.#missing(writer, branch, 1, end.n));
         return removed.length === 0 ? end : { ...end, gaps: unite(end.gaps, removed) };
       });
@@ -185,13 +186,13 @@ export class Position {
   }
 
   /** The events of another position that this one lacks. */
-  *lacks(other: Position): Generator<[writer: string, start: string, missing: Range]> {
-    const starts = new Starts(this.starts);
-    const own = this.over(starts);
+  *lacks(other: Position): Generator<[writer: string, incarnation: string, missing: Range]> {
+    const incarnations = new Incarnations(this.incarnations);
+    const own = this.rebasedOn(incarnations);
     for (const writer of other.writers) {
-      for (const { start, n, gaps } of other.endsOf(writer)) {
-        starts.adopt(other.starts, writer, start);
-        for (const range of subtract(own.missing(writer, start, 1, n), gaps)) yield [writer, start, range];
+      for (const { incarnation, n, gaps } of other.endsOf(writer)) {
+        incarnations.adopt(other.incarnations, writer, incarnation);
+        for (const range of subtract(own.missing(writer, incarnation, 1, n), gaps)) yield [writer, incarnation, range];
       }
     }
   }
@@ -199,7 +200,7 @@ export class Position {
   /** Events. Those that branches of a fork share count once. */
   get distinctCount(): number {
     const hasForks = [...this.#ends.values()].some((ends) => ends.length > 1);
-    return hasForks ? new Position(this.starts).countDistinctLacking(this) : this.count;
+    return hasForks ? new Position(this.incarnations).countDistinctLacking(this) : this.count;
   }
 
   /** The number of events of another position that this one lacks. */
@@ -209,11 +210,11 @@ export class Position {
 
   /** The same, but events that branches of a fork share count once. Not for positions of strangers, which could have very many branches. */
   countDistinctLacking(other: Position): number {
-    const counted = this.over(new Starts(other.starts));
+    const counted = this.rebasedOn(new Incarnations(other.incarnations));
     let count = 0;
-    for (const [writer, start, [first, last]] of this.lacks(other)) {
-      count += countOf(counted.missing(writer, start, first, last));
-      if (other.endsOf(writer).length > 1) counted.add(writer, start, first, last);
+    for (const [writer, incarnation, [first, last]] of this.lacks(other)) {
+      count += countOf(counted.missing(writer, incarnation, first, last));
+      if (other.endsOf(writer).length > 1) counted.add(writer, incarnation, first, last);
     }
     return count;
   }
@@ -224,31 +225,32 @@ export class Position {
 
   /** False if the position names a start of this writer that nobody here can place. It is then uncertain which events it contains. */
   isClear(writer: string): boolean {
-    return this.endsOf(writer).every(({ start }) => this.starts.isClear(writer, start));
+    return this.endsOf(writer).every(({ incarnation }) => this.incarnations.isClear(writer, incarnation));
   }
 
   /** The same events, seen with other knowledge about starts. Changes to one of them do not affect the other. */
-  over(starts: Starts): Position {
-    for (const [writer, ends] of this.#ends) for (const { start } of ends) starts.adopt(this.starts, writer, start);
-    return new Position(starts, this.#ends);
+  rebasedOn(incarnations: Incarnations): Position {
+    for (const [writer, ends] of this.#ends)
+      for (const { incarnation } of ends) incarnations.adopt(this.incarnations, writer, incarnation);
+    return new Position(incarnations, this.#ends);
   }
 
   /** This position, but for one writer what another one says. */
-  with(writer: string, other: Position): Position {
+  withWriter(writer: string, other: Position): Position {
     const joined = this.copy();
     joined.#ends.delete(writer);
-    joined.merge(other.of(writer));
+    joined.merge(other.onlyWriter(writer));
     return joined;
   }
 
   /** Later changes to one of them do not affect the other. */
   copy(): Position {
-    return new Position(this.starts, this.#ends);
+    return new Position(this.incarnations, this.#ends);
   }
 
   /** Only what it says about one writer. */
-  of(writer: string): Position {
-    return new Position(this.starts, this.#ends.has(writer) ? [[writer, this.endsOf(writer)]] : undefined);
+  onlyWriter(writer: string): Position {
+    return new Position(this.incarnations, this.#ends.has(writer) ? [[writer, this.endsOf(writer)]] : undefined);
   }
 }
 

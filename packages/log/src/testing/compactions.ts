@@ -5,8 +5,8 @@
 import { encodeEvent, isLaterId } from "@meshwork/protocol";
 import { Random } from "@meshwork/protocol/testing";
 import type { Log } from "../log.js";
+import { Incarnations } from "../positions/incarnations.js";
 import { Position } from "../positions/position.js";
-import { Starts } from "../positions/starts.js";
 import { SimulatedDisk } from "./simulated-disk.js";
 import { copyLog, openLog, testId } from "./test-log.js";
 
@@ -35,15 +35,15 @@ class Reader {
   /** Reads at most so many batches. */
   async read(log: Log, most = Number.POSITIVE_INFINITY): Promise<void> {
     let left = most;
-    const reading = this.position.over(new Starts(log.seen.starts));
+    const reading = this.position.rebasedOn(new Incarnations(log.seen.incarnations));
     for await (const batches of log.read(reading))
-      for (const { id, writer, start, origin, first, last } of batches) {
+      for (const { id, writer, incarnation, origin, first, last } of batches) {
         if (--left < 0) return;
-        this.position.starts.learn(writer, start, origin);
+        this.position.incarnations.learn(writer, incarnation, origin);
         for (let n = first; n <= last; n++) {
-          if (this.position.missing(writer, start, n, n).length === 0) continue;
-          this.position.add(writer, start, n);
-          this.names.push(`${id}/${start}/${n}`);
+          if (this.position.missing(writer, incarnation, n, n).length === 0) continue;
+          this.position.add(writer, incarnation, n);
+          this.names.push(`${id}/${incarnation}/${n}`);
         }
       }
   }
@@ -80,9 +80,9 @@ export async function runCompactions(seed: number, harm = false): Promise<Compac
       return { key, changedAtMs, body };
     });
     const names = await Promise.all(events.map((event) => writers[index]!.append(encodeEvent(event))));
-    for (const [at, { start, n }] of names.entries()) {
+    for (const [at, { incarnation, n }] of names.entries()) {
       const { key, changedAtMs = timeMs } = events[at]!;
-      const id = `${testId(index + 1)}/${start}/${n}`;
+      const id = `${testId(index + 1)}/${incarnation}/${n}`;
       changes.set(id, { key, timeMs: changedAtMs, id });
     }
   }

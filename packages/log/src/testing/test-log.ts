@@ -5,8 +5,8 @@ import { type Batch, eventsOf } from "../batches/batch.js";
 import type { Disk } from "../disk/disk.js";
 import type { ReadOptions } from "../files/read-log.js";
 import { Log, type LogOptions } from "../log.js";
+import { Incarnations } from "../positions/incarnations.js";
 import { Position } from "../positions/position.js";
-import { Starts } from "../positions/starts.js";
 
 export const testId = (n: number): string => n.toString(16).padStart(2, "0").repeat(32);
 
@@ -20,8 +20,8 @@ let opened = 0;
 export function openLog(disk: Disk, options: Partial<LogOptions> = {}): Promise<Log> {
   const id = options.id ?? testId(1);
   const random = new Random(++opened, "starts");
-  const randomStart = () => Buffer.from(random.bytes(6)).toString("hex");
-  return Log.open({ disk, topic: "sales", id, sign: testSign(id), verify: testVerify, randomStart, ...options });
+  const randomIncarnation = () => Buffer.from(random.bytes(6)).toString("hex");
+  return Log.open({ disk, topic: "sales", id, sign: testSign(id), verify: testVerify, randomIncarnation, ...options });
 }
 
 export interface ReadEvent {
@@ -33,19 +33,23 @@ export interface ReadEvent {
 /** Everything that the position lacks, event by event, as a program reads it. */
 export async function readEvents(log: Log, position: Position = new Position()): Promise<ReadEvent[]> {
   const events: ReadEvent[] = [];
-  for await (const batches of log.read(position.over(new Starts(log.seen.starts)))) {
+  for await (const batches of log.read(position.rebasedOn(new Incarnations(log.seen.incarnations)))) {
     for (const batch of batches) events.push(...newEvents(batch, position));
   }
   return events;
 }
 
 function* newEvents(batch: Batch, position: Position): Generator<ReadEvent> {
-  const { writer, start, origin } = batch;
-  position.starts.learn(writer, start, origin);
+  const { writer, incarnation, origin } = batch;
+  position.incarnations.learn(writer, incarnation, origin);
   let n = batch.first;
   for (const event of eventsOf(batch)) {
-    if (position.missing(writer, start, n, n).length > 0) {
-      yield { name: `${writer}/${start}/${n}`, text: event.toString(), missed: position.add(writer, start, n) };
+    if (position.missing(writer, incarnation, n, n).length > 0) {
+      yield {
+        name: `${writer}/${incarnation}/${n}`,
+        text: event.toString(),
+        missed: position.add(writer, incarnation, n),
+      };
     }
     n++;
   }
@@ -53,9 +57,10 @@ function* newEvents(batch: Batch, position: Position): Generator<ReadEvent> {
 
 /** Copies to `to` what it lacks, as keepers do. */
 export async function copyLog(from: Log, to: Log, options: ReadOptions = {}): Promise<void> {
-  const position = to.seen.over(new Starts(from.seen.starts));
+  const position = to.seen.rebasedOn(new Incarnations(from.seen.incarnations));
   for (const writer of from.seen.writers) {
-    for (const { start } of from.seen.endsOf(writer)) to.seen.starts.adopt(from.seen.starts, writer, start);
+    for (const { incarnation } of from.seen.endsOf(writer))
+      to.seen.incarnations.adopt(from.seen.incarnations, writer, incarnation);
   }
   for await (const batches of from.read(position, options)) await to.take(batches);
 }

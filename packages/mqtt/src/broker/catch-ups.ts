@@ -5,7 +5,7 @@
  * Owner: the broker, which ends it with `close`. Bound: the sessions of connected clients. One whose client takes nothing more leaves the reading, and joins a
  * later one.
  */
-import { type Position, positionToText, Starts } from "@meshwork/log";
+import { Incarnations, type Position, positionToText } from "@meshwork/log";
 import type { Session } from "../sessions/session.js";
 import type { Feed, FeedEvent } from "../topics/feed.js";
 import type { Topics } from "../topics/newest-values.js";
@@ -147,4 +147,4 @@ function sharedBy(sessions: ReadonlySet<Session>): Position {
 
 /** Whether the first one has all events of the other. Both may know different starts of a writer. */
 export const includes = (position: Position, other: Position): boolean =>
-  position.over(new Starts(other.starts)).contains(other);
+  position.rebasedOn(new Incarnations(other.incarnations)).contains(other);

@@ -25,7 +25,7 @@ export async function sharedFilters(
 ): Promise<ReadonlyMap<string, string>> {
   const sessions = new Map<string, { readonly changedAtMs: number; readonly filters: readonly string[] }>();
   const reading = { ...options, live: false, looks: true };
-  for await (const event of topics.read(sessionsTopicOf(topic), reading, { hasExpired: true })) {
+  for await (const event of topics.read(sessionsTopicOf(topic), reading, { includeExpired: true })) {
     const { key, from, changedAtMs, labels } = event;
     // Others can append events with any key.
     if (!key?.startsWith(`${from.id}/`) || changedAtMs < (sessions.get(key)?.changedAtMs ?? 0)) continue;

@@ -8,7 +8,7 @@ const START = "000000000001";
 
 function upTo(n: number): string {
   const position = new Position();
-  position.starts.learn(WRITER, START, { from: 1, previous: undefined });
+  position.incarnations.learn(WRITER, START, { from: 1, previous: undefined });
   position.add(WRITER, START, 1, n);
   return positionToText(position);
 }

@@ -89,7 +89,7 @@ export class Feed {
       try {
         const after = positionToText(this.#position);
         const options = { after, looks: true, signal: this.#end.signal };
-        for await (const events of topics.read(topic, options, { hasExpired: true }).batches()) {
+        for await (const events of topics.read(topic, options, { includeExpired: true }).batches()) {
           for (const event of events) {
             if (event.labels === undefined || !isExpired(event.labels)) this.#hand(event);
             if (event.from.id === self) this.#passed(event.n);

@@ -16,7 +16,7 @@ async function site(self: string, more: object = {}) {
       _key: string,
       event: Uint8Array,
       _how: object,
-      done: (error: unknown, start: string, n: number) => void,
+      done: (error: unknown, incarnation: string, n: number) => void,
     ) => {
       const labels = decodeEvent(event);
       written.push({ ...labels, labels, headers: {}, id: `${self}/s/${written.length + 1}` });

@@ -88,7 +88,7 @@ export class NewestValues {
     const { topics, topic, filter, isPrivate = false, self } = this.#options;
     const reading = { ...options, key: filter, looks: true, signal: this.#end.signal };
     let { after } = options;
-    for await (const events of topics.read(topic, reading, { hasExpired: true }).batches()) {
+    for await (const events of topics.read(topic, reading, { includeExpired: true }).batches()) {
       for (const { key, labels, headers, changedAtMs, id, from } of events) {
         const isMeant = !isPrivate || (from.id === self && labels?.changedAtMs !== undefined);
         if (key !== undefined && isMeant)
@@ -151,8 +151,8 @@ export class NewestValues {
       return;
     }
     const event = encodeEvent({ key, body, headers, expiresAtMs, changedAtMs });
-    this.#options.topics.addTo(this.#key, event, NOT_COPIED, (error, start, n) => {
-      if (error === undefined) this.take(key, { ...value, id: `${this.#options.self}/${start}/${n}` });
+    this.#options.topics.addTo(this.#key, event, NOT_COPIED, (error, incarnation, n) => {
+      if (error === undefined) this.take(key, { ...value, id: `${this.#options.self}/${incarnation}/${n}` });
       done(error);
     });
   }

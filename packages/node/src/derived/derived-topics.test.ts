@@ -35,7 +35,7 @@ async function read(node: MeshNode, topic: string, count?: number): Promise<Topi
 async function noted(node: MeshNode): Promise<number> {
   let notes = 0;
   const options = { live: false, key: "$meshwork/derived/m/sales" };
-  for await (const _ of keptTopicsOf(node).read(groupsTopicOf("toys"), options, { hasExpired: true })) notes++;
+  for await (const _ of keptTopicsOf(node).read(groupsTopicOf("toys"), options, { includeExpired: true })) notes++;
   return notes;
 }
 const numbers = (events: readonly TopicEvent<Sale>[]) => events.map(({ json }) => json().n);

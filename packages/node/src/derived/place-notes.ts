@@ -54,11 +54,11 @@ export class PlaceNotes {
     await outbox.drained();
     const last = outbox.stored?.last;
     // Without a result since the last note, the function would only run again.
-    if (turn.aborted || last === undefined || this.#noted === `${last.start}/${last.n}`) return 0;
+    if (turn.aborted || last === undefined || this.#noted === `${last.incarnation}/${last.n}`) return 0;
     const result = await topics.withOwn(to, new Position(), last.n, last);
     const note = settlingEvent(from, place, result, settled);
     await topics.store(groupsTopicOf(to), note, checkedAppend());
-    this.#noted = `${last.start}/${last.n}`;
+    this.#noted = `${last.incarnation}/${last.n}`;
     return note.length;
   }
 

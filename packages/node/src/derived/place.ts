@@ -36,7 +36,7 @@ export async function findPlace(
   const take = async (options: ReadTopicOptions) => {
     const asked = { ...options, after: positionToText(place.covered), live: false, looks: true, signal };
     let read: Position | undefined;
-    for await (const event of topics.read(topicOf(to), asked, { hasExpired: true })) {
+    for await (const event of topics.read(topicOf(to), asked, { includeExpired: true })) {
       const { source, changedAtMs = 0 } = event.labels ?? {};
       if (source?.topic === from) {
         place.settled.merge(decodePosition(source.settles));
@@ -67,9 +67,10 @@ async function addNotes(
 ): Promise<void> {
   const asked = { live: false, looks: true, signal };
   let seen = new Position();
-  for await (const event of topics.read(topicOf(to), { ...asked, last: 1 }, { hasExpired: true })) seen = event.reached;
+  for await (const event of topics.read(topicOf(to), { ...asked, last: 1 }, { includeExpired: true }))
+    seen = event.reached;
   const key = settlingKeyOf(from);
-  for await (const { labels } of topics.read(groupsTopicOf(topicOf(to)), { ...asked, key }, { hasExpired: true })) {
+  for await (const { labels } of topics.read(groupsTopicOf(topicOf(to)), { ...asked, key }, { includeExpired: true })) {
     const { source, changedAtMs = 0 } = labels ?? {};
     if (source?.topic !== from || source.covers === undefined) continue;
     place.settledAtMs = Math.max(place.settledAtMs, changedAtMs);

@@ -4,7 +4,7 @@
  *
  * Owner: Groups. Bound: the topics that this node keeps, and `MAX_SHOWN` groups of each.
  */
-import type { Log, ReaderPlace } from "@meshwork/log";
+import type { Log, ReadOffset } from "@meshwork/log";
 import { encodeEvent, failedTopicOf, type GroupFigures, groupsTopicOf, parseTopicKey } from "@meshwork/protocol";
 import type { Directories } from "../directory/directories.js";
 import type { KeptTopics } from "../kept-topics/kept-topics.js";
@@ -21,7 +21,7 @@ interface Known {
   readonly oldest: OldestEvents;
   after: string;
   /** Where the records were read to. */
-  readonly place: ReaderPlace;
+  readonly place: ReadOffset;
   /** The last reading. The next one waits for it. */
   reading: Promise<void>;
 }
@@ -76,7 +76,7 @@ export class KnownGroups {
   async #read(groups: string, known: Known): Promise<void> {
     const { mesh, name } = parseTopicKey(groups);
     const options = { mesh, after: known.after, live: false, from: "disk", looks: true } as const;
-    for await (const event of this.#topics.read(name, options, { hasExpired: true, place: known.place })) {
+    for await (const event of this.#topics.read(name, options, { includeExpired: true, place: known.place })) {
       known.records.add(event);
       if (!event.more) known.after = event.position;
     }

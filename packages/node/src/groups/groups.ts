@@ -23,7 +23,7 @@ import { type Channel, GroupMember, type Network, refusalIn } from "@meshwork/re
 import type { GroupWork, WorkEvent, WorkHandler, WorkOptions } from "../api/kept-topic-types.js";
 import { badOption } from "../kept-topics/arguments.js";
 import { channelOf } from "../kept-topics/channels.js";
-import type { Elements, ReadEvent } from "../kept-topics/topic-events.js";
+import type { BatchIterator, ReadEvent } from "../kept-topics/topic-events.js";
 import { warnOfUnknown } from "../values/unknown-names.js";
 import { describe, readersOf, textOf } from "../values/user-values.js";
 import { KnownGroups } from "./group-figures.js";
@@ -98,7 +98,7 @@ export class Groups {
   }
 
   /** For a program whose place the mesh remembers. */
-  read(topic: string, { reader, ...options }: NamedReading): Elements<ReadEvent> {
+  read(topic: string, { reader, ...options }: NamedReading): BatchIterator<ReadEvent> {
     checkGroup(reader, "reader");
     this.#keyOf(topic, options.mesh, reader);
     return readAs(this.#options.topics, topic, { reader, ...options });

@@ -132,9 +132,9 @@ export class KeptGroup implements GroupTopic {
 
   /** An event that was too large for the topic of failed ones is still in its own, unless that has deleted it. */
   async #wholeOf(job: LeaderJob, signal: AbortSignal): Promise<LeaderJob | undefined> {
-    const [writer = "", start = "", n] = job.id.split("/");
+    const [writer = "", incarnation = "", n] = job.id.split("/");
     const rest = await this.#options.topics.seenOf(this.#options.key);
-    rest.remove(writerOf(writer), start, Number(n), Number(n));
+    rest.remove(writerOf(writer), incarnation, Number(n), Number(n));
     const options = { after: positionToText(rest), live: false, from: "disk", signal } as const;
     for await (const event of this.#options.topics.read(this.#topic, { mesh: this.#mesh, looks: true, ...options })) {
       const { body, headers, bytes, key } = jobOf(event);
@@ -158,7 +158,7 @@ export class KeptGroup implements GroupTopic {
   }
 
   #events(topic: string, options: { readonly after?: string; readonly key?: string; readonly signal: AbortSignal }) {
-    return this.#options.topics.read(topic, { mesh: this.#mesh, looks: true, ...options }, { hasExpired: true });
+    return this.#options.topics.read(topic, { mesh: this.#mesh, looks: true, ...options }, { includeExpired: true });
   }
 
   async setAside(job: LeaderJob, error: string, attempts: number): Promise<void> {

@@ -8,7 +8,7 @@ import { Position, positionFromText, positionToText } from "@meshwork/log";
 import { groupsTopicOf, MeshError, parseTopicKey } from "@meshwork/protocol";
 import type { ReadTopicOptions } from "../api/kept-topic-types.js";
 import type { KeptTopics } from "../kept-topics/kept-topics.js";
-import type { Elements, ReadEvent } from "../kept-topics/topic-events.js";
+import type { BatchIterator, ReadEvent } from "../kept-topics/topic-events.js";
 import { encodeRecordOf, GroupRecords, recordKey } from "./group-records.js";
 
 /** Without a keeper, a live reader looks for one again. */
@@ -19,7 +19,7 @@ export interface NamedReading extends ReadTopicOptions {
   readonly reader: string;
 }
 
-export function readAs(topics: KeptTopics, topic: string, options: NamedReading): Elements<ReadEvent> {
+export function readAs(topics: KeptTopics, topic: string, options: NamedReading): BatchIterator<ReadEvent> {
   const { signal: given } = options;
   const end = new AbortController();
   const leave = () => end.abort(given?.reason);

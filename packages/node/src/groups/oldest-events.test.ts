@@ -16,7 +16,7 @@ async function logOf(count: number): Promise<Log> {
 function lacking(log: Log, id: string, events: readonly number[]) {
   const [writer = ""] = log.seen.writers;
   const done = log.seen.copy();
-  for (const n of events) done.remove(writer, log.seen.endsOf(writer)[0]!.start, n, n);
+  for (const n of events) done.remove(writer, log.seen.endsOf(writer)[0]!.incarnation, n, n);
   return { id, done, isOpen: events.length > 0 };
 }
 

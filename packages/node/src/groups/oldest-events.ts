@@ -5,7 +5,7 @@
  *
  * Owner: KnownGroups, one for each topic. Bound: the groups that it is asked for.
  */
-import { type Log, Position, type ReaderPlace, Starts } from "@meshwork/log";
+import { Incarnations, type Log, Position, type ReadOffset } from "@meshwork/log";
 
 export interface Unfinished {
   /** Differs from that of other groups, and of an earlier group with the same name. */
@@ -24,7 +24,7 @@ export interface OldestEvent {
 interface Found extends OldestEvent {
   readonly at: number;
   readonly writer: string;
-  readonly start: string;
+  readonly incarnation: string;
   readonly first: number;
   readonly last: number;
 }
@@ -36,8 +36,10 @@ export class OldestEvents {
   async of(log: Log, groups: readonly Unfinished[]): Promise<ReadonlyMap<string, OldestEvent>> {
     const ids = new Set(groups.map(({ id }) => id));
     for (const id of this.#found.keys()) if (!ids.has(id)) this.#found.delete(id);
-    const starts = new Starts(log.seen.starts);
-    const open = groups.filter(({ isOpen }) => isOpen).map(({ id, done }) => ({ id, done: done.over(starts) }));
+    const incarnations = new Incarnations(log.seen.incarnations);
+    const open = groups
+      .filter(({ isOpen }) => isOpen)
+      .map(({ id, done }) => ({ id, done: done.rebasedOn(incarnations) }));
     let left: readonly Pick<Unfinished, "id" | "done">[] = open.filter(({ id, done }) => !this.#isOpen(log, id, done));
     while (left.length > 0) {
       const before = left.length;
@@ -51,15 +53,15 @@ export class OldestEvents {
   #isOpen(log: Log, id: string, done: Position): boolean {
     const found = this.#found.get(id);
     if (found === undefined) return false;
-    const { writer, start, first, last } = found;
-    const isHeld = log.heldOf(writer).missing(writer, start, first, last).length === 0;
-    return isHeld && done.missing(writer, start, first, last).length > 0;
+    const { writer, incarnation, first, last } = found;
+    const isHeld = log.heldOf(writer).missing(writer, incarnation, first, last).length === 0;
+    return isHeld && done.missing(writer, incarnation, first, last).length > 0;
   }
 
   /** Reads until it has found some, and the others can begin later. Returns those that are left. */
   async #search(log: Log, groups: readonly Pick<Unfinished, "id" | "done">[]) {
     let left = groups;
-    const place: ReaderPlace = { ...this.#beginningOf(left) };
+    const place: ReadOffset = { ...this.#beginningOf(left) };
     let firstFile: string | undefined;
     for await (const batches of log.read(commonOf(left.map(({ done }) => done)), { place })) {
       const { file = "", at = 0 } = place;
@@ -68,10 +70,10 @@ export class OldestEvents {
       // Without a place, they have perhaps done all events of the next files.
       const canSkip = next === undefined ? file !== firstFile : isLater(next, { file, at });
       if (left.length < groups.length && canSkip) return left;
-      for (const { writer, start, first, last, timeMs } of batches) {
+      for (const { writer, incarnation, first, last, timeMs } of batches) {
         left = left.filter(({ id, done }) => {
-          if (done.missing(writer, start, first, last).length === 0) return true;
-          this.#found.set(id, { writer, start, first, last, timeMs, file, at });
+          if (done.missing(writer, incarnation, first, last).length === 0) return true;
+          this.#found.set(id, { writer, incarnation, first, last, timeMs, file, at });
           return false;
         });
         if (left.length === 0) return left;

@@ -71,7 +71,7 @@ afterAll(() => nodes.close());
 const heldBytes = () => keeper.stats().sizes.topicHeldBytes!;
 
 test("a peer has 64 MiB for unfinished events, and the others go on", async () => {
-  const head = { id: greedy.id, start: "a1".repeat(6), origin: { from: 1, previous: undefined }, timeMs: 0 };
+  const head = { id: greedy.id, incarnation: "a1".repeat(6), origin: { from: 1, previous: undefined }, timeMs: 0 };
   const event = randomBytes(MIB);
   const { bytes } = encodeBatch(
     "m/sales",

@@ -18,9 +18,9 @@ async function startFalseKeeper(): Promise<MeshNode> {
     stream.write(seen());
     const splitter = new BatchSplitter();
     for await (const chunk of stream) {
-      for (const { writer, start, origin, first, last } of splitter.push(chunk)) {
-        everything.starts.learn(writer, start, origin);
-        everything.add(writer, start, first, last);
+      for (const { writer, incarnation, origin, first, last } of splitter.push(chunk)) {
+        everything.incarnations.learn(writer, incarnation, origin);
+        everything.add(writer, incarnation, first, last);
       }
       stream.write(seen());
     }

@@ -1,5 +1,5 @@
 /** One topic of this node: its log, and what copies it, serves it and reads it. Owner: OpenTopics, which ends it with `close`. */
-import { type Batch, type Log, Position, REAL_CLOCK, Starts, writerOf } from "@meshwork/log";
+import { type Batch, Incarnations, type Log, Position, REAL_CLOCK, writerOf } from "@meshwork/log";
 import { type KeeperTrouble, type MeshError, parseTopicKey } from "@meshwork/protocol";
 import { type Keeper, type Network, type Receiver, Replicator, TopicReader, TopicServer } from "@meshwork/replicator";
 import type { KeepLimits } from "../api/kept-topic-types.js";
@@ -9,7 +9,7 @@ import type { Keepers } from "./keepers.js";
 import { REFUSED_MS } from "./linked-topics.js";
 import { TopicActivity } from "./topic-activity.js";
 import { newEvents, type ReadEvent } from "./topic-events.js";
-import type { Shower } from "./writer-passes.js";
+import type { KeeperRef } from "./writer-passes.js";
 
 export interface KeptTopicSurroundings {
   readonly self: string;
@@ -18,14 +18,14 @@ export interface KeptTopicSurroundings {
   readonly network: Network;
   /** What this node may store of a topic until a keeper has it. */
   readonly ownBytes: number;
-  readonly receiverOf: (key: string, keeper: Shower) => Receiver;
+  readonly receiverOf: (key: string, keeper: KeeperRef) => Receiver;
   /** Leaves out what a keeper cannot prove. */
-  readonly prove: (key: string, keeper: Shower, batches: readonly Batch[]) => Promise<readonly Batch[]>;
+  readonly prove: (key: string, keeper: KeeperRef, batches: readonly Batch[]) => Promise<readonly Batch[]>;
   /** Asks members of a linked mesh which of them keep this topic of ours. */
-  readonly findKeepers: (mesh: string, topic: string) => Promise<readonly Shower[]>;
+  readonly findKeepers: (mesh: string, topic: string) => Promise<readonly KeeperRef[]>;
   /** Whether this node knows the members of a mesh. */
   readonly knows: (mesh: string) => boolean;
-  readonly onFailed: (key: string, keeper: Shower, error: unknown) => void;
+  readonly onFailed: (key: string, keeper: KeeperRef, error: unknown) => void;
   /** Two processes of one node give their events the same names. */
   readonly onCopied: (key: string, id: string) => void;
   readonly onNoKeeper: (key: string) => void;
@@ -78,12 +78,12 @@ export class KeptTopic {
       maxOwnBytes: ownBytes,
       clock: REAL_CLOCK,
       random: Math.random,
-      receiverOf: (keeper) => around.receiverOf(key, this.#shower(keeper)),
+      receiverOf: (keeper) => around.receiverOf(key, this.#keeperRef(keeper)),
       onStored: () => this.#limits?.apply(),
       mayFindKeepers: () => (isRemote ? this.replicator.keepers.length === 0 : !knows(meshOf(key))),
       lastSeen: () => keepers.lastSeen(key),
       search: () => void this.search(),
-      onFailed: (keeper, error) => around.onFailed(key, this.#shower(keeper), error),
+      onFailed: (keeper, error) => around.onFailed(key, this.#keeperRef(keeper), error),
       writerAt: (writer) => directories.entries({ mesh: meshOf(key) }).find(({ id }) => writerOf(id) === writer)?.id,
       onCopied: () => around.onCopied(key, self),
     });
@@ -95,7 +95,7 @@ export class KeptTopic {
       server: this.server,
       eventsOf: (batches, reading) => newEvents(label, batches, reading, (id) => directories.byId(id)?.name),
       timeOf: ({ time }) => time,
-      prove: (keeper, batches) => around.prove(key, this.#shower(keeper), batches),
+      prove: (keeper, batches) => around.prove(key, this.#keeperRef(keeper), batches),
       mesh: () => ({ isKnown: isKnown(), isAlone: isKnown() && isAloneIn(directories, meshOf(key)) }),
       onNoKeeper: () => around.onNoKeeper(key),
       refusal: () => this.#refusal,
@@ -157,13 +157,13 @@ export class KeptTopic {
   /** Whoever has written most of the events that are stored now. */
   #mainWriter(): string {
     const { held } = this.log;
-    const counts = [...held.writers].map((writer) => ({ writer, count: held.of(writer).count }));
+    const counts = [...held.writers].map((writer) => ({ writer, count: held.onlyWriter(writer).count }));
     const { writer = "" } = counts.sort((one, other) => other.count - one.count)[0] ?? {};
     const entries = this.#around.directories.entries({ mesh: meshOf(this.key) });
     return entries.find(({ id }) => writerOf(id) === writer)?.name ?? writer;
   }
 
-  #shower(id: string): Shower {
+  #keeperRef(id: string): KeeperRef {
     const name = this.replicator.keepers.find((keeper) => keeper.id === id)?.name;
     return { id, name: name ?? this.#around.directories.byId(id)?.name ?? id };
   }
@@ -176,7 +176,7 @@ export class KeptTopic {
         ? []
         : [
             {
-              keeper: this.#shower(keeper).name,
+              keeper: this.#keeperRef(keeper).name,
               ...(lacks !== undefined && { lacks }),
               ...(error !== undefined && { error }),
               retryMs: Math.max(0, Math.round(nextAtMs - nowMs)),
@@ -313,7 +313,9 @@ class Waiting {
   /** Unix time. Undefined if nothing waits. */
   async oldestMs(): Promise<number | undefined> {
     const log = this.#log;
-    const position = log.seen.over(new Starts(log.seen.starts)).with(this.#writer, new Position());
+    const position = log.seen
+      .rebasedOn(new Incarnations(log.seen.incarnations))
+      .withWriter(this.#writer, new Position());
     for (const kept of this.#kept()) position.merge(kept);
     const lost = this.#lost;
     const lostAtMs = lost === undefined || position.contains(lost.kept) ? undefined : lost.atMs;

@@ -12,14 +12,14 @@ import {
   decodePosition,
   type EventName,
   eventsOf,
+  Incarnations,
   type Log,
   type LogOptions,
   type PackedEvents,
   Position,
   positionToText,
   REAL_CLOCK,
-  type ReaderPlace,
-  Starts,
+  type ReadOffset,
   writerOf,
 } from "@meshwork/log";
 import {
@@ -61,12 +61,12 @@ import { KeptTopic, type KeptTopicSurroundings } from "./kept-topic.js";
 import { LinkedTopics } from "./linked-topics.js";
 import { fileBytesFor, OpenTopics, ownBytesOn, TopicLogs } from "./open-topics.js";
 import { Tenants } from "./tenants.js";
-import { Elements, isExpired, type ReadEvent } from "./topic-events.js";
+import { BatchIterator, isExpired, type ReadEvent } from "./topic-events.js";
 import { figuresOf, mostImportant } from "./topic-figures.js";
 import { realmOf, tenantOf } from "./topic-realms.js";
 import { TopicRefusal } from "./topic-refusal.js";
 import { type Right, TopicRights, type TopicRightsOptions } from "./topic-rights.js";
-import { Receivers, type Shower, WriterPasses, type WriterPassesOptions } from "./writer-passes.js";
+import { type KeeperRef, Receivers, WriterPasses, type WriterPassesOptions } from "./writer-passes.js";
 
 export interface KeptTopicsOptions
   extends Omit<WriterPassesOptions, "request" | "rights">,
@@ -125,18 +125,18 @@ export interface OwnEvent {
 /** For whom the node reads, besides its own program. */
 export interface ReadFor {
   /** Also events that have expired. */
-  readonly hasExpired?: boolean | undefined;
+  readonly includeExpired?: boolean | undefined;
   /** A program beside this node, and how many of the events that it was given it has not finished. */
   readonly client?: string | undefined;
   readonly untaken?: (() => number) | undefined;
   /** Pass the same object again if the program reads on later. */
-  readonly place?: ReaderPlace | undefined;
+  readonly place?: ReadOffset | undefined;
   /** The caller gives the events to the program, with `handOut`. */
   readonly isHandedOn?: boolean | undefined;
 }
 
 interface HandOutOptions {
-  readonly hasExpired?: boolean | undefined;
+  readonly includeExpired?: boolean | undefined;
   readonly signal?: AbortSignal | undefined;
   /** Ends `chunks`. */
   readonly stop: (reason: MeshError) => void;
@@ -273,8 +273,8 @@ export class KeptTopics {
       ...this.#options,
       keepers: this.#keepers,
       ownBytes: this.#ownBytes,
-      receiverOf: (name: string, keeper: Shower) => this.#receivers.ofKeeper(name, keeper),
-      prove: (name: string, keeper: Shower, batches: readonly Batch[]) => this.passes.proven(name, keeper, batches),
+      receiverOf: (name: string, keeper: KeeperRef) => this.#receivers.ofKeeper(name, keeper),
+      prove: (name: string, keeper: KeeperRef, batches: readonly Batch[]) => this.passes.proven(name, keeper, batches),
     };
     const directory = this.#logs.directoryOf(key);
     topic = new KeptTopic({ key, log, limits, directory, isRemote: realms.isRemote(key) }, around);
@@ -339,10 +339,10 @@ export class KeptTopics {
 
   readonly give: StreamHandler = async (stream, incoming) => {
     const { body, from, signal } = incoming;
-    const { topic: name, starts } = decodeTopicGive(body);
+    const { topic: name, starts: incarnations } = decodeTopicGive(body);
     const key = this.#options.realms.keyFor(from, name);
     // A keeper that closes also brings events of others, which have rights of their own.
-    const isOnlyOwn = [...decodePosition(starts).writers].every((writer) => writer === writerOf(from.id));
+    const isOnlyOwn = [...decodePosition(incarnations).writers].every((writer) => writer === writerOf(from.id));
     if (isOnlyOwn) this.checkRight(key, from, "writers");
     const { topic, end } = await this.#served(key);
     // Otherwise the pass is stored with the first event.
@@ -351,7 +351,7 @@ export class KeptTopics {
     const [channel, receive] = held.ofWriter(channelOf(stream), this.#receivers.ofWriter(key, incoming));
     signal.addEventListener("abort", channel.destroy);
     try {
-      await topic.server.give(channel, body, from.id, receive);
+      await topic.server.acceptPush(channel, body, from.id, receive);
     } finally {
       signal.removeEventListener("abort", channel.destroy);
       held.end();
@@ -432,12 +432,12 @@ export class KeptTopics {
     }
   };
 
-  readonly starts = async ({ body, from }: IncomingRequest): Promise<Uint8Array> => {
+  readonly incarnations = async ({ body, from }: IncomingRequest): Promise<Uint8Array> => {
     const key = this.#options.realms.keyFor(from, decodeTopicGive(body).topic, true);
     this.checkRight(key, from, "readers");
     const { topic, end } = await this.#served(key);
     try {
-      return topic.server.starts(body);
+      return topic.server.incarnations(body);
     } finally {
       end();
     }
@@ -445,7 +445,8 @@ export class KeptTopics {
 
   append(name: string, value: unknown, options?: AppendOptions, hooks?: AppendHooks): Promise<EventName> {
     return new Promise((resolve, reject) => {
-      const done: Appended = (error, start, n) => (error === undefined ? resolve({ start, n }) : reject(error));
+      const done: Appended = (error, incarnation, n) =>
+        error === undefined ? resolve({ incarnation, n }) : reject(error);
       this.add(name, value, options, done, hooks);
     });
   }
@@ -524,7 +525,8 @@ export class KeptTopics {
     hooks?: AppendHooks,
   ): Promise<EventName> {
     return new Promise((resolve, reject) => {
-      const done: Appended = (error, start, n) => (error === undefined ? resolve({ start, n }) : reject(error));
+      const done: Appended = (error, incarnation, n) =>
+        error === undefined ? resolve({ incarnation, n }) : reject(error);
       this.addTo(key, event, { copies, timeoutMs, hooks }, done);
     });
   }
@@ -575,8 +577,8 @@ export class KeptTopics {
   /** The position with this node's events from number `first` to `last`. */
   async withOwn(key: string, position: Position, first: number, last: EventName): Promise<Position> {
     const { log } = await this.#topics.open(key);
-    const all = position.over(new Starts(log.seen.starts));
-    all.add(writerOf(this.#options.self), last.start, first, last.n);
+    const all = position.rebasedOn(new Incarnations(log.seen.incarnations));
+    all.add(writerOf(this.#options.self), last.incarnation, first, last.n);
     return all;
   }
 
@@ -586,13 +588,14 @@ export class KeptTopics {
     const writer = writerOf(this.#options.self);
     const all = log.seen.copy();
     const position = log.seen.copy();
-    for (const { start, n } of log.seen.endsOf(writer)) position.remove(writer, start, Math.max(1, n - last + 1), n);
+    for (const { incarnation, n } of log.seen.endsOf(writer))
+      position.remove(writer, incarnation, Math.max(1, n - last + 1), n);
     if (position.contains(all)) return;
     for await (const batches of log.read(position)) {
       for (const batch of batches) {
         if (batch.writer !== writer) continue;
         let { first: n } = batch;
-        for (const event of eventsOf(batch)) yield { name: { start: batch.start, n: n++ }, event };
+        for (const event of eventsOf(batch)) yield { name: { incarnation: batch.incarnation, n: n++ }, event };
       }
       // Others may send their events faster than this reads.
       if (position.contains(all)) return;
@@ -614,38 +617,38 @@ export class KeptTopics {
   read(
     name: string,
     options?: ReadTopicOptions,
-    { hasExpired = false, client, untaken = () => 0, place, isHandedOn = false }: ReadFor = {},
-  ): Elements<ReadEvent> {
+    { includeExpired = false, client, untaken = () => 0, place, isHandedOn = false }: ReadFor = {},
+  ): BatchIterator<ReadEvent> {
     const reading = new AbortController();
     const isPartLive = options?.last !== undefined && options.live !== false;
     const asked = {
       askedAtMs: REAL_CLOCK.nowMs(),
       untaken: () => elements.untaken + untaken(),
-      hasExpired,
+      includeExpired,
       client,
       place,
       seenBefore: Promise.resolve(isPartLive ? this.#seenNow(() => this.keyOf(name, options.mesh)) : undefined),
     };
     const chunks = this.#readChunks(reading, asked, name, options);
     const stop = (reason: MeshError) => reading.abort(reason);
-    const elements: Elements<ReadEvent> = isHandedOn
-      ? new Elements(chunks, { onReturn: () => stop(LEFT) })
-      : this.handOut(chunks, { hasExpired, signal: options?.signal, stop });
+    const elements: BatchIterator<ReadEvent> = isHandedOn
+      ? new BatchIterator(chunks, { onReturn: () => stop(LEFT) })
+      : this.handOut(chunks, { includeExpired, signal: options?.signal, stop });
     return elements;
   }
 
   /** Gives the events to a program, and traces what it does with them. */
   handOut(
     chunks: AsyncGenerator<readonly ReadEvent[]>,
-    { hasExpired = false, signal, stop }: HandOutOptions,
-  ): Elements<ReadEvent> {
+    { includeExpired = false, signal, stop }: HandOutOptions,
+  ): BatchIterator<ReadEvent> {
     const traces: (() => void)[] = [];
-    return new Elements(chunks, {
+    return new BatchIterator(chunks, {
       onNext: (event) => {
         const { labels } = event;
         if (labels === undefined) return true;
         // The program may have taken long with the event before.
-        if (!hasExpired && isExpired(labels)) return false;
+        if (!includeExpired && isExpired(labels)) return false;
         if (event.headers.traceparent !== undefined) traces.push(this.#options.onTraced(event));
         return true;
       },
@@ -676,7 +679,7 @@ export class KeptTopics {
 
   async *#readChunks(
     reading: AbortController,
-    asked: Pick<Reading, "askedAtMs" | "untaken" | "hasExpired" | "client" | "place"> & {
+    asked: Pick<Reading, "askedAtMs" | "untaken" | "includeExpired" | "client" | "place"> & {
       readonly seenBefore: Promise<Position | undefined>;
     },
     name: string,

@@ -9,12 +9,12 @@
  * Owner: KeptTopics. Bound: `MAX_OWN` names, and the reads that wait for an answer.
  */
 import { setTimeout as sleep } from "node:timers/promises";
-import { encodePosition, Position, Starts } from "@meshwork/log";
+import { encodePosition, Incarnations, Position } from "@meshwork/log";
 import { dropOldest, encodeTopicRead, MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { type Network, readHas } from "@meshwork/replicator";
 import { meshOf, topicOf } from "../topics/topic-gossip.js";
 import type { TopicRealms } from "./topic-realms.js";
-import type { Shower } from "./writer-passes.js";
+import type { KeeperRef } from "./writer-passes.js";
 
 /** A linked mesh that has just started refuses everybody for up to 10 s, and a keeper of this mesh's topics may start again. */
 export const REFUSED_MS = 20_000;
@@ -30,7 +30,7 @@ const OFFER = "--offer ";
 export interface LinkedTopicsOptions {
   readonly realms: Pick<TopicRealms, "offeredKeyOf">;
   readonly network: Network;
-  readonly findKeepers: (mesh: string, topic: string) => Promise<readonly Shower[]>;
+  readonly findKeepers: (mesh: string, topic: string) => Promise<readonly KeeperRef[]>;
   /** Whether this node has events of the topic. */
   readonly has: (key: string) => Promise<boolean>;
   /** A program waits, and nobody has answered yet. */
@@ -44,7 +44,7 @@ interface Refusal {
 }
 
 /** `none`: nobody keeps it now. `silent`: nobody has answered, or the other mesh has an earlier version. */
-type Answer = readonly Shower[] | "none" | "silent" | MeshError;
+type Answer = readonly KeeperRef[] | "none" | "silent" | MeshError;
 
 export class LinkedTopics {
   readonly #options: LinkedTopicsOptions;
@@ -124,14 +124,14 @@ export class LinkedTopics {
     }
   }
 
-  async #hasEvents(key: string, keepers: readonly Shower[]): Promise<boolean> {
+  async #hasEvents(key: string, keepers: readonly KeeperRef[]): Promise<boolean> {
     const after = encodePosition(new Position());
     const body = encodeTopicRead({ topic: topicOf(key), after, live: false, isKeeper: true, looks: true });
     for (const { id } of keepers) {
       try {
         const channel = await this.#options.network.open(id, TOPIC_OPERATIONS.read, body);
         try {
-          return (await readHas(channel, new Starts())).seen.writerCount > 0;
+          return (await readHas(channel, new Incarnations())).seen.writerCount > 0;
         } finally {
           channel.destroy();
         }

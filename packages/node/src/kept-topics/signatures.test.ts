@@ -31,12 +31,12 @@ beforeEach(async () => {
 afterEach(() => nodes.close());
 
 /** The first event of a process of the till. */
-function batchOf(text: string, { start = "a1", signer = sign, id = till.id } = {}): Batch {
+function batchOf(text: string, { incarnation = "a1", signer = sign, id = till.id } = {}): Batch {
   const origin = { from: 1, previous: undefined };
   const events = [Buffer.from(text)];
   return encodeBatch(
     "m/sales",
-    { id, start: start.repeat(6), origin, first: 1, timeMs: 0, before: NO_HASH, events },
+    { id, incarnation: incarnation.repeat(6), origin, first: 1, timeMs: 0, before: NO_HASH, events },
     signer,
   );
 }
@@ -59,7 +59,7 @@ async function give(stream: Duplex, ...batches: readonly Batch[]): Promise<void>
 
 test.each([
   ["with a wrong signature", () => batchOf("x", { signer: wrong })],
-  ["of another process with a wrong signature", () => batchOf("x", { start: "b2", signer: wrong })],
+  ["of another process with a wrong signature", () => batchOf("x", { incarnation: "b2", signer: wrong })],
 ])("a keeper refuses events %s", async (name, refused) => {
   const stream = await giving();
   if (!name.startsWith("with")) await give(stream, batchOf("a"));
@@ -79,7 +79,7 @@ test("events that their writer stops signing are left out elsewhere, and hide no
   const stream = await giving();
   await give(stream, batchOf("a"));
   const { id } = till;
-  const next = { id, start: "a1".repeat(6), origin: { from: 1, previous: undefined }, first: 2, timeMs: 0 };
+  const next = { id, incarnation: "a1".repeat(6), origin: { from: 1, previous: undefined }, first: 2, timeMs: 0 };
   await give(stream, encodeBatch("m/sales", { ...next, before: NO_HASH, events: [Buffer.from("b")] }, wrong));
   await office.append("sales", "c");
   const page = await nodes.start("page");

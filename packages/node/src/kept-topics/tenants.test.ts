@@ -110,7 +110,7 @@ test("a keeper takes no event of its own mesh into the topic of a linked one", a
   const till = await nodes.start("till", { mesh: "shop", ticket, seeds: [], secretKeyFile });
   await listEachOther([keeper, till]);
   const key = privateKeyOf(readSecretKey(secretKeyFile));
-  const head = { id: till.id, start: "a1".repeat(6), origin: { from: 1, previous: undefined }, timeMs: 0 };
+  const head = { id: till.id, incarnation: "a1".repeat(6), origin: { from: 1, previous: undefined }, timeMs: 0 };
   const body = encodeTopicGive({ topic: "@acme/orders", starts: encodePosition(new Position()) });
   const stream = await till.openStream(keeper.id, TOPIC_OPERATIONS.give, { body });
   await once(stream, "data");

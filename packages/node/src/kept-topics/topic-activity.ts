@@ -222,7 +222,7 @@ export class TopicActivity {
     this.#events.add(nowMs, events);
     this.#hasChanged = true;
     for (const writer of seen.writers) {
-      const count = seen.of(writer).count;
+      const count = seen.onlyWriter(writer).count;
       const known = this.#writers.get(writer);
       if (known?.events === count) continue;
       this.#writers.delete(writer);

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { Elements } from "./topic-events.js";
+import { BatchIterator } from "./topic-events.js";
 
 test("hands out all elements once and in order, also to a program that asks for several at once", async () => {
   async function* chunks() {
@@ -7,7 +7,7 @@ test("hands out all elements once and in order, also to a program that asks for 
     yield [];
     yield [3];
   }
-  const elements = new Elements(chunks());
+  const elements = new BatchIterator(chunks());
   const results = await Promise.all(Array.from({ length: 5 }, () => elements.next()));
   expect(results.map(({ value }) => value)).toEqual([1, 2, 3, undefined, undefined]);
   expect(results.map(({ done }) => done)).toEqual([false, false, false, true, true]);
@@ -22,7 +22,7 @@ test("a loop that ends early also ends the source, and gets no further elements"
       hasEnded = true;
     }
   }
-  const elements = new Elements(chunks());
+  const elements = new BatchIterator(chunks());
   for await (const element of elements) if (element === 2) break;
   expect(hasEnded).toBe(true);
   expect(await elements.next()).toEqual({ done: true, value: undefined });
@@ -34,7 +34,7 @@ test("batches have all that is here and wanted, go on where a loop ended, and ar
     yield [-1];
     yield [4, -2, 5];
   }
-  const elements = new Elements(chunks(), { onNext: (element) => element > 0 });
+  const elements = new BatchIterator(chunks(), { onNext: (element) => element > 0 });
   expect(await elements.next()).toEqual({ done: false, value: 1 });
   const batches = [];
   for await (const batch of elements.batches()) {

@@ -28,7 +28,7 @@ const EMPTY = new Uint8Array(0);
 export function newEvents(
   topic: string,
   batches: readonly Batch[],
-  { position, key, hasExpired = false }: Pick<Reading, "position" | "key" | "hasExpired">,
+  { position, key, includeExpired = false }: Pick<Reading, "position" | "key" | "includeExpired">,
   nameOf: (id: string) => string | undefined,
 ): ReadEvent[] {
   const isKeyWanted = key === undefined ? undefined : keyMatcher(key);
@@ -36,24 +36,25 @@ export function newEvents(
   const positions = new Positions(position.copy(), runs);
   const events: ReadEvent[] = [];
   for (const batch of batches) {
-    const { id, writer, start, origin } = batch;
-    if (position.starts.originOf(writer, start) === undefined) position.starts.learn(writer, start, origin);
-    const missing = position.missing(writer, start, batch.first, batch.last);
+    const { id, writer, incarnation, origin } = batch;
+    if (position.incarnations.originOf(writer, incarnation) === undefined)
+      position.incarnations.learn(writer, incarnation, origin);
+    const missing = position.missing(writer, incarnation, batch.first, batch.last);
     if (missing.length === 0) continue;
     const bodies = eventsOf(batch);
     const from = { id, name: nameOf(id) };
     for (const [first, last] of missing) {
-      const lacking = position.add(writer, start, first, last);
+      const lacking = position.add(writer, incarnation, first, last);
       const run = { topic, from, batch, positions, index: runs.length, first, last };
       runs.push(run);
       // The keeper left out events with other keys, and will say so later.
-      addEvents(events, run, bodies, key === undefined ? lacking : 0, isKeyWanted, hasExpired);
+      addEvents(events, run, bodies, key === undefined ? lacking : 0, isKeyWanted, includeExpired);
     }
   }
   // A program may store its results only when no more events are here, so one that may expire meanwhile does not count.
   for (let at = events.length - 1; at >= 0; at--) {
     events[at]!.more = false;
-    if (hasExpired || events[at]!.labels?.expiresAtMs === undefined) break;
+    if (includeExpired || events[at]!.labels?.expiresAtMs === undefined) break;
   }
   return events;
 }
@@ -65,13 +66,14 @@ function addEvents(
   bodies: readonly Uint8Array[],
   lacking: number,
   isKeyWanted: ((key: string | undefined) => boolean) | undefined,
-  hasExpired: boolean,
+  includeExpired: boolean,
 ): void {
   let missed = lacking;
   for (let n = run.first; n <= run.last; n++) {
     const bytes = bodies[n - run.batch.first]!;
     const labels = isLabelled(bytes) ? decodeEvent(bytes) : undefined;
-    if (isKeyWanted?.(labels?.key) === false || (!hasExpired && labels !== undefined && isExpired(labels))) continue;
+    if (isKeyWanted?.(labels?.key) === false || (!includeExpired && labels !== undefined && isExpired(labels)))
+      continue;
     events.push(new ReadEvent(run, n, labels === undefined ? bytes : (labels.body ?? EMPTY), labels, missed));
     missed = 0;
   }
@@ -125,25 +127,26 @@ export class ReadEvent implements TopicEvent {
   }
 
   get id(): string {
-    const { id, start } = this.#run.batch;
-    return `${id}/${start}/${this.n}`;
+    const { id, incarnation } = this.#run.batch;
+    return `${id}/${incarnation}/${this.n}`;
   }
 
   /** Adds this event alone. */
   addTo(position: Position): void {
-    const { writer, start, origin } = this.#run.batch;
-    if (position.starts.originOf(writer, start) === undefined) position.starts.learn(writer, start, origin);
-    position.add(writer, start, this.n);
+    const { writer, incarnation, origin } = this.#run.batch;
+    if (position.incarnations.originOf(writer, incarnation) === undefined)
+      position.incarnations.learn(writer, incarnation, origin);
+    position.add(writer, incarnation, this.n);
   }
 
   removeFrom(position: Position): void {
-    const { writer, start } = this.#run.batch;
-    position.remove(writer, start, this.n, this.n);
+    const { writer, incarnation } = this.#run.batch;
+    position.remove(writer, incarnation, this.n, this.n);
   }
 
   isIn(position: Position): boolean {
-    const { writer, start } = this.#run.batch;
-    return position.missing(writer, start, this.n, this.n).length === 0;
+    const { writer, incarnation } = this.#run.batch;
+    return position.missing(writer, incarnation, this.n, this.n).length === 0;
   }
 
   get position(): string {
@@ -161,7 +164,7 @@ export class ReadEvent implements TopicEvent {
 
   /** What `mark` says. */
   get marked(): Position {
-    return this.#position.of(this.#run.batch.writer);
+    return this.#position.onlyWriter(this.#run.batch.writer);
   }
 
   get #position(): Position {
@@ -200,7 +203,7 @@ class Positions {
   #addUpTo(position: Position, last: number): void {
     const { batch, first } = this.#runs[this.#run]!;
     const next = Math.max(first, this.#n + 1);
-    if (next <= last) position.add(batch.writer, batch.start, next, last);
+    if (next <= last) position.add(batch.writer, batch.incarnation, next, last);
     this.#n = last;
   }
 }
@@ -211,7 +214,7 @@ function withoutOthers<T>(elements: readonly T[], isWanted: (element: T) => bool
   return first < 0 ? elements : [...elements.slice(0, first), ...elements.slice(first + 1).filter(isWanted)];
 }
 
-interface ElementsHooks<T> {
+interface BatchHooks<T> {
   /** Somebody begins to read. */
   readonly onBegin?: () => void;
   /** The program gets this element, unless this returns false. */
@@ -226,7 +229,7 @@ interface ElementsHooks<T> {
  * Hands out the elements of chunks, one by one or all that are here. An async generator would do the same, but it needs several promises for each element,
  * which took half the time of reading a long history.
  */
-export class Elements<T> implements AsyncIterableIterator<T> {
+export class BatchIterator<T> implements AsyncIterableIterator<T> {
   readonly #chunks: AsyncGenerator<readonly T[]>;
   #chunk: readonly T[] = [];
   #next = 0;
@@ -234,9 +237,9 @@ export class Elements<T> implements AsyncIterableIterator<T> {
   #taken = 0;
   #loading: Promise<unknown> | undefined;
 
-  readonly #hooks: ElementsHooks<T>;
+  readonly #hooks: BatchHooks<T>;
 
-  constructor(chunks: AsyncGenerator<readonly T[]>, hooks: ElementsHooks<T> = {}) {
+  constructor(chunks: AsyncGenerator<readonly T[]>, hooks: BatchHooks<T> = {}) {
     this.#chunks = chunks;
     this.#hooks = hooks;
   }

@@ -36,16 +36,16 @@ const FILE = ".passes";
 const MAX_WRITERS = 32_768;
 
 /** The node that has the events. */
-export type Shower = Pick<DirectoryEntry, "id" | "name">;
+export type KeeperRef = Pick<DirectoryEntry, "id" | "name">;
 
 export interface WriterPassesOptions {
   readonly dataDir: string;
   readonly realms: TopicRealms;
   readonly rights: Pick<TopicRights, "hasWriters" | "mayHaveWritten">;
   readonly verify: Verify;
-  readonly request: (keeper: Shower, operation: string, body: Uint8Array) => Promise<Uint8Array>;
+  readonly request: (keeper: KeeperRef, operation: string, body: Uint8Array) => Promise<Uint8Array>;
   /** This keeper has events without the signature of their writer, or nobody shows that writer's pass, or one for a type that may write. */
-  readonly onUnproven: (key: string, keeper: Shower, writer: string, lacks: "pass" | "signature" | "right") => void;
+  readonly onUnproven: (key: string, keeper: KeeperRef, writer: string, lacks: "pass" | "signature" | "right") => void;
 }
 
 export class WriterPasses {
@@ -69,19 +69,19 @@ export class WriterPasses {
   }
 
   /** The batches with the signature and the pass of their writer. For a program that reads them now, one signature can prove several. */
-  proven(key: string, keeper: Shower, batches: readonly Batch[]): Promise<readonly Batch[]> {
+  proven(key: string, keeper: KeeperRef, batches: readonly Batch[]): Promise<readonly Batch[]> {
     const { realms, verify } = this.#options;
     const isProven = areSigned(realms.signedNameOf(key), batches, verify);
     return this.admitted(key, keeper, isProven ? batches : this.signed(key, keeper, batches));
   }
 
   /** The same for a node that stores them. Others will get them in other portions, so each needs its own signature. */
-  storable(key: string, keeper: Shower, batches: readonly Batch[]): Promise<readonly Batch[]> {
+  storable(key: string, keeper: KeeperRef, batches: readonly Batch[]): Promise<readonly Batch[]> {
     return this.permitted(key, keeper, this.signed(key, keeper, batches));
   }
 
   /** The batches whose writers have a pass, and one for a type that may write to the topic. */
-  async permitted(key: string, keeper: Shower, batches: readonly Batch[]): Promise<readonly Batch[]> {
+  async permitted(key: string, keeper: KeeperRef, batches: readonly Batch[]): Promise<readonly Batch[]> {
     const admitted = await this.admitted(key, keeper, batches);
     if (!this.#options.rights.hasWriters(key)) return admitted;
     const realm = realmOf(key);
@@ -105,7 +105,7 @@ export class WriterPasses {
   }
 
   /** Those that their writer has signed. */
-  signed(key: string, keeper: Shower, batches: readonly Batch[]): readonly Batch[] {
+  signed(key: string, keeper: KeeperRef, batches: readonly Batch[]): readonly Batch[] {
     const { realms, verify, onUnproven } = this.#options;
     const topic = realms.signedNameOf(key);
     return batches.filter((batch) => {
@@ -116,7 +116,7 @@ export class WriterPasses {
   }
 
   /** The batches with the pass of their writer. */
-  async admitted(key: string, keeper: Shower, batches: readonly Batch[]): Promise<readonly Batch[]> {
+  async admitted(key: string, keeper: KeeperRef, batches: readonly Batch[]): Promise<readonly Batch[]> {
     const realm = realmOf(key);
     if (!this.#isClosed(realm)) return batches;
     const unproven = new Set<string>();
@@ -139,7 +139,7 @@ export class WriterPasses {
     return this.#options.realms.isClosed(realm);
   }
 
-  async #ask(key: string, keeper: Shower, id: string): Promise<boolean> {
+  async #ask(key: string, keeper: KeeperRef, id: string): Promise<boolean> {
     const body = encodeTopicGive({ topic: topicOf(key), starts: nodeIdToBytes(id) });
     const proof = decodeWriterPass(await this.#options.request(keeper, TOPIC_OPERATIONS.pass, body));
     return proof !== undefined && this.#learn(realmOf(key), id, proof);
@@ -249,7 +249,7 @@ export class Receivers {
   }
 
   /** For what another keeper has. */
-  ofKeeper(key: string, keeper: Shower): Receiver {
+  ofKeeper(key: string, keeper: KeeperRef): Receiver {
     const { passes, begin } = this.#options;
     return async (batches, store) => {
       await this.#spaceCheckOf(key)();
@@ -268,15 +268,15 @@ export class Receivers {
      * The process of the writer whose first signature and pass here were right. Its other events need no check, which would be a third of a keeper's
      * work: the connection proves who sends them.
      */
-    let provenStart: string | undefined;
-    const isProven = ({ id, start }: Batch) => id === from.id && start === provenStart;
+    let provenIncarnation: string | undefined;
+    const isProven = ({ id, incarnation }: Batch) => id === from.id && incarnation === provenIncarnation;
     const prove = async (batches: readonly Batch[]): Promise<readonly Batch[]> => {
       const own = batches.filter(({ id }) => id === from.id);
-      const unsure = own.filter(({ start }) => start !== provenStart);
+      const unsure = own.filter(({ incarnation }) => incarnation !== provenIncarnation);
       if (!areSigned(topic, unsure, verify)) throw new MeshError("MESH_E_REFUSED", "events with a wrong signature");
       const others = batches.filter(({ id }) => id !== from.id);
       const admitted = await passes.permitted(key, giver, [...own, ...passes.signed(key, giver, others)]);
-      provenStart = admitted.findLast(({ id }) => id === from.id)?.start ?? provenStart;
+      provenIncarnation = admitted.findLast(({ id }) => id === from.id)?.incarnation ?? provenIncarnation;
       return admitted;
     };
     const limits = tenantOf(key) === undefined ? undefined : kept.limitsOf(key);

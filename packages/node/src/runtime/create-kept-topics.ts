@@ -133,7 +133,7 @@ export function createKeptTopics(
   streams.handlers.register(TOPIC_OPERATIONS.give, topics.give);
   streams.handlers.register(TOPIC_OPERATIONS.read, topics.serve);
   handlers.register(TOPIC_OPERATIONS.compare, topics.compare);
-  handlers.register(TOPIC_OPERATIONS.starts, topics.starts);
+  handlers.register(TOPIC_OPERATIONS.starts, topics.incarnations);
   handlers.register(TOPIC_OPERATIONS.append, topics.appendFor);
   handlers.register(TOPIC_OPERATIONS.status, topics.status);
   handlers.register(TOPIC_OPERATIONS.figures, topics.answerFigures);

@@ -113,7 +113,7 @@ export class Tables {
     for await (const event of this.#options.topics.read(
       topic,
       { ...options, after, looks: true },
-      { hasExpired: true },
+      { includeExpired: true },
     )) {
       const { key } = event;
       if (key !== undefined && !isReservedKey(key)) this.#apply(view, changeOf(event, key), event.body.length);
@@ -158,8 +158,8 @@ export class Tables {
     await view.change(name, async (changedAtMs) => {
       const event = encodeEvent({ ...labels, changedAtMs, body });
       const value = body && jsonOrText(body);
-      const onStored = ({ start, n }: EventName) => {
-        const id = `${this.#options.self}/${start}/${n}`;
+      const onStored = ({ incarnation, n }: EventName) => {
+        const id = `${this.#options.self}/${incarnation}/${n}`;
         this.#apply(view, { key: name, changedAtMs, id, value }, body?.length ?? 0);
       };
       await this.#options.topics.store(key, event, wanted, { onStored });

@@ -269,7 +269,7 @@ async function* readEvents(
   life: Life,
   signal: AbortSignal,
 ): AsyncGenerator<LeaderJob> {
-  done.starts.learn(WRITER, START, { from: 1, previous: undefined });
+  done.incarnations.learn(WRITER, START, { from: 1, previous: undefined });
   const known = done.copy();
   for (let at = 0; !signal.aborted; ) {
     const event = events[at];

@@ -37,12 +37,13 @@ function read({ replicator, server }: Running, position: Position, live: boolean
 function newEvents(batches: readonly Batch[], position: Position): ReadEvent[] {
   const found: ReadEvent[] = [];
   for (const batch of batches) {
-    const { writer, start, first, origin } = batch;
-    if (position.starts.originOf(writer, start) === undefined) position.starts.learn(writer, start, origin);
+    const { writer, incarnation, first, origin } = batch;
+    if (position.incarnations.originOf(writer, incarnation) === undefined)
+      position.incarnations.learn(writer, incarnation, origin);
     let n = first;
     for (const event of eventsOf(batch)) {
-      if (position.missing(writer, start, n, n).length > 0) found.push({ writer, value: valueIn(event) });
-      position.add(writer, start, n++);
+      if (position.missing(writer, incarnation, n, n).length > 0) found.push({ writer, value: valueIn(event) });
+      position.add(writer, incarnation, n++);
     }
   }
   return found;

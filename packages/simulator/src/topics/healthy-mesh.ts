@@ -18,7 +18,7 @@ export async function checkHealthyMesh(simulation: Simulation): Promise<void> {
   }
   await checkRefusalByAll(simulation, topic);
   await checkRefusalByOne(simulation, topic);
-  await checkForgottenStarts(simulation, topic);
+  await checkForgottenIncarnations(simulation, topic);
   await checkClosing(world, topic);
 }
 
@@ -85,7 +85,10 @@ async function checkRefusalByOne({ world, ledger, processes }: Simulation, topic
  * A reader goes on at a keeper that has lost its disk, after a writer's machine was set back. The position names only starts that this keeper never saw.
  * Another one knows them, and cannot be asked at first.
  */
-async function checkForgottenStarts({ world, links, programs, processes }: Simulation, topic: string): Promise<void> {
+async function checkForgottenIncarnations(
+  { world, links, programs, processes }: Simulation,
+  topic: string,
+): Promise<void> {
   const [one, other] = unlimited(world);
   const writer = world.writers[0]!;
   const reader = world.readers[0]!;
@@ -93,7 +96,7 @@ async function checkForgottenStarts({ world, links, programs, processes }: Simul
   const append = () => world.during(programs.append(writer, 1, topic), 10_000, "a writer starts again and appends");
   await append();
   const backup = copyOf(writer.disks);
-  for (let start = 0; start < 5; start++) {
+  for (let restarts = 0; restarts < 5; restarts++) {
     processes.crash(writer);
     processes.restart(writer, 0);
     await world.pass(2_000);

@@ -88,14 +88,14 @@ export class Links {
         const serving =
           operation === TOPIC_OPERATIONS.read
             ? running.server.read(far, body, new AbortController().signal)
-            : running.server.give(far, body, machine.options.id, target.receiverOf(topic, from, around));
+            : running.server.acceptPush(far, body, machine.options.id, target.receiverOf(topic, from, around));
         serving.catch(() => far.destroy());
         return near;
       },
       request: async (to, operation, body) => {
         const { running, link } = await reach(to, operation);
         const { server } = running;
-        const answer = operation === TOPIC_OPERATIONS.compare ? server.compare(body, from) : server.starts(body);
+        const answer = operation === TOPIC_OPERATIONS.compare ? server.compare(body, from) : server.incarnations(body);
         await clock.sleep(link.latencyMs);
         if (link.isCut) throw new Error("no answer");
         return answer;

@@ -2,12 +2,12 @@
 import {
   type Batch,
   type EventName,
+  Incarnations,
   isSigned,
   Log,
   type LogOptions,
   Position,
   positionFromText,
-  Starts,
 } from "@meshwork/log";
 import { type SimulatedDisk, testSign, testVerify } from "@meshwork/log/testing";
 import { MeshError } from "@meshwork/protocol";
@@ -146,7 +146,7 @@ export class TopicMachine {
       keeps: keeps && omit !== 13 ? wants : undefined,
       now: () => START_MS + clock.nowMs() + this.clockAheadMs,
       maxFileBytes: keeps ? KEEPER_FILE_BYTES : WRITER_FILE_BYTES,
-      randomStart: () => (omit === 12 ? id.slice(0, 12) : Buffer.from(random.bytes(6)).toString("hex")),
+      randomIncarnation: () => (omit === 12 ? id.slice(0, 12) : Buffer.from(random.bytes(6)).toString("hex")),
       onDamage: (_, lost) => replicator?.lost(lost),
     });
     if (omit === 4) Object.defineProperty(log, "deleted", { value: new Position() });
@@ -205,12 +205,13 @@ export class TopicMachine {
 
   /** Whether a program with this position can tell which events of a writer it has. */
   isClear(topic: string, writer: string, keepers: readonly TopicMachine[]): boolean {
-    const starts = new Starts();
+    const incarnations = new Incarnations();
     for (const { running, refuses } of keepers) {
       const log = running?.get(topic)?.log;
       if (log === undefined || refuses) return false;
-      for (const { start } of log.seen.endsOf(writer)) starts.adopt(log.seen.starts, writer, start);
+      for (const { incarnation } of log.seen.endsOf(writer))
+        incarnations.adopt(log.seen.incarnations, writer, incarnation);
     }
-    return positionFromText(this.saved.get(topic)?.position ?? "", starts).isClear(writer);
+    return positionFromText(this.saved.get(topic)?.position ?? "", incarnations).isClear(writer);
   }
 }
