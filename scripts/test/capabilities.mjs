@@ -13,7 +13,7 @@ export const CAPABILITIES = [
     "messages",
     "transport/",
     "node/src/messages/",
-    "node/src/topics/",
+    "node/src/pubsub/",
     "node/src/streams/",
   ],
   ["topics that keep their events", "kept-topics", "log/", "replicator/", "node/src/kept-topics/"],

@@ -118,7 +118,7 @@ export const TESTS_OF_PROMISES: Readonly<Record<string, readonly (readonly [path
       "packages/protocol/src/membership/membership.test.ts",
       "are verified only if they are news, and counted if they are forged",
     ],
-    ["packages/node/src/topics/forgeries.test.ts", "nobody can publish in the name of the subscriber itself"],
+    ["packages/node/src/pubsub/forgeries.test.ts", "nobody can publish in the name of the subscriber itself"],
   ],
   "stolen or lost keys": [["packages/node/src/identity/identity.test.ts", "a new identity is saved with mode 0600"]],
   "unwanted contact": [["tests/integration/own-machine.test.ts", "nothing that a node sends leaves its machine"]],

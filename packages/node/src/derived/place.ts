@@ -12,7 +12,7 @@ import { decodePosition, encodePosition, Position, positionToText } from "@meshw
 import { type EventSource, encodeEvent, groupsTopicOf, MAX_TIME_MS, settlingKeyOf } from "@meshwork/protocol";
 import type { ReadTopicOptions } from "../api/kept-topic-types.js";
 import type { KeptTopics } from "../kept-topics/kept-topics.js";
-import { topicOf } from "../topics/topic-gossip.js";
+import { topicOf } from "../pubsub/topic-gossip.js";
 
 /** The first moment of Unix time is over everywhere. */
 const EXPIRED_MS = 1;

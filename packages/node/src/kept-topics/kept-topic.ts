@@ -4,7 +4,7 @@ import { type KeeperTrouble, type MeshError, parseTopicKey } from "@meshwork/pro
 import { type Keeper, type Network, type Receiver, Replicator, TopicReader, TopicServer } from "@meshwork/replicator";
 import type { KeepLimits } from "../api/kept-topic-types.js";
 import { type Directories, isAloneIn } from "../directory/directories.js";
-import { meshOf, topicOf } from "../topics/topic-gossip.js";
+import { meshOf, topicOf } from "../pubsub/topic-gossip.js";
 import type { Keepers } from "./keepers.js";
 import { REFUSED_MS } from "./linked-topics.js";
 import { TopicActivity } from "./topic-activity.js";

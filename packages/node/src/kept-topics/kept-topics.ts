@@ -41,7 +41,7 @@ import type { AppendOptions, KeepLimits, ReadTopicOptions, TopicEvent } from "..
 import type { StreamHandler } from "../api/stream-types.js";
 import type { IncomingRequest } from "../api/types.js";
 import type { Directories } from "../directory/directories.js";
-import { meshOf } from "../topics/topic-gossip.js";
+import { meshOf } from "../pubsub/topic-gossip.js";
 import { NotOffered } from "../values/not-offered.js";
 import {
   checkedAppend,

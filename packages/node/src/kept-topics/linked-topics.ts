@@ -12,7 +12,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { encodePosition, Incarnations, Position } from "@meshwork/log";
 import { dropOldest, encodeTopicRead, MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { type Network, readHas } from "@meshwork/replicator";
-import { meshOf, topicOf } from "../topics/topic-gossip.js";
+import { meshOf, topicOf } from "../pubsub/topic-gossip.js";
 import type { TopicRealms } from "./topic-realms.js";
 import type { KeeperRef } from "./writer-passes.js";
 

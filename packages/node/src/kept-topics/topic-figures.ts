@@ -8,7 +8,7 @@ import type {
   TopicReaderFigures,
 } from "@meshwork/protocol";
 import type { KeepLimits } from "../api/kept-topic-types.js";
-import { topicOf } from "../topics/topic-gossip.js";
+import { topicOf } from "../pubsub/topic-gossip.js";
 import type { KeptTopic } from "./kept-topic.js";
 import type { ReaderProgress } from "./topic-activity.js";
 

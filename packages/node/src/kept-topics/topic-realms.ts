@@ -18,7 +18,7 @@ import type { Transport } from "@meshwork/transport";
 import type { MeshAdmissions } from "../admission/mesh-admissions.js";
 import type { IncomingRequest } from "../api/types.js";
 import type { Directories } from "../directory/directories.js";
-import { topicOf } from "../topics/topic-gossip.js";
+import { topicOf } from "../pubsub/topic-gossip.js";
 import { describe } from "../values/user-values.js";
 import { TopicRefusal } from "./topic-refusal.js";
 

@@ -25,7 +25,7 @@ import {
 } from "@meshwork/protocol";
 import type { Receiver } from "@meshwork/replicator";
 import type { IncomingStream } from "../api/types.js";
-import { topicOf } from "../topics/topic-gossip.js";
+import { topicOf } from "../pubsub/topic-gossip.js";
 import type { DiskSpace, TenantShare } from "./disk-space.js";
 import type { KeptSet } from "./keepers.js";
 import type { Tenants } from "./tenants.js";
