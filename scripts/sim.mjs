@@ -14,7 +14,7 @@
  *   backbone     1,000 closed meshes that call each other through a backbone, with churn, a split and removals; then 100
  *                (--meshes N, --seeds N)
  *   topics       machines that keep topics for each other while disks, links and processes fail (--seeds N, 10,000 by default;
- *                --omit N takes one invariant away, --trace MACHINE shows what one of them decides)
+ *                --omit RULE takes one invariant away, --trace MACHINE shows what one of them decides)
  *   groups       programs that share work while they and their keepers crash, start and are cut off (--seeds N, 1,000 by default)
  *   swarm        random faults with seeds 1 to N (--first S starts at S); --safety checks only the invariants,
  *                --observers N adds N observers
@@ -26,7 +26,7 @@
  */
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { FAULT_KINDS, runParallel, runSwarm } from "../packages/simulator/dist/index.js";
+import { FAULT_KINDS, INVARIANTS, runParallel, runSwarm } from "../packages/simulator/dist/index.js";
 import { parseReportFlags, Report } from "./lib/report.mjs";
 import { runAdmissionSeeds } from "./sim/admission.mjs";
 import { backbonePlan } from "./sim/backbone.mjs";
@@ -78,6 +78,13 @@ const number = (name, fallback) => {
   process.stderr.write(`--${name} needs a whole number\n`);
   process.exit(2);
 };
+const choice = (name, known) => {
+  if (!rest.includes(`--${name}`)) return undefined;
+  const value = rest[rest.indexOf(`--${name}`) + 1];
+  if (known.includes(value)) return value;
+  process.stderr.write(`--${name} needs one of ${known.join(", ")}\n`);
+  process.exit(2);
+};
 const report = new Report(`sim-${command}`, flags);
 const workers = number("workers", undefined);
 const seed = number("seed", undefined);
@@ -105,7 +112,7 @@ else if (command === "quick") {
 else if (command === "admission") finish(await runAdmissionSeeds(range(50), report, { commit, workers }));
 else if (command === "topics") {
   const traced = rest.includes("--trace") ? (rest[rest.indexOf("--trace") + 1] ?? "") : undefined;
-  finish(await runTopicSeeds(range(10_000), report, { commit, workers, omit: number("omit", undefined), traced }));
+  finish(await runTopicSeeds(range(10_000), report, { commit, workers, omit: choice("omit", INVARIANTS), traced }));
 } else if (command === "groups") {
   const omit = rest.includes("--omit") ? rest[rest.indexOf("--omit") + 1] : undefined;
   finish(await runTopicSeeds(range(1_000), report, { commit, workers, kind: "groups", omit }));

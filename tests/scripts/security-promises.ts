@@ -28,7 +28,7 @@ export const TESTS_OF_PROMISES: Readonly<Record<string, readonly (readonly [path
       "packages/transport/src/connections/duplicates.test.ts",
       "nodes of a linked mesh take a quarter of the connections, so members find room",
     ],
-    ["packages/node/src/limits/places.test.ts", "a linked mesh of many nodes has a quarter of the places"],
+    ["packages/protocol/src/slots.test.ts", "a linked mesh of many nodes has a quarter of the slots"],
     [
       "packages/transport/src/streams/frame-room.test.ts",
       "long frames of a linked mesh with many nodes leave half of the room to members",

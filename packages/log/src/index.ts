@@ -1,6 +1,8 @@
 export * from "./batches/batch.js";
 export * from "./batches/event-packer.js";
 export * from "./disk/disk.js";
+export * from "./disk/folder.js";
+export { makeDirectory } from "./disk/make-directory.js";
 export { inspectLog, type LogSummary } from "./files/inspect.js";
 export type { Damage } from "./files/log-file.js";
 export type { Beginning, ReadOffset, ReadOptions } from "./files/read-log.js";
@@ -9,3 +11,5 @@ export * from "./positions/incarnations.js";
 export * from "./positions/position.js";
 export * from "./positions/position-text.js";
 export * from "./positions/range-set.js";
+export * from "./positions/ranges.js";
+export * from "./time/clock.js";

@@ -340,19 +340,19 @@ test("a reader that stops and comes back finds its place at once, and gets the r
   const disk = newDisk();
   const till = await openLog(disk, { maxFileBytes: 1_500 });
   for (let n = 1; n <= 40; n++) await append(till, `event ${n}`);
-  const place: ReadOffset = {};
+  const offset: ReadOffset = {};
   const texts: string[] = [];
   let position = new Position();
   // It stops after each chunk of each file.
   for (let reads = 0; texts.length < 40 && reads < 40; reads++) {
-    for await (const batches of till.read(position, { place })) {
+    for await (const batches of till.read(position, { offset })) {
       texts.push(...batches.flatMap((batch) => [...eventsOf(batch)].map(String)));
       break;
     }
     position = position.copy();
   }
   expect(texts).toEqual(Array.from({ length: 40 }, (_, n) => `event ${n + 1}`));
-  expect(place.file).toBe((await disk.list()).filter((name) => name.endsWith(".log")).at(-1));
+  expect(offset.file).toBe((await disk.list()).filter((name) => name.endsWith(".log")).at(-1));
 });
 
 test("damage in the middle is reported, and the event comes back from a copy", async () => {

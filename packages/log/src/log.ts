@@ -8,7 +8,7 @@
  * Owner: whoever opened it, and ends it with `close`. The caller makes sure that no other process uses the directory.
  */
 import { randomBytes } from "node:crypto";
-import { isLabelled, likelyKeyOf, MeshError, type Verify } from "@meshwork/protocol";
+import { invariant, isLabelled, likelyKeyOf, MeshError, type Verify } from "@meshwork/protocol";
 import {
   BATCH_BYTES,
   type Batch,
@@ -25,14 +25,16 @@ import {
   sizeIn,
   writerOf,
 } from "./batches/batch.js";
-import { type Clock, type Disk, REAL_CLOCK } from "./disk/disk.js";
+import type { Disk } from "./disk/disk.js";
 import { Arrivals, CommitQueue, type Queued } from "./files/commit-queue.js";
 import { placeOf } from "./files/file-names.js";
 import type { Damage } from "./files/log-file.js";
 import { LogFiles, type LogFilesOptions } from "./files/log-files.js";
 import { type Beginning, type LogSource, leftOut, type ReadOptions, readLog } from "./files/read-log.js";
-import { countOf, type End, type Position } from "./positions/position.js";
+import type { End, Position } from "./positions/position.js";
 import { hasRoomForBranch, INCARNATION_BYTES, MAX_NUMBER } from "./positions/position-text.js";
+import { countOf } from "./positions/ranges.js";
+import { type Clock, REAL_CLOCK } from "./time/clock.js";
 
 const MAX_FILE_BYTES = 64 * 1024 * 1024;
 const MAX_WAITING_BYTES = 64 * 1024 * 1024;
@@ -159,8 +161,8 @@ export class Log {
   onAppended: () => void = () => {};
   /** The next events will be written together. What is appended from now on comes later. */
   onTake: () => void = () => {};
-  /** Changes when events of this node come back from others, because its disk has lost them. */
-  returned = 0;
+  /** Events of this node have come back from other nodes, because this disk had lost them. */
+  onOwnEventsRestored: () => void = () => {};
 
   /** Somebody may have deleted files that nobody reads. */
   checkMissing(): Promise<void> {
@@ -284,7 +286,7 @@ export class Log {
     const arrivedAtMs = this.#options.clock.nowMs();
     for (const batch of batches) this.#arrivals.add(batch, arrivedAtMs);
     await this.#write(batches, !own.some(({ staysUntilStored }) => staysUntilStored));
-    if (haveReturned) this.returned++;
+    if (haveReturned) this.onOwnEventsRestored();
     if (own.length > 0) {
       const { incarnation, origin, last, hash } = batches.at(-1)!;
       // Otherwise the start was left meanwhile.
@@ -295,6 +297,7 @@ export class Log {
         item.incarnation = incarnation;
         item.n = n;
       }
+      invariant(n === last, "the events of a write have the numbers of its batches");
       this.onAppended();
     }
     this.#notify();
@@ -309,6 +312,7 @@ export class Log {
     this.#run ??= this.#newRun(randomIncarnation());
     const { incarnation, origin } = this.#run;
     let { last, hash: before } = this.#run;
+    invariant(before === NO_HASH || last === this.#writtenLast, "a batch continues the numbers of the previous one");
     this.#writtenLast = last + events.reduce((sum, each) => sum + countIn(each), 0);
     const timeMs = Math.min(Math.max(0, Math.floor(now())), MAX_NUMBER);
     return groupsOf(events).map((group) => {

@@ -2,6 +2,7 @@
  * @module @meshwork/node: a node of a mesh. Users import it from `meshwork`, which re-exports this module.
  */
 
+export { makeDirectory } from "@meshwork/log";
 export { readSwitch } from "@meshwork/protocol";
 export { AUTHORITY_SUFFIX, Authority } from "./admission/authority.js";
 export { createInvitation, MAX_USES } from "./admission/invitations.js";
@@ -17,7 +18,6 @@ export { type TicketOptions, ticketOptions } from "./config/ticket-options.js";
 export { NODE_VARIABLES, type NodeVariable, readEnvironment } from "./config/variables.js";
 export { lockOwner } from "./identity/directory-lock.js";
 export { awaitHandover } from "./identity/handover.js";
-export { makeDirectory } from "./identity/make-directory.js";
 export { createSecretKeyFile, secretKeyFileId } from "./identity/secret-key.js";
 export { storedNodeId } from "./identity/stored-identity.js";
 export {

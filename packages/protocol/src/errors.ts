@@ -251,6 +251,13 @@ export class MeshError extends Error {
   }
 }
 
+/** A peer has asked for something that its link or pass does not offer. It gets MESH_E_NOT_ADMITTED. */
+export class NotOffered extends MeshError {
+  constructor(why: string) {
+    super("MESH_E_NOT_ADMITTED", why);
+  }
+}
+
 /**
  * For a bug that would lose data or let somebody in: a node stops and says so instead of going on. A `catch` on the way does not help, because the
  * error also surfaces as an unhandled rejection.

@@ -19,6 +19,8 @@ export interface Channel {
   write(bytes: Uint8Array): Promise<void> | undefined;
   end(): void;
   destroy(): void;
+  /** Like `destroy`, but the other end fails with this error. */
+  reset(error: Error): void;
   /** Hands over each chunk after the promise for the one before. Resolves at the end, and rejects if the stream fails. */
   read(take: (chunk: Buffer) => Promise<void> | undefined): Promise<void>;
   /** Short chunks without these four bytes may arrive a little later, together with those of other streams. Undefined ends that. */

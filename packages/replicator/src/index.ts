@@ -4,6 +4,7 @@ export * from "./groups/group-core.js";
 export * from "./groups/group-leader.js";
 export * from "./groups/group-member.js";
 export * from "./groups/group-memory.js";
+export * from "./invariants.js";
 export { refusalIn } from "./refusals.js";
 export * from "./replicator.js";
 export * from "./topic-core.js";

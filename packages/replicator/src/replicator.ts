@@ -6,6 +6,7 @@
  *
  * Owner: whoever uses the topic, and ends it with `close` or `stop`. Bound: three lanes for each keeper.
  */
+
 import { createHash } from "node:crypto";
 import {
   type Appended,
@@ -41,6 +42,7 @@ import {
   readSeen,
 } from "./channel.js";
 import { Copies, type CopyGroup, end, named } from "./copies.js";
+import type { Invariant } from "./invariants.js";
 import { Refusals } from "./refusals.js";
 import {
   type CoreEvent,
@@ -100,7 +102,7 @@ export interface ReplicatorOptions {
   /** This machine was copied with its memory, and the copy writes, too. */
   readonly onCopied: () => void;
   /** For the simulator: an invariant that does not hold, and what the core decides. */
-  readonly omit?: number | undefined;
+  readonly omit?: Invariant | undefined;
   readonly trace?: ((event: CoreEvent, decisions: readonly Decision[]) => void) | undefined;
 }
 
@@ -588,7 +590,7 @@ export class Replicator {
    * that cannot be reached is asked again, until the mesh holds it for dead, and so are those that this node does not know yet.
    */
   async clarify(position: Position, writer: string, signal: AbortSignal): Promise<void> {
-    if (this.options.omit === 11) return;
+    if (this.options.omit === "clarify-incarnations") return;
     const { topic, network, clock, mayFindKeepers } = this.options;
     const untilMs = clock.nowMs() + CLARIFY_MS;
     const answered = new Set<string>();

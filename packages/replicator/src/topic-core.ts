@@ -26,7 +26,10 @@
  * 8. **While somebody waits,** each keeper was asked after the last event that it was sent.
  * 9. **Without a change, no lane opens.**
  */
+
 import type { EventName, Position } from "@meshwork/log";
+import { invariant } from "@meshwork/protocol";
+import type { Invariant } from "./invariants.js";
 
 export interface Keeper {
   readonly id: string;
@@ -125,7 +128,7 @@ export interface TopicCoreOptions {
   /** From 0 to 1. */
   readonly random: () => number;
   /** For the simulator: an invariant that does not hold. */
-  readonly omit?: number | undefined;
+  readonly omit?: Invariant | undefined;
 }
 
 interface Lane {
@@ -303,8 +306,8 @@ export class TopicCore {
     // Streams to the process before end by themselves. An open one may already be with the new process, whose first answer came before this news.
     for (const lane of LANES) view.lanes[lane].isOpen = known.lanes[lane].isOpen;
     view.isAsked = false;
-    if (this.#omits(1)) Object.assign(view, { has: known.has, knowsAll: known.knowsAll });
-    this.#views.set(keeper.id, this.#omits(5) ? { ...view, lanes: known.lanes } : view);
+    if (this.#omits("trust-only-answers")) Object.assign(view, { has: known.has, knowsAll: known.knowsAll });
+    this.#views.set(keeper.id, this.#omits("isolate-failures") ? { ...view, lanes: known.lanes } : view);
   }
 
   #begin(wait: Wait, nowMs: number): void {
@@ -325,7 +328,7 @@ export class TopicCore {
 
   #full(nowMs: number): void {
     if (nowMs >= this.#noSpaceUntilMs) this.#fullAtMs = Math.min(this.#fullAtMs, nowMs);
-    if (!this.#omits(6)) return;
+    if (!this.#omits("ask-before-deleting")) return;
     for (const { has } of this.#views.values())
       if (has !== undefined) this.#decisions.push({ kind: "trim", kept: has });
   }
@@ -347,7 +350,12 @@ export class TopicCore {
     view.knowsAll ||= lane !== "push";
     if (view.lanes.push.failures > 0 && !this.#owes(view)) view.lanes.push.failures = 0;
     // It was asked after the log had become full.
-    if (lane === "query" && this.#fullAtMs <= view.queriedAtMs) this.#decisions.push({ kind: "trim", kept: has });
+    if (lane === "query" && this.#fullAtMs <= view.queriedAtMs) this.#trim(view, has);
+  }
+
+  #trim({ lanes }: View, kept: KeeperHas): void {
+    invariant(lanes.query.isOpen, "a writer deletes only events that a keeper confirms in answer to its query");
+    this.#decisions.push({ kind: "trim", kept });
   }
 
   #ended(view: View, kind: LaneKind, error: string | undefined, nowMs: number): void {
@@ -361,18 +369,21 @@ export class TopicCore {
       lane.failures = 0;
       lane.lastError = undefined;
       if (kind !== "pull") return;
-      if (this.#omits(9)) compareAt(view, nowMs + SEARCH_MS);
+      if (this.#omits("rest-without-change")) compareAt(view, nowMs + SEARCH_MS);
       for (const { above, keepers } of this.#unasked.values()) if (lane.number > above) keepers.delete(view.keeper.id);
       return;
     }
     lane.failures++;
     lane.lastError = error;
     const pauseMs = Math.min(FIRST_PAUSE_MS * 2 ** (lane.failures - 1), MAX_PAUSE_MS);
-    lane.notBeforeMs = this.#omits(2) && kind === "push" ? NEVER : nowMs + pauseMs * (0.5 + this.#options.random() / 2);
-    if (kind === "pull") view.isEven = this.#omits(3);
+    lane.notBeforeMs =
+      this.#omits("retry-after-failure") && kind === "push"
+        ? NEVER
+        : nowMs + pauseMs * (0.5 + this.#options.random() / 2);
+    if (kind === "pull") view.isEven = this.#omits("pull-after-failure");
     if (error === undefined) return;
     if (kind === "query") view.queriedAtMs = Number.NEGATIVE_INFINITY;
-    if (!this.#omits(1)) Object.assign(view, { has: undefined, knowsAll: false });
+    if (!this.#omits("trust-only-answers")) Object.assign(view, { has: undefined, knowsAll: false });
     if (this.#options.isRemote) this.#searchAtMs = Math.min(this.#searchAtMs, nowMs + SEARCH_MS);
   }
 
@@ -410,7 +421,7 @@ export class TopicCore {
   }
 
   #ask(view: View, nowMs: number): void {
-    const isUrgent = (this.isAwaited || view.has === undefined) && !this.#omits(8);
+    const isUrgent = (this.isAwaited || view.has === undefined) && !this.#omits("ask-while-awaited");
     if (!isUrgent && nowMs < view.askedAtMs + ASK_MS) return;
     view.isAsked = true;
     view.askedAtMs = nowMs;
@@ -452,7 +463,9 @@ export class TopicCore {
   #answer(wait: Wait, nowMs: number): void {
     const met = this.#metBy(wait);
     const isHopeless =
-      (wait.kind === "handed-over" || wait.kind === "space") && this.#views.size === 0 && !this.#omits(7);
+      (wait.kind === "handed-over" || wait.kind === "space") &&
+      this.#views.size === 0 &&
+      !this.#omits("answer-at-once");
     if (met === undefined && !isHopeless && !this.#isDue(wait.untilMs, nowMs)) return;
     this.#end(wait);
     this.#decisions.push({ kind: "answer", wait, isMet: met !== undefined, keeper: met?.keeper });
@@ -489,7 +502,7 @@ export class TopicCore {
     }
   }
 
-  #omits(invariant: number): boolean {
+  #omits(invariant: Invariant): boolean {
     return this.#options.omit === invariant;
   }
 }

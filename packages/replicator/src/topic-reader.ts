@@ -56,7 +56,7 @@ export interface Reading {
   /** The program beside this node that reads. */
   readonly client?: string | undefined;
   /** Where an earlier read of the program has ended on this disk. */
-  readonly place?: ReadOffset | undefined;
+  readonly offset?: ReadOffset | undefined;
   /** Also events that have expired. */
   readonly includeExpired?: boolean | undefined;
 }
@@ -144,7 +144,7 @@ export class TopicReader<T> {
   /** Reads this node's own log. */
   async *readDisk(reading: Reading): AsyncGenerator<readonly T[]> {
     const log = this.#log;
-    const { position, live, signal, seenBefore, place } = reading;
+    const { position, live, signal, seenBefore, offset } = reading;
     const beginning = this.#beginningNow(reading);
     if (beginning !== undefined) {
       const left = await log.leftOut(beginning);
@@ -153,7 +153,7 @@ export class TopicReader<T> {
     }
     const session = position.rebasedOn(new Incarnations(log.seen.incarnations));
     const clarify = (writer: string) => this.#replicator.clarify(session, writer, signal);
-    for await (const batches of log.read(session, { live, signal, clarify, place })) {
+    for await (const batches of log.read(session, { live, signal, clarify, offset })) {
       learnIncarnations(position, log.seen, batches);
       yield this.#options.eventsOf(batches, reading);
     }

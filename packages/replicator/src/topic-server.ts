@@ -20,6 +20,7 @@ import {
   decodeTopicCompare,
   decodeTopicGive,
   decodeTopicRead,
+  invariant,
   keyMatcher,
   keyOf,
   TakenReader,
@@ -106,7 +107,12 @@ export class TopicServer {
       let received = 0;
       let wanted = 0;
       /** They are stored one after the other. */
-      let unstored = 0;
+      let accepted = 0;
+      let stored = 0;
+      const answer = (chunks: number) => {
+        invariant(stored >= chunks, "a keeper answers a question only when the events before it are on its disk");
+        return confirm();
+      };
       let storing: Promise<void> = Promise.resolve();
       let fail: (error: unknown) => void = () => {};
       const failed = new Promise<never>((_, reject) => {
@@ -125,16 +131,19 @@ export class TopicServer {
             const why = await this.#replicator.store(welcome, number <= wanted || this.#liveReaders > 0);
             refusal ??= why;
           };
-          storing = unstored++ === 0 ? receive(batches, store) : storing.then(() => receive(batches, store));
-          storing.then(() => unstored--, fail);
+          storing = accepted++ === stored ? receive(batches, store) : storing.then(() => receive(batches, store));
+          storing.then(() => stored++, fail);
         }
         if (!isUrgent) return undefined;
         log.hurry();
-        return omit === 10 ? void confirm() : storing.then(() => (isAsked ? confirm() : undefined));
+        const chunks = accepted;
+        return omit === "confirm-only-stored"
+          ? void confirm()
+          : storing.then(() => (isAsked ? answer(chunks) : undefined));
       });
       await Promise.race([reading, failed]);
       await storing;
-      await confirm();
+      await answer(accepted);
       if (refusal !== undefined) throw refusal;
       channel.end();
     } finally {

@@ -1,3 +1,4 @@
+export { INVARIANTS } from "@meshwork/replicator";
 export { HEAL_MS, SETTLE_MS } from "./core/times.js";
 export { isWhole, untilWhole } from "./measure/divergent.js";
 export { Histogram } from "./measure/histogram.js";

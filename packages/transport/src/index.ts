@@ -24,7 +24,7 @@ export type { TransportCounters } from "./counters.js";
 export * from "./create.js";
 export type { BindingName, IrohEndpointOptions } from "./iroh/backend.js";
 export { retainedSizes } from "./iroh/retained.js";
-export { DEFAULT_LIMITS, LINKED_MESH_SHARES, type TransportLimits } from "./limits.js";
+export { DEFAULT_LIMITS, type TransportLimits } from "./limits.js";
 export * from "./link/link.js";
 export { type MemoryEndpointOptions, MemoryNetwork, type MemoryNetworkOptions } from "./memory/network.js";
 export { Turns } from "./streams/turns.js";

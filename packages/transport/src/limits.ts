@@ -63,9 +63,3 @@ export const DEFAULT_LIMITS = {
 };
 
 export type TransportLimits = Readonly<typeof DEFAULT_LIMITS>;
-
-/**
- * What linked meshes may take of all places that a node has for its peers: one of them, and all together. The rest is for members, because a linked mesh
- * gives passes to as many nodes as it likes.
- */
-export const LINKED_MESH_SHARES = { one: 1 / 4, all: 1 / 2 };

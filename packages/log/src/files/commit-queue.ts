@@ -6,7 +6,7 @@
  */
 import { MeshError, setNewest } from "@meshwork/protocol";
 import type { BatchHead } from "../batches/batch.js";
-import type { Clock } from "../disk/disk.js";
+import type { Clock } from "../time/clock.js";
 
 /** One object for each item, because programs append hundreds of thousands of events a second. */
 export interface Queued {

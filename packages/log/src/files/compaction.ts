@@ -2,7 +2,15 @@
  * Writes the oldest files of a log anew, without the batches that `NewestEvents` gives up. The others stay whole and in order, so that signatures stay valid and
  * the last event of a key is still the newest. `file-names.ts` says how the new files take the place of the old ones.
  */
-import { decodeEvent, type EventSource, isLabelled, isLaterId, MAX_TIME_MS, settlingKeyOf } from "@meshwork/protocol";
+import {
+  type ChangeStamp,
+  decodeEvent,
+  type EventSource,
+  isLabelled,
+  isLaterChange,
+  MAX_TIME_MS,
+  settlingKeyOf,
+} from "@meshwork/protocol";
 import { type Batch, eventsOf, joined } from "../batches/batch.js";
 import type { Disk } from "../disk/disk.js";
 import { EventRanges } from "../positions/event-ranges.js";
@@ -123,9 +131,7 @@ const MAX_STRETCHES = 20_000;
 /** The number of batches in files that this compaction leaves alone. */
 const ELSEWHERE = -1;
 
-interface Change {
-  readonly timeMs: number;
-  readonly id: string;
+interface Change extends ChangeStamp {
   /** The number of its batch. */
   readonly batch: number;
 }
@@ -174,7 +180,7 @@ class NewestEvents {
       if (source !== undefined) this.#derived(source, key, number);
       // Tables ignore impossible times.
       if (key === undefined || changedAtMs > MAX_TIME_MS) this.#keep(number, 1);
-      else this.#note(key, { timeMs: changedAtMs, id: `${id}/${incarnation}/${n}`, batch: number });
+      else this.#note(key, { changedAtMs, id: `${id}/${incarnation}/${n}`, batch: number });
       n++;
     }
   }
@@ -202,9 +208,8 @@ class NewestEvents {
 
   #note(key: string, change: Change): void {
     const known = this.#newest.get(key);
-    if (known !== undefined && change.timeMs < known[0].timeMs) return;
-    const wins =
-      known !== undefined && change.timeMs === known[0].timeMs && isLaterId(known[0].id, change.id) ? known[0] : change;
+    if (known !== undefined && change.changedAtMs < known[0].changedAtMs) return;
+    const wins = known !== undefined && isLaterChange(known[0], change) ? known[0] : change;
     for (const { batch } of new Set([wins, change])) this.#keep(batch, 1);
     for (const { batch } of new Set(known)) this.#keep(batch, -1);
     if (known !== undefined || this.#newest.size < MAX_KEYS) this.#newest.set(key, [wins, change]);

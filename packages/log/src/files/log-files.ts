@@ -3,10 +3,13 @@
  *
  * Owner: a log.
  */
+
+import { invariant } from "@meshwork/protocol";
 import { type Batch, joined } from "../batches/batch.js";
-import type { Clock, Disk, DiskFile } from "../disk/disk.js";
+import type { Disk, DiskFile } from "../disk/disk.js";
 import { Incarnations } from "../positions/incarnations.js";
 import { Position } from "../positions/position.js";
+import type { Clock } from "../time/clock.js";
 import { Absences } from "./absences.js";
 import { type Compaction, planCompaction, writeCompaction } from "./compaction.js";
 import { isCompacted, logNames, nextName, removeLogFile } from "./file-names.js";
@@ -146,6 +149,7 @@ export class LogFiles {
       });
       throw error;
     }
+    invariant(entry.size === newest.at, "events count as stored only at the offset where they were written");
     let at = entry.size;
     for (const batch of batches) {
       this.#sums?.add(at, batch);

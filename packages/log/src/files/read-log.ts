@@ -19,7 +19,7 @@ export interface ReadOptions {
   /** Called with the name of each file before its events. */
   readonly onFile?: (name: string) => void;
   /** Where this reader has been. With it, another `read` from a later position finds its file and place at once. */
-  readonly place?: ReadOffset | undefined;
+  readonly offset?: ReadOffset | undefined;
 }
 
 export interface ReadOffset {
@@ -71,7 +71,7 @@ class Changes {
 
 /** Yields batches of which the position lacks an event, and adds them to it. */
 export async function* readLog(source: LogSource, position: Position, options: ReadOptions): AsyncGenerator<Batch[]> {
-  const { live = false, signal, unsynced = false, place = {} } = options;
+  const { live = false, signal, unsynced = false, offset = {} } = options;
   const clarified = new Set<string>();
   const isOver = () => source.isClosed() || signal?.aborted === true;
   /** What the log adds to a position stays clear. */
@@ -86,7 +86,7 @@ export async function* readLog(source: LogSource, position: Position, options: R
     position.add(writer, incarnation, first, last);
     return true;
   };
-  let entry = source.files().find((file) => file.name === place.file) ?? (await firstUnread(source, position));
+  let entry = source.files().find((file) => file.name === offset.file) ?? (await firstUnread(source, position));
   let gone: LogFile | undefined;
   const changes = new Changes(source, signal);
   try {
@@ -110,7 +110,7 @@ export async function* readLog(source: LogSource, position: Position, options: R
         continue;
       }
       try {
-        let at = (place.file === name && place.at) || file.firstBatchAt;
+        let at = (offset.file === name && offset.at) || file.firstBatchAt;
         while (!isOver()) {
           const { newest, size } = entry;
           const isInMemory = newest?.at === at && (unsynced || newest.read.next <= size);
@@ -122,8 +122,8 @@ export async function* readLog(source: LogSource, position: Position, options: R
           }
           const read = isInMemory ? newest.read : await file.read(at, size);
           if (read.damagedBytes > 0) source.report({ file: name, at, bytes: read.damagedBytes });
-          place.file = name;
-          place.at = at;
+          offset.file = name;
+          offset.at = at;
           at = read.next;
           const batches: Batch[] = [];
           for (const batch of read.batches) {

@@ -1,7 +1,8 @@
 /** Gathers many events of a log, and makes a position of them. One by one, those with many gaps would take long. Owner: whoever fills it. */
 
 import { Incarnations } from "./incarnations.js";
-import { Position, type Range, subtract, unite } from "./position.js";
+import { Position } from "./position.js";
+import { type Range, subtract, unite } from "./ranges.js";
 
 export class EventRanges {
   /** By writer and start. */

@@ -10,7 +10,8 @@
  */
 import { DecodeError } from "@meshwork/protocol";
 import { Incarnations } from "./incarnations.js";
-import { type End, Position, type Range } from "./position.js";
+import { type End, Position } from "./position.js";
+import type { Range } from "./ranges.js";
 
 /** A writer's name in positions: the first bytes of its id. */
 export const WRITER_BYTES = 8;

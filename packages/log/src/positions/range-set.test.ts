@@ -1,7 +1,7 @@
 import fc from "fast-check";
 import { expect, test } from "vitest";
-import { countOf, missingFrom } from "./position.js";
 import { RangeSet } from "./range-set.js";
+import { countOf, missingFrom } from "./ranges.js";
 
 test("a range set contains each added number once, in any order", () => {
   fc.assert(

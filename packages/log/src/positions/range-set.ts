@@ -1,5 +1,5 @@
 /** A set of whole numbers that arrive one by one, nearly in order. Owner: a pair of sender and receiver. Each gap takes two numbers of memory. */
-import { countOf, type Ranges } from "./position.js";
+import { countOf, type Ranges } from "./ranges.js";
 
 export class RangeSet {
   readonly #ranges: [number, number][];

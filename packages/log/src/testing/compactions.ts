@@ -2,7 +2,7 @@
  * Writers change values of a few keys, and a keeper forgets the old ones. It crashes at random operations, and readers read at any time, also while it writes its
  * files anew. In the end, each reader must have the newest value of each key, and every event without a key once.
  */
-import { encodeEvent, isLaterId } from "@meshwork/protocol";
+import { type ChangeStamp, encodeEvent, isLaterChange } from "@meshwork/protocol";
 import { Random } from "@meshwork/protocol/testing";
 import type { Log } from "../log.js";
 import { Incarnations } from "../positions/incarnations.js";
@@ -13,10 +13,8 @@ import { copyLog, openLog, testId } from "./test-log.js";
 const ROUNDS = 10;
 const READERS = 3;
 
-interface Change {
+interface Change extends ChangeStamp {
   readonly key: string | undefined;
-  readonly timeMs: number;
-  readonly id: string;
 }
 
 export interface CompactionReport {
@@ -83,7 +81,7 @@ export async function runCompactions(seed: number, harm = false): Promise<Compac
     for (const [at, { incarnation, n }] of names.entries()) {
       const { key, changedAtMs = timeMs } = events[at]!;
       const id = `${testId(index + 1)}/${incarnation}/${n}`;
-      changes.set(id, { key, timeMs: changedAtMs, id });
+      changes.set(id, { key, changedAtMs, id });
     }
   }
 
@@ -141,7 +139,7 @@ export async function runCompactions(seed: number, harm = false): Promise<Compac
     for (const change of changes.values()) {
       const known = change.key === undefined ? undefined : newest.get(change.key);
       if (change.key === undefined && !read.has(change.id)) faults.push("an event without a key is lost");
-      if (change.key === undefined || (known !== undefined && !isNewer(change, known))) continue;
+      if (change.key === undefined || (known !== undefined && !isLaterChange(change, known))) continue;
       newest.set(change.key, change);
     }
     for (const { key, id } of newest.values()) if (!read.has(id)) faults.push(`the newest value of ${key} is lost`);
@@ -161,6 +159,3 @@ export async function runCompactions(seed: number, harm = false): Promise<Compac
 }
 
 const halfOf = (bytes: Buffer): Buffer => bytes.subarray(0, bytes.length / 2);
-
-const isNewer = (one: Change, other: Change): boolean =>
-  one.timeMs === other.timeMs ? isLaterId(one.id, other.id) : one.timeMs > other.timeMs;

@@ -6,7 +6,7 @@
  */
 import type { ReadTopicOptions } from "@meshwork/node";
 import { isExpired, type keptTopicsOf } from "@meshwork/node/parts";
-import { encodeEvent, isLaterId, MAX_TIME_MS, MeshError } from "@meshwork/protocol";
+import { encodeEvent, isLaterChange, MAX_TIME_MS, MeshError } from "@meshwork/protocol";
 
 const MAX_KEYS = 200_000;
 const MAX_BYTES = 256 * 2 ** 20;
@@ -195,7 +195,7 @@ export class NewestValues {
     if (value.changedAtMs > MAX_TIME_MS) return this.lastOf(key);
     this.#latestMs = Math.max(this.#latestMs, value.changedAtMs);
     const known = this.#values.get(key);
-    if (known !== undefined && !isLater(value, known)) return known;
+    if (known !== undefined && !isLaterChange(value, known)) return known;
     if (!this.#hasRoomFor(key, value)) return undefined;
     this.#put(key, value);
     return value;
@@ -208,9 +208,6 @@ export class NewestValues {
 }
 
 const isGone = (value: Value): boolean => value.body === undefined || isExpired(value);
-
-const isLater = (one: Value, other: Value): boolean =>
-  one.changedAtMs === other.changedAtMs ? isLaterId(one.id, other.id) : one.changedAtMs > other.changedAtMs;
 
 const bytesOf = (key: string, { body, headers }: Value): number =>
   ENTRY_BYTES +

@@ -7,8 +7,8 @@
 import { createHash, randomBytes } from "node:crypto";
 import { chownSync, existsSync, readdirSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
+import { makeDirectory } from "@meshwork/log";
 import { MeshError, type PassRole, TICKET_SECRET_BYTES } from "@meshwork/protocol";
-import { makeDirectory } from "../identity/make-directory.js";
 import { readPrivateJson } from "../identity/private-json.js";
 import { giveTo, writePrivateFile } from "../identity/write-private-file.js";
 

@@ -63,7 +63,7 @@ export class OldestEvents {
     let left = groups;
     const place: ReadOffset = { ...this.#beginningOf(left) };
     let firstFile: string | undefined;
-    for await (const batches of log.read(commonOf(left.map(({ done }) => done)), { place })) {
+    for await (const batches of log.read(commonOf(left.map(({ done }) => done)), { offset: place })) {
       const { file = "", at = 0 } = place;
       firstFile ??= file;
       const next = this.#beginningOf(left);

@@ -12,10 +12,10 @@
  * - `lock` names the running owner (directory-lock.ts). With two processes under one identity, peers would reach either of them.
  */
 import { access } from "node:fs/promises";
+import { makeDirectory } from "@meshwork/log";
 import { allSettled, MeshError } from "@meshwork/protocol";
 import { warn } from "../logging/warn.js";
 import { takeLock } from "./directory-lock.js";
-import { makeDirectory } from "./make-directory.js";
 import { RetriedWrite } from "./retried-write.js";
 import { privateKeyOf, publicIdOf } from "./secret-key.js";
 import { signerOf } from "./signatures.js";

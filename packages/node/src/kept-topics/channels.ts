@@ -1,9 +1,8 @@
 /** Streams between nodes, as a replicator needs them. */
 import type { Duplex } from "node:stream";
 import { MAX_BATCH_BYTES, QUESTION } from "@meshwork/log";
-import { MeshError } from "@meshwork/protocol";
+import { MeshError, type SlotHolder, Slots } from "@meshwork/protocol";
 import type { Channel, Receiver } from "@meshwork/replicator";
-import { type PlaceHolder, Places } from "../limits/places.js";
 import { ByteStream } from "../streams/byte-stream.js";
 
 export function channelOf(stream: Duplex): Channel {
@@ -11,6 +10,7 @@ export function channelOf(stream: Duplex): Channel {
     write: (bytes) => write(stream, bytes),
     end: () => void stream.end(),
     destroy: () => void stream.destroy(),
+    reset: (error) => void stream.destroy(error),
     read: (take) => read(stream, take),
     ...(stream instanceof ByteStream && { wakeOnlyFor: (mark) => stream.wakeOnlyFor(mark) }),
   };
@@ -87,27 +87,27 @@ const FREE_BYTES = 64 * 1024;
  * Owner: KeptTopics. A stream gives its bytes back when it ends.
  */
 export class HeldBytes {
-  readonly #places = new Places(TOPIC_BYTES);
+  readonly #slots = new Slots(TOPIC_BYTES);
 
   get size(): number {
-    return this.#places.taken;
+    return this.#slots.taken;
   }
 
-  of(holder: PlaceHolder): StreamBytes {
-    return new StreamBytes(this.#places, holder);
+  of(holder: SlotHolder): StreamBytes {
+    return new StreamBytes(this.#slots, holder);
   }
 }
 
 class StreamBytes {
-  readonly #places: Places;
-  readonly #holder: PlaceHolder;
+  readonly #slots: Slots;
+  readonly #holder: SlotHolder;
   #leave: (() => void) | undefined;
   #given = 0;
   #hasEnded = false;
   #storing: Promise<void> | undefined;
 
-  constructor(places: Places, holder: PlaceHolder) {
-    this.#places = places;
+  constructor(places: Slots, holder: SlotHolder) {
+    this.#slots = places;
     this.#holder = holder;
   }
 
@@ -116,7 +116,7 @@ class StreamBytes {
     this.#release();
     // Events can still reach the disk after their stream has ended.
     if (bytes <= FREE_BYTES || this.#hasEnded) return;
-    this.#leave = this.#places.take(this.#holder, bytes);
+    this.#leave = this.#slots.take(this.#holder, bytes);
     if (this.#leave === undefined)
       throw new MeshError("MESH_E_OVERLOADED", "too many bytes of events wait in memory for this peer");
   }

@@ -53,6 +53,7 @@ export class KeptTopic {
   readonly waiting: Waiting;
   /** Undefined if this node does not keep the topic. */
   readonly activity: TopicActivity | undefined;
+  restores = 0;
   #isClosed = false;
   /** Since when the linked mesh says that it does not offer the topic. */
   #refusedAtMs = Number.POSITIVE_INFINITY;
@@ -64,6 +65,7 @@ export class KeptTopic {
     const topic = topicOf(key);
     // Programs know a topic of a linked mesh by the name under which they read it.
     const label = isRemote ? parseTopicKey(key).topic : topic;
+    log.onOwnEventsRestored = () => this.restores++;
     this.#around = around;
     this.#options = options;
     this.#limits = limits && new KeeperLimits(log, limits, () => around.onShortHistory(key, this.#mainWriter()));

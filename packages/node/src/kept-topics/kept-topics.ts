@@ -31,6 +31,7 @@ import {
   isGroupsTopic,
   MeshError,
   type MqttFigures,
+  NotOffered,
   setNewest,
   type TopicClientFigures,
   type TopicFigures,
@@ -42,7 +43,6 @@ import type { StreamHandler } from "../api/stream-types.js";
 import type { IncomingRequest } from "../api/types.js";
 import type { Directories } from "../directory/directories.js";
 import { meshOf } from "../pubsub/topic-gossip.js";
-import { NotOffered } from "../values/not-offered.js";
 import {
   checkedAppend,
   checkedBeginning,
@@ -571,7 +571,7 @@ export class KeptTopics {
 
   /** Changes when events of this node have come back to its disk from others. */
   async returnedTo(key: string): Promise<number> {
-    return (await this.#topics.open(key)).log.returned;
+    return (await this.#topics.open(key)).restores;
   }
 
   /** The position with this node's events from number `first` to `last`. */
@@ -626,7 +626,7 @@ export class KeptTopics {
       untaken: () => elements.untaken + untaken(),
       includeExpired,
       client,
-      place,
+      offset: place,
       seenBefore: Promise.resolve(isPartLive ? this.#seenNow(() => this.keyOf(name, options.mesh)) : undefined),
     };
     const chunks = this.#readChunks(reading, asked, name, options);
@@ -679,7 +679,7 @@ export class KeptTopics {
 
   async *#readChunks(
     reading: AbortController,
-    asked: Pick<Reading, "askedAtMs" | "untaken" | "includeExpired" | "client" | "place"> & {
+    asked: Pick<Reading, "askedAtMs" | "untaken" | "includeExpired" | "client" | "offset"> & {
       readonly seenBefore: Promise<Position | undefined>;
     },
     name: string,

@@ -6,10 +6,9 @@
 import { statfsSync } from "node:fs";
 import { readdir } from "node:fs/promises";
 import { join } from "node:path";
-import { Log, type LogOptions, NodeDisk } from "@meshwork/log";
+import { Log, type LogOptions, makeDirectory, NodeDisk } from "@meshwork/log";
 import { allSettled, isTopicName, MeshError } from "@meshwork/protocol";
 import type { KeepLimits } from "../api/kept-topic-types.js";
-import { makeDirectory } from "../identity/make-directory.js";
 import { diskFiguresOf } from "../stats/disk-figures.js";
 import { textOf } from "../values/user-values.js";
 import type { KeptTopic } from "./kept-topic.js";

@@ -7,6 +7,7 @@ import {
   isThenable,
   MAX_BODY_BYTES,
   MeshError,
+  NotOffered,
   nodeName,
   type OneWayFrame,
   parseName,
@@ -19,7 +20,7 @@ import type { Handler, IncomingRequest } from "../api/types.js";
 import type { Directories } from "../directory/directories.js";
 import { warnOnce } from "../logging/warn.js";
 import { BusyTime } from "../telemetry/busy-time.js";
-import { NotOffered, notOffered } from "../values/not-offered.js";
+import { notOffered } from "../values/not-offered.js";
 import { inOwnScope } from "../values/own-scope.js";
 import { NOT_TOLD, tellsGuests } from "../values/told-to-guests.js";
 import { codeOf, describe, readersOf, replyBytes, textOf } from "../values/user-values.js";

@@ -4,9 +4,8 @@
  * Owner: the node. If a peer has too many handlers running, its next message waits. QUIC's flow control then slows the peer down, and
  * nothing is lost.
  */
-import { decodeOneWay } from "@meshwork/protocol";
+import { decodeOneWay, Slots } from "@meshwork/protocol";
 import type { InboundStream } from "@meshwork/transport";
-import { Places } from "../limits/places.js";
 import type { HandlerRunner } from "./handler-runner.js";
 import { RunningHandlers } from "./running-handlers.js";
 
@@ -18,7 +17,7 @@ export const MESSAGE_STREAMS = { perPeer: 64, total: 4_096 };
 export class MessageServer {
   readonly #runner: HandlerRunner;
   readonly #running = new RunningHandlers();
-  readonly #streams = new Places(MESSAGE_STREAMS);
+  readonly #streams = new Slots(MESSAGE_STREAMS);
 
   constructor(runner: HandlerRunner) {
     this.#runner = runner;

@@ -5,9 +5,15 @@
  *
  * Owner: the node. A request above a limit of `RunningHandlers` is answered with `overloaded` at once.
  */
-import { decodeRequestOrCancel, encodeReply, MeshError, type RequestFrame } from "@meshwork/protocol";
+import {
+  decodeRequestOrCancel,
+  encodeReply,
+  MeshError,
+  type RequestFrame,
+  type SlotHolder,
+  Slots,
+} from "@meshwork/protocol";
 import type { FramedWriter, InboundStream } from "@meshwork/transport";
-import { type PlaceHolder, Places } from "../limits/places.js";
 import type { HandlerRunner, ReplyOutcome } from "./handler-runner.js";
 import { type HandlerRun, RunningHandlers } from "./running-handlers.js";
 import { ShortLived } from "./short-lived.js";
@@ -20,7 +26,7 @@ export const WAITING_REPLIES = { perPeer: 64 * 2 ** 20, total: 256 * 2 ** 20 };
 
 /** A stream of requests. */
 interface Served {
-  readonly peer: PlaceHolder;
+  readonly peer: SlotHolder;
   readonly send: FramedWriter;
   /** The handlers that run, by the number of their request. */
   readonly runs: ShortLived<HandlerRun>;
@@ -31,7 +37,7 @@ interface Served {
 export class RequestServer {
   readonly #runner: HandlerRunner;
   readonly #running = new RunningHandlers();
-  readonly #waitingReplies = new Places(WAITING_REPLIES);
+  readonly #waitingReplies = new Slots(WAITING_REPLIES);
   /** Requests that found no place, and replies that found no room. */
   readonly overflows = { requests: 0, replies: 0 };
 

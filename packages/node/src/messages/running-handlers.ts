@@ -10,9 +10,8 @@
  * Owner: the node, which ends all runs with `drain`.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
-import { isThenable, MeshError } from "@meshwork/protocol";
+import { isThenable, MeshError, type SlotHolder, Slots } from "@meshwork/protocol";
 import { type Linked, LinkedList } from "../limits/linked-list.js";
-import { type PlaceHolder, Places } from "../limits/places.js";
 import { type Limit, SharedTimer } from "../timers/shared-timer.js";
 import { LONG_BODIES, SHARED_STREAM_MAX_BODY_BYTES } from "./long-bodies.js";
 
@@ -22,13 +21,13 @@ const MAX_RUNS = 2 * HANDLER_PLACES.total;
 const LINGER_MS = 60_000;
 
 export class RunningHandlers {
-  readonly #places = new Places(HANDLER_PLACES);
+  readonly #slots = new Slots(HANDLER_PLACES);
   readonly #runs = new LinkedList<HandlerRun>();
   readonly #limits = new SharedTimer();
   /** The call that closes the node aborts the signals. Their listeners do not belong to it. */
   readonly #inOwnContext = AsyncLocalStorage.snapshot();
   readonly #waiting = new Set<() => void>();
-  readonly #longBodies = new Places(LONG_BODIES);
+  readonly #longBodies = new Slots(LONG_BODIES);
   #idle: () => void = () => {};
   #closing = false;
 
@@ -37,24 +36,24 @@ export class RunningHandlers {
   }
 
   get peers(): number {
-    return this.#places.peers;
+    return this.#slots.peers;
   }
 
   get closing(): boolean {
     return this.#closing;
   }
 
-  hasPlace(peer: PlaceHolder, bodyBytes = 0): boolean {
+  hasPlace(peer: SlotHolder, bodyBytes = 0): boolean {
     if (bodyBytes > SHARED_STREAM_MAX_BODY_BYTES && !this.#longBodies.hasRoom(peer, bodyBytes)) return false;
-    return !this.#closing && this.#places.hasRoom(peer);
+    return !this.#closing && this.#slots.hasRoom(peer);
   }
 
   placesOf(peerId: string): number {
-    return this.#places.takenBy(peerId);
+    return this.#slots.takenBy(peerId);
   }
 
   /** Starts as soon as there is a place. Resolves with undefined if the node closes first. */
-  async startLater(peer: PlaceHolder, deadlineMs: number | undefined, bodyBytes = 0): Promise<HandlerRun | undefined> {
+  async startLater(peer: SlotHolder, deadlineMs: number | undefined, bodyBytes = 0): Promise<HandlerRun | undefined> {
     while (!this.#closing && !this.hasPlace(peer, bodyBytes)) {
       await new Promise<void>((resolve) => this.#waiting.add(resolve));
     }
@@ -63,9 +62,9 @@ export class RunningHandlers {
   }
 
   /** To be called only if the peer has a place. `deadlineMs` is how long the caller waits; undefined if it does not wait. */
-  start(peer: PlaceHolder, deadlineMs: number | undefined, bodyBytes = 0): HandlerRun {
+  start(peer: SlotHolder, deadlineMs: number | undefined, bodyBytes = 0): HandlerRun {
     const release = bodyBytes > SHARED_STREAM_MAX_BODY_BYTES ? this.#longBodies.take(peer, bodyBytes) : undefined;
-    const leave = this.#places.take(peer);
+    const leave = this.#slots.take(peer);
     const run: HandlerRun = new HandlerRun(deadlineMs, {
       limits: this.#limits,
       leave: () => {

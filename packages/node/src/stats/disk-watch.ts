@@ -5,10 +5,10 @@
  * A quota or a broken disk can refuse everything although there is space. After a failed write, nothing counts as free until a trial succeeds.
  * Owner: NodeStatsSource.
  */
-import { rm, statfs, writeFile } from "node:fs/promises";
+import { rm, writeFile } from "node:fs/promises";
 import { join } from "node:path";
+import { NodeFolder } from "@meshwork/log";
 import type { DiskFigures } from "../api/types.js";
-import { diskFiguresOf } from "./disk-figures.js";
 
 const LOOK_MS = 30_000;
 const TRIAL_MS = 2_000;
@@ -46,7 +46,7 @@ export class DiskWatch {
   }
 
   async #look(): Promise<void> {
-    this.#figures = diskFiguresOf(await statfs(this.#directory).catch(() => undefined));
+    this.#figures = await new NodeFolder(this.#directory).space();
   }
 
   async #try(): Promise<void> {

@@ -2,9 +2,10 @@
  * Sends this node's figures to subscribers (stats-frames.ts) at the interval that they ask for, until either side ends the stream.
  * Nothing is measured or sent without subscribers. A slow subscriber skips figures and then gets the newest.
  */
+
+import { Slots } from "@meshwork/protocol";
 import type { FramedWriter, InboundStream } from "@meshwork/transport";
 import type { NodeStats } from "../api/types.js";
-import { Places } from "../limits/places.js";
 import { decodeSubscription, StatsEncoder } from "./stats-frames.js";
 
 export const STATS_SUBSCRIBERS = { perPeer: 16, total: 64 };
@@ -18,7 +19,7 @@ const encoder = new TextEncoder();
 export class StatsServer {
   readonly #stats: (peerId: string) => NodeStats;
   readonly #onWatched: (watched: boolean) => void;
-  readonly #places = new Places(STATS_SUBSCRIBERS);
+  readonly #slots = new Slots(STATS_SUBSCRIBERS);
   readonly #subscribers = new Set<NodeJS.Timeout>();
 
   /** `stats` returns what this peer may read. */
@@ -33,7 +34,7 @@ export class StatsServer {
 
   accept(stream: InboundStream): void {
     const { send } = stream;
-    const leave = send && this.#places.take(stream);
+    const leave = send && this.#slots.take(stream);
     if (send === undefined || leave === undefined) {
       stream.recv.stop(0);
       send?.reset(0);

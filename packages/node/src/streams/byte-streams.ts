@@ -14,12 +14,12 @@ import {
   isThenable,
   MeshError,
   type RequestFrame,
+  Slots,
 } from "@meshwork/protocol";
 import { ATTR, SPAN } from "@meshwork/telemetry";
 import { type FramedWriter, type InboundStream, StreamTag } from "@meshwork/transport";
 import { context, type Span, SpanKind, SpanStatusCode, trace } from "@opentelemetry/api";
 import type { StreamHandler } from "../api/stream-types.js";
-import { Places } from "../limits/places.js";
 import { warnOnce } from "../logging/warn.js";
 import type { Callee } from "../messages/calls.js";
 import type { HandlerRunner, HandlerRunnerOptions, ReplyOutcome } from "../messages/handler-runner.js";
@@ -51,11 +51,11 @@ export class ByteStreams {
   readonly handlers = new Handlers<StreamHandler>("stream handlers");
   readonly #open = new OpenStreams();
   /** For streams that peers open. */
-  readonly #places = new Places(INBOUND_STREAMS);
-  readonly #placesOfMesh = new Places(TOPIC_STREAMS);
-  readonly #buffers = new Places(STREAM_BUFFERS);
+  readonly #slots = new Slots(INBOUND_STREAMS);
+  readonly #slotsOfMesh = new Slots(TOPIC_STREAMS);
+  readonly #buffers = new Slots(STREAM_BUFFERS);
   /** What came with the opening stays in memory as long as the stream. */
-  readonly #longBodies = new Places(LONG_BODIES);
+  readonly #longBodies = new Slots(LONG_BODIES);
   /** The call that closes the node aborts the signals. Their listeners do not belong to it. */
   readonly #inOwnContext = AsyncLocalStorage.snapshot();
   #closing = false;
@@ -143,7 +143,7 @@ export class ByteStreams {
   }
 
   accept(stream: InboundStream): void {
-    const leave = this.#places.take(stream);
+    const leave = this.#slots.take(stream);
     this.#accept(stream, leave).catch(() => {
       leave?.();
       // The stream is lost or malformed.
@@ -158,7 +158,7 @@ export class ByteStreams {
     const { handler, request, send } = opened;
     // The mesh's own streams leave their places to those of programs.
     const ofMesh = isReservedOperation(request.operation);
-    const place = ofMesh ? this.#placesOfMesh.take(stream) : leave;
+    const place = ofMesh ? this.#slotsOfMesh.take(stream) : leave;
     if (ofMesh) leave();
     const { byteLength } = request.body;
     const room = byteLength > SHARED_STREAM_MAX_BODY_BYTES ? this.#longBodies.take(stream, byteLength) : () => {};
@@ -195,7 +195,7 @@ export class ByteStreams {
     const handler = this.handlers.get(operation);
     if (this.#closing) return this.#refuse(send, { outcome: "refused", message: "the node is closing" });
     if (handler === undefined) return this.#refuse(send, { outcome: "no_such_operation", message: operation });
-    const message = `${this.#places.takenBy(peerId)} streams of this peer are open`;
+    const message = `${this.#slots.takenBy(peerId)} streams of this peer are open`;
     if (!hasPlace) return this.#refuse(send, { outcome: "overloaded", message });
     return { handler, request, send };
   }

@@ -4,7 +4,7 @@
  *
  * Owner: Tables. Bound: `maxKeys` and `maxBytes`; deleted keys count by themselves, and the oldest are forgotten.
  */
-import { isLaterId, MAX_TIME_MS, MeshError, setNewest } from "@meshwork/protocol";
+import { isLaterChange, MAX_TIME_MS, MeshError, setNewest } from "@meshwork/protocol";
 import { type Change, TableFile } from "./table-file.js";
 
 export interface TableLimits {
@@ -72,7 +72,7 @@ export class TableView {
     const { key, changedAtMs } = change;
     const known = this.#values.get(key) ?? this.#deleted.get(key);
     if (this.#error !== undefined) return false;
-    if (changedAtMs > MAX_TIME_MS || (known !== undefined && !isLater(change, known))) return false;
+    if (changedAtMs > MAX_TIME_MS || (known !== undefined && !isLaterChange(change, known))) return false;
     this.#bytes += bytes - (this.#values.get(key)?.bytes ?? 0);
     const entry = { ...change, bytes };
     const isDeletion = change.value === undefined;
@@ -133,8 +133,5 @@ export class TableView {
     }
   }
 }
-
-const isLater = (one: Change, other: Change): boolean =>
-  one.changedAtMs === other.changedAtMs ? isLaterId(one.id, other.id) : one.changedAtMs > other.changedAtMs;
 
 const withoutBytes = ({ bytes: _, ...change }: Entry): Change => change;

@@ -1,5 +1,5 @@
 /** Answers `mesh.directory`, with which other nodes ask for this node's directories or for some members. */
-import { type DirectoryEntry, keepsTopic, parseKeptName } from "@meshwork/protocol";
+import { type DirectoryEntry, keepsTopic, NotOffered, parseKeptName } from "@meshwork/protocol";
 import type { LinkedPeer } from "@meshwork/transport";
 import type { LinkedMeshes } from "../admission/linked-meshes.js";
 import type { Handler } from "../api/types.js";
@@ -14,7 +14,6 @@ import {
   readFilter,
 } from "../directory/remote-directory.js";
 import { homeOf } from "../directory/speaker-home.js";
-import { NotOffered } from "../values/not-offered.js";
 import { sample } from "../values/sample.js";
 
 export const DIRECTORY_OPERATION = "mesh.directory";

@@ -17,6 +17,7 @@ import {
   encodeTelemetryBatch,
   MAX_TELEMETRY_HOPS,
   parseName,
+  Slots,
   type TelemetryAnswer,
   type TelemetryBatch,
   type TelemetryKind,
@@ -26,7 +27,6 @@ import { introduce } from "../addresses/reachable-at.js";
 import type { Swarm } from "../config/meshes.js";
 import type { Directories } from "../directory/directories.js";
 import type { PeerViews } from "../directory/peer-view.js";
-import { Places } from "../limits/places.js";
 
 const INTAKE_TYPE = "console";
 const EXCHANGE_TIMEOUT_MS = 5_000;
@@ -42,7 +42,7 @@ export class TelemetryForwarder {
   readonly #directories: Directories;
   readonly #views: PeerViews;
   readonly #topics: ReadonlySet<string>;
-  readonly #places = new Places(TELEMETRY_BATCHES);
+  readonly #slots = new Slots(TELEMETRY_BATCHES);
   #store: StoreTelemetry | undefined;
   /** The peer that accepted the last batch. */
   #lastAcceptedBy: string | undefined;
@@ -74,7 +74,7 @@ export class TelemetryForwarder {
   }
 
   sizes(): Record<string, number> {
-    return { telemetryStreams: this.#places.taken, telemetryRefused: this.#refused, telemetryPassedOn: this.#passedOn };
+    return { telemetryStreams: this.#slots.taken, telemetryRefused: this.#refused, telemetryPassedOn: this.#passedOn };
   }
 
   /** Returns `later` if no peer accepted the batch. */
@@ -147,7 +147,7 @@ export class TelemetryForwarder {
       send.reset(0);
     }, 2 * EXCHANGE_TIMEOUT_MS);
     deadline.unref();
-    const leave = this.#places.take(stream);
+    const leave = this.#slots.take(stream);
     try {
       const answer = await this.#answer(peerId, leave !== undefined, () => recv.next());
       if (answer === "refused") this.#refused++;

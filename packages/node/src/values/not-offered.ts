@@ -1,13 +1,7 @@
 /** A node of a linked mesh has asked for something that its link does not offer. The caller gets MESH_E_NOT_ADMITTED, and its handler did not run. */
-import { MeshError, type MeshErrorCode, OUTCOME_ERRORS, type ReplyFrame } from "@meshwork/protocol";
+import { type MeshErrorCode, OUTCOME_ERRORS, type ReplyFrame } from "@meshwork/protocol";
 
 const CODE = "MESH_E_NOT_ADMITTED";
-
-export class NotOffered extends MeshError {
-  constructor(why: string) {
-    super(CODE, why);
-  }
-}
 
 /** What the node answers. Handlers of programs cannot answer it: their errors arrive as MESH_E_HANDLER_FAILED. */
 export function notOffered(message: string) {

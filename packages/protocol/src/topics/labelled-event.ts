@@ -96,22 +96,8 @@ export function isLabelled(bytes: Uint8Array): boolean {
   return true;
 }
 
-/**
- * Whether an event wins against one with the same time. Ids are `<writer>/<start>/<number>`. One writer can give many events the same time, and its numbers
- * tell which one is later.
- */
-export function isLaterId(one: string, other: string): boolean {
-  const [[writer, n], [otherWriter, otherN]] = [partsOf(one), partsOf(other)];
-  return writer === otherWriter ? n > otherN : writer > otherWriter;
-}
-
 /** The node that has written the event with this id. */
 export const writerOfId = (id: string): string => id.slice(0, id.indexOf("/"));
-
-function partsOf(id: string): [writer: string, n: number] {
-  const end = id.lastIndexOf("/");
-  return [id.slice(0, end), Number(id.slice(end + 1))];
-}
 
 /** The same as `keyOf`, but without a look at the whole event. Only for those who group valid events: a damaged one can have a key here. */
 export const likelyKeyOf = (bytes: Uint8Array): string | undefined =>

@@ -7,6 +7,8 @@
  * 3. If the connection to a member is lost, its events stay with it until it comes back or is known to be gone.
  * 4. A new keeper hands out nothing before the members of the one before it have come, or are gone: they may still run events.
  */
+import { invariant } from "@meshwork/protocol";
+
 export interface CoreJob {
   /** Names the event, also at other keepers. */
   readonly id: string;
@@ -342,6 +344,7 @@ export class GroupCore<J extends CoreJob> {
         queue.shift();
         // Others have ended meanwhile, or run where somebody had them already.
         if (!entry.isReady || member === undefined) continue;
+        invariant(entry.member === undefined, "a job runs at one member at a time");
         if (isSuspect) member.suspect = entry;
         this.#assign(entry, member);
         this.#look(member);

@@ -4,8 +4,7 @@
  *
  * Owner: the scenario.
  */
-import { Random } from "@meshwork/protocol/testing";
-import { EventQueue } from "./event-queue.js";
+import { EventQueue, Random } from "@meshwork/protocol/testing";
 import { Host } from "./host.js";
 
 export interface Task {

@@ -1,6 +1,5 @@
 /** Notes what ran where, and says what was wrong. */
-import type { Life } from "../topics/process-life.js";
-import type { PromiseClock } from "../topics/promise-clock.js";
+import type { Life, VirtualClock } from "@meshwork/log/testing";
 
 export interface Run {
   readonly id: string;
@@ -12,7 +11,7 @@ export interface Run {
 }
 
 export class GroupJudge {
-  readonly #clock: PromiseClock;
+  readonly #clock: VirtualClock;
   readonly runs: Run[] = [];
   readonly #last = new Map<string, Run>();
   readonly #done = new Set<string>();
@@ -21,7 +20,7 @@ export class GroupJudge {
   /** Each event that ran again without a reason. */
   readonly doubled: string[] = [];
 
-  constructor(clock: PromiseClock) {
+  constructor(clock: VirtualClock) {
     this.#clock = clock;
   }
 

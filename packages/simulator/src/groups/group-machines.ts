@@ -3,6 +3,8 @@
  * keepers stand around it. Nodes notice what happens to others only after a while, each at another time.
  */
 import { type Clock, type Position, positionFromText, positionToText } from "@meshwork/log";
+import type { VirtualClock } from "@meshwork/log/testing";
+import { forever, type Life } from "@meshwork/log/testing";
 import { decodeJoinGroup, type GroupJob, type GroupResult } from "@meshwork/protocol";
 import type { Random } from "@meshwork/protocol/testing";
 import {
@@ -16,9 +18,7 @@ import {
   type GroupTopic,
   type LeaderJob,
 } from "@meshwork/replicator";
-import { forever, type Life } from "../topics/process-life.js";
-import type { PromiseClock } from "../topics/promise-clock.js";
-import { ChannelEnd, type Link } from "../topics/simulated-channel.js";
+import { ChannelEnd, type Link } from "@meshwork/replicator/testing";
 import type { GroupJudge } from "./group-judge.js";
 
 const WRITER = "01".repeat(8);
@@ -41,7 +41,7 @@ interface Record {
 
 /** What all machines share. */
 export interface GroupWorld {
-  readonly clock: PromiseClock;
+  readonly clock: VirtualClock;
   readonly random: Random;
   readonly events: GroupEventAt[];
   readonly judge: GroupJudge;

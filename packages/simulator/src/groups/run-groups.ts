@@ -4,9 +4,10 @@
  * - Every event has run to its end.
  * - Without splits, none ran twice, unless it failed or its program crashed, and the events of a key kept their order.
  */
+
+import { VirtualClock } from "@meshwork/log/testing";
 import { Random } from "@meshwork/protocol/testing";
-import { PromiseClock } from "../topics/promise-clock.js";
-import type { Link } from "../topics/simulated-channel.js";
+import type { Link } from "@meshwork/replicator/testing";
 import { GroupJudge } from "./group-judge.js";
 import { GroupMachine, type GroupRule, type GroupWorld, numberOf } from "./group-machines.js";
 
@@ -46,7 +47,7 @@ class Schedule {
 
   constructor(seed: number, omit: GroupRule | undefined) {
     const random = new Random(seed, "groups");
-    const clock = new PromiseClock();
+    const clock = new VirtualClock();
     this.#hasSplits = random.chance(0.3);
     this.world = {
       clock,

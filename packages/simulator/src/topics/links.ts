@@ -1,8 +1,9 @@
 /** The network between the machines: links with a latency, which can be cut. Each process gets it as the `Network` of its replicators. */
+
+import { forever, type Life } from "@meshwork/log/testing";
 import { MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import type { Network } from "@meshwork/replicator";
-import { forever, type Life } from "./process-life.js";
-import { ChannelEnd, type Link, SILENCE_MS } from "./simulated-channel.js";
+import { ChannelEnd, type Link, SILENCE_MS } from "@meshwork/replicator/testing";
 import type { Surroundings, TopicMachine } from "./topic-machine.js";
 import type { TopicWorld } from "./topic-world.js";
 

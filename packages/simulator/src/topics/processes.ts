@@ -1,7 +1,9 @@
 /** The processes of the machines: they start, find the keepers, crash, and start again. */
+
+import type { Life } from "@meshwork/log/testing";
+import type { Invariant } from "@meshwork/replicator";
 import type { EventLedger } from "./event-ledger.js";
 import type { Links } from "./links.js";
-import type { Life } from "./process-life.js";
 import type { Programs } from "./programs.js";
 import type { Surroundings, TopicMachine } from "./topic-machine.js";
 import type { TopicWorld } from "./topic-world.js";
@@ -17,7 +19,7 @@ export class Processes {
   readonly #around: Surroundings;
 
   /** `omit`: a rule that the nodes break. */
-  constructor(world: TopicWorld, links: Links, ledger: EventLedger, programs: Programs, omit: number | undefined) {
+  constructor(world: TopicWorld, links: Links, ledger: EventLedger, programs: Programs, omit: Invariant | undefined) {
     this.#world = world;
     this.#links = links;
     this.#programs = programs;

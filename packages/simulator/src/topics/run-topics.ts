@@ -9,6 +9,7 @@
  * - Nobody has deleted the last copy, and no copy was confirmed before it was on a keeper's disk.
  * - If nothing changes, nobody sends anything. And without faults, everything is quick.
  */
+import type { Invariant } from "@meshwork/replicator";
 import { applyFault, pickWeights, replaceDisks } from "./faults.js";
 import { checkHealthyMesh } from "./healthy-mesh.js";
 import { createSimulation, type Simulation } from "./simulation.js";
@@ -19,8 +20,8 @@ const STEPS = 70;
 
 export interface TopicsOptions {
   readonly seed: number;
-  /** An invariant of `topic-core.ts`, or 10 to 13, that does not hold. The schedules must notice. */
-  readonly omit?: number | undefined;
+  /** The nodes break this rule, and the schedules must notice. */
+  readonly omit?: Invariant | undefined;
   /** Notes each fault, and what the machine with this name decides: the first byte of its id. */
   readonly traced?: string | undefined;
 }

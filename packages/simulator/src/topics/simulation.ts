@@ -1,4 +1,5 @@
 /** The parts of a schedule. Each one uses only those above it. */
+import type { Invariant } from "@meshwork/replicator";
 import { EventLedger } from "./event-ledger.js";
 import { Links } from "./links.js";
 import { Processes } from "./processes.js";
@@ -13,7 +14,7 @@ export interface Simulation {
   readonly processes: Processes;
 }
 
-export function createSimulation(seed: number, omit: number | undefined, traced: string | undefined): Simulation {
+export function createSimulation(seed: number, omit: Invariant | undefined, traced: string | undefined): Simulation {
   const world = new TopicWorld(seed, traced);
   const links = new Links(world);
   const ledger = new EventLedger(world);

@@ -1,4 +1,5 @@
 /** A machine of the simulation: disks, and a process with a log and a replicator for each topic. */
+
 import {
   type Batch,
   type EventName,
@@ -9,9 +10,11 @@ import {
   Position,
   positionFromText,
 } from "@meshwork/log";
-import { type SimulatedDisk, testSign, testVerify } from "@meshwork/log/testing";
+import type { VirtualClock } from "@meshwork/log/testing";
+import { diskOf, type Life, type SimulatedDisk, testSign, testVerify } from "@meshwork/log/testing";
 import { MeshError } from "@meshwork/protocol";
 import type { Random } from "@meshwork/protocol/testing";
+import type { Invariant } from "@meshwork/replicator";
 import {
   type CoreEvent,
   type Decision,
@@ -21,8 +24,6 @@ import {
   Replicator,
   TopicServer,
 } from "@meshwork/replicator";
-import { diskOf, type Life } from "./process-life.js";
-import type { PromiseClock } from "./promise-clock.js";
 
 const START_MS = 1_700_000_000_000;
 const KEEPER_FILE_BYTES = 3_000;
@@ -61,8 +62,8 @@ export interface MachineOptions {
 
 /** What the world does for a process. */
 export interface Surroundings {
-  readonly clock: PromiseClock;
-  readonly omit: number | undefined;
+  readonly clock: VirtualClock;
+  readonly omit: Invariant | undefined;
   readonly networkOf: (machine: TopicMachine, topic: string, life: Life) => Network;
   readonly search: (machine: TopicMachine, topic: string, life: Life) => void;
   /** Before its logs open. */
@@ -143,13 +144,14 @@ export class TopicMachine {
       sign: testSign(id),
       verify: testVerify,
       clock,
-      keeps: keeps && omit !== 13 ? wants : undefined,
+      keeps: keeps && omit !== "reclaim-deleted" ? wants : undefined,
       now: () => START_MS + clock.nowMs() + this.clockAheadMs,
       maxFileBytes: keeps ? KEEPER_FILE_BYTES : WRITER_FILE_BYTES,
-      randomIncarnation: () => (omit === 12 ? id.slice(0, 12) : Buffer.from(random.bytes(6)).toString("hex")),
+      randomIncarnation: () =>
+        omit === "unique-incarnation" ? id.slice(0, 12) : Buffer.from(random.bytes(6)).toString("hex"),
       onDamage: (_, lost) => replicator?.lost(lost),
     });
-    if (omit === 4) Object.defineProperty(log, "deleted", { value: new Position() });
+    if (omit === "remember-deleted") Object.defineProperty(log, "deleted", { value: new Position() });
     const trim = log.trim.bind(log);
     log.trim = (bytes, kept) => around.onDelete(this, kept !== undefined, () => trim(bytes, kept));
     replicator = new Replicator({

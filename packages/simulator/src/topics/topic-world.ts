@@ -1,7 +1,6 @@
 /** What all parts of a schedule share: virtual time, randomness, the machines, and the first failure. */
-import { SimulatedDisk } from "@meshwork/log/testing";
+import { SimulatedDisk, VirtualClock } from "@meshwork/log/testing";
 import { Random } from "@meshwork/protocol/testing";
-import { PromiseClock } from "./promise-clock.js";
 import { type Disks, type MachineOptions, type Role, TopicMachine } from "./topic-machine.js";
 import { Trace } from "./trace.js";
 
@@ -10,7 +9,7 @@ export class Failure extends Error {}
 
 export class TopicWorld {
   readonly random: Random;
-  readonly clock = new PromiseClock();
+  readonly clock = new VirtualClock();
   readonly trace: Trace;
   readonly topics: readonly string[];
   readonly machines: TopicMachine[] = [];

@@ -1,4 +1,5 @@
 /** Machines that keep topics for each other, while disks, links and processes fail. `npm run sim -- topics` runs 10,000 schedules. */
+import { INVARIANTS } from "@meshwork/replicator";
 import { expect, test } from "vitest";
 import { runTopics } from "./run-topics.js";
 
@@ -24,8 +25,8 @@ test.each(Array.from({ length: SCHEDULES / GROUP }, (_, group) => group * GROUP 
 const NEEDED_BY = [8, 2, 1, 3, 1, 5, 4, 1, 1, 1, 4, 2, 24];
 const MOST_SEEDS = 50;
 
-test.each(NEEDED_BY.map((seed, index) => [index + 1, seed] as const))(
-  "without invariant %i, some schedule fails",
+test.each(NEEDED_BY.map((seed, index) => [INVARIANTS[index]!, seed] as const))(
+  "without the rule %s, some schedule fails",
   async (omit, first) => {
     for (let seed = first; seed < first + MOST_SEEDS; seed++)
       if ((await runTopics({ seed, omit })).failure !== undefined) return;

@@ -1,16 +1,16 @@
 /** What happens in a schedule, in words: each fault, and what one machine decides. */
 import { Position } from "@meshwork/log";
+import type { VirtualClock } from "@meshwork/log/testing";
 import type { CoreEvent, Decision } from "@meshwork/replicator";
-import type { PromiseClock } from "./promise-clock.js";
 import type { TopicMachine } from "./topic-machine.js";
 
 export class Trace {
   readonly lines: string[] = [];
-  readonly #clock: PromiseClock;
+  readonly #clock: VirtualClock;
   readonly #traced: string | undefined;
 
   /** `traced`: the name of the machine whose decisions to note. Without it, the trace stays empty. */
-  constructor(clock: PromiseClock, traced: string | undefined) {
+  constructor(clock: VirtualClock, traced: string | undefined) {
     this.#clock = clock;
     this.#traced = traced;
   }

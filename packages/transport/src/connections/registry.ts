@@ -17,8 +17,10 @@
  * The two ends may measure the 2 s differently. For connections dialled from opposite ends within 4 s, only the smaller id therefore closes.
  * On `/iroh-gossip/1` we send on the newest connection and read all of them until they are idle. A hold keeps them all.
  */
+
+import { LINKED_MESH_SHARES } from "@meshwork/protocol";
 import type { Clock, TimerHandle } from "../clock.js";
-import { LINKED_MESH_SHARES, type TransportLimits } from "../limits.js";
+import type { TransportLimits } from "../limits.js";
 import { ALPN_MESHWORK, CloseCode } from "../types.js";
 import { LONGEST_REQUEST_MS, type PeerConnection } from "./peer-connection.js";
 

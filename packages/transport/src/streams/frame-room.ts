@@ -8,8 +8,9 @@
  *
  * Owner: the transport. A frame leaves when it is complete, or with its stream or connection.
  */
+
+import { LINKED_MESH_SHARES } from "@meshwork/protocol";
 import { type Clock, Deferred, type TimerHandle } from "../clock.js";
-import { LINKED_MESH_SHARES } from "../limits.js";
 
 /** Identifies the peer's connection. */
 export interface FrameOwner {

@@ -6,8 +6,7 @@
  *
  * Owner: the code that opened or accepted the stream. The reader ends with the stream, on a failure, or by `stop`.
  */
-import { DecodeError, FrameDecoder } from "@meshwork/protocol";
-import { LINKED_MESH_SHARES } from "../limits.js";
+import { DecodeError, FrameDecoder, LINKED_MESH_SHARES } from "@meshwork/protocol";
 import { LinkError, type LinkRecvStream } from "../link/link.js";
 import { CloseCode, type FramedReader, type OnFrame } from "../types.js";
 import type { FrameRoom } from "./frame-room.js";

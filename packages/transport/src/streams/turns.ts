@@ -4,6 +4,7 @@
  *
  * Owner: the peer's connection, or whoever has the work. A turn ends with its frame, stream or work.
  */
+import { Semaphore } from "@meshwork/protocol";
 import type { FrameRoom } from "./frame-room.js";
 
 export interface TurnsRoom {
@@ -13,23 +14,22 @@ export interface TurnsRoom {
 }
 
 export class Turns {
-  #free: number;
+  readonly #semaphore: Semaphore;
   readonly linkedMesh: string | undefined;
   readonly #room: FrameRoom | undefined;
-  readonly #waiting: (() => void)[] = [];
 
   constructor(count: number, room?: TurnsRoom) {
-    this.#free = count;
+    this.#semaphore = new Semaphore(count);
     this.#room = room?.shared;
     this.linkedMesh = room?.linkedMesh;
   }
 
   /** Resolves with the function that ends the turn. `giveUp` is called if the frame takes so long that it loses its turn. */
   async begin(frameBytes = 0, giveUp: () => void = () => {}): Promise<() => void> {
-    if (this.#free > 0) this.#free -= 1;
-    else await new Promise<void>((resolve) => this.#waiting.push(resolve));
+    const acquired = this.#semaphore.acquire();
+    if (acquired !== undefined) await acquired;
     // After the end of the connection, all turns are free and nobody waits.
-    const leave = Number.isFinite(this.#free) ? await this.#room?.enter(this, frameBytes, giveUp) : undefined;
+    const leave = this.#semaphore.isLifted ? undefined : await this.#room?.enter(this, frameBytes, giveUp);
     return () => {
       leave?.();
       this.end();
@@ -37,15 +37,12 @@ export class Turns {
   }
 
   end(): void {
-    const next = this.#waiting.shift();
-    if (next === undefined) this.#free += 1;
-    else next();
+    this.#semaphore.release();
   }
 
   /** The connection has ended. Its streams must not wait, so that they notice it. */
   close(): void {
-    this.#free = Number.POSITIVE_INFINITY;
-    for (const next of this.#waiting.splice(0)) next();
+    this.#semaphore.lift();
     this.#room?.leave(this);
   }
 }

@@ -1,7 +1,8 @@
 /** Streams between simulated machines: ordered, with a window, and lost together with their link or one of their processes. */
-import type { Channel } from "@meshwork/replicator";
-import { forever, type Life } from "./process-life.js";
-import type { PromiseClock } from "./promise-clock.js";
+
+import { forever, type Life, type VirtualClock } from "@meshwork/log/testing";
+import { MeshError } from "@meshwork/protocol";
+import type { Channel } from "../channel.js";
 
 /** After this time, QUIC gives up. */
 export const SILENCE_MS = 27_000;
@@ -16,7 +17,7 @@ export interface Link {
 
 export class ChannelEnd implements Channel {
   readonly life: Life;
-  readonly #clock: PromiseClock;
+  readonly #clock: VirtualClock;
   readonly #link: Link;
   readonly #onMessage: () => void;
   #other!: ChannelEnd;
@@ -28,7 +29,7 @@ export class ChannelEnd implements Channel {
   #wake = () => {};
   #error: Error | undefined;
 
-  private constructor(clock: PromiseClock, link: Link, life: Life, onMessage: () => void) {
+  private constructor(clock: VirtualClock, link: Link, life: Life, onMessage: () => void) {
     this.#clock = clock;
     this.#link = link;
     this.life = life;
@@ -36,7 +37,7 @@ export class ChannelEnd implements Channel {
   }
 
   static pair(
-    clock: PromiseClock,
+    clock: VirtualClock,
     link: Link,
     lives: readonly [Life, Life],
     onMessage: () => void,
@@ -97,6 +98,8 @@ export class ChannelEnd implements Channel {
 
   async read(take: (chunk: Buffer) => Promise<void> | undefined): Promise<void> {
     for (;;) {
+      const frozen = this.life.whileFrozen?.();
+      if (frozen !== undefined) await frozen;
       if (!this.life.isAlive) return forever();
       if (this.#error !== undefined) throw this.#error;
       if (this.#inbox.length === 0) {
@@ -115,9 +118,13 @@ export class ChannelEnd implements Channel {
   }
 
   destroy(): void {
+    this.reset("reset");
+  }
+
+  reset(reason: Error | string): void {
     if (!this.isOpen || !this.life.isAlive) return;
     this.fail("destroyed");
-    this.#clock.after(this.#link.latencyMs, () => this.#other.fail("reset"));
+    this.#clock.after(this.#link.latencyMs, () => this.#other.fail(reason));
   }
 
   /** The process on the other side has crashed. Nobody tells: a reset comes when the machine is back, and silence ends the stream, too. */
@@ -125,9 +132,9 @@ export class ChannelEnd implements Channel {
     if (this.#other.isOpen) this.#clock.after(afterMs, () => this.#other.fail("no answer"));
   }
 
-  fail(reason: string): void {
+  fail(reason: Error | string): void {
     if (!this.isOpen) return;
-    this.#error = new Error(`the stream has failed: ${reason}`);
+    this.#error = typeof reason === "string" ? new MeshError("MESH_E_PEER_LOST", reason) : reason;
     this.#wake();
     for (const look of [...this.#blocked]) look();
   }

@@ -1,8 +1,9 @@
 /** Virtual time for code that awaits promises: a log, a replicator. After each timer, everything that it has set off runs to its end. */
-import type { Clock } from "@meshwork/log";
-import { EventQueue } from "../core/event-queue.js";
 
-export class PromiseClock implements Clock {
+import { EventQueue } from "@meshwork/protocol/testing";
+import type { Clock } from "../time/clock.js";
+
+export class VirtualClock implements Clock {
   #nowMs = 0;
   readonly #timers = new EventQueue<{ run: (() => void) | undefined }>();
 

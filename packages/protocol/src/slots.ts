@@ -1,32 +1,38 @@
 /**
- * Places for what peers ask this node to do, or bytes for it. One peer can take some of them, so that the others find room. A linked mesh gives passes to as
- * many nodes as it likes, so its nodes share a part of all places, and half of them are for members alone.
+ * Slots limit what peers can ask of this node at the same time, counted in pieces of work or in bytes. One peer can
+ * take only some of the slots, so that other peers find room.
  *
- * A place is taken before the first `await` of the work. Otherwise everything that arrives meanwhile finds the same free place.
+ * Take a slot before the first `await` of the work. Otherwise everything that arrives meanwhile finds the same free
+ * slot.
  *
- * Owner: the part of the node that does the work. A place is free again when its holder gives it back.
+ * Owner: the part of the node that does the work. A slot is free again when its holder gives it back.
  */
-import { LINKED_MESH_SHARES } from "@meshwork/transport";
 
-export interface PlaceLimits {
+/**
+ * Linked meshes may take these shares of a limit: `one` mesh, and `all` of them together. The rest is for members,
+ * because a linked mesh gives passes to as many nodes as it likes.
+ */
+export const LINKED_MESH_SHARES = { one: 1 / 4, all: 1 / 2 };
+
+export interface SlotLimits {
   readonly perPeer: number;
   readonly total: number;
 }
 
-/** Whoever has opened the stream. */
-export interface PlaceHolder {
+/** The peer that has opened the stream or sent the request. */
+export interface SlotHolder {
   readonly peerId: string;
   readonly linkedMesh?: string | undefined;
 }
 
-export class Places {
-  readonly #limits: PlaceLimits;
+export class Slots {
+  readonly #limits: SlotLimits;
   readonly #perPeer = new Map<string, number>();
   readonly #perLinkedMesh = new Map<string, number>();
   #taken = 0;
   #takenByGuests = 0;
 
-  constructor(limits: PlaceLimits) {
+  constructor(limits: SlotLimits) {
     this.#limits = limits;
   }
 
@@ -42,7 +48,7 @@ export class Places {
     return this.#perPeer.get(peerId) ?? 0;
   }
 
-  hasRoom({ peerId, linkedMesh }: PlaceHolder, size = 1): boolean {
+  hasRoom({ peerId, linkedMesh }: SlotHolder, size = 1): boolean {
     const { perPeer, total } = this.#limits;
     if (this.#taken + size > total || this.takenBy(peerId) + size > perPeer) return false;
     if (linkedMesh === undefined) return true;
@@ -51,8 +57,8 @@ export class Places {
     return takenByMesh + size <= one * total && this.#takenByGuests + size <= all * total;
   }
 
-  /** Returns the function that gives the place back, or undefined if there is none for this peer. */
-  take(holder: PlaceHolder, size = 1): (() => void) | undefined {
+  /** Returns the function that gives the slot back, or undefined if there is none for this peer. */
+  take(holder: SlotHolder, size = 1): (() => void) | undefined {
     if (!this.hasRoom(holder, size)) return undefined;
     this.#add(holder, size);
     let isTaken = true;
@@ -63,7 +69,7 @@ export class Places {
     };
   }
 
-  #add({ peerId, linkedMesh }: PlaceHolder, size: number): void {
+  #add({ peerId, linkedMesh }: SlotHolder, size: number): void {
     this.#taken += size;
     change(this.#perPeer, peerId, size);
     if (linkedMesh === undefined) return;

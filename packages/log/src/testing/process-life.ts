@@ -1,20 +1,21 @@
 /** What a process of a simulated machine may do until it crashes. Afterwards, nothing that it has begun ever ends. */
-import type { Disk, DiskFile } from "@meshwork/log";
-import type { SimulatedDisk } from "@meshwork/log/testing";
-import type { PromiseClock } from "./promise-clock.js";
+import type { Disk, DiskFile } from "../disk/disk.js";
+import type { VirtualClock } from "./virtual-clock.js";
 
 export interface Life {
   isAlive: boolean;
   /** The disk has torn a write. */
   readonly crash: () => void;
   readonly writeMs: () => number;
+  /** Returns a promise while the process is frozen, for example because a program computes without a break. */
+  readonly whileFrozen?: () => Promise<void> | undefined;
 }
 
 /** A new one each time: a promise that never ends keeps all who wait for it in memory. */
 export const forever = (): Promise<never> => new Promise(() => {});
 
 /** A simulated disk that takes time, and that a dead process cannot use any more. */
-export function diskOf(disk: SimulatedDisk, life: Life, clock: PromiseClock): Disk {
+export function diskOf(disk: Disk, life: Life, clock: VirtualClock): Disk {
   const run = async <T>(work: () => Promise<T>): Promise<T> => {
     if (!life.isAlive) return forever();
     try {
@@ -28,6 +29,8 @@ export function diskOf(disk: SimulatedDisk, life: Life, clock: PromiseClock): Di
   };
   const slowly = async <T>(work: () => Promise<T>): Promise<T> => {
     await clock.sleep(life.writeMs());
+    const frozen = life.whileFrozen?.();
+    if (frozen !== undefined) await frozen;
     return life.isAlive ? work() : forever();
   };
   const fileOf = (file: DiskFile): DiskFile => ({

@@ -1,0 +1,33 @@
+/**
+ * Decides which change of a key is the newest. Tables, retained messages, sessions and the compaction of logs all use
+ * this order, so every node ends with the same value.
+ */
+import { MAX_TIME_MS } from "./labelled-event.js";
+
+export interface ChangeStamp {
+  /** The Unix time of the change, by its writer's clock. */
+  readonly changedAtMs: number;
+  /** The id of the event: `<writer>/<incarnation>/<number>`. */
+  readonly id: string;
+}
+
+/** The later time wins. One writer can give many events the same time, so the higher id decides between equal times. */
+export function isLaterChange(one: ChangeStamp, other: ChangeStamp): boolean {
+  if (one.changedAtMs !== other.changedAtMs) return one.changedAtMs > other.changedAtMs;
+  const [[writer, n], [otherWriter, otherN]] = [partsOf(one.id), partsOf(other.id)];
+  return writer === otherWriter ? n > otherN : writer > otherWriter;
+}
+
+function partsOf(id: string): [writer: string, n: number] {
+  const end = id.lastIndexOf("/");
+  return [id.slice(0, end), Number(id.slice(end + 1))];
+}
+
+/**
+ * Returns the time for a change that must win against one of `latestMs`, whatever the clock says. Returns undefined if
+ * no valid time is later.
+ */
+export function nextChangeTime(nowMs: number, latestMs: number): number | undefined {
+  const timeMs = Math.max(nowMs, latestMs + 1);
+  return timeMs > MAX_TIME_MS ? undefined : timeMs;
+}

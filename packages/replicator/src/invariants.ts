@@ -1,0 +1,21 @@
+/**
+ * Names the rules of docs/topic-logs.md, in the order of their numbers. The simulator switches off one rule at a time,
+ * to prove that its schedules notice.
+ */
+export const INVARIANTS = [
+  "trust-only-answers",
+  "retry-after-failure",
+  "pull-after-failure",
+  "remember-deleted",
+  "isolate-failures",
+  "ask-before-deleting",
+  "answer-at-once",
+  "ask-while-awaited",
+  "rest-without-change",
+  "confirm-only-stored",
+  "clarify-incarnations",
+  "unique-incarnation",
+  "reclaim-deleted",
+] as const;
+
+export type Invariant = (typeof INVARIANTS)[number];
