@@ -15,15 +15,21 @@ import { encodeTopicSeen, type TopicSeen, takeTopicSeen } from "@meshwork/protoc
 import type { KeeperHas } from "./topic-core.js";
 
 export interface Channel {
-  /** A promise if the other side is slow. Rejects if the stream has failed. */
+  /** Returns a promise if the caller should wait for a slow receiver. The promise rejects if the stream has failed. */
   write(bytes: Uint8Array): Promise<void> | undefined;
   end(): void;
   destroy(): void;
   /** Like `destroy`, but the other end fails with this error. */
   reset(error: Error): void;
-  /** Hands over each chunk after the promise for the one before. Resolves at the end, and rejects if the stream fails. */
+  /**
+   * Passes each chunk to `take`, after the promise for the previous chunk has resolved. Resolves at the end of the
+   * stream, and rejects if the stream fails.
+   */
   read(take: (chunk: Buffer) => Promise<void> | undefined): Promise<void>;
-  /** Short chunks without these four bytes may arrive a little later, together with those of other streams. Undefined ends that. */
+  /**
+   * Lets short chunks arrive a little later, together with chunks of other streams, unless they contain the four bytes
+   * of `mark`. Passing undefined turns the delay off.
+   */
   wakeOnlyFor?(mark: number | undefined): void;
 }
 
@@ -33,14 +39,15 @@ export interface Network {
   request(to: string, operation: string, body: Uint8Array): Promise<Uint8Array>;
 }
 
-/** More of a writer's starts than a keeper should ever be behind. */
+/** How many of a writer's incarnations are listed on a lane. No keeper should ever be this many incarnations behind. */
 export const NAMED_INCARNATIONS = 10_000;
-/** All starts of a writer. Positions for programs name only the last ones. */
+/** Lists all incarnations of a writer. Positions for programs list only the last few. */
 export const ALL_INCARNATIONS: number = Number.POSITIVE_INFINITY;
 
 /**
- * What this log has, of one writer or of all. A writer hears it after each of its events, so it gets one range of deleted events instead of hundreds. It asks for
- * all writers before it deletes anything.
+ * Encodes which events this log has, of one writer or of all writers. A writer can get this message after each of its
+ * events, so its deleted events are rounded up to one range instead of hundreds. That is safe, because a writer queries
+ * the exact state of all writers before it deletes anything.
  */
 export function encodeHas(log: Log, writer?: string, incarnations?: number): TopicSeen {
   const position = encodePosition(
@@ -52,7 +59,7 @@ export function encodeHas(log: Log, writer?: string, incarnations?: number): Top
   return deleted.count === 0 ? { position } : { position, deleted: encodePosition(deleted) };
 }
 
-/** All events of a writer up to the last one in this position. */
+/** Returns all events of a writer, without gaps, up to its last event in this position. */
 function upToLast(position: Position, writer: string): Position {
   const ends = position.endsOf(writer).flatMap(({ incarnation, n, gaps }) => {
     const [from = n + 1, to = 0] = gaps.at(-1) ?? [];
@@ -62,7 +69,7 @@ function upToLast(position: Position, writer: string): Position {
   return new Position(position.incarnations, new Map(ends.length > 0 ? [[writer, ends]] : []));
 }
 
-/** `starts`: those that this node knows. */
+/** `incarnations` are the incarnations that this node knows. */
 export function decodeHas({ position, deleted }: TopicSeen, incarnations: Incarnations): KeeperHas {
   const seen = decodePosition(position, incarnations);
   return { seen, held: deleted === undefined ? seen : seen.without(decodePosition(deleted, incarnations)) };
@@ -71,7 +78,7 @@ export function decodeHas({ position, deleted }: TopicSeen, incarnations: Incarn
 export const sendSeen = (channel: Channel, seen: TopicSeen): Promise<void> | undefined =>
   channel.write(encodeTopicSeen(seen));
 
-/** Hands over each message of a keeper that sends nothing else. */
+/** Calls `onSeen` for each `TopicSeen` on a stream on which the keeper sends no other messages. */
 export function readSeen(channel: Channel, onSeen: (seen: TopicSeen) => void): Promise<void> {
   let rest: Uint8Array = new Uint8Array(0);
   return channel.read((chunk) => {
@@ -87,18 +94,18 @@ export function readSeen(channel: Channel, onSeen: (seen: TopicSeen) => void): P
 export interface AnswerSink {
   readonly seen: (seen: TopicSeen) => Promise<void> | undefined;
   readonly take: (batches: readonly Batch[]) => Promise<void> | undefined;
-  /** Only for readers that want some keys. */
+  /** Receives the events that the keeper has left out. Only readers with a key filter need it. */
   readonly leftOut?: (events: Position) => void;
 }
 
-/** A keeper first says what it has. Then its batches follow as they arrive. */
+/** Reads a keeper's answer to a read request. The keeper first reports what it has, and then sends its batches. */
 export async function readAnswer(channel: Channel, { seen, take, leftOut }: AnswerSink): Promise<void> {
   const splitter = new BatchSplitter();
   let head: Uint8Array | undefined = new Uint8Array(0);
   const takeAll = (bytes: Uint8Array) => {
     const batches = splitter.push(bytes);
     if (splitter.leftOut !== undefined) leftOut?.(splitter.leftOut);
-    // An empty chunk tells the program's loop that the keeper still looks for events.
+    // An empty chunk tells the program's loop that the keeper is still searching for events.
     if (splitter.leftOut !== undefined && batches.length === 0) return take(batches);
     return batches.length > 0 ? take(batches) : undefined;
   };
@@ -108,14 +115,17 @@ export async function readAnswer(channel: Channel, { seen, take, leftOut }: Answ
     const taken = takeTopicSeen(head);
     if (taken === undefined) return undefined;
     head = undefined;
-    const noted = seen(taken.seen);
-    return noted === undefined ? takeAll(taken.rest) : noted.then(() => takeAll(taken.rest));
+    const handled = seen(taken.seen);
+    return handled === undefined ? takeAll(taken.rest) : handled.then(() => takeAll(taken.rest));
   });
   if (head !== undefined) throw new Error("the keeper did not answer");
   splitter.end();
 }
 
-/** On a stream that reads as a keeper does: what does the other one have of all writers? The events that would follow are not needed. */
+/**
+ * Resolves with the events that a keeper has, of all writers. The channel must be a read stream that was opened with
+ * `isKeeper`. The batches that follow the keeper's first message are ignored.
+ */
 export function readHas(channel: Channel, incarnations: Incarnations): Promise<KeeperHas> {
   channel.end();
   return new Promise((resolve, reject) => {
@@ -128,7 +138,10 @@ export function readHas(channel: Channel, incarnations: Incarnations): Promise<K
   });
 }
 
-/** What another node says about the starts of writers. Only of those that this log has: names alone must not fill its memory. */
+/**
+ * Adopts what another node knows about the incarnations of writers. Only writers with events in this log count, so that
+ * mere names cannot fill this node's memory.
+ */
 export function adoptIncarnations(log: Log, theirs: Position): void {
   for (const writer of theirs.writers)
     if (log.seen.endsOf(writer).length > 0)
@@ -136,7 +149,7 @@ export function adoptIncarnations(log: Log, theirs: Position): void {
         log.seen.incarnations.adopt(theirs.incarnations, writer, incarnation);
 }
 
-/** The same for the writers of batches that this log is about to store. */
+/** Like `adoptIncarnations`, but for the writers of batches that this log is about to store. */
 export function adoptIncarnationsOf(log: Log, theirs: Position, batches: readonly Batch[]): void {
   const { incarnations } = log.seen;
   for (const { writer, incarnation } of batches)
@@ -149,16 +162,17 @@ const MAX_BYTES = 64 * 1024;
 interface OutboxOptions {
   readonly channel: Channel;
   readonly clock: Clock;
-  /** How long the keeper allows to gather events. 0 if somebody waits for them. */
+  /** Returns how long the keeper allows events to be gathered, or 0 if somebody waits for them. */
   readonly mayWaitMs: () => number;
-  /** Events are about to travel. It may call `ask` at once. */
+  /** Called just before events are sent. The callback may call `ask`, and the question then travels with the events. */
   readonly onSend: () => void;
 }
 
 /**
- * The events on their way to one keeper. While nobody waits for them, they are gathered: a packet costs both nodes more than the events in it.
+ * Buffers the events on their way to one keeper. While nobody waits for the events, the outbox gathers them, because a
+ * packet costs both nodes more than the events in it.
  *
- * Owner: a lane `push`. Bound: `MAX_BYTES`, and what the stream holds back.
+ * Owner: a push lane. Bound: `MAX_BYTES`, plus what the stream buffers.
  */
 export class Outbox {
   readonly #options: OutboxOptions;
@@ -180,12 +194,12 @@ export class Outbox {
     }
     const waitMs = this.#options.mayWaitMs();
     if (waitMs === 0 || this.#bytes >= MAX_BYTES) return this.flush();
-    // An error shows when the lane ends.
+    // An error can be ignored here, because it is reported when the lane ends.
     this.#cancel ??= this.#options.clock.after(waitMs, () => void this.flush()?.catch(() => {}));
     return undefined;
   }
 
-  /** Asks the keeper what it has, after all that came before. */
+  /** Asks the keeper to confirm what it has. The question is sent after all events that were added before it. */
   ask(): void {
     this.#isAsking = true;
     if (!this.#isSending) void this.flush()?.catch(() => {});
@@ -207,25 +221,27 @@ export class Outbox {
     return parts.length > 0 ? this.#options.channel.write(joined(parts)) : undefined;
   }
 
-  /** What was not sent stays on the disk. */
+  /** Cancels the pending flush. Unsent events are not lost, because they stay on the disk. */
   stop(): void {
     this.#cancel?.();
   }
 }
 
-/** More of it travels while the program works. */
+/** Up to this many bytes of further batches can arrive while the program works. */
 const WINDOW_BYTES = 2 * 2 ** 20;
 /**
- * If so much has arrived, a long history is on its way. One signature proves all batches that a writer has in it, and takes as long as 300 events. So the
- * program waits until more is here, but not for long.
+ * If this many bytes have arrived, a long history is on its way. One signature proves all of a writer's batches in a
+ * chunk, and checking it takes as long as 300 events do. So the program waits until `GATHERED_BYTES` have arrived, but
+ * for at most `GATHER_MS`.
  */
 const HISTORY_BYTES = 64 * 1024;
 const GATHERED_BYTES = 2 ** 20;
 const GATHER_MS = 5;
 
 /**
- * Batches between a stream and a program. The stream waits while the program has not taken a full window. Owner: a reader. Bound: `WINDOW_BYTES`, and what
- * one chunk of the stream exceeds it by.
+ * Queues batches between a stream and a program. The stream pauses while a full window is waiting for the program.
+ *
+ * Owner: a reader. Bound: `WINDOW_BYTES`, plus at most one chunk of the stream.
  */
 export class Chunks {
   readonly #clock: Clock;
@@ -239,7 +255,7 @@ export class Chunks {
     this.#clock = clock;
   }
 
-  /** Returns a promise if the program should take something first. */
+  /** Returns a promise if the window is full. The promise resolves when the program has taken the batches. */
   put(batches: readonly Batch[]): Promise<void> | undefined {
     this.#batches ??= [];
     for (const batch of batches) {
@@ -263,7 +279,7 @@ export class Chunks {
     this.#changed();
   }
 
-  /** All that has arrived. Undefined at the end. */
+  /** Returns all batches that have arrived, or undefined at the end of the stream. */
   async next(): Promise<readonly Batch[] | undefined> {
     while (this.#batches === undefined) {
       if (this.#end !== undefined && "error" in this.#end) throw this.#end.error;

@@ -1,44 +1,49 @@
 /**
- * Events whose programs wait for copies. Those that are written together wait together: one question to the keepers answers for all of them.
+ * Tracks events whose programs wait until keepers have confirmed copies. Events that are written together share one
+ * wait, because one question to the keepers covers all of them.
  *
- * Owner: a replicator. Bound: what the log lets wait for the disk, and the events whose copies are on their way.
+ * Owner: a replicator. Bound: the events that the log queues for the disk, plus the events whose copies are on their
+ * way.
  */
 import type { EventName } from "@meshwork/log";
 import type { EventNames, Wait } from "./topic-core.js";
 
-/** Events of one write. */
+/** The events of one write that want the same number of copies and have the same timeout. */
 export interface CopyGroup {
   readonly wait: Extract<Wait, { readonly kind: "copies" }>;
   readonly waiting: ((isMet: boolean) => void)[];
-  /** They have no names yet. */
+  /** How many appends of the group have not been written yet, and therefore have no names. */
   unnamed: number;
   names: EventNames | undefined;
-  /** The wait is over, and others can still get their names. */
+  /** The result of the wait, or undefined while it lasts. Events can still get their names after the wait is over. */
   isMet: boolean | undefined;
 }
 
-/** Adds an event that is on this disk. `first`: if these are several, up to that with this name. */
-export function named(group: CopyGroup, name: EventName, first: number, done: (isMet: boolean) => void): void {
+/**
+ * Adds an append that is now on this disk to its group. `first` is the number of the append's first event, and `name`
+ * is the name of its last event.
+ */
+export function addStored(group: CopyGroup, name: EventName, first: number, done: (isMet: boolean) => void): void {
   group.names = { incarnation: name.incarnation, n: name.n, first: Math.min(first, group.names?.first ?? first) };
   if (group.isMet === undefined) group.waiting.push(done);
   else done(group.isMet);
 }
 
-export function end(group: CopyGroup, isMet: boolean): void {
+export function endWait(group: CopyGroup, isMet: boolean): void {
   group.isMet = isMet;
   for (const done of group.waiting.splice(0)) done(isMet);
 }
 
 export class Copies {
-  /** What is appended now, by how many copies it wants and how long it waits. */
+  /** The groups that still accept events, keyed by the number of copies and the timeout. */
   readonly #open = new Map<string, CopyGroup>();
 
-  /** The log writes what has come so far. */
+  /** Closes all open groups, because the log is about to write their events. Later events go into new groups. */
   seal(): void {
     this.#open.clear();
   }
 
-  /** The group of an event that is about to be appended. `begin`: it is the first one. */
+  /** Returns the group for an event that is about to be appended. Calls `begin` if the group is new. */
   of(count: number, timeoutMs: number, nowMs: number, begin: (group: CopyGroup) => void): CopyGroup {
     const name = `${count} ${timeoutMs}`;
     const known = this.#open.get(name);

@@ -1,10 +1,13 @@
 /**
- * Does what a `TopicCore` decides for one topic, with a log, a clock and streams. Nodes and the simulator give it real and simulated ones.
+ * Carries out what a `TopicCore` decides for one topic, using a log, a clock and streams. A node passes in real ones,
+ * and the simulator passes in simulated ones.
  *
- * Two more things hold here. A keeper confirms only what is on its disk. And each answer is checked for names that this process gives twice, because its machine
- * was copied with its memory.
+ * Two rules hold in addition to those of the core. First, a keeper confirms only what is on its disk (`TopicServer`
+ * sees to that). Second, each answer on a push lane is checked for duplicated event names, which arise when this
+ * machine is cloned together with its memory.
  *
- * Owner: whoever uses the topic, and ends it with `close` or `stop`. Bound: three lanes for each keeper.
+ * Owner: whoever uses the topic; the owner ends the replicator with `close` or `stop`. Bound: three lanes for each
+ * keeper.
  */
 
 import { createHash } from "node:crypto";
@@ -41,7 +44,7 @@ import {
   readHas,
   readSeen,
 } from "./channel.js";
-import { Copies, type CopyGroup, end, named } from "./copies.js";
+import { addStored, Copies, type CopyGroup, endWait } from "./copies.js";
 import type { Invariant } from "./invariants.js";
 import { Refusals } from "./refusals.js";
 import {
@@ -56,52 +59,59 @@ import {
 } from "./topic-core.js";
 
 const IDLE_MS = 30_000;
-/** How long a node without any events of its own waits for a keeper that may have some. */
-const REMEMBER_MS = 1_000;
+/** How long a node that has no events of its own waits for a keeper that may have some of them. */
+const RESUME_WAIT_MS = 1_000;
 const MAX_REQUEST_BYTES = 256 * 1024;
-/** A writer begins to delete at the first share, so that it need not wait. Above the second one, events go that every keeper has deleted, too. */
+/**
+ * Both numbers are shares of `maxOwnBytes`. Above `TRIMMED_SHARE`, a writer begins to delete events that a keeper
+ * holds, so that appends need not wait for space. Above `FULL_SHARE`, it also deletes events that the keeper once had
+ * but has deleted.
+ */
 const TRIMMED_SHARE = 0.8;
 const FULL_SHARE = 0.9;
 
-/** Checks events of another node, and hands those that may be stored to `store`. Rejects to refuse them all. */
+/**
+ * Checks batches from another node, and passes those that may be stored to `store`. It rejects to refuse all of the
+ * batches.
+ */
 export type Receiver = (
   batches: readonly Batch[],
   store: (admitted: readonly Batch[]) => Promise<void>,
 ) => Promise<void>;
 
 export interface ReplicatorOptions {
-  /** As messages name it. */
+  /** The name of the topic in protocol messages. */
   readonly topic: string;
-  /** As people name it, together with its mesh. */
+  /** The name of the topic that people see, which includes its mesh. */
   readonly name: string;
-  /** This node. */
+  /** The id of this node. */
   readonly id: string;
   readonly log: Log;
   readonly keeps: boolean;
   /** The keepers are in a linked mesh. */
   readonly isRemote: boolean;
-  /** What a node that does not keep the topic may store of it. */
+  /** How many bytes of the topic this node may store if it is not a keeper. */
   readonly maxOwnBytes: number;
   readonly network: Network;
   readonly clock: Clock;
-  /** From 0 to 1. */
+  /** Returns a random number from 0 to 1. */
   readonly random: () => number;
-  /** For events that another keeper has. */
+  /** Returns the receiver that checks events pulled from this keeper. */
   readonly receiverOf: (keeper: string) => Receiver;
-  /** This keeper has new events. */
+  /** Called when this node, as a keeper, has stored new events. */
   readonly onStored: () => void;
-  /** Whether keepers may be there that this node has not heard of yet. */
+  /** Whether there may be keepers that this node has not heard of yet. */
   readonly mayFindKeepers: () => boolean;
-  /** Names of the keepers that are there, or else of the last one that was. */
+  /** Returns the names of the current keepers. If there are none, it returns the name of the last keeper seen. */
   readonly lastSeen: () => readonly string[];
-  /** Should find keepers in the linked mesh, and call `keepersAre`. */
+  /** Searches the linked mesh for keepers. It should pass the result to `keepersAre`. */
   readonly search: () => void;
   readonly onFailed: (keeper: string, error: unknown) => void;
-  /** The id of a writer whose name stands in positions. Undefined if it is not there. */
+  /** Maps a writer's name in positions to its node id. Returns undefined if that node is not in the mesh now. */
   readonly writerAt: (writer: string) => string | undefined;
-  /** This machine was copied with its memory, and the copy writes, too. */
+  /** Called when this machine turns out to be cloned together with its memory, and the clone writes, too. */
   readonly onCopied: () => void;
-  /** For the simulator: an invariant that does not hold, and what the core decides. */
+  /** The simulator uses `omit` to switch off one invariant, and `trace` to see what the core decides. */
   readonly omit?: Invariant | undefined;
   readonly trace?: ((event: CoreEvent, decisions: readonly Decision[]) => void) | undefined;
 }
@@ -118,9 +128,12 @@ interface Answer {
 }
 
 export interface AppendHooks {
-  /** The event is on this disk, and will arrive even if too few copies are confirmed in time. */
+  /**
+   * Called when the event is on this disk. From then on it will reach the keepers, even if too few copies are confirmed
+   * in time.
+   */
   readonly onStored?: ((name: EventName) => void) | undefined;
-  /** No keeper gets the event before this disk has it. */
+  /** If true, no keeper gets the event before it is on this disk. */
   readonly staysUntilStored?: boolean | undefined;
 }
 
@@ -134,19 +147,19 @@ export class Replicator {
   readonly options: ReplicatorOptions;
   readonly #writer: string;
   readonly #core: TopicCore;
-  /** By kind and keeper. */
+  /** The open lanes, keyed by kind and keeper. */
   readonly #lanes = new Map<string, Lane>();
   readonly #waits = new Map<Wait, (answer: Answer) => void>();
   readonly refusals = new Refusals();
   #keepers: readonly Keeper[] = [];
   #cancelTick = () => {};
   #tickAtMs = Number.POSITIVE_INFINITY;
-  /** One deletion at a time: two could delete the file that is in use. */
+  /** Trims run one at a time, because two concurrent trims could delete the file that is in use. */
   #trimming: Promise<void> = Promise.resolve();
-  /** Whether the log knows what this node has written before. */
-  #remembering: Promise<void> | undefined;
+  /** Resolves when the search for this node's earlier events has ended. Undefined until an append starts the search. */
+  #resuming: Promise<void> | undefined;
   readonly #copies = new Copies();
-  /** Events that may not be appended yet. */
+  /** The number of appends that are waiting in `#prepare`. */
   #preparing = 0;
   #isStopped = false;
 
@@ -164,7 +177,8 @@ export class Replicator {
     const { clock, trace } = this.options;
     const { decisions, nextAtMs } = this.#core.handle(event, clock.nowMs());
     trace?.(event, decisions);
-    // One that comes too early does no harm, and a new timer for each event would cost more.
+    // The timer is only ever moved to an earlier time. An early tick does no harm, and a new timer for each event would
+    // cost more.
     if (nextAtMs < this.#tickAtMs) {
       this.#cancelTick();
       this.#tickAtMs = nextAtMs;
@@ -184,17 +198,17 @@ export class Replicator {
     return this.#core.states;
   }
 
-  /** What this keeper has said last. */
+  /** Returns the events that the keeper last reported as seen. */
   toldBy(keeper: string): Position | undefined {
     return this.#core.toldBy(keeper);
   }
 
-  /** Lanes and waits, for metrics. */
+  /** The number of open lanes and waits, for metrics. */
   get size(): number {
     return this.#lanes.size + this.#waits.size;
   }
 
-  /** All that there are now, without this node. */
+  /** Sets the list of all current keepers. The list does not include this node. */
   keepersAre(keepers: readonly Keeper[]): void {
     this.refusals.keepersChange(this.#keepers, keepers);
     this.#keepers = keepers;
@@ -221,14 +235,14 @@ export class Replicator {
   }
 
   async #run(decision: OpenLane): Promise<void> {
-    const { kind, keeper, isTold } = decision;
+    const { kind, keeper, isMismatchKnown } = decision;
     const name = `${kind} ${keeper}`;
     const lane: Lane = { end: new AbortController() };
     this.#lanes.set(name, lane);
     const isOpen = () => this.#lanes.get(name) === lane;
-    const said = (theirs: KeeperHas) => {
-      this.refusals.note(kind, keeper);
-      if (isOpen()) this.handle({ kind: "said", keeper, lane: kind, has: theirs });
+    const onReport = (theirs: KeeperHas) => {
+      this.refusals.record(kind, keeper);
+      if (isOpen()) this.handle({ kind: "reported", keeper, lane: kind, has: theirs });
     };
     const open = async (operation: string, body: Uint8Array) => {
       const channel = await this.options.network.open(keeper, operation, body);
@@ -238,9 +252,9 @@ export class Replicator {
     };
     let failure: { readonly cause: unknown } | undefined;
     try {
-      if (kind === "push") await this.#push(decision, lane, open, said);
-      else if (kind === "query") said(await this.#query(open));
-      else await this.#pull(keeper, isTold, open, said);
+      if (kind === "push") await this.#push(decision, lane, open, onReport);
+      else if (kind === "query") onReport(await this.#query(open));
+      else await this.#pull(keeper, isMismatchKnown, open, onReport);
     } catch (cause) {
       failure = { cause };
     }
@@ -249,14 +263,14 @@ export class Replicator {
     if (!isOpen()) return;
     this.#lanes.delete(name);
     if (failure !== undefined) {
-      if (this.refusals.note(kind, keeper, failure.cause)) this.#refused();
+      if (this.refusals.record(kind, keeper, failure.cause)) this.#refused();
       this.options.onFailed(keeper, failure.cause);
     }
     const error = failure === undefined ? undefined : String((failure.cause as Error)?.message ?? failure.cause);
     this.handle({ kind: "ended", keeper, lane: kind, error });
   }
 
-  /** Nobody waits for copies that no keeper takes. */
+  /** Fails all waits for copies if every keeper refuses this node's events. */
   #refused(): void {
     if (this.refusals.ofAll("push", this.#keepers) === undefined) return;
     for (const [wait, end] of this.#waits) {
@@ -267,12 +281,15 @@ export class Replicator {
     }
   }
 
-  /** Sends what a keeper lacks, also while this disk still syncs. This node's own events go on until there are none for a while. */
+  /**
+   * Sends the events that a keeper lacks, even while this disk is still syncing them. A lane that pushes only this
+   * node's events stays open for new events, until there have been none for `IDLE_MS`.
+   */
   async #push(
     { keeper, has, wasRefused }: OpenLane,
     lane: Lane,
     open: Open,
-    said: (theirs: KeeperHas) => void,
+    onReport: (theirs: KeeperHas) => void,
   ): Promise<void> {
     const { topic, id, log, clock } = this.options;
     const pushesAll = has !== undefined;
@@ -294,19 +311,20 @@ export class Replicator {
     });
     const ended = readSeen(channel, (seen: TopicSeen) => {
       const theirs = decodeHas(seen, log.seen.incarnations);
-      // An old backup does not know its writer's later starts. Only the first answer names them all.
+      // A node that was restored from an old backup does not know its own later incarnations. Only the keeper's first
+      // answer lists them all.
       if (own === undefined) adoptIncarnations(log, theirs.seen);
       own = theirs.seen;
       mayWaitMs = seen.mayWaitMs ?? 0;
-      // Somebody has begun to read live.
+      // The keeper allows no delay once somebody reads live there, so the gathered events are sent now.
       if (mayWaitMs === 0) void outbox.flush()?.catch(() => {});
       if (log.leaveCopiedIncarnation(own)) this.options.onCopied();
-      said(theirs);
+      onReport(theirs);
       onAnswer();
     }).then(() => {
       if (own === undefined) throw new Error("the keeper did not answer");
     });
-    // Whoever waits below gets the error, too.
+    // A failed stream stops the loop below. The error itself is thrown where `ended` is awaited.
     ended.catch(() => end.abort());
     await Promise.race([answered, ended]);
     lane.outbox = outbox;
@@ -318,9 +336,9 @@ export class Replicator {
       for await (const batches of log.read(position, { live: !pushesAll, unsynced: true, signal: end.signal })) {
         const offers = pushesAll ? batches : batches.filter((batch) => batch.id === id);
         if (offers.length === 0) continue;
-        // The disk may have damaged a signature unnoticed.
-        const given = wasRefused ? offers.map((batch) => log.signedAgain(batch)) : offers;
-        const isFull = outbox.add(given);
+        // If the keeper left out events, this disk may have damaged a signature unnoticed. So they are signed again.
+        const toPush = wasRefused ? offers.map((batch) => log.signedAgain(batch)) : offers;
+        const isFull = outbox.add(toPush);
         cancelIdle();
         cancelIdle = clock.after(IDLE_MS, () => end.abort());
         if (isFull !== undefined) await isFull;
@@ -333,7 +351,7 @@ export class Replicator {
     await ended;
   }
 
-  /** What a keeper has of all writers. */
+  /** Asks a keeper which events it has, of all writers. */
   async #query(open: Open): Promise<KeeperHas> {
     const { topic, log } = this.options;
     const request = { topic, after: encodeForRequest(log.seen), live: false, isKeeper: true };
@@ -341,14 +359,19 @@ export class Replicator {
     return readHas(channel, log.seen.incarnations);
   }
 
-  async #pull(keeper: string, isTold: boolean, open: Open, said: (theirs: KeeperHas) => void): Promise<void> {
+  async #pull(
+    keeper: string,
+    isMismatchKnown: boolean,
+    open: Open,
+    onReport: (theirs: KeeperHas) => void,
+  ): Promise<void> {
     const { topic, log, network, receiverOf } = this.options;
-    if (!isTold) {
+    if (!isMismatchKnown) {
       const seen = log.seen.copy();
       const digest = digestOf(seen);
       const theirs = await network.request(keeper, TOPIC_OPERATIONS.compare, encodeTopicCompare({ topic, digest }));
-      // What it has deleted since stays unknown.
-      if (digest.equals(theirs)) return said({ seen, held: new Position() });
+      // A digest does not show which events the keeper has deleted, so no event counts as held.
+      if (digest.equals(theirs)) return onReport({ seen, held: new Position() });
     }
     const request = { topic, after: encodePosition(log.seen), live: false, isKeeper: true };
     const channel = await open(TOPIC_OPERATIONS.read, encodeTopicRead(request));
@@ -361,7 +384,7 @@ export class Replicator {
         const has = decodeHas(seen, new Incarnations());
         theirs = has.seen;
         adoptIncarnations(log, theirs);
-        said(has);
+        onReport(has);
         return undefined;
       },
       take: (batches) =>
@@ -371,11 +394,14 @@ export class Replicator {
           refusal ??= why;
         }),
     });
-    // What came behind it is stored.
+    // The refusal is thrown only at the end, so that the batches after a refused batch are still stored.
     if (refusal !== undefined) throw refusal;
   }
 
-  /** Stores events of others. `isUrgent`: somebody waits for them. Returns why some were left out. */
+  /**
+   * Stores events from other nodes. `isUrgent` means that somebody waits for them. If the log leaves out some batches,
+   * the promise resolves with the reason.
+   */
   store(batches: readonly Batch[], isUrgent = true): Promise<MeshError | undefined> {
     if (batches.length === 0) return Promise.resolve(undefined);
     return this.options.log.take(batches, isUrgent).then((refusal) => {
@@ -385,7 +411,7 @@ export class Replicator {
     });
   }
 
-  /** Resolves when it is over. With the keeper, if it was for one. */
+  /** Resolves when the wait is over. If the wait was for a keeper, the answer names that keeper. */
   wait(wait: Wait, signal?: AbortSignal): Promise<Answer> {
     const none = { isMet: false, keeper: undefined };
     if (this.#isStopped || signal?.aborted) return Promise.resolve(none);
@@ -404,7 +430,7 @@ export class Replicator {
     });
   }
 
-  /** Resolves when the event is on this disk and at so many keepers. */
+  /** Resolves when the event is on this disk and `copies` keepers have confirmed it. */
   append(
     events: Uint8Array | PackedEvents,
     copies: number,
@@ -420,13 +446,14 @@ export class Replicator {
   }
 
   /**
-   * The same without promises, because programs append hundreds of thousands of events a second. `done` gets the name of the last event.
+   * Like `append`, but with a callback instead of a promise, because programs append hundreds of thousands of events a
+   * second. `done` receives the name of the last event.
    */
   add(events: Uint8Array | PackedEvents, how: Appending, done: Appended): void {
     const { log, keeps, maxOwnBytes } = this.options;
     const hasSpace = keeps || log.bytes <= TRIMMED_SHARE * maxOwnBytes;
     const isRefused = !keeps && this.refusals.ofAll("push", this.#keepers) !== undefined;
-    // Events stay in order: what comes while others wait here waits, too.
+    // Events must stay in order, so an append also waits if earlier appends are still in `#prepare`.
     if (log.hasWritten && hasSpace && !isRefused && this.#preparing === 0) return void this.#store(events, how, done);
     this.#preparing++;
     this.#prepare(how.timeoutMs)
@@ -443,24 +470,25 @@ export class Replicator {
   async #prepare(timeoutMs: number): Promise<void> {
     const { log, keeps } = this.options;
     if (!log.hasWritten) {
-      this.#remembering ??= this.#remember();
-      await this.#remembering;
+      this.#resuming ??= this.#resumeNumbering();
+      await this.#resuming;
     }
     if (keeps) return;
     const refusal = this.refusals.ofAll("push", this.#keepers);
-    // The next event asks again.
-    if (refusal !== undefined) this.#remembering = undefined;
+    // If this node has not written yet, the next append asks a keeper again and learns whether it still refuses.
+    if (refusal !== undefined) this.#resuming = undefined;
     if (refusal !== undefined) throw refusal;
     await this.#makeSpace(timeoutMs);
   }
 
   #store(events: Uint8Array | PackedEvents, { copies, timeoutMs, hooks }: Appending, done: Appended): void {
     const { log, clock } = this.options;
-    // Most events. Every further object for each would show.
+    // Fast path: most events come this way, and each further allocation per event would be measurable.
     if (copies === 0 && hooks === undefined) return void log.add(events, false, done);
-    // The keepers are asked together with the event, which goes out before it has a name.
+    // The wait begins before the write, so that the request to confirm travels together with the event. The event is
+    // sent to the keepers before the log reports its name.
     const group =
-      copies === 0 ? undefined : this.#copies.of(copies, timeoutMs, clock.nowMs(), (begun) => this.#await(begun));
+      copies === 0 ? undefined : this.#copies.of(copies, timeoutMs, clock.nowMs(), (begun) => this.#awaitCopies(begun));
     log.add(events, hooks?.staysUntilStored === true, (error, incarnation, n) => {
       if (error === undefined) hooks?.onStored?.({ incarnation, n });
       if (group === undefined) return done(error, incarnation, n);
@@ -468,8 +496,9 @@ export class Replicator {
       if (error !== undefined) done(error, incarnation, n);
       else {
         const name = { incarnation, n };
-        const end = (isMet: boolean) => done(isMet ? undefined : this.#withoutCopies(name, copies), incarnation, n);
-        named(group, name, n - countIn(events) + 1, end);
+        const end = (isMet: boolean) =>
+          done(isMet ? undefined : this.#missingCopiesError(name, copies), incarnation, n);
+        addStored(group, name, n - countIn(events) + 1, end);
       }
       if (group.unnamed > 0) return;
       if (group.names === undefined) this.#giveUp(group.wait);
@@ -477,8 +506,8 @@ export class Replicator {
     });
   }
 
-  #await(group: CopyGroup): void {
-    void this.wait(group.wait).then(({ isMet }) => end(group, isMet));
+  #awaitCopies(group: CopyGroup): void {
+    void this.wait(group.wait).then(({ isMet }) => endWait(group, isMet));
   }
 
   #giveUp(wait: Wait): void {
@@ -491,7 +520,7 @@ export class Replicator {
     this.handle({ kind: "changed" });
   }
 
-  #withoutCopies(name: EventName, copies: number): MeshError {
+  #missingCopiesError(name: EventName, copies: number): MeshError {
     const refusal = this.refusals.ofAll("push", this.#keepers);
     if (refusal !== undefined) {
       const why = `${refusal.detail}; event ${name.n} of ${this.options.name} stays on this disk, and arrives if that changes`;
@@ -501,22 +530,25 @@ export class Replicator {
     return new MeshError("MESH_E_TIMEOUT", why);
   }
 
-  /** A node that has lost its disk, such as a container without a volume, goes on after its last event that a keeper has. */
-  async #remember(): Promise<void> {
+  /**
+   * Makes the log continue after the last event of this node that a keeper has. A node needs this when it has lost its
+   * disk, as a container without a volume does.
+   */
+  async #resumeNumbering(): Promise<void> {
     const { log, clock, mayFindKeepers } = this.options;
-    const untilMs = clock.nowMs() + REMEMBER_MS;
+    const untilMs = clock.nowMs() + RESUME_WAIT_MS;
     const not = new Set<string>();
     const isOver = () => clock.nowMs() >= untilMs || log.hasWritten;
     let cancel = () => {};
     const end = new Promise<undefined>((resolve) => {
-      cancel = clock.after(REMEMBER_MS, () => resolve(undefined));
+      cancel = clock.after(RESUME_WAIT_MS, () => resolve(undefined));
     });
     while (!isOver() && (mayFindKeepers() || this.#keepers.some(({ id }) => !not.has(id)))) {
       const { keeper } = await this.wait({ kind: "keeper", having: new Position(), not, untilMs });
       if (keeper === undefined) break;
       not.add(keeper);
-      // Without an answer, another one may have it.
-      const kept = await Promise.race([this.#ownAt(keeper), end]);
+      // If this keeper does not answer, another keeper may have the events.
+      const kept = await Promise.race([this.#queryOwnEvents(keeper), end]);
       if (kept === undefined) continue;
       log.goOnAfter(kept);
       break;
@@ -524,18 +556,18 @@ export class Replicator {
     cancel();
   }
 
-  /** What a keeper has of this node. Undefined without an answer. */
-  async #ownAt(keeper: string): Promise<Position | undefined> {
+  /** Asks a keeper which events of this node it has. Returns undefined if the keeper does not answer or refuses. */
+  async #queryOwnEvents(keeper: string): Promise<Position | undefined> {
     const { topic, network } = this.options;
     const body = encodeTopicGive({ topic, starts: encodePosition(new Position()) });
     let channel: Channel | undefined;
     try {
       channel = await network.open(keeper, TOPIC_OPERATIONS.give, body);
       const { seen } = await readHas(channel, new Incarnations());
-      this.refusals.note("push", keeper);
+      this.refusals.record("push", keeper);
       return seen;
     } catch (error) {
-      this.refusals.note("push", keeper, error);
+      this.refusals.record("push", keeper, error);
       return undefined;
     } finally {
       channel?.destroy();
@@ -548,7 +580,7 @@ export class Replicator {
     ).length;
   }
 
-  /** Throws MESH_E_TOPIC_FULL if no keeper takes the events. */
+  /** Throws MESH_E_TOPIC_FULL if the log stays too large because no keeper takes its events. */
   async #makeSpace(timeoutMs: number): Promise<void> {
     const { log, name, maxOwnBytes, lastSeen, clock } = this.options;
     if (log.bytes <= TRIMMED_SHARE * maxOwnBytes) return;
@@ -567,12 +599,15 @@ export class Replicator {
       await log.trim(TRIMMED_SHARE * maxOwnBytes, held);
       if (log.bytes > FULL_SHARE * maxOwnBytes) await log.trim(FULL_SHARE * maxOwnBytes, seen);
     } catch {
-      // The next event tries again.
+      // A later append tries the trim again.
     }
     this.handle({ kind: "trimmed", isEnough: log.bytes <= FULL_SHARE * maxOwnBytes });
   }
 
-  /** The disk has lost events. Other keepers have them, or their writers, who think that this one does. */
+  /**
+   * Handles events that this disk has lost. Other keepers may have them, and so may their writers. The writers believe
+   * that this keeper still has the events, so it sends them its digest.
+   */
   lost(events: Position): void {
     const { topic, log, keeps, network, writerAt } = this.options;
     this.handle({ kind: "lost" });
@@ -580,14 +615,16 @@ export class Replicator {
     const body = encodeTopicCompare({ topic, digest: digestOf(log.seen) });
     for (const writer of events.writers) {
       const id = writerAt(writer);
-      // Earlier versions refuse the question. They give the events again after their next one.
+      // A writer of an earlier version refuses this request. It pushes the lost events again after its next event.
       if (id !== undefined) network.request(id, TOPIC_OPERATIONS.compare, body).catch(() => {});
     }
   }
 
   /**
-   * Asks all keepers how the starts in a reader's position relate to others of this writer. Without an answer, the reader would get events twice. So a keeper
-   * that cannot be reached is asked again, until the mesh holds it for dead, and so are those that this node does not know yet.
+   * Asks all keepers how the incarnations in a reader's position relate to the other incarnations of this writer.
+   * Without an answer, the reader would get duplicated events. So an unreachable keeper is asked again until the mesh
+   * declares it dead, and the method also waits for keepers that this node does not know yet. It gives up after
+   * `CLARIFY_MS`.
    */
   async clarify(position: Position, writer: string, signal: AbortSignal): Promise<void> {
     if (this.options.omit === "clarify-incarnations") return;
@@ -602,7 +639,7 @@ export class Replicator {
         for (const { incarnation } of known.endsOf(writer))
           position.incarnations.adopt(known.incarnations, writer, incarnation);
       } catch (error) {
-        if (SILENCE.includes((error as MeshError).code)) return;
+        if (NO_ANSWER_CODES.includes((error as MeshError).code)) return;
       }
       answered.add(id);
     };
@@ -615,7 +652,10 @@ export class Replicator {
     }
   }
 
-  /** Passes on what others lack, but no longer than this. Resolves with whether a keeper has everything. */
+  /**
+   * Pushes the events that keepers lack, and waits at most `timeoutMs`. Resolves with whether some keeper has
+   * everything that this node offers.
+   */
   async close(timeoutMs: number): Promise<boolean> {
     this.handle({ kind: "closing" });
     const { isMet } = await this.wait({ kind: "handed-over", untilMs: this.options.clock.nowMs() + timeoutMs });
@@ -631,11 +671,11 @@ export class Replicator {
   }
 }
 
-/** An unreachable node is no member any more after this time. */
+/** After this time, an unreachable node is no longer a member of the mesh. */
 const CLARIFY_MS = 20_000;
 const CLARIFY_AGAIN_MS = 500;
-/** Codes of a node that did not answer. */
-const SILENCE: readonly (string | undefined)[] = [
+/** These error codes mean that a node did not answer. */
+const NO_ANSWER_CODES: readonly (string | undefined)[] = [
   "MESH_E_UNREACHABLE",
   "MESH_E_TIMEOUT",
   "MESH_E_PEER_LOST",
@@ -644,13 +684,16 @@ const SILENCE: readonly (string | undefined)[] = [
 
 type Open = (operation: string, body: Uint8Array) => Promise<Channel>;
 
-/** Names as many starts as a request can carry. The keeper answers with all that it knows. */
+/**
+ * Encodes a position with up to `NAMED_INCARNATIONS` incarnations of each branch. If that is too large for a request,
+ * only the last few incarnations are listed. The keeper answers with all the incarnations that it knows.
+ */
 function encodeForRequest(position: Position): Uint8Array {
   const bytes = encodePosition(position, NAMED_INCARNATIONS);
   return bytes.length <= MAX_REQUEST_BYTES ? bytes : encodePosition(position);
 }
 
-/** Equal for logs that have seen the same events. */
+/** Two logs have the same digest if they have seen the same events. */
 export function digestOf(position: Position): Buffer {
   return createHash("sha256").update(encodePosition(position, 1)).digest().subarray(0, 16);
 }

@@ -17,7 +17,10 @@ function has(writers: Readonly<Record<string, number>>) {
   return { seen, held: seen };
 }
 
-/** A node with these events. Returns a function that hands over what happens, and returns the decisions in short. */
+/**
+ * Creates a core whose log has these events. `happens` passes an event to the core, and returns its decisions as short
+ * strings.
+ */
 function coreWith(writers: Readonly<Record<string, number>>, keeps = false) {
   const { held } = has(writers);
   const log = { seen: held, held, heldOf: (writer: string) => held.onlyWriter(writer) };
@@ -39,7 +42,7 @@ function coreWith(writers: Readonly<Record<string, number>>, keeps = false) {
 test("a keeper that has lost its disk gets everything again as soon as it starts", () => {
   const { happens } = coreWith({ [SELF]: 3 });
   expect(happens({ kind: "keepers", keepers: [OFFICE] })).toEqual(["push office"]);
-  happens({ kind: "said", keeper: "office", lane: "push", has: has({ [SELF]: 3 }) });
+  happens({ kind: "reported", keeper: "office", lane: "push", has: has({ [SELF]: 3 }) });
   expect(happens({ kind: "ended", keeper: "office", lane: "push" })).toEqual([]);
   expect(happens({ kind: "tick" }, 3_600_000)).toEqual([]);
   expect(happens({ kind: "keepers", keepers: [{ ...OFFICE, boot: "2" }] })).toEqual(["push office"]);
@@ -69,12 +72,12 @@ test("a node that closes waits for keepers that are there, and for no others", (
 test("a node deletes events only after a keeper has said, when asked for that, that it has them", () => {
   const { happens } = coreWith({ [SELF]: 3 });
   happens({ kind: "keepers", keepers: [OFFICE] });
-  happens({ kind: "said", keeper: "office", lane: "push", has: has({ [SELF]: 3 }) });
+  happens({ kind: "reported", keeper: "office", lane: "push", has: has({ [SELF]: 3 }) });
   expect(happens({ kind: "full" })).toEqual(["query office"]);
-  expect(happens({ kind: "said", keeper: "office", lane: "query", has: has({ [SELF]: 3 }) })).toEqual(["trim"]);
+  expect(happens({ kind: "reported", keeper: "office", lane: "query", has: has({ [SELF]: 3 }) })).toEqual(["trim"]);
 });
 
-test("keepers compare themselves after a change, and fetch what they lack", () => {
+test("keepers compare themselves after a change, and pull what they lack", () => {
   const { happens } = coreWith({ bb: 1 }, true);
   expect(happens({ kind: "keepers", keepers: [OFFICE] })).toEqual(["pull office"]);
   expect(happens({ kind: "ended", keeper: "office", lane: "pull" })).toEqual([]);

@@ -1,8 +1,9 @@
 /**
- * What a node does for one topic: whom it asks, what it gives, fetches and deletes, and whose wait is over. Events and the time go in, decisions come out.
- * Nodes and the simulator run the same code.
+ * Decides what a node does for one topic: which keepers it queries, what it pushes, pulls and deletes, and which waits
+ * are over. Events and the time go in, and decisions come out. Real nodes and the simulator run the same code.
  *
- * Writers, readers and keepers follow the same rules. They differ in what they offer to keepers, and in what they want from them:
+ * Writers, readers and keepers follow the same rules. They differ in what they offer to keepers, and in what they want
+ * from keepers:
  *
  * | the node | offers | wants |
  * |---|---|---|
@@ -10,21 +11,29 @@
  * | keeps the topic | what it wrote | everything |
  * | closes, or has stopped keeping the topic | everything | nothing |
  *
- * Suppose a keeper loses its disk. It starts again, so its boot nonce is another one, and nobody knows any more what it has (1). Each writer opens a lane to
- * it, hears that it has nothing, and gives what it still has itself (2). It also compares itself with the other keepers, and fetches the rest (3).
+ * Suppose a keeper loses its disk. It restarts with a new boot nonce, so the other nodes forget what it had
+ * (invariant 1). Each writer opens a push lane to the keeper, learns that the keeper has nothing, and pushes the events
+ * that are still on the writer's disk (2). The keeper also compares its log with those of the other keepers, and pulls
+ * the rest (3).
  *
- * Invariants. They hold after each event:
+ * These invariants hold after each event. Their names are the entries of `INVARIANTS` in invariants.ts.
  *
- * 1. **Words, not memory.** What a keeper has is known only from its own answers, since it appeared and since its last failure.
- * 2. **Debts have a date.** If a keeper may lack something that is on this disk and on offer, a lane to it is open or has a time.
- * 3. **So have differences.** The same holds if a keeper may have something that this one lacks.
- * 4. **Gone is gone.** Nobody is owed what was deleted here, and no reader waits for it.
- * 5. **Failures stay where they are.** One delays only its own lane, and only until that keeper appears again.
- * 6. **Ask, then delete.** A node deletes its events only after a keeper has said, when asked for that, that it has them. Events that every keeper has
- *    deleted because of its own limits go last.
- * 7. **What is certain is answered at once,** also a no. Nobody waits for a keeper that is not there.
- * 8. **While somebody waits,** each keeper was asked after the last event that it was sent.
- * 9. **Without a change, no lane opens.**
+ * 1. `trust-only-answers`: This node knows what a keeper has only from that keeper's own answers. It forgets the
+ *    answers when the keeper leaves or restarts, and when a lane to the keeper ends with an error.
+ * 2. `retry-after-failure`: If a keeper may lack an event that this node has on its disk and offers, a lane to that
+ *    keeper is open or scheduled.
+ * 3. `pull-after-failure`: If this node is a keeper and another keeper may have an event that this node lacks, a pull
+ *    lane to that keeper is open or scheduled.
+ * 4. `remember-deleted`: This node does not try to push events that it has deleted, and no reader waits for them.
+ * 5. `isolate-failures`: A failure delays only the lane that failed. The delay ends early if that lane's keeper
+ *    restarts or appears again.
+ * 6. `ask-before-deleting`: A node deletes its events only after it has queried a keeper for that purpose, and the
+ *    keeper has confirmed them. Events that the keeper has already deleted because of its own limits go last.
+ * 7. `answer-at-once`: A wait ends as soon as its result is certain, even if the result is a failure. A wait for a
+ *    handover or for space fails at once if there is no keeper.
+ * 8. `ask-while-awaited`: While a program waits, each keeper has been asked to confirm the last event that was sent to
+ *    it.
+ * 9. `rest-without-change`: No lane opens unless something has changed.
  */
 
 import type { EventName, Position } from "@meshwork/log";
@@ -33,54 +42,65 @@ import type { Invariant } from "./invariants.js";
 
 export interface Keeper {
   readonly id: string;
-  /** Another one after each start. Undefined in linked meshes, whose directory this node does not have. */
+  /**
+   * The boot nonce changes when the keeper restarts. It is undefined for a keeper in a linked mesh, because this node
+   * does not have that mesh's directory.
+   */
   readonly boot?: string | undefined;
-  /** For messages to people. */
+  /** The name that messages to people show. */
   readonly name?: string | undefined;
 }
 
 export interface KeeperHas {
-  /** What it has or had. It takes none of these again. */
+  /** The events that the keeper has or once had. It does not store any of them again. */
   readonly seen: Position;
-  /** What is on its disk now. */
+  /** The events that are on the keeper's disk now. */
   readonly held: Position;
 }
 
-/** A conversation with a keeper. `query`: what does it have? `push`: sends what it lacks. `pull`: compares, and gets what this node lacks. */
+/**
+ * A lane is one conversation with a keeper. A `query` lane asks what the keeper has. A `push` lane sends the events
+ * that the keeper lacks. A `pull` lane compares the two logs and receives the events that this node lacks.
+ */
 export type LaneKind = "query" | "push" | "pull";
 const LANES = ["query", "push", "pull"] as const;
 
-/** Events that were written together, up to `n`. */
+/** A range of events that were written together, numbered from `first` to `n`. */
 export interface EventNames extends EventName {
   readonly first: number;
 }
 
-export type Wait = { readonly untilMs: number } /** `of`: undefined until the events have their names. */ & (
+/**
+ * Something that a program waits for, until `untilMs` at the latest. A `copies` wait lasts until `count` keepers have
+ * the events; its `of` returns undefined until the events have their names.
+ */
+export type Wait = { readonly untilMs: number } & (
   | { readonly kind: "copies"; readonly count: number; readonly of: () => EventNames | undefined }
-  /** For a keeper that has everything that this node offers. */
+  /** Waits for a keeper that has everything that this node offers. */
   | { readonly kind: "handed-over" }
-  /** For a keeper with these events, to read from it. `not`: those that have failed. */
+  /** Waits for a keeper to read from, which must have the events in `having`. `not` lists keepers that have failed. */
   | { readonly kind: "keeper"; readonly having: Position; readonly not: ReadonlySet<string> }
-  /** For what all keepers had when the wait began. */
+  /** Waits until this node has pulled everything that the keepers had when the wait began. */
   | { readonly kind: "everything" }
-  /** For space in the log. */
+  /** Waits for space in the log. */
   | { readonly kind: "space" }
 );
 
 export type CoreEvent =
-  /** All that there are, without this node. */
+  /** Lists all current keepers, except this node. */
   | { readonly kind: "keepers"; readonly keepers: readonly Keeper[] }
   /** The log has new events. */
   | { readonly kind: "changed" }
   /** The log has lost events. */
   | { readonly kind: "lost" }
-  /** Another keeper tells that it has something else. */
-  | { readonly kind: "differs"; readonly keeper: string }
-  | { readonly kind: "said"; readonly keeper: string; readonly lane: LaneKind; readonly has: KeeperHas }
+  /** A keeper has sent a digest that differs from the digest of this node's log. */
+  | { readonly kind: "digest-mismatch"; readonly keeper: string }
+  /** A keeper has reported which events it has. */
+  | { readonly kind: "reported"; readonly keeper: string; readonly lane: LaneKind; readonly has: KeeperHas }
   | { readonly kind: "sent"; readonly keeper: string }
   | { readonly kind: "ended"; readonly keeper: string; readonly lane: LaneKind; readonly error?: string | undefined }
   | { readonly kind: "wait"; readonly wait: Wait }
-  /** The event of a wait for copies has its name. */
+  /** The events of a `copies` wait have been written, so their names are known. */
   | { readonly kind: "named"; readonly wait: Wait }
   | { readonly kind: "gave-up"; readonly wait: Wait }
   /** The log needs space. */
@@ -92,26 +112,26 @@ export type CoreEvent =
 export interface OpenLane {
   readonly kind: LaneKind;
   readonly keeper: string;
-  /** With it, the node also gives what others wrote. */
+  /** The events that the keeper has seen. If this is set, the node also pushes events that other nodes wrote. */
   readonly has: Position | undefined;
-  /** The keeper has told that they differ, so there is nothing to compare. */
-  readonly isTold: boolean;
-  /** It has left out events that it was given. */
+  /** The keeper has already sent a digest that differs, so a pull skips the comparison. */
+  readonly isMismatchKnown: boolean;
+  /** The keeper left out events that the previous push sent to it. */
   readonly wasRefused: boolean;
 }
 
 export type Decision =
   | OpenLane
   | { readonly kind: "cancel"; readonly keeper: string; readonly lane: LaneKind }
-  /** On the open lane `push`: what does it have by now? */
+  /** Asks the keeper, on the open push lane, to confirm what it has by now. */
   | { readonly kind: "ask"; readonly keeper: string }
   | { readonly kind: "trim"; readonly kept: KeeperHas }
-  /** For keepers in the linked mesh. */
+  /** Searches the linked mesh for keepers. */
   | { readonly kind: "search" }
-  /** `keeper`: the one for which it waited, if it waited for one. */
+  /** Ends a wait. `keeper` is the keeper that satisfied the wait, if the wait was for a keeper. */
   | { readonly kind: "answer"; readonly wait: Wait; readonly isMet: boolean; readonly keeper: string | undefined };
 
-/** What the core reads of the log. It changes nothing there. */
+/** The part of the log that the core reads. The core never changes the log. */
 export interface LogView {
   readonly seen: Position;
   readonly held: Position;
@@ -123,20 +143,20 @@ export interface TopicCoreOptions {
   readonly self: string;
   readonly log: LogView;
   readonly keeps: boolean;
-  /** The keepers are in a linked mesh, and have to be searched. */
+  /** The keepers are in a linked mesh, so this node has to search for them. */
   readonly isRemote: boolean;
-  /** From 0 to 1. */
+  /** Returns a random number from 0 to 1. */
   readonly random: () => number;
-  /** For the simulator: an invariant that does not hold. */
+  /** The simulator sets this to switch off one invariant. */
   readonly omit?: Invariant | undefined;
 }
 
 interface Lane {
   isOpen: boolean;
-  /** Counts all lanes that this core has opened. */
+  /** The core numbers all lanes in the order in which it opens them. */
   number: number;
   failures: number;
-  /** It does not open earlier. */
+  /** The lane does not open before this time. */
   notBeforeMs: number;
   lastError: string | undefined;
 }
@@ -144,19 +164,22 @@ interface Lane {
 /** What this node knows of one keeper. */
 interface View {
   readonly keeper: Keeper;
-  /** In its own words. Undefined: unknown. */
+  /** What the keeper has, according to its own answers. Undefined if that is unknown. */
   has: KeeperHas | undefined;
-  /** Its last words, for people. After a failure, they may no longer be true. */
-  told: Position | undefined;
-  /** Whether `has` speaks of all writers. Otherwise only of this node. */
+  /** What the keeper last reported as seen. This is kept for status reports, and may be outdated after a failure. */
+  lastReported: Position | undefined;
+  /** Whether `has` covers all writers. If false, `has` covers only this node's events. */
   knowsAll: boolean;
-  /** Whether the open lane `push` also brings what others wrote. */
+  /** Whether the open push lane also sends events that other nodes wrote. */
   pushesAll: boolean;
-  /** Both had the same, or are about to, and nothing has changed since. */
-  isEven: boolean;
-  /** It has told that they differ. If each answered by comparing, two keepers that never become equal would not come to rest. */
-  isTold: boolean;
-  /** After the last event that it was sent. */
+  /** This node has pulled from the keeper or is pulling now, and nothing has changed since that pull began. */
+  isInSync: boolean;
+  /**
+   * The keeper has sent a digest that differs, so the next pull skips the comparison. If each keeper answered a
+   * comparison with another comparison, two keepers whose logs never become equal would compare for ever.
+   */
+  isMismatchKnown: boolean;
+  /** Whether the keeper has been asked to confirm since the last event was sent to it. */
   isAsked: boolean;
   askedAtMs: number;
   queriedAtMs: number;
@@ -166,7 +189,7 @@ interface View {
 /** What `mesh topics NAME` shows of a keeper. */
 export interface KeeperState {
   readonly keeper: string;
-  /** Events on offer that it has not confirmed. Undefined if it has not answered yet. */
+  /** How many of the offered events the keeper has not confirmed. Undefined if the keeper has not answered yet. */
   readonly lacks: number | undefined;
   readonly error: string | undefined;
   /** When the failed lane opens again. */
@@ -176,27 +199,33 @@ export interface KeeperState {
 const NEVER = Number.POSITIVE_INFINITY;
 const FIRST_PAUSE_MS = 500;
 const MAX_PAUSE_MS = 30_000;
-/** Keepers compare what they have so long after a change. */
+/** The delay between a change and the next comparison with other keepers. */
 const COMPARE_MS = 10_000;
-/** A keeper confirms so often, also if nobody waits for it. */
+/** While no program waits, a push lane asks the keeper to confirm new events at most this often. */
 const ASK_MS = 10_000;
-/** How often a full log looks for keepers that have more by now: while a program waits for space, and otherwise. */
+/**
+ * If a trim frees too little space, the node queries the keepers again, because they may have more events by then. It
+ * does so after `SPACE_MS` while a program waits for space, and otherwise no sooner than after `NO_SPACE_MS`.
+ */
 const SPACE_MS = 1_000;
 const NO_SPACE_MS = 5_000;
 const SEARCH_MS = 1_000;
-/** While a linked mesh gets events, its keepers are searched again so often. */
+/** While events are written for a linked mesh, the node searches for that mesh's keepers again at this interval. */
 const SEARCH_AGAIN_MS = 60_000;
 
 export class TopicCore {
   readonly #options: TopicCoreOptions;
   readonly #views = new Map<string, View>();
   readonly #waits = new Set<Wait>();
-  /** For each wait for everything: the keepers that have not answered on a lane with a higher number. */
-  readonly #unasked = new Map<Wait, { readonly above: number; readonly keepers: Set<string> }>();
-  #lanes = 0;
-  /** Since when the log needs space. */
+  /**
+   * For each `everything` wait, the keepers from which this node still has to pull. Only a lane with a number higher
+   * than `above` counts, because it opened after the wait began.
+   */
+  readonly #pendingPulls = new Map<Wait, { readonly above: number; readonly keepers: Set<string> }>();
+  #lanesOpened = 0;
+  /** The time from which the log needs space. `NEVER` if it needs none. */
   #fullAtMs = NEVER;
-  /** Until then, only a program that waits for space makes the node look for it. */
+  /** Until this time, the node tries to free space only if a program waits for space. */
   #noSpaceUntilMs = 0;
   #isClosing = false;
   #searchAtMs = NEVER;
@@ -210,10 +239,10 @@ export class TopicCore {
     if (options.isRemote) this.#searchAtMs = 0;
   }
 
-  /** `nextAtMs`: when to call again with a `tick`, if nothing happens before. */
+  /** The caller must send a `tick` at the returned `nextAtMs`, unless another event comes first. */
   handle(event: CoreEvent, nowMs: number): { readonly decisions: readonly Decision[]; readonly nextAtMs: number } {
     this.#nextAtMs = NEVER;
-    this.#note(event, nowMs);
+    this.#record(event, nowMs);
     for (const view of this.#views.values()) this.#decide(view, nowMs);
     for (const wait of this.#waits)
       if (mayEnd(event, wait) || nowMs >= wait.untilMs) this.#answer(wait, nowMs);
@@ -224,7 +253,7 @@ export class TopicCore {
     return { decisions, nextAtMs: this.#nextAtMs };
   }
 
-  /** Whether a program waits for a keeper. Events then travel at once. */
+  /** Whether a program waits for a keeper. If so, events are sent without delay. */
   get isAwaited(): boolean {
     return this.#waits.size > 0;
   }
@@ -234,20 +263,20 @@ export class TopicCore {
       const failed = LANES.map((kind) => view.lanes[kind]).filter(({ failures }) => failures > 0);
       return {
         keeper: view.keeper.id,
-        lacks: view.told?.countLacking(this.#offered),
+        lacks: view.lastReported?.countLacking(this.#offered),
         error: failed.find(({ lastError }) => lastError !== undefined)?.lastError,
         nextAtMs: failed.length === 0 ? undefined : Math.min(...failed.map(({ notBeforeMs }) => notBeforeMs)),
       };
     });
   }
 
-  /** What this keeper has said last. */
+  /** Returns the events that the keeper last reported as seen. */
   toldBy(keeper: string): Position | undefined {
-    return this.#views.get(keeper)?.told;
+    return this.#views.get(keeper)?.lastReported;
   }
 
-  #note(event: CoreEvent, nowMs: number): void {
-    if ("keeper" in event) this.#noteOf(event, nowMs);
+  #record(event: CoreEvent, nowMs: number): void {
+    if ("keeper" in event) this.#recordForKeeper(event, nowMs);
     else if (event.kind === "keepers") this.#replace(event.keepers, nowMs);
     else if (event.kind === "changed") this.#changed(nowMs);
     else if (event.kind === "lost") for (const view of this.#views.values()) compareAt(view, nowMs);
@@ -261,25 +290,26 @@ export class TopicCore {
 
   #changed(nowMs: number): void {
     for (const view of this.#views.values()) compareAt(view, nowMs + COMPARE_MS);
-    // Others may keep the topic there by now.
+    // Other nodes of the linked mesh may keep the topic by now.
     if (this.#options.isRemote) this.#searchAtMs = Math.min(this.#searchAtMs, this.#searchedAtMs + SEARCH_AGAIN_MS);
   }
 
-  /** What concerns one keeper. It may be gone by now. */
-  #noteOf(event: Extract<CoreEvent, { readonly keeper: string }>, nowMs: number): void {
+  /** Records an event that concerns one keeper. The event is ignored if that keeper is gone. */
+  #recordForKeeper(event: Extract<CoreEvent, { readonly keeper: string }>, nowMs: number): void {
     const view = this.#views.get(event.keeper);
     if (view === undefined) return;
-    if (event.kind === "differs") this.#differs(view, nowMs);
-    else if (event.kind === "said") this.#said(view, event.lane, event.has);
+    if (event.kind === "digest-mismatch") this.#digestMismatch(view, nowMs);
+    else if (event.kind === "reported") this.#reported(view, event.lane, event.has);
     else if (event.kind === "sent") view.isAsked = false;
     else this.#ended(view, event.lane, event.error, nowMs);
   }
 
-  #differs(view: View, nowMs: number): void {
-    view.isTold = true;
+  #digestMismatch(view: View, nowMs: number): void {
+    view.isMismatchKnown = true;
     compareAt(view, nowMs);
     if (this.#options.keeps) return;
-    // It has lost events of this node. An open lane is already behind them.
+    // A keeper sends its digest to a writer only when it has lost events of that writer. An open push lane is already
+    // past those events, so the push has to begin again.
     if (view.lanes.push.isOpen) this.#decisions.push({ kind: "cancel", keeper: view.keeper.id, lane: "push" });
     view.lanes.push.isOpen = false;
     Object.assign(view, { has: undefined, knowsAll: false });
@@ -300,10 +330,11 @@ export class TopicCore {
     if (keepers.length > 0) this.#searches = 0;
   }
 
-  /** Another process has another disk, perhaps. */
+  /** Forgets what a restarted keeper had, because its new process may have a different disk. */
   #restarted(known: View, keeper: Keeper, nowMs: number): void {
     const view = newView(keeper, nowMs);
-    // Streams to the process before end by themselves. An open one may already be with the new process, whose first answer came before this news.
+    // Open lanes stay open. Streams to the old process end by themselves, and a lane may already be connected to the
+    // new process, whose first answer can arrive before the news of the restart.
     for (const lane of LANES) view.lanes[lane].isOpen = known.lanes[lane].isOpen;
     view.isAsked = false;
     if (this.#omits("trust-only-answers")) Object.assign(view, { has: known.has, knowsAll: known.knowsAll });
@@ -314,16 +345,16 @@ export class TopicCore {
     this.#waits.add(wait);
     if (wait.kind === "space") this.#fullAtMs = Math.min(this.#fullAtMs, nowMs);
     if (wait.kind !== "everything") return;
-    this.#unasked.set(wait, { above: this.#lanes, keepers: new Set(this.#views.keys()) });
+    this.#pendingPulls.set(wait, { above: this.#lanesOpened, keepers: new Set(this.#views.keys()) });
     for (const view of this.#views.values()) {
-      view.isEven = false;
+      view.isInSync = false;
       view.lanes.pull.notBeforeMs = nowMs;
     }
   }
 
   #end(wait: Wait): void {
     this.#waits.delete(wait);
-    this.#unasked.delete(wait);
+    this.#pendingPulls.delete(wait);
   }
 
   #full(nowMs: number): void {
@@ -335,21 +366,21 @@ export class TopicCore {
 
   #trimmed(isEnough: boolean, nowMs: number): void {
     const isAwaited = [...this.#waits].some(({ kind }) => kind === "space");
-    // Keepers may have more soon.
+    // The keepers may soon have more events, and then this node can delete more.
     this.#fullAtMs = isAwaited && !isEnough ? nowMs + SPACE_MS : NEVER;
     this.#noSpaceUntilMs = isEnough ? nowMs : nowMs + NO_SPACE_MS;
   }
 
-  #said(view: View, lane: LaneKind, has: KeeperHas): void {
+  #reported(view: View, lane: LaneKind, has: KeeperHas): void {
     const { self } = this.#options;
     const known = view.has;
-    // On the lane `push`, it speaks of this node's events only.
-    const isPart = lane === "push" && known !== undefined;
-    view.has = isPart ? withOwn(known, self, has) : has;
-    view.told = view.has.seen;
+    // On a push lane, the keeper reports only this node's events.
+    const isPartial = lane === "push" && known !== undefined;
+    view.has = isPartial ? withWriterReplaced(known, self, has) : has;
+    view.lastReported = view.has.seen;
     view.knowsAll ||= lane !== "push";
-    if (view.lanes.push.failures > 0 && !this.#owes(view)) view.lanes.push.failures = 0;
-    // It was asked after the log had become full.
+    if (view.lanes.push.failures > 0 && !this.#mayLackEvents(view)) view.lanes.push.failures = 0;
+    // The answer permits a trim only if the query was sent after the log had become full.
     if (lane === "query" && this.#fullAtMs <= view.queriedAtMs) this.#trim(view, has);
   }
 
@@ -361,16 +392,18 @@ export class TopicCore {
   #ended(view: View, kind: LaneKind, error: string | undefined, nowMs: number): void {
     const lane = view.lanes[kind];
     lane.isOpen = false;
-    // Its last answers told only what it has of this node.
+    // The keeper's last answers covered only this node's events, so what it has of other writers is unknown again.
     if (kind === "push" && view.pushesAll) view.knowsAll = false;
-    // A keeper leaves out what it does not accept. To give it again at once would not help.
-    const hasFailed = error !== undefined || (kind === "push" && this.#owes(view));
+    // A keeper leaves out events that it does not accept. Pushing them again at once would not help, so such a push
+    // counts as failed.
+    const hasFailed = error !== undefined || (kind === "push" && this.#mayLackEvents(view));
     if (!hasFailed) {
       lane.failures = 0;
       lane.lastError = undefined;
       if (kind !== "pull") return;
       if (this.#omits("rest-without-change")) compareAt(view, nowMs + SEARCH_MS);
-      for (const { above, keepers } of this.#unasked.values()) if (lane.number > above) keepers.delete(view.keeper.id);
+      for (const { above, keepers } of this.#pendingPulls.values())
+        if (lane.number > above) keepers.delete(view.keeper.id);
       return;
     }
     lane.failures++;
@@ -380,14 +413,14 @@ export class TopicCore {
       this.#omits("retry-after-failure") && kind === "push"
         ? NEVER
         : nowMs + pauseMs * (0.5 + this.#options.random() / 2);
-    if (kind === "pull") view.isEven = this.#omits("pull-after-failure");
+    if (kind === "pull") view.isInSync = this.#omits("pull-after-failure");
     if (error === undefined) return;
     if (kind === "query") view.queriedAtMs = Number.NEGATIVE_INFINITY;
     if (!this.#omits("trust-only-answers")) Object.assign(view, { has: undefined, knowsAll: false });
     if (this.#options.isRemote) this.#searchAtMs = Math.min(this.#searchAtMs, nowMs + SEARCH_MS);
   }
 
-  /** The one place where lanes open. */
+  /** Decides which lanes to this keeper open. No lane is opened anywhere else. */
   #decide(view: View, nowMs: number): void {
     const { lanes, keeper } = view;
     const offersAll = this.#offersAll;
@@ -397,9 +430,10 @@ export class TopicCore {
     }
     const isFull = this.#fullAtMs > view.queriedAtMs && this.#fullAtMs !== NEVER && this.#isDue(this.#fullAtMs, nowMs);
     if (isFull || (offersAll && !view.knowsAll)) this.#open(view, "query", nowMs);
-    if (!lanes.push.isOpen && (!offersAll || view.knowsAll) && this.#owes(view)) this.#open(view, "push", nowMs);
+    if (!lanes.push.isOpen && (!offersAll || view.knowsAll) && this.#mayLackEvents(view))
+      this.#open(view, "push", nowMs);
     const wantsAll = this.#options.keeps && !this.#isClosing;
-    if (wantsAll && !view.isEven) this.#open(view, "pull", nowMs);
+    if (wantsAll && !view.isInSync) this.#open(view, "pull", nowMs);
     if (!view.isAsked && lanes.push.isOpen) this.#ask(view, nowMs);
   }
 
@@ -407,17 +441,17 @@ export class TopicCore {
     const lane = view.lanes[kind];
     if (lane.isOpen || !this.#isDue(lane.notBeforeMs, nowMs)) return;
     lane.isOpen = true;
-    lane.number = ++this.#lanes;
-    const { keeper, isTold } = view;
+    lane.number = ++this.#lanesOpened;
+    const { keeper, isMismatchKnown } = view;
     if (kind === "query") view.queriedAtMs = nowMs;
-    else if (kind === "pull") Object.assign(view, { isEven: true, isTold: false });
-    // It answers first with what it has.
+    else if (kind === "pull") Object.assign(view, { isInSync: true, isMismatchKnown: false });
+    // A keeper begins each push lane by reporting what it has, so the new lane counts as asked.
     else {
       Object.assign(view, { pushesAll: this.#offersAll, isAsked: true, askedAtMs: nowMs });
     }
     const has = this.#offersAll ? view.has?.seen : undefined;
     const wasRefused = lane.failures > 0 && lane.lastError === undefined;
-    this.#decisions.push({ kind, keeper: keeper.id, has, isTold, wasRefused });
+    this.#decisions.push({ kind, keeper: keeper.id, has, isMismatchKnown, wasRefused });
   }
 
   #ask(view: View, nowMs: number): void {
@@ -428,6 +462,7 @@ export class TopicCore {
     this.#decisions.push({ kind: "ask", keeper: view.keeper.id });
   }
 
+  /** Whether `atMs` has come. If not, this schedules the next tick for `atMs` at the latest. */
   #isDue(atMs: number, nowMs: number): boolean {
     if (nowMs < atMs) this.#nextAtMs = Math.min(this.#nextAtMs, atMs);
     return nowMs >= atMs;
@@ -445,17 +480,17 @@ export class TopicCore {
     const { keeps, log, self } = this.#options;
     if (keeps && !this.#isClosing) return false;
     const hasOthers = (events: Position) => events.writerCount > (events.endsOf(self).length > 0 ? 1 : 0);
-    // Nearly all nodes that write have only their own events, and need not look further.
+    // Fast path: nearly all writers have only their own events, so `log.held` need not be computed.
     return hasOthers(log.seen) && hasOthers(log.held);
   }
 
-  /** What keepers should have. */
+  /** The events that this node offers, and that keepers should therefore have. */
   get #offered(): Position {
     const { log, self } = this.#options;
     return this.#offersAll ? log.held : log.heldOf(self);
   }
 
-  #owes({ has }: View): boolean {
+  #mayLackEvents({ has }: View): boolean {
     const offered = this.#offered;
     return offered.writerCount > 0 && !(has?.seen.contains(offered) ?? false);
   }
@@ -471,17 +506,17 @@ export class TopicCore {
     this.#decisions.push({ kind: "answer", wait, isMet: met !== undefined, keeper: met?.keeper });
   }
 
-  /** Undefined: it goes on. */
+  /** Returns undefined if the condition of the wait is not met yet. */
   #metBy(wait: Wait): { readonly keeper?: string } | undefined {
     const views = [...this.#views.values()];
     const first = (found: readonly View[]) => found[0] && { keeper: found[0].keeper.id };
     switch (wait.kind) {
       case "handed-over":
-        return first(views.filter((view) => (view.knowsAll || !this.#offersAll) && !this.#owes(view)));
+        return first(views.filter((view) => (view.knowsAll || !this.#offersAll) && !this.#mayLackEvents(view)));
       case "space":
         return this.#fullAtMs === NEVER ? {} : undefined;
       case "everything":
-        return [...this.#unasked.get(wait)!.keepers].some((id) => this.#views.has(id)) ? undefined : {};
+        return [...this.#pendingPulls.get(wait)!.keepers].some((id) => this.#views.has(id)) ? undefined : {};
       case "copies": {
         const of = wait.of();
         if (of === undefined) return undefined;
@@ -507,14 +542,17 @@ export class TopicCore {
   }
 }
 
-/** What a keeper had, but of one writer what it says now. */
-function withOwn(known: KeeperHas, writer: string, has: KeeperHas): KeeperHas {
+/** Returns `known`, with the events of one writer replaced by what the keeper now reports in `has`. */
+function withWriterReplaced(known: KeeperHas, writer: string, has: KeeperHas): KeeperHas {
   const seen = known.seen.withWriter(writer, has.seen);
   const hasDeleted = known.held !== known.seen || has.held !== has.seen;
   return { seen, held: hasDeleted ? known.held.withWriter(writer, has.held) : seen };
 }
 
-/** With many waits, a look at each of them after each event would take most of a writer's time. */
+/**
+ * Whether the event can end the wait. With many waits, checking every wait after every event would take most of a
+ * writer's time.
+ */
 function mayEnd(event: CoreEvent, wait: Wait): boolean {
   if (event.kind === "wait" || event.kind === "named") return event.wait === wait;
   return event.kind !== "sent" && event.kind !== "changed";
@@ -525,11 +563,11 @@ function newView(keeper: Keeper, nowMs: number): View {
   return {
     keeper,
     has: undefined,
-    told: undefined,
+    lastReported: undefined,
     knowsAll: false,
     pushesAll: false,
-    isEven: false,
-    isTold: false,
+    isInSync: false,
+    isMismatchKnown: false,
     isAsked: true,
     askedAtMs: nowMs,
     queriedAtMs: Number.NEGATIVE_INFINITY,
@@ -537,10 +575,13 @@ function newView(keeper: Keeper, nowMs: number): View {
   };
 }
 
-/** They compare what they have at this time, or earlier if that was planned. After a failure, the lane keeps its pause. */
+/**
+ * Schedules a comparison with the keeper for `atMs`, unless an earlier one is already scheduled. A pull lane that has
+ * failed keeps its back-off.
+ */
 function compareAt(view: View, atMs: number): void {
   const lane = view.lanes.pull;
-  if (view.isEven) lane.notBeforeMs = atMs;
+  if (view.isInSync) lane.notBeforeMs = atMs;
   else if (lane.failures === 0) lane.notBeforeMs = Math.min(lane.notBeforeMs, atMs);
-  view.isEven = false;
+  view.isInSync = false;
 }

@@ -1,11 +1,13 @@
 /**
- * Reads a topic for a program: from this node's own log if it keeps the topic, otherwise from keepers. If one goes away, the reader goes on with another
- * one, from where it was.
+ * Reads a topic for a program. If this node keeps the topic, the events come from its own log; otherwise they come from
+ * keepers. If a keeper goes away, the reader continues from the same position with another keeper.
  *
- * What this node appended before the call is always among the events. A program may look there for what it did last.
+ * The events always include those that this node appended before the call. So a program can read the topic to find out
+ * what it did last.
  *
- * A read that ends gives all events that the mesh had at the call, or it fails and says what it could not ask. No single node knows what the mesh has. So each
- * keeper is asked: a node that keeps the topic fetches what it lacks, any other one reads what the earlier keepers lacked.
+ * A read that is not live returns all events that the mesh had at the time of the call, or it fails and says what it
+ * could not ask. No single node knows what the mesh has, so every keeper is asked. A node that keeps the topic first
+ * pulls the events that it lacks. Any other node reads from each keeper the events that the earlier keepers lacked.
  */
 import {
   type Batch,
@@ -27,54 +29,63 @@ import type { Replicator } from "./replicator.js";
 import { type TopicServer, wantedBy } from "./topic-server.js";
 
 const PAUSE_MS = 500;
-/** A directory fills within this time. */
+/** A node's directory fills within this time, so a reader waits this long before it assumes that there is no keeper. */
 const NO_KEEPER_MS = 5_000;
-/** A question may travel for so long. What a keeper got meanwhile came after the call. If it travels longer, the keeper is asked once more. */
+/**
+ * The time that a read request is assumed to take to the keeper. Events that reach the keeper in that time count as
+ * newer than the call. If the answer takes longer, a live read with `last` repeats its request and allows twice the
+ * measured time. It stops repeating once the allowance has reached `MAX_TRAVEL_MS`.
+ */
 const TRAVEL_MS = 10;
 const MAX_TRAVEL_MS = 5_000;
 const PORTION_BYTES = 384 * 1024;
 
 export interface Reading {
-  /** What the program has. It grows with each event. */
+  /** The events that the program already has. The position grows with each event that is read. */
   readonly position: Position;
-  /** `last` counts until a log has answered, `sinceMs` until the end. */
+  /** Where the read begins. `last` applies only until a log has answered. `sinceMs` applies to the whole read. */
   readonly beginning: Beginning | undefined;
   readonly live: boolean;
   readonly signal: AbortSignal;
-  /** For reads that end: how long they go on without any progress. */
+  /** A read that is not live fails after this time without progress. */
   readonly timeoutMs: number;
   /** When the program called `read`, by the replicator's clock. */
   readonly askedAtMs: number;
-  /** What this node had then, and its programs. Undefined if the read ends, or does not begin with the last events. */
+  /**
+   * The events that this node and its programs had at the time of the call. This is set only for a live read with
+   * `last`.
+   */
   readonly seenBefore: Position | undefined;
-  /** How many of the events that it was given the program has not taken yet. Keepers hear of it. */
+  /**
+   * Returns how many delivered events the program has not taken yet. The reader uses it to report progress to keepers.
+   */
   readonly untaken?: (() => number) | undefined;
-  /** The program is no reader of the topic, and keepers do not remember how far it has got. */
+  /** If true, the program does not count as a reader of the topic, and keepers do not record its progress. */
   readonly looks?: boolean | undefined;
-  /** Only events whose keys match this filter. */
+  /** The read returns only events whose keys match this filter. */
   readonly key?: string | undefined;
-  /** The program beside this node that reads. */
+  /** Names the reading program, if it runs beside this node as a client. */
   readonly client?: string | undefined;
-  /** Where an earlier read of the program has ended on this disk. */
+  /** The offset on this disk at which an earlier read of the program ended. */
   readonly offset?: ReadOffset | undefined;
-  /** Also events that have expired. */
+  /** If true, the read also returns events that have expired. */
   readonly includeExpired?: boolean | undefined;
 }
 
 export interface TopicReaderOptions<T> {
   readonly replicator: Replicator;
   readonly server: TopicServer;
-  /** Adds the batches to the program's position, and returns the events that it lacked, if it wants them. */
+  /** Adds the batches to the program's position. Returns the events that the program lacked and wants. */
   readonly eventsOf: (batches: readonly Batch[], reading: Reading) => readonly T[];
-  /** When it was appended, in ms. */
+  /** Returns the time at which the event was appended, in ms. */
   readonly timeOf: (event: T) => number;
-  /** Leaves out what a keeper cannot prove. */
+  /** Returns the batches without those that the keeper cannot prove to be authentic. */
   readonly prove: (keeper: string, batches: readonly Batch[]) => Promise<readonly Batch[]>;
-  /** Whether this node knows the members of the mesh, and whether there are any others. */
+  /** Tells whether this node knows the members of the mesh, and whether it is the only member. */
   readonly mesh: () => { readonly isKnown: boolean; readonly isAlone: boolean };
-  /** A live reader waits for a first keeper. */
+  /** Called while a live reader has waited for longer than `NO_KEEPER_MS` and there is no keeper. */
   readonly onNoKeeper: () => void;
-  /** Why this node may no longer read the topic in a linked mesh. */
+  /** Returns the reason if this node may no longer read the topic in a linked mesh. */
   readonly refusal?: () => MeshError | undefined;
 }
 
@@ -97,7 +108,10 @@ export class TopicReader<T> {
     return reading.key === undefined ? this.#readLast(reading, last) : this.#readLastOfKey(reading, last);
   }
 
-  /** A keeper with limits has deleted events that others may still have. */
+  /**
+   * Whether this node's log is enough for the read. A keeper with limits may have deleted events that other keepers
+   * still have.
+   */
   #hasEnough(last = Number.POSITIVE_INFINITY): boolean {
     return this.#log.deleted.count === 0 || this.#log.held.count >= last;
   }
@@ -112,7 +126,10 @@ export class TopicReader<T> {
     }
   }
 
-  /** A part of this disk can turn out to be damaged while it is read. Then others are asked again, who may still have these events. */
+  /**
+   * Pulls from the other keepers, then reads this disk. A part of the disk can turn out to be damaged during the read.
+   * Then the method pulls again, because other keepers may still have the lost events.
+   */
   async *#readComplete(reading: Reading): AsyncGenerator<readonly T[]> {
     let isComplete = false;
     while (!isComplete) {
@@ -125,7 +142,7 @@ export class TopicReader<T> {
     }
   }
 
-  /** Resolves when this keeper has what the others had. */
+  /** Resolves when this keeper has all events that the other keepers had. */
   async #pullAll({ timeoutMs, signal }: Reading): Promise<void> {
     const { clock } = this.#replicator.options;
     const idleTimeout = new IdleTimeout(this.#replicator, timeoutMs, signal);
@@ -159,12 +176,12 @@ export class TopicReader<T> {
     }
   }
 
-  /** This node's events on its disk, as a program's position names them. */
+  /** The events of this node that are on its disk, in a form that can be compared with a program's position. */
   get #own(): Position {
     return this.#log.heldOf(writerOf(this.#replicator.options.id)).rebasedOn(new Incarnations());
   }
 
-  /** Follows one keeper after the other. */
+  /** Reads live from one keeper at a time, and switches to another keeper when the stream ends or fails. */
   async *#follow(reading: Reading): AsyncGenerator<readonly T[]> {
     const { signal } = reading;
     const { clock, onFailed } = this.#replicator.options;
@@ -180,7 +197,8 @@ export class TopicReader<T> {
       const { keeper } = await this.#replicator.wait(wait, signal);
       if (keeper === undefined) {
         not.clear();
-        // A keeper whose disk is full takes no events, but has those of others.
+        // No keeper has confirmed this node's events. A keeper whose disk is full takes no new events, but still has
+        // the events of other nodes. So the reader takes this node's events from this disk, and accepts any keeper.
         if (!reading.beginning?.last && clock.nowMs() - startedAtMs > NO_KEEPER_MS && having.writerCount > 0) {
           having = new Position();
           yield* this.readDisk({ ...rest, live: false });
@@ -198,7 +216,7 @@ export class TopicReader<T> {
         }
       } catch (error) {
         if (signal.aborted) return;
-        // Once one keeper has refused, another one may refuse the whole connection.
+        // After one keeper has refused the read, another keeper may refuse the whole connection. That counts, too.
         const isClosed = refusing.size > 0 && (error as MeshError).code === "MESH_E_NOT_ADMITTED";
         const refusal = isClosed ? (error as MeshError) : readerRefusalIn(error);
         if (refusal !== undefined) refusing.add(keeper);
@@ -211,14 +229,19 @@ export class TopicReader<T> {
     }
   }
 
-  /** Takes from each keeper what the earlier ones lacked, and at the end what only this node has. */
+  /**
+   * Reads from each keeper the events that the earlier keepers lacked, and finally the events that only this node has.
+   */
   async *#readAll(reading: Reading): AsyncGenerator<readonly T[]> {
     yield* this.#askEach(reading, (keeper, signal) => this.#readFrom(keeper, { ...reading, signal }));
     const { seen, held } = this.#log;
     if (!reading.position.rebasedOn(new Incarnations(seen.incarnations)).contains(held)) yield* this.readDisk(reading);
   }
 
-  /** The last events are at the keeper that has got most, and perhaps still on this disk. */
+  /**
+   * Reads the last events from the keeper that has seen the most events. Events of this node that the keeper still
+   * lacks come from this disk.
+   */
   async *#readLast(reading: Reading, last: number): AsyncGenerator<readonly T[]> {
     const own = this.#own;
     const answers: { readonly keeper: string; readonly seen: Position }[] = [];
@@ -234,7 +257,10 @@ export class TopicReader<T> {
     if (waiting > 0) yield* atMost(begin(waiting), this.readDisk(begin(waiting)));
   }
 
-  /** A keeper cannot tell which of another one's last events have this key. */
+  /**
+   * Reads all events that match the key filter, and returns the last ones. One keeper alone cannot select them, because
+   * it cannot tell which of another keeper's last events match.
+   */
   async *#readLastOfKey(reading: Reading, last: number): AsyncGenerator<readonly T[]> {
     let found: readonly T[] = [];
     const beginning = { ...reading.beginning, last: undefined };
@@ -251,7 +277,7 @@ export class TopicReader<T> {
     signal: AbortSignal,
   ): AsyncGenerator<{ readonly keeper: string; readonly seen: Position }> {
     const seen = new Position();
-    const question = {
+    const query = {
       position: new Position(),
       beginning: { last: 0 },
       live: false,
@@ -260,13 +286,11 @@ export class TopicReader<T> {
       askedAtMs: 0,
       looks: true,
     };
-    for await (const _ of this.#readFrom(keeper, { ...question, seenBefore: undefined }, (answer) =>
-      seen.merge(answer),
-    ));
+    for await (const _ of this.#readFrom(keeper, { ...query, seenBefore: undefined }, (answer) => seen.merge(answer)));
     yield { keeper, seen };
   }
 
-  /** Asks each keeper until it has answered or is gone. `ask` yields what it finds. */
+  /** Calls `ask` for each keeper until that keeper has answered or is gone. Yields whatever `ask` yields. */
   async *#askEach<Found>(
     { timeoutMs, signal }: Reading,
     ask: (keeper: string, signal: AbortSignal) => AsyncGenerator<Found>,
@@ -282,7 +306,7 @@ export class TopicReader<T> {
         if (failed.size === 0 && (asked.size > 0 || isOnlyKeeper) && isKnown) return;
         const isHopeless = asked.size === 0 && isAlone && idleTimeout.silentMs > NO_KEEPER_MS;
         if (isHopeless || idleTimeout.isOver(progress)) throw this.#unanswered(timeoutMs, failed);
-        // The directory still fills, or a keeper that has failed is gone soon.
+        // Try again after a pause: the directory may still be filling, or a failed keeper may soon be removed from it.
         failed.clear();
         await this.#pause(signal);
         signal.throwIfAborted();
@@ -350,25 +374,25 @@ export class TopicReader<T> {
         channel.destroy();
         return yield* this.#readFrom(keeper, reading, onAnswer, 2 * tookMs);
       }
-      // However short the time since, these are not new.
+      // Events that this node had before the call are not new, however recently they reached the keeper.
       if (last === 0 && live && reading.seenBefore !== undefined)
         position.merge(reading.seenBefore.rebasedOn(new Incarnations()));
-      // Otherwise a false keeper could hide everything.
+      // `skipped` counts only if the reader asked to skip events. Otherwise a malicious keeper could hide everything.
       if (skipped !== undefined && reading.beginning !== undefined) position.merge(skipped);
       onAnswer(seen);
-      let given = 0;
+      let delivered = 0;
       if (live) {
-        const taken = () => Math.max(0, given - (reading.untaken?.() ?? 0));
+        const taken = () => Math.max(0, delivered - (reading.untaken?.() ?? 0));
         if (takenEveryMs === undefined) channel.end();
-        else stop = this.#tellTaken(channel, takenEveryMs, taken);
+        else stop = this.#reportTaken(channel, takenEveryMs, taken);
       }
       if (last !== undefined && live) yield* this.#appendedSince(reading);
       for (let batches = await chunks.next(); batches !== undefined; batches = await chunks.next()) {
         for (const proven of portionsOf(await this.#options.prove(keeper, batches))) {
           learnIncarnations(position, seen, proven);
           const events = this.#options.eventsOf(proven, reading);
-          // The keeper counts what it sends.
-          given +=
+          // The keeper counts every event that it sends, including those in a batch that do not match the key filter.
+          delivered +=
             key === undefined ? events.length : proven.reduce((sum, { first, last }) => sum + last - first + 1, 0);
           yield events;
         }
@@ -379,34 +403,40 @@ export class TopicReader<T> {
     }
   }
 
-  /** Tells the keeper how many of its events the program has taken, whenever that has changed. Returns what ends the stream, with a last word. */
-  #tellTaken(channel: Channel, everyMs: number, taken: () => number): () => void {
+  /**
+   * Reports to the keeper how many events of this stream the program has taken. It checks every `everyMs`, and reports
+   * only a changed number. Returns a function that sends a final report and ends the stream.
+   */
+  #reportTaken(channel: Channel, everyMs: number, taken: () => number): () => void {
     const { after } = this.#replicator.options.clock;
-    let told = -1;
+    let lastReported = -1;
     let cancel = () => {};
-    const tell = () => {
+    const report = () => {
       const events = taken();
-      if (events !== told) channel.write(encodeTaken(events))?.catch(() => {});
-      told = events;
+      if (events !== lastReported) channel.write(encodeTaken(events))?.catch(() => {});
+      lastReported = events;
     };
-    const tellAgain = () => {
-      tell();
-      cancel = after(everyMs, tellAgain);
+    const reportPeriodically = () => {
+      report();
+      cancel = after(everyMs, reportPeriodically);
     };
-    tellAgain();
+    reportPeriodically();
     let hasEnded = false;
     return () => {
       if (hasEnded) return;
       hasEnded = true;
       cancel();
-      tell();
+      report();
       channel.end();
-      // The keeper ends the stream, too, unless it is gone.
+      // The keeper normally ends its half of the stream, too. The timer covers a keeper that is gone.
       after(PAUSE_MS, () => channel.destroy());
     };
   }
 
-  /** What this node has appended since the call may have reached the keeper before the question, which then left it out. */
+  /**
+   * Reads from this disk the events that this node has appended since the call. They may have reached the keeper before
+   * the read request did, and then the keeper has skipped them.
+   */
   async *#appendedSince(reading: Reading): AsyncGenerator<readonly T[]> {
     const since = this.#log.held.without(reading.seenBefore ?? new Position());
     if (since.count === 0) return;
@@ -414,7 +444,10 @@ export class TopicReader<T> {
     yield* this.readDisk({ ...reading, live: false, beginning: undefined });
   }
 
-  /** A live reader also gets what came between the call and now, but one that ends wants the last events that are there. */
+  /**
+   * Returns the beginning for a request that is made now. A live read also gets the events that arrived between the
+   * call and now. A read that is not live gets the last events that exist now.
+   */
   #beginningNow({ beginning, askedAtMs, live, key }: Reading, travelMs = 0): Beginning | undefined {
     const askedMsAgo = Math.ceil(this.#replicator.options.clock.nowMs() - askedAtMs + travelMs);
     if (beginning === undefined) return undefined;
@@ -435,7 +468,7 @@ export class TopicReader<T> {
   }
 }
 
-/** Ends a read if nothing happens for so long. */
+/** Ends a read that makes no progress for `timeoutMs`. */
 class IdleTimeout {
   readonly #replicator: Replicator;
   readonly #timeoutMs: number;
@@ -458,14 +491,17 @@ class IdleTimeout {
     return this.#nowMs - this.#sinceMs;
   }
 
-  /** `progress`: any number that changes with it. */
+  /** `progress` is any number that changes whenever the read makes progress. */
   isOver(progress: number): boolean {
     if (progress !== this.#progress) this.#sinceMs = this.#nowMs;
     this.#progress = progress;
     return this.silentMs >= this.#timeoutMs;
   }
 
-  /** A signal that aborts after the rest of the time, or with the program's own. A program may take its time with an event: then it is stopped. */
+  /**
+   * Returns a signal that aborts when the remaining time is up, or when the program's signal aborts. A program may take
+   * as long as it likes with an event, so the caller pauses the timer with `stop` and restarts it with `renew`.
+   */
   limit() {
     const { after } = this.#replicator.options.clock;
     const end = new AbortController();
@@ -497,7 +533,10 @@ interface KeeperAnswer {
   readonly takenEveryMs: number | undefined;
 }
 
-/** The keeper's first message, and then its batches one chunk at a time. What it leaves out counts as read. */
+/**
+ * Returns the keeper's first message, and a queue that delivers its batches one chunk at a time. Events that the keeper
+ * leaves out because of a key filter count as read.
+ */
 async function answerOf(channel: Channel, { position, key }: Reading, clock: Clock) {
   const chunks = new Chunks(clock);
   let onSeen: (answer: KeeperAnswer) => void = () => {};
@@ -511,7 +550,7 @@ async function answerOf(channel: Channel, { position, key }: Reading, clock: Clo
     },
     take: (batches) => chunks.put(batches),
     leftOut: (events) => {
-      // Without a filter, a false keeper could hide everything with it.
+      // Without a key filter the message is ignored, because a malicious keeper could use it to hide everything.
       if (key === undefined) return;
       position.merge(events);
       if (position.writerCount > MAX_WRITERS) throw new Error("the keeper names too many writers");
@@ -521,14 +560,15 @@ async function answerOf(channel: Channel, { position, key }: Reading, clock: Clo
     () => chunks.end(),
     (error) => chunks.fail(error),
   );
-  // Without an answer, the stream has ended or failed.
+  // If the stream fails or ends before the first message, `ended` rejects.
   const answer = await Promise.race([answered, ended.then(() => answered)]);
   return { ...answer, chunks };
 }
 
 /**
- * What a program gets at once. The objects of its events take more memory than the events, and the garbage collector copies those that are in use. Returns at
- * least one portion: an empty one tells the program's loop that the keeper still looks for events.
+ * Splits batches into the portions that a program gets at once. Portions are small because event objects take more
+ * memory than the encoded events, and the garbage collector copies the objects that are in use. There is always at
+ * least one portion: an empty portion tells the program's loop that the keeper is still searching for events.
  */
 function portionsOf(batches: readonly Batch[]): readonly (readonly Batch[])[] {
   const portions: Batch[][] = [[]];
@@ -544,7 +584,7 @@ function portionsOf(batches: readonly Batch[]): readonly (readonly Batch[])[] {
   return portions;
 }
 
-/** With `last`, a read that ends gives no more than that, whoever writes meanwhile. */
+/** Limits a read that is not live to `last` events, even if more events are written meanwhile. */
 async function* atMost<T>(
   { live, beginning }: Reading,
   chunks: AsyncGenerator<readonly T[]>,
@@ -558,7 +598,10 @@ async function* atMost<T>(
   }
 }
 
-/** A position names the last starts of each writer, also those whose events the reader never got. */
+/**
+ * Copies the incarnations of these batches, and their predecessors, from `known` to the position. A position lists the
+ * last incarnations of each writer, including those whose events the reader never got.
+ */
 function learnIncarnations(position: Position, known: Position, batches: readonly Batch[]): void {
   for (const { writer, incarnation } of batches) {
     if (position.incarnations.originOf(writer, incarnation) === undefined)

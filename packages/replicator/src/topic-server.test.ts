@@ -1,4 +1,4 @@
-/** What a keeper takes from a node that gives events, and what it sends to a reader that wants few keys. */
+/** Tests what a keeper accepts from a node that pushes events, and what it sends to a reader with a key filter. */
 
 import { encodeBatch, encodePosition, NO_HASH, Position, QUESTION } from "@meshwork/log";
 import { openLog, SimulatedDisk } from "@meshwork/log/testing";

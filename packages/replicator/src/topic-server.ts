@@ -1,5 +1,6 @@
 /**
- * The other side of each lane: a keeper takes events of writers, and hands them to readers and other keepers. It confirms only what is on its disk.
+ * The keeper's side of each lane. A keeper accepts events from writers, and sends events to readers and other keepers.
+ * It confirms only what is on its disk.
  *
  * Owner: a node that keeps the topic. Bound: the streams that the node accepts.
  */
@@ -37,34 +38,45 @@ import {
 } from "./channel.js";
 import { digestOf, type Receiver, type Replicator } from "./replicator.js";
 
-/** Writers may gather events for so long while nobody reads live here. */
+/** Writers may gather events for this long while nobody reads live at this keeper. */
 const MAY_WAIT_MS = 250;
-/** The disk writes larger chunks at once, so that long copies are quick. */
+/** A chunk of at least this size is written to disk without delay, so that copying many events is quick. */
 const BULK_BYTES = 16 * 1024;
-/** A reader of some keys gets so many batches at once. Between them, the keeper does other work. */
-const SLICE = 200;
-/** It hears what was left out after this many bytes for each writer. Otherwise the names of many writers would be most of what it gets. */
+/**
+ * For a reader with a key filter, the keeper filters and sends this many batches at a time. If the stream is full after
+ * a slice, the keeper does other work until the stream has room.
+ */
+const SLICE_BATCHES = 200;
+/**
+ * The keeper tells a reader with a key filter which events it has left out, once they amount to this many bytes per
+ * writer. With more frequent messages, the names of many writers would be most of what the reader receives.
+ */
 const LEFT_OUT_BYTES_OF_WRITER = 16 * 1024;
-/** But also after this many, so that it knows that the keeper still looks. */
+/**
+ * The keeper tells the reader after this many bytes at the latest, so that the reader knows that the search goes on.
+ */
 const LEFT_OUT_BYTES = 4 * 1024 * 1024;
-/** A live reader tells so often what its program has taken, if that has changed. */
+/** A live reader reports at this interval how many events its program has taken, if that number has changed. */
 const TAKEN_EVERY_MS = 2_000;
-/** One node could invent all other writers that a topic takes. These places are for nodes that come themselves. */
+/**
+ * The number of a topic's writer slots that are reserved for nodes that push their own events. Without the reserve, one
+ * node could fill all slots with invented writers.
+ */
 export const OWN_PLACES = 1_000;
 
-/** What a reader gets, for those who show its progress. */
+/** These hooks report what a reader is sent, so that its progress can be shown. */
 export interface ReaderHooks {
-  /** It grows with each event that the reader is sent. */
+  /** Receives the reader's position, which then grows with each event that the reader is sent. */
   readonly onStart?: (position: Position) => void;
   readonly onFile?: (name: string) => void;
   readonly onSent?: (batches: readonly Batch[]) => void;
-  /** How many of these events the reader's program has taken. Earlier versions do not say. */
+  /** Receives how many of the sent events the reader's program has taken. Earlier versions do not report this. */
   readonly onTaken?: (events: number) => void;
 }
 
 export class TopicServer {
   readonly #replicator: Replicator;
-  /** Streams of writers, each with what tells it to send at once. */
+  /** Holds one function for each open push stream. The function tells the writer to send its events at once. */
   readonly #writers = new Set<() => void>();
   #liveReaders = 0;
 
@@ -72,10 +84,13 @@ export class TopicServer {
     this.#replicator = replicator;
   }
 
-  /** To be called when a program of this node reads live, too. Returns what ends that. */
+  /**
+   * Registers a live reader. Programs on this node must be registered, too. Returns a function that unregisters the
+   * reader.
+   */
   readLive(): () => void {
     this.#liveReaders++;
-    // Events that wait at their writers are wanted now.
+    // The new reader wants the events that writers are still gathering.
     if (this.#liveReaders === 1) for (const hurry of this.#writers) hurry();
     this.#replicator.options.log.hurry();
     return () => {
@@ -92,7 +107,7 @@ export class TopicServer {
     const confirm = (incarnations?: number) => {
       const before = mayWaitMs;
       mayWaitMs = this.#liveReaders > 0 ? 0 : MAY_WAIT_MS;
-      // What may wait at its writer need not wake this node either.
+      // If events may wait at their writer, they need not wake this node either. Only a question does.
       if (mayWaitMs !== before) channel.wakeOnlyFor?.(mayWaitMs === 0 ? undefined : QUESTION.readUInt32BE());
       const { position, deleted } = encodeHas(log, writer, incarnations);
       return sendSeen(channel, deleted === undefined ? { position, mayWaitMs } : { position, deleted, mayWaitMs });
@@ -103,10 +118,13 @@ export class TopicServer {
       await confirm(NAMED_INCARNATIONS);
       const splitter = new BatchSplitter();
       let refusal: unknown;
-      /** Chunks of events. Somebody waits for those up to `wanted`, although they may not have reached the log yet. */
+      /**
+       * Chunks are numbered as they arrive. All chunks up to the number `wanted` are urgent, including those that have
+       * not reached the log yet.
+       */
       let received = 0;
       let wanted = 0;
-      /** They are stored one after the other. */
+      /** These two count the chunks that contain batches. Such chunks are stored one after the other. */
       let accepted = 0;
       let stored = 0;
       const answer = (chunks: number) => {
@@ -126,9 +144,9 @@ export class TopicServer {
         if (isUrgent) wanted = number;
         if (batches.length > 0) {
           const store = async (admitted: readonly Batch[]) => {
-            const welcome = admitted.filter((batch) => batch.writer === writer || this.#hasPlace(batch));
-            adoptIncarnationsOf(log, theirs, welcome);
-            const why = await this.#replicator.store(welcome, number <= wanted || this.#liveReaders > 0);
+            const storable = admitted.filter((batch) => batch.writer === writer || this.#hasSlotFor(batch));
+            adoptIncarnationsOf(log, theirs, storable);
+            const why = await this.#replicator.store(storable, number <= wanted || this.#liveReaders > 0);
             refusal ??= why;
           };
           storing = accepted++ === stored ? receive(batches, store) : storing.then(() => receive(batches, store));
@@ -151,8 +169,11 @@ export class TopicServer {
     }
   }
 
-  /** Places for events that their writers do not bring themselves. */
-  #hasPlace({ writer }: Batch): boolean {
+  /**
+   * Whether the topic has a slot for the batch's writer, if another node pushes the batch. A known writer already has a
+   * slot. A new writer may not take one of the reserved slots.
+   */
+  #hasSlotFor({ writer }: Batch): boolean {
     const { seen } = this.#replicator.options.log;
     return seen.writerCount < MAX_WRITERS - OWN_PLACES || seen.endsOf(writer).length > 0;
   }
@@ -163,19 +184,20 @@ export class TopicServer {
     const end = new AbortController();
     const stop = () => end.abort();
     signal.addEventListener("abort", stop);
-    const words = new TakenReader();
-    let hasTold = false;
-    // Earlier versions end their half at once, and their stream fails when they leave.
-    const told = channel.read((chunk) => {
-      const events = words.push(chunk);
+    const takenReader = new TakenReader();
+    let hasReported = false;
+    // A reader that reports its progress ends its half of the stream when it leaves. Readers of earlier versions end
+    // their half at once and report nothing; their stream fails when they leave.
+    const readingReports = channel.read((chunk) => {
+      const events = takenReader.push(chunk);
       if (events !== undefined) hooks.onTaken?.(events);
-      hasTold ||= events !== undefined;
+      hasReported ||= events !== undefined;
       return undefined;
     });
-    told.then(() => hasTold && stop(), stop);
+    readingReports.then(() => hasReported && stop(), stop);
     try {
       await this.#read(channel, request, end.signal, hooks);
-      // The reader must not take this for the end of the topic.
+      // An aborted read must fail, so that the reader does not mistake it for the end of the topic.
       signal.throwIfAborted();
       channel.end();
     } finally {
@@ -190,8 +212,8 @@ export class TopicServer {
     const beginning = { ...since, isWanted, signal };
     const { log } = this.#replicator.options;
     const position = decodePosition(after, log.seen.incarnations);
-    const isPart = beginning.last !== undefined || beginning.sinceMs !== undefined;
-    const skipped = isPart ? await log.leftOut(beginning) : undefined;
+    const isPartial = beginning.last !== undefined || beginning.sinceMs !== undefined;
+    const skipped = isPartial ? await log.leftOut(beginning) : undefined;
     if (skipped !== undefined) position.merge(skipped);
     const has = isKeeper ? encodeHas(log) : { position: encodePosition(log.seen) };
     await sendSeen(channel, {
@@ -213,8 +235,8 @@ export class TopicServer {
         onSent?.(found);
         continue;
       }
-      for (let at = 0; at < found.length; at += SLICE) {
-        const batches = leftOut.without(found.slice(at, at + SLICE), isWanted);
+      for (let at = 0; at < found.length; at += SLICE_BATCHES) {
+        const batches = leftOut.without(found.slice(at, at + SLICE_BATCHES), isWanted);
         const parts = batches.map(({ bytes }) => bytes);
         if (leftOut.isDue) parts.unshift(leftOut.take());
         if (parts.length > 0) await send(parts);
@@ -224,28 +246,35 @@ export class TopicServer {
     if (leftOut.bytes > 0) await send([leftOut.take()]);
   }
 
-  /** Another keeper tells what it has seen, and hears what this one has. */
+  /** Compares another keeper's digest with the digest of this log, and answers with the digest of this log. */
   compare(body: Uint8Array, from: string): Uint8Array {
     const own = digestOf(this.#replicator.options.log.seen);
-    if (!own.equals(decodeTopicCompare(body).digest)) this.#replicator.handle({ kind: "differs", keeper: from });
+    if (!own.equals(decodeTopicCompare(body).digest))
+      this.#replicator.handle({ kind: "digest-mismatch", keeper: from });
     return own;
   }
 
-  /** Tells another keeper what it knows about the starts of a writer. */
+  /** Tells another keeper all incarnations of one writer that this keeper knows. */
   incarnations(body: Uint8Array): Uint8Array {
     const [writer = ""] = decodePosition(decodeTopicGive(body).starts).writers;
     return encodePosition(this.#replicator.options.log.seen.onlyWriter(writer), ALL_INCARNATIONS);
   }
 }
 
-/** Undefined without a filter: all events. */
+/**
+ * Returns a test for whether an event matches the key filter. Without a filter it returns undefined: all events are
+ * wanted.
+ */
 export function wantedBy(key: string | undefined): ((event: Uint8Array) => boolean) | undefined {
   if (key === undefined) return undefined;
   const matches = keyMatcher(key);
   return (event) => matches(keyOf(event));
 }
 
-/** What a reader of some keys has not been sent. Batches stay whole, because their signatures cover all of their events. */
+/**
+ * Collects the events that were not sent to a reader with a key filter. A batch is sent or left out as a whole, because
+ * its signature covers all of its events.
+ */
 class LeftOut {
   #events = new Position();
   bytes = 0;

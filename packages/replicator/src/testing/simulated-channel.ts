@@ -1,10 +1,13 @@
-/** Streams between simulated machines: ordered, with a window, and lost together with their link or one of their processes. */
+/**
+ * Streams between simulated machines. A stream keeps its chunks in order and has a flow-control window. It is lost when
+ * its link or one of its two processes is lost.
+ */
 
 import { forever, type Life, type VirtualClock } from "@meshwork/log/testing";
 import { MeshError } from "@meshwork/protocol";
 import type { Channel } from "../channel.js";
 
-/** After this time, QUIC gives up. */
+/** QUIC gives up on a connection after this time without an answer. */
 export const SILENCE_MS = 27_000;
 const WINDOW_BYTES = 4_096;
 const RETRY_MS = 200;
@@ -23,7 +26,7 @@ export class ChannelEnd implements Channel {
   #other!: ChannelEnd;
   readonly #outbox: { readonly message: Buffer | undefined; readonly atMs: number }[] = [];
   #bytesOnTheWay = 0;
-  /** Writers that wait for the other side. */
+  /** Holds one callback for each write that waits for the other end to read. */
   readonly #blocked = new Set<() => void>();
   readonly #inbox: (Buffer | undefined)[] = [];
   #wake = () => {};
@@ -60,13 +63,13 @@ export class ChannelEnd implements Channel {
     this.#send(Buffer.from(bytes));
     if (this.#bytesOnTheWay <= WINDOW_BYTES) return undefined;
     return new Promise((resolve, reject) => {
-      const look = () => {
+      const recheck = () => {
         if (this.#error === undefined && this.#bytesOnTheWay > WINDOW_BYTES) return;
-        this.#blocked.delete(look);
+        this.#blocked.delete(recheck);
         if (this.#error === undefined) resolve();
         else reject(this.#error);
       };
-      this.#blocked.add(look);
+      this.#blocked.add(recheck);
     });
   }
 
@@ -82,7 +85,7 @@ export class ChannelEnd implements Channel {
 
   #deliver(afterMs: number): void {
     this.#clock.after(afterMs, () => {
-      // What a dead machine has sent into a cut link is lost.
+      // While the link is cut, a live sender retries. The messages of a dead sender are lost.
       if (this.#link.isCut) return this.life.isAlive ? this.#deliver(RETRY_MS) : undefined;
       this.#other.#take(this.#outbox.shift()!.message);
       const [next] = this.#outbox;
@@ -113,7 +116,7 @@ export class ChannelEnd implements Channel {
       const taken = take(chunk);
       if (taken !== undefined) await taken;
       this.#other.#bytesOnTheWay -= chunk.length;
-      for (const look of [...this.#other.#blocked]) look();
+      for (const recheck of [...this.#other.#blocked]) recheck();
     }
   }
 
@@ -127,7 +130,10 @@ export class ChannelEnd implements Channel {
     this.#clock.after(this.#link.latencyMs, () => this.#other.fail(reason));
   }
 
-  /** The process on the other side has crashed. Nobody tells: a reset comes when the machine is back, and silence ends the stream, too. */
+  /**
+   * Fails the other end after `afterMs`, because the process at this end has crashed. Nobody tells the other end about
+   * the crash: it gets a reset when the machine is back, or it gives up after a long silence.
+   */
   otherCrashed(afterMs: number): void {
     if (this.#other.isOpen) this.#clock.after(afterMs, () => this.#other.fail("no answer"));
   }
@@ -136,6 +142,6 @@ export class ChannelEnd implements Channel {
     if (!this.isOpen) return;
     this.#error = typeof reason === "string" ? new MeshError("MESH_E_PEER_LOST", reason) : reason;
     this.#wake();
-    for (const look of [...this.#blocked]) look();
+    for (const recheck of [...this.#blocked]) recheck();
   }
 }
