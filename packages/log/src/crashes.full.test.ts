@@ -4,6 +4,6 @@ import { runCrashes } from "./testing/crashes.js";
 test("the same with 5,000 seeds", async () => {
   for (let seed = 1_000; seed < 6_000; seed++) {
     const report = await runCrashes(seed);
-    expect({ seed, lost: report.lost, doubled: report.doubled }).toEqual({ seed, lost: [], doubled: [] });
+    expect({ seed, lost: report.lost, duplicated: report.duplicated }).toEqual({ seed, lost: [], duplicated: [] });
   }
 });

@@ -1,11 +1,11 @@
 import { expect, test } from "vitest";
 import { runCrashes } from "./testing/crashes.js";
 
-test("crashes, half-written files and old backups neither lose nor double confirmed events", async () => {
+test("crashes, half-written files and old backups neither lose nor duplicate confirmed events", async () => {
   let confirmed = 0;
   for (let seed = 1; seed <= 60; seed++) {
     const report = await runCrashes(seed);
-    expect({ seed, lost: report.lost, doubled: report.doubled }).toEqual({ seed, lost: [], doubled: [] });
+    expect({ seed, lost: report.lost, duplicated: report.duplicated }).toEqual({ seed, lost: [], duplicated: [] });
     confirmed += report.confirmed;
   }
   expect(confirmed).toBeGreaterThan(1_000);

@@ -127,7 +127,7 @@ test("a log with damaged files opens, never reads a wrong event, and takes new o
   }
 });
 
-/** Counts the steps along the lines of starts, because a slow machine must not fail a test. */
+/** Counts steps along lineages instead of measuring time, because a slow machine must not fail a test. */
 function stepsOf(work: () => void): number {
   const original = Incarnations.prototype.originOf;
   let steps = 0;
@@ -154,7 +154,7 @@ test("whatever a position of a stranger says, a log compares it with few steps",
       const random = new Random(seed);
       const nameOf = (index: number) => index.toString(16).padStart(12, "0");
       const hostile = new Position();
-      // One long line, and many branches that leave it somewhere.
+      // The position has one long lineage, and many branches that fork from it at random points.
       for (let index = 0; index <= lineLength; index++)
         hostile.incarnations.learn(writer, nameOf(index), {
           from: index + 1,

@@ -318,7 +318,7 @@ test("two machines that give their events the same names are noticed, and do not
   expect(textsOf(await readEvents(office))).toEqual(["a", "c", "d"]);
 });
 
-test("a process whose machine was set back with its memory leaves its start as soon as a keeper shows it", async () => {
+test("a process rolled back with its memory draws a new incarnation once a keeper has more events", async () => {
   const office = await openLog(newDisk(), { id: testId(9) });
   const incarnations = ["111111111111", "222222222222"];
   const [till, copy] = [1, 2].map(() => openLog(newDisk(), { randomIncarnation: () => incarnations[0]! }));
@@ -336,7 +336,7 @@ test("a process whose machine was set back with its memory leaves its start as s
   expect(textsOf(await readEvents(office))).toEqual(["a", "b", "c", "d"]);
 });
 
-test("a reader that stops and comes back finds its place at once, and gets the rest", async () => {
+test("a reader that stops and comes back finds its offset at once, and gets the rest", async () => {
   const disk = newDisk();
   const till = await openLog(disk, { maxFileBytes: 1_500 });
   for (let n = 1; n <= 40; n++) await append(till, `event ${n}`);

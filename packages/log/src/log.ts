@@ -1,11 +1,14 @@
 /**
- * The events of one topic on one disk: batches in the order of their arrival, whoever wrote them.
+ * A log stores the events of one topic on one disk. It holds the batches of all writers in the order of their arrival.
  *
- * 1. An event that was confirmed is on disk. What others are told about this log never goes beyond that.
- * 2. Each process draws a random start, so it never names two events alike, even if its disk is an old backup or runs twice.
- * 3. After a failed write, nobody knows what is on disk, and other disks may have it. Its names are never used again.
+ * 1. A confirmed event is on disk. The log never tells other nodes that it has more than what is on disk.
+ * 2. Each process draws a random incarnation. Two events therefore never get the same name, even if the disk was
+ *    restored from an old backup or was cloned.
+ * 3. After a failed write, it is unknown which of its events are on this disk, and other disks may already have them.
+ *    The names of these events are never used again.
  *
- * Owner: whoever opened it, and ends it with `close`. The caller makes sure that no other process uses the directory.
+ * Owner: the caller that opened the log, who ends it with `close`. The caller makes sure that no other process uses the
+ * directory.
  */
 import { randomBytes } from "node:crypto";
 import { invariant, isLabelled, likelyKeyOf, MeshError, type Verify } from "@meshwork/protocol";
@@ -27,7 +30,7 @@ import {
 } from "./batches/batch.js";
 import type { Disk } from "./disk/disk.js";
 import { Arrivals, CommitQueue, type Queued } from "./files/commit-queue.js";
-import { placeOf } from "./files/file-names.js";
+import { sequenceOf } from "./files/file-names.js";
 import type { Damage } from "./files/log-file.js";
 import { LogFiles, type LogFilesOptions } from "./files/log-files.js";
 import { type Beginning, type LogSource, leftOut, type ReadOptions, readLog } from "./files/read-log.js";
@@ -38,28 +41,35 @@ import { type Clock, REAL_CLOCK } from "./time/clock.js";
 
 const MAX_FILE_BYTES = 64 * 1024 * 1024;
 const MAX_WAITING_BYTES = 64 * 1024 * 1024;
-/** If many nodes have written within this time, each write waits for further events. */
+/** If many nodes have written within `RECENT_MS`, even an urgent write waits `GATHER_MS` for further events. */
 const RECENT_MS = 100;
 const GATHER_MS = 10;
-/** While nobody waits for events or reads them live, a keeper writes so often. */
+/** The delay before a keeper writes events that nobody waits for and nobody reads live. */
 const LAZY_MS = 100;
 export const MAX_WRITERS = 10_000;
-/** A reader of some keys gets whole batches, because signatures cover them. So events with many keys that come at once are many small batches. */
+/**
+ * The maximum number of keys in one batch. A reader of some keys gets whole batches, because a signature covers a whole
+ * batch. To limit the unwanted events that this reader gets, events with many keys that are appended together are split
+ * into many small batches.
+ */
 const MAX_KEYS = 12;
-/** A writer that left out every second number would otherwise need ever more memory. */
+/**
+ * The maximum number of gaps in a writer's branch. Without a limit, a writer that skipped every second number would
+ * make the log use ever more memory.
+ */
 const MAX_GAPS = 1_000;
 
 export interface LogOptions extends Partial<Pick<LogFilesOptions, "keeps" | "maxFileBytes" | "now" | "onDamage">> {
   readonly disk: Disk;
   readonly topic: string;
-  /** The node that appends here. */
+  /** The id of the node that appends to this log. */
   readonly id: string;
   readonly sign: (message: Uint8Array) => Uint8Array;
-  /** Finds signatures that the disk has damaged shortly before a crash. */
+  /** The log uses this function to find signatures that the disk damaged shortly before a crash. */
   readonly verify?: Verify | undefined;
   readonly clock?: Clock;
   readonly randomIncarnation?: () => string;
-  /** This node was copied with its memory, and both copies write. */
+  /** Called when the node `id` was cloned together with its memory, and both clones write events. */
   readonly onCopied?: (id: string) => void;
 }
 
@@ -68,7 +78,7 @@ export interface EventName {
   readonly n: number;
 }
 
-/** Gets the name of the last event, or why it is not stored. */
+/** This callback gets the name of the last appended event, or the error that kept the events from being stored. */
 export type Appended = (error: unknown, incarnation: string, n: number) => void;
 
 class OwnItem implements Queued {
@@ -76,7 +86,7 @@ class OwnItem implements Queued {
   readonly staysUntilStored: boolean;
   readonly bytes: number;
   isUrgent = true;
-  /** The start and the last number. */
+  /** The incarnation and the number of the item's last event. Both are set after the write. */
   incarnation = "";
   n = 0;
   readonly #appended: Appended;
@@ -99,20 +109,23 @@ interface CopiedItem extends Queued {
 
 type Item = OwnItem | CopiedItem;
 
-/** What this process has written. */
+/** This process's incarnation, with the last number and the last hash that it has stored. */
 type Run = Pick<BatchHead, "incarnation" | "origin" | "last" | "hash">;
 
 export class Log {
   readonly #options: Required<LogOptions>;
   readonly #queue: CommitQueue<Item>;
   readonly #files: LogFiles;
-  /** The last number that this process has given to an event. Keepers can have it before this disk has. */
+  /** The last number that this process has assigned to an event. Keepers can have that event before this disk does. */
   #writtenLast = 0;
   #run: Run | undefined;
-  /** What keepers have of this node, if it has lost its disk. */
-  #before: readonly End[] = [];
-  /** Copies to other disks begin before this one has the events. After a failed write they wait for it, because a full disk would refuse what others keep. */
-  #givesEarly = true;
+  /** The ends of this node's events at a keeper. They are set only if this node has lost its disk. */
+  #keptEnds: readonly End[] = [];
+  /**
+   * Normally, events are pushed to keepers before this disk has them. After a failed write, pushes wait for this disk
+   * until a write succeeds. Otherwise keepers would go on storing events that a full disk refuses.
+   */
+  #pushesEarly = true;
   readonly #listeners = new Set<() => void>();
   readonly #arrivals = new Arrivals();
   #isClosed = false;
@@ -157,29 +170,29 @@ export class Log {
     return new Log(options, await LogFiles.open({ ...options, disk: logDisk }));
   }
 
-  /** Events of this node are on disk. Once for all that were written together, before `append` resolves. */
+  /** Called when events of this node are on disk: once for each write, and before `append` resolves. */
   onAppended: () => void = () => {};
-  /** The next events will be written together. What is appended from now on comes later. */
+  /** Called when the queue takes a group of events to write. Events appended after the call go into a later write. */
   onTake: () => void = () => {};
-  /** Events of this node have come back from other nodes, because this disk had lost them. */
+  /** Called when events of this node that this disk had lost have come back from other nodes. */
   onOwnEventsRestored: () => void = () => {};
 
-  /** Somebody may have deleted files that nobody reads. */
+  /** Checks whether somebody has deleted files of the log. Otherwise a file that nobody reads could go unnoticed. */
   checkMissing(): Promise<void> {
     return this.#files.checkMissing();
   }
 
-  /** What is or was on this disk. It changes with the log; `over` copies it. */
+  /** The events that are or were on this disk. The position changes with the log; use `copy` for a snapshot. */
   get seen(): Position {
     return this.#files.seen;
   }
 
-  /** Events that this log has deleted on purpose. They count as seen, so that they do not return. */
+  /** The events that this log has deleted on purpose. They count as seen, so that the node does not pull them again. */
   get deleted(): Position {
     return this.#files.deleted;
   }
 
-  /** What is on this disk now. */
+  /** The events that are on this disk now. */
   get held(): Position {
     return this.deleted.writerCount === 0 ? this.seen : this.seen.without(this.deleted);
   }
@@ -188,7 +201,7 @@ export class Log {
     return this.seen.onlyWriter(writer).without(this.deleted.onlyWriter(writer));
   }
 
-  /** What the signatures of its batches name. */
+  /** The topic name that the signatures of this log's batches cover. */
   get topic(): string {
     return this.#options.topic;
   }
@@ -197,14 +210,16 @@ export class Log {
     return this.#files.bytes;
   }
 
-  /** The size of this file and of all later ones. */
+  /** Returns the total size of the file `name` and all later files. */
   bytesSince(name: string): number {
-    return this.#files.all.reduce((sum, file) => sum + (placeOf(file.name) < placeOf(name) ? 0 : file.size), 0);
+    return this.#files.all.reduce((sum, file) => sum + (sequenceOf(file.name) < sequenceOf(name) ? 0 : file.size), 0);
   }
 
   /**
-   * Resolves when the event is on this disk. Do not change its bytes before. `staysUntilStored`: no other disk gets it earlier. Where this one lacks it after a
-   * crash, all do.
+   * Resolves when the event is on this disk. Do not change the event's bytes until then.
+   *
+   * With `staysUntilStored`, the event is not pushed to other nodes before it is on this disk. So if this disk lacks
+   * the event after a crash, no other disk has it either.
    */
   append(event: Uint8Array, staysUntilStored = false): Promise<EventName> {
     return new Promise((resolve, reject) => {
@@ -214,7 +229,7 @@ export class Log {
     });
   }
 
-  /** The same for many events, which get consecutive numbers, or for one without a promise. */
+  /** Like `append`, but with a callback instead of a promise. Also takes many events, which get consecutive numbers. */
   add(events: Uint8Array | PackedEvents, staysUntilStored: boolean, done: Appended): void {
     if (events instanceof Uint8Array && events.length > MAX_EVENT_BYTES) {
       const why = `an event of ${events.length} bytes, at most ${MAX_EVENT_BYTES}`;
@@ -225,9 +240,14 @@ export class Log {
   }
 
   /**
-   * Copies batches of other nodes, whose signatures the caller has checked. Resolves when they are on this disk, also if they were before. `isUrgent`: somebody
-   * waits for them. Otherwise the log writes them together with what comes soon. Returns why it has left out some of them: one writer that exceeds a limit must not
-   * keep out the others.
+   * Stores batches from other nodes. The caller must have checked their signatures. Resolves when the batches are on
+   * this disk, even if they were there already.
+   *
+   * `isUrgent` means that somebody waits for the batches. Otherwise the log delays the write to combine it with batches
+   * that arrive soon.
+   *
+   * A batch that exceeds a limit is skipped, and the promise resolves with the reason. It does not reject, because one
+   * writer that exceeds a limit must not block the other writers.
    */
   take(batches: readonly Batch[] | Batch, isUrgent = true): Promise<MeshError | undefined> {
     return new Promise((resolve, reject) => {
@@ -245,7 +265,7 @@ export class Log {
     });
   }
 
-  /** Somebody waits for events that the log gathers. */
+  /** Makes the queued events urgent. Call this when somebody begins to wait for them. */
   hurry(): void {
     this.#queue.hurry();
   }
@@ -266,7 +286,8 @@ export class Log {
       return new MeshError("MESH_E_OVERLOADED", `too many events of ${id} are missing in between`);
     }
     const missing = countOf(this.seen.missing(writer, incarnation, first, last));
-    // Two processes have given their events the same names. Readers get the first ones, and what only this batch has.
+    // If the log has only a part of the batch, two processes have used the same names for their events. Readers get the
+    // events that arrived first, and from this batch only the events with new names.
     if (missing > 0 && missing <= last - first) this.#options.onCopied(id);
     return undefined;
   }
@@ -282,14 +303,15 @@ export class Log {
     const haveReturned = batches.some(({ id }) => id === this.#options.id);
     if (own.length > 0) batches.push(...this.#nextBatches(own.map(({ events }) => events)));
     if (batches.length === 0) return;
-    // Before anybody can see them: a reader that wants only new events may begin at any time.
+    // Record the arrival before readers can see the batches, because a reader that wants only new events may begin at
+    // any time.
     const arrivedAtMs = this.#options.clock.nowMs();
     for (const batch of batches) this.#arrivals.add(batch, arrivedAtMs);
     await this.#write(batches, !own.some(({ staysUntilStored }) => staysUntilStored));
     if (haveReturned) this.onOwnEventsRestored();
     if (own.length > 0) {
       const { incarnation, origin, last, hash } = batches.at(-1)!;
-      // Otherwise the start was left meanwhile.
+      // The incarnations differ if `leaveCopiedIncarnation` has ended the run during the write.
       if (this.#run?.incarnation === incarnation) this.#run = { incarnation, origin, last, hash };
       let n = last - own.reduce((sum, { events }) => sum + countIn(events), 0);
       for (const item of own) {
@@ -327,15 +349,17 @@ export class Log {
     });
   }
 
-  /** The same batch with a new signature if this node has written it. */
+  /** Returns the batch with a new signature if this node wrote it, and the unchanged batch otherwise. */
   signedAgain(batch: Batch): Batch {
     const { topic, id, sign } = this.#options;
     return batch.id === id ? signAgain(topic, batch, sign) : batch;
   }
 
   /**
-   * To be called with what a keeper has of this node's events. If it has more of this process's start than this process has written, the machine was copied
-   * or set back with its memory, and two processes give their events the same names. Then this one draws a new start and returns true.
+   * Call this with the events of this node that a keeper has. If the keeper has more events of this process's
+   * incarnation than this process has written, the machine was cloned or rolled back together with its memory. Two
+   * processes then use the same names for their events. In that case the method returns true, and the next write draws
+   * a new incarnation.
    */
   leaveCopiedIncarnation(kept: Position): boolean {
     const run = this.#run;
@@ -349,21 +373,24 @@ export class Log {
     return true;
   }
 
-  /** Whether this disk has had events of this node. */
+  /** Whether this disk has or has had events of this node. */
   get hasWritten(): boolean {
     return this.seen.endsOf(writerOf(this.#options.id)).length > 0;
   }
 
-  /** To be called before the first event, with what a keeper has of this node, which has lost its disk. Otherwise each such start would begin a new branch. */
+  /**
+   * Lets a node that has lost its disk continue after its last event at a keeper. Call this before the first append,
+   * with the events of this node that the keeper has. Otherwise every restart without a disk would begin a new branch.
+   */
   goOnAfter(kept: Position): void {
     const writer = writerOf(this.#options.id);
-    this.#before = kept.endsOf(writer).filter(({ n }) => n < MAX_NUMBER / 2);
-    for (const { incarnation } of this.#before) this.seen.incarnations.adopt(kept.incarnations, writer, incarnation);
+    this.#keptEnds = kept.endsOf(writer).filter(({ n }) => n < MAX_NUMBER / 2);
+    for (const { incarnation } of this.#keptEnds) this.seen.incarnations.adopt(kept.incarnations, writer, incarnation);
   }
 
-  /** Goes on after the last event of this node. */
+  /** Begins a run whose numbers continue after the highest known number of this node. */
   #newRun(incarnation: string): Run {
-    const ends = [...this.seen.endsOf(writerOf(this.#options.id)), ...this.#before];
+    const ends = [...this.seen.endsOf(writerOf(this.#options.id)), ...this.#keptEnds];
     const end = ends.reduce<{ incarnation: string | undefined; n: number }>((a, b) => (b.n > a.n ? b : a), {
       incarnation: undefined,
       n: 0,
@@ -371,14 +398,14 @@ export class Log {
     return { incarnation, origin: { from: end.n + 1, previous: end.incarnation }, last: end.n, hash: NO_HASH };
   }
 
-  async #write(batches: readonly Batch[], mayGiveEarly: boolean): Promise<void> {
+  async #write(batches: readonly Batch[], mayPushEarly: boolean): Promise<void> {
     try {
-      await this.#files.write(batches, this.#givesEarly && mayGiveEarly ? () => this.#notify() : undefined);
-      this.#givesEarly = true;
+      await this.#files.write(batches, this.#pushesEarly && mayPushEarly ? () => this.#notify() : undefined);
+      this.#pushesEarly = true;
     } catch (error) {
       // Keepers may have the events, so their names must not be used again.
       this.#run = undefined;
-      this.#givesEarly = false;
+      this.#pushesEarly = false;
       throw this.#errorOf(error);
     }
   }
@@ -387,7 +414,7 @@ export class Log {
     return new MeshError("MESH_E_DATA_DIR", `topic ${this.#options.topic}: ${(cause as Error).message}`, { cause });
   }
 
-  /** What a reader leaves out that wants only the last events, or those since a time. */
+  /** Returns the events that a reader skips if it wants only the last events, or only the events since a time. */
   async leftOut(beginning: Beginning): Promise<Position> {
     const arrivals = [...this.#arrivals.since(this.#options.clock.nowMs() - (beginning.askedMsAgo ?? 0))];
     const left = await this.#leftOut(beginning, this.seen.copy());
@@ -395,7 +422,7 @@ export class Log {
     return left;
   }
 
-  /** What arrives from now on is not left out. */
+  /** `asked` is what the log had seen when the reader asked. Events that arrive later are never left out. */
   async #leftOut(beginning: Beginning, asked: Position): Promise<Position> {
     for (let seen = asked; ; seen = this.seen.copy()) {
       const { all, disk } = this.#files;
@@ -405,15 +432,15 @@ export class Log {
         if (seen !== asked) left.removeAll(seen.without(asked));
         return left;
       } catch (error) {
-        // Files can have been deleted meanwhile.
+        // If files were deleted during the search, try again with the current files.
         if ((error as NodeJS.ErrnoException).code !== "ENOENT" || all === this.#files.all) throw error;
       }
     }
   }
 
   /**
-   * Yields batches that the position lacks, in the order of their arrival, and adds them to it. The position has to know this log's starts:
-   * `positionFromText(text, log.seen.starts)`.
+   * Yields the batches that the position lacks, in the order of their arrival, and adds them to the position. The
+   * position must know this log's incarnations: `positionFromText(text, log.seen.incarnations)`.
    */
   read(position: Position, options: ReadOptions = {}): AsyncGenerator<Batch[]> {
     return readLog(this.#source, position, options);
@@ -434,33 +461,38 @@ export class Log {
     this.#listeners.clear();
   }
 
-  /** Reads everything. Resolves with the damage, and when what it destroyed counts as missing. */
+  /** Reads all files and resolves with the damage found. By then, the destroyed events count as missing. */
   check(): Promise<Damage[]> {
     return this.#files.check();
   }
 
   /**
-   * Deletes the oldest files while the log is larger than `maxBytes`. With `keptElsewhere`, what another node has on its disk now, it deletes only those
-   * whose events are all there. Positions remember deleted events, so they do not return. Resolves with the number of deleted files.
+   * Deletes the oldest files while the log is larger than `maxBytes`. `keptElsewhere` holds the events that another
+   * node has on its disk now. If it is set, a file is deleted only if that node has all of the file's events.
+   *
+   * Positions remember deleted events, so the node does not pull them again. Resolves with the number of deleted files.
    */
   trim(maxBytes: number, keptElsewhere?: Position): Promise<number> {
     return this.#files.trim(maxBytes, keptElsewhere);
   }
 
-  /** Deletes the oldest files whose events are all older than this. */
+  /** Deletes the oldest files whose events are all older than `maxAgeMs`. */
   expire(maxAgeMs: number): Promise<void> {
     return this.#files.expire(maxAgeMs);
   }
 
   /**
-   * Deletes batches whose events all have a newer one with the same key. Events without a key stay, and so do those that are not older than `minAgeMs`. Nothing
-   * changes if little would go. Resolves with what is left of the log's size, without events that have come meanwhile.
+   * Deletes each batch in which every event is superseded by a newer event with the same key. Events without a key
+   * stay, and so do events that are not older than `minAgeMs`. Nothing changes if little space would be freed.
+   *
+   * Resolves with the remaining size of the log, not counting events that arrived during the compaction. If only a part
+   * of the full files could be compacted, resolves with `compactedBytes`.
    */
   compact(minAgeMs = 0): Promise<number> {
     return this.#files.compact(minAgeMs);
   }
 
-  /** The part of the log that earlier compactions have left. */
+  /** The total size of the files that compactions have written. */
   get compactedBytes(): number {
     return this.#files.compactedBytes;
   }
@@ -473,7 +505,7 @@ export class Log {
     return new MeshError("MESH_E_CLOSED", `topic ${this.#options.topic}`);
   }
 
-  /** Stores what was appended before. */
+  /** Stores the events that are still queued, and then closes the log. */
   async close(): Promise<void> {
     this.#isClosed = true;
     await this.#queue.drain();
@@ -483,8 +515,13 @@ export class Log {
 }
 
 /**
- * Consecutive events with few keys. Those without one count as one, and so do packed ones, which have none. A reader works with one batch while the next one
- * arrives, so none is much larger than what travels ahead.
+ * Splits events into groups of consecutive events, one group for each batch.
+ *
+ * A group has at most `MAX_KEYS` keys. All events without a key count as one key, including packed events, which never
+ * have a key.
+ *
+ * A group is also limited to `BATCH_BYTES`. A reader processes one batch while the next batch arrives, so a batch
+ * should not be much larger than the data that a stream sends ahead.
  */
 function groupsOf(events: readonly OwnItem["events"][]): readonly (readonly OwnItem["events"][])[] {
   const hasLabels =

@@ -1,4 +1,4 @@
-/** Writers that start again without their disk, such as containers without a volume. */
+/** Tests writers that restart without their disk, such as containers without a volume. */
 import { Random } from "@meshwork/protocol/testing";
 import { expect, test } from "vitest";
 import { Position } from "./positions/position.js";

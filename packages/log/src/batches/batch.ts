@@ -1,11 +1,22 @@
 /**
- * A batch: events of one writer that were appended together. Logs store it and nodes send it as it is.
+ * A batch holds events that one writer appended together. Logs store it and nodes send it in the same format.
  *
- *   0 marker (4 bytes)      72 hash (16)                                  142 first number of the start (6)
- *   4 length (4)            88 hash of the start's batch before (16)      148 start before (6)
- *   8 signature (64)       104 id of the writer (32), its start (6)       154 first number (6), count (4), time in ms (6)
+ *   offset  bytes  field
+ *        0      4  marker
+ *        4      4  length of the batch
+ *        8     64  signature
+ *       72     16  hash
+ *       88     16  hash of the previous batch of this incarnation
+ *      104     32  node id of the writer
+ *      136      6  incarnation of the writer
+ *      142      6  number of the incarnation's first event
+ *      148      6  previous incarnation
+ *      154      6  number of the batch's first event
+ *      160      4  count of events
+ *      164      6  time in ms
  *
- * From byte 170 follow the events, each with its length (4 bytes). The hash covers everything from byte 88. The signature covers the topic and the hash.
+ * The events follow from byte 170, each prefixed with its length (4 bytes). The hash covers everything from byte 88.
+ * The signature covers the topic and the hash.
  */
 import { hash as digest } from "node:crypto";
 import { DecodeError, type Verify } from "@meshwork/protocol";
@@ -21,7 +32,7 @@ import {
 
 export const MAX_EVENT_BYTES = 1024 * 1024;
 export const HEAD_BYTES = 170;
-/** The events of a batch are not longer, unless it has only one. */
+/** The maximum total size of a batch's events. Only a batch with a single event can be larger. */
 export const BATCH_BYTES = 128 * 1024;
 export const LENGTH_BYTES = 4;
 export const MAX_BATCH_BYTES = HEAD_BYTES + LENGTH_BYTES + MAX_EVENT_BYTES;
@@ -45,16 +56,16 @@ export const NO_HASH = "0".repeat(2 * HASH_BYTES);
 export interface BatchHead {
   /** The writer's node id. */
   readonly id: string;
-  /** Its name in positions. */
+  /** The writer's name in positions, which is a prefix of `id`. */
   readonly writer: string;
   readonly incarnation: string;
   readonly origin: Origin;
   readonly first: number;
   readonly last: number;
-  /** By the writer's clock. */
+  /** The time at which the batch was written, by the writer's clock. */
   readonly timeMs: number;
   readonly hash: string;
-  /** The hash of the batch before of the same start. */
+  /** The hash of the previous batch of the same incarnation, or `NO_HASH` for its first batch. */
   readonly before: string;
 }
 
@@ -62,7 +73,7 @@ export interface Batch extends BatchHead {
   readonly bytes: Buffer;
 }
 
-/** Many events as a batch stores them, each behind its length. */
+/** Many events in the format of a batch: each event is prefixed with its length. */
 export interface PackedEvents {
   readonly bytes: Uint8Array;
   readonly count: number;
@@ -74,7 +85,7 @@ export type NewBatch = Omit<BatchHead, "writer" | "last" | "hash"> & {
 
 export const writerOf = (id: string): string => id.slice(0, 2 * WRITER_BYTES);
 
-/** What an event adds to a batch. */
+/** Returns the number of bytes that an event adds to a batch. */
 export const storedBytes = (event: Uint8Array): number => LENGTH_BYTES + event.length;
 
 const isPacked = (part: Uint8Array | PackedEvents): part is PackedEvents => !(part instanceof Uint8Array);
@@ -82,7 +93,7 @@ export const countIn = (part: Uint8Array | PackedEvents): number => (isPacked(pa
 export const sizeIn = (part: Uint8Array | PackedEvents): number =>
   isPacked(part) ? part.bytes.length : storedBytes(part);
 
-/** `sign` gets the bytes of `signatureInput`. */
+/** `sign` is called with the bytes that `signatureInput` returns. */
 export function encodeBatch(topic: string, batch: NewBatch, sign: (message: Uint8Array) => Uint8Array): Batch {
   const { events, origin, id, incarnation, first, timeMs, before } = batch;
   const bytes = Buffer.allocUnsafeSlow(events.reduce((sum, part) => sum + sizeIn(part), HEAD_BYTES));
@@ -112,14 +123,17 @@ export function encodeBatch(topic: string, batch: NewBatch, sign: (message: Uint
   return { bytes, id, writer: writerOf(id), incarnation, origin, first, last: first + count - 1, timeMs, hash, before };
 }
 
-/** The same batch with a new signature. Its writer can repair what its disk has damaged. */
+/** Returns a copy of the batch with a new signature. A writer uses it to repair a signature that its disk damaged. */
 export function signAgain(topic: string, { bytes }: Batch, sign: (message: Uint8Array) => Uint8Array): Batch {
   const copy = Buffer.from(bytes);
   copy.set(sign(signatureInput(topic, copy)), AT.signature);
   return decodeBatch(copy);
 }
 
-/** Reads a whole batch, and checks its hash but not its signature. Throws only `DecodeError`. The result refers to `bytes`. */
+/**
+ * Decodes a whole batch, and checks its hash but not its signature. Throws only `DecodeError`. The result shares its
+ * memory with `bytes`.
+ */
 export function decodeBatch(bytes: Buffer): Batch {
   if (batchLength(bytes) !== bytes.length) throw new DecodeError("a batch of another length", AT.length);
   const hex = (at: number, length: number) => bytes.toString("hex", at, at + length);
@@ -148,7 +162,10 @@ export function decodeBatch(bytes: Buffer): Batch {
   };
 }
 
-/** The length of the batch that begins here. Undefined if too few bytes are here to tell. Throws `DecodeError` if none begins here. */
+/**
+ * Returns the length of the batch at the beginning of `bytes`, or undefined if `bytes` is too short to tell. Throws
+ * `DecodeError` if `bytes` does not begin with a batch.
+ */
 export function batchLength(bytes: Buffer): number | undefined {
   const known = Math.min(bytes.length, BATCH_MARKER.length);
   if (BATCH_MARKER.compare(bytes, 0, known, 0, known) !== 0) throw new DecodeError("no batch begins here", 0);
@@ -159,7 +176,10 @@ export function batchLength(bytes: Buffer): number | undefined {
   return length;
 }
 
-/** One buffer with all parts. Parts that already lie behind each other are not copied, such as batches that were read from a file together. */
+/**
+ * Concatenates the parts. Nothing is copied if the parts are already adjacent in memory, as batches are that were read
+ * from a file together.
+ */
 export function joined(parts: readonly Uint8Array[]): Buffer {
   const [first] = parts;
   if (first === undefined) return Buffer.alloc(0);
@@ -171,11 +191,14 @@ export function joined(parts: readonly Uint8Array[]): Buffer {
   return Buffer.from(first.buffer, first.byteOffset, end - first.byteOffset);
 }
 
-/** The class of all buffers. Node's `subarray` makes the same objects, but takes twice as long, which shows with a million events a second. */
+/**
+ * The class that Node uses for all buffers. `subarray` creates the same objects, but takes twice as long as this
+ * constructor. The difference matters at a million events a second.
+ */
 const BufferView = (Buffer as unknown as { readonly [Symbol.species]: BufferViewConstructor })[Symbol.species];
 type BufferViewConstructor = new (memory: ArrayBufferLike, from: number, length: number) => Buffer;
 
-/** The events of a batch that `decodeBatch` has accepted. */
+/** Returns the events of a batch. The batch must be valid, as `decodeBatch` guarantees. */
 export function eventsOf({ bytes }: Batch): Buffer[] {
   const { buffer, byteOffset } = bytes;
   const events: Buffer[] = [];
@@ -195,12 +218,15 @@ function countEvents(bytes: Buffer): number {
   return count;
 }
 
-/** As text, which takes a quarter of the time of a `createHash`. Most batches of sensors have a single event, so this is much of reading them. */
+/**
+ * Asks for the digest as a string, which takes a quarter of the time of `createHash`. Most batches from sensors have a
+ * single event, so hashing is a large part of the time that it takes to read them.
+ */
 function hashOf(bytes: Buffer): string {
   return digest("sha256", bytes.subarray(AT.before), "hex").slice(0, 2 * HASH_BYTES);
 }
 
-/** Names the topic, so that nobody can offer a writer's events as those of another topic. */
+/** The signed bytes include the topic, so that nobody can pass off a writer's events as events of another topic. */
 function signatureInput(topic: string, bytes: Buffer): Uint8Array {
   const hash = bytes.subarray(AT.hash, AT.hash + HASH_BYTES);
   return Buffer.concat([Buffer.from(`meshwork/topic-log/1\0${topic}\0`), hash]);
@@ -212,8 +238,9 @@ export function isSigned(topic: string, { id, bytes }: Batch, verify: Verify): b
 }
 
 /**
- * Whether writers have signed all these batches. A batch contains the hash of the one before, so one signature proves a whole run. That matters with a
- * thousand writers: a signature takes 40 µs.
+ * Whether all these batches are signed by their writers. Each batch contains the hash of the previous batch, so the
+ * last signature proves a whole chain of batches. That matters with a thousand writers, because checking a signature
+ * takes 40 µs.
  */
 export function areSigned(topic: string, batches: readonly Batch[], verify: Verify): boolean {
   const lasts = new Map<string, Batch>();
@@ -227,17 +254,20 @@ export function areSigned(topic: string, batches: readonly Batch[], verify: Veri
   return [...unproven, ...lasts.values()].every((batch) => isSigned(topic, batch, verify));
 }
 
-/** May stand after each batch on a stream: the sender wants to know what the receiver has on disk. */
+/** This marker may follow any batch on a stream. With it, the sender asks what the receiver has on disk. */
 export const QUESTION = Buffer.from([0xb7, 0x6d, 0x6c, 0x3f]);
-/** Before the length and the content of a position (4 bytes): these events were left out. */
+/** This marker announces events that the sender left out. A length (4 bytes) and a position follow it. */
 const LEFT_OUT = Buffer.from([0xb7, 0x6d, 0x6c, 0x73]);
 const QUESTION_CODE = QUESTION.readUInt32BE();
 const LEFT_OUT_CODE = LEFT_OUT.readUInt32BE();
-/** Batches begin with these, too. */
+/** Both a batch and a `LEFT_OUT` item begin with a marker and a length, of 4 bytes each. */
 const CODE_AND_LENGTH_BYTES = 8;
 const MAX_LEFT_OUT_BYTES = 1024 * 1024;
 
-/** Stands between batches for a reader that wants only some keys. Empty if it would be too long: then the reader may get these events offered again. */
+/**
+ * Encodes the item that tells a reader of some keys which events were left out. The item is sent between batches.
+ * Returns an empty buffer if the position is too long; the reader may then be offered these events again.
+ */
 export function encodeLeftOut(events: Position): Buffer {
   const position = encodePosition(events);
   if (position.length > MAX_LEFT_OUT_BYTES) return Buffer.alloc(0);
@@ -248,23 +278,26 @@ export function encodeLeftOut(events: Position): Buffer {
 
 /** Splits a stream of bytes into batches. Owner: one stream. Holds at most one unfinished batch. */
 export class BatchSplitter {
-  /** Whether a question came with the last chunk. */
+  /** Whether the last chunk contained a `QUESTION`. */
   isAsked = false;
-  /** What the sender has left out, according to the last chunk. */
+  /** The events that the sender has left out, according to the last chunk. */
   leftOut: Position | undefined;
-  /** The beginning of a batch that is not complete yet. */
+  /** The bytes received so far of a batch that is not complete yet. */
   #parts: Uint8Array[] = [];
   #size = 0;
-  /** With so many bytes, the batch is complete, or its length is known. */
+  /** When `#size` reaches this value, either the batch is complete or its length can be read. */
   #wantedSize = 0;
 
-  /** The batches that are now complete. Throws `DecodeError` if the stream is damaged; it must not be used any more then. */
+  /**
+   * Returns the batches that this chunk completes. Throws `DecodeError` if the stream is damaged; do not use the
+   * splitter after that.
+   */
   push(chunk: Uint8Array): Batch[] {
     this.isAsked = false;
     this.leftOut = undefined;
     const batches: Batch[] = [];
     let rest = chunk;
-    // Only a batch that came in several parts is copied, and not what follows it.
+    // Only a batch that spans several chunks is copied. The rest of the chunk is split without a copy.
     while (this.#size > 0 && rest.length > 0) {
       const part = rest.subarray(0, this.#wantedSize - this.#size);
       rest = rest.subarray(part.length);
@@ -290,7 +323,7 @@ export class BatchSplitter {
     this.#wantedSize = length;
   }
 
-  /** Of what begins here. If too few bytes are here to tell: how many it takes. */
+  /** Returns the length of the next item. If `bytes` is too short to tell, returns how many bytes are needed. */
   #lengthOf(bytes: Buffer): number {
     const code = codeOf(bytes);
     if (code === QUESTION_CODE) return QUESTION.length;
@@ -307,7 +340,7 @@ export class BatchSplitter {
     } else batches.push(decodeBatch(bytes));
   }
 
-  /** Call it at the end of the stream. */
+  /** Call this at the end of the stream. It throws if the last batch is incomplete. */
   end(): void {
     if (this.#size > 0) throw new DecodeError("the last batch is cut off");
   }
@@ -316,7 +349,7 @@ export class BatchSplitter {
 const codeOf = (bytes: Buffer): number | undefined =>
   bytes.length < QUESTION.length ? undefined : bytes.readUInt32BE();
 
-/** Undefined if too few bytes are here to tell. */
+/** Returns the length of a `LEFT_OUT` item, or undefined if `bytes` is too short to tell. */
 function leftOutLength(bytes: Buffer): number | undefined {
   if (bytes.length < CODE_AND_LENGTH_BYTES) return undefined;
   const length = bytes.readUInt32BE(LEFT_OUT.length);

@@ -1,10 +1,12 @@
 /**
- * Puts many events behind each other as a batch stores them, without an object for each. Owner: a call of `appendAll`. Bound: `PACKED_BYTES`.
+ * Packs many events into one buffer in the format of a batch, so that no object has to be kept for each event.
+ *
+ * Owner: a call of `appendAll`. Bound: `PACKED_BYTES`.
  */
 import { LENGTH_BYTES, type PackedEvents } from "./batch.js";
 
 export const PACKED_BYTES = 128 * 1024;
-/** A character of a text takes up to so many bytes. */
+/** One UTF-16 code unit of a string takes at most this many bytes in UTF-8. */
 const CHARACTER_BYTES = 3;
 
 export class EventPacker {
@@ -16,20 +18,23 @@ export class EventPacker {
     return this.#count;
   }
 
-  /** The bytes of the event, which later calls overwrite after `take`. Undefined if there is no room: then take the others first. */
+  /**
+   * Adds an event and returns a view of its packed bytes. After `remove`, the next event overwrites these bytes.
+   * Returns undefined if there is no room; call `take` and then add the event again.
+   */
   add(event: string | Uint8Array): Uint8Array | undefined {
     const from = this.#length + LENGTH_BYTES;
-    const isText = typeof event === "string";
-    if (from + event.length * (isText ? CHARACTER_BYTES : 1) > this.#bytes.length) return undefined;
-    const length = isText ? this.#bytes.write(event, from) : event.length;
-    if (!isText) this.#bytes.set(event, from);
+    const isString = typeof event === "string";
+    if (from + event.length * (isString ? CHARACTER_BYTES : 1) > this.#bytes.length) return undefined;
+    const length = isString ? this.#bytes.write(event, from) : event.length;
+    if (!isString) this.#bytes.set(event, from);
     this.#bytes.writeUInt32BE(length, this.#length);
     this.#length = from + length;
     this.#count++;
     return this.#bytes.subarray(from, this.#length);
   }
 
-  /** Takes back the last event. `event`: as `add` has returned it. */
+  /** Removes the event that was added last. `event` is the view that `add` returned for it. */
   remove(event: Uint8Array): void {
     this.#length -= LENGTH_BYTES + event.length;
     this.#count--;
@@ -44,6 +49,6 @@ export class EventPacker {
   }
 }
 
-/** Whether an event is so large that it travels alone. */
+/** Whether an event may be too large even for an empty packer. Such an event must be appended on its own. */
 export const isLarge = (event: string | Uint8Array): boolean =>
   event.length * (typeof event === "string" ? CHARACTER_BYTES : 1) + LENGTH_BYTES > PACKED_BYTES;

@@ -3,12 +3,13 @@ import { type FileHandle, mkdir, open, readdir, unlink } from "node:fs/promises"
 import { join } from "node:path";
 
 /**
- * The directory of one log, as the log needs it. `NodeDisk` is the real one. `SimulatedDisk` also does what real ones do rarely.
+ * The operations that a log needs on its directory. `NodeDisk` uses the real file system. `SimulatedDisk` also produces
+ * the failures that are rare on real disks.
  */
 export interface Disk {
-  /** The names of all files, in any order. */
+  /** Returns the names of all files, in any order. */
   list(): Promise<readonly string[]>;
-  /** Replaces a file of this name. Resolves when the file and its content would survive a power failure. */
+  /** Creates a file, or replaces it. Resolves when the file and its content would survive a power failure. */
   create(name: string, content: Uint8Array): Promise<DiskFile>;
   open(name: string): Promise<DiskFile>;
   /** Resolves when a power failure cannot bring the file back. */
@@ -17,25 +18,28 @@ export interface Disk {
 
 export interface DiskFile {
   size(): Promise<number>;
-  /** When it was last written, by this machine's clock. */
+  /** Returns the time of the last write to the file, by this machine's clock. */
   modifiedMs(): Promise<number>;
-  /** Fewer bytes at the end of the file. */
+  /** Returns fewer than `length` bytes if the file ends earlier. */
   read(from: number, length: number): Promise<Buffer>;
-  /** Resolves when the bytes would survive a power failure. If it fails, nobody knows what is there. */
+  /** Resolves when the bytes would survive a power failure. After a failed write, the range may hold anything. */
   write(bytes: Uint8Array, at: number): Promise<void>;
   truncate(size: number): Promise<void>;
   close(): Promise<void>;
 }
 
 /**
- * With this flag, Linux syncs as part of each write. A second call would need another trip through the thread pool, which takes 80 µs. On macOS, the flag
- * does not reach the disk itself.
+ * With this flag, Linux syncs as part of each write. A separate sync call would need another trip through the thread
+ * pool, which takes 80 µs. On macOS, the flag does not flush the data to the physical disk.
  */
 const SYNCED = process.platform === "linux" ? constants.O_DSYNC : 0;
 const SECTOR_BYTES = 4096;
 const CREATED = constants.O_RDWR | constants.O_CREAT | constants.O_TRUNC;
 
-/** What a failing disk answers to a sync. Any other error means that the system or its rights allow no sync of this kind. */
+/**
+ * A sync fails with these codes if the disk itself fails. Any other error means that the system or the process's
+ * permissions do not allow this kind of sync.
+ */
 const DISK_ERRORS = new Set(["EIO", "ENOSPC", "EDQUOT"]);
 
 export class NodeDisk implements Disk {
@@ -82,7 +86,7 @@ export class NodeDisk implements Disk {
     await this.#syncNames();
   }
 
-  /** Without it, a power failure can take the name of a synced file, or bring back a removed one. */
+  /** Syncs the directory. Otherwise a power failure can lose a synced file's name, or bring back a removed file. */
   #syncNames(): Promise<void> {
     return ifPossible(async () => {
       const directory = await open(this.#directory, "r");
@@ -141,7 +145,8 @@ class NodeFile implements DiskFile {
         filled += bytesRead;
       } catch (error) {
         if ((error as NodeJS.ErrnoException).code !== "EIO") throw error;
-        // A bad sector. Its bytes are damage like any other, so the log goes on behind them.
+        // The disk has a bad sector. Retry sector by sector, and fill the unreadable ones with zeros. The log treats
+        // the zeros like any other damage, and continues after them.
         if (wanted <= SECTOR_BYTES) {
           bytes.fill(0, filled, filled + wanted);
           filled += wanted;
@@ -151,15 +156,18 @@ class NodeFile implements DiskFile {
     return bytes.subarray(0, filled);
   }
 
-  /** A nearly full disk takes a part, and only then fails. */
+  /** Writes in a loop, because a nearly full disk accepts a part of the bytes and fails only on the next call. */
   async write(bytes: Uint8Array, at: number): Promise<void> {
     for (let written = 0; written < bytes.length; ) written += await this.#writePart(bytes, written, at + written);
     if (SYNCED === 0) await ifPossible(() => this.#handle.datasync());
   }
 
   /**
-   * With the promises of `FileHandle.write`, an event takes 6 % longer to a copy. What this turn sends to other nodes goes first: it is under way for longer
-   * than this disk takes, and to wake a thread for the write takes 20 µs.
+   * Uses the callback API, because with the promises of `FileHandle.write` an event takes 6 % longer to be copied to
+   * another node.
+   *
+   * The write waits for the next tick, so that whatever this turn sends to other nodes leaves first. The network takes
+   * longer than this disk, and waking a thread for the write would delay the sending by 20 µs.
    */
   #writePart(bytes: Uint8Array, from: number, at: number): Promise<number> {
     return new Promise((resolve, reject) => {

@@ -1,4 +1,4 @@
-/** A directory of a node's data: the files of a log, small text files beside them, and the space of its disk. */
+/** A directory of a node's data. It holds the files of a log and small text files, and reports its disk's space. */
 import { appendFileSync, readFileSync, renameSync, type StatsFs, statfsSync, writeFileSync } from "node:fs";
 import { appendFile, mkdir, readFile, rename, statfs, writeFile } from "node:fs/promises";
 import { join } from "node:path";
@@ -15,11 +15,11 @@ export interface DiskSpace {
  * do without. `replaceText` writes a new file and renames it, so a reader never sees half of the text.
  */
 export interface Folder extends Disk {
-  /** Messages name the folder by its path. */
+  /** The path by which messages refer to the folder. */
   readonly path: string;
   /** Creates the folder and its parents. */
   make(): void;
-  /** Resolves with undefined if the file system does not tell. */
+  /** Resolves with undefined if the file system does not report its space. */
   space(): Promise<DiskSpace | undefined>;
   spaceSync(): DiskSpace | undefined;
   readText(name: string): Promise<string>;

@@ -1,12 +1,15 @@
 /**
- * Events that were on this disk and are not any more.
+ * Tracks the events that were on this disk and are now gone. There are two kinds:
  *
- * A log has deleted some on purpose. They still count as seen, so that they do not return from other nodes. Others were lost with a part of the disk. They do
- * not count, so the node gets them again. The head of the oldest file names both: everything that was there before. The file `lost` says which of them are
- * wanted, and the file `deleted` which are not. Logs of earlier versions have no `deleted` until they delete something.
+ * 1. Deleted events were removed on purpose. They still count as seen, so that the node does not pull them again.
+ * 2. Lost events disappeared with a part of the disk. They do not count as seen, so the node pulls them again.
  *
- * A node that only writes deletes events because a keeper has them. The empty file `elsewhere` remembers that, because the node wants them back when it
- * becomes a keeper itself.
+ * The head of the oldest file lists all events that came before that file, and does not tell the two kinds apart. The
+ * file `lost` lists the events that the node wants back, and the file `deleted` lists those that it does not want. A
+ * log written by an earlier version has no file `deleted` until it deletes something.
+ *
+ * A node that only writes deletes events because a keeper has them. The empty file `elsewhere` records that this has
+ * happened, because the node wants these events back if it becomes a keeper itself.
  */
 import type { Disk } from "../disk/disk.js";
 import { Position } from "../positions/position.js";
@@ -21,10 +24,10 @@ const ELSEWHERE = "elsewhere";
 export class Absences {
   readonly #disk: Disk & LogDisk;
   #lost = new Position();
-  /** Events that nobody has deleted, and that were before the oldest file. */
+  /** The events that came before the oldest file, although the log has no record of deleting them. */
   #unexplained = new Position();
   #isElsewhere = false;
-  /** Deleted on purpose. */
+  /** The events that the log has deleted on purpose. */
   deleted = new Position();
 
   private constructor(disk: Disk & LogDisk) {
@@ -54,17 +57,23 @@ export class Absences {
     this.deleted = (await beforeOldest(this.#disk, files)).without(this.#lost);
   }
 
-  /** To be called before the first file of the log begins. */
+  /** Call this before the log creates its first file. */
   async begin(): Promise<void> {
     await this.#store(DELETED, new Position());
   }
 
-  /** What a keeper wants back: what its oldest files had, if these are lost. One without limits deletes nothing, so its log may have been that of a writer. */
+  /**
+   * Returns the events from before the oldest file that a keeper wants back.
+   *
+   * A keeper with limits normally wants only the events of lost files. It also wants the deleted events if it deleted
+   * them as a writer. A keeper without limits always wants the deleted events: it never deletes any itself, so they may
+   * date from a time when the node only wrote.
+   */
   wantedBy(keeps: "everything" | "within limits"): Position {
     return keeps === "everything" || this.#isElsewhere ? this.deleted : this.#unexplained;
   }
 
-  /** These events are not on the disk, and wanted. */
+  /** Records that these events are no longer on the disk, and that the node wants them back. */
   async lose(events: Position): Promise<void> {
     this.#lost.merge(events);
     this.deleted = this.deleted.without(events);
@@ -75,7 +84,7 @@ export class Absences {
     await (await this.#disk.create(name, encodeFileHead(events))).close();
   }
 
-  /** To be called before events are deleted because a keeper has them. */
+  /** Call this before deleting events because a keeper has them. */
   async rememberElsewhere(): Promise<void> {
     if (!this.#isElsewhere) await (await this.#disk.create(ELSEWHERE, new Uint8Array(0))).close();
     this.#isElsewhere = true;
@@ -86,14 +95,17 @@ export class Absences {
     this.#isElsewhere = false;
   }
 
-  /** What is lost without these events, which have come back. */
+  /** Returns the lost events, except those in `found`, which have come back. */
   lostWithout(found: Position): Position {
     return this.#lost.count === 0 ? this.#lost : this.#lost.without(found);
   }
 
   /**
-   * To be called before a compaction removes files. Until they are gone, a crash brings back the old ones, and with them what they had deleted. Newer events have
-   * taken the place of what counts as deleted too early.
+   * Records the result of a compaction. Call this before the compaction removes the old files.
+   *
+   * If the process crashes before the old files are gone, they become current again, with the events that the
+   * compaction dropped. These events were then recorded as deleted too early. That is harmless, because newer events
+   * have superseded them.
    */
   async compacted(deleted: Position, lost: Position): Promise<void> {
     if (lost !== this.#lost) await this.#store(LOST, lost);
@@ -102,10 +114,10 @@ export class Absences {
     this.deleted = deleted;
   }
 
-  /** Deletes the oldest file. `left` are the others. */
+  /** Deletes the oldest file. `left` holds the files that remain. */
   async deleteOldest(file: LogFile, left: readonly LogFile[]): Promise<void> {
     if (this.#lost.count > 0) {
-      // Some that came back may be among them.
+      // Lost events may have come back into this file. They are deleted on purpose now, so they stop counting as lost.
       const found = new Position();
       await checkFile(this.#disk, file, new Position(), ({ writer, incarnation, origin, first, last }) => {
         found.incarnations.learn(writer, incarnation, origin);
@@ -114,10 +126,11 @@ export class Absences {
       this.#lost = this.#lost.without(found);
       await this.#store(LOST, this.#lost);
     }
-    // First, because others may ask at any time what is still here.
+    // Update `deleted` before the file is removed, because other nodes may ask at any time what the log still has.
     await this.#update(left);
     await removeLogFile(this.#disk, file.name);
-    // Only now, because a full disk has no room before. After a crash in between, a keeper gets the events of this file once more.
+    // Store the record last, because a full disk has no room until the file is gone. After a crash between the two
+    // steps, a keeper pulls the events of this file once more.
     await this.#store(DELETED, this.deleted);
   }
 }

@@ -1,6 +1,8 @@
 /**
- * Group commit: everything that arrives while the disk syncs is written together afterwards, with one sync for all of it. If many write at the same time, a
- * group also waits for more, because each write wakes other threads, which costs more than to write further events.
+ * Group commit: all items that arrive while the disk syncs are written together afterwards, with one sync.
+ *
+ * If many nodes write at the same time, a group also waits for more items. Each write wakes other threads, and that
+ * costs more than adding events to a write.
  *
  * Owner: a log. Bound: `maxWaitingBytes`.
  */
@@ -8,16 +10,16 @@ import { MeshError, setNewest } from "@meshwork/protocol";
 import type { BatchHead } from "../batches/batch.js";
 import type { Clock } from "../time/clock.js";
 
-/** One object for each item, because programs append hundreds of thousands of events a second. */
+/** An item in the queue. It is a single object, because programs append hundreds of thousands of events a second. */
 export interface Queued {
   readonly bytes: number;
-  /** Somebody waits for it. */
+  /** True if somebody waits for this item. */
   isUrgent: boolean;
-  /** Called once: when the item is on disk, or with the reason why not. */
+  /** Called once: without an argument when the item is on disk, or with the error that kept it from being stored. */
   done(error?: unknown): void;
 }
 
-/** How long a group waits for more: as a rule, and if somebody waits for one of its items. */
+/** How long a group waits for more items: normally `ms`, and `urgentMs` if somebody waits for one of its items. */
 export interface Gathering {
   readonly ms: number;
   readonly urgentMs: number;
@@ -28,9 +30,9 @@ export interface CommitQueueOptions<T extends Queued> {
   readonly maxGroupBytes: number;
   readonly maxWaitingBytes: number;
   readonly gathering: () => Gathering;
-  /** Resolves when all of them are on disk. */
+  /** Writes the items, and resolves when all of them are on disk. */
   readonly commit: (items: readonly T[]) => Promise<void>;
-  /** A group is complete. What comes now belongs to a later one. */
+  /** Called when a group is complete. Items that are added after the call belong to a later group. */
   readonly onTake?: () => void;
 }
 
@@ -39,9 +41,9 @@ export class CommitQueue<T extends Queued> {
   #waiting: T[] = [];
   #waitingBytes = 0;
   #running: Promise<void> | undefined;
-  /** How many of the waiting items somebody waits for. */
-  #urgent = 0;
-  /** Somebody waits for an item of the group that gathers now. */
+  /** The number of urgent items in `#waiting`. */
+  #urgentCount = 0;
+  /** Shortens the wait of the group that is gathering items. Called when that group gets its first urgent item. */
   #hurry = () => {};
 
   constructor(options: CommitQueueOptions<T>) {
@@ -56,20 +58,20 @@ export class CommitQueue<T extends Queued> {
     }
     this.#waiting.push(item);
     this.#waitingBytes += item.bytes;
-    if (item.isUrgent && ++this.#urgent === 1) this.#hurry();
+    if (item.isUrgent && ++this.#urgentCount === 1) this.#hurry();
     this.#running ??= this.#run();
   }
 
-  /** Somebody waits for what is in the queue. */
+  /** Makes all queued items urgent. Call this when somebody begins to wait for them. */
   hurry(): void {
-    if (this.#urgent === this.#waiting.length) return;
+    if (this.#urgentCount === this.#waiting.length) return;
     for (const each of this.#waiting) each.isUrgent = true;
-    this.#urgent = this.#waiting.length;
+    this.#urgentCount = this.#waiting.length;
     this.#hurry();
   }
 
   async #run(): Promise<void> {
-    // Events that the program appends in the same turn belong together.
+    // Yield once, so that all events that the program appends in the same turn join one group.
     await undefined;
     while (this.#waiting.length > 0) {
       const gathered = this.#gather();
@@ -86,11 +88,11 @@ export class CommitQueue<T extends Queued> {
     this.#running = undefined;
   }
 
-  /** Undefined if the group is complete. */
+  /** Waits for more items. Returns undefined instead of a promise if the group need not wait. */
   #gather(): Promise<void> | undefined {
     const { clock, gathering } = this.#options;
     const { ms, urgentMs } = gathering();
-    const waitMs = this.#urgent > 0 ? urgentMs : ms;
+    const waitMs = this.#urgentCount > 0 ? urgentMs : ms;
     if (waitMs === 0) return undefined;
     return new Promise<void>((resolve) => {
       const end = () => {
@@ -115,7 +117,7 @@ export class CommitQueue<T extends Queued> {
     } while (count < this.#waiting.length && bytes + this.#waiting[count]!.bytes <= this.#options.maxGroupBytes);
     this.#waitingBytes -= bytes;
     const group = this.#waiting.splice(0, count);
-    for (const { isUrgent } of group) if (isUrgent) this.#urgent--;
+    for (const { isUrgent } of group) if (isUrgent) this.#urgentCount--;
     this.#options.onTake?.();
     return group;
   }
@@ -127,17 +129,21 @@ export class CommitQueue<T extends Queued> {
 }
 
 const MAX_ARRIVALS = 1_024;
-/** If so many nodes have written lately, each write waits for further events. */
+/** If this many nodes have written recently, each write waits for further events. */
 const MANY_WRITERS = 16;
 
 type Arrival = Pick<BatchHead, "writer" | "incarnation" | "first" | "last"> & { readonly atMs: number };
 
-/** When the last batches of a log arrived, and from whom. Owner: a log. Bounds: 1,024 batches and 16 writers. */
+/**
+ * Records when the latest batches of a log arrived, and who wrote them.
+ *
+ * Owner: a log. Bounds: 1,024 batches and 16 writers.
+ */
 export class Arrivals {
-  /** A ring. */
+  /** A ring buffer, in which the newest arrival overwrites the oldest. */
   readonly #arrivals: Arrival[] = [];
   #count = 0;
-  /** When each of the last writers wrote, the oldest time first. */
+  /** The time of the last arrival from each recent writer, ordered from oldest to newest. */
   readonly #writers = new Map<string, number>();
 
   add({ writer, incarnation, first, last }: BatchHead, atMs: number): void {
@@ -145,13 +151,15 @@ export class Arrivals {
     setNewest(this.#writers, writer, atMs, MANY_WRITERS);
   }
 
-  /** Whether many nodes wrote since then. Every write asks this, so it looks at one of them only. */
+  /**
+   * Whether many nodes have written since the time `ms`. Every write calls this, so it checks only the oldest entry.
+   */
   areMany(ms: number): boolean {
     const [oldestMs = 0] = this.#writers.values();
     return this.#writers.size === MANY_WRITERS && oldestMs >= ms;
   }
 
-  /** The newest first. */
+  /** Yields the arrivals since the time `ms`, newest first. */
   *since(ms: number): Generator<Arrival> {
     for (let index = this.#count - 1; index >= Math.max(0, this.#count - MAX_ARRIVALS); index--) {
       const arrival = this.#arrivals[index % MAX_ARRIVALS]!;

@@ -1,6 +1,7 @@
 /**
- * Writes the oldest files of a log anew, without the batches that `NewestEvents` gives up. The others stay whole and in order, so that signatures stay valid and
- * the last event of a key is still the newest. `file-names.ts` says how the new files take the place of the old ones.
+ * A compaction rewrites the oldest files of a log without the batches that `NewestEvents` drops. The remaining batches
+ * stay whole and in order, so that their signatures stay valid and the last event of a key is still its newest.
+ * `file-names.ts` explains how the new files replace the old files.
  */
 import {
   type ChangeStamp,
@@ -23,15 +24,18 @@ import { SumsWriter, sumsOf } from "./signature-sums.js";
 const MIN_SHARE = 0.25;
 
 export interface Compaction extends Decided {
-  /** The oldest ones, which it replaces. */
+  /** The files that the compaction replaces. They are the oldest files of the log. */
   readonly files: readonly LogFile[];
-  /** What the log had seen before the next file. */
+  /** The events that the log had seen before the first file that is not replaced. */
   readonly before: Position;
-  /** The log has more full files. */
+  /** True if the log has further full files that this compaction does not cover. */
   readonly isPart: boolean;
 }
 
-/** Reads the whole log. Undefined if a compaction is not worth it. `isYoung`: such a batch stays. */
+/**
+ * Reads the whole log and plans a compaction. Returns undefined if a compaction is not worthwhile. A batch for which
+ * `isYoung` returns true always stays.
+ */
 export async function planCompaction(
   disk: LogDisk,
   files: readonly LogFile[],
@@ -41,7 +45,8 @@ export async function planCompaction(
   const newest = new NewestEvents();
   let [count, before]: [number, Position | undefined] = [0, undefined];
   for (const [index, file] of files.entries()) {
-    // Without the head of the next file, nobody knows what was before it. The newest one has none.
+    // A file can be compacted only if the next file has an intact head, which tells what the log had seen up to there.
+    // The newest file has no next file, so it is never compacted.
     const mayGo = count === index && newest.count < MAX_BATCHES && index < files.length - 1;
     const next = mayGo ? await withLogFile(disk, files[index + 1]!.name, async ({ head }) => head?.before) : undefined;
     if (next !== undefined) [count, before] = [index + 1, next];
@@ -61,7 +66,8 @@ export async function planCompaction(
 }
 
 /**
- * Writes the new files. `deleted`: what the log will have deleted. `onFile` gets the name of each before it is there. Rejects if the old files have changed.
+ * Writes the new files. `deleted` holds all events that count as deleted after the compaction. `onFile` is called with
+ * the name of each new file before that file is created. Rejects if the old files have changed since the plan.
  */
 export async function writeCompaction(
   disk: Disk & LogDisk,
@@ -73,12 +79,12 @@ export async function writeCompaction(
   const { files, bytes, stays, isSame } = compaction;
   const names = await disk.list();
   const count = Math.min(files.length, Math.max(1, Math.ceil(bytes.staying / maxFileBytes)));
-  const places = files.slice(-count);
+  const lastFiles = files.slice(-count);
   const made: LogFile[] = [];
   const before = deleted.copy();
   let batches: Batch[] = [];
   const finish = async () => {
-    const name = replacementOf(places[made.length]!.name, names);
+    const name = replacementOf(lastFiles[made.length]!.name, names);
     onFile(name);
     made.push({ name, size: await writeFile(disk, name, before, batches) });
     const events = new EventRanges();
@@ -119,73 +125,86 @@ async function writeFile(disk: Disk, name: string, before: Position, batches: re
 
 const MAX_KEYS = 1_000_000;
 const MAX_BATCHES = 1_000_000;
-/** Of derived topics. */
+/** The maximum number of source topics for which a compaction tracks the unsettled results of `derive`. */
 const MAX_SOURCES = 1_000;
 /**
- * Deleted events are stretches in the position of every log that copies the rest, and of every reader. A log takes 1,000 missing stretches of a writer, and may
- * copy from several keepers, which have deleted others. The price: a log in which ever more batches have to stay, such as those without keys, grows between them.
+ * Each range of dropped batches becomes a gap in the position of every reader, and of every log that copies the
+ * remaining events. A log accepts 1,000 gaps for each writer, and may copy from several keepers that have dropped
+ * different ranges. So one keeper drops far fewer ranges than that.
+ *
+ * The limits have a price. If ever more batches have to stay, such as batches without keys, the superseded batches
+ * between them stay too, and the log grows.
  */
-const MAX_STRETCHES_OF_WRITER = 250;
-const MAX_STRETCHES = 20_000;
+const MAX_RANGES_PER_WRITER = 250;
+const MAX_RANGES = 20_000;
 
-/** The number of batches in files that this compaction leaves alone. */
+/** This value stands in for the batch number if a batch is in a file that this compaction does not replace. */
 const ELSEWHERE = -1;
 
 interface Change extends ChangeStamp {
-  /** The number of its batch. */
+  /** The number of the batch that contains the change. */
   readonly batch: number;
 }
 
-/** Batches of one writer that follow each other, and go. */
-interface Stretch {
+/** Consecutive batches of one writer that the compaction plans to drop. */
+interface DroppedRange {
   bytes: number;
-  /** Other events are missing there anyway. */
+  /** True if other events are already missing in or next to this range, so keeping it would not avoid the gap. */
   hasGap: boolean;
   readonly batches: number[];
 }
 
 /**
- * Decides which batches a compaction leaves: those with an event without a key, or with the newest one of a key. The event with the latest time is the newest,
- * then the one with the higher id, as in tables. Of events with the same time, the last one in the log stays, too, for programs that simply read. Results of
- * `derive` stay until a later event settles them all, or their sources would get results again.
+ * Decides which batches survive a compaction. A batch stays if it contains one of these events:
  *
- * Owner: a compaction. Bounds: `MAX_KEYS`, and `MAX_BATCHES` that may go. Events with further keys stay.
+ * 1. An event without a key.
+ * 2. The newest event of a key. As in tables, the latest time wins, and then the higher id.
+ * 3. The last event in the log that has the same key and time as the newest event. Programs that simply read the log
+ *    take this event for the current value.
+ * 4. A result of `derive`, until a later event settles all results of its source. Without the results, the source
+ *    events would be processed again.
+ *
+ * Owner: a compaction. Bounds: `MAX_KEYS` keys, and `MAX_BATCHES` candidates, which are the batches in the files to be
+ * replaced. Events with further keys stay.
  */
 class NewestEvents {
-  /** For each key: the event that wins, and the last one in the log with the same time. */
+  /** Holds for each key the event that wins, and the last event in the log that has the same time. */
   readonly #newest = new Map<string, readonly [wins: Change, last: Change]>();
-  /** For each batch that may go: how many of its events have to stay. */
+  /** Counts for each candidate the reasons to keep it. A batch with a count of 0 is dropped. */
   readonly #staying: number[] = [];
   readonly #bytes: number[] = [];
   readonly #firsts: number[] = [];
   readonly #lasts: number[] = [];
-  /** The writer and the start of each of them, as numbers of `#starts`. */
+  /** Holds for each candidate its writer and incarnation, as an index into `#incarnations`. */
   readonly #incarnationOf: number[] = [];
   readonly #incarnations: Pick<Batch, "writer" | "incarnation">[] = [];
   readonly #numbers = new Map<string, number>();
-  /** By source: batches with results that no later event settles. */
+  /** Holds for each source topic the batches with results that no later event has settled. */
   readonly #unsettled = new Map<string, Set<number>>();
 
   get count(): number {
     return this.#staying.length;
   }
 
-  /** To be called for all batches of a log, in order. `mayGo` gets numbers from 0 on. A `young` batch has such a number, but stays. */
+  /**
+   * Call this for every batch of the log, in order. Batches with the role `mayGo` or `young` are the candidates, and
+   * are numbered from 0. A `young` batch always stays.
+   */
   add(batch: Batch, role: "mayGo" | "young" | "elsewhere"): void {
     const { id, incarnation, first, timeMs } = batch;
-    const number = role === "elsewhere" ? ELSEWHERE : this.#number(batch, role === "young");
+    const number = role === "elsewhere" ? ELSEWHERE : this.#addCandidate(batch, role === "young");
     let n = first;
     for (const event of eventsOf(batch)) {
       const { key, changedAtMs = timeMs, source } = isLabelled(event) ? decodeEvent(event) : {};
-      if (source !== undefined) this.#derived(source, key, number);
+      if (source !== undefined) this.#recordDerived(source, key, number);
       // Tables ignore impossible times.
       if (key === undefined || changedAtMs > MAX_TIME_MS) this.#keep(number, 1);
-      else this.#note(key, { changedAtMs, id: `${id}/${incarnation}/${n}`, batch: number });
+      else this.#recordChange(key, { changedAtMs, id: `${id}/${incarnation}/${n}`, batch: number });
       n++;
     }
   }
 
-  #derived({ topic }: EventSource, key: string | undefined, batch: number): void {
+  #recordDerived({ topic }: EventSource, key: string | undefined, batch: number): void {
     const unsettled = this.#unsettled.get(topic) ?? new Set();
     if (key === settlingKeyOf(topic)) {
       for (const each of unsettled) this.#keep(each, -1);
@@ -196,7 +215,7 @@ class NewestEvents {
     }
   }
 
-  #number({ writer, incarnation, first, last, bytes }: Batch, stays: boolean): number {
+  #addCandidate({ writer, incarnation, first, last, bytes }: Batch, stays: boolean): number {
     const name = writer + incarnation;
     if (!this.#numbers.has(name)) this.#numbers.set(name, this.#incarnations.push({ writer, incarnation }) - 1);
     this.#incarnationOf.push(this.#numbers.get(name)!);
@@ -206,7 +225,7 @@ class NewestEvents {
     return this.#staying.push(stays ? 1 : 0) - 1;
   }
 
-  #note(key: string, change: Change): void {
+  #recordChange(key: string, change: Change): void {
     const known = this.#newest.get(key);
     if (known !== undefined && change.changedAtMs < known[0].changedAtMs) return;
     const wins = known !== undefined && isLaterChange(known[0], change) ? known[0] : change;
@@ -219,10 +238,10 @@ class NewestEvents {
     if (batch !== ELSEWHERE) this.#staying[batch]! += by;
   }
 
-  /** To be called after the last batch. */
+  /** Call this after the last batch was added. */
   decide(): Decided {
-    const left = [...this.#stretches().values()].flatMap((each) => this.#limit(each, MAX_STRETCHES_OF_WRITER));
-    this.#limit(left, MAX_STRETCHES);
+    const left = [...this.#droppedRanges().values()].flatMap((each) => this.#limit(each, MAX_RANGES_PER_WRITER));
+    this.#limit(left, MAX_RANGES);
     const stays = (batch: number) => this.#staying[batch]! > 0;
     const [found, staying] = [new EventRanges(), new EventRanges()];
     const bytes = { found: 0, staying: 0 };
@@ -240,17 +259,17 @@ class NewestEvents {
     return { count: this.count, bytes, found, staying, stays, isSame };
   }
 
-  /** By writer. */
-  #stretches(): Map<string, Stretch[]> {
-    const stretches = new Map<string, Stretch[]>();
+  /** Returns the ranges of batches that could be dropped, by writer. */
+  #droppedRanges(): Map<string, DroppedRange[]> {
+    const ranges = new Map<string, DroppedRange[]>();
     const ofWriter = (writer: string) => {
-      const known = stretches.get(writer) ?? [];
-      stretches.set(writer, known);
+      const known = ranges.get(writer) ?? [];
+      ranges.set(writer, known);
       return known;
     };
     const lasts = new Map<string, number>();
-    /** Those that the writer's next batch may continue. */
-    const open = new Map<string, Stretch>();
+    /** Holds for each writer the range that the writer's next batch may extend. */
+    const open = new Map<string, DroppedRange>();
     for (const [batch, count] of this.#staying.entries()) {
       const { writer } = this.#incarnations[this.#incarnationOf[batch]!]!;
       const hasGap = this.#firsts[batch] !== (lasts.get(writer) ?? 0) + 1;
@@ -259,38 +278,41 @@ class NewestEvents {
         open.delete(writer);
         continue;
       }
-      const stretch: Stretch = open.get(writer) ?? { bytes: 0, hasGap, batches: [] };
-      if (!open.has(writer)) ofWriter(writer).push(stretch);
-      stretch.hasGap ||= hasGap;
+      const range: DroppedRange = open.get(writer) ?? { bytes: 0, hasGap, batches: [] };
+      if (!open.has(writer)) ofWriter(writer).push(range);
+      range.hasGap ||= hasGap;
       if (count > 0) open.delete(writer);
       else {
-        open.set(writer, stretch);
-        stretch.batches.push(batch);
-        stretch.bytes += this.#bytes[batch]!;
+        open.set(writer, range);
+        range.batches.push(batch);
+        range.bytes += this.#bytes[batch]!;
       }
     }
-    return stretches;
+    return ranges;
   }
 
-  /** The smallest ones stay. Returns the others. */
-  #limit(stretches: readonly Stretch[], most: number): readonly Stretch[] {
-    const surplus = stretches.length - most;
-    if (surplus <= 0) return stretches;
-    const smallest = stretches.filter(({ hasGap }) => !hasGap).sort((one, other) => one.bytes - other.bytes);
+  /**
+   * If there are more than `most` ranges, keeps the batches of the smallest ranges, except ranges that have a gap
+   * anyway. Returns the ranges that are still dropped.
+   */
+  #limit(ranges: readonly DroppedRange[], most: number): readonly DroppedRange[] {
+    const surplus = ranges.length - most;
+    if (surplus <= 0) return ranges;
+    const smallest = ranges.filter(({ hasGap }) => !hasGap).sort((one, other) => one.bytes - other.bytes);
     const staying = new Set(smallest.slice(0, surplus));
     for (const { batches } of staying) for (const batch of batches) this.#keep(batch, 1);
-    return stretches.filter((stretch) => !staying.has(stretch));
+    return ranges.filter((range) => !staying.has(range));
   }
 }
 
-/** About the batches that might go. Their numbers begin at 0. */
+/** The decision about the candidates, which are the batches in the files to be replaced. They are numbered from 0. */
 interface Decided {
   readonly count: number;
   readonly bytes: { readonly found: number; readonly staying: number };
-  /** All their events, and those that stay. */
+  /** `found` holds the events of all candidates, and `staying` holds the events of the candidates that stay. */
   readonly found: EventRanges;
   readonly staying: EventRanges;
   stays(batch: number): boolean;
-  /** Whether this is the batch with this number. */
+  /** Whether `found` is the batch that had the number `batch` when the compaction was planned. */
   isSame(batch: number, found: Batch): boolean;
 }

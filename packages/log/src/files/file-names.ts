@@ -1,17 +1,25 @@
 /**
- * Names of a log's files. `0000000012.log` is the twelfth file. `0000000012.3.log` stands in its place since the third compaction. Earlier versions ignore it, and
- * get its events from others.
+ * The names of a log's files. `0000000012.log` is the twelfth file: its sequence number is 12. `0000000012.3.log` is
+ * the file that the third compaction wrote to replace it. Earlier versions ignore names of the second form, and pull
+ * the events of such files from other nodes.
  *
- * A compaction replaces the oldest files by fewer ones, which take the last of their places. It writes all new files, the one in the last place at the end. Then
- * it removes the old file in that place, and after that the others. So if both are there, the new files may be incomplete, and the old ones count.
+ * A compaction replaces the oldest files with as many or fewer new files, which take the highest sequence numbers of
+ * the old files. It works in three steps:
+ *
+ * 1. It writes all new files, ending with the file that has the highest sequence number.
+ * 2. It removes the old file that has this sequence number.
+ * 3. It removes the other old files.
+ *
+ * So if an old and a new file both have that sequence number, the new files may be incomplete, and the old files are
+ * the valid ones.
  */
 import type { Disk } from "../disk/disk.js";
 import { sumsOf } from "./signature-sums.js";
 
 const NAME = /^(\d{10})(?:\.(\d+))?\.log$/;
 
-/** Sorts like the files. */
-export const placeOf = (name: string): string => name.slice(0, 10);
+/** Returns a file's sequence number as a zero-padded string, so that comparing the strings orders the files. */
+export const sequenceOf = (name: string): string => name.slice(0, 10);
 
 const generationOf = (name: string): number => Number(NAME.exec(name)?.[2] ?? 0);
 
@@ -21,15 +29,15 @@ export function nextName(name: string | undefined): string {
   return `${String(Number.parseInt(name ?? "0", 10) + 1).padStart(10, "0")}.log`;
 }
 
-/** What stands in the place of a file after the next compaction. `names`: all files of the directory. */
+/** Returns the name of the file that replaces `name` in the next compaction. `names` lists the whole directory. */
 export function replacementOf(name: string, names: readonly string[]): string {
-  return `${placeOf(name)}.${Math.max(...names.map(generationOf)) + 1}.log`;
+  return `${sequenceOf(name)}.${Math.max(...names.map(generationOf)) + 1}.log`;
 }
 
 export interface LogNames {
-  /** In the order in which they were written. */
+  /** The valid files, ordered by sequence number. */
   readonly current: readonly string[];
-  /** Left over from compactions that were interrupted. */
+  /** The files that interrupted compactions have left behind. */
   readonly stale: readonly string[];
 }
 
@@ -41,9 +49,9 @@ export async function logNames(disk: Pick<Disk, "list">): Promise<LogNames> {
     const newest = Math.max(...left.map(generationOf));
     const made = left.filter((name) => generationOf(name) === newest);
     const others = left.filter((name) => generationOf(name) !== newest);
-    const last = placeOf(made.at(-1)!);
-    const isComplete = !others.some((name) => placeOf(name) === last);
-    const isReplaced = (name: string) => isComplete && placeOf(name) < last;
+    const last = sequenceOf(made.at(-1)!);
+    const isComplete = !others.some((name) => sequenceOf(name) === last);
+    const isReplaced = (name: string) => isComplete && sequenceOf(name) < last;
     (isComplete ? current : stale).push(...made);
     stale.push(...others.filter(isReplaced));
     left = others.filter((name) => !isReplaced(name));
@@ -51,7 +59,7 @@ export async function logNames(disk: Pick<Disk, "list">): Promise<LogNames> {
   return { current: current.sort(), stale };
 }
 
-/** Files of earlier versions have no checksums. */
+/** Removes a file and its checksums. The checksums may be missing, because earlier versions write none. */
 export async function removeLogFile(disk: Pick<Disk, "remove">, name: string): Promise<void> {
   await disk.remove(name);
   await disk.remove(sumsOf(name)).catch(() => {});

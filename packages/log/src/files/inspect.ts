@@ -1,7 +1,7 @@
-/** Reads all files of a log without changing them, also while its node runs. */
+/** Reads all files of a log without changing them. This also works while the log's node runs. */
 import type { Disk } from "../disk/disk.js";
 import { Position } from "../positions/position.js";
-import { logNames, nextName, placeOf } from "./file-names.js";
+import { logNames, nextName, sequenceOf } from "./file-names.js";
 import { type Damage, withLogFile } from "./log-file.js";
 import { checkFile } from "./recovery.js";
 
@@ -10,7 +10,7 @@ export interface LogSummary {
   readonly bytes: number;
   readonly events: number;
   readonly writers: number;
-  /** Branches beside the first one of each writer: restored backups and copied disks. */
+  /** The number of branches beyond each writer's first. Restored backups and cloned disks create such branches. */
   readonly forks: number;
   readonly damage: readonly Damage[];
 }
@@ -29,10 +29,10 @@ export async function inspectLog(disk: Disk): Promise<LogSummary> {
       });
       files++;
       bytes += size;
-      if (expected !== undefined && placeOf(expected) !== placeOf(name))
+      if (expected !== undefined && sequenceOf(expected) !== sequenceOf(name))
         damage.push({ file: expected, at: 0, bytes: 0 });
       expected = nextName(name);
-      // A node may be writing there, or was killed while it did.
+      // An incomplete end of the last file is not damage: a node may be writing there, or was killed during a write.
       const isEnd = (each: Damage) =>
         index === names.length - 1 && each.at + each.bytes === size && each.isWhole !== true;
       damage.push(...found.filter((each) => !isEnd(each)));

@@ -1,4 +1,4 @@
-/** One file of a log: its head, and the batches behind it. */
+/** One file of a log consists of a head, followed by batches. */
 import { createHash } from "node:crypto";
 import { DecodeError } from "@meshwork/protocol";
 import {
@@ -13,15 +13,18 @@ import {
 import type { Disk, DiskFile } from "../disk/disk.js";
 import type { Position } from "../positions/position.js";
 import { decodePosition, encodePosition } from "../positions/position-text.js";
-import { GATHERED, SignatureSums, SumsWriter, sumsOf } from "./signature-sums.js";
+import { MAX_BUFFERED_SUMS, SignatureSums, SumsWriter, sumsOf } from "./signature-sums.js";
 
-const MAX_HIDDEN = 16;
+const MAX_UNMATCHED_SUMS = 16;
 
 export interface LogFile {
   readonly name: string;
-  /** Everything before is on disk. */
+  /** All bytes before this offset are on disk. */
   size: number;
-  /** What is being written, or was written last, for readers that wait for it. Undefined if the last write was large. */
+  /**
+   * The batches of the running or the last write, kept in memory for readers that wait for them. Undefined after a
+   * large write.
+   */
   newest?: { readonly at: number; readonly read: ReadBatches } | undefined;
 }
 
@@ -29,15 +32,15 @@ export interface Damage {
   readonly file: string;
   readonly at: number;
   readonly bytes: number;
-  /** A whole batch, of which only the signature is damaged. */
+  /** True if the damaged bytes are a whole batch of which only the signature is damaged. */
   readonly isWhole?: boolean;
 }
 
-/** How a log reads its files. */
+/** The operations that a log needs to read its files. */
 export interface LogDisk extends Pick<Disk, "open"> {
-  /** Decides if a signature and its checksum do not match: either can be damaged. */
+  /** Verifies a signature that does not match its checksum, because either of the two may be the damaged one. */
   readonly isSigned?: ((batch: Batch) => boolean) | undefined;
-  /** Signs an event of this node again, whose signature the disk has damaged. */
+  /** Replaces a damaged signature if this node wrote the batch. Returns undefined for a batch of another node. */
   readonly resign?: ((batch: Batch) => Batch | undefined) | undefined;
 }
 
@@ -45,7 +48,7 @@ export class OpenLogFile {
   readonly #disk: LogDisk;
   readonly #name: string;
   readonly #file: DiskFile;
-  /** Undefined if it is damaged. */
+  /** Undefined if the head is damaged. */
   readonly head: FileHead | undefined;
   #sums: Promise<SignatureSums | undefined> | undefined;
 
@@ -66,34 +69,37 @@ export class OpenLogFile {
     }
   }
 
-  /** Where the first batch begins. */
+  /** The offset of the first batch. */
   get firstBatchAt(): number {
     return this.head?.length ?? 0;
   }
 
-  /** Some batches that begin at `at`. Nothing from `end` on is read. */
+  /** Reads some batches, beginning at the offset `at`. Reads nothing at or after the offset `end`. */
   async read(at: number, end: number): Promise<ReadBatches> {
     this.#sums ??= SignatureSums.read(this.#disk, this.#name);
     const sums = await this.#sums;
     // The hash of a batch does not cover its signature.
-    const sound = (place: number, batch: Batch) =>
-      sums?.isDamaged(place, batch) === true && this.#disk.isSigned?.(batch) !== true
+    const validate = (offset: number, batch: Batch) =>
+      sums?.isDamaged(offset, batch) === true && this.#disk.isSigned?.(batch) !== true
         ? this.#disk.resign?.(batch)
         : batch;
-    return readBatches(this.#file, at, end, sound);
+    return readBatches(this.#file, at, end, validate);
   }
 
-  /** Hands over all good batches. Returns the damage between them, and where the last of them ends. */
+  /**
+   * Calls `take` for each intact batch. Returns the damage between the batches, and the offset where the last whole
+   * batch ends.
+   */
   async readAll(size: number, take: (batch: Batch, at: number) => void, from = this.firstBatchAt) {
     const damage: Omit<Damage, "file">[] = [];
     let at = from;
     let end = from;
     while (at < size) {
       const { batches, next, damagedBytes, isWhole = false } = await this.read(at, size);
-      let place = at;
+      let offset = at;
       for (const batch of batches) {
-        take(batch, place);
-        place += batch.bytes.length;
+        take(batch, offset);
+        offset += batch.bytes.length;
       }
       if (damagedBytes > 0 && (next < size || isWhole)) damage.push({ at, bytes: damagedBytes, isWhole });
       if (batches.length > 0 || isWhole) end = next;
@@ -119,7 +125,7 @@ export class OpenLogFile {
   }
 }
 
-/** Opens a file for as long as the work takes. */
+/** Opens a file, runs `work` with it, and closes it again. */
 export async function withLogFile<T>(disk: LogDisk, name: string, work: (file: OpenLogFile) => Promise<T>): Promise<T> {
   const file = await OpenLogFile.open(disk, name);
   try {
@@ -130,8 +136,10 @@ export async function withLogFile<T>(disk: LogDisk, name: string, work: (file: O
 }
 
 /**
- * Somebody may have put an older or an empty file in the place of this one. Then its last checksums are of batches that are not here, and would hide new ones.
- * Returns those that are left.
+ * Removes trailing checksums that belong to no batch of this file, and returns the remaining checksums.
+ *
+ * Such checksums exist if somebody has replaced the file with an older or an empty file. They would hide the checksums
+ * of new batches.
  */
 async function dropForeignSums(disk: Disk, name: string): Promise<SignatureSums | undefined> {
   const stored = await SignatureSums.read(disk, name);
@@ -140,12 +148,12 @@ async function dropForeignSums(disk: Disk, name: string): Promise<SignatureSums 
   let left = stored;
   try {
     const size = await file.size();
-    // Damage can hide a batch, too, but not many of them.
+    // A batch may also be unreadable because of damage. If many batches in a row are not found, drop all checksums.
     for (let tried = 0; left.lastAt >= 0; left = left.withoutLast) {
       if (left.lastAt >= size) continue;
       const [batch] = (await readBatches(file, left.lastAt, size)).batches;
       if (batch !== undefined && left.isLast(batch)) break;
-      if (++tried === MAX_HIDDEN) left = new SignatureSums(Buffer.alloc(0));
+      if (++tried === MAX_UNMATCHED_SUMS) left = new SignatureSums(Buffer.alloc(0));
     }
   } finally {
     await file.close();
@@ -155,15 +163,16 @@ async function dropForeignSums(disk: Disk, name: string): Promise<SignatureSums 
     await (await disk.create(sumsOf(name), left.bytes)).close();
     return left;
   } catch {
-    // A full disk must not keep the log from opening. Without checksums, it makes them anew.
+    // A full disk must not keep the log from opening. Remove the checksums instead; the log then computes them again.
     await disk.remove(sumsOf(name));
     return undefined;
   }
 }
 
 /**
- * Completes the checksums of the last file after a crash. The log has kept at most `GATHERED` of them in memory, so it checks so many signatures. In a file of an
- * earlier version, it takes the others for right.
+ * Adds the checksums that the last file lacks after a crash. A crash loses at most the `MAX_BUFFERED_SUMS` checksums
+ * that were in memory, so at most that many signatures are verified, at the end of the file. A file written by an
+ * earlier version lacks more checksums; its other signatures are assumed to be intact.
  */
 export async function completeSums(disk: Disk & LogDisk, name: string): Promise<void> {
   const lastAt = (await dropForeignSums(disk, name))?.lastAt ?? -1;
@@ -174,13 +183,13 @@ export async function completeSums(disk: Disk & LogDisk, name: string): Promise<
   });
   const writer = new SumsWriter(disk, name);
   for (const [index, [at, batch]] of added.entries())
-    writer.add(at, batch, index < added.length - GATHERED || disk.isSigned?.(batch) !== false);
+    writer.add(at, batch, index < added.length - MAX_BUFFERED_SUMS || disk.isSigned?.(batch) !== false);
   await writer.flush();
 }
 
 const MARKER = Buffer.from([0xb7, 0x6d, 0x6c, 0x66]);
 const FIXED_BYTES = 24;
-/** That of 10,000 writers with 100 starts each takes 9 MB. */
+/** For comparison, the head for 10,000 writers with 100 incarnations each takes 9 MB. */
 const MAX_HEAD_BYTES = 256 * 1024 * 1024;
 
 interface FileHead {
@@ -189,9 +198,14 @@ interface FileHead {
 }
 
 /**
- * The beginning of each file of a log: what the log had seen before this file. Recovery and readers therefore need no index.
+ * Encodes the head with which each file of a log begins. The head lists the events that the log had seen before this
+ * file, so recovery and readers need no index.
  *
- *   0 marker (4 bytes)   4 length of the head (4)   8 hash of the rest (16)   24 position, with all starts that are known
+ *   offset  bytes  field
+ *        0      4  marker
+ *        4      4  length of the head
+ *        8     16  hash of the position
+ *       24   rest  position, with all known incarnations of each branch
  */
 export function encodeFileHead(before: Position): Buffer {
   const position = encodePosition(before, Number.POSITIVE_INFINITY);
@@ -203,7 +217,7 @@ export function encodeFileHead(before: Position): Buffer {
   return head;
 }
 
-/** Undefined if the head is incomplete or damaged. */
+/** Returns undefined if the head is incomplete or damaged. */
 export async function readFileHead(file: DiskFile): Promise<FileHead | undefined> {
   const fixed = await file.read(0, FIXED_BYTES);
   if (fixed.length < FIXED_BYTES || !fixed.subarray(0, 4).equals(MARKER)) return undefined;
@@ -223,38 +237,50 @@ function hashOf(bytes: Uint8Array): Buffer {
   return createHash("sha256").update(bytes).digest().subarray(0, 16);
 }
 
-/** Four batches as `appendAll` fills them. If the last one did not fit, it would be read twice. */
+/**
+ * One read holds exactly four batches of the size that `appendAll` produces. If the fourth batch did not fit
+ * completely, it would be read twice.
+ */
 const CHUNK_BYTES = 4 * (BATCH_BYTES + HEAD_BYTES);
 const SEARCH_BYTES = 4 * 1024 * 1024;
-/** Events can contain the marker of batches. The search then decodes many bytes in vain, so it gives up at some point. */
+/**
+ * Events can contain the batch marker. Each false marker makes the search for an intact batch decode many bytes in
+ * vain, so the search gives up after this many bytes.
+ */
 const MAX_TRIED_BYTES = 512 * 1024 * 1024;
 
 interface ReadBatches {
   readonly batches: readonly Batch[];
-  /** Where to read on. */
+  /** The offset at which the next read begins. */
   readonly next: number;
-  /** Bytes without a good batch, before `next`. There are then no batches. */
+  /** The number of bytes before `next` that hold no intact batch. If it is not 0, `batches` is empty. */
   readonly damagedBytes: number;
-  /** They are a whole batch, whose signature is damaged. */
+  /** True if the damaged bytes are a whole batch of which only the signature is damaged. */
   readonly isWhole?: boolean;
 }
 
-/** Returns the batch, perhaps repaired. Undefined if something is wrong with it that its hash does not cover. */
-type Sound = (at: number, batch: Batch) => Batch | undefined;
+/**
+ * Checks the part of a batch that its hash does not cover. Returns the batch, repaired if necessary, or undefined if
+ * the batch cannot be repaired.
+ */
+type Validate = (at: number, batch: Batch) => Batch | undefined;
 
-/** Reads some batches that begin at `at`, or else finds the next good one after damage. Nothing from `end` on is read. */
+/**
+ * Reads some batches, beginning at the offset `at`. If the batch there is damaged, finds the offset of the next intact
+ * batch instead. Reads nothing at or after the offset `end`.
+ */
 async function readBatches(
   file: DiskFile,
   at: number,
   end: number,
-  sound: Sound = (_, batch) => batch,
+  validate: Validate = (_, batch) => batch,
 ): Promise<ReadBatches> {
   const chunk = await file.read(at, Math.min(CHUNK_BYTES, end - at));
   const batches: Batch[] = [];
   let used = 0;
   for (;;) {
     const found = wholeBatch(chunk.subarray(used));
-    const batch = found && sound(at + used, found);
+    const batch = found && validate(at + used, found);
     if (batch === undefined) break;
     batches.push(batch);
     used += batch.bytes.length;
@@ -263,7 +289,7 @@ async function readBatches(
   const large = await batchAt(file, at, end);
   if (large !== undefined) {
     const next = at + large.bytes.length;
-    const batch = sound(at, large);
+    const batch = validate(at, large);
     if (batch === undefined) return { batches: [], next, damagedBytes: next - at, isWhole: true };
     return { batches: [batch], next, damagedBytes: 0 };
   }
@@ -271,7 +297,7 @@ async function readBatches(
   return { batches: [], next, damagedBytes: next - at };
 }
 
-/** The batch that these bytes begin with. Undefined if it is damaged or goes on after them. */
+/** Returns the batch at the beginning of `bytes`, or undefined if that batch is damaged or incomplete. */
 function wholeBatch(bytes: Buffer): Batch | undefined {
   try {
     const length = batchLength(bytes);
@@ -286,14 +312,14 @@ async function batchAt(file: DiskFile, at: number, end: number): Promise<Batch |
   return wholeBatch(await file.read(at, Math.min(MAX_BATCH_BYTES, end - at)));
 }
 
-/** Where the next good batch begins after a damaged one; `end` if there is none. */
+/** Returns the offset of the next intact batch after a damaged batch, or `end` if the search finds none. */
 async function findBatch(file: DiskFile, damaged: number, end: number): Promise<number> {
-  // Most damage is within events and leaves the length as it was.
+  // Most damage hits the events and leaves the length field intact, so try that length first.
   const after = damaged + lengthOf(await file.read(damaged, 8));
   if (after < end && (await batchAt(file, after, end)) !== undefined) return after;
   let triedBytes = 0;
   for (let from = damaged + 1; from < end; from += SEARCH_BYTES) {
-    // A marker can lie across two of these parts.
+    // The parts overlap, because a marker can cross the border between two parts.
     const part = await file.read(from, Math.min(SEARCH_BYTES + BATCH_MARKER.length - 1, end - from));
     for (let at = part.indexOf(BATCH_MARKER); at >= 0; at = part.indexOf(BATCH_MARKER, at + 1)) {
       if ((await batchAt(file, from + at, end)) !== undefined) return from + at;

@@ -1,5 +1,6 @@
 /**
- * The files of a log, from the oldest one to the one that is being written. Finds lost and damaged ones, also while it is open, and deletes old ones.
+ * Manages the files of a log, from the oldest file to the file that is being written. It detects lost and damaged
+ * files, also while the log is open, and deletes old files.
  *
  * Owner: a log.
  */
@@ -14,47 +15,47 @@ import { Absences } from "./absences.js";
 import { type Compaction, planCompaction, writeCompaction } from "./compaction.js";
 import { isCompacted, logNames, nextName, removeLogFile } from "./file-names.js";
 import { completeSums, type Damage, encodeFileHead, type LogDisk, type LogFile } from "./log-file.js";
-import { checkFile, isKept, lostEvents, note, recover, timesOf } from "./recovery.js";
+import { checkFile, isKept, lostEvents, recordBatch, recover, timesOf } from "./recovery.js";
 import { SumsWriter, sumsOf } from "./signature-sums.js";
 
-/** The last write stays in memory up to this size. Readers that wait for it then need not read the disk. */
+/** The last write stays in memory if it is at most this large, so that waiting readers need not read the disk. */
 const MAX_NEWEST_BYTES = 64 * 1024;
-/** How often a log that is written looks whether its files are still there. */
+/** Before a write, the log checks that its files still exist, unless it has checked within this time. */
 const CHECK_MS = 1_000;
 
 export interface LogFilesOptions {
   readonly disk: Disk & LogDisk;
   readonly maxFileBytes: number;
-  /** What the node wants of the events of others. A writer wants nothing: undefined. */
+  /** Which events of other nodes this node keeps. Undefined for a node that only writes. */
   readonly keeps: "everything" | "within limits" | undefined;
   readonly now: () => number;
   readonly clock: Clock;
-  /** Called when the destroyed events count as missing. */
+  /** Called after damage was found, once the destroyed events count as missing. */
   readonly onDamage: (damage: Damage, lost: Position) => void;
 }
 
 export class LogFiles {
   readonly #options: LogFilesOptions;
-  /** What is or was on this disk. */
+  /** The events that are or were on this disk. */
   readonly seen = new Position();
   #files: LogFile[] = [];
-  /** Undefined until something is written, and after a full file. */
+  /** The last file, open for writing. Undefined while the log has no file that it can append to. */
   #current: DiskFile | undefined;
-  /** The next events begin a new file, although the last one is not full. */
+  /** If true, the next write begins a new file even if the last file is not full. */
   #beginsFile = false;
-  /** The time of the newest event that is not from the future, by the clock of its writer. */
+  /** The time of the newest event, by its writer's clock. Events from the future do not count. */
   #newestMs = 0;
   #absences!: Absences;
-  /** Places whose damage is known. */
+  /** The locations of the damage that was already reported, each as a file name and an offset. */
   readonly #damaged = new Set<string>();
-  /** Damaged files whose events the log is about to count. */
-  readonly #looking = new Set<string>();
-  /** What this process knows to be lost, by file. It may have come back in another file. */
+  /** The damaged files that are queued to be scanned for lost events. */
+  readonly #pendingScans = new Set<string>();
+  /** The events that this process knows to be lost, by file. They may have come back in another file. */
   readonly #lostFrom = new Map<string, Position>();
   #repair: Promise<void> = Promise.resolve();
-  /** Whatever changes the last file happens one after the other. */
+  /** This promise chain serializes all operations that change the last file. */
   #writing: Promise<unknown> = Promise.resolve();
-  /** For the current file. */
+  /** Writes the signature checksums of the current file. */
   #sums: SumsWriter | undefined;
   #checkedAtMs: number;
 
@@ -68,7 +69,7 @@ export class LogFiles {
     const log = new LogFiles(options);
     const { current, stale } = await logNames(disk);
     log.#replaced.push(...stale);
-    // What cannot be removed is ignored.
+    // A stale file that cannot be removed is ignored.
     await log.#removeReplaced().catch(() => {});
     const last = current.at(-1);
     if (last !== undefined) await completeSums(disk, last);
@@ -91,12 +92,15 @@ export class LogFiles {
     return log;
   }
 
-  /** One after the other. */
+  /** This promise chain serializes trimming, expiry and compaction. */
   #deleting: Promise<unknown> = Promise.resolve();
-  /** Files that compactions have replaced, the last one first, and what failed ones have left. The next one begins when they are gone. */
+  /**
+   * The files to remove: old files that a compaction has replaced (the last file first), and new files that a failed
+   * compaction has left behind. The next compaction begins only when they are gone.
+   */
   #replaced: string[] = [];
-  /** The disk does not know that some events are lost. */
-  #hasUnknownLoss = false;
+  /** True if events were lost and the log failed to record the loss on disk. */
+  #hasUnrecordedLoss = false;
   #isClosed = false;
 
   get disk(): LogDisk {
@@ -111,7 +115,7 @@ export class LogFiles {
     return sizeOf(this.#files);
   }
 
-  /** Events that were deleted on purpose. They count as seen, so that they do not return. */
+  /** The events that were deleted on purpose. They count as seen, so that the node does not pull them again. */
   get deleted(): Position {
     return this.#absences.deleted;
   }
@@ -122,7 +126,10 @@ export class LogFiles {
     return done;
   }
 
-  /** `onEarly`: readers may see the batches before they are on disk. If the write fails, nobody knows what is there. */
+  /**
+   * Appends batches to the last file. If `onEarly` is set, it is called as soon as readers may see the batches, which
+   * is before they are on disk. After a failed write, it is unknown which of the batches are on disk.
+   */
   write(batches: readonly Batch[], onEarly: (() => void) | undefined): Promise<void> {
     return this.#exclusively(() => this.#write(batches, onEarly));
   }
@@ -140,9 +147,9 @@ export class LogFiles {
     try {
       await file.write(bytes, entry.size);
     } catch (error) {
-      // Perhaps the disk is full. What is there now must not be taken for events.
+      // The disk may be full. Whatever the failed write has left must not be read as events.
       entry.newest = undefined;
-      // Readers that copy to other disks are already behind these events.
+      // Readers that push to keepers may already be past these batches, so later batches must go into a new file.
       this.#beginsFile ||= onEarly !== undefined;
       await file.truncate(entry.size).catch(() => {
         this.#beginsFile = true;
@@ -159,18 +166,18 @@ export class LogFiles {
     entry.newest = bytes.length <= MAX_NEWEST_BYTES ? newest : undefined;
     const nowMs = this.#options.now();
     for (const batch of batches) {
-      note(this.seen, batch);
+      recordBatch(this.seen, batch);
       if (batch.timeMs <= nowMs) this.#newestMs = Math.max(this.#newestMs, batch.timeMs);
     }
   }
 
-  /** The last file, if it takes further batches. */
+  /** The last file, or undefined if it cannot take more batches. */
   get #ready(): DiskFile | undefined {
     const isFull = this.#beginsFile || (this.#files.at(-1)?.size ?? 0) >= this.#options.maxFileBytes;
     return isFull ? undefined : this.#current;
   }
 
-  /** The last file, or a new one if that is full. */
+  /** Returns the last file, or creates a new file if the last one cannot take more batches. */
   async #writable(): Promise<DiskFile> {
     if (this.#ready !== undefined) return this.#ready;
     const { disk } = this.#options;
@@ -180,7 +187,7 @@ export class LogFiles {
     const name = nextName(last?.name);
     const head = encodeFileHead(this.seen);
     this.#current = await disk.create(name, head);
-    // Of a file that somebody has deleted.
+    // Checksums may be left over from a file of the same name that somebody has deleted.
     await disk.remove(sumsOf(name)).catch(() => {});
     this.#sums = new SumsWriter(disk, name);
     this.#files.push({ name, size: head.length });
@@ -188,7 +195,7 @@ export class LogFiles {
     return this.#current;
   }
 
-  /** Nothing more is written to the last file. */
+  /** Flushes the checksums of the last file and closes it. Nothing more is written to that file. */
   async #finish(): Promise<void> {
     const current = this.#current;
     this.#current = undefined;
@@ -196,18 +203,21 @@ export class LogFiles {
     await current?.close();
   }
 
-  /** Damaged events count as missing from now on, so that this node asks others for them. `isGuess`: perhaps nothing is damaged. */
+  /**
+   * Makes the damaged events count as missing, so that this node pulls them from other nodes. `isGuess` means that the
+   * file may turn out to be intact.
+   */
   report(damage: Damage, isGuess = false): void {
     const { file, at } = damage;
-    const place = `${file} ${at}`;
-    if (this.#damaged.has(place)) return;
-    this.#damaged.add(place);
-    // One look finds all damage of a file.
-    if (this.#looking.has(file)) return;
-    this.#looking.add(file);
+    const location = `${file} ${at}`;
+    if (this.#damaged.has(location)) return;
+    this.#damaged.add(location);
+    // One scan finds all damage in a file, so a file is queued only once.
+    if (this.#pendingScans.has(file)) return;
+    this.#pendingScans.add(file);
     let isKnown = false;
     const find = async () => {
-      this.#looking.delete(file);
+      this.#pendingScans.delete(file);
       isKnown = this.#lostFrom.has(file);
       const all = await lostEvents(this.#options.disk, this.#files, file, this.seen, this.deleted);
       const lost = all.without(this.#lostFrom.get(file) ?? new Position());
@@ -215,7 +225,7 @@ export class LogFiles {
       if (lost.count > 0) await this.#exclusively(() => this.#lose(lost));
       return lost;
     };
-    // The file may be deleted meanwhile.
+    // The scan can fail, because the file may be deleted in the meantime.
     const found = this.#repair.then(find).catch(() => new Position());
     this.#repair = found.then((lost) => {
       if (lost.count > 0 || !(isGuess || isKnown)) this.#options.onDamage(damage, lost);
@@ -226,21 +236,24 @@ export class LogFiles {
     this.seen.removeAll(events);
     try {
       await this.#absences.lose(events);
-      // The head of the newest file tells the next process what the log has.
+      // Begin a new file, because the head of the newest file tells the next process which events the log has.
       this.#beginsFile = true;
       await this.#writable();
     } catch {
       // The disk may be full. The next process finds the damage again.
-      this.#hasUnknownLoss = true;
+      this.#hasUnrecordedLoss = true;
     }
   }
 
-  /** To be called when a file has gone that should be there. */
+  /** Checks that all files still exist. Call this when a file is unexpectedly missing. */
   checkMissing(): Promise<void> {
     return this.#exclusively(() => this.#checkMissing());
   }
 
-  /** Somebody may delete files below a running node. What is still open is written again, the rest is lost. */
+  /**
+   * Somebody may delete files while the node runs. The current file is still open, so it is recreated from its handle.
+   * The events of the other deleted files are lost.
+   */
   async #checkMissing(): Promise<void> {
     this.#checkedAtMs = this.#options.clock.nowMs();
     const { disk } = this.#options;
@@ -257,7 +270,7 @@ export class LogFiles {
     for (const { name, size } of gone) this.report({ file: name, at: 0, bytes: size });
   }
 
-  /** Reads everything. Resolves with the damage, and when what it destroyed counts as missing. */
+  /** Reads all files and resolves with the damage found. By then, the destroyed events count as missing. */
   async check(): Promise<Damage[]> {
     const damage: Damage[] = [];
     await this.#sums?.flush();
@@ -267,12 +280,18 @@ export class LogFiles {
     return damage;
   }
 
-  /** Deletes the oldest files while the log is larger. With `keptElsewhere`, only those whose events are all there. Resolves with their number. */
+  /**
+   * Deletes the oldest files while the log is larger than `maxBytes`. If `keptElsewhere` is set, a file is deleted only
+   * if that position contains all of the file's events. Resolves with the number of deleted files.
+   */
   trim(maxBytes: number, keptElsewhere?: Position): Promise<number> {
     return this.#delete(() => this.#trim(maxBytes, keptElsewhere));
   }
 
-  /** The log must not end before, because another process may open it then. */
+  /**
+   * Queues work that deletes files. `close` waits for this work, because another process may open the log as soon as it
+   * is closed.
+   */
   #delete<T>(work: () => Promise<T>): Promise<T> {
     const done = this.#deleting.then(work);
     this.#deleting = done.catch(() => {});
@@ -294,8 +313,11 @@ export class LogFiles {
   }
 
   /**
-   * Deletes the oldest files whose events are all older than this. The age counts from now or from the newest event, whatever is earlier, so that neither
-   * this node's clock nor that of a writer can delete everything by a jump. Events from the future have no age: their file goes with the next one.
+   * Deletes the oldest files whose events are all older than `maxAgeMs`.
+   *
+   * Age is measured from the current time or from the time of the newest event, whichever is earlier. So a jump of this
+   * node's clock or of a writer's clock cannot delete everything. Events from the future have no age. A file that holds
+   * only such events is deleted when a later file expires.
    */
   expire(maxAgeMs: number): Promise<void> {
     return this.#delete(() => this.#expire(maxAgeMs));
@@ -313,19 +335,23 @@ export class LogFiles {
       expired = index + 1;
     }
     for (; expired > 0 && !this.#isClosed; expired--) await this.#removeOldest();
-    // Only whole files can go, and a topic with few events would never fill one.
+    // Only whole files can be deleted, and a topic with few events would never fill its only file. So begin a new file
+    // when the oldest event has reached half the maximum age.
     const [last, ...others] = this.#files;
     if (last === undefined || others.length > 0) return;
     const times = await timesOf(disk, last, nowMs);
     if (times !== undefined && ageOf(times.oldestMs) > maxAgeMs / 2) this.#beginsFile = true;
   }
 
-  /** The size of all files that compactions have written. */
+  /** The total size of the files that compactions have written. */
   get compactedBytes(): number {
     return sizeOf(this.#files.filter(({ name }) => isCompacted(name)));
   }
 
-  /** Deletes batches whose events all have a newer one with the same key, and are older than `minAgeMs`. The newest file stays as it is. */
+  /**
+   * Deletes each batch in which every event is older than `minAgeMs` and is superseded by a newer event with the same
+   * key. The newest file is never changed.
+   */
   compact(minAgeMs: number): Promise<number> {
     return this.#delete(() => this.#compact(minAgeMs));
   }
@@ -341,28 +367,29 @@ export class LogFiles {
     };
     const compaction = await planCompaction(disk, [...this.#files], isYoung, (damage) => this.report(damage));
     if (compaction === undefined) return bytes;
-    // The log first counts what damage has destroyed. Afterwards, nobody could tell it from what was deleted.
+    // Wait until the events that damage has destroyed are recorded as lost. After the compaction, the log could not
+    // tell them from deleted events.
     const done = this.#repair.then(() => this.#replace(compaction));
     this.#repair = done.then(
       () => {},
       () => {},
     );
     const freed = await done.finally(() => this.#removeReplaced());
-    // The next one goes on with the rest.
+    // After a partial compaction, count only the compacted files. The next compaction continues with the other files.
     return compaction.isPart ? this.compactedBytes : bytes - freed;
   }
 
-  /** Resolves with the bytes that are free now. */
+  /** Replaces the old files with compacted files. Resolves with the number of bytes that this frees. */
   async #replace(compaction: Compaction): Promise<number> {
     const { disk, maxFileBytes } = this.#options;
     const { before, files, found, staying } = compaction;
     const isCurrent = () =>
-      !this.#isClosed && !this.#hasUnknownLoss && files.every((file, index) => this.#files[index] === file);
+      !this.#isClosed && !this.#hasUnrecordedLoss && files.every((file, index) => this.#files[index] === file);
     if (!isCurrent()) return 0;
     const lost = this.#absences.lostWithout(found.position(before.incarnations));
     const deleted = before.without(staying.position(before.incarnations)).without(lost);
     const made = await writeCompaction(disk, compaction, deleted, maxFileBytes, (name) => this.#replaced.push(name));
-    // A look for missing files must not see the old names and the new ones.
+    // Swap the files exclusively, so that a check for missing files does not see a mix of old and new names.
     return this.#exclusively(async () => {
       if (!isCurrent()) return 0;
       await this.#absences.compacted(deleted, lost);
@@ -382,7 +409,7 @@ export class LogFiles {
   }
 
   async #removeOldest(): Promise<void> {
-    // Readers must not look for it any more.
+    // Remove the file from the list first, so that readers no longer try to open it.
     const [file, ...left] = this.#files;
     this.#files = left;
     await this.#absences.deleteOldest(file!, left);

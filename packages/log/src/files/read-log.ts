@@ -1,24 +1,28 @@
 /** Reads a log from a position, in the order in which its events arrived. */
 import { type Batch, eventsOf } from "../batches/batch.js";
 import type { Position } from "../positions/position.js";
-import { placeOf } from "./file-names.js";
+import { sequenceOf } from "./file-names.js";
 import { type Damage, type LogDisk, type LogFile, OpenLogFile, withLogFile } from "./log-file.js";
 import { beforeOldest } from "./recovery.js";
 
 export interface ReadOptions {
-  /** Waits for further events instead of ending. */
+  /** If true, the read waits for further events instead of ending. */
   readonly live?: boolean;
   readonly signal?: AbortSignal;
-  /** Includes events that this disk may still lose. Only for copies to other disks. */
+  /** If true, the read includes events that this disk may still lose. Use this only to copy events to other disks. */
   readonly unsynced?: boolean;
   /**
-   * Called once for a writer if the position names a start that this log cannot place. It should ask other nodes, and adopt what they know. If nobody
-   * knows, the reader may get events twice, rather than lose one.
+   * Called at most once for each writer, if the position names an incarnation that this log cannot relate to those it
+   * knows. The callback should query other nodes, and adopt the incarnations that they know. If no node knows the
+   * incarnation, the reader may get duplicates, but loses no event.
    */
   readonly clarify?: (writer: string) => Promise<void>;
-  /** Called with the name of each file before its events. */
+  /** Called with the name of each file before the file's events are read. */
   readonly onFile?: (name: string) => void;
-  /** Where this reader has been. With it, another `read` from a later position finds its file and place at once. */
+  /**
+   * The read stores its current file and offset in this object. Another `read` from a later position can pass the same
+   * object to resume there without a search.
+   */
   readonly offset?: ReadOffset | undefined;
 }
 
@@ -30,17 +34,23 @@ export interface ReadOffset {
 export interface LogSource {
   disk(): LogDisk;
   files(): readonly LogFile[];
-  /** What is on this disk now. */
+  /** Returns the events that are on this disk now. */
   held(): Position;
   isClosed(): boolean;
-  /** The log calls and removes them after its next change, and when it closes. */
+  /** The log calls and removes these listeners after its next change, and when it closes. */
   readonly listeners: Set<() => void>;
   report(damage: Damage): void;
-  /** To be called when a file has gone that should be there. Resolves when it is back, or no file of the log any more. */
+  /**
+   * Call this when a file is unexpectedly missing. Resolves when the log has recreated the file, or has removed it from
+   * its list of files.
+   */
   checkFiles(): Promise<void>;
 }
 
-/** Lets a reader wait for the log. It listens to the signal once, because a listener for each wait would take longer than the rest of a live read. */
+/**
+ * Lets a reader wait for changes of the log. It adds one abort listener for the whole read, because adding a listener
+ * for each wait would take longer than all other work of a live read.
+ */
 class Changes {
   readonly #source: LogSource;
   readonly #signal: AbortSignal | undefined;
@@ -56,7 +66,10 @@ class Changes {
     signal?.addEventListener("abort", this.#onAbort);
   }
 
-  /** Resolves after the next change, or when the signal aborts or the log closes. Neither may have happened before. */
+  /**
+   * Resolves after the next change, or when the signal aborts or the log closes. The caller must check first that the
+   * signal has not aborted and the log has not closed.
+   */
   next(): Promise<void> {
     return new Promise((resolve) => {
       this.#wake = resolve;
@@ -69,12 +82,12 @@ class Changes {
   }
 }
 
-/** Yields batches of which the position lacks an event, and adds them to it. */
+/** Yields each batch that has an event that the position lacks, and adds the batch's events to the position. */
 export async function* readLog(source: LogSource, position: Position, options: ReadOptions): AsyncGenerator<Batch[]> {
   const { live = false, signal, unsynced = false, offset = {} } = options;
   const clarified = new Set<string>();
   const isOver = () => source.isClosed() || signal?.aborted === true;
-  /** What the log adds to a position stays clear. */
+  /** One call for each writer is enough, because events from this log never make a position unclear. */
   const clarify = async (writer: string) => {
     clarified.add(writer);
     if (!position.isClear(writer)) await options.clarify?.(writer);
@@ -106,7 +119,7 @@ export async function* readLog(source: LogSource, position: Position, options: R
         await source.checkFiles();
       });
       if (file === undefined) {
-        entry = source.files().find((each) => placeOf(each.name) >= placeOf(name));
+        entry = source.files().find((each) => sequenceOf(each.name) >= sequenceOf(name));
         continue;
       }
       try {
@@ -135,8 +148,8 @@ export async function* readLog(source: LogSource, position: Position, options: R
         }
       } finally {
         await file.close();
-        // Files can have been deleted meanwhile.
-        entry = source.files().find((each) => placeOf(each.name) > placeOf(name));
+        // Find the next file by its sequence number, because files may have been deleted in the meantime.
+        entry = source.files().find((each) => sequenceOf(each.name) > sequenceOf(name));
       }
     }
   } finally {
@@ -144,12 +157,15 @@ export async function* readLog(source: LogSource, position: Position, options: R
   }
 }
 
-/** The last file before which the reader has everything that this log still has. Found by bisection, because a keeper can have thousands of files. */
+/**
+ * Returns the file in which a reader begins: the last file such that the reader has all earlier events that this log
+ * still holds. Uses binary search, because a keeper can have thousands of files.
+ */
 async function firstUnread(source: LogSource, position: Position): Promise<LogFile | undefined> {
   const candidates = [...source.files()];
   if (candidates.length < 2) return candidates[0];
   const held = source.held();
-  // Other events that the reader lacks are not here any more.
+  // Only events that the log still holds matter. The reader cannot get any other events here.
   const hasRead = (before: Position) => position.contains(before.without(before.without(held)));
   let low = 0;
   let high = candidates.length - 1;
@@ -162,21 +178,21 @@ async function firstUnread(source: LogSource, position: Position): Promise<LogFi
   return candidates[low];
 }
 
-/** Undefined if the file is damaged, or was deleted meanwhile. The reader then begins earlier. */
+/** Returns undefined if the file's head is damaged or the file was deleted. The reader then begins earlier. */
 function headOf(source: LogSource, name: string): Promise<Position | undefined> {
   return withLogFile(source.disk(), name, async ({ head }) => head?.before).catch(() => undefined);
 }
 
 export interface Beginning {
-  /** The number of last events to begin with. */
+  /** The reader begins with the last events, and this is how many it wants. */
   readonly last?: number | undefined;
-  /** Those since this time, by the clocks of their writers. Unix time in ms. */
+  /** The reader wants only events since this time, by their writers' clocks. The value is a Unix time in ms. */
   readonly sinceMs?: number | undefined;
-  /** What has arrived since is not left out: the program asked before it came. */
+  /** How long ago the program asked to read. Events that have arrived since then are never left out. */
   readonly askedMsAgo?: number | undefined;
-  /** Only these events count as the last ones. Default: all. */
+  /** Only events that pass this filter count towards `last`. By default, all events count. */
   readonly isWanted?: ((event: Uint8Array) => boolean) | undefined;
-  /** The search ends with an error when the reader has gone. */
+  /** This signal aborts when the reader has gone. The search then ends with an error. */
   readonly signal?: AbortSignal | undefined;
 }
 
@@ -184,9 +200,13 @@ export interface Beginning {
 const MAX_AHEAD_MS = 3_600_000;
 
 /**
- * Finds where a reader begins that wants only the last events, or those since a time. Returns the events that are left out. Reads from the newest file back to the first one that is needed. `seen` are all events of these files and before.
+ * Finds the beginning for a reader that wants only the last events, or only the events since a time. Returns the events
+ * that the reader skips. The search goes from the newest file back to the oldest file that is needed. `seen` holds all
+ * events in these files and before them.
  *
- * A laptop that was offline hands over old events late. So a file without events since a time ends the search only if it was also written before that time.
+ * A laptop that was offline pushes old events late, so a file with only old events can follow a file with newer events.
+ * A file without events since `sinceMs` therefore ends the search only if the file was also last written before that
+ * time.
  */
 export async function leftOut(
   disk: LogDisk,
@@ -195,7 +215,7 @@ export async function leftOut(
   seen: Position,
 ): Promise<Position> {
   const isNew = ({ timeMs }: Batch) => timeMs >= sinceMs;
-  const countOf = (batch: Batch) => (isWanted ? placesOf(batch, isWanted).length : sizeOf(batch));
+  const countOf = (batch: Batch) => (isWanted ? wantedIndexesOf(batch, isWanted).length : sizeOf(batch));
   let wanted = 0;
   let first = files.length;
   for (let index = files.length - 1; index >= 0 && wanted < last; index--) {
@@ -218,12 +238,13 @@ export async function leftOut(
       let count = sizeOf(batch);
       if (isNew(batch)) {
         const wantedHere = countOf(batch);
-        if (surplus < wantedHere) count = isWanted ? placesOf(batch, isWanted)[surplus]! : surplus;
+        if (surplus < wantedHere) count = isWanted ? wantedIndexesOf(batch, isWanted)[surplus]! : surplus;
         surplus = Math.max(0, surplus - wantedHere);
       }
       const next = batch.first + count;
       if (count > 0) position.add(writer, incarnation, batch.first, next - 1);
-      // The log may have lost these once, and got them again.
+      // The position can already contain the wanted rest of the batch, if the log once lost these events and pulled
+      // them again. Remove them from the position, so that the reader gets them.
       const isLeftOut = next <= batch.last && position.missing(writer, incarnation, next, batch.last).length === 0;
       if (isLeftOut) position.remove(writer, incarnation, next, batch.last);
     });
@@ -233,9 +254,9 @@ export async function leftOut(
 
 const sizeOf = ({ first, last }: Batch): number => last - first + 1;
 
-/** Where the wanted events of a batch are. */
-const placesOf = (batch: Batch, isWanted: (event: Uint8Array) => boolean): number[] =>
-  eventsOf(batch).flatMap((event, place) => (isWanted(event) ? [place] : []));
+/** Returns the indexes of the wanted events within a batch. */
+const wantedIndexesOf = (batch: Batch, isWanted: (event: Uint8Array) => boolean): number[] =>
+  eventsOf(batch).flatMap((event, index) => (isWanted(event) ? [index] : []));
 
 function readFile(disk: LogDisk, { name, size }: LogFile, take: (batch: Batch) => void) {
   return withLogFile(disk, name, async (file) => {

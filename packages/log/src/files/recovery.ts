@@ -1,14 +1,16 @@
 /**
- * Finds out what a log has seen, from its files alone. Only the newest file with a good head and those after it have to be read, as a rule one.
+ * Recovery finds out from the files alone which events a log has seen. It reads all batches only of the newest file
+ * with an intact head and of the files after it. Normally that is a single file.
  *
- * An incomplete end of the last file is cut off: nobody was told that it is on disk. A bad batch before a good one is damage. The good ones stay, and what
- * is missing becomes a gap, so that the node fetches it from others.
+ * An incomplete end of the last file is cut off, because its events were never confirmed. A bad batch that is followed
+ * by an intact batch is damage. The intact batches stay, and the missing events become a gap, so that the node pulls
+ * them from other nodes.
  */
 import { BATCH_MARKER, type Batch, batchLength, decodeBatch, MAX_BATCH_BYTES } from "../batches/batch.js";
 import type { Disk, DiskFile } from "../disk/disk.js";
 import { Incarnations } from "../positions/incarnations.js";
 import { Position } from "../positions/position.js";
-import { logNames, nextName, placeOf } from "./file-names.js";
+import { logNames, nextName, sequenceOf } from "./file-names.js";
 import { type Damage, type LogDisk, type LogFile, OpenLogFile, readFileHead, withLogFile } from "./log-file.js";
 
 export interface Recovered {
@@ -16,13 +18,13 @@ export interface Recovered {
   /** Whether the last file can take further batches. */
   readonly canContinue: boolean;
   readonly damage: readonly Damage[];
-  /** Earlier files that are missing or do not end with a whole batch. Their events may be lost. */
+  /** The earlier files that are missing or do not end with a whole batch. Their events may be lost. */
   readonly incomplete: readonly string[];
-  /** The time of the newest event in the last files that is not from the future. */
+  /** The time of the newest event in the files that recovery has read. Events from the future do not count. */
   readonly newestMs: number;
 }
 
-/** Adds what the files contain to `seen`, which is empty. */
+/** Adds the events that the log has seen to `seen`, which must be empty. */
 export async function recover(
   disk: LogDisk & Pick<Disk, "list" | "remove">,
   seen: Position,
@@ -36,12 +38,12 @@ export async function recover(
   let canContinue = false;
   let newestMs = 0;
   const take = (batch: Batch) => {
-    note(seen, batch);
+    recordBatch(seen, batch);
     if (batch.timeMs <= nowMs) newestMs = Math.max(newestMs, batch.timeMs);
   };
   for (const [index, name] of names.entries()) {
     const expected = nextName(names[index - 1]);
-    if (index > 0 && placeOf(name) !== placeOf(expected)) incomplete.push(expected);
+    if (index > 0 && sequenceOf(name) !== sequenceOf(expected)) incomplete.push(expected);
     if (index < newest) {
       const file = await disk.open(name);
       try {
@@ -67,12 +69,15 @@ export async function recover(
       await file.close();
     }
   }
-  // A crash while the log began this file. Nothing was written to it.
+  // The process crashed while it created this file, so the file holds no events.
   if (files.at(-1)?.size === 0) await disk.remove(files.pop()!.name);
   return { files, canContinue, damage, incomplete, newestMs };
 }
 
-/** The index of the newest file with a good head, which is then in `seen`; 0 if there is none. */
+/**
+ * Finds the newest file with an intact head, merges that head into `seen`, and returns the file's index. Returns 0 if
+ * no file has an intact head.
+ */
 async function newestHead(disk: LogDisk, names: readonly string[], seen: Position): Promise<number> {
   for (let index = names.length - 1; index >= 0; index--) {
     const before = await withLogFile(disk, names[index]!, async ({ head }) => head?.before);
@@ -85,7 +90,7 @@ async function newestHead(disk: LogDisk, names: readonly string[], seen: Positio
 
 const TAIL_BYTES = 64 * 1024;
 
-/** Whether a file ends with a whole batch, or has none. A copy that was interrupted ends anywhere. */
+/** Whether a file ends with a whole batch or holds only its head. An interrupted copy of a file can end anywhere. */
 async function endsWhole(file: DiskFile, size: number): Promise<boolean> {
   for (const length of [TAIL_BYTES, MAX_BATCH_BYTES]) {
     const tail = await file.read(Math.max(0, size - length), length);
@@ -114,7 +119,7 @@ export function checkFile(
   return withLogFile(disk, name, async (file) => {
     if (file.head !== undefined) found.merge(file.head.before);
     const { damage, end } = await file.readAll(size, (batch) => {
-      note(found, batch);
+      recordBatch(found, batch);
       onBatch(batch);
     });
     if (end < size) damage.push({ at: end, bytes: size - end });
@@ -122,14 +127,17 @@ export function checkFile(
   });
 }
 
-export function note(seen: Position, { writer, incarnation, origin, first, last }: Batch): void {
+export function recordBatch(seen: Position, { writer, incarnation, origin, first, last }: Batch): void {
   seen.incarnations.learn(writer, incarnation, origin);
   seen.add(writer, incarnation, first, last);
 }
 
 /**
- * The events that were in this file and cannot be read any more, so that the log can get them again from other nodes. The file may be missing. The head of the next file knows what was there, or the log itself.
- * `deleted` are events that the log deleted on purpose.
+ * Returns the events that were in the file `name` and can no longer be read, so that the node can pull them again. The
+ * file itself may be missing.
+ *
+ * The next intact head after the file tells which events should be there. If there is no such head, `seen` tells it.
+ * `deleted` holds the events that the log deleted on purpose.
  */
 export async function lostEvents(
   disk: LogDisk,
@@ -138,11 +146,11 @@ export async function lostEvents(
   seen: Position,
   deleted: Position,
 ): Promise<Position> {
-  // Both at the same moment: the last file grows.
+  // Copy the file sizes and `seen` at the same moment, because the last file keeps growing.
   const files = all.map((file) => ({ ...file }));
   let expected = seen.rebasedOn(new Incarnations());
   const heads = async (index: number) => withLogFile(disk, files[index]!.name, async ({ head }) => head?.before);
-  let end = files.findIndex((file) => placeOf(file.name) > placeOf(name));
+  let end = files.findIndex((file) => sequenceOf(file.name) > sequenceOf(name));
   for (; end >= 0 && end < files.length; end++) {
     const before = await heads(end);
     if (before === undefined) continue;
@@ -152,7 +160,7 @@ export async function lostEvents(
   if (end < 0) end = files.length;
   let begin = Math.max(
     0,
-    files.findLastIndex((file) => placeOf(file.name) <= placeOf(name)),
+    files.findLastIndex((file) => sequenceOf(file.name) <= sequenceOf(name)),
   );
   while (begin > 0 && (await heads(begin)) === undefined) begin--;
   const found = deleted.copy();
@@ -160,7 +168,7 @@ export async function lostEvents(
   return expected.without(found);
 }
 
-/** What a log had seen before its oldest file. */
+/** Returns the events that a log had seen before the first of these files. */
 export async function beforeOldest(disk: LogDisk, files: readonly LogFile[]): Promise<Position> {
   const found = new Position();
   for (const file of files) {
@@ -172,8 +180,9 @@ export async function beforeOldest(disk: LogDisk, files: readonly LogFile[]): Pr
 }
 
 /**
- * The times of the oldest and the newest event in a file, by the clocks of the writers. Those from the future do not count: a single one would stop the deletion
- * of all others. Undefined if there are no others.
+ * Returns the times of the oldest and the newest event in a file, by their writers' clocks. Events from the future do
+ * not count, because a single such event would keep all other events from expiring. Returns undefined if no event of
+ * the file counts.
  */
 export function timesOf(
   disk: LogDisk,
@@ -191,7 +200,7 @@ export function timesOf(
   });
 }
 
-/** Whether another node has all events of this file. */
+/** Whether `kept`, the position of another node, contains all events of this file. */
 export function isKept(disk: LogDisk, { name, size }: LogFile, kept: Position): Promise<boolean> {
   return withLogFile(disk, name, async (file) => {
     for (let at = file.firstBatchAt; at < size; ) {

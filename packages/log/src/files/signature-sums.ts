@@ -1,14 +1,19 @@
 /**
- * Checksums of signatures, because the hash of a batch does not cover its signature. They stand beside each file of a log, as `0000000001.sums`: for each
- * batch its place (4 bytes), the first bytes of its hash (4) and the checksum (4). After a crash, the last ones are made anew from what is on the disk. Files of
- * earlier versions have none. There, nobody notices a damaged signature, and readers leave the event out.
+ * The hash of a batch does not cover its signature, so the log keeps a checksum of each signature.
+ *
+ * Each file of a log has a checksum file beside it, such as `0000000001.sums`. For each batch, that file holds the
+ * batch's offset (4 bytes), the beginning of its hash (4 bytes) and the checksum (4 bytes). After a crash, the last
+ * checksums are computed again from the batches on disk.
+ *
+ * Files written by earlier versions have no checksums. In those files, the log does not notice a damaged signature, and
+ * readers leave the event out.
  */
 import type { Batch } from "../batches/batch.js";
 import type { Disk } from "../disk/disk.js";
 
 const ENTRY_BYTES = 12;
-/** Checksums in memory, for each file that is being written. */
-export const GATHERED = 512;
+/** The maximum number of checksums that wait in memory, for each file that is being written. */
+export const MAX_BUFFERED_SUMS = 512;
 const SIGNATURE = { from: 8, to: 72 } as const;
 const PRIME = 0x01000193;
 
@@ -36,12 +41,12 @@ export class SignatureSums {
     return this.#bytes;
   }
 
-  /** The place of the last batch that has a checksum. */
+  /** The offset of the last batch that has a checksum, or -1 if there are no checksums. */
   get lastAt(): number {
     return this.#bytes.length < ENTRY_BYTES ? -1 : this.#bytes.readUInt32BE(lastEntry(this.#bytes));
   }
 
-  /** Whether the last checksum is that of this batch. */
+  /** Whether the last checksum belongs to this batch. */
   isLast({ bytes }: Batch): boolean {
     const at = lastEntry(this.#bytes);
     return this.#bytes.compare(bytes, SIGNATURE.to, SIGNATURE.to + 4, at + 4, at + 8) === 0;
@@ -51,29 +56,34 @@ export class SignatureSums {
     return new SignatureSums(this.#bytes.subarray(0, lastEntry(this.#bytes)));
   }
 
-  /** Whether the signature of this batch has changed on the disk. Quick if batches come in order. */
+  /** Whether the signature of this batch has changed on the disk. This is fastest if batches are checked in order. */
   isDamaged(at: number, { bytes }: Batch): boolean {
-    // New batches are behind the last checksum. A search from the beginning for each of them would take longer than the rest of a reader's work.
-    if (this.#next > 0 && this.#placeOf(this.#next - ENTRY_BYTES) >= at) this.#next = 0;
-    while (this.#placeOf(this.#next) < at) this.#next += ENTRY_BYTES;
-    if (this.#placeOf(this.#next) !== at) return false;
-    // Another hash: a restored backup has other batches here than these sums.
+    // The search resumes where the previous search ended, unless the batch lies before that. New batches lie after the
+    // last checksum, and searching all entries for each of them would take longer than all other work of a reader.
+    if (this.#next > 0 && this.#batchOffsetOf(this.#next - ENTRY_BYTES) >= at) this.#next = 0;
+    while (this.#batchOffsetOf(this.#next) < at) this.#next += ENTRY_BYTES;
+    if (this.#batchOffsetOf(this.#next) !== at) return false;
+    // If the hash differs, the checksum belongs to another batch. That happens after a backup was restored.
     const isSame = this.#bytes.compare(bytes, SIGNATURE.to, SIGNATURE.to + 4, this.#next + 4, this.#next + 8) === 0;
     return isSame && this.#bytes.readInt32BE(this.#next + 8) !== sumOf(bytes);
   }
 
-  #placeOf(entry: number): number {
+  #batchOffsetOf(entry: number): number {
     return entry + ENTRY_BYTES <= this.#bytes.length ? this.#bytes.readUInt32BE(entry) : Number.POSITIVE_INFINITY;
   }
 }
 
 const lastEntry = (bytes: Buffer): number => (Math.floor(bytes.length / ENTRY_BYTES) - 1) * ENTRY_BYTES;
 
-/** Adds the checksums of new batches. Owner: a log, for the file that it writes. Bound: `GATHERED` entries in memory. */
+/**
+ * Appends the checksums of new batches to a checksum file.
+ *
+ * Owner: a log, for the file that it writes. Bound: `MAX_BUFFERED_SUMS` entries in memory.
+ */
 export class SumsWriter {
   readonly #disk: Pick<Disk, "open" | "create">;
   readonly #name: string;
-  readonly #entries = Buffer.allocUnsafe(GATHERED * ENTRY_BYTES);
+  readonly #entries = Buffer.allocUnsafe(MAX_BUFFERED_SUMS * ENTRY_BYTES);
   #used = 0;
   #writing: Promise<void> = Promise.resolve();
 
@@ -82,16 +92,19 @@ export class SumsWriter {
     this.#name = sumsOf(name);
   }
 
-  /** `isRight`: otherwise the disk has damaged the signature before it had a checksum. */
-  add(at: number, { bytes }: Batch, isRight = true): void {
+  /**
+   * Pass false for `isIntact` if the disk damaged the signature before it had a checksum. The stored checksum is then
+   * wrong on purpose, so that readers notice the damage.
+   */
+  add(at: number, { bytes }: Batch, isIntact = true): void {
     this.#entries.writeUInt32BE(at, this.#used);
     bytes.copy(this.#entries, this.#used + 4, SIGNATURE.to, SIGNATURE.to + 4);
-    this.#entries.writeInt32BE(isRight ? sumOf(bytes) : ~sumOf(bytes), this.#used + 8);
+    this.#entries.writeInt32BE(isIntact ? sumOf(bytes) : ~sumOf(bytes), this.#used + 8);
     this.#used += ENTRY_BYTES;
     if (this.#used === this.#entries.length) void this.flush();
   }
 
-  /** Resolves when they are on disk. Without them, the log works on. */
+  /** Resolves when the checksums are on disk. A failed write is ignored, because the log also works without them. */
   flush(): Promise<void> {
     const entries = Buffer.from(this.#entries.subarray(0, this.#used));
     this.#used = 0;

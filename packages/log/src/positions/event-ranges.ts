@@ -1,11 +1,16 @@
-/** Gathers many events of a log, and makes a position of them. One by one, those with many gaps would take long. Owner: whoever fills it. */
+/**
+ * Collects many events of a log, and builds a position from all of them at once. Adding events to a position one by one
+ * would be slow if they have many gaps.
+ *
+ * Owner: the caller that fills it.
+ */
 
 import { Incarnations } from "./incarnations.js";
 import { Position } from "./position.js";
 import { type Range, subtract, unite } from "./ranges.js";
 
 export class EventRanges {
-  /** By writer and start. */
+  /** The ranges of event numbers, by writer and incarnation. */
   readonly #ranges = new Map<string, Map<string, [first: number, last: number][]>>();
 
   add(writer: string, incarnation: string, first: number, last: number): void {
@@ -18,7 +23,7 @@ export class EventRanges {
     else ranges.push([first, last]);
   }
 
-  /** `starts`: they have to know those of the events. */
+  /** `incarnations` must know the incarnations of all added events. */
   position(incarnations: Incarnations): Position {
     const position = new Position(new Incarnations(incarnations));
     for (const [writer, ofWriter] of this.#ranges) {

@@ -1,33 +1,42 @@
 /**
- * Which start of a writer follows which of its events.
+ * Records for each incarnation of a writer which event it follows.
  *
- * Each process draws a random start, and numbers its events on from those on its disk. A restored or cloned disk therefore lets two starts follow one
- * event: a writer's log is a tree. Two branches share all events before the point where they part.
+ * Each process draws a random incarnation, and continues numbering after the last event on its disk. If a disk is
+ * restored or cloned, two incarnations can follow the same event, so a writer's log is a tree. Two branches share all
+ * events before the point where they fork. The lineage of an incarnation is the incarnation itself and all incarnations
+ * before it on its branch.
  *
- * Owner: a log, which needs about 100 bytes for each process that wrote events. What a reader's position says about starts is kept apart from it, and
- * goes with the reader.
+ * Owner: a log, which needs about 100 bytes for each process that wrote events. The incarnations that a reader's
+ * position names are kept in a separate instance, which is dropped with the reader.
  */
 export interface Origin {
   readonly from: number;
-  /** The start that wrote the event before. Undefined for number 1, which has none. */
+  /** The incarnation that wrote the event before `from`. Undefined if `from` is 1. */
   readonly previous: string | undefined;
 }
 
-/** Of one writer, as others tell them. What it has signed itself always counts. */
-const MAX_TOLD = 20_000;
+/**
+ * `adopt` stops when this many incarnations of a writer are stored. The limit does not apply to origins that the writer
+ * has signed itself.
+ */
+const MAX_ADOPTED = 20_000;
 
-/** Steps along a line that cost less than an index of it. */
+/** Walking this many steps along a lineage costs less than building an index of the lineage. */
 const FEW_STEPS = 4;
 
 export class Incarnations {
-  /** For each start on the line that was asked for last: its last number there. Most readers follow one line, however often its writer has started. */
-  #line:
+  /**
+   * Caches the lineage that was queried last. `lasts` maps each of its incarnations to that incarnation's last number
+   * on the lineage. One entry is enough, because most readers follow one lineage, however often the writer has
+   * restarted.
+   */
+  #lineage:
     | { readonly writer: string; readonly incarnation: string; readonly lasts: ReadonlyMap<string, number> }
     | undefined;
   readonly #origins = new Map<string, Map<string, Origin>>();
   readonly #known: Incarnations | undefined;
 
-  /** Looks up `known` first, and never changes it. */
+  /** Lookups try `known` first. This instance never changes `known`. */
   constructor(known?: Incarnations) {
     this.#known = known;
   }
@@ -36,11 +45,11 @@ export class Incarnations {
     return this.#known?.originOf(writer, incarnation) ?? this.#origins.get(writer)?.get(incarnation);
   }
 
-  /** Takes what the writer has signed. */
+  /** Records an origin, such as one that the writer has signed. It replaces any origin that this instance stored. */
   learn(writer: string, incarnation: string, origin: Origin): void {
     const known = this.#origins.get(writer)?.get(incarnation);
     if (known !== undefined && known.from === origin.from && known.previous === origin.previous) return;
-    if (this.#line?.writer === writer) this.#line = undefined;
+    if (this.#lineage?.writer === writer) this.#lineage = undefined;
     let origins = this.#origins.get(writer);
     if (origins === undefined) {
       origins = new Map();
@@ -49,19 +58,19 @@ export class Incarnations {
     origins.set(incarnation, origin);
   }
 
-  /** Takes what another node says about a start and those before it. It never replaces what is known. */
+  /** Copies the lineage of an incarnation from what another node reports. Never replaces a known origin. */
   adopt(others: Incarnations, writer: string, incarnation: string): void {
     if (others === this || others === this.#known) return;
     for (const [each, origin] of others.line(writer, incarnation)) {
-      if ((this.#origins.get(writer)?.size ?? 0) >= MAX_TOLD) return;
+      if ((this.#origins.get(writer)?.size ?? 0) >= MAX_ADOPTED) return;
       if (this.originOf(writer, each) === undefined) this.learn(writer, each, origin);
     }
   }
 
-  /** This start and those before it, latest first, as far as they are known. */
+  /** Yields the lineage of an incarnation, latest first, as far as it is known. */
   *line(writer: string, incarnation: string): Generator<[incarnation: string, origin: Origin]> {
     let next: string | undefined = incarnation;
-    // A line with wrong origins could be a circle. Numbers have to fall along it, so it ends.
+    // Wrong origins could form a cycle. The first numbers must decrease along a lineage, which guarantees an end.
     let below = Number.POSITIVE_INFINITY;
     while (next !== undefined) {
       const origin = this.originOf(writer, next);
@@ -72,17 +81,20 @@ export class Incarnations {
     }
   }
 
-  /** The last number that event `n` of a start and event `otherN` of another one have before or at them; 0 if they share nothing. */
+  /**
+   * Compares two branches: one ends with event `n` of `incarnation`, the other with event `otherN` of `other`. Returns
+   * the number of the last event that is on both branches, or 0 if they share no event.
+   */
   shared(writer: string, incarnation: string, n: number, other: string, otherN: number): number {
     if (incarnation === other) return Math.min(n, otherN);
     let steps = 0;
-    // As a rule, the other one came just after.
+    // Fast path: `other` usually follows shortly after `incarnation`.
     for (const [, { from, previous }] of this.line(writer, other)) {
       if (previous === incarnation) return Math.min(n, from - 1, otherN);
       if (++steps >= FEW_STEPS) break;
     }
-    const onLine = this.#lastsOf(writer, incarnation).get(other);
-    if (onLine !== undefined) return Math.min(n, onLine, otherN);
+    const lastOnLineage = this.#lastsOf(writer, incarnation).get(other);
+    if (lastOnLineage !== undefined) return Math.min(n, lastOnLineage, otherN);
     const branch = this.branch(writer, other, otherN);
     for (const [each, last] of this.branch(writer, incarnation, n)) {
       const same = branch.get(each);
@@ -92,12 +104,15 @@ export class Incarnations {
   }
 
   #lastsOf(writer: string, incarnation: string): ReadonlyMap<string, number> {
-    if (this.#line?.writer !== writer || this.#line.incarnation !== incarnation)
-      this.#line = { writer, incarnation, lasts: this.branch(writer, incarnation, Number.POSITIVE_INFINITY) };
-    return this.#line.lasts;
+    if (this.#lineage?.writer !== writer || this.#lineage.incarnation !== incarnation)
+      this.#lineage = { writer, incarnation, lasts: this.branch(writer, incarnation, Number.POSITIVE_INFINITY) };
+    return this.#lineage.lasts;
   }
 
-  /** The branch that ends with event `n` of this start: for each start on it, latest first, its last number there. */
+  /**
+   * Returns the branch that ends with event `n` of this incarnation. The map holds each incarnation on the branch,
+   * latest first, with its last number on the branch.
+   */
   branch(writer: string, incarnation: string, n: number): Map<string, number> {
     const branch = new Map<string, number>([[incarnation, n]]);
     for (const [each, { from, previous }] of this.line(writer, incarnation)) {
@@ -109,7 +124,8 @@ export class Incarnations {
   }
 
   /**
-   * False if nobody here can say how this start relates to others of its writer: its line neither reaches number 1 nor a start that is in the log.
+   * Whether it is known how this incarnation relates to the writer's other incarnations. That is the case if its
+   * lineage reaches either event 1 or an incarnation that the log knows.
    */
   isClear(writer: string, incarnation: string): boolean {
     const isInLog = (each: string) => this.#known?.originOf(writer, each) !== undefined;

@@ -1,51 +1,57 @@
 /**
- * Positions as text, which programs store together with their results, and as bytes in the files of a log.
+ * Encodes positions as strings, which programs store together with their results, and as bytes for the files of a log.
  *
- * Format: version, number of ends, then for each end:
- *   writer (8 bytes) | last number | shape | gaps | starts (6 bytes each), latest first, with the first number of each but the last
+ * The format is the version, the number of ends, and then for each end:
+ *   writer (8 bytes) | last number | shape | gaps | incarnations (6 bytes each, latest first)
  *
- * `shape` is 4 × the number of starts, + 2 if the line goes on before the last start, + 1 if there are gaps. Numbers are varints.
+ * Each incarnation except the last one listed is followed by the number of its first event. Numbers are varints.
+ * `shape` is 4 × the number of listed incarnations, plus 2 if the lineage may have earlier incarnations than those,
+ * plus 1 if there are gaps.
  *
- * A text names the last three starts of each branch: two or fewer were not always enough to relate a reader to a keeper that had lost its disk.
+ * A string names the last three incarnations of each branch. Two are not always enough to relate a reader's position to
+ * a keeper that has lost its disk.
  */
 import { DecodeError } from "@meshwork/protocol";
 import { Incarnations } from "./incarnations.js";
 import { type End, Position } from "./position.js";
 import type { Range } from "./ranges.js";
 
-/** A writer's name in positions: the first bytes of its id. */
+/** Positions name a writer by this many leading bytes of its node id. */
 export const WRITER_BYTES = 8;
 export const INCARNATION_BYTES = 6;
-/** Numbers of events have six bytes in batches. */
+/** A batch stores an event number in six bytes. */
 export const MAX_NUMBER = 2 ** 48 - 1;
 const NAMED_INCARNATIONS = 3;
 const VERSION = 1;
-/** A position of 10,000 writers takes 0.5 MB. */
+/** For comparison, a position of 10,000 writers takes 0.5 MB. */
 const MAX_TEXT_LENGTH = 16 * 1024 * 1024;
-/** For positions of others. */
+/** These limits apply to positions that do not come from this node's own disk. */
 export const POSITION_LIMITS = {
-  /** Of all writers. */
+  /** The maximum number of ends, over all writers. */
   ends: 40_000,
-  /** Of one writer. It has one for each restored backup, and in earlier versions for each start without its disk. */
+  /**
+   * The maximum number of branches of one writer. A writer gets a branch for each restored backup. A writer that runs
+   * an earlier version also gets one for each restart without its disk.
+   */
   branches: 10_000,
-  /** Starts along all branches of a writer. */
+  /** The maximum number of incarnations of one writer, summed over the lineages of all its branches. */
   incarnations: 100_000,
 } as const;
 const TEXT = /^[A-Za-z0-9_-]*$/;
 
-/** The text of a position; "" if it contains no event. */
+/** Encodes a position as a string. An empty position becomes "". */
 export function positionToText(position: Position): string {
   return position.writerCount === 0 ? "" : Buffer.from(encodePosition(position)).toString("base64url");
 }
 
-/** Throws only `DecodeError`. `known` are the starts of the log that the position is for. */
+/** Throws only `DecodeError`. `known` holds the incarnations of the log that the position is used with. */
 export function positionFromText(text: string, known?: Incarnations): Position {
   if (text === "") return new Position(new Incarnations(known));
   if (text.length > MAX_TEXT_LENGTH || !TEXT.test(text)) throw new DecodeError("not a position");
   return decodePosition(Buffer.from(text, "base64url"), known);
 }
 
-/** `namedStarts`: how many starts of each branch are named. */
+/** `namedIncarnations` is the maximum number of incarnations that are listed for each branch. */
 export function encodePosition(position: Position, namedIncarnations: number = NAMED_INCARNATIONS): Uint8Array {
   const bytes: number[] = [VERSION];
   const writers = [...position.writers].sort();
@@ -58,15 +64,15 @@ export function encodePosition(position: Position, namedIncarnations: number = N
     for (const end of ends.length === 1
       ? ends
       : ends.toSorted((one, other) => (one.incarnation < other.incarnation ? -1 : 1)))
-      pushEnd(bytes, writer, end, lineOf(position.incarnations, writer, end.incarnation, namedIncarnations));
+      pushEnd(bytes, writer, end, lineageOf(position.incarnations, writer, end.incarnation, namedIncarnations));
   }
   return new Uint8Array(bytes);
 }
 
-function pushEnd(bytes: number[], writer: string, { n, gaps }: End, line: ReturnType<typeof lineOf>): void {
+function pushEnd(bytes: number[], writer: string, { n, gaps }: End, lineage: ReturnType<typeof lineageOf>): void {
   pushHex(bytes, writer);
   pushNumber(bytes, n);
-  pushNumber(bytes, line.names.length * 4 + (line.goesOn ? 2 : 0) + (gaps.length > 0 ? 1 : 0));
+  pushNumber(bytes, lineage.names.length * 4 + (lineage.hasEarlier ? 2 : 0) + (gaps.length > 0 ? 1 : 0));
   if (gaps.length > 0) pushNumber(bytes, gaps.length);
   let after = 0;
   for (const [first, last] of gaps) {
@@ -74,25 +80,25 @@ function pushEnd(bytes: number[], writer: string, { n, gaps }: End, line: Return
     pushNumber(bytes, last - first);
     after = last;
   }
-  line.names.forEach((name, index) => {
+  lineage.names.forEach((name, index) => {
     pushHex(bytes, name);
-    if (index < line.names.length - 1) pushNumber(bytes, line.froms[index]!);
+    if (index < lineage.names.length - 1) pushNumber(bytes, lineage.froms[index]!);
   });
 }
 
-function lineOf(incarnations: Incarnations, writer: string, incarnation: string, most: number) {
+function lineageOf(incarnations: Incarnations, writer: string, incarnation: string, most: number) {
   const names = [incarnation];
   const froms: number[] = [];
   for (const [, { from, previous }] of incarnations.line(writer, incarnation)) {
-    if (previous === undefined) return { names, froms, goesOn: false };
+    if (previous === undefined) return { names, froms, hasEarlier: false };
     if (names.length >= most) break;
     froms.push(from);
     names.push(previous);
   }
-  return { names, froms, goesOn: true };
+  return { names, froms, hasEarlier: true };
 }
 
-/** Throws only `DecodeError`. `isOwn`: it comes from this disk, whatever its size. */
+/** Throws only `DecodeError`. `isOwn` means that the bytes come from this disk, so `POSITION_LIMITS` do not apply. */
 export function decodePosition(bytes: Uint8Array, known?: Incarnations, isOwn = false): Position {
   const reader = new Reader(bytes);
   if (reader.byte() !== VERSION) throw new DecodeError("a position of an unknown version", 0);
@@ -105,7 +111,13 @@ export function decodePosition(bytes: Uint8Array, known?: Incarnations, isOwn = 
     const n = reader.positive();
     const shape = reader.number();
     const gaps = shape % 2 === 1 ? readGaps(reader, n) : [];
-    const incarnation = readLine(reader, incarnations, writer, Math.floor(shape / 4), Math.floor(shape / 2) % 2 === 1);
+    const incarnation = readLineage(
+      reader,
+      incarnations,
+      writer,
+      Math.floor(shape / 4),
+      Math.floor(shape / 2) % 2 === 1,
+    );
     const branches = ends.get(writer) ?? new Map<string, End>();
     if (branches.has(incarnation)) throw new DecodeError("an end occurs twice", reader.at);
     if (branches.size >= POSITION_LIMITS.branches && !isOwn)
@@ -122,7 +134,10 @@ export function decodePosition(bytes: Uint8Array, known?: Incarnations, isOwn = 
   );
 }
 
-/** Whether others could still read a position with a further branch of this writer, and some more. */
+/**
+ * Whether other nodes could still decode the position if this writer got a further branch. To leave a margin for more
+ * branches, the position may use only half of each limit.
+ */
 export function hasRoomForBranch(position: Position, writer: string, incarnation: string): boolean {
   let ends = 0;
   for (const each of position.writers) ends += position.endsOf(each).length;
@@ -131,7 +146,10 @@ export function hasRoomForBranch(position: Position, writer: string, incarnation
   return countSteps(position.incarnations, writer, [incarnation, ...branches]) <= POSITION_LIMITS.incarnations / 2;
 }
 
-/** Whoever compares positions goes along the lines of a writer's branches. A few bytes could describe very many long ones. */
+/**
+ * Counts the incarnations along the lineages of a writer's branches. Comparing positions walks these lineages, and a
+ * few bytes could describe very many long lineages, so callers limit this count.
+ */
 function countSteps(incarnations: Incarnations, writer: string, branches: Iterable<string>): number {
   let steps = 0;
   for (const incarnation of branches)
@@ -151,8 +169,14 @@ function readGaps(reader: Reader, n: number): Range[] {
   return gaps;
 }
 
-/** Returns the latest start. */
-function readLine(reader: Reader, incarnations: Incarnations, writer: string, count: number, goesOn: boolean): string {
+/** Reads a lineage into `incarnations`, and returns its latest incarnation. */
+function readLineage(
+  reader: Reader,
+  incarnations: Incarnations,
+  writer: string,
+  count: number,
+  hasEarlier: boolean,
+): string {
   if (count === 0) throw new DecodeError("an end without a start", reader.at);
   const latest = reader.hex(INCARNATION_BYTES);
   let incarnation = latest;
@@ -166,7 +190,7 @@ function readLine(reader: Reader, incarnations: Incarnations, writer: string, co
     below = from;
     incarnation = previous;
   }
-  if (!goesOn && incarnations.originOf(writer, incarnation) === undefined)
+  if (!hasEarlier && incarnations.originOf(writer, incarnation) === undefined)
     incarnations.learn(writer, incarnation, { from: 1, previous: undefined });
   return latest;
 }
@@ -175,7 +199,7 @@ function pushHex(bytes: number[], hex: string): void {
   for (let at = 0; at < hex.length; at += 2) bytes.push(digitAt(hex, at) * 16 + digitAt(hex, at + 1));
 }
 
-/** Bit 6 is set in letters, whose low four bits count from 1. */
+/** Returns the value of a hex digit. The codes of letters have bit 6 set, and their low four bits count from 1. */
 function digitAt(hex: string, at: number): number {
   const code = hex.charCodeAt(at);
   return (code & 15) + 9 * (code >> 6);

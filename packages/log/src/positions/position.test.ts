@@ -13,7 +13,7 @@ interface Event {
   readonly n: number;
 }
 
-/** A log with forks: each start follows a random event. */
+/** Builds a log with forks: each incarnation follows a random event. */
 function randomTree(random: Random): { incarnations: Incarnations; events: Event[] } {
   const incarnations = new Incarnations();
   const events: Event[] = [];
@@ -74,7 +74,7 @@ test("events that were passed over are counted once, and are gaps until they tur
   expect(position.endsOf(WRITER)).toEqual([{ incarnation: incarnationOf(1), n: 10, gaps: [] }]);
 });
 
-test("a text has 24 to 51 characters for a writer, however often it restarted", () => {
+test("a position string has 24 to 51 characters for a writer, however often it restarted", () => {
   const position = new Position();
   for (let index = 0; index < 100; index++) {
     const from = index * 20_000 + 1;
@@ -88,7 +88,7 @@ test("a text has 24 to 51 characters for a writer, however often it restarted", 
   expect(positionToText(new Position())).toBe("");
 });
 
-test("a program can store one text for each writer, and join them", () => {
+test("a program can store one string for each writer, and join them", () => {
   const all = new Position();
   const writers = ["aaaaaaaaaaaaaaaa", "bbbbbbbbbbbbbbbb"];
   for (const writer of writers) {
@@ -100,7 +100,7 @@ test("a program can store one text for each writer, and join them", () => {
   expect(positionToText(joined)).toBe(positionToText(all));
 });
 
-test("a start that nobody can place makes a position unclear", () => {
+test("an incarnation with an unknown lineage makes a position unclear", () => {
   const reader = new Position();
   for (let index = 0; index < 9; index++) {
     reader.incarnations.learn(WRITER, incarnationOf(index), {

@@ -1,11 +1,12 @@
 /**
- * A set of events: what a reader has read, or what a log has seen.
+ * A position is a set of events, such as the events that a reader has read or that a log has seen.
  *
- * An event is named by its writer, the writer's start and its number. A position has one end for each branch of a writer's log, so as a rule one for each
- * writer. An end stands for all events before it on its branch, except for its gaps.
+ * An event is named by its writer, the writer's incarnation and its number. A position has one end for each branch of a
+ * writer's log, so normally one end for each writer. An end stands for its own event and all earlier events on its
+ * branch, except for the events in its gaps.
  *
- * 1. No end lies on the branch of another one.
- * 2. What two branches share is a gap in both or in none.
+ * 1. No end lies on the branch of another end.
+ * 2. An event that two branches share is in a gap of both ends or of neither.
  */
 import { Incarnations } from "./incarnations.js";
 import { countOf, intersect, type Range, type Ranges, subtract, unite } from "./ranges.js";
@@ -16,12 +17,15 @@ export interface End {
   readonly gaps: Ranges;
 }
 
-/** Up to so many ends, a look at each costs less than an index. */
+/** Up to this many ends, checking each end costs less than building an index. */
 const FEW_ENDS = 8;
-/** The index of a writer with many ends: those that begin with number 1, and the others. */
+/**
+ * Caches an index for each writer with many ends. `roots` holds the ends whose incarnation begins with event 1, by
+ * incarnation. `others` holds the remaining ends.
+ */
 const families = new WeakMap<
   readonly End[],
-  { readonly alone: ReadonlyMap<string, End>; readonly others: readonly End[] }
+  { readonly roots: ReadonlyMap<string, End>; readonly others: readonly End[] }
 >();
 
 export class Position {
@@ -42,7 +46,7 @@ export class Position {
     return this.#ends.size;
   }
 
-  /** Events. Those that branches of a fork share count for each. */
+  /** The number of events. An event that several branches share counts once for each branch. */
   get count(): number {
     let count = 0;
     for (const ends of this.#ends.values()) for (const { n, gaps } of ends) count += n - countOf(gaps);
@@ -53,12 +57,12 @@ export class Position {
     return this.#ends.get(writer) ?? [];
   }
 
-  /** Which of the events `first` to `last` are not in this position. `start` is that of event `last`. */
+  /** Returns those of the events `first` to `last` that this position lacks. `incarnation` wrote the event `last`. */
   missing(writer: string, incarnation: string, first: number, last: number): Ranges {
     const ends = this.endsOf(writer);
     const [end] = ends;
     if (end === undefined) return [[first, last]];
-    // Nearly every call in practice.
+    // Fast path for nearly every call: the writer has one end, of the same incarnation and without gaps.
     if (ends.length === 1 && end.incarnation === incarnation && end.gaps.length === 0)
       return last <= end.n || first > last ? [] : [[Math.max(first, end.n + 1), last]];
     if (ends.length === 1) {
@@ -75,27 +79,30 @@ export class Position {
     return missing;
   }
 
-  /** Those ends that may share events with a branch. Most branches begin anew, after a lost disk, and share nothing. */
+  /**
+   * Returns the ends that may share events with a branch. If a writer has many branches, most of them began again at
+   * event 1 after a lost disk, and share nothing.
+   */
   #relatives(writer: string, branch: ReadonlyMap<string, number>): readonly End[] {
     const ends = this.endsOf(writer);
     if (ends.length <= FEW_ENDS) return ends;
     let family = families.get(ends);
     if (family === undefined) {
-      const isAlone = ({ incarnation }: End) => {
+      const isRoot = ({ incarnation }: End) => {
         const origin = this.incarnations.originOf(writer, incarnation);
         return origin !== undefined && origin.previous === undefined;
       };
       family = {
-        alone: new Map(ends.filter(isAlone).map((end) => [end.incarnation, end])),
-        others: ends.filter((end) => !isAlone(end)),
+        roots: new Map(ends.filter(isRoot).map((end) => [end.incarnation, end])),
+        others: ends.filter((end) => !isRoot(end)),
       };
       families.set(ends, family);
     }
-    const { alone, others } = family;
-    return [...others, ...[...branch.keys()].flatMap((incarnation) => alone.get(incarnation) ?? [])];
+    const { roots, others } = family;
+    return [...others, ...[...branch.keys()].flatMap((incarnation) => roots.get(incarnation) ?? [])];
   }
 
-  /** The last number that an end's branch shares with another one; 0 if they share nothing. */
+  /** Returns the number of the last event that an end's branch shares with `branch`, or 0 if they share no event. */
   #shared(writer: string, end: End, branch: ReadonlyMap<string, number>): number {
     const own = branch.get(end.incarnation);
     if (own !== undefined) return Math.min(own, end.n);
@@ -107,20 +114,21 @@ export class Position {
   }
 
   /**
-   * Adds the events `first` to `last`. Returns how many events before them have now been passed over. They stay gaps until they turn up.
+   * Adds the events `first` to `last`. Returns how many earlier events this call has skipped. The skipped events remain
+   * gaps until they are added.
    */
   add(writer: string, incarnation: string, first: number, last: number = first): number {
     const ends = this.endsOf(writer);
     const [end] = ends;
-    if (ends.length === 1 && end?.n === first - 1 && this.#goesOn(writer, end.incarnation, incarnation, first)) {
+    if (ends.length === 1 && end?.n === first - 1 && this.#follows(writer, end.incarnation, incarnation, first)) {
       this.#ends.set(writer, [{ incarnation, n: last, gaps: end.gaps }]);
       return 0;
     }
     return this.#join(writer, { incarnation, n: last, gaps: first === 1 ? [] : [[1, first - 1]] });
   }
 
-  /** Whether event `first` of a start follows the last one of `before`. */
-  #goesOn(writer: string, before: string, incarnation: string, first: number): boolean {
+  /** Whether event `first` of `incarnation` directly follows event `first - 1` of the incarnation `before`. */
+  #follows(writer: string, before: string, incarnation: string, first: number): boolean {
     if (before === incarnation) return true;
     const origin = this.incarnations.originOf(writer, incarnation);
     return origin?.previous === before && origin.from === first;
@@ -179,14 +187,14 @@ export class Position {
     }
   }
 
-  /** The events of this position that another one lacks. */
+  /** Returns the events of this position that `other` lacks. */
   without(other: Position): Position {
     const rest = this.copy();
     rest.removeAll(other);
     return rest;
   }
 
-  /** The events of another position that this one lacks. */
+  /** Yields the events of `other` that this position lacks. */
   *lacks(other: Position): Generator<[writer: string, incarnation: string, missing: Range]> {
     const incarnations = new Incarnations(this.incarnations);
     const own = this.rebasedOn(incarnations);
@@ -198,18 +206,21 @@ export class Position {
     }
   }
 
-  /** Events. Those that branches of a fork share count once. */
+  /** The number of events. An event that several branches share counts only once. */
   get distinctCount(): number {
     const hasForks = [...this.#ends.values()].some((ends) => ends.length > 1);
     return hasForks ? new Position(this.incarnations).countDistinctLacking(this) : this.count;
   }
 
-  /** The number of events of another position that this one lacks. */
+  /** Returns the number of events of `other` that this position lacks. */
   countLacking(other: Position): number {
     return countOf([...this.lacks(other)].map(([, , missing]) => missing));
   }
 
-  /** The same, but events that branches of a fork share count once. Not for positions of strangers, which could have very many branches. */
+  /**
+   * Like `countLacking`, but an event that several branches share counts only once. Do not use it for untrusted
+   * positions, which could have very many branches.
+   */
   countDistinctLacking(other: Position): number {
     const counted = this.rebasedOn(new Incarnations(other.incarnations));
     let count = 0;
@@ -224,19 +235,25 @@ export class Position {
     return this.lacks(other).next().done === true;
   }
 
-  /** False if the position names a start of this writer that nobody here can place. It is then uncertain which events it contains. */
+  /**
+   * Returns false if the position names an incarnation of this writer that cannot be related to the known incarnations.
+   * It is then uncertain which events the position contains.
+   */
   isClear(writer: string): boolean {
     return this.endsOf(writer).every(({ incarnation }) => this.incarnations.isClear(writer, incarnation));
   }
 
-  /** The same events, seen with other knowledge about starts. Changes to one of them do not affect the other. */
+  /**
+   * Returns a copy that uses `incarnations`, which first adopts the lineages of this position's ends. Adding or
+   * removing events in one of the two positions does not affect the other.
+   */
   rebasedOn(incarnations: Incarnations): Position {
     for (const [writer, ends] of this.#ends)
       for (const { incarnation } of ends) incarnations.adopt(this.incarnations, writer, incarnation);
     return new Position(incarnations, this.#ends);
   }
 
-  /** This position, but for one writer what another one says. */
+  /** Returns a copy of this position in which the events of one writer are replaced with those in `other`. */
   withWriter(writer: string, other: Position): Position {
     const joined = this.copy();
     joined.#ends.delete(writer);
@@ -244,18 +261,21 @@ export class Position {
     return joined;
   }
 
-  /** Later changes to one of them do not affect the other. */
+  /** Adding or removing events in the copy does not affect this position, and vice versa. */
   copy(): Position {
     return new Position(this.incarnations, this.#ends);
   }
 
-  /** Only what it says about one writer. */
+  /** Returns a position that holds only this position's events of one writer. */
   onlyWriter(writer: string): Position {
     return new Position(this.incarnations, this.#ends.has(writer) ? [[writer, this.endsOf(writer)]] : undefined);
   }
 }
 
-/** The numbers up to `shared` that are gaps of this end, and all after it. */
+/**
+ * Returns the numbers that an end lacks on a branch with which it shares the events up to `shared`. These are the end's
+ * gaps up to `shared`, and all numbers after `shared`.
+ */
 function lackedBy(end: End, shared: number): Ranges {
   return [...intersect(end.gaps, [[1, shared]]), [shared + 1, Number.POSITIVE_INFINITY]];
 }

@@ -1,4 +1,8 @@
-/** A set of whole numbers that arrive one by one, nearly in order. Owner: a pair of sender and receiver. Each gap takes two numbers of memory. */
+/**
+ * A set of integers that arrive one by one, nearly in order. Each gap costs the memory of two numbers.
+ *
+ * Owner: a pair of sender and receiver.
+ */
 import { countOf, type Ranges } from "./ranges.js";
 
 export class RangeSet {

@@ -1,11 +1,11 @@
-/** Sets of whole numbers as ascending, separate ranges. Both ends of a range belong to it. */
+/** A set of integers is stored as ascending, disjoint ranges. A range includes both of its ends. */
 export type Range = readonly [first: number, last: number];
 export type Ranges = readonly Range[];
 
-/** Counts the ranges that these functions have walked. The simulator judges by it how much work a step costs. */
+/** Counts the ranges that the functions in this file have walked, as a measure of how much work a step costs. */
 export const rangeWork = { steps: 0 };
 
-/** The numbers that are in both sets. */
+/** Returns the numbers that are in both sets. */
 export function intersect(one: Ranges, other: Ranges): Range[] {
   rangeWork.steps += one.length + other.length;
   const shared: Range[] = [];
@@ -19,7 +19,7 @@ export function intersect(one: Ranges, other: Ranges): Range[] {
   return shared;
 }
 
-/** The numbers that are in at least one of the sets. */
+/** Returns the numbers that are in at least one of the sets. */
 export function unite(one: Ranges, other: Ranges): Range[] {
   rangeWork.steps += one.length + other.length;
   const united: [number, number][] = [];

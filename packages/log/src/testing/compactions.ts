@@ -1,6 +1,7 @@
 /**
- * Writers change values of a few keys, and a keeper forgets the old ones. It crashes at random operations, and readers read at any time, also while it writes its
- * files anew. In the end, each reader must have the newest value of each key, and every event without a key once.
+ * In this scenario, writers change the values of a few keys, and a keeper compacts its log. The keeper crashes at
+ * random operations. Readers read at any time, also while the keeper rewrites its files. In the end, each reader must
+ * have the newest value of each key, and each event without a key exactly once.
  */
 import { type ChangeStamp, encodeEvent, isLaterChange } from "@meshwork/protocol";
 import { Random } from "@meshwork/protocol/testing";
@@ -18,19 +19,19 @@ interface Change extends ChangeStamp {
 }
 
 export interface CompactionReport {
-  /** What is wrong. */
+  /** Describes each failed check. */
   readonly faults: readonly string[];
   readonly appended: number;
-  /** Those that the keeper has in the end. */
+  /** The number of events that the keeper holds in the end. */
   readonly held: number;
 }
 
-/** What a program has read. */
+/** Records the events that a program has read. */
 class Reader {
   readonly position = new Position();
   readonly names: string[] = [];
 
-  /** Reads at most so many batches. */
+  /** Reads at most `most` batches. */
   async read(log: Log, most = Number.POSITIVE_INFINITY): Promise<void> {
     let left = most;
     const reading = this.position.rebasedOn(new Incarnations(log.seen.incarnations));
@@ -47,7 +48,10 @@ class Reader {
   }
 }
 
-/** `harm`: once, the keeper's disk loses a file or damages one. The keeper then gets the events again, later than others. */
+/**
+ * With `harm`, one file on the keeper's disk is lost or damaged once. The keeper then copies its events again, so they
+ * arrive after newer events.
+ */
 export async function runCompactions(seed: number, harm = false): Promise<CompactionReport> {
   const random = new Random(seed);
   const faults: string[] = [];
@@ -60,7 +64,10 @@ export async function runCompactions(seed: number, harm = false): Promise<Compac
   const readers = Array.from({ length: READERS }, () => new Reader());
   let disk = new SimulatedDisk(random.fork());
   const harmedRound = random.int(ROUNDS);
-  /** A crash can also destroy a batch before a good one. The keeper gets its events again, after others. */
+  /**
+   * Even without `harm`, a crash can destroy a batch that lies before an intact batch. The keeper then copies its
+   * events again, so they arrive after newer events.
+   */
   let isDamaged = false;
   const onDamage = () => {
     isDamaged = true;
@@ -126,7 +133,7 @@ export async function runCompactions(seed: number, harm = false): Promise<Compac
     const name = names[random.int(names.length)]!;
     const way = random.int(3);
     if (way === 0) await disk.remove(name);
-    // Nobody notices a file that ends with a whole batch.
+    // Add a byte, because the log would not notice a truncated file that happens to end with a whole batch.
     else if (way === 1) await disk.create(name, Buffer.concat([halfOf(disk.bytesOf(name)), Buffer.of(0)]));
     else disk.damage(name, random.int(disk.bytesOf(name).length));
   }

@@ -1,5 +1,7 @@
 /**
- * A writer, a keeper and a reader on simulated disks. Both logs crash at random operations. Some writes of the writer fail, and it gets old backups back. In the end the reader must have each confirmed event once.
+ * This scenario runs a writer, a keeper and a reader on simulated disks. Both logs crash at random operations. Some of
+ * the writer's writes fail, and its disk is sometimes restored from an old backup. In the end, the reader must have
+ * each confirmed event exactly once.
  */
 import { Random } from "@meshwork/protocol/testing";
 import type { Log } from "../log.js";
@@ -13,7 +15,7 @@ const options = { till: { id: testId(1), maxFileBytes: 1_000 }, office: { id: te
 export interface CrashReport {
   readonly confirmed: number;
   readonly lost: readonly string[];
-  readonly doubled: readonly string[];
+  readonly duplicated: readonly string[];
   readonly damage: number;
 }
 
@@ -78,7 +80,7 @@ export async function runCrashes(seed: number): Promise<CrashReport> {
   return {
     confirmed: confirmed.size,
     lost: [...confirmed].filter((text) => !count.has(text)),
-    doubled: [...count.keys()].filter((text) => count.get(text)! > 1),
+    duplicated: [...count.keys()].filter((text) => count.get(text)! > 1),
     damage,
   };
 }

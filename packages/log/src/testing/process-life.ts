@@ -1,20 +1,23 @@
-/** What a process of a simulated machine may do until it crashes. Afterwards, nothing that it has begun ever ends. */
+/** Models the life of a process on a simulated machine. After a crash, no operation of the process ever finishes. */
 import type { Disk, DiskFile } from "../disk/disk.js";
 import type { VirtualClock } from "./virtual-clock.js";
 
 export interface Life {
   isAlive: boolean;
-  /** The disk has torn a write. */
+  /** Called when the simulated disk reports a crash, for example in the middle of a write. */
   readonly crash: () => void;
   readonly writeMs: () => number;
   /** Returns a promise while the process is frozen, for example because a program computes without a break. */
   readonly whileFrozen?: () => Promise<void> | undefined;
 }
 
-/** A new one each time: a promise that never ends keeps all who wait for it in memory. */
+/**
+ * Returns a promise that never settles. Each call creates a new promise, because a shared promise would keep all its
+ * waiters in memory.
+ */
 export const forever = (): Promise<never> => new Promise(() => {});
 
-/** A simulated disk that takes time, and that a dead process cannot use any more. */
+/** Wraps a simulated disk, so that writes take time and a dead process can no longer use the disk. */
 export function diskOf(disk: Disk, life: Life, clock: VirtualClock): Disk {
   const run = async <T>(work: () => Promise<T>): Promise<T> => {
     if (!life.isAlive) return forever();

@@ -1,32 +1,35 @@
 /**
- * A disk in memory that fails like a real one, the same way for each seed.
+ * An in-memory disk that fails like a real disk. The same seed always produces the same failures.
  *
- * A crash ends all operations. Of what was not synced, each sector survives or not. A file that was being created may be missing, and one that was being
- * removed may return.
+ * A crash ends all operations. Each sector that was not synced survives or is lost at random. A file that was being
+ * created may be missing, and a file that was being removed may return.
  */
 import type { Random } from "@meshwork/protocol/testing";
 import type { Disk, DiskFile } from "../disk/disk.js";
 
 const SECTOR_BYTES = 512;
-/** A write takes so many steps of the microtask queue. Readers can copy the events to another disk meanwhile, as they do with a real one. */
+/**
+ * A write takes this many steps of the microtask queue. During these steps, readers can copy the events to another
+ * disk, as they can during a real write.
+ */
 const WRITE_STEPS = 50;
 
 interface Content {
   bytes: Buffer;
-  /** What a crash cannot change. Undefined if the file may vanish. */
+  /** The content as of the last sync. Undefined if the file was never synced, so that a crash may remove it. */
   synced: Buffer | undefined;
 }
 
 export class SimulatedDisk implements Disk {
   readonly #random: Random;
   readonly #files: Map<string, Content>;
-  /** Those that a crash can bring back. */
+  /** The removed files that a crash can still bring back. */
   readonly #removed = new Map<string, Content>();
   #isCrashed = false;
-  /** Operations until the next crash. */
+  /** The number of operations until the next crash. */
   crashAfter = Number.POSITIVE_INFINITY;
   capacityBytes = Number.POSITIVE_INFINITY;
-  /** The next write fails at its end, and a crash can lose it. */
+  /** If true, the next write stores its bytes but fails before the sync, so a crash can lose them. */
   failsNextWrite = false;
   writes = 0;
   reads = 0;
@@ -38,7 +41,7 @@ export class SimulatedDisk implements Disk {
     );
   }
 
-  /** The disk as the next process finds it. A backup copies it while it is in use. */
+  /** Returns a copy of the disk, including bytes that are not synced, like a backup of a disk that is in use. */
   copy(): SimulatedDisk {
     return new SimulatedDisk(this.#random.fork(), new Map([...this.#files].map(([name, { bytes }]) => [name, bytes])));
   }
@@ -70,7 +73,7 @@ export class SimulatedDisk implements Disk {
       if (bytes !== undefined) bytes[at]! ^= 1 << this.#random.int(8);
   }
 
-  /** Leaves only the first part of a file. */
+  /** Truncates a file to the given share of its size. */
   cut(name: string, share: number): void {
     const content = this.#files.get(name)!;
     content.bytes = Buffer.from(content.bytes.subarray(0, Math.floor(share * content.bytes.length)));
@@ -120,7 +123,7 @@ export class SimulatedDisk implements Disk {
     this.#removed.set(name, content);
     this.#files.delete(name);
     await this.#operate();
-    // `crash` can come between.
+    // `crash` may have been called during the await.
     this.#checkRuns();
     this.#removed.delete(name);
   }
@@ -147,13 +150,13 @@ export class SimulatedDisk implements Disk {
         const others =
           [...this.#files.values()].reduce((sum, each) => sum + each.bytes.length, 0) - content.bytes.length;
         const room = Math.max(0, Math.min(bytes.length, this.capacityBytes - others - at));
-        // A crash or a full disk can leave a part.
+        // A crash or a full disk can leave a partial write.
         const written = this.crashAfter === 0 ? this.#random.int(room + 1) : room;
         if (at + written > content.bytes.length) resize(at + written);
         content.bytes.set(bytes.subarray(0, written), at);
         for (let step = 0; step < WRITE_STEPS; step++) await undefined;
         await this.#operate();
-        // `crash` can come between.
+        // `crash` may have been called during the await.
         this.#checkRuns();
         if (written < bytes.length) throw failure("ENOSPC", "no space left on device");
         this.writes++;

@@ -1,4 +1,4 @@
-/** Logs on simulated disks, with quick signatures instead of real ones. */
+/** Helpers for logs on simulated disks. They use fast hashes instead of real signatures. */
 import { createHash } from "node:crypto";
 import { Random } from "@meshwork/protocol/testing";
 import { type Batch, eventsOf } from "../batches/batch.js";
@@ -30,7 +30,7 @@ export interface ReadEvent {
   readonly missed: number;
 }
 
-/** Everything that the position lacks, event by event, as a program reads it. */
+/** Reads all events that the position lacks, and adds them to the position one by one, as a program does. */
 export async function readEvents(log: Log, position: Position = new Position()): Promise<ReadEvent[]> {
   const events: ReadEvent[] = [];
   for await (const batches of log.read(position.rebasedOn(new Incarnations(log.seen.incarnations)))) {
@@ -55,7 +55,7 @@ function* newEvents(batch: Batch, position: Position): Generator<ReadEvent> {
   }
 }
 
-/** Copies to `to` what it lacks, as keepers do. */
+/** Copies the batches that the log `to` lacks from the log `from`, as keepers do. */
 export async function copyLog(from: Log, to: Log, options: ReadOptions = {}): Promise<void> {
   const position = to.seen.rebasedOn(new Incarnations(from.seen.incarnations));
   for (const writer of from.seen.writers) {

@@ -1,4 +1,7 @@
-/** Virtual time for code that awaits promises: a log, a replicator. After each timer, everything that it has set off runs to its end. */
+/**
+ * Provides virtual time for code that awaits promises, such as a log or a replicator. After each timer, all promise
+ * callbacks that the timer has triggered run before the next timer fires.
+ */
 
 import { EventQueue } from "@meshwork/protocol/testing";
 import type { Clock } from "../time/clock.js";
@@ -36,5 +39,5 @@ export class VirtualClock implements Clock {
   }
 }
 
-/** Real immediates come after all promises. */
+/** Waits for all pending promise callbacks. A real `setImmediate` fires only after they have run. */
 const settled = () => new Promise<void>((resolve) => setImmediate(resolve));
