@@ -4,14 +4,15 @@
  */
 const ALLOWED_IMPORTS = {
   protocol: [],
-  simulator: ["protocol", "log", "replicator"],
+  simulator: ["protocol", "log", "replicator", "events"],
   transport: ["protocol"],
   telemetry: [],
   log: ["protocol"],
   replicator: ["protocol", "log"],
-  node: ["protocol", "transport", "telemetry", "log", "replicator"],
-  clients: ["protocol", "log", "node", "telemetry"],
-  mqtt: ["protocol", "log", "node", "clients"],
+  events: ["protocol", "log", "replicator"],
+  node: ["protocol", "transport", "telemetry", "log", "replicator", "events"],
+  clients: ["protocol", "log", "events", "node", "telemetry"],
+  mqtt: ["protocol", "log", "events", "node", "clients"],
   // The variables that nodes inherit.
   supervisor: ["node", "telemetry"],
   console: ["protocol", "log", "replicator", "node", "telemetry", "supervisor"],
@@ -24,6 +25,7 @@ const ALLOWED_IMPORTS = {
     "transport",
     "telemetry",
     "log",
+    "events",
     "node",
     "clients",
     "mqtt",
@@ -50,6 +52,13 @@ module.exports = {
       severity: "error",
       from: { path: "^packages/protocol/src/", pathNot: "\\.test\\.ts$" },
       to: { dependencyTypes: ["core"] },
+    },
+    {
+      name: "events-use-their-host",
+      comment: "events get their clock, disk and network from the host; of Node's modules they use only pure functions",
+      severity: "error",
+      from: { path: "^packages/events/src/", pathNot: "\\.test\\.ts$|/testing/" },
+      to: { dependencyTypes: ["core"], pathNot: "^(node:)?(crypto|path|util|util/types|zlib)$" },
     },
     {
       name: "no-deep-imports",

@@ -5,7 +5,7 @@
  * @module @meshwork/clients
  */
 import type { MeshNode } from "@meshwork/node";
-import { attachTo, keptTopicsOf, log } from "@meshwork/node/parts";
+import { attachTo, eventsOf, log } from "@meshwork/node/parts";
 import { KnownClients } from "./access/clients-file.js";
 import { callRoute } from "./calls/call.js";
 import { LocalPrograms } from "./calls/local-programs.js";
@@ -61,7 +61,6 @@ export async function serveClients(node: MeshNode, options: ClientOptions): Prom
       type: "MeshworkWarning",
       detail: String((error as Error).stack),
     });
-  const topics = keptTopicsOf(node);
   const clients = new KnownClients(node.dataDir, warn);
   const streams = new EventStreams();
   const readers = new Readers(
@@ -71,7 +70,7 @@ export async function serveClients(node: MeshNode, options: ClientOptions): Prom
   );
   const groups = new ClientGroups({ node, clients, streams });
   const tables = new ClientTables(node);
-  const repeats = new Repeats(topics);
+  const repeats = new Repeats();
   const appended = new Appended();
   const routes = [
     appendRoute(node, repeats, appended),
@@ -88,7 +87,7 @@ export async function serveClients(node: MeshNode, options: ClientOptions): Prom
     onInternal: warn,
     onRefused: (why) => log("warn", node.name, () => why),
   });
-  topics.clientsOf = (key) => appended.to(key);
+  eventsOf(node).addStatus((key) => ({ clients: appended.to(key) }));
   attachTo(node, {
     sizes: () => ({
       ...server.sizes(),
@@ -104,6 +103,7 @@ export async function serveClients(node: MeshNode, options: ClientOptions): Prom
       streams.close();
       await server.close();
       tables.close();
+      repeats.close();
       await readers.close();
     },
   });

@@ -5,7 +5,7 @@
  */
 import { KnownClients, mayPublish } from "@meshwork/clients";
 import type { MeshNode } from "@meshwork/node";
-import { addBootTime, attachTo, groupsOf, keptTopicsOf } from "@meshwork/node/parts";
+import { addBootTime, attachTo, eventsOf } from "@meshwork/node/parts";
 import { Broker } from "./broker/broker.js";
 import { Server } from "./broker/server.js";
 import { openListeners } from "./listeners/listeners.js";
@@ -26,12 +26,11 @@ export async function serveMqtt(node: MeshNode, options: MqttOptions): Promise<n
       ...(detail && { detail }),
     });
   const warn = (error: unknown) => tell((error as Error).message, String((error as Error).stack));
-  const topics = keptTopicsOf(node);
+  const events = eventsOf(node);
   const clients = new KnownClients(node.dataDir, warn);
   const starting = Broker.start({
     ...settings,
-    topics,
-    groups: groupsOf(node),
+    events,
     self: node.id,
     mayPublish: (user, topic) => user === "" || mayPublish(clients.named(user) ?? { mqtt: [] }, topic),
     warn,
@@ -48,8 +47,8 @@ export async function serveMqtt(node: MeshNode, options: MqttOptions): Promise<n
     await broker.end();
     throw error;
   });
-  const served = topics.keyOf(settings.topic);
-  topics.mqttOf = (key) => (key === served ? server.figures : undefined);
+  const served = events.topic(settings.topic).key;
+  events.addStatus((key) => (key === served ? { mqtt: server.figures } : {}));
   attachTo(node, {
     sizes: () => ({ ...listeners.sizes(), ...broker.sizes(), ...server.sizes() }),
     overflows: () => ({ mqtt: broker.dropped }),

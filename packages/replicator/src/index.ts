@@ -1,9 +1,5 @@
 export type { Channel, Network } from "./channel.js";
 export { readHas } from "./channel.js";
-export * from "./groups/group-core.js";
-export * from "./groups/group-leader.js";
-export * from "./groups/group-member.js";
-export * from "./groups/group-memory.js";
 export * from "./invariants.js";
 export { refusalIn } from "./refusals.js";
 export * from "./replicator.js";

@@ -5,7 +5,7 @@
  */
 import type { ServerResponse } from "node:http";
 import type { MeshNode } from "@meshwork/node";
-import { groupsOf, keptTopicsOf } from "@meshwork/node/parts";
+import { eventsOf } from "@meshwork/node/parts";
 import { isGroupName, MAX_BODY_BYTES, MeshError, setNewest } from "@meshwork/protocol";
 import type { KnownClients } from "../access/clients-file.js";
 import { checkTopic, mayStill } from "../access/permissions.js";
@@ -65,7 +65,7 @@ export class ClientGroups {
 
   constructor(options: ClientGroupsOptions) {
     this.#options = options;
-    this.#late = new LateResults(groupsOf(options.node), keptTopicsOf(options.node));
+    this.#late = new LateResults(eventsOf(options.node));
   }
 
   sizes(): Record<string, number> {
@@ -84,7 +84,7 @@ export class ClientGroups {
     const [topic, mesh, group] = [params.topic!, textIn(query, "mesh"), given.trim().toLowerCase()];
     checkTopic(node, client, "work", topic, mesh);
     if (!isGroupName(group)) throw invalid("the name of a group has 1 to 32 letters, digits, '-' and '_'");
-    return { topic, mesh, group, name: `${keptTopicsOf(node).keyOf(topic, mesh)} ${group}` };
+    return { topic, mesh, group, name: `${eventsOf(node).topic(topic, mesh).key} ${group}` };
   }
 
   /** Throws MESH_E_OVERLOADED. */
@@ -120,13 +120,14 @@ export class ClientGroups {
       );
     this.#begin(client.name, name, response);
     const mayGoOn = () => mayStill(node, clients, client, "work", topic, mesh);
-    const info = { topic: keptTopicsOf(node).keyOf(topic, mesh), reader: undefined, mayGoOn };
+    const events = eventsOf(node);
+    const info = { topic: events.topic(topic, mesh).key, reader: undefined, mayGoOn };
     const stream = streams.open(info, response, formatFor(request));
     const ended = new Promise((resolve) => stream.signal.addEventListener("abort", resolve));
     const program = new Program({
-      groups: groupsOf(node),
-      topic,
-      place: { mesh, group, parallel, retries, fromNow },
+      groups: events.groups,
+      topic: events.topic(topic, mesh),
+      joining: { group, parallel, retries, fromNow },
       stream,
       turn: () => streams.turn(),
       held: this.#held,

@@ -4,7 +4,7 @@
  *
  * Owner: ClientGroups. Bound: the requests that wait for it. Of a group, one message at a time is on its way, and takes all that came meanwhile.
  */
-import { type Groups, type keptTopicsOf, recordKey } from "@meshwork/node/parts";
+import { type Events, recordKey } from "@meshwork/events";
 import { groupsTopicOf, MeshError, WORK_LIMITS } from "@meshwork/protocol";
 import { ClientError } from "../errors.js";
 
@@ -25,13 +25,11 @@ interface Line {
 }
 
 export class LateResults {
-  readonly #groups: Groups;
-  readonly #topics: ReturnType<typeof keptTopicsOf>;
+  readonly #events: Events;
   readonly #lines = new Map<string, Line>();
 
-  constructor(groups: Groups, topics: ReturnType<typeof keptTopicsOf>) {
-    this.#groups = groups;
-    this.#topics = topics;
+  constructor(events: Events) {
+    this.#events = events;
   }
 
   get size(): number {
@@ -67,16 +65,16 @@ export class LateResults {
         "MESH_E_INVALID_INPUT",
         `the topic ${topic} has no group ${group}; GET /topics/${topic}?group=${group} begins one`,
       );
-    const place = { mesh, group, parallel: 0, retries: 0, finished, onJob: () => {} };
-    const { joined, leave } = this.#groups.join(topic, place);
+    const joining = { group, parallel: 0, retries: 0, finished, onJob: () => {} };
+    const { joined, leave } = this.#events.groups.join(this.#events.topic(topic, mesh), joining);
     const hasHeard = await joined.finally(() => void leave(LEAVE_MS));
     if (!hasHeard) throw new MeshError("MESH_E_TIMEOUT", `no keeper of ${topic} answers; repeat the request`);
   }
 
   /** Without this check, a misspelt name would begin a new group. */
   async #isStored({ topic, mesh, group }: GroupName): Promise<boolean> {
-    const options = { mesh, key: recordKey("group", group), live: false, looks: true, timeoutMs: ASK_MS };
-    for await (const _ of this.#topics.read(groupsTopicOf(topic), options)) return true;
+    const records = this.#events.topic(groupsTopicOf(topic), mesh);
+    for await (const _ of records.read({ key: recordKey("group", group), timeoutMs: ASK_MS })) return true;
     return false;
   }
 }

@@ -5,7 +5,7 @@
  *
  * Owner: the stream. Bound: `parallel` events.
  */
-import type { Groups } from "@meshwork/node/parts";
+import type { Groups, Joining, Topic } from "@meshwork/events";
 import type { GroupJob, GroupResult } from "@meshwork/protocol";
 import { framed, lineOf } from "../topics/event-lines.js";
 import type { EventStream } from "../topics/event-streams.js";
@@ -16,8 +16,8 @@ const LEAVE_MS = 30_000;
 
 export interface ProgramOptions {
   readonly groups: Groups;
-  readonly topic: string;
-  readonly place: Omit<Parameters<Groups["join"]>[1], "onJob">;
+  readonly topic: Topic;
+  readonly joining: Omit<Joining, "onJob">;
   readonly stream: EventStream;
   /** Resolves when this stream may send its next portion. */
   readonly turn: () => Promise<void>;
@@ -41,8 +41,11 @@ export class Program {
 
   constructor(options: ProgramOptions) {
     this.#options = options;
-    const { groups, topic, place, stream } = options;
-    const { member, joined, leave } = groups.join(topic, { ...place, onJob: (job, answer) => this.#take(job, answer) });
+    const { groups, topic, joining, stream } = options;
+    const { member, joined, leave } = groups.join(topic, {
+      ...joining,
+      onJob: (job, answer) => this.#take(job, answer),
+    });
     this.joined = joined;
     this.#leave = leave;
     stream.signal.addEventListener("abort", () => {

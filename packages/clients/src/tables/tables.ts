@@ -5,7 +5,7 @@
  */
 
 import type { MeshNode, TopicTable } from "@meshwork/node";
-import { keptTopicsOf } from "@meshwork/node/parts";
+import { eventsOf } from "@meshwork/node/parts";
 import { isKeyFilter, keyMatcher, MeshError, setNewest } from "@meshwork/protocol";
 import { checkTopic } from "../access/permissions.js";
 import { ClientError } from "../errors.js";
@@ -168,7 +168,7 @@ export class ClientTables {
     const topic = params.topic!;
     const mesh = textIn(query, "mesh");
     checkTopic(this.#node, client, right, topic, mesh);
-    const key = keptTopicsOf(this.#node).keyOf(topic, mesh);
+    const { key } = eventsOf(this.#node).topic(topic, mesh);
     const known = this.#open.get(key);
     const open = known ?? { table: this.#node.table(topic, { mesh }), usedAtMs: 0 };
     open.usedAtMs = performance.now();

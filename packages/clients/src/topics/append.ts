@@ -1,7 +1,9 @@
 /** `POST /topics/{topic}`: stores events. */
+
+import { checkWritable } from "@meshwork/events";
 import type { EventName } from "@meshwork/log";
 import type { MeshNode } from "@meshwork/node";
-import { keptTopicsOf } from "@meshwork/node/parts";
+import { eventsOf } from "@meshwork/node/parts";
 import { allSettled, MeshError } from "@meshwork/protocol";
 import { checkTopic } from "../access/permissions.js";
 import { ClientError } from "../errors.js";
@@ -32,10 +34,10 @@ interface Wanted {
 }
 
 export function appendRoute(node: MeshNode, repeats: Repeats, appended: Appended): Route {
-  const topics = keptTopicsOf(node);
+  const events = eventsOf(node);
 
   /** Returns how many copies are known. */
-  const append = async (wanted: Wanted, body: Uint8Array, line: number | undefined): Promise<[EventName, number]> => {
+  const append = (wanted: Wanted, body: Uint8Array, line: number | undefined): Promise<[EventName, number]> => {
     const { topic, mesh, key, copies, timeoutMs, expiresMs, name } = wanted;
     const headers = name === undefined ? wanted.headers : { ...wanted.headers, [NAME_HEADER]: headerOf(name, line) };
     let stored: EventName | undefined;
@@ -43,13 +45,16 @@ export function appendRoute(node: MeshNode, repeats: Repeats, appended: Appended
       stored = event;
     };
     const options = { mesh, key, copies, timeoutMs, expiresMs, headers };
-    try {
-      return [await topics.append(topic, body, options, { onStored, staysUntilStored: name !== undefined }), copies];
-    } catch (error) {
-      // Too few keepers have answered in time. The event still arrives.
-      if (stored === undefined) throw error;
-      return [stored, 0];
-    }
+    const hooks = { onStored, staysUntilStored: name !== undefined };
+    return new Promise((resolve, reject) => {
+      const done = (error: unknown, incarnation: string, n: number) => {
+        if (error === undefined) resolve([{ incarnation, n }, copies]);
+        // Too few keepers have answered in time. The event still arrives.
+        else if (stored !== undefined) resolve([stored, 0]);
+        else reject(error);
+      };
+      events.append(topic, body, options, done, hooks);
+    });
   };
 
   /** Stores what earlier requests of this name have not. */
@@ -73,11 +78,11 @@ export function appendRoute(node: MeshNode, repeats: Repeats, appended: Appended
   const idOf = ({ incarnation, n }: EventName) => `${node.id}/${incarnation}/${n}`;
 
   const run = async (exchange: Exchange): Promise<void> => {
-    const { request, response, client, params } = exchange;
-    const topic = params.topic!;
+    const { request, response, client } = exchange;
     const wanted = wantedBy(exchange);
-    checkTopic(node, client, "append", topic, wanted.mesh);
-    const key = topics.writableKeyOf(topic, wanted.mesh);
+    checkTopic(node, client, "append", wanted.topic, wanted.mesh);
+    const topic = events.topic(wanted.topic, wanted.mesh);
+    checkWritable(topic);
     const body = await exchange.body();
     const areLines = mediaTypeIn(request) === LINES;
     // An event stays for ever, so a forgotten one is not an empty one.
@@ -88,11 +93,13 @@ export function appendRoute(node: MeshNode, repeats: Repeats, appended: Appended
       try {
         return await appendRest(wanted, lines, progress, areLines);
       } finally {
-        appended.note(client.name, key, progress.lines - before);
+        appended.note(client.name, topic.key, progress.lines - before);
       }
     };
     const { name } = wanted;
-    const { last, copies } = await (name === undefined ? store(new Progress(false)) : repeats.inTurn(key, name, store));
+    const { last, copies } = await (name === undefined
+      ? store(new Progress(false))
+      : repeats.inTurn(topic, name, store));
     const { n } = last!;
     const answered = areLines ? { count: lines.length, last: idOf(last!) } : { n, id: idOf(last!) };
     answer(response, copies >= wanted.copies ? 201 : 202, `${JSON.stringify(answered)}\n`);

@@ -1,7 +1,8 @@
 /** What the keepers of a topic have now, for readers that begin with the next event. */
+
+import { askForStatus } from "@meshwork/events";
 import { Position } from "@meshwork/log";
 import type { MeshNode } from "@meshwork/node";
-import { askForStatus } from "@meshwork/node/parts";
 import { keepsTopic, MeshError } from "@meshwork/protocol";
 
 /** Throws MESH_E_TIMEOUT if no keeper answers. */

@@ -1,7 +1,7 @@
 /** `GET /topics/{topic}`: events from a position on, and then live ones. `PUT /topics/{topic}/readers/{reader}` confirms those that a program has handled. */
 import { positionToText } from "@meshwork/log";
 import type { MeshNode, ReadTopicOptions, TopicEvent } from "@meshwork/node";
-import { keptTopicsOf } from "@meshwork/node/parts";
+import { eventsOf } from "@meshwork/node/parts";
 import type { KnownClients } from "../access/clients-file.js";
 import { checkTopic, mayStill } from "../access/permissions.js";
 import { ClientError } from "../errors.js";
@@ -52,7 +52,7 @@ export interface ReadRoutesOptions {
 }
 
 export function readRoutes({ node, clients, streams, readers, groups }: ReadRoutesOptions): readonly Route[] {
-  const topics = keptTopicsOf(node);
+  const topics = eventsOf(node);
 
   const readerOf = ({ client, params, query }: Exchange, name: string): ReaderName => {
     if (!READER.test(name))
@@ -60,7 +60,7 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
         "MESH_E_INVALID_INPUT",
         "the name of a reader has up to 63 letters, digits, '.', '_' and '-'",
       );
-    return { client: client.name, topic: topics.keyOf(params.topic!, textIn(query, "mesh")), name };
+    return { client: client.name, topic: topics.topic(params.topic!, textIn(query, "mesh")).key, name };
   };
 
   /** Where a named reader goes on. A new one begins with the first event, or with `last=0` at the next one. */
@@ -93,7 +93,7 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
     const key = textIn(query, "key");
     const position = reader === undefined ? after : await begin(exchange, reader);
     const info = {
-      topic: topics.keyOf(topic, mesh),
+      topic: topics.topic(topic, mesh).key,
       reader: reader && `${client.name}/${name}`,
       mayGoOn: () => mayStill(node, clients, client, "read", topic, mesh),
     };
@@ -109,7 +109,7 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
     };
     const confirmedBefore = reader && readers.countOf(reader);
     const whom = {
-      place: {},
+      offset: {},
       client: name === undefined || name === client.name ? client.name : `${client.name}/${name}`,
       // What was sent does not count before the program has confirmed it.
       untaken: reader && (() => Math.max(0, stream.events - (readers.countOf(reader) - confirmedBefore!))),

@@ -2,11 +2,11 @@
  * Lets clients repeat a request without storing its events twice. The client names each request (`Idempotency-Key`), and each event carries that name in a
  * header. So the node's own log tells how far each request has got, also after a crash between any two bytes.
  *
- * Owner: the routes of topics. Bound: the last `MAX_REQUESTS` of each of the last `MAX_TOPICS` topics that were used so.
+ * Owner: the routes of topics, which end it with `close`. Bound: the last `MAX_REQUESTS` of each of the last `MAX_TOPICS` topics that were used so.
  */
 import { createHash } from "node:crypto";
+import type { Topic } from "@meshwork/events";
 import type { EventName } from "@meshwork/log";
-import type { keptTopicsOf } from "@meshwork/node/parts";
 import { decodeEvent, isLabelled, setNewest } from "@meshwork/protocol";
 import { ClientError } from "../errors.js";
 
@@ -54,22 +54,22 @@ interface Request {
   running: Promise<unknown>;
 }
 
-type Topics = ReturnType<typeof keptTopicsOf>;
+interface KnownTopic {
+  requests: Promise<Map<string, Request>> | undefined;
+  /** Whether `requests` may lack some of the requests in the log. */
+  isStale: boolean;
+  readonly stopWatching: () => void;
+}
 
 export class Repeats {
-  readonly #topics: Pick<Topics, "ownEvents" | "returnedTo">;
-  readonly #known = new Map<string, { readonly returned: number; readonly requests: Promise<Map<string, Request>> }>();
-
-  constructor(topics: Pick<Topics, "ownEvents" | "returnedTo">) {
-    this.#topics = topics;
-  }
+  readonly #known = new Map<string, KnownTopic>();
 
   get size(): number {
     return this.#known.size;
   }
 
-  /** Requests of the same name wait for each other, and each goes on where the one before has ended. `topic`: its key, "<mesh>/<topic>". */
-  async inTurn<T>(topic: string, name: RequestName, work: (progress: Progress) => Promise<T>): Promise<T> {
+  /** Requests of the same name wait for each other, and each goes on where the one before has ended. */
+  async inTurn<T>(topic: Topic, name: RequestName, work: (progress: Progress) => Promise<T>): Promise<T> {
     const known = await this.#of(topic);
     const id = headerOf(name);
     const request = known.get(id) ?? { progress: new Progress(true), running: Promise.resolve() };
@@ -79,20 +79,38 @@ export class Repeats {
     return done;
   }
 
-  /** After a restored backup, later events of this node come back from its keepers, and with them the names of their requests. */
-  async #of(topic: string): Promise<Map<string, Request>> {
-    const returned = await this.#topics.returnedTo(topic);
-    const before = this.#known.get(topic);
-    const known =
-      before?.returned === returned ? before : { returned, requests: this.#read(topic, await before?.requests) };
-    setNewest(this.#known, topic, known, MAX_TOPICS);
-    known.requests.catch(() => this.#known.delete(topic));
+  #of(topic: Topic): Promise<Map<string, Request>> {
+    const known = this.#known.get(topic.key) ?? this.#watch(topic);
+    setNewest(this.#known, topic.key, known, MAX_TOPICS);
+    if (known.requests !== undefined && !known.isStale) return known.requests;
+    known.isStale = false;
+    known.requests = Promise.resolve(known.requests).then((before) => this.#read(topic, before));
+    known.requests.catch(() => this.#forget(topic.key));
     return known.requests;
   }
 
-  async #read(topic: string, before: ReadonlyMap<string, Request> = new Map()): Promise<Map<string, Request>> {
+  /** After a restored backup, this node's later events come back from the keepers, with the names of their requests. */
+  #watch(topic: Topic): KnownTopic {
+    if (this.#known.size >= MAX_TOPICS) this.#forget(this.#known.keys().next().value!);
+    const state = { requests: undefined, isStale: false };
+    const stopWatching = topic.onOwnEventsRestored(() => {
+      state.isStale = true;
+    });
+    return Object.assign(state, { stopWatching });
+  }
+
+  #forget(key: string): void {
+    this.#known.get(key)?.stopWatching();
+    this.#known.delete(key);
+  }
+
+  close(): void {
+    for (const key of [...this.#known.keys()]) this.#forget(key);
+  }
+
+  async #read(topic: Topic, before: ReadonlyMap<string, Request> = new Map()): Promise<Map<string, Request>> {
     const known = new Map<string, Request>();
-    for await (const { name, event } of this.#topics.ownEvents(topic, OWN_EVENTS)) {
+    for await (const { name, event } of topic.ownEvents(OWN_EVENTS)) {
       if (!isLabelled(event)) continue;
       const { key, body = new Uint8Array(0), headers } = decodeEvent(event);
       const [, client, line = "1", own] = /^([^/#]+)(?:#(\d+))?\/(.*)$/s.exec(headers?.[NAME_HEADER] ?? "") ?? [];

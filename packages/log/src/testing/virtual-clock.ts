@@ -26,8 +26,25 @@ export class VirtualClock implements Clock {
 
   async run(ms: number): Promise<void> {
     const untilMs = this.#nowMs + ms;
+    await this.#fireTimers(untilMs, () => false);
+    this.#nowMs = untilMs;
+  }
+
+  /** Lets time pass until the work has ended. Rejects if it has not ended after `maxMs`. */
+  async runUntil<T>(work: Promise<T>, maxMs: number): Promise<T> {
+    let hasEnded = false;
+    const end = () => {
+      hasEnded = true;
+    };
+    work.then(end, end);
+    await this.#fireTimers(this.#nowMs + maxMs, () => hasEnded);
+    if (!hasEnded) throw new Error(`the work still waits after ${maxMs} ms of virtual time`);
+    return work;
+  }
+
+  async #fireTimers(untilMs: number, hasEnded: () => boolean): Promise<void> {
     await settled();
-    while (this.#timers.nextMs <= untilMs) {
+    while (this.#timers.nextMs <= untilMs && !hasEnded()) {
       const atMs = this.#timers.nextMs;
       const run = this.#timers.pop()?.run;
       if (run === undefined) continue;
@@ -35,7 +52,6 @@ export class VirtualClock implements Clock {
       run();
       await settled();
     }
-    this.#nowMs = untilMs;
   }
 }
 

@@ -7,8 +7,9 @@ import { constants } from "node:fs";
 import { copyFile, link, mkdir, open, readdir, rm, stat } from "node:fs/promises";
 import { basename, join } from "node:path";
 import type { Duplex } from "node:stream";
+import { checkReserve } from "@meshwork/events";
+import { NodeFolder } from "@meshwork/log";
 import type { IncomingStream, MeshNode } from "@meshwork/node";
-import { checkReserve } from "@meshwork/node/parts";
 import { MeshError } from "@meshwork/protocol";
 import { numbered, safeFileName } from "./file-name.js";
 import { StoredFiles } from "./stored-files.js";
@@ -48,7 +49,7 @@ export function inbox(
     const partial = join(directory, `.${randomBytes(8).toString("hex")}.part`);
     const arrival = await files.begin(from.id, size);
     try {
-      await checkReserve(directory, files.arrivingBytes);
+      await checkReserve(new NodeFolder(directory), files.arrivingBytes);
       await receive(stream, partial, size);
       const path = await publish(partial, directory, safeFileName(name));
       await arrival.stored(path);

@@ -3,8 +3,9 @@
  *
  * Owner: `serveMqtt`, which ends it with `close`. Bounds: one session for each connection, and those of its parts.
  */
+
+import { type Events, type ReadEvent, SharedWrite, type Topic } from "@meshwork/events";
 import { Position, positionFromText } from "@meshwork/log";
-import type { Groups } from "@meshwork/node/parts";
 import { decodeEvent, encodeEvent, type GroupJob, writerOfId } from "@meshwork/protocol";
 import { retainedTopicOf, sessionsTopicOf } from "../options.js";
 import { parseShared } from "../packets/filters.js";
@@ -13,10 +14,9 @@ import { userOf } from "../sessions/client-id.js";
 import { MAX_IN_FLIGHT } from "../sessions/outbox.js";
 import { Session, type SessionOptions, willIn } from "../sessions/session.js";
 import { SessionStore } from "../sessions/session-store.js";
-import { Feed, type FeedEvent } from "../topics/feed.js";
+import { Feed } from "../topics/feed.js";
 import { Lifetimes } from "../topics/lifetimes.js";
 import { eventOf, isRetained, type Message, messageOf } from "../topics/message.js";
-import type { Topics } from "../topics/newest-values.js";
 import { CatchUps, includes } from "./catch-ups.js";
 import { CopyWatch } from "./copy-watch.js";
 import { ReceivedMessages } from "./received-messages.js";
@@ -35,8 +35,7 @@ const LAST_EVENTS = 5_000;
 const STAYS = { staysUntilStored: true } as const;
 
 export interface BrokerOptions {
-  readonly topics: Topics;
-  readonly groups: Groups;
+  readonly events: Pick<Events, "clock" | "groups" | "topic">;
   readonly topic: string;
   /** This node. */
   readonly self: string;
@@ -60,7 +59,7 @@ interface Publishing {
 
 export class Broker {
   readonly #options: BrokerOptions;
-  readonly #key: string;
+  readonly #topic: Topic;
   readonly #subscriptions: Subscriptions;
   readonly #retained: RetainedMessages;
   readonly #store: SessionStore;
@@ -80,20 +79,23 @@ export class Broker {
   #dropped = 0;
 
   private constructor(options: BrokerOptions) {
-    const { topics, groups, topic, self, expire, warn } = options;
+    const { events, self, expire, warn } = options;
+    const { clock, groups } = events;
+    const topic = events.topic(options.topic);
     this.#options = options;
-    this.#key = topics.keyOf(topic);
+    this.#topic = topic;
     this.#lifetimes = new Lifetimes(expire);
     this.#subscriptions = new Subscriptions(groups, topic, self, (job) => this.#messageInJob(job));
     this.unusedGroups = new UnusedGroups(options);
     this.#copies = new CopyWatch(options.tell);
     const lifetimes = this.#lifetimes;
-    this.#retained = new RetainedMessages({ topics, topic: retainedTopicOf(topic), self, lifetimes, onError: warn });
-    this.#store = new SessionStore({ topics, topic: sessionsTopicOf(topic), self, onError: warn });
-    this.received = new ReceivedMessages({ topics, key: this.#key, store: this.#store, sessions: this.#sessions });
+    const values = { clock, self, onError: warn };
+    this.#retained = new RetainedMessages({ ...values, topic: events.topic(retainedTopicOf(topic.name)), lifetimes });
+    this.#store = new SessionStore({ ...values, topic: events.topic(sessionsTopicOf(topic.name)) });
+    this.received = new ReceivedMessages({ topic, store: this.#store, sessions: this.#sessions });
     this.#catchUps = new CatchUps({
-      topics,
       topic,
+      clock,
       feed: () => this.#feed,
       match: (event, offer) => {
         const message = this.#messageIn(event);
@@ -115,11 +117,13 @@ export class Broker {
   static async start(options: BrokerOptions): Promise<Broker> {
     const broker = new Broker(options);
     try {
-      const { count } = await options.topics.seenOf(broker.#key);
+      const { count } = await broker.#topic.position();
       await Promise.all([broker.#retained.start(), broker.#store.start(count > 0)]);
       await broker.#restoreRetained();
       broker.#feed = await Feed.start({
-        ...options,
+        topic: broker.#topic,
+        clock: options.events.clock,
+        self: options.self,
         onEvent: (event) => broker.#offer(event),
         isBehind: () => broker.#catchUps.isReading,
         onBatch: () => broker.#rejoin(),
@@ -247,16 +251,10 @@ export class Broker {
 
   /** Resolves when what the session has become is on the disk. Several calls share a write. */
   saved(session: Session): Promise<void> {
-    session.nextSave ??= session.saving
-      .catch(() => {})
-      .then(() => {
-        session.nextSave = undefined;
-        session.saving = new Promise((resolve, reject) => {
-          this.save(session, (error) => (error === undefined ? resolve() : reject(error)));
-        });
-        return session.saving;
-      });
-    return session.nextSave;
+    session.write ??= new SharedWrite(
+      () => new Promise((resolve, reject) => this.save(session, (error) => (error ? reject(error) : resolve()))),
+    );
+    return session.write.request();
   }
 
   #note(): void {
@@ -306,7 +304,7 @@ export class Broker {
 
   /** Throws a PacketError if an event cannot hold the message. */
   publish(clientId: string, message: Published, { onStored, onDone }: Publishing): void {
-    const { topics, copies, warn } = this.#options;
+    const { copies, warn } = this.#options;
     const event = eventOf(clientId, message, this.#lifetimes.msOf(message.topic));
     let isWaiting = false;
     const onOwnDisk = () => {
@@ -323,7 +321,7 @@ export class Broker {
       onDone(error, n);
     };
     if (!message.retain) {
-      topics.addTo(this.#key, encodeEvent(event), how, (error, _start, n) => onEnd(error, n));
+      this.#topic.append(encodeEvent(event), how, (error, _, n) => onEnd(error, n));
       return;
     }
     const changedAtMs = this.#retained.nextMs(message.topic);
@@ -334,12 +332,12 @@ export class Broker {
       if (error !== undefined) warn(error);
     });
     if (refusal !== undefined) onEnd(refusal, 0);
-    else topics.addTo(this.#key, encodeEvent({ ...event, changedAtMs }), how, (error, _start, n) => onEnd(error, n));
+    else this.#topic.append(encodeEvent({ ...event, changedAtMs }), how, (error, _, n) => onEnd(error, n));
   }
 
   async #restoreRetained(): Promise<void> {
-    const { topics, warn } = this.#options;
-    for await (const { event } of topics.ownEvents(this.#key, LAST_EVENTS)) {
+    const { warn } = this.#options;
+    for await (const { event } of this.#topic.ownEvents(LAST_EVENTS)) {
       const { key, body = new Uint8Array(0), headers = {}, expiresAtMs, changedAtMs } = decodeEvent(event);
       if (key === undefined || changedAtMs === undefined || !isRetained(headers)) continue;
       if (changedAtMs > this.#retained.changedAtMs(key))
@@ -372,7 +370,7 @@ export class Broker {
    * What clients get of an event. Undefined if it is no message or too old, or if another site has replaced this retained message: a site that was cut off must
    * not turn the light on again.
    */
-  #messageIn(event: FeedEvent): Message | undefined {
+  #messageIn(event: ReadEvent): Message | undefined {
     const { key, body, headers, labels, time } = event;
     const message = messageOf({ key, body, headers, expiresAtMs: labels?.expiresAtMs });
     if (message === undefined || (message.retain && !this.#retained.take(event))) return undefined;
@@ -387,7 +385,7 @@ export class Broker {
     return this.#lifetimes.limit(message, timeMs);
   }
 
-  #offer(event: FeedEvent): void {
+  #offer(event: ReadEvent): void {
     const message = this.#messageIn(event);
     if (message === undefined || this.#store.isHistory(event.time)) return;
     this.#subscriptions.match(message, event, (session, delivery) => {

@@ -1,19 +1,19 @@
 /** Clients that take nothing while messages go on coming. */
-import { Position } from "@meshwork/log";
+
+import type { ReadEvent } from "@meshwork/events";
+import { Position, REAL_CLOCK } from "@meshwork/log";
 import { expect, test } from "vitest";
 import type { Session } from "../sessions/session.js";
-import type { FeedEvent } from "../topics/feed.js";
-import type { Topics } from "../topics/newest-values.js";
 import { CatchUps } from "./catch-ups.js";
 
 const turn = () => new Promise((resolve) => setTimeout(resolve, 5));
-const event = { isIn: () => false, reached: new Position(), removeFrom: () => {} } as unknown as FeedEvent;
+const event = { isIn: () => false, reached: new Position(), removeFrom: () => {} } as unknown as ReadEvent;
 
 /** All events are for this session. */
 const catchUpsOf = (session: Session, read: () => object) =>
   new CatchUps({
-    topics: { read } as unknown as Topics,
-    topic: "devices",
+    topic: { read },
+    clock: REAL_CLOCK,
     feed: () => ({ position: new Position(), recent: [] }),
     match: (_, offer) => offer(session, () => {}),
     onDone: () => {},
@@ -26,7 +26,7 @@ test("the log is read again for a client only when it has room", async () => {
   const room = () => new Promise<void>((resolve) => rooms.push(resolve));
   const session = { behind: new Position(), isClosed: false, outbox: { hasRoom: false }, room } as unknown as Session;
   const read = () => ({
-    async *batches() {
+    async *[Symbol.asyncIterator]() {
       reads++;
       yield [event];
     },

@@ -5,21 +5,20 @@
  * Owner: the broker, which ends it with `close`. Bound: the sessions of connected clients. One whose client takes nothing more leaves the reading, and joins a
  * later one.
  */
-import { Incarnations, type Position, positionToText } from "@meshwork/log";
+import { backOff, type HostClock, type ReadEvent, type Topic } from "@meshwork/events";
+import { Incarnations, type Position } from "@meshwork/log";
 import type { Session } from "../sessions/session.js";
-import type { Feed, FeedEvent } from "../topics/feed.js";
-import type { Topics } from "../topics/newest-values.js";
+import type { Feed } from "../topics/feed.js";
 
-const AGAIN_MS = 1_000;
 /** A client that is far behind must not hold up others that come back. */
 const MAX_READINGS = 4;
 
 export interface CatchUpsOptions {
-  readonly topics: Topics;
-  readonly topic: string;
+  readonly topic: Pick<Topic, "read">;
+  readonly clock: HostClock;
   readonly feed: () => Pick<Feed, "position" | "recent">;
   /** The sessions that want the event, each once, and what gives it to them. */
-  readonly match: (event: FeedEvent, offer: (session: Session, give: () => void) => unknown) => void;
+  readonly match: (event: ReadEvent, offer: (session: Session, give: () => void) => unknown) => void;
   /** The session follows the feed from now on. */
   readonly onDone: (session: Session) => void;
   readonly warn: (error: unknown) => void;
@@ -70,7 +69,7 @@ export class CatchUps {
       } catch (error) {
         if (this.#end.signal.aborted) break;
         this.#options.warn(error);
-        await new Promise((resolve) => setTimeout(resolve, AGAIN_MS).unref());
+        await backOff(this.#options.clock, this.#end.signal);
       }
       for (const session of readers)
         if (this.#reading.delete(session) && session.behind !== undefined && !session.isClosed)
@@ -80,10 +79,9 @@ export class CatchUps {
   }
 
   async #read(readers: Set<Session>): Promise<void> {
-    const { topics, topic, feed, match } = this.#options;
+    const { topic, feed, match } = this.#options;
     const followed = feed().position;
-    const options = { after: positionToText(sharedBy(readers)), live: false, from: "disk", looks: true } as const;
-    for await (const events of topics.read(topic, { ...options, signal: this.#end.signal }).batches()) {
+    for await (const events of topic.read({ after: sharedBy(readers), from: "disk", signal: this.#end.signal })) {
       for (const event of events)
         match(event, (session, give) => {
           if (!readers.has(session) || event.isIn(session.behind!)) return;

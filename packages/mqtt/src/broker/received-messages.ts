@@ -3,19 +3,18 @@
  *
  * Owner: the broker. Bound: `MAX_CLIENTS` that have gone before their messages were stored.
  */
+import type { Topic } from "@meshwork/events";
 import { decodeEvent, setNewest } from "@meshwork/protocol";
 import type { ReceivedMessage, Session } from "../sessions/session.js";
 import type { SessionStore } from "../sessions/session-store.js";
 import { senderOf } from "../topics/message.js";
-import type { Topics } from "../topics/newest-values.js";
 
 const MAX_CLIENTS = 1_000;
 /** After a crash, repeated messages are looked for among so many of this node's events. */
 const OWN_EVENTS = 20_000;
 
 export interface ReceivedMessagesOptions {
-  readonly topics: Topics;
-  readonly key: string;
+  readonly topic: Topic;
   readonly store: SessionStore;
   /** Of connected clients. */
   readonly sessions: ReadonlySet<Session>;
@@ -76,9 +75,8 @@ export class ReceivedMessages {
 
   /** All clients come back at the same time, so one reading serves them all. */
   async #readOwn(): Promise<ReadonlyMap<string, ReadonlyMap<number, number>>> {
-    const { topics, key } = this.#options;
     const found = new Map<string, Map<number, number>>();
-    for await (const { name, event } of topics.ownEvents(key, OWN_EVENTS)) {
+    for await (const { name, event } of this.#options.topic.ownEvents(OWN_EVENTS)) {
       const { sender, packetId } = senderOf(decodeEvent(event).headers);
       if (sender === undefined || packetId === undefined) continue;
       const own = found.get(sender) ?? new Map<number, number>();

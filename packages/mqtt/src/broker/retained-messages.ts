@@ -4,14 +4,15 @@
  * A change reaches a node twice: as an event for those who subscribe, and as a value of `<topic>.retained`. Both carry the same time, and whichever comes first
  * counts, so nobody who subscribes in between gets an older value.
  *
- * Owner: the broker, which ends it with `close`. Bounds: those of `NewestValues`; one session at a time gets messages for each of its subscriptions.
+ * Owner: the broker, which ends it with `close`. Bounds: those of `StoredValues`; one session at a time gets messages for each of its subscriptions.
  */
+
+import type { ReadEvent } from "@meshwork/events";
 import { isKeyFilter, keyMatcher, writerOfId } from "@meshwork/protocol";
 import { userOf } from "../sessions/client-id.js";
-import type { FeedEvent } from "../topics/feed.js";
 import type { Lifetimes } from "../topics/lifetimes.js";
 import { type EventParts, type Message, messageOf, senderOf } from "../topics/message.js";
-import { NewestValues, type NewestValuesOptions, type Value } from "../topics/newest-values.js";
+import { StoredValues, type StoredValuesOptions, type Value } from "../topics/stored-values.js";
 
 /** The event loop gets a turn after so many. */
 const PORTION = 1_000;
@@ -23,11 +24,11 @@ function ownerOf({ id, headers }: Pick<Value, "headers" | "id">): string {
 }
 
 export class RetainedMessages {
-  readonly #values: NewestValues;
+  readonly #values: StoredValues;
   readonly #lifetimes: Lifetimes;
 
-  constructor({ lifetimes, ...options }: NewestValuesOptions & { readonly lifetimes: Lifetimes }) {
-    this.#values = new NewestValues({ ...options, ownerOf });
+  constructor({ lifetimes, ...options }: StoredValuesOptions & { readonly lifetimes: Lifetimes }) {
+    this.#values = new StoredValues({ ...options, ownerOf });
     this.#lifetimes = lifetimes;
   }
 
@@ -61,7 +62,7 @@ export class RetainedMessages {
   }
 
   /** Takes over a retained message that comes as an event. Returns false if a client of another site has changed the value since. */
-  take(event: FeedEvent): boolean {
+  take(event: ReadEvent): boolean {
     const { key, body, headers, changedAtMs, labels, id, from } = event;
     const value = {
       body: body.length === 0 ? undefined : body,

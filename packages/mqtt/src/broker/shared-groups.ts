@@ -3,11 +3,11 @@
  * reached now.
  */
 import { createHash } from "node:crypto";
-import { isExpired } from "@meshwork/node/parts";
+import { type Events, isExpired, LatestValues } from "@meshwork/events";
+import type { ChangeStamp } from "@meshwork/protocol";
 import { sessionsTopicOf } from "../options.js";
 import { parseShared } from "../packets/filters.js";
 import { readSession } from "../sessions/session-record.js";
-import type { Topics } from "../topics/newest-values.js";
 
 const NAME_DIGITS = 24;
 
@@ -19,19 +19,24 @@ export const isSharedGroup = (group: string): boolean => /^mqtt-[0-9a-f]{24}$/.t
 
 /** The shared subscriptions of all sessions, by the names of their groups. Rejects if other hubs do not answer. */
 export async function sharedFilters(
-  topics: Pick<Topics, "read">,
+  events: Pick<Events, "clock" | "topic">,
   topic: string,
-  options: { readonly mesh?: string; readonly timeoutMs: number; readonly signal?: AbortSignal },
+  { mesh, ...query }: { readonly mesh?: string; readonly timeoutMs: number; readonly signal?: AbortSignal },
 ): Promise<ReadonlyMap<string, string>> {
-  const sessions = new Map<string, { readonly changedAtMs: number; readonly filters: readonly string[] }>();
-  const reading = { ...options, live: false, looks: true };
-  for await (const event of topics.read(sessionsTopicOf(topic), reading, { includeExpired: true })) {
-    const { key, from, changedAtMs, labels } = event;
-    // Others can append events with any key.
-    if (!key?.startsWith(`${from.id}/`) || changedAtMs < (sessions.get(key)?.changedAtMs ?? 0)) continue;
-    const record = labels === undefined || isExpired(labels) ? undefined : readSession(labels.body);
-    const filters = (record?.subscriptions ?? []).map(({ filter }) => filter);
-    sessions.set(key, { changedAtMs, filters: filters.filter((filter) => parseShared(filter) !== undefined) });
+  const sessions = new LatestValues<ChangeStamp & { readonly filters: readonly string[] }>({
+    isDeletion: () => false,
+    bytesOf: () => 0,
+    maxTombstones: 0,
+  });
+  for await (const batch of events.topic(sessionsTopicOf(topic), mesh).read({ ...query, includeExpired: true })) {
+    for (const { key, from, changedAtMs, id, labels } of batch) {
+      // Other nodes can append events with any key.
+      if (!key?.startsWith(`${from.id}/`)) continue;
+      const record = labels === undefined || isExpired(labels, events.clock) ? undefined : readSession(labels.body);
+      const filters = (record?.subscriptions ?? []).map(({ filter }) => filter);
+      sessions.apply(key, { changedAtMs, id, filters: filters.filter((filter) => parseShared(filter) !== undefined) });
+    }
   }
-  return new Map([...sessions.values()].flatMap(({ filters }) => filters.map((filter) => [groupOf(filter), filter])));
+  const filters = [...sessions.values.values()].flatMap((session) => session.filters);
+  return new Map(filters.map((filter) => [groupOf(filter), filter]));
 }

@@ -4,7 +4,7 @@
  *
  * Owner: the broker. Bound: `MAX_GROUPS`; a group without a client here is left.
  */
-import type { Groups } from "@meshwork/node/parts";
+import type { Groups, Joining, Membership, Topic } from "@meshwork/events";
 import { type GroupJob, type GroupResult, keyMatcher, MeshError } from "@meshwork/protocol";
 import { Shares } from "../listeners/shares.js";
 import type { Qos } from "../packets/packet.js";
@@ -21,13 +21,11 @@ const RETRIES = 1_000;
 /** For telling the keeper that the last client here has left. Otherwise it would wait for this node for 30 s. */
 const LEAVING_MS = 1_000;
 
-type Joined = ReturnType<Groups["join"]>;
-
 interface Group {
   /** Of the first member. */
   readonly user: string;
   readonly members: Map<Session, Subscribed>;
-  readonly joined: Joined;
+  readonly joined: Membership;
   /** Members that have got their SUBACK. */
   readonly ready: Set<Session>;
   /** Jobs that have come before. At most `PARALLEL`. */
@@ -37,12 +35,12 @@ interface Group {
 
 export class SharedSubscriptions {
   readonly #groups: Groups;
-  readonly #topic: string;
+  readonly #topic: Topic;
   readonly #messageIn: (job: GroupJob) => Message | undefined;
   readonly #joined = new Map<string, Group>();
   readonly #shares = new Shares(MAX_GROUPS);
 
-  constructor(groups: Groups, topic: string, messageIn: (job: GroupJob) => Message | undefined) {
+  constructor(groups: Groups, topic: Topic, messageIn: (job: GroupJob) => Message | undefined) {
     this.#groups = groups;
     this.#topic = topic;
     this.#messageIn = messageIn;
@@ -92,7 +90,7 @@ export class SharedSubscriptions {
     return joined.joined;
   }
 
-  #join(user: string, options: Parameters<Groups["join"]>[1]): Joined {
+  #join(user: string, options: Joining): Membership {
     try {
       return this.#groups.join(this.#topic, options);
     } catch (error) {

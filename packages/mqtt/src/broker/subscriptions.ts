@@ -3,13 +3,12 @@
  *
  * Owner: the broker. Bound: the limits for filters of each session, which it removes at its end.
  */
-import type { Groups } from "@meshwork/node/parts";
+import type { Groups, ReadEvent, Topic } from "@meshwork/events";
 import type { GroupJob } from "@meshwork/protocol";
 import { FilterTree, parseShared } from "../packets/filters.js";
 import type { Qos } from "../packets/packet.js";
 import type { Delivery } from "../sessions/delivery.js";
 import type { Session, Subscribed } from "../sessions/session.js";
-import type { FeedEvent } from "../topics/feed.js";
 import type { Message } from "../topics/message.js";
 import { SharedSubscriptions } from "./shared-subscriptions.js";
 
@@ -26,7 +25,7 @@ export class Subscriptions {
   readonly #found: Target[] = [];
 
   /** `self`: this node. `messageIn`: what clients get of a group's work. */
-  constructor(groups: Groups, topic: string, self: string, messageIn: (job: GroupJob) => Message | undefined) {
+  constructor(groups: Groups, topic: Topic, self: string, messageIn: (job: GroupJob) => Message | undefined) {
     this.#shared = new SharedSubscriptions(groups, topic, messageIn);
     this.#self = self;
   }
@@ -66,7 +65,7 @@ export class Subscriptions {
   }
 
   /** Calls `offer` once for each session that wants the event. */
-  match(message: Message, event: FeedEvent, offer: (session: Session, delivery: Delivery) => void): void {
+  match(message: Message, event: ReadEvent, offer: (session: Session, delivery: Delivery) => void): void {
     if (this.#tree.size === 0) return;
     const found = this.#found;
     found.length = 0;
@@ -98,7 +97,7 @@ export class Subscriptions {
 export function deliveryOf(
   message: Message,
   subscriptions: readonly Subscribed[],
-  event: FeedEvent | undefined,
+  event: ReadEvent | undefined,
 ): Delivery {
   let qos = 0;
   let retain = event === undefined;

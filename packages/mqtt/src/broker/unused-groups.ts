@@ -3,9 +3,8 @@
  *
  * Owner: the broker, which ends it with `close`. Bound: the groups and sessions of the topic, while it looks.
  */
-import type { Groups } from "@meshwork/node/parts";
+import type { Events } from "@meshwork/events";
 import { MeshError } from "@meshwork/protocol";
-import type { Topics } from "../topics/newest-values.js";
 import { isSharedGroup, sharedFilters } from "./shared-groups.js";
 
 /** Clients without a lasting session have this time to come back after a crash. The alert M025 comes after five minutes. */
@@ -15,8 +14,7 @@ const LONGEST_MS = 31 * 86_400_000;
 const ANSWER_MS = 5_000;
 
 export interface UnusedGroupsOptions {
-  readonly topics: Topics;
-  readonly groups: Groups;
+  readonly events: Pick<Events, "clock" | "groups" | "topic">;
   readonly topic: string;
 }
 
@@ -32,13 +30,14 @@ export class UnusedGroups {
   }
 
   async look(unusedMs = UNUSED_MS): Promise<void> {
-    const { topics, groups, topic } = this.#options;
-    const key = topics.keyOf(topic);
-    const idle = (await groups.idle(key)).filter(({ name, idleMs }) => isSharedGroup(name) && idleMs >= unusedMs);
+    const { events } = this.#options;
+    const { groups } = events;
+    const topic = events.topic(this.#options.topic);
+    const idle = (await groups.idle(topic)).filter(({ name, idleMs }) => isSharedGroup(name) && idleMs >= unusedMs);
     if (idle.length === 0) return;
-    const used = await sharedFilters(topics, topic, { timeoutMs: ANSWER_MS, signal: this.#end.signal });
+    const used = await sharedFilters(events, topic.name, { timeoutMs: ANSWER_MS, signal: this.#end.signal });
     for (const { name, idleMs } of idle)
-      if (!this.#end.signal.aborted && (!used.has(name) || idleMs > LONGEST_MS)) await groups.forget(key, name);
+      if (!this.#end.signal.aborted && (!used.has(name) || idleMs > LONGEST_MS)) await groups.forget(topic, name);
   }
 
   close(): void {

@@ -1,6 +1,7 @@
 /** A message on its way to a client. */
+
+import type { ReadEvent } from "@meshwork/events";
 import type { Qos } from "../packets/packet.js";
-import type { FeedEvent } from "../topics/feed.js";
 import type { Message } from "../topics/message.js";
 
 export interface Delivery {
@@ -10,7 +11,7 @@ export interface Delivery {
   /** Of the subscriptions that it comes from. */
   readonly identifiers: readonly number[] | undefined;
   /** Undefined for a retained message and for a share of a group's work. */
-  readonly event: FeedEvent | undefined;
+  readonly event: ReadEvent | undefined;
   /** Called once: whether the client has it, or its connection has ended before. */
   readonly onEnd?: (isDone: boolean) => void;
 }

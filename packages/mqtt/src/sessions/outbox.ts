@@ -3,7 +3,6 @@
  *
  * Owner: a session, as long as its client is connected. Bounds: the client's Receive Maximum and `MAX_IN_FLIGHT`, `MAX_WAITING` and `MAX_BYTES`.
  */
-import { isExpired } from "@meshwork/node/parts";
 import { bytesOf, type Delivery } from "./delivery.js";
 
 export const MAX_IN_FLIGHT = 1_000;
@@ -114,7 +113,7 @@ export class Outbox {
       this.#sender.hasRoom
     ) {
       const delivery = this.#waiting[count++]!;
-      if (isExpired(delivery.message)) {
+      if ((delivery.message.expiresAtMs ?? Number.POSITIVE_INFINITY) <= Date.now()) {
         this.#end(delivery, true);
         continue;
       }

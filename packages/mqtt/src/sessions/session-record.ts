@@ -5,7 +5,7 @@
 import { createHash } from "node:crypto";
 import { type Position, positionFromText } from "@meshwork/log";
 import type { Subscription, Will } from "../packets/packet.js";
-import type { Value } from "../topics/newest-values.js";
+import type { Value } from "../topics/stored-values.js";
 
 export interface StoredSubscription extends Subscription {
   readonly identifier?: number | undefined;

@@ -2,11 +2,11 @@
  * What a node remembers of clients that may come back, as values of the topic `<topic>.sessions`.
  *
  * Owner: the broker, which ends it with `close`. Bounds: `MAX_OF_USER` sessions for each user, `MAX_SAVING` changes that are not on the disk, and those of
- * `NewestValues`.
+ * `StoredValues`.
  */
 import { type Position, positionToText } from "@meshwork/log";
 import { type MeshError, setNewest } from "@meshwork/protocol";
-import { NewestValues, type NewestValuesOptions } from "../topics/newest-values.js";
+import { StoredValues, type StoredValuesOptions } from "../topics/stored-values.js";
 import { userOf } from "./client-id.js";
 import type { Session } from "./session.js";
 import {
@@ -36,27 +36,31 @@ interface Saving {
 }
 
 export class SessionStore {
-  readonly #options: NewestValuesOptions;
-  readonly #values: NewestValues;
+  readonly #options: StoredValuesOptions;
+  readonly #values: StoredValues;
   readonly #saving = new Map<string, Saving>();
   #begunMs = 0;
   /** By the monotonic clock. */
   readonly #startedAtMs = performance.now();
 
-  constructor(options: NewestValuesOptions) {
+  constructor(options: StoredValuesOptions) {
     this.#options = options;
-    this.#values = new NewestValues({ ...options, filter: `${options.self}/#`, isPrivate: true });
+    this.#values = new StoredValues({ ...options, filter: `${options.self}/#`, isPrivate: true });
   }
 
   /** `hasEvents`: this disk had messages before any could come from other nodes. */
   async start(hasEvents: boolean): Promise<void> {
-    const { topics, topic } = this.#options;
     await this.#values.start();
     const known = readRecord<{ readonly version: 1; readonly begunMs: number }>(
       this.#values.get(this.#keyOf(BEGUN))?.body,
     );
     // After a lost disk, other nodes give the note back, and all messages of before.
-    const isOfThisDisk = this.#values.wasOnDisk && (await topics.returnedTo(topics.keyOf(topic))) === 0;
+    let isOfThisDisk = this.#values.wasOnDisk;
+    // The listener is called at once if that has happened, and is not needed afterwards.
+    const stopListening = this.#options.topic.onOwnEventsRestored(() => {
+      isOfThisDisk = false;
+    });
+    stopListening();
     if (hasEvents || (known !== undefined && isOfThisDisk)) this.#begunMs = known?.begunMs ?? 0;
     else this.#begin(Date.now() - CLOCKS_MS);
   }

@@ -6,6 +6,7 @@
  *
  * Owner: the broker, until the connection ends. Bounds: those of its filters and its outbox.
  */
+import type { SharedWrite } from "@meshwork/events";
 import { type Position, positionToText } from "@meshwork/log";
 import { parseShared } from "../packets/filters.js";
 import type { Will } from "../packets/packet.js";
@@ -64,9 +65,8 @@ export class Session {
   readonly retained: Map<string, number>;
   isGettingRetained = false;
   isClosed = false;
-  /** The write of its record that is under way, and the one after it. */
-  saving: Promise<void> = Promise.resolve();
-  nextSave: Promise<void> | undefined;
+  /** Stores the session's record. The broker creates it for the first caller that waits for a write. */
+  write: SharedWrite | undefined;
   /** Messages with QoS 0 for which the client had no room. */
   dropped = 0;
   /** Messages from the client that are stored, and the newest of them. */

@@ -3,8 +3,9 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { duplexPair } from "node:stream";
+import { appendTo, type Events, type Topic } from "@meshwork/events";
 import { type MeshNode, type NodeOptions, startNode } from "@meshwork/node";
-import { groupsOf, keptTopicsOf } from "@meshwork/node/parts";
+import { eventsOf } from "@meshwork/node/parts";
 import { encodeEvent, type LabelledEvent } from "@meshwork/protocol";
 import type { Access } from "../broker/access.js";
 import { Broker, type BrokerOptions } from "../broker/broker.js";
@@ -12,7 +13,6 @@ import { Connection } from "../broker/connection.js";
 import { valueTopicsOf } from "../options.js";
 import { encodePacket } from "../packets/encode.js";
 import { type Connect, type Packet, type Publish, Reason, type Subscription } from "../packets/packet.js";
-import type { Topics } from "../topics/newest-values.js";
 
 const TOPIC = "devices";
 const EVERYTHING: Access = { user: "", isKnown: () => true, mayPublish: () => true, maySubscribe: () => true };
@@ -50,8 +50,7 @@ export class TestHub {
 
   async startBroker({ expire = [], mayPublish = () => true }: HubOptions = {}): Promise<void> {
     this.broker = await Broker.start({
-      topics: this.#topics(),
-      groups: groupsOf(this.node),
+      events: this.#events(),
       topic: TOPIC,
       self: this.node.id,
       copies: 0,
@@ -62,23 +61,30 @@ export class TestHub {
     });
   }
 
-  #topics(): Topics {
-    const topics = keptTopicsOf(this.node);
-    const addTo: Topics["addTo"] = (key, events, how, done) => {
-      if (this.isDiskFull) setTimeout(() => done(new Error("no space left on the disk"), "", 0), 20);
-      else topics.addTo(key, events, how, done);
+  /** Returns the node's events, with topics whose appends fail while the disk counts as full. */
+  #events(): BrokerOptions["events"] {
+    const events = eventsOf(this.node);
+    const topic: Events["topic"] = (...names) => {
+      const real = events.topic(...names);
+      const append: Topic["append"] = (event, how, done) => {
+        if (this.isDiskFull) setTimeout(() => done(new Error("no space left on the disk"), "", 0), 20);
+        else real.append(event, how, done);
+      };
+      return {
+        ...real,
+        append,
+        read: (query) => real.read(query),
+        position: () => real.position(),
+        ownEvents: (last) => real.ownEvents(last),
+        onOwnEventsRestored: (listener) => real.onOwnEventsRestored(listener),
+      };
     };
-    const names = ["keyOf", "read", "seenOf", "ownEvents", "returnedTo"] as const;
-    return {
-      ...Object.fromEntries(names.map((name) => [name, topics[name].bind(topics)])),
-      addTo,
-    } as unknown as Topics;
+    return { clock: events.clock, groups: events.groups, topic };
   }
 
   /** An event as a hub writes it, with labels that programs cannot choose. */
   add(topic: string, event: LabelledEvent): Promise<unknown> {
-    const topics = keptTopicsOf(this.node);
-    return topics.store(topics.keyOf(topic), encodeEvent(event), { copies: 0, timeoutMs: 10_000 });
+    return appendTo(eventsOf(this.node).topic(topic), encodeEvent(event));
   }
 
   connect(options: ClientOptions): Promise<TestClient> {

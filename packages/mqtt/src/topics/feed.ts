@@ -3,24 +3,19 @@
  *
  * Owner: the broker, which ends it with `close`. Bounds: `RECENT_EVENTS` and `RECENT_BYTES`, not counting the last batch; what programs wait for, at most one entry for each unconfirmed message of a client.
  */
-import { type Position, positionToText, writerOf } from "@meshwork/log";
-import { isExpired } from "@meshwork/node/parts";
+import { follow, type HostClock, isExpired, type ReadEvent, type Topic } from "@meshwork/events";
+import { type Position, writerOf } from "@meshwork/log";
 import { MeshError } from "@meshwork/protocol";
-import type { Topics } from "./newest-values.js";
 
-const AGAIN_MS = 1_000;
 const RECENT_EVENTS = 2_000;
 const RECENT_BYTES = 4 * 2 ** 20;
 
-type Loop = ReturnType<Topics["read"]>;
-export type FeedEvent = Loop extends AsyncIterableIterator<infer Event> ? Event : never;
-
 export interface FeedOptions {
-  readonly topics: Topics;
-  readonly topic: string;
+  readonly topic: Topic;
+  readonly clock: HostClock;
   /** This node. */
   readonly self: string;
-  readonly onEvent: (event: FeedEvent) => void;
+  readonly onEvent: (event: ReadEvent) => void;
   /** Whether a session reads the log now. Otherwise nobody needs the last batches, and keeping them costs much garbage collection. */
   readonly isBehind: () => boolean;
   /** After all events that have come together. */
@@ -32,7 +27,7 @@ export interface FeedOptions {
 export interface FeedBatch {
   /** The feed's position before them. */
   readonly before: Position;
-  readonly events: readonly FeedEvent[];
+  readonly events: readonly ReadEvent[];
   readonly bytes: number;
 }
 
@@ -49,13 +44,14 @@ export class Feed {
     this.#options = options;
     this.#position = position;
     this.#ownN = Math.max(0, ...position.endsOf(writerOf(options.self)).map(({ n }) => n));
-    this.#following = this.#follow();
+    const { topic, clock, onError } = options;
+    const query = { after: position, includeExpired: true, signal: this.#end.signal };
+    this.#following = follow(topic, query, (events) => this.#take(events), { clock, onError, retriesRefusals: true });
   }
 
   /** Begins with the next event. */
   static async start(options: FeedOptions): Promise<Feed> {
-    const { topics, topic } = options;
-    return new Feed(options, await topics.seenOf(topics.keyOf(topic)));
+    return new Feed(options, await options.topic.position());
   }
 
   /** Everything that the clients were offered. Not to be changed. */
@@ -83,31 +79,20 @@ export class Feed {
     else this.#waiting.push({ n, run });
   }
 
-  async #follow(): Promise<void> {
-    const { topics, topic, self, isBehind, onBatch, onError } = this.#options;
-    while (!this.#end.signal.aborted) {
-      try {
-        const after = positionToText(this.#position);
-        const options = { after, looks: true, signal: this.#end.signal };
-        for await (const events of topics.read(topic, options, { includeExpired: true }).batches()) {
-          for (const event of events) {
-            if (event.labels === undefined || !isExpired(event.labels)) this.#hand(event);
-            if (event.from.id === self) this.#passed(event.n);
-          }
-          if (isBehind()) this.#remember(events);
-          else if (this.#recent.length > 0) this.#recent = [];
-          this.#position = events.at(-1)!.reached;
-          onBatch();
-        }
-      } catch (error) {
-        if (!this.#end.signal.aborted) onError(error);
-      }
-      if (!this.#end.signal.aborted) await new Promise((resolve) => setTimeout(resolve, AGAIN_MS).unref());
+  #take(events: readonly ReadEvent[]): void {
+    const { self, clock, isBehind, onBatch } = this.#options;
+    for (const event of events) {
+      if (event.labels === undefined || !isExpired(event.labels, clock)) this.#hand(event);
+      if (event.from.id === self) this.#passed(event.n);
     }
+    if (isBehind()) this.#remember(events);
+    else if (this.#recent.length > 0) this.#recent = [];
+    this.#position = events.at(-1)!.reached;
+    onBatch();
   }
 
   /** An event with which something is wrong must not keep clients from the next ones. */
-  #hand(event: FeedEvent): void {
+  #hand(event: ReadEvent): void {
     try {
       this.#options.onEvent(event);
     } catch (error) {
@@ -115,7 +100,7 @@ export class Feed {
     }
   }
 
-  #remember(events: readonly FeedEvent[]): void {
+  #remember(events: readonly ReadEvent[]): void {
     const bytes = events.reduce((sum, { body }) => sum + body.length, 0);
     this.#recent.push({ before: this.#position, events, bytes });
     let [kept, size] = [0, 0];

@@ -4,6 +4,8 @@
  *
  * Owner: the node. Ends with `stop`. Bounds: one timer, and one `CharterRepeats` for each mesh, and those of `DocumentExchange`.
  */
+
+import { textOf } from "@meshwork/events/values";
 import {
   CHARTER_LEAD,
   CharterRepeats,
@@ -19,7 +21,6 @@ import { RetriedWrite } from "../identity/retried-write.js";
 import { type StoredMesh, writeMembership } from "../identity/stored-membership.js";
 import { peerWarnings } from "../logging/peer-warnings.js";
 import { warn } from "../logging/warn.js";
-import { textOf } from "../values/user-values.js";
 import { DocumentExchange } from "./document-exchange.js";
 import type { AdmissionParts } from "./node-admission.js";
 

@@ -4,9 +4,10 @@
  *
  * Owner: the node. It opens the files only for a moment.
  */
+
+import { textOf } from "@meshwork/events/values";
 import { isNodeId, MAX_ISSUERS, MeshError, type SignedCharter } from "@meshwork/protocol";
 import { warn } from "../logging/warn.js";
-import { textOf } from "../values/user-values.js";
 import { Authority } from "./authority.js";
 import type { AdmissionParts } from "./node-admission.js";
 

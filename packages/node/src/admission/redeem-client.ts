@@ -1,4 +1,6 @@
 /** Redeems a ticket at its issuer, before the node joins. */
+
+import { textOf } from "@meshwork/events/values";
 import {
   decodeRedeemAnswer,
   encodeRedeem,
@@ -11,7 +13,6 @@ import {
 } from "@meshwork/protocol";
 import { lookUpHost, lookUpSockets } from "../addresses/host-lookup.js";
 import type { StoredMesh } from "../identity/stored-membership.js";
-import { textOf } from "../values/user-values.js";
 import { hashOfSecret } from "./invitations.js";
 
 /** Sends a request to an issuer and returns its answer. */

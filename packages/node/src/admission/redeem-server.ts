@@ -1,4 +1,6 @@
 /** Answers guests: tells them their public address, and at an issuer redeems invitations with a pass that the node's own key signs. */
+
+import { textOf } from "@meshwork/events/values";
 import {
   DecodeError,
   decodeRedeem,
@@ -12,7 +14,6 @@ import {
 } from "@meshwork/protocol";
 import type { GuestHandler } from "@meshwork/transport";
 import { log } from "../logging/log.js";
-import { textOf } from "../values/user-values.js";
 import { findInvitation, UNKNOWN_TICKET, useInvitation } from "./invitations.js";
 import type { AdmissionParts } from "./node-admission.js";
 

@@ -1,6 +1,7 @@
 // Written by `node scripts/generate-docs.mjs` from config/option-table.ts.
+
+import type { KeepLimits } from "@meshwork/events/types";
 import type { MeshError } from "@meshwork/protocol";
-import type { KeepLimits } from "./kept-topic-types.js";
 import type { Logger, TelemetryOptions } from "./types.js";
 
 /**

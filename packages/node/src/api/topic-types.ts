@@ -1,5 +1,5 @@
 /** Publish and subscribe, as programs see it. */
-import type { Content } from "./content.js";
+import type { Content } from "@meshwork/events/types";
 
 export interface TopicMessage extends Content {
   readonly topic: string;

@@ -4,18 +4,9 @@
 
 import type { Duplex } from "node:stream";
 import type {
-  DepartedEntry,
-  Departure,
-  DirectoryChange,
-  DirectoryEntry,
-  MeshError,
-  SignedCharter,
-  SignedLinks,
-} from "@meshwork/protocol";
-import type { Content } from "./content.js";
-import type {
   AppendAllOptions,
   AppendOptions,
+  Content,
   DerivedTopic,
   DeriveFunction,
   DeriveOptions,
@@ -26,12 +17,21 @@ import type {
   TopicTable,
   WorkHandler,
   WorkOptions,
-} from "./kept-topic-types.js";
+} from "@meshwork/events/types";
+import type {
+  DepartedEntry,
+  Departure,
+  DirectoryChange,
+  DirectoryEntry,
+  MeshError,
+  SignedCharter,
+  SignedLinks,
+} from "@meshwork/protocol";
 import type { NodeProfile } from "./profile-types.js";
 import type { OpenStreamOptions, StreamHandler, StreamStats } from "./stream-types.js";
 import type { Subscription, TopicListener, TopicOptions, TopicStats } from "./topic-types.js";
 
-export type * from "./kept-topic-types.js";
+export type * from "@meshwork/events/types";
 export type * from "./node-options.js";
 export type * from "./stream-types.js";
 export type * from "./topic-types.js";

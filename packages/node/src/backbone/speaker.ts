@@ -5,13 +5,13 @@
  * Owner: NodeRuntime, which closes the speaker with itself. Bounds: one second node, one timer, and those of `CharterNews`.
  */
 import { join } from "node:path";
+import { textOf } from "@meshwork/events/values";
 import { MeshError } from "@meshwork/protocol";
 import type { MeshNode, NodeOptions } from "../api/types.js";
 import type { ResolvedOptions } from "../config/options.js";
 import type { Environment } from "../config/variables.js";
 import { homeTags } from "../directory/speaker-home.js";
 import { peerWarnings } from "../logging/peer-warnings.js";
-import { textOf } from "../values/user-values.js";
 import { CharterNews } from "./charter-news.js";
 
 const CHECK_MS = 500;

@@ -1,7 +1,8 @@
 /** Reads the option `contacts`: seeds of meshes that the node calls without joining them, by a name of the user's choice. */
+
+import { describe } from "@meshwork/events/values";
 import { isMeshName, listItems, MeshError, parseSeedList, type Seed, toName } from "@meshwork/protocol";
 import type { NodeOptions } from "../api/types.js";
-import { describe } from "../values/user-values.js";
 
 const MAX_CONTACTS = 64;
 

@@ -2,11 +2,12 @@
  * Checks the option `keep`: names of topics, or an object with limits for each. In texts, `sales=30d`, `sales=50GB` or `prices=compact` sets a limit, and
  * `sales=writers:till` names a type that may write.
  */
+
+import type { KeepLimits } from "@meshwork/events/types";
+import { describe } from "@meshwork/events/values";
 import { isKeepName, isNodeType, MeshError, readQuantity } from "@meshwork/protocol";
-import type { KeepLimits } from "../api/kept-topic-types.js";
 import type { NodeOptions } from "../api/types.js";
 import { warnOfUnknown } from "../values/unknown-names.js";
-import { describe } from "../values/user-values.js";
 
 /** Only whole files can be deleted, and they have at least 1 MiB. */
 const MIN_BYTES = 8 * 1024 * 1024;

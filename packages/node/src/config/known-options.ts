@@ -3,11 +3,11 @@
  * A misspelt name would otherwise be ignored in silence.
  */
 import { fileURLToPath } from "node:url";
+import { describe } from "@meshwork/events/values";
 import { listItems, MeshError, type Quantity, readQuantity, toName } from "@meshwork/protocol";
 import type { NodeOptions } from "../api/types.js";
 import { warnOfUnknown } from "../values/unknown-names.js";
 import { pathList, userPath } from "../values/user-paths.js";
-import { describe } from "../values/user-values.js";
 import { OPTIONS, type OptionEntry, type OptionKind } from "./option-table.js";
 
 /** Returns the options with each list as an array: a single text may hold several items, separated by commas, as in a variable. */

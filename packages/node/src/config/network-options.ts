@@ -1,6 +1,7 @@
 /** Resolves the settings of relays and discovery. An argument wins over its variable. */
 import { X509Certificate } from "node:crypto";
 import { readFileSync } from "node:fs";
+import { textOf } from "@meshwork/events/values";
 import {
   isRelayUrl,
   listItems,
@@ -16,7 +17,6 @@ import { isLoopback } from "../addresses/advertised-addresses.js";
 import type { NodeOptions } from "../api/types.js";
 import { readMembership } from "../identity/stored-membership.js";
 import { decodeText } from "../values/text-file.js";
-import { textOf } from "../values/user-values.js";
 import { DISCOVERY_FORMS, type DiscoverySetting, parseDiscovery } from "./discovery-settings.js";
 import { type Environment, type NodeVariable, readVariable } from "./variables.js";
 

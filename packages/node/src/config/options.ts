@@ -3,6 +3,7 @@
  * An error names the value that is wrong and where it came from. The result is complete, so no other code reads the environment.
  */
 import { join, resolve } from "node:path";
+import { describe } from "@meshwork/events/values";
 import {
   checkedToken,
   isMeshName,
@@ -21,7 +22,6 @@ import { MAX_ADDRESSES } from "../addresses/advertised-addresses.js";
 import { BOUND } from "../addresses/own-addresses.js";
 import type { Logger, NodeOptions } from "../api/types.js";
 import { pathList } from "../values/user-paths.js";
-import { describe } from "../values/user-values.js";
 import { contactsOf } from "./contacts.js";
 import { keeperTypes, keptTopics } from "./kept-topics.js";
 import { checkedOptions, numberOptions } from "./known-options.js";

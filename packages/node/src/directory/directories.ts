@@ -3,6 +3,7 @@
  * Membership changes the directories and reports each change through `changed`. This class owns the listeners and the index of names.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
+import { describe, textOf } from "@meshwork/events/values";
 import {
   type Departure,
   type Directory,
@@ -18,7 +19,6 @@ import { BoundedChannel } from "../limits/bounded-channel.js";
 import { peerWarnings } from "../logging/peer-warnings.js";
 import { checkFunction, checkTarget } from "../values/arguments.js";
 import { inOwnScope } from "../values/own-scope.js";
-import { describe, textOf } from "../values/user-values.js";
 import { hasTags } from "./remote-directory.js";
 
 type Selection = Exclude<Target, string>;

@@ -1,10 +1,10 @@
 /** Waits until enough members are there. */
+
+import { checkedSignal, describe } from "@meshwork/events/values";
 import { type DirectoryEntry, MeshError } from "@meshwork/protocol";
 import type { DirectoryFilter, JoinedOptions, NodeDirectory } from "../api/types.js";
 import { cancelled, deadlineOf, promiseWithin } from "../timers/shared-timer.js";
-import { checkedSignal } from "../values/arguments.js";
 import { warnOfUnknown } from "../values/unknown-names.js";
-import { describe } from "../values/user-values.js";
 
 const DEFAULT_TIMEOUT_MS = 30_000;
 

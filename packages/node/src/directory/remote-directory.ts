@@ -5,6 +5,8 @@
  *
  * The list contains all live members, or the request fails with MESH_E_BODY_TOO_LARGE. Departed members are added as long as there is room.
  */
+
+import { describe } from "@meshwork/events/values";
 import {
   type DepartedEntry,
   type Departure,
@@ -15,7 +17,6 @@ import {
   parseKeptName,
 } from "@meshwork/protocol";
 import type { RemoteAccuser, RemoteDirectoryEntry } from "../api/types.js";
-import { describe } from "../values/user-values.js";
 
 /** A record holds 8 addresses. Later versions may allow more. */
 const MAX_ADDRESSES = 64;

@@ -9,9 +9,9 @@
  */
 import { createSocket, type RemoteInfo, type Socket } from "node:dgram";
 import { once } from "node:events";
+import { textOf } from "@meshwork/events/values";
 import type { Answer, Packet, Question } from "dns-packet";
 import multicastDns from "multicast-dns";
-import { textOf } from "../values/user-values.js";
 import { allInterfaces, LOOPBACK } from "./mdns-interfaces.js";
 
 const GROUP = "224.0.0.251";

@@ -6,13 +6,13 @@
  * Owner: NodeNetwork. Bounds: `MAX_LOOK_UPS` at a time, `MAX_MISSES`, and one timer besides those of the discoveries. Ends with `stop`.
  */
 import { setTimeout as sleep } from "node:timers/promises";
+import { textOf } from "@meshwork/events/values";
 import { allSettled, setNewest } from "@meshwork/protocol";
 import { isLoopback } from "../addresses/advertised-addresses.js";
 import { type DiscoverySetting, staysOnMachine } from "../config/discovery-settings.js";
 import { isLocalNode } from "../config/network-options.js";
 import { log } from "../logging/log.js";
 import { DISCOVERY_CLOSE_MS } from "../timers/stop-time.js";
-import { textOf } from "../values/user-values.js";
 import type { Discovery, Member, Reach } from "./discovery.js";
 import { isMeshToken, meshToken, type TokenKey } from "./mesh-token.js";
 import { Publisher } from "./publisher.js";

@@ -6,11 +6,12 @@
  *
  * Owner: the node. There are at most MAX_SEEDS entries, and they stay until the node closes.
  */
+
+import { textOf } from "@meshwork/events/values";
 import { allSettled, MeshError, parseHostAddress, type Seed } from "@meshwork/protocol";
 import type { ConnectOptions, PeerInfo, Transport } from "@meshwork/transport";
 import { type LookUp, lookUpHost, lookUpSockets } from "../addresses/host-lookup.js";
 import { sample } from "../values/sample.js";
-import { textOf } from "../values/user-values.js";
 
 const MAX_SEEDS = 64;
 const MAX_NAMES_PER_SEED = 8;

@@ -2,6 +2,8 @@
  * Calls nodes whose ids are known: checks the arguments, opens the client's span, passes the trace context on and turns outcomes into typed errors.
  * The client's and the server's span belong to one trace, also across processes and meshes.
  */
+
+import { readersOf } from "@meshwork/events/values";
 import { encodeOneWay, MeshError, type ReplyFrame } from "@meshwork/protocol";
 import { ATTR, SPAN, type Telemetry } from "@meshwork/telemetry";
 import type { Transport } from "@meshwork/transport";
@@ -11,7 +13,6 @@ import { BusyTime } from "../telemetry/busy-time.js";
 import { deadlineOf, within } from "../timers/shared-timer.js";
 import { type CallLimits, checkedBody, checkedLimits, checkOperation } from "../values/arguments.js";
 import { codeOfReply } from "../values/not-offered.js";
-import { readersOf } from "../values/user-values.js";
 import { MessageClient } from "./message-client.js";
 import { asMeshError, RequestClient } from "./request-client.js";
 

@@ -2,6 +2,8 @@
  * Runs the handler of a request or one-way message inside a span that continues the caller's trace, and turns whatever the handler does
  * into an outcome.
  */
+
+import { codeOf, describe, readersOf, textOf } from "@meshwork/events/values";
 import {
   type Hello,
   isThenable,
@@ -22,8 +24,8 @@ import { warnOnce } from "../logging/warn.js";
 import { BusyTime } from "../telemetry/busy-time.js";
 import { notOffered } from "../values/not-offered.js";
 import { inOwnScope } from "../values/own-scope.js";
+import { replyBytes } from "../values/reply-bytes.js";
 import { NOT_TOLD, tellsGuests } from "../values/told-to-guests.js";
-import { codeOf, describe, readersOf, replyBytes, textOf } from "../values/user-values.js";
 import type { Handlers } from "./handlers.js";
 import { HELD_FROM_MS } from "./request-client.js";
 import type { HandlerRun } from "./running-handlers.js";

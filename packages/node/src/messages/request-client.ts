@@ -8,6 +8,7 @@
  * the loss of its stream. A stream ends with the connection to its peer.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
+import { textOf } from "@meshwork/events/values";
 import {
   decodeReply,
   encodeCancel,
@@ -18,7 +19,6 @@ import {
 } from "@meshwork/protocol";
 import { type BiChannel, StreamTag, type Transport } from "@meshwork/transport";
 import { cancelled, type Deadline, deadlineOf, NO_REPLY, promiseWithin, within } from "../timers/shared-timer.js";
-import { textOf } from "../values/user-values.js";
 import { LONG_BODIES, SHARED_STREAM_MAX_BODY_BYTES } from "./long-bodies.js";
 import { ShortLived } from "./short-lived.js";
 

@@ -5,6 +5,7 @@
  * It connects as a guest with a key of its own. It therefore needs no pass, and a running node is not disturbed.
  */
 import { randomBytes } from "node:crypto";
+import { textOf } from "@meshwork/events/values";
 import { allSettled, decodeRedeemAnswer, isSocketAddress, MeshError, type Seed } from "@meshwork/protocol";
 import {
   askAsGuest,
@@ -17,7 +18,6 @@ import {
 import { isLoopback } from "../addresses/advertised-addresses.js";
 import { lookUpHost, lookUpSockets, splitAddress } from "../addresses/host-lookup.js";
 import { knownInterfaces } from "../values/last-known.js";
-import { textOf } from "../values/user-values.js";
 import { pingRelay } from "./web-request.js";
 
 export interface MemberCheck {

@@ -4,10 +4,11 @@
  *
  * Owner: NodeNetwork, which looks again and again. Bound: `MAX_RELAYS`.
  */
+
+import { textOf } from "@meshwork/events/values";
 import { relayUrl } from "@meshwork/protocol";
 import type { LinkNetwork } from "@meshwork/transport";
 import { log } from "../logging/log.js";
-import { textOf } from "../values/user-values.js";
 import { RelayHealth } from "./relay-health.js";
 
 /** A home relay and two to move to. */

@@ -5,12 +5,13 @@
  *
  * Owner: Topics. Bound: one swarm for each subscribed topic (`LABEL_LIMITS`).
  */
+
+import { describe } from "@meshwork/events/values";
 import { type DirectoryChange, type DirectoryEntry, isTopicName, MeshError, parseTopicKey } from "@meshwork/protocol";
 import type { TransportEvent } from "@meshwork/transport";
 import { reachableAt } from "../addresses/reachable-at.js";
 import { type Swarm, swarmOf } from "../config/meshes.js";
 import type { GossipDriver } from "../mesh/gossip-driver.js";
-import { describe } from "../values/user-values.js";
 import type { TopicsOptions } from "./topics.js";
 
 /** Known subscribers to which a node turns if its neighbours are gone. */

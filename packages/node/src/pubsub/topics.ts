@@ -10,6 +10,7 @@
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { randomBytes } from "node:crypto";
+import { readersOf } from "@meshwork/events/values";
 import {
   DecodeError,
   decodePublished,
@@ -36,7 +37,6 @@ import type { Calls } from "../messages/calls.js";
 import { RateWindow } from "../stats/rate-window.js";
 import { checkedBody, checkFunction } from "../values/arguments.js";
 import { warnOfUnknown } from "../values/unknown-names.js";
-import { readersOf } from "../values/user-values.js";
 import { PublishPace } from "./publish-pace.js";
 import { checkedKey, TopicGossip } from "./topic-gossip.js";
 import { TopicSubscription } from "./topic-subscription.js";

@@ -5,6 +5,8 @@
  * `close()` ends the node. It leaves the mesh, drains its handlers, closes its connections and flushes telemetry. Each step has a time limit.
  */
 import type { Duplex } from "node:stream";
+import type { Events } from "@meshwork/events";
+import { checkedSignal, codeOf, describe, textOf } from "@meshwork/events/values";
 import { allSettled, type DirectoryEntry, MeshError, parseSeedList } from "@meshwork/protocol";
 import { ATTR, SPAN } from "@meshwork/telemetry";
 import { StreamTag, type TransportEvent } from "@meshwork/transport";
@@ -44,13 +46,9 @@ import type {
   WorkOptions,
 } from "../api/types.js";
 import { checkedTags } from "../config/options.js";
-import { DerivedTopics } from "../derived/derived-topics.js";
 import { joined } from "../directory/joined.js";
 import { PeerViews } from "../directory/peer-view.js";
 import { decodeRemoteDirectory } from "../directory/remote-directory.js";
-import type { Groups } from "../groups/groups.js";
-import { appendAll } from "../kept-topics/append-all.js";
-import type { KeptTopics } from "../kept-topics/kept-topics.js";
 import { log, logTo } from "../logging/log.js";
 import { warnOnce } from "../logging/warn.js";
 import { OwnLabels } from "../mesh/own-labels.js";
@@ -66,7 +64,6 @@ import { NodeStatsSource, type PartFigures } from "../stats/node-stats.js";
 import { type WatchStatsOptions, watchStats } from "../stats/stats-client.js";
 import { StatsServer } from "../stats/stats-server.js";
 import { ByteStreams } from "../streams/byte-streams.js";
-import { Tables } from "../tables/tables.js";
 import { DIRECTORY_OPERATION, DirectoryAnswers } from "../targets/directory-answers.js";
 import { Greetings } from "../targets/greetings.js";
 import { RemoteMeshes } from "../targets/remote-meshes.js";
@@ -75,11 +72,9 @@ import { callMetrics, observeNode } from "../telemetry/node-metrics.js";
 import { type StoreTelemetry, TelemetryForwarder } from "../telemetry/telemetry-forwarder.js";
 import { LONGEST_TIMER_MS } from "../timers/shared-timer.js";
 import { HAND_OVER_MS, MESH_FLUSH_MS, TELEMETRY_FLUSH_MS } from "../timers/stop-time.js";
-import { checkedBody, checkedLimits, checkedSignal, checkInterval, checkOperation } from "../values/arguments.js";
+import { checkedBody, checkedLimits, checkInterval, checkOperation } from "../values/arguments.js";
 import { warnOfUnknown } from "../values/unknown-names.js";
-import { codeOf, describe, textOf } from "../values/user-values.js";
-import { createGroups } from "./create-groups.js";
-import { createKeptTopics } from "./create-kept-topics.js";
+import { createEvents } from "./create-events.js";
 import { MeshMember } from "./mesh-member.js";
 import type { NodeParts } from "./node-parts.js";
 
@@ -103,6 +98,7 @@ export class NodeRuntime implements MeshNode {
   readonly directory: NodeDirectory;
   readonly admission: AdmissionControl;
   readonly closed: Promise<void>;
+  readonly events: Events;
   bootMs = 0;
   bootTraceId = "";
 
@@ -119,10 +115,6 @@ export class NodeRuntime implements MeshNode {
   readonly #messageServer: MessageServer;
   readonly #streams: ByteStreams;
   readonly #topics: Topics;
-  readonly keptTopics: KeptTopics;
-  readonly #tables: Tables;
-  readonly #derived: DerivedTopics;
-  readonly groups: Groups;
   readonly #directoryAnswers: DirectoryAnswers;
   readonly #telemetryForwarder: TelemetryForwarder;
   readonly #stats: NodeStatsSource;
@@ -198,21 +190,14 @@ export class NodeRuntime implements MeshNode {
       { ...parts, directories, labels: this.#labels, calls: this.#calls, onFailed },
       (received) => this.#member.topicGossip(received),
     );
-    const access = {
+    this.events = createEvents(parts, {
+      member: this.#member,
+      labels: this.#labels,
       streams: this.#streams,
       handlers: this.#handlers,
       finder: this.#finder,
       requests: this.#requests,
       remote: this.#remote,
-    };
-    this.keptTopics = createKeptTopics(parts, this.#member, this.#labels, access);
-    this.groups = createGroups(parts, directories, this.keptTopics, access, this.#labels);
-    this.#remote.onReachable = (mesh) => this.keptTopics.canReach(mesh);
-    this.#tables = new Tables({ self: this.id, dataDir: options.dataDir, topics: this.keptTopics });
-    this.#derived = new DerivedTopics({
-      node: name,
-      topics: this.keptTopics,
-      alone: ({ from, to }, signal, onBusy) => this.groups.alone(to, from, { signal, onBusy }),
     });
 
     // What others may learn of this node.
@@ -260,7 +245,7 @@ export class NodeRuntime implements MeshNode {
     this.bootMs = boot.bootMs;
     this.bootTraceId = boot.bootTraceId;
     this.#member.start();
-    void this.keptTopics.start();
+    void this.events.start();
     this.#parts.spool.attach((kind, body) => this.#telemetryForwarder.deliver(kind, body));
     this.#loadTimer = setInterval(() => this.#sampleLoad(), LOAD_SAMPLE_INTERVAL_MS).unref();
   }
@@ -311,7 +296,7 @@ export class NodeRuntime implements MeshNode {
     return new Promise((resolve, reject) => {
       try {
         this.#guardCalls();
-        this.keptTopics.add(topic, body, options, (error, _, n) =>
+        this.events.append(topic, body, options, (error, _, n) =>
           error === undefined ? resolve(n) : this.#appendFailed(error, reject),
         );
       } catch (error) {
@@ -332,13 +317,12 @@ export class NodeRuntime implements MeshNode {
     options?: AppendAllOptions,
   ): Promise<number> {
     this.#guardCalls();
-    return appendAll(this.keptTopics, topic, events, options);
+    return this.events.appendAll(topic, events, options);
   }
 
   read<T>(topic: string, options?: ReadTopicOptions): TopicEvents<T> {
     this.#guardCalls();
-    const { reader, ...rest } = options ?? {};
-    return reader === undefined ? this.keptTopics.read(topic, rest) : this.groups.read(topic, { reader, ...rest });
+    return this.events.read(topic, options);
   }
 
   async openStream(target: Target, operation: string, options: OpenStreamOptions = {}): Promise<Duplex> {
@@ -355,17 +339,17 @@ export class NodeRuntime implements MeshNode {
 
   async work<T>(topic: string, options: WorkOptions, handler: WorkHandler<T>): Promise<GroupWork> {
     this.#guardOpen();
-    return this.groups.work(topic, options, handler);
+    return this.events.work(topic, options, handler);
   }
 
   async table<T>(topic: string, options?: TableOptions): Promise<TopicTable<T>> {
     this.#guardOpen();
-    return this.#tables.open(topic, options);
+    return this.events.table(topic, options);
   }
 
   async derive<T>(options: DeriveOptions<T>, result: DeriveFunction<T>): Promise<DerivedTopic> {
     this.#guardOpen();
-    return this.#derived.open(options, result);
+    return this.events.derive(options, result);
   }
 
   handleStream(operation: string, handler: StreamHandler): () => void {
@@ -452,24 +436,18 @@ export class NodeRuntime implements MeshNode {
     await telemetry.withSpan(SPAN.nodeStopping, { attributes: { [ATTR.reason]: reason } }, async () => {
       clearInterval(this.#loadTimer);
       this.#greetings.stop();
-      const startedAtMs = performance.now();
-      // Keepers still get the last results, and the next node knows that it may go on.
-      await this.#derived.close();
-      await this.groups.close(drainMs);
-      const restMs = Math.max(0, drainMs - (performance.now() - startedAtMs));
-      const leftMs = restMs - (await this.keptTopics.handOver(Math.min(restMs, HAND_OVER_MS)));
+      const leftMs = await this.events.drain(drainMs, HAND_OVER_MS);
       await this.#member.leave();
       const drainedAtMs = performance.now() + leftMs;
       // Handlers of requests may use streams, so these end afterwards.
       this.#streams.refuse();
-      this.keptTopics.endLive();
+      this.events.endLiveReads();
       await Promise.all([this.#requestServer.drain(leftMs), this.#messageServer.drain(leftMs)]);
       await this.#streams.drain(Math.max(0, drainedAtMs - performance.now()));
       this.#isDrained = true;
       this.#remote.stop();
       this.#topics.stop();
-      await this.#tables.close();
-      await this.keptTopics.close();
+      await this.events.close();
       this.#statsServer.stop();
       this.#member.stop();
       await transport.close("shutdown");
@@ -548,10 +526,7 @@ export class NodeRuntime implements MeshNode {
         ...this.#messageServer.sizes(),
         ...this.#streams.sizes(),
         ...this.#topics.sizes(),
-        ...this.keptTopics.sizes(),
-        ...this.#tables.sizes(),
-        ...this.#derived.sizes(),
-        ...this.groups.sizes(),
+        ...this.events.sizes(),
         ...this.#remote.sizes(),
         handlers: this.#handlers.size,
         statsSubscribers: this.#statsServer.size,

@@ -1,12 +1,9 @@
 /** What packages that serve other programs use of a node. They get it as `startNode` returned it. This file does not load the code of nodes. */
+import type { Events } from "@meshwork/events";
 import type { MeshNode } from "../api/types.js";
-import type { Groups } from "../groups/groups.js";
-import type { KeptTopics } from "../kept-topics/kept-topics.js";
 import type { AttachedPart, NodeRuntime } from "./node-runtime.js";
 
-export const keptTopicsOf = (node: MeshNode): KeptTopics => (node as NodeRuntime).keptTopics;
-
-export const groupsOf = (node: MeshNode): Groups => (node as NodeRuntime).groups;
+export const eventsOf = (node: MeshNode): Events => (node as NodeRuntime).events;
 
 /** The part begins to close when the node does, and `node.close()` waits for it. */
 export const attachTo = (node: MeshNode, part: AttachedPart): void => (node as NodeRuntime).attach(part);

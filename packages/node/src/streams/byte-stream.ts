@@ -13,10 +13,10 @@
  */
 import { Duplex } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
+import { codeOf, textOf } from "@meshwork/events/values";
 import { MeshError } from "@meshwork/protocol";
 import type { FramedReader, FramedWriter } from "@meshwork/transport";
 import { NOT_TOLD, tellsGuests } from "../values/told-to-guests.js";
-import { codeOf, textOf } from "../values/user-values.js";
 import { Sources } from "./sources.js";
 
 const CONTROL = { end: 1, received: 2, failed: 3 } as const;

@@ -5,6 +5,7 @@
  * Owner: the node, which ends all streams with `drain`.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
+import { asError, readersOf } from "@meshwork/events/values";
 import {
   decodeReply,
   decodeRequestOrCancel,
@@ -29,7 +30,6 @@ import { asMeshError } from "../messages/request-client.js";
 import { deadlineOf, within } from "../timers/shared-timer.js";
 import type { CallLimits } from "../values/arguments.js";
 import { codeOfReply, notOffered } from "../values/not-offered.js";
-import { asError, readersOf } from "../values/user-values.js";
 import { BUFFER_BYTES, ByteStream, isRefusal } from "./byte-stream.js";
 import { OpenStreams } from "./open-streams.js";
 

@@ -10,6 +10,8 @@
  *
  * Owner: the node. Bounds: those of `RemoteAnswers`, and `MAX_HELPERS` ids for each of `MAX_MESHES`. A search ends after 4 s.
  */
+
+import { describe } from "@meshwork/events/values";
 import {
   dropOldest,
   formatSeed,
@@ -35,7 +37,6 @@ import { SeedAddresses } from "../mesh/seed-addresses.js";
 import type { Calls } from "../messages/calls.js";
 import { asMeshError } from "../messages/request-client.js";
 import { sample } from "../values/sample.js";
-import { describe } from "../values/user-values.js";
 import { DIRECTORY_OPERATION } from "./directory-answers.js";
 import { withFailover } from "./failover.js";
 import { RemoteAnswers, type RemoteNode } from "./remote-answers.js";

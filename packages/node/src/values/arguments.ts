@@ -1,9 +1,9 @@
 /** Checks what programs pass to a node's methods. An error names the value and what is expected instead. */
-import { setMaxListeners } from "node:events";
+
+import { checkedSignal, describe, toBody } from "@meshwork/events/values";
 import { isOperationName, MAX_BODY_BYTES, MeshError } from "@meshwork/protocol";
 import type { RequestOptions, Target } from "../api/types.js";
 import { warnOfUnknown } from "./unknown-names.js";
-import { describe, toBody } from "./user-values.js";
 
 const PICKS: readonly string[] = ["random", "least-loaded", "others"];
 const SELECTION = ["id", "mesh", "type", "tags", "pick", "includeSelf"];
@@ -62,15 +62,6 @@ export function checkedLimits(options: RequestOptions | undefined): CallLimits {
     );
   }
   return { timeoutMs, signal: checkedSignal(signal), ...(retry && { retry }) };
-}
-
-/** One signal may end many calls and reads at once. Each takes its listener back, so Node's warning of a leak would be wrong. */
-export function checkedSignal(signal: AbortSignal | undefined | null): AbortSignal | undefined {
-  if (signal === undefined || signal === null) return undefined;
-  if (typeof signal.aborted !== "boolean" || typeof signal.addEventListener !== "function")
-    throw invalid("signal", signal, "an AbortSignal, such as the `signal` of an AbortController");
-  if (signal instanceof EventTarget) setMaxListeners(0, signal);
-  return signal;
 }
 
 /** The other node moves an interval outside its limits to the nearest one. */

@@ -1,7 +1,7 @@
 import { Readable } from "node:stream";
 import { runInNewContext } from "node:vm";
+import { replyBytes, toBody } from "@meshwork/events/values";
 import { expect, test } from "vitest";
-import { replyBytes, toBody } from "./user-values.js";
 
 const textOf = (body: Uint8Array | string) =>
   typeof body === "string" ? { refused: body } : Buffer.from(body).toString();

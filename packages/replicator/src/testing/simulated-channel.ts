@@ -20,6 +20,9 @@ export interface Link {
 
 export class ChannelEnd implements Channel {
   readonly life: Life;
+  onFail: ((error: Error) => void) | undefined;
+  /** Turns the error of a reset at this end into the error that the other end gets. */
+  onWire = (error: Error): Error => error;
   readonly #clock: VirtualClock;
   readonly #link: Link;
   readonly #onMessage: () => void;
@@ -31,6 +34,8 @@ export class ChannelEnd implements Channel {
   readonly #inbox: (Buffer | undefined)[] = [];
   #wake = () => {};
   #error: Error | undefined;
+  #hasSentEnd = false;
+  #hasReadEnd = false;
 
   private constructor(clock: VirtualClock, link: Link, life: Life, onMessage: () => void) {
     this.#clock = clock;
@@ -56,6 +61,11 @@ export class ChannelEnd implements Channel {
     return this.#error === undefined;
   }
 
+  /** Whether the stream has failed, or has ended in both directions. */
+  get isFinished(): boolean {
+    return !this.isOpen || (this.#hasSentEnd && this.#hasReadEnd);
+  }
+
   write(bytes: Uint8Array): Promise<void> | undefined {
     if (!this.life.isAlive) return forever();
     if (this.#error !== undefined) return Promise.reject(this.#error);
@@ -74,7 +84,8 @@ export class ChannelEnd implements Channel {
   }
 
   end(): void {
-    if (this.life.isAlive && this.isOpen) this.#send(undefined);
+    if (this.life.isAlive && this.isOpen && !this.#hasSentEnd) this.#send(undefined);
+    this.#hasSentEnd = true;
   }
 
   #send(message: Buffer | undefined): void {
@@ -112,6 +123,7 @@ export class ChannelEnd implements Channel {
         continue;
       }
       const chunk = this.#inbox.shift();
+      this.#hasReadEnd = chunk === undefined;
       if (chunk === undefined) return;
       const taken = take(chunk);
       if (taken !== undefined) await taken;
@@ -127,7 +139,8 @@ export class ChannelEnd implements Channel {
   reset(reason: Error | string): void {
     if (!this.isOpen || !this.life.isAlive) return;
     this.fail("destroyed");
-    this.#clock.after(this.#link.latencyMs, () => this.#other.fail(reason));
+    const sent = typeof reason === "string" ? reason : this.onWire(reason);
+    this.#clock.after(this.#link.latencyMs, () => this.#other.fail(sent));
   }
 
   /**
@@ -141,6 +154,7 @@ export class ChannelEnd implements Channel {
   fail(reason: Error | string): void {
     if (!this.isOpen) return;
     this.#error = typeof reason === "string" ? new MeshError("MESH_E_PEER_LOST", reason) : reason;
+    this.onFail?.(this.#error);
     this.#wake();
     for (const recheck of [...this.#blocked]) recheck();
   }

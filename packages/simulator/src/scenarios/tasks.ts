@@ -1,5 +1,4 @@
 /** Scenarios as plain JSON data, so that worker threads can run them: a name, its options and its result. */
-import { runGroups } from "../groups/run-groups.js";
 import { runTopics } from "../topics/run-topics.js";
 import { runAdmission } from "./admission.js";
 import { runBackbone } from "./backbone/backbone.js";
@@ -13,7 +12,6 @@ import { runSwarm } from "./swarm.js";
 const SCENARIOS = {
   admission: runAdmission,
   backbone: runBackbone,
-  groups: runGroups,
   "loaded-boot": runLoadedBoot,
   "loaded-loss": runLoadedLoss,
   "mass-failure": runMassFailure,

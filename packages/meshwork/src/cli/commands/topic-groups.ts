@@ -1,7 +1,9 @@
 /** Groups and named readers of a topic: how far they are, and what an operator does with them. */
+
+import { askForStatus, forgetConsumer, retryFailed } from "@meshwork/events";
 import type { MeshNode } from "@meshwork/node";
-import { askForStatus, keptTopicsOf } from "@meshwork/node/parts";
-import { failedTopicOf, type GroupFigures, groupsTopicOf, keepsTopic, newestGroups } from "@meshwork/protocol";
+import { eventsOf } from "@meshwork/node/parts";
+import { type GroupFigures, keepsTopic, newestGroups } from "@meshwork/protocol";
 import type { CommandContext } from "../../terminal/command.js";
 import { ReportedError } from "../../terminal/failure.js";
 import { duration } from "../../terminal/format.js";
@@ -50,7 +52,7 @@ export async function withFilters(
   if (!groups.some(({ name }) => name.startsWith("mqtt-"))) return groups;
   const { sharedFilters } = await import("@meshwork/mqtt");
   const options = { mesh, timeoutMs: FILTERS_MS };
-  const filters = await sharedFilters(keptTopicsOf(node), topic, options).catch(() => new Map<string, string>());
+  const filters = await sharedFilters(eventsOf(node), topic, options).catch(() => new Map<string, string>());
   return groups.map((group) => ({ ...group, ...defined({ filter: filters.get(group.name) }) }));
 }
 
@@ -77,40 +79,27 @@ export async function changeGroup(
   const groups = newestOf(answers.map(({ status }) => status.groups ?? []));
   const group = groups.find((each) => each.name === name);
   if (group === undefined) throw unknownGroup(topic, name, groups);
-  const records = await node.table(groupsTopicOf(topic), { mesh });
-  // A keeper has it when its own disk has it.
   const isKeeper = node.directory
     .entries({ mesh })
     .some(({ id, record }) => id === node.id && keepsTopic(record.keeps, topic));
-  const copies = isKeeper ? 0 : 1;
-  try {
-    if (forget !== undefined) return await forgetGroup(records, group, copies);
-    let failed: string | undefined;
-    const options = { mesh, live: false, last: 1, looks: true };
-    for await (const { position } of node.read(failedTopicOf(topic, name), options)) failed = position;
-    if (group.failed === 0 || failed === undefined) return `no event of ${topic} has failed in the group ${name}`;
-    await records.set(`again/${name}`, { done: failed }, { copies });
-    return `${group.failed === 1 ? "1 event runs" : `${number(group.failed)} events run`} again in the group ${name}`;
-  } finally {
-    await records.close();
+  const change = { mesh, topic, group: name, copies: isKeeper ? 0 : 1 };
+  if (forget !== undefined) {
+    checkHasNoMembers(group);
+    await forgetConsumer(node, group.kind, change);
+    return `${name} is forgotten, and begins anew`;
   }
+  if (group.failed === 0 || !(await retryFailed(node, change)))
+    return `no event of ${topic} has failed in the group ${name}`;
+  return `${group.failed === 1 ? "1 event runs" : `${number(group.failed)} events run`} again in the group ${name}`;
 }
 
-async function forgetGroup(
-  records: Awaited<ReturnType<MeshNode["table"]>>,
-  group: GroupFigures,
-  copies: number,
-): Promise<string> {
-  const { name, kind, members } = group;
-  if (members > 0)
-    throw new ReportedError(
-      "MESH_E_REFUSED",
-      `${members === 1 ? "1 program takes" : `${members} programs take`} part in the group ${name}`,
-      "stop them first",
-    );
-  for (const each of kind === "group" ? ["again", kind] : [kind])
-    if (records.has(`${each}/${name}`)) await records.delete(`${each}/${name}`, { copies });
-  return `${name} is forgotten, and begins anew`;
+function checkHasNoMembers({ name, members }: GroupFigures): void {
+  if (members === 0) return;
+  throw new ReportedError(
+    "MESH_E_REFUSED",
+    `${members === 1 ? "1 program takes" : `${members} programs take`} part in the group ${name}`,
+    "stop them first",
+  );
 }
 
 function unknownGroup(topic: string, name: string, groups: readonly GroupFigures[]): ReportedError {

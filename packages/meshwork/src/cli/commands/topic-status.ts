@@ -1,7 +1,8 @@
 /** `mesh topics NAME`: how far each keeper of a topic is and why, which writers have events that no keeper has, and forks. */
+
+import { askForStatus } from "@meshwork/events";
 import { Position, writerOf } from "@meshwork/log";
 import type { MeshNode } from "@meshwork/node";
-import { askForStatus } from "@meshwork/node/parts";
 import type { KeeperTrouble } from "@meshwork/protocol";
 import { type CommandContext, printJson } from "../../terminal/command.js";
 import { plainText } from "../../terminal/plain-text.js";

@@ -1,0 +1,68 @@
+/**
+ * Writes the checkpoints of a derived topic. `progress.ts` explains what they are for.
+ *
+ * Owner: a Derivation while it holds its lease. It ends them with `close`. Bound: one checkpoint at a time.
+ */
+import { Position } from "@meshwork/log";
+import type { HostClock } from "../host.js";
+import { appendTo } from "../topics/topic.js";
+import type { Outbox } from "./outbox.js";
+import type { Progress } from "./progress.js";
+
+/** No sensible limit of a topic deletes results within this time. */
+const INTERVAL_MS = 1_000;
+/** A checkpoint is large if the source has many writers. This rate limits checkpoints to 86 MB a day. */
+const MAX_BYTES_PER_MS = 1;
+
+export interface CheckpointsOptions {
+  readonly clock: HostClock;
+  readonly progress: Progress;
+  readonly outbox: Outbox;
+  /** After this signal has aborted, results may have been discarded. */
+  readonly lease: AbortSignal;
+}
+
+export class Checkpoints {
+  readonly #options: CheckpointsOptions;
+  /** The name of the result that the last checkpoint covers. */
+  #covered = "";
+  #cancel = () => {};
+  #writing: Promise<void> = Promise.resolve();
+  #isClosed = false;
+
+  constructor(options: CheckpointsOptions) {
+    this.#options = options;
+    this.#writeAfter(INTERVAL_MS);
+  }
+
+  #writeAfter(pauseMs: number): void {
+    if (this.#isClosed) return;
+    this.#cancel = this.#options.clock.inBackground(pauseMs, () => {
+      // If the disk fails, the next result fails too, and reports the error.
+      const written = this.#write().catch(() => 0);
+      this.#writing = written.then((bytes) => this.#writeAfter(Math.max(INTERVAL_MS, bytes / MAX_BYTES_PER_MS)));
+    });
+  }
+
+  /** Resolves with the size of the checkpoint, or with 0 if none was needed. */
+  async #write(): Promise<number> {
+    const { progress, outbox, lease } = this.#options;
+    const settled = progress.settled.copy();
+    await outbox.drained();
+    const last = outbox.stored?.last;
+    // Events without a result need no checkpoint. After a restart, the function merely runs for them again.
+    if (lease.aborted || last === undefined || this.#covered === `${last.incarnation}/${last.n}`) return 0;
+    const checkpoint = progress.settlingEvent(await progress.withOwnResults(new Position(), last.n, last), settled);
+    await appendTo(progress.checkpoints, checkpoint);
+    this.#covered = `${last.incarnation}/${last.n}`;
+    return checkpoint.length;
+  }
+
+  /** Writes the last checkpoint. Rejects if a result could not be stored. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    this.#cancel();
+    await this.#writing;
+    await this.#write();
+  }
+}

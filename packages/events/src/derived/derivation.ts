@@ -1,0 +1,240 @@
+/**
+ * Derives one topic from another one, for as long as this node holds the lease for the two topics.
+ *
+ * 1. A result names the source events that it settles. Events that no stored result settles are read again, so no event
+ *    is left out or gets two results.
+ * 2. Results have the order in which their events were read, also if the function is slow or fails.
+ * 3. A node that gets the lease first asks the keepers how far the derived topic is.
+ *
+ * Owner: DerivedTopics, which ends it with `close`. Bounds: one event in the function, and an Outbox.
+ */
+import { type Clock, encodePosition, MAX_EVENT_BYTES } from "@meshwork/log";
+import { type EventSource, encodeEvent, isThenable, MAX_EARLIER, MeshError } from "@meshwork/protocol";
+import type { DeriveFunction, DeriveOptions } from "../api/types.js";
+import type { Groups } from "../groups/groups.js";
+import { acquireLease } from "../groups/lease.js";
+import { sleep, unlessAborted } from "../timers.js";
+import type { ReadEvent } from "../topics/reading/read-event.js";
+import { appendTo, type Topic, WITHOUT_COPIES } from "../topics/topic.js";
+import type { Topics } from "../topics/topics.js";
+import { checkedLabels, eventBody } from "../values/arguments.js";
+import { Checkpoints } from "./checkpoints.js";
+import { Outbox } from "./outbox.js";
+import { Progress } from "./progress.js";
+
+export interface DerivationOptions {
+  readonly topics: Topics;
+  readonly groups: Groups;
+  readonly from: Topic;
+  readonly to: Topic;
+  readonly labels: DeriveOptions["labels"];
+  readonly result: DeriveFunction;
+}
+
+const FIRST_PAUSE_MS = 100;
+const MAX_PAUSE_MS = 30_000;
+/** A function that fails for every event causes only one notice in this time. */
+const REPORT_EVERY_MS = 60_000;
+/**
+ * A settling event follows after this many bytes. The next owner of the lease reads all results after that event, so a
+ * keeper must still have them. A keeper stores at least 8 MiB of a topic.
+ */
+const SETTLE_BYTES = 1024 * 1024;
+/** A settling event is large if the source has many writers. Such events take at most this share of the topic. */
+const SETTLE_SHARE = 0.1;
+const SETTLE_MS = 3_600_000;
+/** An event takes about this many bytes besides its body. */
+const HEAD_BYTES = 100;
+/** A result stays here until this disk has it. After a crash, the keeper that had got it first could be unreachable. */
+const STORE_FIRST = { ...WITHOUT_COPIES, hooks: { staysUntilStored: true } };
+
+export class Derivation {
+  /** Resolves when the topic is being derived, here or on another node. Rejects if `close` comes first. */
+  readonly ready: Promise<void>;
+  readonly #options: DerivationOptions;
+  readonly #stop = new AbortController();
+  readonly #running: Promise<void>;
+  #resolveReady: () => void = () => {};
+  #outbox: Outbox | undefined;
+  #reportedAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(options: DerivationOptions) {
+    this.#options = options;
+    this.ready = new Promise((resolve, reject) => {
+      this.#resolveReady = resolve;
+      this.#stop.signal.addEventListener("abort", () => reject(this.#stop.signal.reason));
+    });
+    this.ready.catch(() => {});
+    this.#running = this.#run();
+  }
+
+  /** Counts the results that wait for the disk. */
+  get waiting(): number {
+    return this.#outbox?.size ?? 0;
+  }
+
+  async close(reason: unknown = new MeshError("MESH_E_CLOSED", this.#options.to.key)): Promise<void> {
+    this.#stop.abort(reason);
+    await this.#running;
+  }
+
+  async #run(): Promise<void> {
+    const { topics, groups, from, to } = this.#options;
+    const { clock } = topics.host;
+    const { signal } = this.#stop;
+    const finished = new AbortController();
+    const leasing = { groups, clock, topic: to, purpose: from.key, signal: finished.signal };
+    let pauseMs = FIRST_PAUSE_MS;
+    const onReady = () => {
+      pauseMs = FIRST_PAUSE_MS;
+      this.#resolveReady();
+    };
+    while (!signal.aborted) {
+      let lease: AbortSignal | undefined;
+      try {
+        lease = await unlessAborted(acquireLease({ ...leasing, onBusy: this.#resolveReady }), signal);
+        await this.#derive(lease, onReady);
+      } catch (error) {
+        if (!signal.aborted && lease?.aborted !== true) this.#reportStall(undefined, error);
+      }
+      await sleep(clock, pauseMs, signal);
+      pauseMs = Math.min(2 * pauseMs, MAX_PAUSE_MS);
+    }
+    // The next owner of the lease asks the keepers for the last results, so they should have them first.
+    await (await topics.replicas.existing(to.key).catch(() => undefined))?.awaitConfirmation();
+    finished.abort();
+  }
+
+  /** Resolves when `close` was called or the lease is lost. Rejects if something fails. */
+  async #derive(lease: AbortSignal, onReady: () => void): Promise<void> {
+    const { topics, from, to } = this.#options;
+    const { clock } = topics.host;
+    const failure = new AbortController();
+    const signal = AbortSignal.any([lease, this.#stop.signal, failure.signal]);
+    const progress = new Progress(topics, from, to);
+    await progress.load(signal);
+    const outbox = new Outbox(
+      (event) => appendTo(to, event, STORE_FIRST),
+      (error) => failure.abort(error),
+    );
+    this.#outbox = outbox;
+    const checkpoints = new Checkpoints({ clock, progress, outbox, lease });
+    onReady();
+    const unsettled = new Unsettled(clock);
+    const settle = async () => {
+      if (unsettled.last === undefined) return;
+      await outbox.drained();
+      progress.settled.merge(unsettled.last.reached);
+      const { stored } = outbox;
+      const covered = stored && (await progress.withOwnResults(progress.covered, stored.first, stored.last));
+      const event = progress.settlingEvent(covered ?? progress.covered);
+      outbox.add(event);
+      unsettled.clear(event.length);
+    };
+    const makeAll = async () => {
+      const query = { after: progress.settled, live: true, tracking: {}, signal };
+      for await (const event of topics.readings.events(from.key, query)) {
+        const result = await this.#resultOf(event, progress, signal);
+        if (lease.aborted) return;
+        if (result !== undefined && !outbox.add(result)) await outbox.room();
+        unsettled.add(event, result);
+        if (unsettled.isDue) await settle();
+      }
+    };
+    try {
+      await makeAll().catch((error) => {
+        if (!signal.aborted) throw error;
+      });
+      if (lease.aborted) outbox.discard();
+      else if (!failure.signal.aborted) await settle();
+    } finally {
+      await checkpoints.close();
+    }
+  }
+
+  /**
+   * Resolves with the bytes to store, or with undefined if the event has no result. An error must not leave an event
+   * out, so the function is retried until the signal aborts.
+   */
+  async #resultOf(event: ReadEvent, progress: Progress, signal: AbortSignal): Promise<Uint8Array | undefined> {
+    for (let pauseMs = FIRST_PAUSE_MS; ; pauseMs = Math.min(2 * pauseMs, MAX_PAUSE_MS)) {
+      signal.throwIfAborted();
+      try {
+        return await this.#make(event, progress, signal);
+      } catch (error) {
+        signal.throwIfAborted();
+        this.#reportStall(event.id, error);
+        await sleep(this.#options.topics.host.clock, pauseMs, signal);
+      }
+    }
+  }
+
+  async #make(event: ReadEvent, progress: Progress, signal: AbortSignal): Promise<Uint8Array | undefined> {
+    const { topics, from, to, result, labels } = this.#options;
+    const before = event.labels?.source;
+    const earlier = before && [...(before.earlier ?? []), before.topic].slice(-MAX_EARLIER);
+    // Two topics that are derived from each other would grow for ever.
+    if (earlier?.includes(to.key)) return undefined;
+    // An event that deletes a key of a table also deletes that key in the derived topic.
+    const isDeletion = event.labels !== undefined && event.labels.body === undefined;
+    const returned = isDeletion ? undefined : result(event);
+    const value = isThenable(returned) ? await unlessAborted(returned, signal) : returned;
+    if (value === undefined && !isDeletion) return undefined;
+    const { key, headers } = labels === undefined ? event : checkedLabels(topics.host.clock, labels(event));
+    if (isDeletion && key === undefined) return undefined;
+    const marked = event.marked;
+    const source: EventSource = { topic: from.key, settles: encodePosition(marked.without(progress.settled)), earlier };
+    const bytes = encodeEvent({
+      body: isDeletion ? undefined : eventBody(value),
+      key,
+      headers,
+      expiresAtMs: event.labels?.expiresAtMs,
+      changedAtMs: key === undefined ? undefined : event.changedAtMs,
+      source,
+    });
+    if (bytes.length > MAX_EVENT_BYTES)
+      throw new MeshError("MESH_E_BODY_TOO_LARGE", `${bytes.length} bytes, at most ${MAX_EVENT_BYTES}`);
+    progress.settled.merge(marked);
+    return bytes;
+  }
+
+  #reportStall(eventId: string | undefined, error: unknown): void {
+    const { topics, from, to } = this.#options;
+    const nowMs = topics.host.clock.nowMs();
+    if (nowMs - this.#reportedAtMs < REPORT_EVERY_MS) return;
+    this.#reportedAtMs = nowMs;
+    topics.host.report({ kind: "derive-stalled", topic: to.key, source: from.key, eventId, error });
+  }
+}
+
+/** Counts what was read since the last settling event, and says when the next one is due. */
+class Unsettled {
+  last: ReadEvent | undefined;
+  readonly #clock: Clock;
+  #bytes = 0;
+  /** The size of the last settling event. */
+  #settlingBytes = 0;
+  #sinceMs: number;
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+    this.#sinceMs = clock.nowMs();
+  }
+
+  add(event: ReadEvent, result: Uint8Array | undefined): void {
+    this.last = event;
+    this.#bytes += HEAD_BYTES + event.body.length + (result?.length ?? 0);
+  }
+
+  get isDue(): boolean {
+    const isMuch = this.#bytes >= Math.max(SETTLE_BYTES, this.#settlingBytes / SETTLE_SHARE);
+    return isMuch || this.#clock.nowMs() - this.#sinceMs >= SETTLE_MS;
+  }
+
+  clear(settlingBytes: number): void {
+    this.last = undefined;
+    this.#bytes = 0;
+    this.#settlingBytes = settlingBytes;
+    this.#sinceMs = this.#clock.nowMs();
+  }
+}

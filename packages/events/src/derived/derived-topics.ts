@@ -1,0 +1,76 @@
+/**
+ * The topics that this node derives from other topics: `derive` (docs/how-to/keep-events.md).
+ *
+ * Owner: Events, which ends it with `close` before the groups. Bound: the topics that programs derive.
+ */
+import { MeshError } from "@meshwork/protocol";
+import type { DerivedTopic, DeriveFunction, DeriveOptions } from "../api/types.js";
+import type { Groups } from "../groups/groups.js";
+import { hasRoomForLease } from "../groups/lease.js";
+import { checkWritable } from "../topics/topic.js";
+import type { Topics } from "../topics/topics.js";
+import { reportUnknown } from "../values/arguments.js";
+import { checkedSignal, describe } from "../values/user-values.js";
+import { Derivation } from "./derivation.js";
+
+export class DerivedTopics {
+  readonly #topics: Topics;
+  readonly #groups: Groups;
+  /** Holds the derivations by the keys of both their topics. */
+  readonly #running = new Map<string, Derivation>();
+
+  constructor(topics: Topics, groups: Groups) {
+    this.#topics = topics;
+    this.#groups = groups;
+  }
+
+  sizes(): Record<string, number> {
+    const all = [...this.#running.values()];
+    return { derivedTopics: all.length, derivedEventsWaiting: all.reduce((sum, { waiting }) => sum + waiting, 0) };
+  }
+
+  async open<T>(options: DeriveOptions<T>, result: DeriveFunction<T>): Promise<DerivedTopic> {
+    const topics = this.#topics;
+    reportUnknown(topics.host, "derive", options, ["from", "to", "mesh", "labels", "signal"]);
+    const { mesh, labels } = options;
+    for (const [name, value] of Object.entries({ result, labels }))
+      if (typeof value !== "function" && !(name === "labels" && value === undefined))
+        throw new MeshError("MESH_E_BAD_ARGUMENT", `${name} is ${describe(value)}; it must be a function`);
+    const signal = checkedSignal(options.signal);
+    signal?.throwIfAborted();
+    const from = topics.get(options.from, mesh);
+    const to = topics.get(options.to);
+    checkWritable(to);
+    if (from.key === to.key) throw new MeshError("MESH_E_BAD_OPTION", `${to.key} cannot be made of itself`);
+    if (!hasRoomForLease(to))
+      throw new MeshError("MESH_E_BAD_OPTION", `the name ${options.to} is too long for a derived topic`);
+    const name = `${from.key} ${to.key}`;
+    if (this.#running.has(name))
+      throw new MeshError("MESH_E_BAD_ARGUMENT", `this node already derives ${to.key} from ${from.key}`);
+    const derivation = new Derivation({
+      ...{ topics, from, to },
+      groups: this.#groups,
+      labels: labels as DeriveOptions["labels"],
+      result: result as DeriveFunction,
+    });
+    this.#running.set(name, derivation);
+    const close = async () => {
+      signal?.removeEventListener("abort", close);
+      await derivation.close(signal?.reason);
+      if (this.#running.get(name) === derivation) this.#running.delete(name);
+    };
+    signal?.addEventListener("abort", close);
+    try {
+      await derivation.ready;
+    } catch (error) {
+      await close();
+      throw error;
+    }
+    return { close };
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([...this.#running.values()].map((derivation) => derivation.close()));
+    this.#running.clear();
+  }
+}

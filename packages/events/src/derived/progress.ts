@@ -1,0 +1,110 @@
+/**
+ * Finds out how far a derived topic has got with its source. The derived topic itself holds the answer, so a node can
+ * resume after a crash, without its disk, or on another machine.
+ *
+ * Each result settles its source event. About every MiB, a settling event settles all events so far. A node reads the
+ * newest settling event and the results after it. Settling events are expired from the start, so programs never see
+ * them. A keeper with `compact` keeps the results that no settling event covers yet.
+ *
+ * Retention may delete all of these events. A checkpoint in the topic of groups, which has no limits, therefore repeats
+ * the progress a second after each result. A checkpoint counts only if a keeper has had the result that it names.
+ * Keepers remember the events that they have deleted, but not those that they have lost, so lost results are made
+ * again. All results are made again if retention has deleted the named result, and all keepers are then replaced.
+ */
+import { decodePosition, type EventName, encodePosition, Incarnations, Position, writerOf } from "@meshwork/log";
+import {
+  type EventSource,
+  encodeEvent,
+  groupsTopicOf,
+  MAX_TIME_MS,
+  nextChangeTime,
+  settlingKeyOf,
+} from "@meshwork/protocol";
+import type { ReadQuery } from "../topics/reading/query.js";
+import type { Topic } from "../topics/topic.js";
+import type { Topics } from "../topics/topics.js";
+
+/** The first moment of Unix time has passed on every clock. */
+const EXPIRED_MS = 1;
+
+/** Owner: a Derivation, for as long as it holds its lease. */
+export class Progress {
+  /** The events of the source that have their result. */
+  readonly settled = new Position();
+  /** The events of the derived topic that were read to learn `settled`. */
+  readonly covered = new Position();
+  readonly #topics: Topics;
+  readonly #from: Topic;
+  readonly #to: Topic;
+  /** The time of the last settling event. The next one needs a later time, or compaction would drop it. */
+  #settledAtMs = 0;
+
+  constructor(topics: Topics, from: Topic, to: Topic) {
+    this.#topics = topics;
+    this.#from = from;
+    this.#to = to;
+  }
+
+  /** Asks the keepers, because another node may have derived the topic in the meantime. */
+  async load(signal: AbortSignal): Promise<void> {
+    // Any settling event will do, because the last read returns all results after it.
+    const last = { last: 1, key: settlingKeyOf(this.#from.key), signal };
+    await this.#readResults({ ...last, from: "disk" });
+    if (this.#settledAtMs === 0) await this.#readResults(last);
+    this.covered.merge(await this.#readResults({ signal }));
+    await this.#readCheckpoints(signal);
+  }
+
+  /** Resolves with the position after the last event. */
+  async #readResults(query: ReadQuery): Promise<Position> {
+    let reached = new Position();
+    for await (const events of this.#to.read({ ...query, after: this.covered, includeExpired: true })) {
+      for (const { labels } of events) {
+        const { source, changedAtMs = 0 } = labels ?? {};
+        if (source?.topic !== this.#from.key) continue;
+        this.settled.merge(decodePosition(source.settles));
+        if (source.covers === undefined) continue;
+        this.covered.merge(decodePosition(source.covers));
+        this.#settledAtMs = Math.max(this.#settledAtMs, changedAtMs);
+      }
+      reached = events.at(-1)!.reached;
+    }
+    return reached;
+  }
+
+  async #readCheckpoints(signal: AbortSignal): Promise<void> {
+    const query = { includeExpired: true, signal };
+    let seen = new Position();
+    for await (const events of this.#to.read({ ...query, last: 1 })) seen = events.at(-1)!.reached;
+    for await (const events of this.checkpoints.read({ ...query, key: settlingKeyOf(this.#from.key) })) {
+      for (const { labels } of events) {
+        const { source, changedAtMs = 0 } = labels ?? {};
+        if (source?.topic !== this.#from.key || source.covers === undefined) continue;
+        this.#settledAtMs = Math.max(this.#settledAtMs, changedAtMs);
+        if (seen.contains(decodePosition(source.covers))) this.settled.merge(decodePosition(source.settles));
+      }
+    }
+  }
+
+  /** The topic that holds the checkpoints. */
+  get checkpoints(): Topic {
+    return this.#topics.at(groupsTopicOf(this.#to.key));
+  }
+
+  /** Returns a copy of a position of the derived topic, with this node's results from number `first` to `last`. */
+  async withOwnResults(position: Position, first: number, last: EventName): Promise<Position> {
+    const { log } = await this.#topics.replicas.open(this.#to.key);
+    const all = position.rebasedOn(new Incarnations(log.seen.incarnations));
+    all.add(writerOf(this.#topics.host.self.id), last.incarnation, first, last.n);
+    return all;
+  }
+
+  /** Returns an event that says: the results in `covered` settle the source's events in `settled`. */
+  settlingEvent(covered: Position, settled = this.settled): Uint8Array {
+    const topic = this.#from.key;
+    const changedAtMs = nextChangeTime(this.#topics.host.clock.wallMs(), this.#settledAtMs) ?? MAX_TIME_MS;
+    this.#settledAtMs = changedAtMs;
+    const source: EventSource = { topic, settles: encodePosition(settled), covers: encodePosition(covered) };
+    return encodeEvent({ body: undefined, key: settlingKeyOf(topic), expiresAtMs: EXPIRED_MS, changedAtMs, source });
+  }
+}

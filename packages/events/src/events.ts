@@ -1,0 +1,151 @@
+/**
+ * All that a node does with events. The node passes the calls of its program on to this class, and routes the calls of
+ * other nodes to `peerHandlers`.
+ *
+ * Owner: the node. It ends events in three steps: `drain`, `endLiveReads` and `close`.
+ */
+import type { Appended } from "@meshwork/log";
+import { TOPIC_OPERATIONS, type TopicFigures } from "@meshwork/protocol";
+import type { AppendHooks } from "@meshwork/replicator";
+import type {
+  AppendAllOptions,
+  AppendOptions,
+  DerivedTopic,
+  DeriveFunction,
+  DeriveOptions,
+  GroupWork,
+  ReadTopicOptions,
+  TableOptions,
+  TopicEvents,
+  TopicTable,
+  WorkHandler,
+  WorkOptions,
+} from "./api/types.js";
+import { DerivedTopics } from "./derived/derived-topics.js";
+import { Groups } from "./groups/groups.js";
+import type { EventsHost, HostClock, PeerHandlers } from "./host.js";
+import { appendValue } from "./programs/append.js";
+import { appendAll } from "./programs/append-all.js";
+import { readNamed } from "./programs/named-reader.js";
+import { type ReadClient, readTopic } from "./programs/read.js";
+import { work } from "./programs/work.js";
+import { Tables } from "./tables/tables.js";
+import { TopicPeerHandlers } from "./topics/peer-handlers.js";
+import { Status, type StatusSource } from "./topics/status.js";
+import type { Topic } from "./topics/topic.js";
+import { Topics, type TopicsOptions } from "./topics/topics.js";
+
+export type EventsOptions = TopicsOptions;
+
+export class Events {
+  readonly clock: HostClock;
+  readonly groups: Groups;
+  readonly peerHandlers: PeerHandlers;
+  readonly #topics: Topics;
+  readonly #status: Status;
+  readonly #topicHandlers: TopicPeerHandlers;
+  readonly #tables: Tables;
+  readonly #derived: DerivedTopics;
+
+  constructor(host: EventsHost, options: EventsOptions) {
+    const topics = new Topics(host, options);
+    const groups = new Groups(topics);
+    this.clock = host.clock;
+    this.groups = groups;
+    this.#topics = topics;
+    this.#tables = new Tables(topics);
+    this.#derived = new DerivedTopics(topics, groups);
+    this.#status = new Status(topics);
+    this.#status.add(async (key) => (topics.kept.has(key) ? { groups: await groups.progress.of(key) } : {}));
+    this.#topicHandlers = new TopicPeerHandlers(topics, this.#status);
+    const { requests, streams } = this.#topicHandlers;
+    this.peerHandlers = {
+      requests,
+      streams: { ...streams, [TOPIC_OPERATIONS.work]: (channel, call) => groups.leaders.serve(channel, call) },
+    };
+  }
+
+  // For HTTP, MQTT and other features that build on topics
+
+  /** Throws if the name is not valid, or if this node has no way to the mesh. */
+  topic(name: string, mesh?: string): Topic {
+    return this.#topics.get(name, mesh);
+  }
+
+  /** Adds figures to those that the console shows for each topic. Returns a function that removes the source. */
+  addStatus(source: StatusSource): () => void {
+    return this.#status.add(source);
+  }
+
+  // For programs (docs/api.md)
+
+  /** Throws if an argument is not valid. Every later error goes to `done`. */
+  append(topic: string, value: unknown, options: AppendOptions | undefined, done: Appended, hooks?: AppendHooks): void {
+    appendValue(this.#topics, topic, value, options, done, hooks);
+  }
+
+  appendAll(topic: string, values: Iterable<unknown> | AsyncIterable<unknown>, options?: AppendAllOptions) {
+    return appendAll(this.#topics, topic, values, options);
+  }
+
+  read<T>(topic: string, options?: ReadTopicOptions, client?: ReadClient): TopicEvents<T> {
+    const { reader, ...rest } = options ?? {};
+    if (reader !== undefined) return readNamed(this.#topics, topic, { reader, ...rest });
+    return readTopic(this.#topics, topic, rest, client);
+  }
+
+  table<T>(topic: string, options?: TableOptions): Promise<TopicTable<T>> {
+    return this.#tables.open(topic, options);
+  }
+
+  work<T>(topic: string, options: WorkOptions, handler: WorkHandler<T>): Promise<GroupWork> {
+    return work({ topics: this.#topics, groups: this.groups }, topic, options, handler);
+  }
+
+  derive<T>(options: DeriveOptions<T>, result: DeriveFunction<T>): Promise<DerivedTopic> {
+    return this.#derived.open(options, result);
+  }
+
+  // For the node
+
+  /** Call it when the node has joined its mesh. */
+  start(): Promise<void> {
+    return this.#topics.start();
+  }
+
+  linkedMeshReached(mesh: string): void {
+    this.#topics.linkedMeshReached(mesh);
+  }
+
+  figures(): Promise<readonly TopicFigures[]> {
+    return this.#status.figures();
+  }
+
+  sizes(): Record<string, number> {
+    const parts = [this.#topics, this.#topicHandlers, this.#tables, this.#derived, this.groups];
+    return Object.assign({}, ...parts.map((part) => part.sizes()));
+  }
+
+  /**
+   * Finishes the running jobs, and passes this node's events on to a keeper. The node must still be a member of its
+   * mesh. Resolves with the part of `drainMs` that is left.
+   */
+  async drain(drainMs: number, maxHandOverMs: number): Promise<number> {
+    const startedAtMs = this.clock.nowMs();
+    await this.#derived.close();
+    await this.groups.close(drainMs);
+    const leftMs = Math.max(0, drainMs - (this.clock.nowMs() - startedAtMs));
+    return leftMs - (await this.#topics.handOver(Math.min(leftMs, maxHandOverMs)));
+  }
+
+  /** Other reads go on, because the node's running handlers may still need their events. */
+  endLiveReads(): void {
+    this.#topics.readings.endLive();
+  }
+
+  /** Stores what was appended, and closes all files. */
+  async close(): Promise<void> {
+    await this.#tables.close();
+    await this.#topics.close();
+  }
+}

@@ -1,0 +1,23 @@
+/** Every node decides from its own directory who leads the groups of a topic, and which members are gone. */
+import type { EventsHost, Members } from "../host.js";
+import type { MemberRef } from "../state/records.js";
+import type { Topics } from "../topics/topics.js";
+
+/** Returns the id of the keeper that has run longest, among those that can lead. Undefined if there is none. */
+export function leaderOf({ host, kept, keepers }: Topics, key: string): string | undefined {
+  const { id } = host.self;
+  const { startedAtMs = Number.POSITIVE_INFINITY, servesGroups = false } = host.members.byId(id)?.record ?? {};
+  const candidates = [...keepers.leadersOf(key), ...(servesGroups && kept.has(key) ? [{ id, startedAtMs }] : [])];
+  return candidates.sort((one, other) => one.startedAtMs - other.startedAtMs || (one.id < other.id ? -1 : 1))[0]?.id;
+}
+
+/** A member's name begins with the generation of its node, so other nodes notice when that node has restarted. */
+export function newMemberName({ self, members, random }: EventsHost): string {
+  return `${members.byId(self.id)?.record.generation ?? 0}-${Buffer.from(random.bytes(8)).toString("hex")}`;
+}
+
+/** Whether the member's node has restarted, or is known to be dead. */
+export function isMemberGone(members: Members, { member, node }: MemberRef): boolean {
+  const entry = members.byId(node);
+  return entry === undefined ? members.hasDeparted(node) : entry.record.generation > Number.parseInt(member, 10);
+}

@@ -1,0 +1,404 @@
+/**
+ * GroupCore decides which member of a group runs which job. A job is an event of the topic that is handed to a member.
+ * The group's leader, the keeper that hands out the work, passes in what has happened and carries out the decisions
+ * that come back. The core does no I/O, so the simulator runs the same code.
+ *
+ * 1. A job runs at one member at a time. Of the jobs with the same key, only the first unfinished job is handed out.
+ * 2. A job leaves the core when it is done, or when it has used up its retries and its dead letter is stored. A job
+ *    that keeps crashing its members is dead-lettered too.
+ * 3. A member that loses its connection keeps its jobs until it reconnects or is known to be gone.
+ * 4. A new leader hands out nothing until each member of the previous leader has rejoined or is gone, because those
+ *    members may still be running jobs.
+ */
+import { invariant } from "@meshwork/protocol";
+
+export interface CoreJob {
+  /** The id identifies the event, and is the same at every keeper. */
+  readonly id: string;
+  readonly key: string | undefined;
+  readonly bytes: number;
+}
+
+export interface CoreMember {
+  readonly id: string;
+  /** The member runs at most this many jobs at the same time. */
+  readonly parallel: number;
+  /** A job that fails at this member is dead-lettered if it has already been retried this many times. */
+  readonly retries: number;
+}
+
+export type GroupEvent<J extends CoreJob> =
+  /** The leader has read an event that the group has not done yet. */
+  | { readonly kind: "found"; readonly job: J }
+  /** A member has joined or rejoined. `running` and `finished` hold job ids, including those from earlier leaders. */
+  | {
+      readonly kind: "joined";
+      readonly member: CoreMember;
+      readonly running: readonly string[];
+      readonly finished: readonly string[];
+    }
+  /** The member is shutting down: it finishes its running jobs and takes no new jobs. */
+  | { readonly kind: "leaving"; readonly member: string }
+  /** The connection to the member is lost, but the member may still be running its jobs. */
+  | { readonly kind: "lost"; readonly member: string }
+  /** The member has exited or is dead. */
+  | { readonly kind: "gone"; readonly member: string }
+  | { readonly kind: "done"; readonly member: string; readonly id: string }
+  /** The member gives the job back without having tried it. */
+  | { readonly kind: "back"; readonly member: string; readonly id: string }
+  | { readonly kind: "failed"; readonly member: string; readonly id: string; readonly error: string }
+  /** Another keeper has reported which jobs are done. */
+  | { readonly kind: "done-elsewhere"; readonly isDone: (job: J) => boolean }
+  /** The back-off after a failure is over, so the job can be retried. */
+  | { readonly kind: "due"; readonly id: string }
+  /** The job's dead letter is stored. */
+  | { readonly kind: "stored"; readonly id: string };
+
+export type GroupDecision<J extends CoreJob> =
+  | { readonly kind: "run"; readonly member: string; readonly job: J; readonly attempt: number }
+  | { readonly kind: "done"; readonly job: J }
+  | { readonly kind: "pause"; readonly id: string; readonly key: string | undefined; readonly ms: number }
+  | { readonly kind: "dead-letter"; readonly job: J; readonly error: string; readonly attempts: number };
+
+interface Entry<J> {
+  readonly job: J;
+  failures: number;
+  /**
+   * This counts the members that ended while they ran the job. A crash while the job is a suspect is a failure instead.
+   */
+  crashes: number;
+  /** The job is waiting for a member in `#ready`, `#returned` or `#suspects`. */
+  isReady: boolean;
+  /** This member is running the job. The field is undefined while the job runs nowhere. */
+  member: Member<J> | undefined;
+}
+
+interface Member<J> extends CoreMember {
+  readonly running: Set<Entry<J>>;
+  /** The member is connected and is not leaving. */
+  takesMore: boolean;
+  /** This is the last suspect that was handed to the member. It is blamed if the member ends while running it. */
+  suspect: Entry<J> | undefined;
+}
+
+const FIRST_PAUSE_MS = 100;
+const MAX_PAUSE_MS = 60_000;
+/** The core remembers at most this many ids of finished jobs that the leader has not read from the topic yet. */
+const MAX_FINISHED_IDS = 100_000;
+/** A job becomes a suspect after this many members have ended while they ran it. */
+const SUSPECT_AFTER_CRASHES = 3;
+/** A failing key counts as stuck once this many of its jobs are queued. Its further events are read again later. */
+const MAX_JOBS_PER_STUCK_KEY = 1_000;
+
+export class GroupCore<J extends CoreJob> {
+  readonly #entries = new Map<string, Entry<J>>();
+  /** Each key has a queue of its jobs, in order. Only the first job of a queue is handed out. */
+  readonly #keyQueues = new Map<string, Entry<J>[]>();
+  /** These jobs were given back or are due for a retry. They are handed out before the jobs in `#ready`. */
+  readonly #returned = new Queue<Entry<J>>();
+  /** These jobs can run now and are waiting for their first attempt. */
+  readonly #ready = new Queue<Entry<J>>();
+  /**
+   * These jobs are suspects: several members have ended while running them. A member is handed only one suspect at a
+   * time, so that the next crash can be blamed on one job.
+   */
+  readonly #suspects = new Queue<Entry<J>>();
+  readonly #members = new Map<string, Member<J>>();
+  /** These members are connected and have a free slot. The first member in the set gets the next job. */
+  readonly #free = new Set<Member<J>>();
+  /** Members have reported these jobs as running, but the leader has not read them from the topic yet. */
+  readonly #runningAt = new Map<string, Member<J>>();
+  /** Members have reported these jobs as finished, but the core does not hold them. The leader may read them later. */
+  readonly #finished = new Set<string>();
+  /** These members of the previous leader have not rejoined yet, and are not known to be gone. */
+  readonly #awaited: Set<string>;
+  #decisions: GroupDecision<J>[] = [];
+  #bytes = 0;
+
+  constructor(awaited: Iterable<string> = []) {
+    this.#awaited = new Set(awaited);
+  }
+
+  get size(): number {
+    return this.#entries.size;
+  }
+
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  has(id: string): boolean {
+    return this.#entries.has(id);
+  }
+
+  /**
+   * Returns whether the key's first job has failed and its queue has reached `MAX_JOBS_PER_STUCK_KEY`. The leader then
+   * skips the key's events, so that they do not take the slots that other keys need.
+   */
+  isStuck(key: string | undefined): boolean {
+    const queue = key === undefined ? undefined : this.#keyQueues.get(key);
+    return queue !== undefined && queue.length >= MAX_JOBS_PER_STUCK_KEY && queue[0]!.failures > 0;
+  }
+
+  /** Drops the jobs of a stuck key beyond the first `MAX_JOBS_PER_STUCK_KEY`. Returns whether it dropped any job. */
+  forgetBehind(key: string): boolean {
+    if (!this.isStuck(key)) return false;
+    const forgotten = this.#keyQueues.get(key)!.splice(MAX_JOBS_PER_STUCK_KEY);
+    for (const { job } of forgotten) {
+      this.#entries.delete(job.id);
+      this.#bytes -= job.bytes;
+    }
+    return forgotten.length > 0;
+  }
+
+  get running(): number {
+    let running = 0;
+    for (const { running: own } of this.#members.values()) running += own.size;
+    return running;
+  }
+
+  get awaited(): ReadonlySet<string> {
+    return this.#awaited;
+  }
+
+  handle(event: GroupEvent<J>): readonly GroupDecision<J>[] {
+    if (event.kind === "found") this.#found(event.job);
+    else if (event.kind === "joined") this.#joined(event.member, event.running, event.finished);
+    else if (event.kind === "lost" || event.kind === "leaving") this.#takesNoMore(event.member);
+    else if (event.kind === "gone") this.#gone(event.member);
+    else if (event.kind === "due") this.#due(event.id);
+    else if (event.kind === "stored") this.#remove(event.id);
+    else if (event.kind === "done-elsewhere") this.#doneElsewhere(event.isDone);
+    else this.#answered(event);
+    if (this.#awaited.size === 0) this.#handOut();
+    const decisions = this.#decisions;
+    this.#decisions = [];
+    return decisions;
+  }
+
+  #found(job: J): void {
+    if (this.#entries.has(job.id)) return;
+    if (this.#finished.delete(job.id)) return void this.#decisions.push({ kind: "done", job });
+    const entry: Entry<J> = { job, failures: 0, crashes: 0, isReady: false, member: undefined };
+    this.#entries.set(job.id, entry);
+    this.#bytes += job.bytes;
+    const isFirst = this.#appendToKeyQueue(entry);
+    const member = this.#runningAt.get(job.id);
+    this.#runningAt.delete(job.id);
+    if (member !== undefined) this.#assign(entry, member);
+    else if (isFirst) this.#enqueue(this.#ready, entry);
+  }
+
+  /** Appends the job to the queue of its key. Returns true if the job is first in that queue, or has no key. */
+  #appendToKeyQueue(entry: Entry<J>): boolean {
+    const { key } = entry.job;
+    if (key === undefined) return true;
+    const queue = this.#keyQueues.get(key);
+    if (queue === undefined) this.#keyQueues.set(key, [entry]);
+    else queue.push(entry);
+    return queue === undefined;
+  }
+
+  #joined(given: CoreMember, running: readonly string[], finished: readonly string[]): void {
+    this.#awaited.delete(given.id);
+    const previous = this.#members.get(given.id);
+    const member: Member<J> = { ...given, running: new Set(), takesMore: true, suspect: undefined };
+    this.#members.set(given.id, member);
+    if (previous !== undefined) this.#free.delete(previous);
+    for (const id of finished) this.#finish(id);
+    for (const id of running) {
+      const entry = this.#entries.get(id);
+      if (entry === undefined) this.#runningAt.set(id, member);
+      else if (entry.member === undefined || entry.member === previous) this.#assign(entry, member);
+    }
+    // The member no longer has the jobs that it did not report: it never received them, or they have failed or were
+    // given back. They are handed out again.
+    for (const entry of previous?.running ?? []) if (entry.member === previous) this.#giveBack(entry);
+    this.#updateFree(member);
+  }
+
+  /** Marks the jobs that another keeper reports as done. A job that is running at a member is left to finish. */
+  #doneElsewhere(isDone: (job: J) => boolean): void {
+    for (const [id, { job, member }] of this.#entries) if (member === undefined && isDone(job)) this.#done(id);
+  }
+
+  #finish(id: string): void {
+    if (this.#entries.has(id)) return void this.#done(id);
+    this.#finished.add(id);
+    if (this.#finished.size > MAX_FINISHED_IDS) this.#finished.delete(this.#finished.values().next().value!);
+  }
+
+  #assign(entry: Entry<J>, member: Member<J>): void {
+    entry.isReady = false;
+    entry.member?.running.delete(entry);
+    entry.member = member;
+    member.running.add(entry);
+  }
+
+  /** Moves the member to the end of `#free` if it can take another job, and otherwise removes it from `#free`. */
+  #updateFree(member: Member<J>): void {
+    const isFree = member.takesMore && member.running.size < member.parallel;
+    this.#free.delete(member);
+    if (isFree && this.#members.get(member.id) === member) this.#free.add(member);
+  }
+
+  #takesNoMore(id: string): void {
+    const member = this.#members.get(id);
+    if (member === undefined) return;
+    member.takesMore = false;
+    this.#updateFree(member);
+  }
+
+  #gone(id: string): void {
+    this.#awaited.delete(id);
+    const member = this.#members.get(id);
+    if (member === undefined) return;
+    this.#members.delete(id);
+    this.#free.delete(member);
+    for (const entry of [...member.running]) {
+      // The crash counts as a failure of the suspect. Otherwise a job that crashes every member would be retried
+      // forever.
+      if (entry === member.suspect) {
+        this.#failed(entry, member, "the program ended while it ran this event");
+        continue;
+      }
+      entry.crashes++;
+      this.#giveBack(entry);
+    }
+    for (const [event, at] of this.#runningAt) if (at === member) this.#runningAt.delete(event);
+  }
+
+  /** Takes the job from its member, if it has one. The job is queued to run again if it is the first of its key. */
+  #giveBack(entry: Entry<J>): void {
+    const { member } = entry;
+    entry.member = undefined;
+    if (this.#isFirst(entry)) this.#enqueue(this.#returned, entry);
+    if (member === undefined) return;
+    member.running.delete(entry);
+    this.#updateFree(member);
+  }
+
+  #answered(event: Extract<GroupEvent<J>, { readonly kind: "done" | "back" | "failed" }>): void {
+    const entry = this.#entries.get(event.id);
+    const member = this.#members.get(event.member);
+    // The core does not hold the job if the leader has not read it yet, or if the job has already ended.
+    if (entry === undefined && event.kind === "done") return void this.#finish(event.id);
+    if (entry === undefined) return void this.#runningAt.delete(event.id);
+    if (event.kind === "done") return void this.#done(event.id);
+    if (member === undefined || entry.member !== member) return;
+    if (event.kind === "back") return void this.#giveBack(entry);
+    this.#failed(entry, member, event.error);
+  }
+
+  /** Decides between a retry and a dead letter. The job stays in the queue of its key, so the key's next job waits. */
+  #failed(entry: Entry<J>, member: Member<J>, error: string): void {
+    const { job } = entry;
+    member.running.delete(entry);
+    this.#updateFree(member);
+    entry.member = undefined;
+    const attempts = ++entry.failures;
+    if (attempts > member.retries) this.#decisions.push({ kind: "dead-letter", job, error, attempts });
+    else this.#decisions.push({ kind: "pause", id: job.id, key: job.key, ms: pauseAfter(attempts) });
+  }
+
+  #due(id: string): void {
+    const entry = this.#entries.get(id);
+    if (entry !== undefined && entry.member === undefined) this.#giveBack(entry);
+  }
+
+  #isFirst(entry: Entry<J>): boolean {
+    const { key } = entry.job;
+    return key === undefined || this.#keyQueues.get(key)?.[0] === entry;
+  }
+
+  #done(id: string): void {
+    const entry = this.#entries.get(id);
+    if (entry === undefined) return;
+    this.#decisions.push({ kind: "done", job: entry.job });
+    this.#remove(id);
+  }
+
+  #remove(id: string): void {
+    const entry = this.#entries.get(id);
+    if (entry === undefined) return;
+    this.#entries.delete(id);
+    this.#bytes -= entry.job.bytes;
+    entry.isReady = false;
+    const { member } = entry;
+    if (member !== undefined) {
+      member.running.delete(entry);
+      this.#updateFree(member);
+    }
+    this.#advanceKeyQueue(entry);
+  }
+
+  /** Removes the job from the queue of its key. If the job was first, the key's next job becomes ready. */
+  #advanceKeyQueue(entry: Entry<J>): void {
+    const { key } = entry.job;
+    const queue = key === undefined ? undefined : this.#keyQueues.get(key);
+    if (key === undefined || queue === undefined) return;
+    const isFirst = queue[0] === entry;
+    queue.splice(queue.indexOf(entry), 1);
+    const [next] = queue;
+    if (next === undefined) this.#keyQueues.delete(key);
+    else if (isFirst && next.member === undefined) this.#enqueue(this.#ready, next);
+  }
+
+  #enqueue(queue: Queue<Entry<J>>, entry: Entry<J>): void {
+    if (entry.isReady) return;
+    entry.isReady = true;
+    (entry.crashes >= SUSPECT_AFTER_CRASHES ? this.#suspects : queue).push(entry);
+  }
+
+  #handOut(): void {
+    for (const queue of [this.#suspects, this.#returned, this.#ready]) {
+      for (let entry = queue.first; entry !== undefined; entry = queue.first) {
+        const isSuspect = queue === this.#suspects;
+        const member = isSuspect ? this.#freeMemberWithoutSuspect() : this.#free.values().next().value;
+        if (entry.isReady && member === undefined) break;
+        queue.shift();
+        // A queued job is skipped if it has ended meanwhile, or if a joining member has reported it as running.
+        if (!entry.isReady || member === undefined) continue;
+        invariant(entry.member === undefined, "a job runs at one member at a time");
+        if (isSuspect) member.suspect = entry;
+        this.#assign(entry, member);
+        this.#updateFree(member);
+        this.#decisions.push({
+          kind: "run",
+          member: member.id,
+          job: entry.job,
+          attempt: entry.failures + entry.crashes + 1,
+        });
+      }
+    }
+  }
+
+  #freeMemberWithoutSuspect(): Member<J> | undefined {
+    for (const member of this.#free)
+      if (member.suspect === undefined || !member.running.has(member.suspect)) return member;
+    return undefined;
+  }
+}
+
+/** This FIFO queue exists because `shift` is slow on a long array, and a `Set` keeps the holes of deleted items. */
+class Queue<T> {
+  #items: T[] = [];
+  #next = 0;
+
+  get first(): T | undefined {
+    return this.#items[this.#next];
+  }
+
+  push(item: T): void {
+    this.#items.push(item);
+  }
+
+  shift(): void {
+    this.#next++;
+    if (this.#next < 1_000 || this.#next < this.#items.length / 2) return;
+    this.#items = this.#items.slice(this.#next);
+    this.#next = 0;
+  }
+}
+
+const pauseAfter = (failures: number): number => Math.min(MAX_PAUSE_MS, FIRST_PAUSE_MS * 2 ** (failures - 1));

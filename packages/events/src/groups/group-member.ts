@@ -1,0 +1,218 @@
+/**
+ * A GroupMember is one program's membership in a group. It stays connected to the group's leader, the keeper that hands
+ * out the jobs, and reconnects to the next leader when the stream ends. Running jobs continue meanwhile, and the member
+ * reports them when it rejoins.
+ *
+ * Owner: The caller that joins the group owns the member, and ends it with `close`.
+ * Bounds: The leader hands the member at most `parallel` jobs at a time. The member remembers the ids of the last
+ * `WORK_LIMITS.finished` jobs that it has done.
+ */
+import type { Clock } from "@meshwork/log";
+import {
+  decodeJobs,
+  encodeJoinGroup,
+  encodeResults,
+  FrameSplitter,
+  type GroupJob,
+  type GroupResult,
+  type JoinGroup,
+  setNewest,
+  WORK_LIMITS,
+} from "@meshwork/protocol";
+import type { Channel } from "@meshwork/replicator";
+
+export interface GroupMemberOptions {
+  readonly clock: Clock;
+  readonly join: Omit<JoinGroup, "running" | "finished">;
+  /** The member reports these job ids as done when it joins, although it has not run the jobs itself. */
+  readonly finished?: readonly string[] | undefined;
+  /** Opens a stream to the keeper that this node believes to be the group's leader. */
+  readonly open: (join: Uint8Array) => Promise<Channel>;
+  /** Asks the program to run a job. Only the first call of `answer` counts. */
+  readonly onJob: (job: GroupJob, answer: (result: Omit<GroupResult, "id">) => void) => void;
+  readonly onJoined: () => void;
+  /**
+   * Reports that the leader is unreachable or has refused the member. The member retries unless it has finished
+   * leaving.
+   */
+  readonly onFailed: (error: unknown) => void;
+  /** Calls `run` after all work that is ready now has run, so that several results share one message. */
+  readonly soon: (run: () => void) => void;
+}
+
+const FIRST_PAUSE_MS = 50;
+const MAX_PAUSE_MS = 2_000;
+/** A closing member waits at most this long to report its last results to a leader. */
+const REPORT_TIMEOUT_MS = 3_000;
+
+export class GroupMember {
+  readonly #options: GroupMemberOptions;
+  readonly #running = new Map<string, GroupJob>();
+  readonly #finished = new Map<string, true>();
+  #results: GroupResult[] = [];
+  #channel: Channel | undefined;
+  #isFlushScheduled = false;
+  /** A job has ended, and its result has not been sent to a leader yet. */
+  #hasUnreportedResults = false;
+  #isLeaving = false;
+  #hasLeft = false;
+  #isOver = false;
+  #wake = () => {};
+  #onIdle = () => {};
+  readonly #ended: Promise<void>;
+
+  constructor(options: GroupMemberOptions) {
+    this.#options = options;
+    for (const id of options.finished ?? []) this.#finished.set(id, true);
+    this.#ended = this.#run();
+  }
+
+  get name(): string {
+    return this.#options.join.member;
+  }
+
+  get running(): number {
+    return this.#running.size;
+  }
+
+  get isConnected(): boolean {
+    return this.#channel !== undefined;
+  }
+
+  async #run(): Promise<void> {
+    for (let failures = 0; !this.#isOver; ) {
+      try {
+        await this.#runSession(() => {
+          failures = 0;
+        });
+      } catch (error) {
+        if (!this.#isOver) this.#options.onFailed(error);
+      }
+      if (this.#isOver || (this.#isLeaving && this.#running.size === 0 && !this.#hasUnreportedResults)) return;
+      await this.#pause(Math.min(MAX_PAUSE_MS, FIRST_PAUSE_MS * 2 ** failures++));
+    }
+  }
+
+  /** Joins the group and receives jobs. The promise resolves when the leader has ended the stream. */
+  async #runSession(joined: () => void): Promise<void> {
+    const { join, open, onJoined } = this.#options;
+    this.#results = [];
+    this.#hasLeft = false;
+    const channel = await open(
+      encodeJoinGroup({ ...join, running: [...this.#running.keys()], finished: [...this.#finished.keys()] }),
+    );
+    if (this.#isOver) return channel.destroy();
+    this.#channel = channel;
+    // This sends the results of the jobs that ended while the stream was being opened.
+    this.#flush();
+    const splitter = new FrameSplitter();
+    let hasJoined = false;
+    try {
+      await channel.read((chunk) => {
+        for (const frame of splitter.push(chunk)) {
+          if (!hasJoined) {
+            hasJoined = true;
+            this.#hasUnreportedResults = this.#results.length > 0;
+            joined();
+            onJoined();
+          }
+          for (const job of decodeJobs(frame)) this.#startJob(job);
+        }
+        return undefined;
+      });
+    } finally {
+      if (this.#channel === channel) this.#channel = undefined;
+      channel.destroy();
+    }
+  }
+
+  #startJob(job: GroupJob): void {
+    const { id } = job;
+    // The job is already running here, and the leader will get the result of that run.
+    if (this.#running.has(id)) return;
+    this.#running.set(id, job);
+    this.#options.onJob(job, (result) => {
+      if (this.#running.get(id) !== job) return;
+      this.#running.delete(id);
+      const isDone = result.error === undefined && !result.isBack;
+      if (isDone) setNewest(this.#finished, id, true, WORK_LIMITS.finished);
+      this.#results.push({ id, ...result });
+      this.#hasUnreportedResults = true;
+      if (this.#running.size === 0) this.#onIdle();
+      if (this.#isFlushScheduled) return;
+      this.#isFlushScheduled = true;
+      this.#options.soon(() => {
+        this.#isFlushScheduled = false;
+        this.#flush();
+      });
+    });
+  }
+
+  /**
+   * Sends the pending results to the leader. Without a connection it sends nothing, because the next join message takes
+   * their place: that message lists the jobs that are done, and a failed or returned job is missing from its running
+   * jobs.
+   */
+  #flush(): void {
+    const results = this.#results;
+    if (this.#channel === undefined || this.#hasLeft || (results.length === 0 && !this.#isLeaving)) return;
+    this.#results = [];
+    this.#hasUnreportedResults = false;
+    this.#channel.write(encodeResults(results, this.#isLeaving))?.catch(() => {});
+    this.#hasLeft = this.#isLeaving && this.#running.size === 0;
+    if (this.#hasLeft) this.#channel.end();
+  }
+
+  #pause(ms: number): Promise<void> {
+    return new Promise((resolve) => {
+      const cancel = this.#options.clock.after(ms, resolve);
+      this.#wake = () => {
+        cancel();
+        resolve();
+      };
+    });
+  }
+
+  /**
+   * Leaves the group. The member takes no new jobs and waits for its running jobs. Then it waits up to
+   * `REPORT_TIMEOUT_MS` to report their results to a leader. The two waits together last at most `timeoutMs`.
+   */
+  async close(timeoutMs: number): Promise<void> {
+    const { clock } = this.#options;
+    this.#isLeaving = true;
+    this.#flush();
+    const startedAtMs = clock.nowMs();
+    if (this.#running.size > 0) {
+      await new Promise<void>((resolve) => {
+        const cancel = clock.after(timeoutMs, resolve);
+        this.#onIdle = () => {
+          cancel();
+          resolve();
+        };
+      });
+    }
+    const remainingMs = Math.max(0, Math.min(REPORT_TIMEOUT_MS, timeoutMs - (clock.nowMs() - startedAtMs)));
+    const cancel = clock.after(remainingMs, () => this.stop());
+    await this.#ended;
+    cancel();
+  }
+
+  /**
+   * Ends the membership after the program has ended without answering its jobs. The leader hands those jobs to other
+   * members, and dead-letters a job that crashes every program.
+   */
+  abandon(): void {
+    this.#flush();
+    this.#hasLeft = true;
+    this.#isOver = true;
+    this.#running.clear();
+    this.#channel?.end();
+    this.#wake();
+  }
+
+  stop(): void {
+    this.#isOver = true;
+    this.#channel?.destroy();
+    this.#wake();
+  }
+}

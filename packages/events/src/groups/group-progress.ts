@@ -1,0 +1,170 @@
+/**
+ * Tells how far the groups and named readers of a topic are. Each question reads the new records in
+ * `mesh.groups.<topic>`. Questions that arrive before the answer is ready share that answer.
+ *
+ * Owner: Groups. Bounds: the topics that this node keeps, and their records. An answer lists `MAX_SHOWN` groups.
+ */
+import type { Log, Position, ReadOffset } from "@meshwork/log";
+import { failedTopicOf, type GroupFigures, groupsTopicOf } from "@meshwork/protocol";
+import { RecordStore } from "../state/record-store.js";
+import { type GroupRecord, GroupRecords, recordKey } from "../state/records.js";
+import { isLate } from "../topics/figures/topic-figures.js";
+import type { Topics } from "../topics/topics.js";
+import { isMemberGone } from "./election.js";
+import { OldestEvents } from "./oldest-events.js";
+
+const MAX_SHOWN = 50;
+
+interface Known {
+  readonly records: GroupRecords;
+  readonly oldest: OldestEvents;
+  /** The records have been read up to this position and offset. */
+  after: Position | undefined;
+  readonly offset: ReadOffset;
+  /** The next read waits for this one. */
+  reading: Promise<void>;
+}
+
+export class GroupProgress {
+  readonly #topics: Topics;
+  readonly #known = new Map<string, Known>();
+  readonly #running = new Map<string, Promise<readonly GroupFigures[]>>();
+
+  constructor(topics: Topics) {
+    this.#topics = topics;
+  }
+
+  get size(): number {
+    let size = 0;
+    for (const { records } of this.#known.values()) size += records.size;
+    return size;
+  }
+
+  of(key: string): Promise<readonly GroupFigures[]> {
+    const running = this.#running.get(key);
+    if (running !== undefined) return running;
+    const figures = this.#figuresOf(key).finally(() => this.#running.delete(key));
+    this.#running.set(key, figures);
+    return figures;
+  }
+
+  /** Resolves with undefined if this node has no records for the topic. */
+  async #knownOf(key: string): Promise<Known | undefined> {
+    const groups = groupsTopicOf(key);
+    if ((await this.#logOf(groups)) === undefined) return undefined;
+    const known = this.#known.get(key) ?? {
+      records: new GroupRecords(),
+      oldest: new OldestEvents(),
+      after: undefined,
+      offset: {},
+      reading: Promise.resolve(),
+    };
+    this.#known.set(key, known);
+    known.reading = known.reading.catch(() => {}).then(() => this.#read(groups, known));
+    await known.reading;
+    return known;
+  }
+
+  async #read(groups: string, known: Known): Promise<void> {
+    const { after, offset } = known;
+    for await (const events of this.#topics.at(groups).read({ after, offset, from: "disk", includeExpired: true })) {
+      for (const event of events) known.records.add(event);
+      known.after = events.at(-1)!.reached;
+    }
+  }
+
+  /** Resolves with undefined if this node has no events of the topic, or cannot open its log. */
+  async #logOf(key: string): Promise<Log | undefined> {
+    return (await this.#topics.replicas.existing(key).catch(() => undefined))?.log;
+  }
+
+  /** A record can name dead members, because only a running leader removes them. */
+  #membersOf({ members: recorded }: Pick<GroupRecord, "members">): GroupRecord["members"] {
+    const { members } = this.#topics.host;
+    return recorded.filter((member) => members.byId(member.node) !== undefined && !isMemberGone(members, member));
+  }
+
+  #msSince(timeMs: number): number {
+    return Math.max(0, this.#topics.host.clock.wallMs() - timeMs);
+  }
+
+  /** Returns the groups without members, and how long they have been idle. */
+  async idle(key: string): Promise<readonly Pick<GroupFigures, "name" | "idleMs">[]> {
+    const records = [...((await this.#knownOf(key))?.records.entries() ?? [])];
+    return records.flatMap(([record, stored]) => {
+      const [kind, name = ""] = record.split("/");
+      if (kind !== "group" || this.#membersOf(stored).length > 0) return [];
+      return [{ name, idleMs: this.#msSince(stored.atMs) }];
+    });
+  }
+
+  /** Resolves when the deletion of the group is on this disk. */
+  async forget(topic: string, group: string): Promise<void> {
+    const known = await this.#knownOf(topic);
+    const records = this.#topics.at(groupsTopicOf(topic));
+    for (const key of [recordKey("again", group), recordKey("group", group)]) {
+      if (known?.records.get(key) === undefined) continue;
+      const store = new RecordStore({ records, key, clock: this.#topics.host.clock, copies: 0 });
+      store.recordsSeen(known.records.latestMs);
+      await store.remove();
+    }
+  }
+
+  async #figuresOf(key: string): Promise<readonly GroupFigures[]> {
+    const log = await this.#logOf(key);
+    const known = await this.#knownOf(key);
+    if (log === undefined || known === undefined) return [];
+    const records = [...known.records.entries()].flatMap(([id, record]) => {
+      const [kind, group = ""] = id.split("/");
+      if (kind !== "group" && kind !== "reader") return [];
+      const open = record.done.countDistinctLacking(log.held);
+      return [{ ...record, id: `${id} ${record.begunMs}`, kind, name: group, open, isOpen: open > 0 } as const];
+    });
+    const limits = this.#topics.kept.limitsOf(key) ?? {};
+    const oldest = await known.oldest.of(log, records);
+    const found = await Promise.all(
+      records.map(async (record): Promise<GroupFigures> => {
+        const first = oldest.get(record.id);
+        return {
+          ...(await this.#countsOf(key, log, record)),
+          ...(record.isOpen && { oldestMs: first === undefined ? 0 : this.#msSince(first.timeMs) }),
+          ...(first !== undefined && { isLate: isLate(log, first, limits, this.#topics.host.clock) }),
+        };
+      }),
+    );
+    return found
+      .sort((one, other) => other.waiting - one.waiting || (one.name < other.name ? -1 : 1))
+      .slice(0, MAX_SHOWN);
+  }
+
+  async #countsOf(
+    key: string,
+    log: Log,
+    {
+      kind,
+      name,
+      open,
+      done,
+      again,
+      atMs,
+      ...stored
+    }: GroupRecord & Pick<GroupFigures, "kind" | "name"> & { open: number },
+  ): Promise<GroupFigures> {
+    const failed = kind === "group" ? await this.#logOf(failedTopicOf(key, name)) : undefined;
+    const members = this.#membersOf(stored);
+    const lost = done.countDistinctLacking(log.deleted);
+    const running = members.length === 0 ? 0 : Math.min(stored.running, open);
+    return {
+      name,
+      kind,
+      // This count includes events that were deleted since, so it only grows.
+      done: done.distinctCount,
+      running,
+      waiting: open - running,
+      failed: failed === undefined ? 0 : again.countDistinctLacking(failed.held),
+      members: members.length,
+      ...(lost > 0 && { lost }),
+      idleMs: this.#msSince(atMs),
+    };
+  }
+}

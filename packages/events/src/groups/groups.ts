@@ -1,0 +1,171 @@
+/**
+ * Shared work (docs/how-to/share-work.md). Programs of this node join groups as members, and this node leads the groups
+ * of the topics that it keeps.
+ *
+ * Owner: Events, which ends it with `close`. Bound: `MAX_MEMBERS`.
+ */
+import {
+  decodeJoinGroup,
+  type GroupFigures,
+  type GroupJob,
+  type GroupResult,
+  hasRoomForGroup,
+  MeshError,
+  TOPIC_OPERATIONS,
+  writerOfId,
+} from "@meshwork/protocol";
+import { type Channel, refusalIn } from "@meshwork/replicator";
+import type { WorkEvent } from "../api/types.js";
+import { tenantOf } from "../topics/keys.js";
+import type { Topic } from "../topics/topic.js";
+import type { Topics } from "../topics/topics.js";
+import { readersOf } from "../values/user-values.js";
+import { leaderOf, newMemberName } from "./election.js";
+import { GroupLeaders } from "./group-leaders.js";
+import { GroupMember } from "./group-member.js";
+import { GroupProgress } from "./group-progress.js";
+import { LocalChannel } from "./local-channel.js";
+
+const MAX_MEMBERS = 1_000;
+/** `joined` resolves after this time, even if no leader has answered. */
+const JOINING_MS = 5_000;
+const LONGEST_TIMER_MS = 2 ** 31 - 1;
+
+export interface Joining {
+  readonly group: string;
+  readonly parallel: number;
+  readonly retries: number;
+  readonly fromNow?: boolean;
+  /** Whether the group is a lease. */
+  readonly isAlone?: boolean;
+  /** The ids of jobs that are already done. The leader learns of them when the member joins. */
+  readonly finished?: readonly string[];
+  readonly onJob: (job: GroupJob, answer: (result: Omit<GroupResult, "id">) => void) => void;
+  /** Called each time that a leader has accepted the member. */
+  readonly onJoined?: () => void;
+  /** Called each time that the member has lost its leader, or has found none. */
+  readonly onLost?: () => void;
+}
+
+export interface Membership {
+  readonly member: GroupMember;
+  /**
+   * Resolves with true when a leader has accepted the member, and with false if no leader answers for a while. Rejects
+   * if this node may not join.
+   */
+  readonly joined: Promise<boolean>;
+  /** Waits for the member's running jobs, but no longer than `timeoutMs`. */
+  readonly leave: (timeoutMs: number) => Promise<void>;
+}
+
+export class Groups {
+  readonly leaders: GroupLeaders;
+  readonly progress: GroupProgress;
+  readonly #topics: Topics;
+  readonly #memberships = new Set<Membership>();
+  #isClosing = false;
+
+  constructor(topics: Topics) {
+    this.#topics = topics;
+    this.leaders = new GroupLeaders(topics);
+    this.progress = new GroupProgress(topics);
+  }
+
+  sizes(): Record<string, number> {
+    return { ...this.leaders.sizes(), groupMembers: this.#memberships.size, groupsKnown: this.progress.size };
+  }
+
+  /** Returns the groups without members, if this node leads the topic's groups. */
+  async idle({ key }: Topic): Promise<readonly Pick<GroupFigures, "name" | "idleMs">[]> {
+    if (leaderOf(this.#topics, key) !== this.#topics.host.self.id) return [];
+    return (await this.progress.idle(key)).filter(({ name }) => !this.leaders.isBusy(key, name));
+  }
+
+  /** Deletes a group without members, at all keepers. The next member of this name begins a new group. */
+  async forget({ key }: Topic, group: string): Promise<void> {
+    if (!this.leaders.isBusy(key, group)) await this.progress.forget(key, group);
+  }
+
+  /** Turns a job into the event that a program gets. */
+  eventOf<T>({ name: topic }: Topic, { id, key, headers, timeMs, attempt, body }: GroupJob): WorkEvent<T> {
+    const { text, json } = readersOf(body);
+    const writer = writerOfId(id);
+    const from = { id: writer, name: this.#topics.host.members.byId(writer)?.name };
+    return { topic, key, headers: Object.fromEntries(headers), from, id, time: timeMs, attempt, body, text, json };
+  }
+
+  join(topic: Topic, { onJob, onJoined, onLost, finished, ...join }: Joining): Membership {
+    const { host } = this.#topics;
+    const { clock } = host;
+    checkGroupOf(this.#topics, topic, join.group);
+    if (this.#isClosing) throw new MeshError("MESH_E_CLOSED", "the node is closing");
+    if (this.#memberships.size >= MAX_MEMBERS)
+      throw new MeshError("MESH_E_OVERLOADED", `the programs of this node take part in ${MAX_MEMBERS} groups`);
+    let [resolve, reject] = [(_: boolean) => {}, (_: unknown) => {}];
+    const joined = new Promise<boolean>((...settlers) => {
+      [resolve, reject] = settlers;
+    });
+    const stopWaiting = clock.inBackground(JOINING_MS, () => resolve(false));
+    let leaderlessSinceMs: number | undefined;
+    const member = new GroupMember({
+      clock,
+      soon: clock.soon,
+      join: { ...join, topic: topic.name, member: newMemberName(host) },
+      finished,
+      open: (body) => this.#openToLeader(topic.key, body),
+      onJob,
+      onJoined: () => {
+        leaderlessSinceMs = undefined;
+        stopWaiting();
+        resolve(true);
+        onJoined?.();
+      },
+      onFailed: (error) => {
+        onLost?.();
+        const refusal = refusalIn(error);
+        if (refusal !== undefined) reject(refusal);
+        // A short time without a leader is normal after a start, and while another keeper takes over.
+        leaderlessSinceMs ??= clock.nowMs();
+        if (clock.nowMs() - leaderlessSinceMs >= JOINING_MS)
+          host.report({ kind: "no-leader", topic: topic.key, group: join.group, error });
+      },
+    });
+    const leave = async (timeoutMs: number) => {
+      await member.close(Math.min(timeoutMs, LONGEST_TIMER_MS));
+      this.#memberships.delete(membership);
+      stopWaiting();
+      resolve(false);
+    };
+    const membership = { member, joined, leave };
+    this.#memberships.add(membership);
+    joined.catch(() => leave(0));
+    return membership;
+  }
+
+  async #openToLeader(key: string, join: Uint8Array): Promise<Channel> {
+    const { self, network } = this.#topics.host;
+    const leader = leaderOf(this.#topics, key);
+    if (leader === undefined) throw new MeshError("MESH_E_NO_CANDIDATE", `no node keeps ${key} and hands out work`);
+    if (leader !== self.id) return network.open(leader, TOPIC_OPERATIONS.work, join);
+    const [near, far] = LocalChannel.pair();
+    this.leaders.accept(far, decodeJoinGroup(join), self.id).catch((error) => far.reset(error));
+    return near;
+  }
+
+  /** Waits for the jobs that run on this node, but no longer than `timeoutMs`. */
+  async close(timeoutMs: number): Promise<void> {
+    this.#isClosing = true;
+    await Promise.all([...this.#memberships].map(({ leave }) => leave(timeoutMs)));
+    await this.leaders.close();
+  }
+}
+
+/** Throws if the topic cannot have a group or named reader of this name. */
+export function checkGroupOf(topics: Topics, { key, name }: Topic, group: string): void {
+  if (tenantOf(key) !== undefined || topics.realms.isRemote(key)) {
+    const why = "groups and named readers are for topics of the node's own mesh";
+    throw new MeshError("MESH_E_BAD_OPERATION", `${name}: ${why}`);
+  }
+  if (!hasRoomForGroup(name, group))
+    throw new MeshError("MESH_E_BAD_OPERATION", `the names ${name} and ${group} are too long together`);
+}

@@ -1,0 +1,75 @@
+/** Turns events into the jobs of a group, and jobs into the events of the topic of failed events. */
+import { encodeEvent, FAILED_HEADER as HEADER } from "@meshwork/protocol";
+import type { ReadEvent } from "../topics/reading/read-event.js";
+import type { LeaderJob } from "./source.js";
+
+const MAX_OWN_HEADERS = 56;
+const MAX_ERROR_BYTES = 4_000;
+/** A job takes this much memory besides its content, measured with 10,000 small events. */
+const OBJECT_BYTES = 1_024;
+
+export function jobOf(event: ReadEvent): LeaderJob {
+  const { id, key, body, headers, time, labels } = event;
+  const pairs = Object.entries(headers);
+  return {
+    id,
+    key,
+    body,
+    // This size is at least that of the message that hands the job out.
+    bytes: pairs.reduce(
+      (sum, [name, value]) => sum + 3 * (name.length + value.length) + 8,
+      OBJECT_BYTES + body.length + 3 * (key?.length ?? 0),
+    ),
+    headers: pairs,
+    expiresAtMs: labels?.expiresAtMs,
+    timeMs: time,
+    isAgain: false,
+    addTo: (done) => event.addTo(done),
+    isIn: (done) => event.isIn(done),
+  };
+}
+
+const OWN: ReadonlySet<string> = new Set(Object.values(HEADER));
+
+/** Takes an event of the topic of failed events. Returns undefined if a program has appended something else there. */
+export function failedJobOf(event: ReadEvent): (LeaderJob & { readonly isEmpty: boolean }) | undefined {
+  const { [HEADER.id]: id, [HEADER.time]: time, [HEADER.expires]: expires, [HEADER.isEmpty]: isEmpty } = event.headers;
+  if (id === undefined) return undefined;
+  return {
+    ...jobOf(event),
+    id,
+    headers: Object.entries(event.headers).filter(([name]) => !OWN.has(name)),
+    timeMs: Number(time) || event.time,
+    expiresAtMs: Number(expires) || undefined,
+    isAgain: true,
+    isEmpty: isEmpty !== undefined,
+  };
+}
+
+/** Returns the event for the topic of failed events. With `isEmpty`, it lacks the job's own headers and body. */
+export function encodeFailed(
+  { id, key, body, headers, timeMs, expiresAtMs }: LeaderJob,
+  { error, attempts }: { readonly error: string; readonly attempts: number },
+  isEmpty = false,
+): Uint8Array {
+  const own = isEmpty ? [] : headers.slice(0, MAX_OWN_HEADERS);
+  return encodeEvent({
+    key,
+    body: isEmpty ? new Uint8Array(0) : body,
+    headers: {
+      ...Object.fromEntries(own),
+      [HEADER.id]: id,
+      [HEADER.time]: String(timeMs),
+      ...(expiresAtMs !== undefined && { [HEADER.expires]: String(expiresAtMs) }),
+      [HEADER.error]: shortened(error),
+      [HEADER.attempts]: String(attempts),
+      ...(isEmpty && { [HEADER.isEmpty]: "yes" }),
+    },
+  });
+}
+
+/** Cuts an error to the bytes that a header can hold, without splitting a character. */
+function shortened(error: string): string {
+  const bytes = Buffer.from(error).subarray(0, MAX_ERROR_BYTES);
+  return bytes.toString().replace(/\uFFFD$/u, "") || "no message";
+}

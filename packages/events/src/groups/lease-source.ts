@@ -1,0 +1,33 @@
+/** A lease is a group with a single job that is never done. The member that runs this job holds the lease. */
+import { Position } from "@meshwork/log";
+import type { GroupState, LeaderJob } from "./source.js";
+import { TopicSource, type TopicSourceOptions } from "./topic-source.js";
+
+export const LEASE_JOB: LeaderJob = {
+  id: "permission",
+  key: undefined,
+  bytes: 0,
+  body: new Uint8Array(0),
+  headers: [],
+  timeMs: 0,
+  isAgain: false,
+  addTo: () => {},
+  isIn: () => false,
+};
+
+export class LeaseSource extends TopicSource {
+  constructor(options: TopicSourceOptions) {
+    super(options, "alone");
+  }
+
+  override async load(signal: AbortSignal): Promise<GroupState> {
+    return { ...(await super.load(signal)), done: new Position(), again: new Position() };
+  }
+
+  override async *read(_: GroupState, signal: AbortSignal): AsyncGenerator<LeaderJob> {
+    yield LEASE_JOB;
+    await new Promise((resolve) => signal.addEventListener("abort", resolve));
+  }
+
+  override async *readAgain(): AsyncGenerator<LeaderJob> {}
+}

@@ -1,0 +1,69 @@
+/** A lease lets one node at a time do something with a topic. `derive` uses it. */
+import { createHash } from "node:crypto";
+import type { Clock } from "@meshwork/log";
+import { hasRoomForGroup, MeshError } from "@meshwork/protocol";
+import type { Topic } from "../topics/topic.js";
+import type { Groups } from "./groups.js";
+import { LEASE_JOB } from "./lease-source.js";
+
+/** A node tries for this long to tell the leader that it gives the lease back. */
+const GIVE_BACK_MS = 1_000;
+const NAME_DIGITS = 12;
+/** If a member has not got the lease this long after it has joined, another node holds the lease. */
+const BUSY_MS = 500;
+
+/** Whether the topic's name is short enough for a lease. */
+export const hasRoomForLease = ({ name }: Topic): boolean => hasRoomForGroup(name, "0".repeat(NAME_DIGITS));
+
+export interface LeaseOptions {
+  readonly groups: Groups;
+  readonly clock: Clock;
+  readonly topic: Topic;
+  /** Any string. It tells the leases of one topic apart. */
+  readonly purpose: string;
+  /** The node gives the lease back, or stops waiting for it, when this signal aborts. */
+  readonly signal: AbortSignal;
+  /** Called when another node holds the lease. It may also be called after this node has got the lease. */
+  readonly onBusy: () => void;
+}
+
+/** Resolves when this node holds the lease, with a signal that aborts when the node has lost it. */
+export function acquireLease({ groups, clock, topic, purpose, signal, onBusy }: LeaseOptions): Promise<AbortSignal> {
+  const held = new AbortController();
+  return new Promise((resolve, reject) => {
+    const giveBack: (() => void)[] = [];
+    let cancelBusy = () => {};
+    const { joined, leave } = groups.join(topic, {
+      group: createHash("sha256").update(purpose).digest("hex").slice(0, NAME_DIGITS),
+      parallel: 1,
+      retries: Number.MAX_SAFE_INTEGER,
+      isAlone: true,
+      onJob: ({ id }, answer) => {
+        if (id !== LEASE_JOB.id || held.signal.aborted) return answer({ isBack: true });
+        giveBack.push(() => answer({ isBack: true }));
+        resolve(held.signal);
+      },
+      // The promise `joined` would not do here, because it also resolves if no leader answers.
+      onJoined: () => {
+        cancelBusy();
+        if (!held.signal.aborted) cancelBusy = clock.after(BUSY_MS, onBusy);
+      },
+      // Another node may hold the lease by now, for example if this machine stood still.
+      onLost: () => {
+        if (giveBack.length > 0) end(new MeshError("MESH_E_PEER_LOST", "the keeper is gone"));
+      },
+    });
+    joined.catch(reject);
+    const end = (reason: unknown) => {
+      signal.removeEventListener("abort", stop);
+      cancelBusy();
+      held.abort(reason);
+      for (const back of giveBack.splice(0)) back();
+      reject(reason);
+      void leave(GIVE_BACK_MS);
+    };
+    const stop = () => end(signal.reason);
+    signal.addEventListener("abort", stop);
+    if (signal.aborted) stop();
+  });
+}

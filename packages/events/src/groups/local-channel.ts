@@ -1,0 +1,64 @@
+/**
+ * A stream between a member and a leader in the same process.
+ *
+ * Bound: the stream has no flow control, because a leader sends no more jobs than the member can run.
+ */
+import { MeshError } from "@meshwork/protocol";
+import type { Channel } from "@meshwork/replicator";
+
+export class LocalChannel implements Channel {
+  #other!: LocalChannel;
+  /** An undefined entry marks the end of the stream. */
+  readonly #inbox: (Buffer | undefined)[] = [];
+  #error: Error | undefined;
+  #wake = () => {};
+
+  static pair(): readonly [Channel, Channel] {
+    const [near, far] = [new LocalChannel(), new LocalChannel()];
+    near.#other = far;
+    far.#other = near;
+    return [near, far];
+  }
+
+  write(bytes: Uint8Array): Promise<void> | undefined {
+    if (this.#error !== undefined) return Promise.reject(this.#error);
+    this.#other.#receive(Buffer.from(bytes.buffer, bytes.byteOffset, bytes.length));
+    return undefined;
+  }
+
+  end(): void {
+    if (this.#error === undefined) this.#other.#receive(undefined);
+  }
+
+  #receive(chunk: Buffer | undefined): void {
+    this.#inbox.push(chunk);
+    this.#wake();
+  }
+
+  destroy(): void {
+    this.reset(new MeshError("MESH_E_PEER_LOST", "the stream has closed"));
+  }
+
+  /** The other end still reads what was written before. */
+  reset(error: Error): void {
+    this.#inbox.length = 0;
+    for (const end of [this, this.#other]) {
+      end.#error ??= error;
+      end.#wake();
+    }
+  }
+
+  async read(take: (chunk: Buffer) => Promise<void> | undefined): Promise<void> {
+    for (;;) {
+      while (this.#inbox.length === 0) {
+        if (this.#error !== undefined) throw this.#error;
+        await new Promise<void>((resolve) => {
+          this.#wake = resolve;
+        });
+      }
+      const chunk = this.#inbox.shift();
+      if (chunk === undefined) return;
+      await take(chunk);
+    }
+  }
+}

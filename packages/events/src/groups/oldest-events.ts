@@ -1,0 +1,109 @@
+/**
+ * OldestEvents finds the oldest event that each group of a topic has not done yet. A named reader counts as a group
+ * here.
+ *
+ * The result for a group is cached until the group has done that event or the log has deleted it. The next search then
+ * resumes at the offset of that event. All groups that need a search share it.
+ *
+ * Owner: GroupProgress owns one instance for each topic.
+ * Bound: The cache holds at most one entry for each group in the latest call of `of`.
+ */
+import { Incarnations, type Log, Position, type ReadOffset } from "@meshwork/log";
+
+export interface Unfinished {
+  /** The id differs from the ids of other groups, and from the id of an earlier group with the same name. */
+  readonly id: string;
+  readonly done: Position;
+  /** This is true if the log holds events that the group has not done. */
+  readonly isOpen: boolean;
+}
+
+export interface OldestEvent {
+  readonly timeMs: number;
+  /** This is the name of the log file that holds the event. */
+  readonly file: string;
+}
+
+interface Found extends OldestEvent {
+  readonly at: number;
+  readonly writer: string;
+  readonly incarnation: string;
+  readonly first: number;
+  readonly last: number;
+}
+
+export class OldestEvents {
+  #found = new Map<string, Found>();
+
+  /** Returns each group's oldest unfinished event by group id. A group is left out if no such event was found. */
+  async of(log: Log, groups: readonly Unfinished[]): Promise<ReadonlyMap<string, OldestEvent>> {
+    const ids = new Set(groups.map(({ id }) => id));
+    for (const id of this.#found.keys()) if (!ids.has(id)) this.#found.delete(id);
+    const incarnations = new Incarnations(log.seen.incarnations);
+    const open = groups
+      .filter(({ isOpen }) => isOpen)
+      .map(({ id, done }) => ({ id, done: done.rebasedOn(incarnations) }));
+    let remaining: readonly Pick<Unfinished, "id" | "done">[] = open.filter(
+      ({ id, done }) => !this.#isCacheValid(log, id, done),
+    );
+    while (remaining.length > 0) {
+      const before = remaining.length;
+      remaining = await this.#search(log, remaining);
+      if (remaining.length === before) break;
+    }
+    const missed = new Set(remaining.map(({ id }) => id));
+    return new Map(open.flatMap(({ id }) => (missed.has(id) ? [] : [[id, this.#found.get(id)!]])));
+  }
+
+  /** Returns whether the log still holds the group's cached batch of events, and the group has not done all of it. */
+  #isCacheValid(log: Log, id: string, done: Position): boolean {
+    const found = this.#found.get(id);
+    if (found === undefined) return false;
+    const { writer, incarnation, first, last } = found;
+    const isHeld = log.heldOf(writer).missing(writer, incarnation, first, last).length === 0;
+    return isHeld && done.missing(writer, incarnation, first, last).length > 0;
+  }
+
+  /**
+   * Reads the log and caches the oldest unfinished event of each group. The search stops early if it has served some
+   * groups and a new search for the remaining groups can skip ahead. Returns the groups that still have no result.
+   */
+  async #search(log: Log, groups: readonly Pick<Unfinished, "id" | "done">[]) {
+    let remaining = groups;
+    const offset: ReadOffset = { ...this.#earliestOffsetOf(remaining) };
+    let firstFile: string | undefined;
+    for await (const batches of log.read(commonOf(remaining.map(({ done }) => done)), { offset })) {
+      const { file = "", at = 0 } = offset;
+      firstFile ??= file;
+      const next = this.#earliestOffsetOf(remaining);
+      // If a remaining group has no cached offset, the search stops at the next file. The remaining groups may have
+      // done all events of the following files, and a new search can skip those files.
+      const canSkip = next === undefined ? file !== firstFile : isLater(next, { file, at });
+      if (remaining.length < groups.length && canSkip) return remaining;
+      for (const { writer, incarnation, first, last, timeMs } of batches) {
+        remaining = remaining.filter(({ id, done }) => {
+          if (done.missing(writer, incarnation, first, last).length === 0) return true;
+          this.#found.set(id, { writer, incarnation, first, last, timeMs, file, at });
+          return false;
+        });
+        if (remaining.length === 0) return remaining;
+      }
+    }
+    return remaining;
+  }
+
+  /** Returns the earliest cached offset of the groups, or undefined if one of the groups has no cached offset yet. */
+  #earliestOffsetOf(groups: readonly Pick<Unfinished, "id">[]): Found | undefined {
+    const offsets = groups.flatMap(({ id }) => this.#found.get(id) ?? []);
+    if (offsets.length < groups.length) return undefined;
+    return offsets.reduce((first, each) => (isLater(first, each) ? each : first));
+  }
+}
+
+const isLater = (one: { file: string; at: number }, other: { file: string; at: number }): boolean =>
+  one.file === other.file ? one.at > other.at : one.file > other.file;
+
+/** Returns the intersection of the positions: the events that every position contains. */
+function commonOf([first = new Position(), ...others]: readonly Position[]): Position {
+  return others.reduce((common, each) => common.without(common.without(each)), first.copy());
+}

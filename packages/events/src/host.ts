@@ -1,0 +1,119 @@
+/**
+ * What events need from the node on which they run. A real node passes in its clock, disk and network, and the
+ * simulator passes in virtual ones, so both run the same code.
+ */
+import type { Clock, Folder } from "@meshwork/log";
+import type { Admission, DirectoryChange, DirectoryEntry, MeshLinks, Verify } from "@meshwork/protocol";
+import type { Channel, Network } from "@meshwork/replicator";
+import type { TopicEvent } from "./api/types.js";
+import type { Notice } from "./notices.js";
+
+export interface EventsHost {
+  readonly self: Self;
+  readonly clock: HostClock;
+  readonly random: Randomness;
+  /** Returns a folder by its path below the node's data directory. The folder need not exist yet. */
+  readonly diskAt: (directory: string) => Folder;
+  readonly network: Network;
+  readonly members: Members;
+  readonly access: TopicAccess;
+  readonly tracing: EventTracing;
+  /** A program has begun a loop over events. The host calls back if the client for which the loop reads has left. */
+  readonly onClientGone: (callback: () => void) => void;
+  readonly report: (notice: Notice) => void;
+}
+
+/** This node, as the writer of its events. */
+export interface Self {
+  readonly id: string;
+  readonly type: string;
+  readonly mesh: string;
+  readonly sign: (message: Uint8Array) => Uint8Array;
+  readonly verify: Verify;
+}
+
+export interface HostClock extends Clock {
+  /** Returns Unix time in ms. It can jump, and it differs between machines. */
+  readonly wallMs: () => number;
+  /** Like `after`, but the timer does not keep the process alive. */
+  readonly inBackground: Clock["after"];
+  /** Calls back after everything that is ready to run now, so that messages can travel together. */
+  readonly soon: (run: () => void) => void;
+}
+
+export interface Randomness {
+  /** Returns a number from 0 to 1. */
+  readonly next: () => number;
+  readonly bytes: (length: number) => Uint8Array;
+}
+
+/** Names a node that keeps a topic, for requests and for messages to people. */
+export type KeeperRef = Pick<DirectoryEntry, "id" | "name">;
+
+/** The live members of the meshes in which this node takes part, this node included. */
+export interface Members {
+  byId(id: string): DirectoryEntry | undefined;
+  entries(mesh?: string): readonly DirectoryEntry[];
+  /** Whether the node is known to have died or left. A node that is merely unknown has not departed. */
+  hasDeparted(id: string): boolean;
+  onChange(listener: (change: DirectoryChange) => void): () => void;
+  /** Whether this node has learned who the members of the mesh are. */
+  knows(mesh: string): boolean;
+  /** Whether this node has found no other member of the mesh. */
+  isAloneIn(mesh: string): boolean;
+  /** Asks a linked mesh which of its nodes keep a topic. */
+  findKeepers(mesh: string, topic: string): Promise<readonly KeeperRef[]>;
+  /** Tells all members whether this keeper can lead groups now. */
+  setServesGroups(servesGroups: boolean): void;
+}
+
+/** A node of a linked mesh. */
+export interface Guest {
+  readonly mesh: string;
+  readonly type: string | undefined;
+  readonly via?: string;
+}
+
+/** The passes and links that decide who may use a topic. */
+export interface TopicAccess {
+  /** The meshes in which this node takes part, its own mesh first. */
+  readonly meshes: readonly string[];
+  admissionOf(mesh: string): Admission | undefined;
+  linksOf(mesh: string): MeshLinks | undefined;
+  /** Returns the pass for the mesh that a node shows now. */
+  credentialOf(mesh: string, id: string): Uint8Array | undefined;
+  /** Returns the topics that this mesh lets the guest read. */
+  topicsFor(guest: Guest): readonly string[];
+  /** Whether the guest's link lets nodes of this type keep its topics. */
+  mayKeepFor(guest: Guest, type: string): boolean;
+  /** Explains to the guest which offer its link lacks. */
+  missingOffer(guest: Guest, offer: string): string;
+}
+
+export interface EventTracing {
+  /** Returns the headers that name the trace in which the calling program runs. */
+  headers(): Readonly<Record<string, string>>;
+  /** Starts a span for an event that carries a trace. Returns a function that ends the span. */
+  begin(event: TopicEvent): () => void;
+}
+
+/** The node at the other end of a request or stream. Only a pass for this mesh proves its `type`. */
+export interface Peer {
+  readonly id: string;
+  readonly name: string | undefined;
+  readonly type?: string | undefined;
+  readonly guest?: Guest;
+}
+
+export interface PeerCall {
+  readonly from: Peer;
+  readonly body: Uint8Array;
+  /** Aborts when the peer is gone, or when this node closes. */
+  readonly signal: AbortSignal;
+}
+
+/** The operations that the host has to route to events, by their names. */
+export interface PeerHandlers {
+  readonly requests: Readonly<Record<string, (call: PeerCall) => Promise<Uint8Array>>>;
+  readonly streams: Readonly<Record<string, (channel: Channel, call: PeerCall) => Promise<void>>>;
+}

@@ -1,0 +1,45 @@
+/**
+ * Topics, and all that builds on them: tables, groups, named readers and derived topics. The clock, the disk and the
+ * network come from an `EventsHost`, so a node and the simulator run the same code. Begin with `events.ts`.
+ *
+ * An event on its way from `append` to a reader:
+ *
+ * 1. `programs/append.ts` checks and encodes the event, and passes it to `Topic.append` (`topics/topic.ts`).
+ * 2. `topics/storage/appends.ts` hands it to the topic's `Replica`, whose `Replicator` writes it to this node's log and
+ *    pushes it to the keepers that `topics/keepers.ts` knows.
+ * 3. At a keeper, `topics/peer-handlers.ts` checks the writer's rights, and stores the event in the keeper's replica.
+ * 4. `programs/read.ts` turns a reader's options into a query. `topics/reading/readings.ts` reads this disk or a
+ *    keeper, and `topics/reading/read-event.ts` turns the batches into events.
+ *
+ * A job on its way through a group:
+ *
+ * 1. `programs/work.ts` calls `Groups.join` (`groups/groups.ts`). The new `GroupMember` opens a stream to the keeper
+ *    that `groups/election.ts` names as the leader.
+ * 2. There, `groups/group-leaders.ts` starts a `GroupLeader`. Its `TopicSource` loads the group's cursor, and reads the
+ *    events that are not done.
+ * 3. `GroupCore` decides which member runs which job. The member runs the handler, and sends the result back.
+ * 4. The leader adds the event to the group's position, and stores it as a record (`state/record-store.ts`). A job that
+ *    keeps failing goes to the group's topic of failed events.
+ *
+ * A new feature needs a `Topic` and the building blocks in `state/`: `follow` reads live, `LatestValues` holds the
+ * newest value of each key, and `Cursor` remembers how far a consumer has read.
+ *
+ * @module @meshwork/events
+ */
+export type * from "./api/types.js";
+export { Events, type EventsOptions } from "./events.js";
+export type { Groups, Joining, Membership } from "./groups/groups.js";
+export type * from "./host.js";
+export type { Notice } from "./notices.js";
+export { forgetConsumer, retryFailed } from "./programs/operator.js";
+export { Cursor } from "./state/cursor.js";
+export { CursorFiles, type CursorName, MAX_POSITION_CHARS } from "./state/cursor-files.js";
+export { backOff, follow } from "./state/follow.js";
+export { LatestValues } from "./state/latest-values.js";
+export { recordKey } from "./state/records.js";
+export { SharedWrite } from "./state/shared-write.js";
+export { askForStatus } from "./topics/figures/ask-for-status.js";
+export type { ReadQuery } from "./topics/reading/query.js";
+export { isExpired, type ReadEvent } from "./topics/reading/read-event.js";
+export { checkReserve } from "./topics/storage/disk-space.js";
+export { appendTo, checkWritable, type OwnEvent, type Topic, WITHOUT_COPIES } from "./topics/topic.js";

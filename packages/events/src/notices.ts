@@ -1,0 +1,38 @@
+/**
+ * Events report a notice when something happens that no caller can be told. The host chooses the words, and decides
+ * how often to show them. Each `topic` is a key, such as `shop/sales`.
+ */
+import type { MeshError } from "@meshwork/protocol";
+
+export type Notice =
+  /** A program has passed options that nothing reads. */
+  | { kind: "unknown-options"; call: string; names: readonly string[]; known: readonly string[] }
+  /** A listener of a table has thrown. */
+  | { kind: "listener-threw"; error: unknown }
+  /** This node cannot keep topics as it was told to. */
+  | { kind: "cannot-keep"; error: MeshError }
+  | { kind: "damaged-file"; topic: string; file: string }
+  /** A reader waits, and no node keeps its topic. */
+  | { kind: "no-keeper"; topic: string; isRemote: boolean }
+  /** An exchange with a keeper has failed, and will be retried. */
+  | { kind: "replication-failed"; topic: string; keeper: string; error: unknown }
+  /** A keeper has handed on events without this proof of their writer. They are left out. */
+  | { kind: "unproven-events"; topic: string; keeper: string; writer: string; lacks: "pass" | "signature" | "right" }
+  /** A member claims to keep a topic that it may not read. */
+  | { kind: "false-keeper"; topic: string; keeper: string }
+  /** Two processes of one writer give their events the same names, because a running machine was copied. */
+  | { kind: "copied-machine"; topic: string; writer: string }
+  /** New events fill the topic's limit of bytes within a day. */
+  | { kind: "short-history"; topic: string; mainWriter: string }
+  /** A linked mesh has stored all that it may. */
+  | { kind: "tenant-full"; realm: string; error: MeshError }
+  /** This node closes, and no keeper has this many of its events. */
+  | { kind: "unsent-events"; topic: string; count: number }
+  /** This node closes, and another keeper may lack events that it has. */
+  | { kind: "copies-not-passed-on"; topic: string; keeper: string; reason: string }
+  /** The leader of a group has ended. With `stepsBack`, its disk has failed, and another keeper leads for a while. */
+  | { kind: "leader-failed"; topic: string; group: string; error: unknown; stepsBack: boolean }
+  /** A member of a group has found no leader for several seconds. */
+  | { kind: "no-leader"; topic: string; group: string; error: unknown }
+  /** A derived topic does not grow. `eventId` names the event of the source whose result has failed. */
+  | { kind: "derive-stalled"; topic: string; source: string; eventId: string | undefined; error: unknown };

@@ -1,0 +1,53 @@
+/** A program's `read`: turns its options into a query. */
+import type { ReadOffset } from "@meshwork/log";
+import type { ReadTopicOptions } from "../api/types.js";
+import type { EventsHost } from "../host.js";
+import { BatchIterator } from "../topics/reading/batch-iterator.js";
+import type { ReadQuery, Tracking } from "../topics/reading/query.js";
+import type { ReadEvent } from "../topics/reading/read-event.js";
+import type { Topics } from "../topics/topics.js";
+import { badOption, checkedFilter, checkedTimeout, positionAfter, reportUnknown } from "../values/arguments.js";
+import { checkedSignal } from "../values/user-values.js";
+
+const OPTIONS = ["mesh", "after", "last", "since", "live", "from", "looks", "key", "timeoutMs", "signal"];
+
+/** Describes a program beside this node, such as an HTTP client, for which the node reads. */
+export interface ReadClient extends Tracking {
+  /** The client passes the same object each time that it resumes, so that the log finds its offset at once. */
+  readonly offset?: ReadOffset | undefined;
+}
+
+/** A wrong argument fails the first step of the loop, where programs handle all errors of a read. */
+export function readTopic(
+  topics: Topics,
+  name: string,
+  options: ReadTopicOptions,
+  { offset, ...tracking }: ReadClient = {},
+): BatchIterator<ReadEvent> {
+  try {
+    const { key } = topics.get(name, options.mesh);
+    const query = checkedQuery(topics.host, options);
+    return topics.readings.events(key, { ...query, offset, tracking: options.looks ? undefined : tracking });
+  } catch (error) {
+    return new BatchIterator(failing(error));
+  }
+}
+
+async function* failing(error: unknown): AsyncGenerator<never> {
+  yield await Promise.reject(error);
+}
+
+export function checkedQuery(host: EventsHost, options: ReadTopicOptions): ReadQuery {
+  // A database without a position answers null.
+  const after = positionAfter(options.after ?? undefined);
+  reportUnknown(host, "read", options, OPTIONS);
+  const { last, since, from, live = true } = options;
+  if (from !== undefined && from !== "disk") throw badOption("from", from, '"disk"');
+  if (last !== undefined && !(Number.isSafeInteger(last) && last >= 0)) throw badOption("last", last, "a whole number");
+  const sinceMs = since === undefined ? undefined : Math.ceil(Number(since));
+  if (sinceMs !== undefined && !(Number.isSafeInteger(sinceMs) && sinceMs >= 0))
+    throw badOption("since", since, "a date, or Unix time in ms");
+  const signal = checkedSignal(options.signal);
+  const timeoutMs = checkedTimeout(options.timeoutMs);
+  return { after, last, sinceMs, from, live, signal, timeoutMs, key: checkedFilter(options.key) };
+}

@@ -1,0 +1,60 @@
+/**
+ * Remembers how far a consumer has read a topic.
+ *
+ * 1. Confirmations add up. The position never moves back, except by `reset`.
+ * 2. One write runs at a time. Confirmations that arrive meanwhile share the next write.
+ * 3. `confirm` resolves only when its position is stored.
+ *
+ * Owner: the consumer. Bound: one position.
+ */
+import { Position } from "@meshwork/log";
+import { invariant } from "@meshwork/protocol";
+import { SharedWrite } from "./shared-write.js";
+
+/** `RecordStore` stores a cursor in the mesh, and `CursorFiles` stores it on this node. */
+export interface CursorStore {
+  /** Resolves when a crash can no longer lose the position. */
+  save(position: Position): Promise<void>;
+  remove(): Promise<void>;
+}
+
+export class Cursor {
+  readonly #write: SharedWrite;
+  /** Undefined after a reset, until the next confirmation. */
+  #position: Position | undefined;
+
+  constructor(store: CursorStore, position = new Position()) {
+    this.#position = position;
+    this.#write = new SharedWrite(() => (this.#position === undefined ? store.remove() : store.save(this.#position)));
+  }
+
+  /** Contains all confirmations, also those that are not stored yet. The caller must not change it. */
+  get position(): Position {
+    return this.#position ?? new Position();
+  }
+
+  /** Returns the position that the cursor would have after this confirmation. */
+  including(confirmed: Position): Position {
+    const next = this.position.copy();
+    next.merge(confirmed);
+    return next;
+  }
+
+  confirm(confirmed: Position): Promise<void> {
+    const next = this.including(confirmed);
+    invariant(next.contains(this.position), "a cursor's new position contains the old one");
+    this.#position = next;
+    return this.#write.request();
+  }
+
+  /** Moves the cursor back to the topic's beginning, and removes it from its store. */
+  reset(): Promise<void> {
+    this.#position = undefined;
+    return this.#write.request();
+  }
+
+  /** Resolves when no write runs or waits. */
+  idle(): Promise<void> {
+    return this.#write.idle();
+  }
+}

@@ -1,0 +1,54 @@
+/** Reads a topic live for as long as its caller wants, and resumes after each failure. */
+import type { Clock } from "@meshwork/log";
+import type { MeshError } from "@meshwork/protocol";
+import { sleep } from "../timers.js";
+import type { ReadQuery } from "../topics/reading/query.js";
+import type { ReadEvent } from "../topics/reading/read-event.js";
+import type { Topic } from "../topics/topic.js";
+
+const RETRY_MS = 1_000;
+
+export interface FollowQuery extends Pick<ReadQuery, "after" | "key" | "includeExpired"> {
+  /** `follow` resolves when this signal aborts. */
+  readonly signal: AbortSignal;
+}
+
+export interface FollowOptions {
+  readonly clock: Clock;
+  /** Gets each error after which `follow` resumes. */
+  readonly onError?: (error: unknown) => void;
+  /** If true, `follow` also resumes after the keepers have refused this node. By default it rejects then. */
+  readonly retriesRefusals?: boolean;
+}
+
+/**
+ * Calls `onBatch` with each batch of events. If the read or `onBatch` fails, `follow` waits for a second, and resumes
+ * after the last batch that `onBatch` has finished.
+ */
+export async function follow(
+  topic: Pick<Topic, "read">,
+  query: FollowQuery,
+  onBatch: (events: readonly ReadEvent[]) => void,
+  { clock, onError, retriesRefusals = false }: FollowOptions,
+): Promise<void> {
+  const { signal } = query;
+  // The position of this event is computed only after a failure.
+  let last: ReadEvent | undefined;
+  while (!signal.aborted) {
+    try {
+      for await (const events of topic.read({ ...query, after: last?.reached ?? query.after, live: true })) {
+        onBatch(events);
+        last = events.at(-1);
+      }
+    } catch (error) {
+      if (signal.aborted) return;
+      if (!retriesRefusals && (error as MeshError).code === "MESH_E_NOT_ADMITTED") throw error;
+      onError?.(error);
+    }
+    // A live read also ends without an error, when its node begins to close.
+    await backOff(clock, signal);
+  }
+}
+
+/** Waits before the next attempt to read, or until the signal aborts. */
+export const backOff = (clock: Clock, signal: AbortSignal): Promise<void> => sleep(clock, RETRY_MS, signal);

@@ -1,0 +1,109 @@
+/**
+ * Holds the newest value of each key. Tables, retained messages and MQTT sessions are built on it.
+ *
+ * 1. The change with the later time wins, and then the one with the higher event id. Compaction uses the same order.
+ * 2. `nextTime` is later than every time that is known for the key, whatever the clocks say.
+ * 3. A deletion stays as a tombstone while there is room, so that an older change cannot bring the key back.
+ * 4. The caller decides what happens at its limit. A table fails, and MQTT refuses the change.
+ *
+ * Owner: the caller. Bounds: the caller's limit for values, and `maxTombstones`.
+ */
+import { type ChangeStamp, isLaterChange, MAX_TIME_MS, nextChangeTime } from "@meshwork/protocol";
+
+export interface LatestValuesOptions<Change> {
+  readonly isDeletion: (change: Change) => boolean;
+  readonly bytesOf: (key: string, change: Change) => number;
+  /** Beyond this number, the oldest tombstone goes. */
+  readonly maxTombstones: number;
+  /** Called with 1 when a change is added, and with -1 when it is replaced or dropped. */
+  readonly onCount?: (count: 1 | -1, change: Change, bytes: number) => void;
+}
+
+export class LatestValues<Change extends ChangeStamp> {
+  readonly #options: LatestValuesOptions<Change>;
+  readonly #values = new Map<string, Change>();
+  readonly #tombstones = new Map<string, Change>();
+  #bytes = 0;
+
+  constructor(options: LatestValuesOptions<Change>) {
+    this.#options = options;
+  }
+
+  /** Holds the keys that have a value. */
+  get values(): ReadonlyMap<string, Change> {
+    return this.#values;
+  }
+
+  /** Counts values and tombstones. */
+  get size(): number {
+    return this.#values.size + this.#tombstones.size;
+  }
+
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  /** Returns the winning change of a key, which may be a deletion. */
+  lastOf(key: string): Change | undefined {
+    return this.#values.get(key) ?? this.#tombstones.get(key);
+  }
+
+  /** Returns the winning changes of all keys, deletions included. */
+  changes(): [key: string, change: Change][] {
+    return [...this.#values, ...this.#tombstones];
+  }
+
+  /** Returns a time for a change that has to win. Returns undefined if the key's last change has the highest time. */
+  nextTime(key: string, nowMs: number): number | undefined {
+    return nextChangeTime(nowMs, this.lastOf(key)?.changedAtMs ?? 0);
+  }
+
+  /**
+   * Keeps the change if it wins, and if `hasRoom` agrees. A change beyond `MAX_TIME_MS` always loses, because no other
+   * change could win against it.
+   */
+  apply(key: string, change: Change, hasRoom?: () => boolean): "applied" | "lost" | "no-room" {
+    const known = this.lastOf(key);
+    if (change.changedAtMs > MAX_TIME_MS || (known !== undefined && !isLaterChange(change, known))) return "lost";
+    if (hasRoom?.() === false) return "no-room";
+    if (this.#options.isDeletion(change)) this.#bury(key, change);
+    else this.#set(key, change);
+    this.#count(1, key, change);
+    return "applied";
+  }
+
+  /** A key that already has a value keeps its place in the order of `values`. */
+  #set(key: string, change: Change): void {
+    const known = this.#values.get(key);
+    if (known === undefined) this.drop(key);
+    else this.#count(-1, key, known);
+    this.#values.set(key, change);
+  }
+
+  #bury(key: string, deletion: Change): void {
+    this.drop(key);
+    if (this.#tombstones.size >= this.#options.maxTombstones) this.drop(this.#tombstones.keys().next().value!);
+    this.#tombstones.set(key, deletion);
+  }
+
+  /** Forgets a key, and leaves no tombstone. */
+  drop(key: string): void {
+    const known = this.lastOf(key);
+    if (known === undefined) return;
+    this.#values.delete(key);
+    this.#tombstones.delete(key);
+    this.#count(-1, key, known);
+  }
+
+  /** Makes room by forgetting keys. */
+  dropIf(isUseless: (key: string, change: Change) => boolean): void {
+    for (const changes of [this.#values, this.#tombstones])
+      for (const [key, change] of changes) if (isUseless(key, change)) this.drop(key);
+  }
+
+  #count(count: 1 | -1, key: string, change: Change): void {
+    const bytes = this.#options.bytesOf(key, change);
+    this.#bytes += count * bytes;
+    this.#options.onCount?.(count, change, bytes);
+  }
+}

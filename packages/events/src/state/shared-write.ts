@@ -1,0 +1,31 @@
+/**
+ * Stores a state that changes more often than the disk can write it. One write runs at a time, and all requests that
+ * arrive meanwhile share the next write.
+ */
+export class SharedWrite {
+  readonly #write: () => Promise<void>;
+  /** Resolves when the last requested write has ended, also if it has failed. */
+  #last: Promise<void> = Promise.resolve();
+  #next: Promise<void> | undefined;
+
+  /** `write` has to store the state as it is at the time of the call. */
+  constructor(write: () => Promise<void>) {
+    this.#write = write;
+  }
+
+  /** Resolves when a write that began after this call has succeeded. Rejects if that write fails. */
+  request(): Promise<void> {
+    if (this.#next !== undefined) return this.#next;
+    this.#next = this.#last.then(() => {
+      this.#next = undefined;
+      return this.#write();
+    });
+    this.#last = this.#next.catch(() => {});
+    return this.#next;
+  }
+
+  /** Resolves when all writes that were requested so far have ended. */
+  idle(): Promise<void> {
+    return this.#last;
+  }
+}

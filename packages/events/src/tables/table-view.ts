@@ -1,0 +1,133 @@
+/**
+ * The values of one table in memory, with their file and their listeners. A table above its limits fails and forgets
+ * all values, because it would lack some of them from then on.
+ *
+ * Owner: an OpenTable. Bounds: `maxKeys` and `maxBytes`, and as many tombstones as `maxKeys`.
+ */
+import { MeshError } from "@meshwork/protocol";
+import type { EventsHost } from "../host.js";
+import { LatestValues } from "../state/latest-values.js";
+import { realmOf } from "../topics/keys.js";
+import { type Change, TableFile } from "./table-file.js";
+
+export interface TableLimits {
+  readonly maxKeys: number;
+  readonly maxBytes: number;
+}
+
+/** A line of the file has about this many bytes besides its value. */
+const LINE_BYTES = 200;
+
+type Listener = (key: string, value: unknown) => void;
+
+interface Entry extends Change {
+  /** The size of the value. */
+  readonly bytes: number;
+}
+
+export class TableView {
+  readonly file: TableFile;
+  readonly #host: Pick<EventsHost, "clock" | "report">;
+  readonly #topic: string;
+  readonly #limits: TableLimits;
+  readonly #latest: LatestValues<Entry>;
+  /** Holds the time of the last change of each key that is being stored. */
+  readonly #pending = new Map<string, number>();
+  readonly #listeners = new Set<Listener>();
+  #error: MeshError | undefined;
+
+  /** `topic` is the key of the table's topic. */
+  constructor(host: Pick<EventsHost, "clock" | "diskAt" | "report">, topic: string, limits: TableLimits) {
+    const realm = realmOf(topic);
+    this.#host = host;
+    this.#topic = topic;
+    this.#limits = limits;
+    this.#latest = new LatestValues({
+      isDeletion: ({ value }) => value === undefined,
+      bytesOf: (_, { bytes }) => bytes,
+      maxTombstones: limits.maxKeys,
+    });
+    this.file = new TableFile({
+      folder: host.diskAt(`tables/${realm}`),
+      name: `${topic.slice(realm.length + 1)}.table`,
+      clock: host.clock,
+      bytes: () => this.#latest.bytes + LINE_BYTES * this.size,
+      changes: () => this.#latest.changes().map(([, { bytes: _, ...change }]) => change),
+    });
+  }
+
+  /** Throws if the table has failed. */
+  get values(): ReadonlyMap<string, Change> {
+    this.check();
+    return this.#latest.values;
+  }
+
+  /** Throws if the table has failed. */
+  check(): void {
+    if (this.#error !== undefined) throw this.#error;
+  }
+
+  get hasFailed(): boolean {
+    return this.#error !== undefined;
+  }
+
+  /** Counts values and tombstones. */
+  get size(): number {
+    return this.#latest.size;
+  }
+
+  /** Takes a change that the file already has. Returns whether it wins. `bytes` is the size of its value. */
+  restore(change: Change, bytes: number): boolean {
+    if (this.hasFailed || this.#latest.apply(change.key, { ...change, bytes }) !== "applied") return false;
+    const { maxKeys, maxBytes } = this.#limits;
+    if (this.#latest.values.size > maxKeys) this.#exceeds(`${maxKeys} keys`);
+    if (this.#latest.bytes > maxBytes) this.#exceeds(`${maxBytes} bytes`);
+    return !this.hasFailed;
+  }
+
+  /** Takes a new change. If it wins, it goes to the file and to the listeners. */
+  apply(change: Change, bytes: number): void {
+    if (!this.restore(change, bytes)) return;
+    this.file.addChange(change);
+    for (const listener of [...this.#listeners]) {
+      try {
+        listener(change.key, change.value);
+      } catch (error) {
+        this.#host.report({ kind: "listener-threw", error });
+      }
+    }
+  }
+
+  #exceeds(limit: string): void {
+    this.fail(new MeshError("MESH_E_OVERLOADED", `the table ${this.#topic} has more than ${limit}, its limit`));
+  }
+
+  /** From now on, every use of the table throws this error. */
+  fail(error: MeshError): void {
+    this.#error ??= error;
+    this.#latest.dropIf(() => true);
+    this.file.discard();
+  }
+
+  /** Returns a function that removes the listener. The same listener can be added several times. */
+  listen(listener: Listener): () => void {
+    const own: Listener = (key, value) => listener(key, value);
+    this.#listeners.add(own);
+    return () => this.#listeners.delete(own);
+  }
+
+  /** Calls `store` with a time that wins against all known changes of the key, also those that are being stored. */
+  async change(key: string, store: (changedAtMs: number) => Promise<unknown>): Promise<void> {
+    this.check();
+    const earliestMs = Math.max(this.#host.clock.wallMs(), (this.#pending.get(key) ?? 0) + 1);
+    const changedAtMs = this.#latest.nextTime(key, earliestMs);
+    if (changedAtMs === undefined)
+      throw new MeshError("MESH_E_REFUSED", `${key} of ${this.#topic} was changed in the year 9999; nothing is later`);
+    this.#pending.set(key, changedAtMs);
+    try {
+      await store(changedAtMs);
+    } finally {
+      if (this.#pending.get(key) === changedAtMs) this.#pending.delete(key);
+    }
+  }
+}

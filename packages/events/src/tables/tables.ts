@@ -1,0 +1,74 @@
+/**
+ * Opens tables for programs (docs/how-to/tables.md). A table follows its topic for as long as a handle is open.
+ *
+ * Owner: Events, which ends it with `close`. Bound: the tables that programs open.
+ */
+import { MeshError } from "@meshwork/protocol";
+import type { TableOptions, TopicTable } from "../api/types.js";
+import { checkWritable } from "../topics/topic.js";
+import type { Topics } from "../topics/topics.js";
+import { reportUnknown } from "../values/arguments.js";
+import { describe } from "../values/user-values.js";
+import { OpenTable } from "./open-table.js";
+import { TableHandle } from "./table-handle.js";
+import type { TableLimits } from "./table-view.js";
+
+const DEFAULTS: TableLimits = { maxKeys: 100_000, maxBytes: 256 * 1024 * 1024 };
+
+interface Shared {
+  readonly table: OpenTable;
+  handles: number;
+}
+
+export class Tables {
+  readonly #topics: Topics;
+  readonly #open = new Map<string, Shared>();
+
+  constructor(topics: Topics) {
+    this.#topics = topics;
+  }
+
+  sizes(): Record<string, number> {
+    const keys = [...this.#open.values()].reduce((sum, { table }) => sum + table.view.size, 0);
+    return { topicTables: this.#open.size, topicTableKeys: keys };
+  }
+
+  /** The options of the call that opens a table first also hold for later handles. */
+  async open<T>(name: string, options: TableOptions = {}): Promise<TopicTable<T>> {
+    const { host } = this.#topics;
+    reportUnknown(host, "table", options, ["mesh", "timeoutMs", "from", "maxKeys", "maxBytes"]);
+    const topic = this.#topics.get(name, options.mesh);
+    checkWritable(topic);
+    const shared = this.#open.get(topic.key) ?? {
+      table: new OpenTable(host, topic, checkedLimits(options), options),
+      handles: 0,
+    };
+    this.#open.set(topic.key, shared);
+    shared.handles++;
+    const release = async () => {
+      if (--shared.handles === 0) await this.#close(topic.key, shared);
+    };
+    try {
+      await shared.table.ready;
+    } catch (error) {
+      await release();
+      throw error;
+    }
+    return new TableHandle<T>(shared.table, release);
+  }
+
+  #close(key: string, shared: Shared): Promise<void> {
+    if (this.#open.get(key) === shared) this.#open.delete(key);
+    return shared.table.close();
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([...this.#open].map(([key, shared]) => this.#close(key, shared)));
+  }
+}
+
+function checkedLimits({ maxKeys = DEFAULTS.maxKeys, maxBytes = DEFAULTS.maxBytes }: TableOptions): TableLimits {
+  for (const [name, limit] of Object.entries({ maxKeys, maxBytes }))
+    if (!(limit >= 1)) throw new MeshError("MESH_E_BAD_OPTION", `${name} is ${describe(limit)}; it must be from 1`);
+  return { maxKeys, maxBytes };
+}

@@ -1,0 +1,3 @@
+export { VirtualDrive } from "./virtual-drive.js";
+export { type MachineOptions, VirtualMachine, VirtualMesh } from "./virtual-mesh.js";
+export { VirtualNode } from "./virtual-node.js";

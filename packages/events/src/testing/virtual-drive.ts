@@ -1,0 +1,123 @@
+/** The data directory of a virtual machine. It outlives the machine's processes. */
+import type { DiskFile, DiskSpace, Folder } from "@meshwork/log";
+import { diskOf, SimulatedDisk, type VirtualClock } from "@meshwork/log/testing";
+import type { Random } from "@meshwork/protocol/testing";
+import type { VirtualProcess } from "./virtual-process.js";
+
+const GIB = 1024 ** 3;
+
+interface Directory {
+  /** Holds the files that are synced after each write. */
+  disk: SimulatedDisk;
+  readonly texts: Map<string, string>;
+  readonly children: Set<string>;
+}
+
+export class VirtualDrive {
+  space: DiskSpace = { freeBytes: 50 * GIB, sizeBytes: 100 * GIB };
+  readonly #clock: VirtualClock;
+  readonly #random: Random;
+  readonly #directories = new Map<string, Directory>();
+  #isFull = false;
+
+  constructor(clock: VirtualClock, random: Random) {
+    this.#clock = clock;
+    this.#random = random;
+  }
+
+  /** Every write to a full drive fails. */
+  setFull(isFull: boolean): void {
+    this.#isFull = isFull;
+    for (const { disk } of this.#directories.values()) this.#limit(disk);
+  }
+
+  #limit(disk: SimulatedDisk): SimulatedDisk {
+    disk.capacityBytes = this.#isFull ? 0 : Number.POSITIVE_INFINITY;
+    return disk;
+  }
+
+  /** Returns the synced files of a directory, such as `topics/shop/sales`, so that a test can damage or remove them. */
+  diskAt(path: string): SimulatedDisk {
+    return this.#make(path).disk;
+  }
+
+  /** Returns the text files of a directory by their names. A test may change them. */
+  textsAt(path: string): Map<string, string> {
+    return this.#make(path).texts;
+  }
+
+  /** Prepares the drive for the next process. After a power failure, a part of what was not synced is lost. */
+  processEnded(hasLostPower: boolean): void {
+    for (const directory of this.#directories.values()) {
+      const { disk, texts } = directory;
+      directory.disk = this.#limit(hasLostPower ? disk.crash() : disk.copy());
+      for (const [name, text] of hasLostPower ? texts : [])
+        if (this.#random.chance(0.3)) texts.set(name, text.slice(0, this.#random.int(text.length + 1)));
+    }
+  }
+
+  #make(path: string): Directory {
+    const known = this.#directories.get(path);
+    if (known !== undefined) return known;
+    const disk = this.#limit(new SimulatedDisk(this.#random.fork()));
+    const directory: Directory = { disk, texts: new Map(), children: new Set() };
+    this.#directories.set(path, directory);
+    const slash = path.lastIndexOf("/");
+    if (path !== "") this.#make(path.slice(0, Math.max(0, slash))).children.add(path.slice(slash + 1));
+    return directory;
+  }
+
+  /** Returns a folder as one process sees it. */
+  folderAt(given: string, life: VirtualProcess): Folder {
+    const path = given.replace(/\/$/, "");
+    const found = () => this.#directories.get(path);
+    const disk = () => diskOf(this.#make(path).disk, life, this.#clock);
+    const space = () => (this.#isFull ? { ...this.space, freeBytes: 0 } : this.space);
+    const readText = (name: string) => found()?.texts.get(name) ?? fail("ENOENT");
+    const replaceText = (name: string, text: string) => {
+      if (this.#isFull) fail("ENOSPC");
+      if (life.isAlive) this.#make(path).texts.set(name, text);
+    };
+    const appendText = (name: string, text: string) => replaceText(name, (found()?.texts.get(name) ?? "") + text);
+    const later = <T>(work: () => T) => life.sleep(life.writeMs()).then(work);
+    return {
+      path,
+      make: () => void this.#make(path),
+      list: async () => {
+        const directory = found();
+        if (directory === undefined) return [];
+        return [...(await disk().list()), ...directory.texts.keys(), ...directory.children];
+      },
+      create: async (name, content) => counted(await disk().create(name, content), life),
+      open: async (name) => counted(await disk().open(name), life),
+      remove: async (name) => (life.isAlive && found()?.texts.delete(name) ? undefined : disk().remove(name)),
+      space: async () => space(),
+      spaceSync: space,
+      readText: (name) => later(() => readText(name)),
+      readTextSync: readText,
+      replaceText: (name, text) => later(() => replaceText(name, text)),
+      replaceTextSync: replaceText,
+      appendText: (name, text) => later(() => appendText(name, text)),
+      appendTextSync: appendText,
+    };
+  }
+}
+
+/** Counts the file among the open files of its process, until it is closed. */
+function counted(file: DiskFile, life: VirtualProcess): DiskFile {
+  let isOpen = true;
+  life.openFiles++;
+  return {
+    ...file,
+    modifiedMs: async () => life.clock.wallMs(),
+    close: () => {
+      if (isOpen) life.openFiles--;
+      isOpen = false;
+      return file.close();
+    },
+  };
+}
+
+function fail(code: string): never {
+  throw Object.assign(new Error(code), { code });
+}

@@ -1,0 +1,66 @@
+/** The directory of a virtual node. `VirtualMesh` tells it of other nodes, each time with a delay. */
+import type { DirectoryChange, DirectoryEntry } from "@meshwork/protocol";
+import type { Members } from "../host.js";
+
+export class VirtualMembers implements Members {
+  /** Whether the node has learned who the members are. */
+  isKnown = false;
+  readonly setServesGroups: Members["setServesGroups"];
+  readonly #entries = new Map<string, DirectoryEntry>();
+  readonly #departed = new Set<string>();
+  readonly #listeners = new Set<(change: DirectoryChange) => void>();
+
+  constructor(setServesGroups: Members["setServesGroups"]) {
+    this.setServesGroups = setServesGroups;
+  }
+
+  byId(id: string): DirectoryEntry | undefined {
+    return this.#entries.get(id);
+  }
+
+  entries(): readonly DirectoryEntry[] {
+    return [...this.#entries.values()];
+  }
+
+  hasDeparted(id: string): boolean {
+    return this.#departed.has(id);
+  }
+
+  onChange(listener: (change: DirectoryChange) => void): () => void {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
+
+  knows(): boolean {
+    return this.isKnown;
+  }
+
+  isAloneIn(): boolean {
+    return this.#entries.size <= 1;
+  }
+
+  /** A virtual mesh has no links. */
+  async findKeepers(): Promise<never[]> {
+    return [];
+  }
+
+  learn(entry: DirectoryEntry, atMs: number): void {
+    const previous = this.#entries.get(entry.id);
+    if (previous === entry) return;
+    this.#entries.set(entry.id, entry);
+    this.#departed.delete(entry.id);
+    this.#tell(previous === undefined ? { kind: "joined", entry, atMs } : { kind: "updated", entry, previous, atMs });
+  }
+
+  remove(id: string, kind: "left" | "dead", atMs: number): void {
+    const entry = this.#entries.get(id);
+    if (entry === undefined) return;
+    this.#entries.delete(id);
+    this.#departed.add(id);
+    this.#tell({ kind, entry, by: [], atMs });
+  }
+
+  #tell(change: DirectoryChange): void {
+    for (const listener of [...this.#listeners]) listener(change);
+  }
+}

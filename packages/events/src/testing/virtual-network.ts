@@ -1,0 +1,115 @@
+/** The requests and streams of one virtual node, in both directions. Errors arrive as they do between real nodes. */
+import type { VirtualClock } from "@meshwork/log/testing";
+import { MeshError } from "@meshwork/protocol";
+import type { Channel, Network } from "@meshwork/replicator";
+import { ChannelEnd, type Link } from "@meshwork/replicator/testing";
+import type { Peer, PeerHandlers } from "../host.js";
+import { codeOf, textOf } from "../values/user-values.js";
+import type { VirtualProcess } from "./virtual-process.js";
+
+const TIMEOUT_MS = 5_000;
+const RETRY_MS = 200;
+
+export interface VirtualNetworkOptions {
+  readonly clock: VirtualClock;
+  readonly life: VirtualProcess;
+  readonly self: Peer;
+  readonly handlers: () => PeerHandlers;
+  /** Returns the link to a node, and that node's network if it runs. */
+  readonly routeTo: (id: string) => { readonly link: Link; readonly target: VirtualNetwork | undefined };
+}
+
+export class VirtualNetwork implements Network {
+  /** A closing node refuses new calls. */
+  refusesCalls = false;
+  readonly #options: VirtualNetworkOptions;
+  readonly #streams = new Map<ChannelEnd, { readonly peer: VirtualNetwork; readonly isOutgoing: boolean }>();
+  readonly #closed = new AbortController();
+
+  constructor(options: VirtualNetworkOptions) {
+    this.#options = options;
+  }
+
+  /** Counts the streams that this node has opened, and that have not ended. */
+  get openStreams(): number {
+    return [...this.#streams].filter(([end, { isOutgoing }]) => isOutgoing && !end.isFinished).length;
+  }
+
+  async open(to: string, operation: string, body: Uint8Array): Promise<Channel> {
+    const { clock, life, self } = this.#options;
+    const { link, target } = await this.#reach(to);
+    const [near, far] = ChannelEnd.pair(clock, link, [life, target.#options.life], () => {});
+    this.#track(near, target, true);
+    target.#track(far, this, false);
+    const failed = new AbortController();
+    far.onFail = (error) => failed.abort(error);
+    const serve = target.#options.handlers().streams[operation]!;
+    serve(far, { from: self, body, signal: failed.signal }).then(
+      () => far.end(),
+      (error) => far.reset(error),
+    );
+    return near;
+  }
+
+  async request(to: string, operation: string, body: Uint8Array): Promise<Uint8Array> {
+    const { life, self } = this.#options;
+    const { link, target } = await this.#reach(to);
+    const answer = target.#options.handlers().requests[operation]!;
+    return new Promise((resolve, reject) => {
+      const cancel = life.after(TIMEOUT_MS, () => reject(new MeshError("MESH_E_TIMEOUT", operation)));
+      const reply = (deliver: () => void) => {
+        if (link.isCut || !target.#options.life.isAlive) return;
+        cancel();
+        life.after(link.latencyMs, deliver);
+      };
+      answer({ from: self, body, signal: target.#closed.signal }).then(
+        (bytes) => reply(() => resolve(bytes)),
+        (error) => reply(() => reject(asSeenByPeer(error))),
+      );
+    });
+  }
+
+  async #reach(id: string): Promise<{ readonly link: Link; readonly target: VirtualNetwork }> {
+    const { life, routeTo } = this.#options;
+    await life.sleep(routeTo(id).link.latencyMs);
+    for (let waitedMs = 0; waitedMs < TIMEOUT_MS; waitedMs += RETRY_MS) {
+      if (this.#closed.signal.aborted) throw new MeshError("MESH_E_CLOSED", "the node is closed");
+      const { link, target } = routeTo(id);
+      if (target !== undefined && !link.isCut && !target.#options.life.isFrozen) {
+        if (target.refusesCalls) throw new MeshError("MESH_E_REFUSED", "the node is closing");
+        return { link, target };
+      }
+      await life.sleep(RETRY_MS);
+    }
+    throw new MeshError("MESH_E_TIMEOUT", "the node does not answer");
+  }
+
+  #track(end: ChannelEnd, peer: VirtualNetwork, isOutgoing: boolean): void {
+    for (const other of this.#streams.keys()) if (other.isFinished) this.#streams.delete(other);
+    this.#streams.set(end, { peer, isOutgoing });
+    end.onWire = asSeenByPeer;
+  }
+
+  /** Ends the streams with the node of this id, except for those with the process that `stays` belongs to. */
+  peerLost(id: string, stays?: VirtualNetwork): void {
+    for (const [end, { peer }] of this.#streams)
+      if (peer.#options.self.id === id && peer !== stays) end.reset("the peer is lost");
+  }
+
+  /** Ends the streams that other nodes have opened. */
+  endIncoming(): void {
+    for (const [end, { isOutgoing }] of this.#streams) if (!isOutgoing) end.reset("the node is closing");
+  }
+
+  close(): void {
+    this.#closed.abort();
+    for (const end of this.#streams.keys()) end.reset("the node is closed");
+  }
+}
+
+function asSeenByPeer(error: unknown): MeshError {
+  const { code } = codeOf(error);
+  if (code === "MESH_E_REFUSED" || code === "MESH_E_OVERLOADED") return new MeshError(code, textOf(error));
+  if (code === "MESH_E_CLOSED" || code === "MESH_E_PEER_LOST") return new MeshError("MESH_E_PEER_LOST", textOf(error));
+  return new MeshError("MESH_E_HANDLER_FAILED", textOf(error), typeof code === "string" ? { handlerCode: code } : {});
+}

@@ -1,0 +1,188 @@
+/**
+ * One run of a node on a virtual machine. It runs the same `Events` as a real node, and offers the same calls to its
+ * program.
+ */
+import { testSign, testVerify, type VirtualClock } from "@meshwork/log/testing";
+import { type DirectoryEntry, MeshError, type NodeRecord } from "@meshwork/protocol";
+import type { Random } from "@meshwork/protocol/testing";
+import type { AppendOptions, Content } from "../api/types.js";
+import { Events, type EventsOptions } from "../events.js";
+import type { EventsHost } from "../host.js";
+import type { Notice } from "../notices.js";
+import { readersOf } from "../values/user-values.js";
+import type { VirtualDrive } from "./virtual-drive.js";
+import { VirtualMembers } from "./virtual-members.js";
+import { VirtualNetwork, type VirtualNetworkOptions } from "./virtual-network.js";
+import { VirtualProcess } from "./virtual-process.js";
+
+const MESH = "shop";
+const DRAIN_MS = 30_000;
+const HAND_OVER_MS = 1_000;
+
+export interface VirtualNodeOptions extends EventsOptions {
+  readonly id: string;
+  readonly name: string;
+  readonly generation: number;
+  readonly clock: VirtualClock;
+  readonly random: Random;
+  readonly drive: VirtualDrive;
+  readonly wallMs: () => number;
+  readonly routeTo: VirtualNetworkOptions["routeTo"];
+  /** Other nodes have to learn that this node has changed its record, has left, is frozen or has ended. */
+  readonly onChange: (node: VirtualNode) => void;
+  readonly onUncaught: (node: VirtualNode, error: unknown) => void;
+}
+
+export class VirtualNode {
+  readonly id: string;
+  readonly name: string;
+  readonly life: VirtualProcess;
+  readonly members: VirtualMembers;
+  readonly network: VirtualNetwork;
+  readonly events: Events;
+  readonly host: EventsHost;
+  readonly notices: Notice[] = [];
+  /** The entry that other nodes learn. */
+  entry: DirectoryEntry;
+  hasLeft = false;
+  readonly #options: VirtualNodeOptions;
+  #closing: Promise<Leftovers> | undefined;
+  #isDrained = false;
+
+  constructor(options: VirtualNodeOptions) {
+    const { id, name, generation, clock, random, drive, wallMs, keep, routeTo } = options;
+    const life = new VirtualProcess({
+      ...{ clock, random, wallMs },
+      crash: () => this.crash(),
+      onUncaught: (error) => options.onUncaught(this, error),
+    });
+    const keeping = keep.size > 0 && { keeps: [...keep.keys()], servesGroups: true };
+    // Events read no other field of a record in an open mesh.
+    const record: object = { id, generation, bootNonce: generation, startedAtMs: wallMs(), ...keeping };
+    const times = { receivedAtMs: 0, firstSeenAtMs: 0 };
+    this.id = id;
+    this.name = name;
+    this.life = life;
+    this.#options = options;
+    this.entry = { id, name, mesh: MESH, type: name, record: record as NodeRecord, state: "alive", ...times };
+    this.members = new VirtualMembers((servesGroups) => this.#setServesGroups(servesGroups));
+    this.members.learn(this.entry, clock.nowMs());
+    const handlers = () => this.events.peerHandlers;
+    this.network = new VirtualNetwork({ clock, life, self: { id, name }, handlers, routeTo });
+    this.host = {
+      self: { id, type: name, mesh: MESH, sign: testSign(id), verify: testVerify },
+      clock: life.clock,
+      random: { next: random.next, bytes: (length) => random.bytes(length) },
+      diskAt: (directory) => drive.folderAt(directory, life),
+      network: this.network,
+      members: this.members,
+      access: OPEN_MESH,
+      tracing: { headers: () => ({}), begin: () => () => {} },
+      onClientGone: () => {},
+      report: (notice) => void this.notices.push(notice),
+    };
+    this.events = new Events(this.host, options);
+    void this.events.start();
+  }
+
+  #setServesGroups(servesGroups: boolean): void {
+    if (!this.life.isAlive || this.entry.record.servesGroups === servesGroups) return;
+    this.entry = { ...this.entry, record: { ...this.entry.record, servesGroups } };
+    this.members.learn(this.entry, this.life.clock.nowMs());
+    this.#options.onChange(this);
+  }
+
+  // The calls of a program
+
+  append(topic: string, value?: unknown, options?: AppendOptions): Promise<number> {
+    return new Promise((resolve, reject) => {
+      this.#checkNotDrained();
+      this.events.append(topic, value, options, (error, _, n) => (error === undefined ? resolve(n) : reject(error)));
+    });
+  }
+
+  readonly appendAll: Events["appendAll"] = async (...call) => this.#checkNotDrained().appendAll(...call);
+  readonly read: Events["read"] = (...call) => this.#checkNotDrained().read(...call);
+  readonly table: Events["table"] = async (...call) => this.#checkNotClosing().table(...call);
+  readonly work: Events["work"] = async (...call) => this.#checkNotClosing().work(...call);
+  readonly derive: Events["derive"] = async (...call) => this.#checkNotClosing().derive(...call);
+
+  async request(id: string, operation: string, body: Uint8Array): Promise<Content> {
+    const reply = await this.network.request(id, operation, body);
+    return { body: reply, ...readersOf(reply) };
+  }
+
+  #checkNotDrained(): Events {
+    if (this.#isDrained) throw new MeshError("MESH_E_CLOSED", this.name);
+    return this.events;
+  }
+
+  #checkNotClosing(): Events {
+    if (this.isClosing) throw new MeshError("MESH_E_CLOSED", this.name);
+    return this.events;
+  }
+
+  // The ways to end or stop a process
+
+  get isClosing(): boolean {
+    return this.#closing !== undefined;
+  }
+
+  /** Takes the same steps as a real node, and then ends the process. Resolves with what events have left open. */
+  close(drainMs = DRAIN_MS): Promise<Leftovers> {
+    this.#closing ??= this.#close(drainMs);
+    return this.#closing;
+  }
+
+  async #close(drainMs: number): Promise<Leftovers> {
+    const { events, network, life } = this;
+    await events.drain(drainMs, HAND_OVER_MS);
+    this.hasLeft = true;
+    this.#options.onChange(this);
+    await life.sleep(1);
+    network.refusesCalls = true;
+    events.endLiveReads();
+    network.endIncoming();
+    await life.sleep(1);
+    this.#isDrained = true;
+    await events.close();
+    // The loops of programs need a moment to notice the end.
+    await life.sleep(1);
+    const leftovers = { timers: life.timers, files: life.openFiles, streams: network.openStreams };
+    network.close();
+    await life.sleep(1);
+    this.crash();
+    return leftovers;
+  }
+
+  /** Ends the process as `kill -9` does, or as a power failure does. */
+  crash({ losesPower = false } = {}): void {
+    if (!this.life.isAlive) return;
+    this.life.isAlive = false;
+    this.#options.drive.processEnded(losesPower);
+    this.#options.onChange(this);
+  }
+
+  /** The process does nothing for this time, as if it were computing or stopped. */
+  freeze(ms: number): void {
+    this.life.freeze(ms);
+    this.#options.onChange(this);
+    this.life.after(ms, () => this.#options.onChange(this));
+  }
+}
+
+interface Leftovers {
+  readonly timers: number;
+  readonly files: number;
+  readonly streams: number;
+}
+
+const OPEN_MESH: EventsHost["access"] = {
+  meshes: [MESH],
+  admissionOf: () => undefined,
+  linksOf: () => undefined,
+  credentialOf: () => undefined,
+  topicsFor: () => [],
+  mayKeepFor: () => false,
+  missingOffer: (_, offer) => `no link offers ${offer}`,
+};

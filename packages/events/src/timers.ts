@@ -1,0 +1,42 @@
+/** Ways to wait on the host's clock, and to stop waiting. */
+import type { Clock } from "@meshwork/log";
+import type { HostClock } from "./host.js";
+
+/** Resolves after the time, or as soon as the signal aborts. */
+export function sleep(clock: Clock, ms: number, signal?: AbortSignal): Promise<void> {
+  return new Promise((resolve) => {
+    if (signal?.aborted) return resolve();
+    const end = () => {
+      cancel();
+      signal?.removeEventListener("abort", end);
+      resolve();
+    };
+    const cancel = clock.after(ms, end);
+    signal?.addEventListener("abort", end);
+  });
+}
+
+/** Calls `run` at an interval, without keeping the process alive. Returns a function that ends the calls. */
+export function every(clock: HostClock, intervalMs: number, run: () => void): () => void {
+  const tick = () => {
+    cancel = clock.inBackground(intervalMs, tick);
+    run();
+  };
+  let cancel = clock.inBackground(intervalMs, tick);
+  return () => cancel();
+}
+
+/** Rejects when the signal aborts, although the work may go on. */
+export async function unlessAborted<T>(work: PromiseLike<T>, signal: AbortSignal): Promise<T> {
+  let onAbort = () => {};
+  const aborted = new Promise<never>((_, reject) => {
+    onAbort = () => reject(signal.reason);
+    signal.addEventListener("abort", onAbort);
+  });
+  try {
+    signal.throwIfAborted();
+    return await Promise.race([work, aborted]);
+  } finally {
+    signal.removeEventListener("abort", onAbort);
+  }
+}

@@ -1,0 +1,166 @@
+/**
+ * Decides which topic a name means in a linked mesh. There can be two: a topic of this mesh, which the keepers of the
+ * linked mesh store for it, and a topic of the linked mesh, which its link offers.
+ *
+ * 1. If this mesh has events under the name, the name means its own topic. An offer never takes a name away from a
+ *    program that uses it.
+ * 2. Otherwise the name means the offered topic.
+ * 3. Without an offer, the name means a new topic of this mesh, if a node there keeps one for it. If no node does,
+ *    reading is refused.
+ *
+ * Owner: Topics. Bound: `MAX_OWN` names, and the reads that wait for an answer.
+ */
+import { encodePosition, Incarnations, Position } from "@meshwork/log";
+import { dropOldest, encodeTopicRead, MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import { readHas } from "@meshwork/replicator";
+import type { EventsHost, KeeperRef } from "../../host.js";
+import { sleep } from "../../timers.js";
+import { meshOf, nameOf } from "../keys.js";
+import type { TopicFolders } from "../storage/topic-folders.js";
+import type { TopicRealms } from "./realms.js";
+
+/**
+ * A refusal counts only after this time. A linked mesh that has just started refuses everybody for up to 10 s, and the
+ * keeper of this mesh's topics may be restarting.
+ */
+export const REFUSED_MS = 20_000;
+/** All members of a mesh learn of a new offer within this time. */
+const OFFER_KNOWN_MS = 3_000;
+const RETRY_MS = 1_000;
+/** The operator hears of a read that has had no answer for this long. */
+const SILENT_MS = 5_000;
+/** The first append to a topic waits this long for an answer. */
+const FIRST_EVENT_MS = 1_000;
+const MAX_OWN = 1_000;
+const OFFER = "--offer ";
+
+export interface LinkedTopicsOptions {
+  readonly host: EventsHost;
+  readonly realms: Pick<TopicRealms, "offeredKeyOf">;
+  readonly folders: Pick<TopicFolders, "has">;
+}
+
+interface Refusal {
+  readonly error: MeshError;
+  /** The refusal counts when it has lasted this long. */
+  readonly limitMs: number;
+}
+
+/**
+ * What a linked mesh says about the keepers of a topic. With `none`, no node keeps the topic now. With `silent`, no
+ * node has answered, or the linked mesh has an earlier version.
+ */
+type Answer = readonly KeeperRef[] | "none" | "silent" | MeshError;
+
+export class LinkedTopics {
+  readonly #options: LinkedTopicsOptions;
+  /** These keys are known to mean topics of this mesh. */
+  readonly #own = new Set<string>();
+
+  constructor(options: LinkedTopicsOptions) {
+    this.#options = options;
+  }
+
+  get size(): number {
+    return this.#own.size;
+  }
+
+  /** Resolves with the key of the topic that a reader means. Rejects if this mesh may read no topic of this name. */
+  async keyToRead(key: string, signal: AbortSignal, timeoutMs: number): Promise<string> {
+    const { host, realms } = this.#options;
+    const offered = realms.offeredKeyOf(key);
+    if (offered === undefined || (await this.#isOwn(key))) return key;
+    const startedAtMs = host.clock.nowMs();
+    for (;;) {
+      const meaning = await this.#meaning(key, offered);
+      if (typeof meaning === "string") return meaning;
+      signal.throwIfAborted();
+      const tookMs = host.clock.nowMs() - startedAtMs;
+      if (tookMs >= Math.min(timeoutMs, meaning?.limitMs ?? timeoutMs))
+        throw meaning?.error ?? unanswered(key, timeoutMs);
+      if (tookMs >= SILENT_MS) host.report({ kind: "no-keeper", topic: key, isRemote: true });
+      await sleep(host.clock, RETRY_MS, signal);
+    }
+  }
+
+  /**
+   * Rejects if the name means a topic that this mesh can only read. Without an answer in time, the append goes on, and
+   * its event waits on this disk for a keeper. Returns undefined if there is nothing to check.
+   */
+  checkWritable(key: string): Promise<void> | undefined {
+    const offered = this.#options.realms.offeredKeyOf(key);
+    return offered === undefined ? undefined : this.#checkNotOffered(key, offered);
+  }
+
+  async #checkNotOffered(key: string, offered: string): Promise<void> {
+    if (await this.#isOwn(key)) return;
+    const answered = new AbortController();
+    const late = sleep(this.#options.host.clock, FIRST_EVENT_MS, answered.signal);
+    const meaning = await Promise.race([this.#meaning(key, offered), late]);
+    answered.abort();
+    if (meaning !== offered) return;
+    const why = `${nameOf(key)} is a topic of ${meshOf(key)}, which lets this mesh only read it; choose another name`;
+    throw new MeshError("MESH_E_NOT_ADMITTED", why);
+  }
+
+  async #isOwn(key: string): Promise<boolean> {
+    if (!this.#own.has(key) && (await this.#options.folders.has(key))) this.#rememberOwn(key);
+    return this.#own.has(key);
+  }
+
+  #rememberOwn(key: string): void {
+    this.#own.add(key);
+    dropOldest(this.#own, MAX_OWN);
+  }
+
+  /** Resolves with the key that the name means, with a refusal, or with undefined if the meaning is not known yet. */
+  async #meaning(key: string, offered: string): Promise<string | Refusal | undefined> {
+    const [own, theirs] = await Promise.all([this.#ask(key), this.#ask(offered)]);
+    const isKept = Array.isArray(own);
+    if (isKept && (await this.#hasEvents(key, own))) {
+      this.#rememberOwn(key);
+      return key;
+    }
+    if (Array.isArray(theirs) || theirs === "none") return offered;
+    if (isKept) return key;
+    if (theirs instanceof MeshError) {
+      // Only a node that admits guests names the missing offer, so this refusal does not come from a starting node.
+      const isSure = own instanceof MeshError && theirs.detail.includes(OFFER);
+      return { error: theirs, limitMs: isSure ? OFFER_KNOWN_MS : REFUSED_MS };
+    }
+    return own === "none" ? key : undefined;
+  }
+
+  async #ask(key: string): Promise<Answer> {
+    try {
+      return await this.#options.host.members.findKeepers(meshOf(key), nameOf(key));
+    } catch (error) {
+      const { code } = error as MeshError;
+      if (code === "MESH_E_NOT_ADMITTED") return error as MeshError;
+      return code === "MESH_E_NO_CANDIDATE" ? "none" : "silent";
+    }
+  }
+
+  async #hasEvents(key: string, keepers: readonly KeeperRef[]): Promise<boolean> {
+    const after = encodePosition(new Position());
+    const body = encodeTopicRead({ topic: nameOf(key), after, live: false, isKeeper: true, looks: true });
+    for (const { id } of keepers) {
+      try {
+        const channel = await this.#options.host.network.open(id, TOPIC_OPERATIONS.read, body);
+        try {
+          return (await readHas(channel, new Incarnations())).seen.writerCount > 0;
+        } finally {
+          channel.destroy();
+        }
+      } catch {
+        // The next keeper may answer.
+      }
+    }
+    return false;
+  }
+}
+
+function unanswered(key: string, timeoutMs: number): MeshError {
+  const why = `no node of ${meshOf(key)} has answered for ${timeoutMs} ms, so nobody knows the events of ${nameOf(key)}`;
+  return new MeshError("MESH_E_UNREACHABLE", `${why}; { from: "disk" } reads what this node stores`);
+}

@@ -1,0 +1,130 @@
+/**
+ * Says which nodes may write to a topic, and what their signatures name. Both depend on the topic's realm, which is its
+ * key without the last part:
+ *
+ * | key | topic | written by |
+ * |---|---|---|
+ * | `shop/sales` | of a mesh in which this node takes part | members of shop |
+ * | `shop/@acme/orders` | of the linked mesh acme, at the keepers of shop | members of acme |
+ * | `peru/orders` | of this mesh, at the keepers of the linked mesh peru | members of this mesh |
+ * | `peru/@peru/toys` | of the linked mesh peru, which offers it to this mesh | members of peru |
+ *
+ * Each side of a link may name the other side as it likes. In the second and third row, signatures therefore name the
+ * key of the keepers' authority. In the last row, `@peru` is what peru calls itself in the signatures of its members.
+ */
+import { type Admission, type DirectoryEntry, isTopicName, MeshError, parseKeptName } from "@meshwork/protocol";
+import type { EventsHost, Peer, TopicAccess } from "../../host.js";
+import { describe } from "../../values/user-values.js";
+import { meshOf, nameOf, tenantOf } from "../keys.js";
+import { TopicRefusal } from "./refusal.js";
+
+export class TopicRealms {
+  readonly #access: TopicAccess;
+  readonly #ownMesh: string;
+  readonly #ownType: string;
+
+  constructor({ self, access }: EventsHost) {
+    this.#access = access;
+    this.#ownMesh = self.mesh;
+    this.#ownType = self.type;
+  }
+
+  /**
+   * Returns the key of a topic that a program or a member names. Throws if the name is not valid, or if this node has
+   * no way to the mesh.
+   */
+  keyOf(topic: string, mesh: string = this.#ownMesh): string {
+    const name = typeof topic === "string" ? parseKeptName(topic) : undefined;
+    const takesPart = this.#access.meshes.includes(mesh);
+    if (name === undefined || (name.tenant !== undefined && !takesPart))
+      throw new MeshError("MESH_E_BAD_OPERATION", `the topic ${describe(topic)}`);
+    if (takesPart || this.#linkTo(mesh) !== undefined) return `${mesh}/${topic}`;
+    const why = `the node neither belongs to the mesh ${describe(mesh)} nor observes it, and has no link with it`;
+    throw new MeshError("MESH_E_BAD_OPTION", why);
+  }
+
+  /**
+   * Returns the key of a topic that a peer names. A guest names the topics of its own mesh, or reads a topic that this
+   * mesh offers, such as `@shop/toys`.
+   */
+  keyFor({ guest }: Peer, topic: string, use: "read" | "write"): string {
+    if (guest === undefined) return this.keyOf(topic);
+    const access = this.#access;
+    const { tenant, topic: name } = parseKeptName(topic) ?? {};
+    if (tenant === this.#ownMesh && name !== undefined && use === "read") {
+      if (access.topicsFor(guest).includes(name)) return `${this.#ownMesh}/${name}`;
+      throw new TopicRefusal(access.missingOffer(guest, `topic:${name}`));
+    }
+    if (!access.mayKeepFor(guest, this.#ownType)) throw new TopicRefusal(access.missingOffer(guest, this.#ownType));
+    if (this.#linkTo(guest.mesh) !== undefined && isTopicName(topic)) return `${this.#ownMesh}/@${guest.mesh}/${topic}`;
+    throw new MeshError("MESH_E_REFUSED", `${guest.mesh} has no topic ${topic} here`);
+  }
+
+  /** Whether the keepers are in a linked mesh. */
+  isRemote(key: string): boolean {
+    return !this.#access.meshes.includes(meshOf(key));
+  }
+
+  /** Turns a key of the table's third row into that of the fourth row. Returns undefined for all other keys. */
+  offeredKeyOf(key: string): string | undefined {
+    const link = this.isRemote(key) && tenantOf(key) === undefined ? this.#linkTo(meshOf(key)) : undefined;
+    return link && `${link.name}/@${link.mesh}/${nameOf(key)}`;
+  }
+
+  /** Whether a linked mesh offers the topic to this mesh. */
+  #isOffered(key: string): boolean {
+    return this.isRemote(key) && tenantOf(key) !== undefined;
+  }
+
+  /** Returns the name that the topic has in signatures. */
+  signedNameOf(key: string): string {
+    if (this.#isOffered(key)) return nameOf(key).slice(1);
+    if (!this.isRemote(key) && tenantOf(key) === undefined) return key;
+    const mesh = meshOf(key);
+    const root = this.isRemote(key) ? this.#linkTo(mesh)?.root : this.#access.admissionOf(mesh)?.root;
+    if (root === undefined) throw new MeshError("MESH_E_UNKNOWN_MESH", `${mesh}: the link has ended`);
+    return `@${root}/${key.slice(key.lastIndexOf("/") + 1)}`;
+  }
+
+  /**
+   * Returns the authority's key of the linked mesh that owns or keeps the topic. Returns undefined for all other
+   * topics, and if the link has ended.
+   */
+  ownerOf(key: string): string | undefined {
+    const tenant = tenantOf(key);
+    if (tenant !== undefined) return this.#access.linksOf(meshOf(key))?.admissionOf(tenant)?.root;
+    return this.isRemote(key) ? this.#linkTo(meshOf(key))?.root : undefined;
+  }
+
+  /** Whether writers need a pass. */
+  isClosed(realm: string): boolean {
+    return realm.includes("/") || this.isRemote(realm) || this.admissionOf(realm)?.mode === "closed";
+  }
+
+  /** Returns the type of a member, if its record has a pass that names a type. */
+  provenTypeOf({ mesh, record }: DirectoryEntry): string | undefined {
+    const admission = this.#access.admissionOf(mesh);
+    if (admission?.mode !== "closed") return undefined;
+    const { id, type, credential } = record;
+    const standing = admission.standingOf({ id, role: "member", type, credential });
+    return standing.admitted && (standing.pass?.types.length ?? 0) > 0 ? type : undefined;
+  }
+
+  /** Returns the admission of the mesh whose members write to the realm. */
+  admissionOf(realm: string): Admission | undefined {
+    const tenant = tenantOf(realm);
+    if (this.#isOffered(realm)) return this.#access.linksOf(this.#ownMesh)?.admissionOf(meshOf(realm));
+    if (tenant !== undefined) return this.#access.linksOf(meshOf(realm))?.admissionOf(tenant);
+    return this.#access.admissionOf(this.isRemote(realm) ? this.#ownMesh : realm);
+  }
+
+  /** Returns the pass that a writer of the realm shows now. */
+  credentialOf(realm: string, id: string): Uint8Array | undefined {
+    const mesh = this.admissionOf(realm)?.mesh;
+    return mesh === undefined ? undefined : this.#access.credentialOf(mesh, id);
+  }
+
+  #linkTo(name: string) {
+    return this.#access.linksOf(this.#ownMesh)?.links.find((link) => link.name === name);
+  }
+}

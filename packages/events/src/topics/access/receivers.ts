@@ -1,0 +1,97 @@
+/**
+ * Decides which events a keeper takes from other nodes. The disk must have space, a tenant must keep to its rate, and
+ * each writer must have signed its events and had a pass.
+ */
+import { areSigned, type Batch } from "@meshwork/log";
+import { MeshError } from "@meshwork/protocol";
+import type { Receiver } from "@meshwork/replicator";
+import type { EventsHost, KeeperRef, PeerCall } from "../../host.js";
+import type { KeptSet } from "../kept-set.js";
+import { realmOf, tenantOf } from "../keys.js";
+import type { DiskReserve, TenantShare } from "../storage/disk-space.js";
+import type { Replicas } from "../storage/replicas.js";
+import type { TopicRealms } from "./realms.js";
+import type { Tenants } from "./tenants.js";
+import type { WriterPasses } from "./writer-passes.js";
+
+export interface ReceiversOptions {
+  readonly host: EventsHost;
+  readonly kept: KeptSet;
+  readonly realms: TopicRealms;
+  readonly passes: WriterPasses;
+  readonly tenants: Tenants;
+  readonly reserve: DiskReserve;
+  readonly share: TenantShare;
+  readonly replicas: Replicas;
+}
+
+export class Receivers {
+  readonly #options: ReceiversOptions;
+
+  constructor(options: ReceiversOptions) {
+    this.#options = options;
+  }
+
+  /** Returns the receiver for events that this node pulls from another keeper. */
+  forKeeper(key: string, keeper: KeeperRef): Receiver {
+    return async (batches, store) => {
+      await this.#spaceCheckOf(key)();
+      const admitted = await this.#options.passes.storable(key, keeper, batches);
+      if (admitted.length > 0) await this.#prepare(key);
+      await store(admitted);
+    };
+  }
+
+  /** Returns the receiver for events that a peer pushes: its own, and those of a topic that it has stopped keeping. */
+  forWriter(key: string, { from, signal }: PeerCall): Receiver {
+    const { host, realms, passes, tenants, kept, replicas } = this.#options;
+    const sender = { id: from.id, name: from.name ?? from.id };
+    const topic = realms.signedNameOf(key);
+    // Once a signature and the pass of the peer's incarnation are verified, the connection proves who sends its further
+    // events. Verifying those, too, would be a third of a keeper's work.
+    let provenIncarnation: string | undefined;
+    const isProven = ({ id, incarnation }: Batch) => id === from.id && incarnation === provenIncarnation;
+    const prove = async (batches: readonly Batch[]): Promise<readonly Batch[]> => {
+      const own = batches.filter(({ id }) => id === from.id);
+      const unproven = own.filter(({ incarnation }) => incarnation !== provenIncarnation);
+      if (!areSigned(topic, unproven, host.self.verify))
+        throw new MeshError("MESH_E_REFUSED", "events with a wrong signature");
+      const others = batches.filter(({ id }) => id !== from.id);
+      const admitted = await passes.permitted(key, sender, [...own, ...passes.signed(key, sender, others)]);
+      provenIncarnation = admitted.findLast(({ id }) => id === from.id)?.incarnation ?? provenIncarnation;
+      return admitted;
+    };
+    const proveAndStore: Receiver = async (batches, store) => {
+      const admitted = batches.every(isProven) ? batches : await prove(batches);
+      if (admitted.length > 0) await this.#prepare(key);
+      await store(admitted);
+    };
+    // Fast path: there is nearly always nothing to wait for, and each promise takes a microsecond or two.
+    const receive: Receiver = (batches, store) =>
+      batches.every(isProven) && replicas.ready(key) !== undefined ? store(batches) : proveAndStore(batches, store);
+    const tenantLimits = tenantOf(key) === undefined ? undefined : kept.limitsOf(key);
+    const receiveAtRate: Receiver = (batches, store) => {
+      if (tenantLimits === undefined) return receive(batches, store);
+      const events = batches.reduce((sum, { first, last }) => sum + last - first + 1, 0);
+      return tenants.run(key, events, tenantLimits, () => receive(batches, store), signal);
+    };
+    const checkSpace = this.#spaceCheckOf(key);
+    return (batches, store) => checkSpace()?.then(() => receiveAtRate(batches, store)) ?? receiveAtRate(batches, store);
+  }
+
+  /** Gives the topic a folder before its first event. Rejects if the node or the tenant has too many topics. */
+  async #prepare(key: string): Promise<void> {
+    const { replicas, tenants, kept } = this.#options;
+    if (replicas.ready(key) !== undefined) return;
+    await tenants.add(key, kept.limitsOf(key) ?? {});
+    await replicas.open(key);
+  }
+
+  /** The returned check rejects if the disk has no space. It returns undefined if the disk is known to have space. */
+  #spaceCheckOf(key: string): () => Promise<void> | undefined {
+    const { reserve, share, kept } = this.#options;
+    const hasShare = tenantOf(key) !== undefined && kept.limitsOf(key)?.bytes === undefined;
+    if (hasShare) return () => reserve.check().then(() => share.check(realmOf(key)));
+    return () => (reserve.isKnownEnough ? undefined : reserve.check());
+  }
+}

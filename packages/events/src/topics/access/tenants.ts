@@ -1,0 +1,140 @@
+/**
+ * A tenant is a linked mesh that stores its topics at this keeper. Each tenant has its own limit of concurrent work,
+ * so that a tenant with many events does not keep another one waiting.
+ *
+ * Owner: Topics. Bounds: 16 links, and `MAX_RUNNING` pieces of work for each. Writers wait with the rest.
+ */
+import type { Clock } from "@meshwork/log";
+import { MeshError, Semaphore } from "@meshwork/protocol";
+import type { KeepLimits } from "../../api/types.js";
+import type { EventsHost } from "../../host.js";
+import { sleep, unlessAborted } from "../../timers.js";
+import { realmOf, tenantOf } from "../keys.js";
+import type { TopicFolders } from "../storage/topic-folders.js";
+import type { TopicRealms } from "./realms.js";
+
+const MAX_RUNNING = 4;
+const MAX_TOPICS = 100;
+
+export interface TenantsOptions {
+  readonly host: Pick<EventsHost, "clock">;
+  readonly realms: Pick<TopicRealms, "ownerOf">;
+  readonly folders: Pick<TopicFolders, "keysIn" | "checkOwner">;
+}
+
+interface Tenant {
+  readonly topics: Set<string>;
+  readonly running: Semaphore;
+  readonly rate: RateLimit;
+}
+
+export class Tenants {
+  readonly #options: TenantsOptions;
+  /** Holds the tenants by their realms. */
+  readonly #tenants = new Map<string, Promise<Tenant>>();
+
+  constructor(options: TenantsOptions) {
+    this.#options = options;
+  }
+
+  get size(): number {
+    return this.#tenants.size;
+  }
+
+  /** Throws if a tenant has no link, or its folder belongs to an earlier mesh of this name. Other topics pass. */
+  check(key: string): void {
+    if (tenantOf(key) === undefined) return;
+    const { realms, folders } = this.#options;
+    if (realms.ownerOf(key) === undefined)
+      throw new MeshError("MESH_E_REFUSED", `there is no link with ${tenantOf(key)}`);
+    folders.checkOwner(key, "MESH_E_REFUSED");
+  }
+
+  /** Counts a topic before its first event is stored. Rejects if the tenant may have no further topic. */
+  async add(key: string, { topics: maxTopics = MAX_TOPICS }: KeepLimits): Promise<void> {
+    if (tenantOf(key) === undefined) return;
+    const { topics } = await this.#of(realmOf(key));
+    if (!topics.has(key) && topics.size >= maxTopics) {
+      throw new MeshError("MESH_E_REFUSED", `${tenantOf(key)} has ${topics.size} topics here, at most ${maxTopics}`);
+    }
+    topics.add(key);
+  }
+
+  /** Runs the work that stores this many events, as soon as the tenant's rate and its other work allow. */
+  async run<T>(
+    key: string,
+    events: number,
+    { eventsPerSecond }: KeepLimits,
+    work: () => Promise<T>,
+    signal: AbortSignal,
+  ): Promise<T> {
+    const { rate, running } = await this.#of(realmOf(key));
+    const refund = eventsPerSecond && (await rate.enter(events, eventsPerSecond, signal));
+    await running.acquire();
+    try {
+      return await work();
+    } catch (error) {
+      if (refund) refund();
+      throw error;
+    } finally {
+      running.release();
+    }
+  }
+
+  #of(realm: string): Promise<Tenant> {
+    const known = this.#tenants.get(realm);
+    if (known !== undefined) return known;
+    const { host, folders } = this.#options;
+    const tenant = folders.keysIn(realm).then((keys) => {
+      return { topics: new Set(keys), running: new Semaphore(MAX_RUNNING), rate: new RateLimit(host.clock) };
+    });
+    this.#tenants.set(realm, tenant);
+    return tenant;
+  }
+}
+
+/** After a pause, a tenant may send as many events at once as its rate allows in this time. */
+const BURST_MS = 1_000;
+
+/**
+ * Lets batches of events through at a rate, in the order of their arrival. A batch costs the others nothing if its
+ * stream ends while it waits, or if it cannot be stored.
+ *
+ * Owner: Tenants. Bound: the streams whose batches wait.
+ */
+class RateLimit {
+  readonly #clock: Clock;
+  /** The next event may pass at this time. */
+  #freeAtMs = Number.NEGATIVE_INFINITY;
+  #last: Promise<void> = Promise.resolve();
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  /** Resolves when the events may be stored, with a function that the caller runs if they were not stored. */
+  async enter(events: number, eventsPerSecond: number, signal: AbortSignal): Promise<() => void> {
+    const before = this.#last;
+    let leave = () => {};
+    this.#last = new Promise((resolve) => {
+      leave = resolve;
+    });
+    try {
+      await unlessAborted(before, signal);
+      const costMs = (1_000 * events) / eventsPerSecond;
+      const nowMs = this.#clock.nowMs();
+      const freeAtMs = Math.max(this.#freeAtMs, nowMs - BURST_MS) + costMs;
+      if (freeAtMs > nowMs) {
+        await sleep(this.#clock, freeAtMs - nowMs, signal);
+        signal.throwIfAborted();
+      }
+      this.#freeAtMs = freeAtMs;
+      return () => {
+        this.#freeAtMs -= costMs;
+      };
+    } finally {
+      // The next batch waits for the earlier ones, even if this batch has given up.
+      void before.then(leave);
+    }
+  }
+}

@@ -1,0 +1,213 @@
+/**
+ * Proves who has written the events that another node hands on: by their signatures, and in closed meshes by the
+ * writers' passes. Without passes, a keeper could sign events with keys of its own. Events without proof are left out,
+ * and the others pass, because one faulty writer must not hide the rest.
+ *
+ * A keeper stores the pass of each writer in the file `.passes`, beside the logs of the realm. Readers and other
+ * keepers ask it for the pass of a writer that has left. The events of a writer that once had a pass stay readable,
+ * even if the writer or its issuer has been removed since.
+ *
+ * Owner: Topics. Bound: 32,768 writers of each realm.
+ */
+import { areSigned, type Batch, type Folder, isSigned } from "@meshwork/log";
+import {
+  decodePass,
+  decodeWriterPass,
+  dropOldest,
+  encodeTopicGive,
+  encodeWriterPass,
+  nodeIdToBytes,
+  TOPIC_OPERATIONS,
+  type WriterPass,
+} from "@meshwork/protocol";
+import type { EventsHost, KeeperRef } from "../../host.js";
+import { nameOf, realmOf } from "../keys.js";
+import { folderOf } from "../storage/topic-folders.js";
+import type { TopicRealms } from "./realms.js";
+import type { TopicRights } from "./rights.js";
+
+const FILE = ".passes";
+const MAX_WRITERS = 32_768;
+
+export interface WriterPassesOptions {
+  readonly host: EventsHost;
+  readonly realms: TopicRealms;
+  readonly rights: TopicRights;
+}
+
+/** In each method, `keeper` is the node that has sent the batches, and that is asked for missing passes. */
+export class WriterPasses {
+  readonly #options: WriterPassesOptions;
+  /** Holds the passes by realm, and then by writer. */
+  readonly #passes = new Map<string, Map<string, WriterPass>>();
+  /** This process has appended to the files of these realms, so they end with a whole line. */
+  readonly #appendedTo = new Set<string>();
+  /** These passes were read from the disk, and are not verified yet. */
+  readonly #unverified = new WeakSet<WriterPass>();
+
+  constructor(options: WriterPassesOptions) {
+    this.#options = options;
+  }
+
+  /** Stores the pass of a connected writer, because this keeper will have to show it when the writer has left. */
+  remember(key: string, writer: string): void {
+    const realm = realmOf(key);
+    if (this.#options.realms.isClosed(realm)) this.#passOf(realm, writer);
+  }
+
+  /** Returns the batches that a program may read. One signature can prove several consecutive batches. */
+  readable(key: string, keeper: KeeperRef, batches: readonly Batch[]): Promise<readonly Batch[]> {
+    const { realms, host } = this.#options;
+    const areAllSigned = areSigned(realms.signedNameOf(key), batches, host.self.verify);
+    return this.#admitted(key, keeper, areAllSigned ? batches : this.signed(key, keeper, batches));
+  }
+
+  /** Returns the batches that a keeper may store. It hands them on in other portions, so each needs its signature. */
+  storable(key: string, keeper: KeeperRef, batches: readonly Batch[]): Promise<readonly Batch[]> {
+    return this.permitted(key, keeper, this.signed(key, keeper, batches));
+  }
+
+  /** Returns the batches whose writers have a pass for a type that may write to the topic. */
+  async permitted(key: string, keeper: KeeperRef, batches: readonly Batch[]): Promise<readonly Batch[]> {
+    const admitted = await this.#admitted(key, keeper, batches);
+    if (!this.#options.rights.limitsWriters(key)) return admitted;
+    const refused = new Set<string>();
+    for (const id of new Set(admitted.map((batch) => batch.id))) {
+      if (this.#mayHaveWritten(key, id)) continue;
+      // The writer may have got another pass since its first one was stored.
+      if (this.#learnShown(realmOf(key), id) && this.#mayHaveWritten(key, id)) continue;
+      if ((await this.#ask(key, keeper, id)) && this.#mayHaveWritten(key, id)) continue;
+      refused.add(id);
+      this.#report(key, keeper, id, "right");
+    }
+    return refused.size === 0 ? admitted : admitted.filter(({ id }) => !refused.has(id));
+  }
+
+  #mayHaveWritten(key: string, id: string): boolean {
+    const proof = this.#passOf(realmOf(key), id);
+    return proof !== undefined && this.#options.rights.mayHaveWritten(key, decodePass(proof.pass).types);
+  }
+
+  /** Returns the batches that their writers have signed. */
+  signed(key: string, keeper: KeeperRef, batches: readonly Batch[]): readonly Batch[] {
+    const { realms, host } = this.#options;
+    const topic = realms.signedNameOf(key);
+    return batches.filter((batch) => {
+      const isProven = isSigned(topic, batch, host.self.verify);
+      if (!isProven) this.#report(key, keeper, batch.id, "signature");
+      return isProven;
+    });
+  }
+
+  /** Returns the batches whose writers have a pass. */
+  async #admitted(key: string, keeper: KeeperRef, batches: readonly Batch[]): Promise<readonly Batch[]> {
+    const realm = realmOf(key);
+    if (!this.#options.realms.isClosed(realm)) return batches;
+    const unproven = new Set<string>();
+    for (const id of new Set(batches.map((batch) => batch.id))) {
+      if (this.#passOf(realm, id) !== undefined || (await this.#ask(key, keeper, id))) continue;
+      unproven.add(id);
+      this.#report(key, keeper, id, "pass");
+    }
+    return unproven.size === 0 ? batches : batches.filter(({ id }) => !unproven.has(id));
+  }
+
+  #report(topic: string, keeper: KeeperRef, writer: string, lacks: "pass" | "signature" | "right"): void {
+    this.#options.host.report({ kind: "unproven-events", topic, keeper: keeper.name, writer, lacks });
+  }
+
+  /** Returns the answer for a node that asks for a writer's pass. */
+  encodedPassOf(key: string, writer: string): Uint8Array {
+    const realm = realmOf(key);
+    return encodeWriterPass(this.#options.realms.isClosed(realm) ? this.#passOf(realm, writer) : undefined);
+  }
+
+  async #ask(key: string, keeper: KeeperRef, id: string): Promise<boolean> {
+    const body = encodeTopicGive({ topic: nameOf(key), starts: nodeIdToBytes(id) });
+    const proof = decodeWriterPass(await this.#options.host.network.request(keeper.id, TOPIC_OPERATIONS.pass, body));
+    return proof !== undefined && this.#learn(realmOf(key), id, proof);
+  }
+
+  #passOf(realm: string, id: string): WriterPass | undefined {
+    const passes = this.#passesOf(realm);
+    const known = passes.get(id);
+    if (known !== undefined && !this.#unverified.has(known)) return known;
+    // A crash may have cut off the stored line.
+    if (known !== undefined && this.#proves(realm, id, known)) {
+      this.#unverified.delete(known);
+      return known;
+    }
+    passes.delete(id);
+    return this.#learnShown(realm, id) ? passes.get(id) : undefined;
+  }
+
+  #proves(realm: string, id: string, { pass, charter }: WriterPass): boolean {
+    return this.#options.realms.admissionOf(realm)?.hasAdmitted(id, pass, charter) === true;
+  }
+
+  /** Like `#learn`, for the pass that the writer shows now. */
+  #learnShown(realm: string, id: string): boolean {
+    const { realms } = this.#options;
+    const pass = realms.credentialOf(realm, id);
+    return pass !== undefined && this.#learn(realm, id, { pass, charter: realms.admissionOf(realm)?.charter?.bytes });
+  }
+
+  /** Stores a pass. Returns false if the pass proves nothing. */
+  #learn(realm: string, id: string, proof: WriterPass): boolean {
+    if (!this.#proves(realm, id, proof)) return false;
+    const { pass, charter } = proof;
+    const passes = this.#passesOf(realm);
+    // The bytes are copied, because they may be views of a much larger buffer.
+    passes.set(id, { pass: pass.slice(), charter: charter?.slice() });
+    dropOldest(passes, MAX_WRITERS);
+    // A crash may have cut off the last line of an earlier process.
+    const lineBreak = this.#appendedTo.has(realm) ? "" : "\n";
+    this.#appendedTo.add(realm);
+    try {
+      folderOf(this.#options.host, realm).appendTextSync(
+        FILE,
+        `${lineBreak}${id} ${base64(pass)} ${base64(charter)}\n`,
+      );
+    } catch {
+      // A mere reader has no such folder. A keeper with a full disk learns the pass again from another node.
+    }
+    return true;
+  }
+
+  #passesOf(realm: string): Map<string, WriterPass> {
+    const passes = this.#passes.get(realm) ?? new Map(this.#load(folderOf(this.#options.host, realm)));
+    this.#passes.set(realm, passes);
+    return passes;
+  }
+
+  #load(folder: Folder): [string, WriterPass][] {
+    try {
+      const all = folder.readTextSync(FILE).split("\n").slice(0, -1);
+      const lines = all.slice(-MAX_WRITERS);
+      if (lines.length < all.length) shorten(folder, lines);
+      return lines.filter(Boolean).map((line) => {
+        const [id = "", pass = "", charter = ""] = line.split(" ");
+        const stored = {
+          pass: Buffer.from(pass, "base64"),
+          charter: charter ? Buffer.from(charter, "base64") : undefined,
+        };
+        this.#unverified.add(stored);
+        return [id, stored];
+      });
+    } catch {
+      return [];
+    }
+  }
+}
+
+/** The file would otherwise grow with each node that ever wrote, and containers get a new key at each start. */
+function shorten(folder: Folder, lines: readonly string[]): void {
+  try {
+    folder.replaceTextSync(FILE, `${lines.join("\n")}\n`);
+  } catch {
+    // The disk may be full. The next process tries again.
+  }
+}
+
+const base64 = (bytes: Uint8Array | undefined): string =>
+  bytes === undefined ? "" : Buffer.from(bytes).toString("base64");

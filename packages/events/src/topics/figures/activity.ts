@@ -1,0 +1,272 @@
+/**
+ * Records what happened with a kept topic within the last week: how it grew, when each writer wrote last, and how far
+ * each reader has got, even a reader that is away. The record stands beside the log in the file `activity`, so that it
+ * survives a restart of the keeper. Without the file, the keeper begins an empty record.
+ *
+ * Owner: a Replica. Topics calls `sample` every ten seconds. Bounds: `MAX_READERS` and `MAX_WRITERS`; those that have
+ * been inactive longest leave first.
+ */
+import { createHash } from "node:crypto";
+import type { Folder, Log, Position } from "@meshwork/log";
+import {
+  type CountAt,
+  dropOldest,
+  type TopicActivity as Figures,
+  readerName,
+  setNewest,
+  type TopicReaderFigures,
+} from "@meshwork/protocol";
+import type { ReaderHooks } from "@meshwork/replicator";
+import type { HostClock } from "../../host.js";
+import { Growth, KEPT_MS } from "./growth.js";
+
+const FILE = "activity";
+const MAX_READERS = 100;
+const MAX_WRITERS = 1_000;
+const SHOWN_WRITERS = 100;
+const STORE_MS = 60_000;
+const [LEAST_RATE_MS, RATE_MS] = [60_000, 300_000];
+/** A program that has read live for this long is missed when it is away. */
+const CONSTANT_MS = 60_000;
+
+/** A node, or a program beside it, that reads the topic or has read it. Of several streams, its newest counts. */
+interface Reader {
+  readonly id: string;
+  name: string | undefined;
+  readonly client?: string | undefined;
+  readonly taken: Growth;
+  /** The Unix time at which the reader left. Undefined while it is connected. */
+  leftAtMs: number | undefined;
+  /** The reader has read live for a while. Other readers, such as a nightly script, are expected to be behind. */
+  isConstant: boolean;
+}
+
+export interface TrackedReader {
+  readonly id: string;
+  readonly name: string | undefined;
+  /** Names the program beside the node that reads. */
+  readonly client?: string | undefined;
+  /** Whether the reader waits for further events. */
+  readonly isLive: boolean;
+  /** Counts the events that the program got and has not finished. A reader on another node reports this itself. */
+  readonly untaken?: (() => number) | undefined;
+}
+
+export interface Tracker extends ReaderHooks {
+  readonly onStart: (position: Position) => void;
+  readonly onEnd: () => void;
+}
+
+interface Session {
+  readonly reader: Reader;
+  readonly sinceMs: number;
+  readonly isLive: boolean;
+  /** Counts the events of the topic that the reader's program has not taken yet. */
+  readonly behind: () => number;
+  /** The file that the session reads. */
+  file: string;
+  /** The time at which the last event of the session was appended. */
+  timeMs: number;
+}
+
+/** How far a reader has got. */
+export interface ReaderProgress extends Omit<TopicReaderFigures, "isLate"> {
+  readonly file: string;
+  readonly timeMs: number;
+}
+
+interface Writer {
+  events: number;
+  atMs: number | undefined;
+}
+
+interface Stored {
+  readonly events: readonly CountAt[];
+  readonly writers: readonly (readonly [id: string, writer: Writer])[];
+  readonly readers: readonly (Omit<Reader, "taken"> & { readonly taken: readonly CountAt[] })[];
+}
+
+export class TopicActivity {
+  readonly #log: Log;
+  readonly #folder: Folder;
+  readonly #clock: HostClock;
+  readonly #events: Growth;
+  readonly #writers: Map<string, Writer>;
+  readonly #readers = new Map<string, Reader>();
+  readonly #sessions = new Map<string, Session>();
+  #hasChanged = false;
+  #storedAtMs: number;
+
+  constructor(log: Log, folder: Folder, clock: HostClock) {
+    this.#log = log;
+    this.#folder = folder;
+    this.#clock = clock;
+    this.#storedAtMs = clock.wallMs();
+    const { events, writers, readers } = read(folder);
+    this.#events = new Growth(events);
+    this.#writers = new Map(writers);
+    // Readers that were connected when this keeper ended count as having left now.
+    for (const { taken, ...reader } of readers)
+      this.#readers.set(reader.id, {
+        ...reader,
+        leftAtMs: reader.leftAtMs ?? this.#clock.wallMs(),
+        taken: new Growth(taken),
+      });
+    this.#update();
+  }
+
+  get size(): number {
+    return this.#readers.size;
+  }
+
+  /** Returns the hooks that record a reader's progress. Call `onEnd` when the reader has left. */
+  track({ isLive, untaken, ...who }: TrackedReader): Tracker {
+    let [sent, taken]: [number, number | undefined] = [0, undefined];
+    let session: Session | undefined;
+    // Readers of earlier versions do not report what they have taken.
+    const told = () => (taken === undefined ? 0 : Math.max(0, sent - taken));
+    return {
+      onStart: (position) => {
+        const behind = () => position.countDistinctLacking(this.#log.seen) + (untaken ?? told)();
+        session = this.#begin(who, { isLive, behind });
+      },
+      onFile: (file) => {
+        if (session !== undefined) session.file = file;
+      },
+      onSent: (batches) => {
+        for (const { first, last } of batches) sent += last - first + 1;
+        if (session !== undefined) session.timeMs = batches.at(-1)!.timeMs;
+      },
+      onTaken: (events) => {
+        taken = events;
+      },
+      onEnd: () => {
+        if (session !== undefined) this.#end(session);
+      },
+    };
+  }
+
+  #begin({ id: node, name, client }: Omit<TrackedReader, "isLive">, how: Pick<Session, "isLive" | "behind">): Session {
+    const id = client === undefined ? node : createHash("sha256").update(`${node} ${client}`).digest("hex");
+    const known = this.#readers.get(id);
+    const reader = known ?? { id, name, client, taken: new Growth(), leftAtMs: undefined, isConstant: false };
+    Object.assign(reader, { name: name ?? reader.name, leftAtMs: undefined });
+    setNewest(this.#readers, id, reader, MAX_READERS);
+    const session = { ...how, reader, sinceMs: this.#clock.wallMs(), file: "", timeMs: 0 };
+    this.#sessions.set(id, session);
+    return session;
+  }
+
+  #end(session: Session): void {
+    const { reader } = session;
+    // The reader may already have a newer session.
+    if (this.#sessions.get(reader.id) !== session) return;
+    this.#sessions.delete(reader.id);
+    this.#sampleReader(session);
+    reader.leftAtMs = this.#clock.wallMs();
+    this.#hasChanged = true;
+  }
+
+  /** The rate of new events within the last minutes. Undefined until the keeper has watched for a minute. */
+  get eventsPerMinute(): number | undefined {
+    this.#update();
+    const nowMs = this.#clock.wallMs();
+    const sinceMs = Math.max(nowMs - RATE_MS, this.#events.points[0]![0]);
+    if (nowMs - sinceMs < LEAST_RATE_MS) return undefined;
+    return ((this.#events.last![1] - this.#events.at(sinceMs)!) / (nowMs - sinceMs)) * 60_000;
+  }
+
+  get readers(): readonly ReaderProgress[] {
+    this.#update();
+    const [nowMs, events] = [this.#clock.wallMs(), this.#events.last?.[1] ?? 0];
+    return [...this.#readers.values()].map((reader) => {
+      const { id, name, client, leftAtMs, isConstant } = reader;
+      const session = this.#sessions.get(id);
+      const taken = reader.taken.last?.[1] ?? 0;
+      const behind = Math.max(0, events - taken);
+      return {
+        id,
+        name,
+        ...(client !== undefined && { client }),
+        behind,
+        file: session?.file ?? "",
+        timeMs: session?.timeMs ?? 0,
+        behindMs: behind === 0 ? 0 : Math.max(0, nowMs - (this.#events.firstAbove(taken) ?? nowMs)),
+        awayMs: leftAtMs === undefined ? undefined : Math.max(0, nowMs - leftAtMs),
+        isConstant: isConstant || session?.isLive === true,
+      };
+    });
+  }
+
+  get figures(): Figures {
+    this.#update();
+    const writers = [...this.#writers].map(([id, writer]) => ({ id, ...writer }));
+    return {
+      events: this.#events.points,
+      readers: [...this.#readers.values()].map(({ taken, ...reader }) => ({
+        id: reader.id,
+        ...(reader.client !== undefined && { name: readerName(reader) }),
+        taken: taken.points,
+      })),
+      writers: writers.sort((one, other) => (other.atMs ?? 0) - (one.atMs ?? 0)).slice(0, SHOWN_WRITERS),
+    };
+  }
+
+  #sampleReader({ reader, behind, isLive, sinceMs }: Session): void {
+    const nowMs = this.#clock.wallMs();
+    reader.taken.add(nowMs, Math.max(0, this.#log.seen.distinctCount - behind()));
+    reader.isConstant ||= isLive && nowMs - sinceMs >= CONSTANT_MS;
+  }
+
+  #update(): void {
+    const nowMs = this.#clock.wallMs();
+    const { seen } = this.#log;
+    for (const session of this.#sessions.values()) this.#sampleReader(session);
+    for (const [id, { leftAtMs }] of this.#readers)
+      if (leftAtMs !== undefined && leftAtMs < nowMs - KEPT_MS) this.#readers.delete(id);
+    const events = seen.distinctCount;
+    if (events === this.#events.last?.[1]) return;
+    const isFirst = this.#events.last === undefined;
+    this.#events.add(nowMs, events);
+    this.#hasChanged = true;
+    for (const writer of seen.writers) {
+      const count = seen.onlyWriter(writer).count;
+      const known = this.#writers.get(writer);
+      if (known?.events === count) continue;
+      this.#writers.delete(writer);
+      this.#writers.set(writer, { events: count, atMs: isFirst ? undefined : nowMs });
+    }
+    dropOldest(this.#writers, MAX_WRITERS);
+  }
+
+  sample(): void {
+    this.#update();
+    if (this.#clock.wallMs() - this.#storedAtMs >= STORE_MS) this.store();
+  }
+
+  store(): void {
+    this.#update();
+    this.#storedAtMs = this.#clock.wallMs();
+    if (!this.#hasChanged) return;
+    const stored: Stored = {
+      events: this.#events.points,
+      writers: [...this.#writers],
+      readers: [...this.#readers.values()].map((reader) => ({ ...reader, taken: reader.taken.points })),
+    };
+    try {
+      this.#folder.replaceTextSync(FILE, JSON.stringify(stored));
+      this.#hasChanged = false;
+    } catch {
+      // The disk may be full. A later sample tries again.
+    }
+  }
+}
+
+function read(folder: Folder): Stored {
+  try {
+    const { events, writers, readers } = JSON.parse(folder.readTextSync(FILE)) as Stored;
+    return { events: [...events], writers: [...writers], readers: [...readers] };
+  } catch {
+    return { events: [], writers: [], readers: [] };
+  }
+}

@@ -1,0 +1,61 @@
+/** Asks other nodes what they have of a topic. */
+import { type Position, positionFromText } from "@meshwork/log";
+import {
+  type DirectoryEntry,
+  encodeTopicGive,
+  forEachLimited,
+  type GroupFigures,
+  type KeeperTrouble,
+  TOPIC_OPERATIONS,
+  type TopicStatus,
+} from "@meshwork/protocol";
+import type { Content } from "../../api/types.js";
+
+const ANSWER_MS = 5_000;
+/** This many members are asked at the same time. */
+const PARALLEL = 16;
+
+interface Requester {
+  request(id: string, operation: string, body: Uint8Array, options: { readonly timeoutMs: number }): Promise<Content>;
+}
+
+/** A member can answer anything, so each field is checked. */
+function isStatus(status: Partial<TopicStatus> | null): boolean {
+  const isSize = (value: unknown) => typeof value === "number" && value >= 0;
+  const { bytes, waiting, position, troubles = [], groups = [] } = status ?? {};
+  return (
+    isSize(bytes) &&
+    isSize(waiting) &&
+    typeof position === "string" &&
+    Array.isArray(groups) &&
+    groups.every((group: Partial<GroupFigures> | null) => {
+      const { name, done, running, waiting, failed, members, idleMs, oldestMs = 0 } = group ?? {};
+      return typeof name === "string" && [done, running, waiting, failed, members, idleMs, oldestMs].every(isSize);
+    }) &&
+    Array.isArray(troubles) &&
+    troubles.every((trouble: Partial<KeeperTrouble> | null) => {
+      const { keeper, lacks = 0, error = "", retryMs } = trouble ?? {};
+      return typeof keeper === "string" && isSize(lacks) && typeof error === "string" && isSize(retryMs);
+    })
+  );
+}
+
+/** Returns the answers and the silent members, both sorted by name. */
+export async function askForStatus(node: Requester, members: readonly DirectoryEntry[], topic: string) {
+  const body = encodeTopicGive({ topic, starts: new Uint8Array(0) });
+  const answers: { readonly name: string; readonly status: TopicStatus; readonly position: Position }[] = [];
+  const silent: string[] = [];
+  await forEachLimited(PARALLEL, members, async ({ id, name }) => {
+    try {
+      const reply = await node.request(id, TOPIC_OPERATIONS.status, body, { timeoutMs: ANSWER_MS });
+      const status = reply.json<TopicStatus>();
+      if (!isStatus(status)) throw new TypeError("the answer has another form");
+      answers.push({ name, status, position: positionFromText(status.position) });
+    } catch {
+      // The member does not answer, answers something else, or has a version without kept topics.
+      silent.push(name);
+    }
+  });
+  answers.sort((one, other) => (one.name < other.name ? -1 : 1));
+  return { answers, silent: silent.sort() };
+}

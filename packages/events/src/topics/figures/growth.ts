@@ -1,0 +1,54 @@
+import type { CountAt } from "@meshwork/protocol";
+
+const MAX_POINTS = 300;
+export const KEPT_MS = 8 * 86_400_000;
+/** All points of the last hour count as about equally recent. */
+const PRECISE_MS = 3_600_000;
+
+/**
+ * The history of a count over the last week. The count grows, and may fall when a disk has lost events. Recent times
+ * are precise, and earlier times ever coarser. Bound: `MAX_POINTS`.
+ */
+export class Growth {
+  readonly #points: CountAt[];
+
+  constructor(points: readonly CountAt[] = []) {
+    this.#points = [...points];
+  }
+
+  get points(): readonly CountAt[] {
+    return this.#points;
+  }
+
+  get last(): CountAt | undefined {
+    return this.#points.at(-1);
+  }
+
+  add(atMs: number, count: number): void {
+    if (count === this.last?.[1]) return;
+    this.#points.push([atMs, count]);
+    while (this.#points.length > 2 && this.#points[1]![0] < atMs - KEPT_MS) this.#points.shift();
+    if (this.#points.length > MAX_POINTS) this.#points.splice(this.#leastUseful(atMs), 1);
+  }
+
+  /** Returns the count at a time, or undefined for a time before the first point. */
+  at(atMs: number): number | undefined {
+    return this.#points.findLast((point) => point[0] <= atMs)?.[1];
+  }
+
+  /** Returns the time at which the count first exceeded this value. */
+  firstAbove(count: number): number | undefined {
+    return this.#points.find((point) => point[1] > count)?.[0];
+  }
+
+  /** Returns the index of the point whose neighbours are closest together, compared with its age. */
+  #leastUseful(nowMs: number): number {
+    let [least, found] = [Number.POSITIVE_INFINITY, 1];
+    for (let at = 1; at < this.#points.length - 1; at++) {
+      const [before, [atMs], after] = [this.#points[at - 1]!, this.#points[at]!, this.#points[at + 1]!];
+      const use = (after[0] - before[0]) / (nowMs - atMs + PRECISE_MS);
+      if (use < least) [least, found] = [use, at];
+    }
+    return found;
+  }
+}

@@ -1,0 +1,76 @@
+/** Turns a replica into the figures that the console shows. */
+import type { Log } from "@meshwork/log";
+import type { TopicFigures, TopicReaderFigures } from "@meshwork/protocol";
+import type { KeepLimits } from "../../api/types.js";
+import type { HostClock } from "../../host.js";
+import { nameOf } from "../keys.js";
+import type { Replica } from "../storage/replica.js";
+import { DAY_MS } from "../storage/retention.js";
+import type { ReaderProgress } from "./activity.js";
+
+const MAX_TOPICS = 200;
+const MAX_READERS = 20;
+const MAX_CLIENTS = 20;
+const MAX_FORKS = 10;
+/** A reader that is behind by this share of the keeper's limits may soon lose events. */
+const LATE_SHARE = 0.8;
+
+/** The groups, HTTP clients and MQTT clients that use a topic. */
+export type TopicUsers = {
+  readonly [Field in "clients" | "groups" | "mqtt"]?: TopicFigures[Field] | undefined;
+};
+
+export async function figuresOf(
+  { key, log, limits, unconfirmed, activity, replicator, damagedFiles }: Replica,
+  { clients = [], groups = [], mqtt }: TopicUsers,
+  clock: HostClock,
+): Promise<TopicFigures> {
+  const keeps = limits !== undefined;
+  const waiting = keeps ? 0 : unconfirmed.count;
+  const waitingSinceMs = waiting > 0 ? await unconfirmed.sinceMs() : undefined;
+  const maxBytes = keeps ? limits.bytes : replicator.options.maxOwnBytes;
+  const forks = [...log.seen.writers].filter((writer) => log.seen.endsOf(writer).length > 1);
+  const readers = (activity?.readers ?? []).map(({ file, timeMs, ...reader }): TopicReaderFigures => {
+    const mayLose = reader.behind > 0 && reader.awayMs === undefined;
+    return { ...reader, isLate: mayLose && isLate(log, { file, timeMs }, limits ?? {}, clock) };
+  });
+  const eventsPerMinute = activity?.eventsPerMinute;
+  return {
+    topic: nameOf(key),
+    keeps,
+    bytes: log.bytes,
+    events: log.seen.distinctCount,
+    writers: log.seen.writerCount,
+    damagedFiles,
+    waiting,
+    ...(maxBytes !== undefined && { maxBytes }),
+    ...(eventsPerMinute !== undefined && { eventsPerMinute }),
+    ...(waitingSinceMs !== undefined && { waitingMs: Math.max(0, clock.wallMs() - waitingSinceMs) }),
+    forks: forks.slice(0, MAX_FORKS),
+    readers: readers.sort((one, other) => other.behind - one.behind).slice(0, MAX_READERS),
+    ...(clients.length > 0 && { clients: clients.slice(0, MAX_CLIENTS) }),
+    ...(groups.length > 0 && { groups }),
+    ...(mqtt !== undefined && { mqtt }),
+  };
+}
+
+/** Chooses the topics that the console shows. Topics of linked meshes come last, because there may be many of them. */
+export function mostImportant(figures: readonly TopicFigures[]): TopicFigures[] {
+  const isOfGuests = ({ topic }: TopicFigures) => Number(topic.startsWith("@"));
+  return [...figures]
+    .sort((one, other) => isOfGuests(one) - isOfGuests(other) || other.waiting - one.waiting || other.bytes - one.bytes)
+    .slice(0, MAX_TOPICS);
+}
+
+/** Whether a reader is so far behind that retention will soon delete events that it has not read. */
+export function isLate(
+  log: Log,
+  { file, timeMs }: Pick<ReaderProgress, "file" | "timeMs">,
+  { bytes, days, compact }: KeepLimits,
+  clock: HostClock,
+): boolean {
+  // A late reader of a compacted topic still gets the newest value of each key.
+  if (compact) return false;
+  if (bytes !== undefined && log.bytesSince(file) > LATE_SHARE * bytes) return true;
+  return days !== undefined && timeMs > 0 && clock.wallMs() - timeMs > LATE_SHARE * days * DAY_MS;
+}

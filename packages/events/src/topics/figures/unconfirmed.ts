@@ -1,0 +1,56 @@
+/** Counts the events of this node that no keeper has confirmed, and knows since when they wait. Owner: a Replica. */
+import { Incarnations, type Log, Position, writerOf } from "@meshwork/log";
+import type { Keeper, Replicator } from "@meshwork/replicator";
+import type { HostClock } from "../../host.js";
+
+export class Unconfirmed {
+  readonly #writer: string;
+  readonly #log: Log;
+  readonly #replicator: Replicator;
+  readonly #clock: HostClock;
+  /** What a keeper had when it went away. If no other keeper has these events, they have waited since then. */
+  #departed: { readonly kept: Position; readonly atMs: number } | undefined;
+
+  constructor(replicator: Replicator, clock: HostClock) {
+    const { id, log } = replicator.options;
+    this.#writer = writerOf(id);
+    this.#log = log;
+    this.#replicator = replicator;
+    this.#clock = clock;
+  }
+
+  /** The replicator forgets what a departed keeper had, so it must hear of the new keepers only after this call. */
+  beforeKeepersChange(keepers: readonly Keeper[]): void {
+    for (const { id, boot } of this.#replicator.keepers) {
+      if (keepers.some((keeper) => keeper.id === id && keeper.boot === boot)) continue;
+      const kept = this.#replicator.toldBy(id);
+      if (kept !== undefined && (this.#departed === undefined || kept.contains(this.#departed.kept)))
+        this.#departed = { kept, atMs: this.#clock.wallMs() };
+    }
+  }
+
+  get count(): number {
+    const own = this.#log.heldOf(this.#writer);
+    return Math.min(...this.#confirmed().map((kept) => kept.countLacking(own)));
+  }
+
+  #confirmed(): readonly Position[] {
+    const { keepers } = this.#replicator;
+    return [new Position(), ...keepers.map(({ id }) => this.#replicator.toldBy(id) ?? new Position())];
+  }
+
+  /** Resolves with the Unix time since which the oldest event has waited, or with undefined if no event waits. */
+  async sinceMs(): Promise<number | undefined> {
+    const { seen } = this.#log;
+    const position = seen.rebasedOn(new Incarnations(seen.incarnations)).withWriter(this.#writer, new Position());
+    for (const kept of this.#confirmed()) position.merge(kept);
+    const departed = this.#departed;
+    const departedAtMs = departed === undefined || position.contains(departed.kept) ? undefined : departed.atMs;
+    if (departed !== undefined) position.merge(departed.kept);
+    for await (const batches of this.#log.read(position)) {
+      const own = batches.find(({ writer }) => writer === this.#writer);
+      if (own !== undefined) return Math.min(own.timeMs, departedAtMs ?? own.timeMs);
+    }
+    return departedAtMs;
+  }
+}

@@ -1,0 +1,114 @@
+/**
+ * Knows from the directory which nodes keep which topics. A node can keep all topics of its mesh (`shop/*`) or of a
+ * linked mesh (`shop/@acme/*`). The keeper of a topic also keeps its companions, such as `shop/mesh.groups.sales`.
+ * Keepers in linked meshes are in no directory, so each replica searches for them by itself.
+ *
+ * Owner: Topics. Bound: the members of the node's meshes.
+ */
+import { type DirectoryChange, type DirectoryEntry, dropOldest, ownerOfTopic, patternOf } from "@meshwork/protocol";
+import type { Keeper } from "@meshwork/replicator";
+import type { EventsHost } from "../host.js";
+import type { TopicRights } from "./access/rights.js";
+
+const MAX_GONE = 1_000;
+
+interface KnownKeeper extends Keeper {
+  readonly startedAtMs: number;
+  /** Earlier versions keep only the topic itself, and lead no groups. */
+  readonly servesGroups: boolean;
+}
+
+export class Keepers {
+  readonly #host: EventsHost;
+  readonly #rights: TopicRights;
+  /** Holds the keepers by the key or pattern that they keep, and then by their id. */
+  readonly #byName = new Map<string, Map<string, KnownKeeper>>();
+  /** Holds the name of the last keeper of each topic that has no keeper now. */
+  readonly #gone = new Map<string, string>();
+  readonly stop: () => void;
+
+  /** `onChange` gets the key or pattern of a keeper that has come, has restarted, or is gone. */
+  constructor(host: EventsHost, rights: TopicRights, onChange: (name: string) => void) {
+    this.#host = host;
+    this.#rights = rights;
+    for (const entry of host.members.entries()) this.#add(entry);
+    this.stop = host.members.onChange((change) => {
+      for (const name of new Set(this.#apply(change))) onChange(name);
+    });
+  }
+
+  /** Returns the keepers of a topic, without this node. */
+  of(key: string): readonly Keeper[] {
+    const owner = ownerOfTopic(key);
+    const ofOwner = owner === undefined ? [] : this.leadersOf(owner).map((keeper) => [keeper.id, keeper] as const);
+    return this.#trusted(key, new Map([...ofOwner, ...this.#listedFor(key)]));
+  }
+
+  /** Returns the keepers that can lead the topic's groups, without this node. */
+  leadersOf(key: string): readonly KnownKeeper[] {
+    return this.#trusted(key, new Map(this.#listedFor(key))).filter(({ servesGroups }) => servesGroups);
+  }
+
+  #listedFor(key: string): [id: string, keeper: KnownKeeper][] {
+    return [patternOf(key), key].flatMap((name) => [...(this.#byName.get(name) ?? [])]);
+  }
+
+  #trusted(key: string, keepers: ReadonlyMap<string, KnownKeeper>): KnownKeeper[] {
+    return [...keepers.values()].filter(({ id }) => {
+      const entry = this.#host.members.byId(id);
+      return entry === undefined || this.#rights.mayKeep(key, entry);
+    });
+  }
+
+  /** Returns the names of the topic's keepers. If it has none now, returns the name of its last keeper. */
+  lastSeen(key: string): readonly string[] {
+    const gone = this.#gone.get(key) ?? this.#gone.get(patternOf(key));
+    const names = this.of(key).map(({ id, name = id }) => name);
+    return names.length > 0 || gone === undefined ? names : [gone];
+  }
+
+  /** Returns the keys and patterns whose keepers have changed. */
+  #apply(change: DirectoryChange): readonly string[] {
+    const { kind, entry } = change;
+    if (kind === "lagged") {
+      const before = [...this.#byName.keys()];
+      this.#byName.clear();
+      return [...before, ...this.#host.members.entries().flatMap((each) => this.#add(each))];
+    }
+    if (entry.id === this.#host.self.id) return [];
+    if (kind === "joined") return this.#add(entry);
+    if (kind === "updated") {
+      const { previous } = change;
+      const hasRestarted = previous.record.bootNonce !== entry.record.bootNonce;
+      const servesAsBefore = previous.record.servesGroups === entry.record.servesGroups;
+      if (!hasRestarted && servesAsBefore && `${keysOf(previous)}` === `${keysOf(entry)}`) return [];
+      return [...this.#remove(previous), ...this.#add(entry)];
+    }
+    return kind === "left" || kind === "dead" || kind === "expired" ? this.#remove(entry) : [];
+  }
+
+  #add(entry: DirectoryEntry): readonly string[] {
+    if (entry.id === this.#host.self.id) return [];
+    const { id, name, record } = entry;
+    for (const key of keysOf(entry)) {
+      const keepers = this.#byName.get(key) ?? new Map<string, KnownKeeper>();
+      const { bootNonce: boot, startedAtMs, servesGroups = false } = record;
+      this.#byName.set(key, keepers.set(id, { id, name, boot, startedAtMs, servesGroups }));
+      this.#gone.delete(key);
+    }
+    return keysOf(entry);
+  }
+
+  #remove(entry: DirectoryEntry): readonly string[] {
+    for (const key of keysOf(entry)) {
+      const keepers = this.#byName.get(key);
+      if (keepers?.delete(entry.id) !== true || keepers.size > 0) continue;
+      this.#byName.delete(key);
+      this.#gone.set(key, entry.name);
+      dropOldest(this.#gone, MAX_GONE);
+    }
+    return keysOf(entry);
+  }
+}
+
+const keysOf = ({ mesh, record }: DirectoryEntry): string[] => (record.keeps ?? []).map((topic) => `${mesh}/${topic}`);

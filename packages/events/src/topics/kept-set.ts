@@ -1,0 +1,53 @@
+/** The topics that this node keeps, with their limits. */
+import type { LogOptions } from "@meshwork/log";
+import { isGroupsTopic, ownerOfTopic, patternOf } from "@meshwork/protocol";
+import type { KeepLimits } from "../api/types.js";
+
+/** A node keeps topics by their name, all topics of its mesh with `*`, and all of a linked mesh with `@acme/*`. */
+export class KeptSet {
+  readonly #kept: ReadonlyMap<string, KeepLimits>;
+
+  constructor(mesh: string, kept: ReadonlyMap<string, KeepLimits>) {
+    this.#kept = new Map([...kept].map(([name, limits]) => [`${mesh}/${name}`, limits]));
+  }
+
+  /** Returns undefined if this node does not keep the topic. */
+  limitsOf(key: string): KeepLimits | undefined {
+    const own = this.#kept.get(key);
+    const owner = own === undefined ? ownerOfTopic(key) : undefined;
+    const ofOwner = owner === undefined ? undefined : this.limitsOf(owner);
+    if (ofOwner === undefined) return own ?? this.#kept.get(patternOf(key));
+    // Failed events stay for as long as the other events of their topic.
+    if (!isGroupsTopic(key)) return { ...ofOwner, compact: undefined };
+    // Only the newest record of each group counts. Named readers write their own records, so readers may write here.
+    return { compact: true, writers: ofOwner.readers, readers: ofOwner.readers };
+  }
+
+  has(key: string): boolean {
+    return this.limitsOf(key) !== undefined;
+  }
+
+  /** Tells a log which events of other writers this node wants. */
+  wantedOf(key: string): LogOptions["keeps"] {
+    const limits = this.limitsOf(key);
+    if (limits === undefined) return undefined;
+    const { bytes, days, compact } = limits;
+    return bytes === undefined && days === undefined && !compact ? "everything" : "within limits";
+  }
+
+  /** The keys and patterns that the operator has listed. */
+  get names(): readonly string[] {
+    return [...this.#kept.keys()];
+  }
+
+  /** Like `names`, but without patterns. */
+  get named(): string[] {
+    return this.names.filter((key) => !key.endsWith("/*"));
+  }
+}
+
+/** Whether a node that keeps `name`, which is a key or a pattern, keeps the topic with this key. */
+export function covers(name: string, key: string): boolean {
+  const owner = ownerOfTopic(key);
+  return key === name || patternOf(key) === name || (owner !== undefined && covers(name, owner));
+}

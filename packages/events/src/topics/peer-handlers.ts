@@ -1,0 +1,189 @@
+/**
+ * The operations that other nodes call on the topics of this node (docs/protocol/topics.proto). Each handler checks
+ * what the peer may do, and then lets the topic's `TopicServer` answer.
+ *
+ * Owner: Events. The host ends the streams.
+ */
+import { decodePosition, writerOf } from "@meshwork/log";
+import {
+  decodeTopicCompare,
+  decodeTopicGive,
+  decodeTopicRead,
+  MeshError,
+  NotOffered,
+  TOPIC_OPERATIONS,
+} from "@meshwork/protocol";
+import type { Channel } from "@meshwork/replicator";
+import type { Peer, PeerCall, PeerHandlers } from "../host.js";
+import { every } from "../timers.js";
+import { TopicRefusal } from "./access/refusal.js";
+import { HeldBytes } from "./held-bytes.js";
+import { tenantOf } from "./keys.js";
+import type { Status } from "./status.js";
+import type { Replica } from "./storage/replica.js";
+import { appendTo } from "./topic.js";
+import type { Topics } from "./topics.js";
+
+/** A guest's read ends at most this long after its link has stopped offering the topic. */
+const CHECK_OFFER_MS = 1_000;
+
+export class TopicPeerHandlers implements PeerHandlers {
+  readonly #topics: Topics;
+  readonly #status: Status;
+  readonly #held = new HeldBytes();
+
+  readonly streams: PeerHandlers["streams"] = {
+    [TOPIC_OPERATIONS.give]: (channel, call) => this.#acceptPush(channel, call),
+    [TOPIC_OPERATIONS.read]: (channel, call) => this.#serveRead(channel, call),
+  };
+
+  readonly requests: PeerHandlers["requests"] = {
+    [TOPIC_OPERATIONS.compare]: (call) => this.#compare(call),
+    [TOPIC_OPERATIONS.starts]: (call) => this.#incarnations(call),
+    [TOPIC_OPERATIONS.append]: (call) => this.#appendFor(call),
+    [TOPIC_OPERATIONS.status]: async ({ body }) => asJson(await this.#status.of(this.#keyIn(body))),
+    [TOPIC_OPERATIONS.figures]: async () => asJson(await this.#status.figures()),
+    [TOPIC_OPERATIONS.activity]: async ({ body }) =>
+      this.#serve(this.#keyIn(body), ({ activity }) => asJson(activity?.figures)),
+    [TOPIC_OPERATIONS.pass]: (call) => this.#passOfWriter(call),
+  };
+
+  constructor(topics: Topics, status: Status) {
+    this.#topics = topics;
+    this.#status = status;
+  }
+
+  sizes(): Record<string, number> {
+    return { topicHeldBytes: this.#held.size };
+  }
+
+  #keyIn(body: Uint8Array): string {
+    return this.#topics.realms.keyOf(decodeTopicGive(body).topic);
+  }
+
+  /** Lends the replica to `work`. Rejects if this node does not keep the topic. */
+  async #serve<T>(key: string, work: (replica: Replica) => T | Promise<T>): Promise<T> {
+    const { kept, tenants, replicas } = this.#topics;
+    if (!kept.has(key)) throw new MeshError("MESH_E_REFUSED", `this node does not keep ${key}`);
+    tenants.check(key);
+    const { replica, release } = await replicas.borrow(key);
+    try {
+      return await work(replica);
+    } finally {
+      release();
+    }
+  }
+
+  async #acceptPush(stream: Channel, call: PeerCall): Promise<void> {
+    const { realms, rights, passes, receivers } = this.#topics;
+    const { body, from, signal } = call;
+    const { topic: name, starts: offered } = decodeTopicGive(body);
+    const key = realms.keyFor(from, name, "write");
+    // A keeper that closes also pushes events of other writers. Their rights are checked for each batch.
+    const isOnlyOwn = [...decodePosition(offered).writers].every((writer) => writer === writerOf(from.id));
+    if (isOnlyOwn) rights.check(key, from, "writers");
+    await this.#serve(key, async (replica) => {
+      // The pass of a new writer is stored with its first event instead.
+      if (replica.hasEventsOf(from.id)) passes.remember(key, from.id);
+      const held = this.#held.forStream(from);
+      const [channel, receive] = held.ofWriter(stream, receivers.forWriter(key, call));
+      signal.addEventListener("abort", channel.destroy);
+      try {
+        await replica.server.acceptPush(channel, body, from.id, receive);
+      } finally {
+        signal.removeEventListener("abort", channel.destroy);
+        held.end();
+      }
+    });
+  }
+
+  async #serveRead(channel: Channel, { body, from, signal }: PeerCall): Promise<void> {
+    const { realms, rights, keepers, reserve } = this.#topics;
+    const { topic: name, live, client } = decodeTopicRead(body);
+    const key = realms.keyFor(from, name, "read");
+    rights.check(key, from, "readers");
+    await this.#serve(key, async (replica) => {
+      const stopCheckingOffer = from.guest && this.#checkOffer(from, name, channel);
+      // A keeper without space gets no new events, so its live readers move to another keeper.
+      const stopRedirecting = reserve.onShort(() => {
+        if (live && keepers.of(key).length > 0)
+          channel.reset(new MeshError("MESH_E_OVERLOADED", "this keeper takes no events now, others do"));
+      });
+      const held = this.#held.forStream(from);
+      const tracker = replica.activity?.track({ id: from.id, name: from.name, client, isLive: live });
+      try {
+        await replica.server.read(held.ofReader(channel), body, signal, tracker);
+      } finally {
+        stopCheckingOffer?.();
+        stopRedirecting();
+        tracker?.onEnd();
+        held.end();
+      }
+    });
+  }
+
+  /** A link can end, or offer less, while a guest reads. */
+  #checkOffer(guest: Peer, name: string, channel: Channel): () => void {
+    const { host, realms } = this.#topics;
+    return every(host.clock, CHECK_OFFER_MS, () => {
+      try {
+        realms.keyFor(guest, name, "read");
+      } catch (error) {
+        channel.reset(error as Error);
+      }
+    });
+  }
+
+  /** A guest gets only the passes of nodes that have written to a topic that it may read. */
+  async #passOfWriter({ body, from }: PeerCall): Promise<Uint8Array> {
+    const { realms, passes } = this.#topics;
+    const { topic: name, starts: id } = decodeTopicGive(body);
+    const key = realms.keyFor(from, name, "read");
+    const writer = Buffer.from(id).toString("hex");
+    const isOffered = from.guest !== undefined && tenantOf(key) === undefined;
+    if (isOffered && !(await this.#serve(key, (replica) => replica.hasEventsOf(writer))))
+      throw new TopicRefusal(`the node has not written to ${name}`);
+    return passes.encodedPassOf(key, writer);
+  }
+
+  /** Another keeper compares its events with this node's, or tells this writer that it has lost some. */
+  async #compare({ body, from }: PeerCall): Promise<Uint8Array> {
+    const { realms, rights, kept, replicas } = this.#topics;
+    const { topic: name, digest } = decodeTopicCompare(body);
+    const key = realms.keyOf(name);
+    if (!kept.has(key)) {
+      const replica = await replicas.existing(key);
+      if (replica === undefined) throw new MeshError("MESH_E_REFUSED", `this node has no events of ${key}`);
+      return replica.server.compare(body, from.id);
+    }
+    rights.check(key, from, "readers");
+    return this.#serve(key, async ({ server }) => {
+      const own = server.compare(body, from.id);
+      // The replica has to stay open, so that it can pull what it lacks.
+      if (Buffer.compare(own, digest) !== 0) await replicas.open(key);
+      return own;
+    });
+  }
+
+  async #incarnations({ body, from }: PeerCall): Promise<Uint8Array> {
+    const { realms, rights } = this.#topics;
+    const key = realms.keyFor(from, decodeTopicGive(body).topic, "read");
+    rights.check(key, from, "readers");
+    return this.#serve(key, ({ server }) => server.incarnations(body));
+  }
+
+  /** This keeper appends for a member without a disk. Otherwise each run of that member would be a new writer. */
+  async #appendFor({ body, from }: PeerCall): Promise<Uint8Array> {
+    const { realms, rights, kept, reserve } = this.#topics;
+    const { topic: name, starts: event } = decodeTopicGive(body);
+    const key = realms.keyOf(name);
+    if (from.guest !== undefined || !kept.has(key))
+      throw new MeshError("MESH_E_REFUSED", `this node does not keep ${key} for you`);
+    const refusal = rights.refusalOf(key, from, "writers");
+    if (refusal !== undefined) throw new NotOffered(refusal);
+    await reserve.check();
+    return asJson((await appendTo(this.#topics.at(key), new Uint8Array(event))).n);
+  }
+}
+
+const asJson = (value: unknown): Uint8Array => Buffer.from(JSON.stringify(value));

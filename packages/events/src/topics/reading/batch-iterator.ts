@@ -1,0 +1,110 @@
+/**
+ * Hands out the elements of batches, one by one or a batch at a time. An async generator could do the same, but it
+ * needs several promises for each element, which is half the time of reading a long history.
+ */
+
+interface BatchHooks<T> {
+  /** A loop begins. */
+  readonly onBegin?: () => void;
+  /** The loop is about to get this element. If the hook returns false, the element is skipped. */
+  readonly onNext?: (element: T) => boolean;
+  /** The loop has finished the elements that it got. */
+  readonly onDone?: () => void;
+  /** The loop ends early. The hook has to end a wait for the next batch, because a generator's `return` does not. */
+  readonly onReturn?: () => void;
+}
+
+export class BatchIterator<T> implements AsyncIterableIterator<T> {
+  readonly #source: AsyncGenerator<readonly T[]>;
+  readonly #hooks: BatchHooks<T>;
+  #batch: readonly T[] = [];
+  #next = 0;
+  /** Counts the elements of the batch that the loop has finished. */
+  #taken = 0;
+  #loading: Promise<unknown> | undefined;
+
+  constructor(source: AsyncGenerator<readonly T[]>, hooks: BatchHooks<T> = {}) {
+    this.#source = source;
+    this.#hooks = hooks;
+  }
+
+  [Symbol.asyncIterator](): this {
+    this.#hooks.onBegin?.();
+    return this;
+  }
+
+  /** Counts the elements that the loop has not finished. It finishes an element by asking for the next one. */
+  get untaken(): number {
+    return this.#batch.length - this.#taken;
+  }
+
+  next(): Promise<IteratorResult<T>> {
+    return this.#take(() => {
+      while (this.#next < this.#batch.length) {
+        const element = this.#batch[this.#next++]!;
+        if (this.#hooks.onNext?.(element) !== false) return element;
+      }
+      return undefined;
+    });
+  }
+
+  /** Each step of this loop gets all elements that have arrived, at least one. */
+  batches(): AsyncIterableIterator<readonly T[]> {
+    const takeAll = (): readonly T[] | undefined => {
+      const { onNext } = this.#hooks;
+      const rest = this.#next === 0 ? this.#batch : this.#batch.slice(this.#next);
+      this.#next = this.#batch.length;
+      const wanted = onNext === undefined ? rest : filtered(rest, onNext);
+      return wanted.length === 0 ? undefined : wanted;
+    };
+    const batches: AsyncIterableIterator<readonly T[]> = {
+      [Symbol.asyncIterator]: () => {
+        this.#hooks.onBegin?.();
+        return batches;
+      },
+      next: () => this.#take(takeAll),
+      return: () => this.return(),
+    };
+    return batches;
+  }
+
+  /** `take` returns undefined if the batch has nothing more. */
+  #take<R>(take: () => R | undefined): Promise<IteratorResult<R>> {
+    this.#taken = this.#next;
+    // A program may ask for several elements at once.
+    const again = () => this.#take(take);
+    if (this.#loading !== undefined) return this.#loading.then(again, again);
+    this.#hooks.onDone?.();
+    const value = take();
+    if (value !== undefined) return Promise.resolve({ done: false, value });
+    const loading = this.#load().finally(() => {
+      this.#loading = undefined;
+    });
+    this.#loading = loading;
+    return loading.then((hasEnded) => (hasEnded ? { done: true, value: undefined } : again()));
+  }
+
+  /** Resolves with true if the source has no further batch. */
+  async #load(): Promise<boolean> {
+    const { done, value } = await this.#source.next();
+    this.#batch = done === true ? [] : value;
+    this.#next = 0;
+    this.#taken = 0;
+    return done === true;
+  }
+
+  async return(): Promise<IteratorReturnResult<undefined>> {
+    // The rest of the batch is skipped, but still counts as untaken.
+    this.#next = this.#batch.length;
+    this.#hooks.onDone?.();
+    this.#hooks.onReturn?.();
+    await this.#source.return(undefined);
+    return { done: true, value: undefined };
+  }
+}
+
+/** Like `filter`, but it copies the elements only if some of them are not wanted. */
+function filtered<T>(elements: readonly T[], isWanted: (element: T) => boolean): readonly T[] {
+  const first = elements.findIndex((element) => !isWanted(element));
+  return first < 0 ? elements : [...elements.slice(0, first), ...elements.slice(first + 1).filter(isWanted)];
+}

@@ -1,0 +1,32 @@
+import type { Position, ReadOffset } from "@meshwork/log";
+
+/** Says which events of a topic to read. An empty query reads all events that the mesh has now, and ends. */
+export interface ReadQuery {
+  /** The read leaves out these events. It does not change this position. */
+  readonly after?: Position | undefined;
+  /** The read begins with this many of the last events. */
+  readonly last?: number | undefined;
+  /** The read leaves out events from before this Unix time, by the clocks of their writers. */
+  readonly sinceMs?: number | undefined;
+  /** The read returns only events whose keys match this filter. */
+  readonly key?: string | undefined;
+  readonly includeExpired?: boolean | undefined;
+  /** A live read waits for further events. It ends without an error when its signal aborts or the node closes. */
+  readonly live?: boolean | undefined;
+  /** With "disk", the read asks no other node. */
+  readonly from?: "disk" | undefined;
+  /** A read that is not live fails if a keeper that may have more events stays silent for this long. */
+  readonly timeoutMs?: number | undefined;
+  readonly signal?: AbortSignal | undefined;
+  /** With this field, keepers count the read among the topic's readers, and show how far it has got. */
+  readonly tracking?: Tracking | undefined;
+  /** A caller that reads on later passes the same object again, so that the log finds its offset at once. */
+  readonly offset?: ReadOffset | undefined;
+}
+
+export interface Tracking {
+  /** Names the program beside this node that reads. Undefined for the node's own program. */
+  readonly client?: string | undefined;
+  /** Returns how many events the client was sent and has not confirmed. */
+  readonly untaken?: (() => number) | undefined;
+}

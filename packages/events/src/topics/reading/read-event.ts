@@ -1,0 +1,219 @@
+/**
+ * Turns batches into the events that a program reads, each once.
+ *
+ * A program may ask an event for its position much later. That position must not contain later events, because the
+ * program may not have handled them yet. It is therefore computed from the reader's position before the batches, and
+ * from the batches up to the event.
+ */
+import { type Batch, eventsOf, type Position, positionToText } from "@meshwork/log";
+import { decodeEvent, isLabelled, keyMatcher, type LabelledEvent, MeshError } from "@meshwork/protocol";
+import type { Reading } from "@meshwork/replicator";
+import type { TopicEvent } from "../../api/types.js";
+import type { EventsHost, HostClock } from "../../host.js";
+import { readersOf } from "../../values/user-values.js";
+
+/** A run consists of consecutive events of one batch that the reader lacked. */
+interface Run {
+  readonly topic: string;
+  readonly from: TopicEvent["from"];
+  readonly batch: Batch;
+  readonly positions: Positions;
+  readonly index: number;
+  readonly first: number;
+  readonly last: number;
+}
+
+const NO_HEADERS = Object.freeze({});
+const EMPTY = new Uint8Array(0);
+
+/**
+ * Adds the batches to the reader's position, and returns the events that it lacked. Expired events and events with
+ * other keys are not returned, but count as read.
+ */
+export function newEvents(
+  topic: string,
+  batches: readonly Batch[],
+  { position, key, includeExpired = false }: Pick<Reading, "position" | "key" | "includeExpired">,
+  { members, clock }: Pick<EventsHost, "members" | "clock">,
+): ReadEvent[] {
+  const isKeyWanted = key === undefined ? undefined : keyMatcher(key);
+  const runs: Run[] = [];
+  const positions = new Positions(position.copy(), runs);
+  const events: ReadEvent[] = [];
+  for (const batch of batches) {
+    const { id, writer, incarnation, origin } = batch;
+    if (position.incarnations.originOf(writer, incarnation) === undefined)
+      position.incarnations.learn(writer, incarnation, origin);
+    const missing = position.missing(writer, incarnation, batch.first, batch.last);
+    if (missing.length === 0) continue;
+    const bodies = eventsOf(batch);
+    const from = { id, name: members.byId(id)?.name };
+    for (const [first, last] of missing) {
+      const lacking = position.add(writer, incarnation, first, last);
+      const run = { topic, from, batch, positions, index: runs.length, first, last };
+      runs.push(run);
+      // With a filter, a gap does not mean a loss: the keeper skips events with other keys, and says so later.
+      addEvents(events, run, bodies, key === undefined ? lacking : 0, isKeyWanted, includeExpired ? undefined : clock);
+    }
+  }
+  // A program may store its results only at an event without `more`. An event that can expire before its turn may
+  // never be delivered, so the event before it gets no `more` either.
+  for (let at = events.length - 1; at >= 0; at--) {
+    events[at]!.more = false;
+    if (includeExpired || events[at]!.labels?.expiresAtMs === undefined) break;
+  }
+  return events;
+}
+
+/** This loop is a function of its own, so that V8 compiles it once for all readers. With a clock, events expire. */
+function addEvents(
+  events: ReadEvent[],
+  run: Run,
+  bodies: readonly Uint8Array[],
+  lacking: number,
+  isKeyWanted: ((key: string | undefined) => boolean) | undefined,
+  clock: HostClock | undefined,
+): void {
+  let missed = lacking;
+  for (let n = run.first; n <= run.last; n++) {
+    const bytes = bodies[n - run.batch.first]!;
+    const labels = isLabelled(bytes) ? decodeEvent(bytes) : undefined;
+    if (
+      isKeyWanted?.(labels?.key) === false ||
+      (clock !== undefined && labels !== undefined && isExpired(labels, clock))
+    )
+      continue;
+    events.push(new ReadEvent(run, n, labels === undefined ? bytes : (labels.body ?? EMPTY), labels, missed));
+    missed = 0;
+  }
+}
+
+export const isExpired = ({ expiresAtMs }: Pick<LabelledEvent, "expiresAtMs">, clock: HostClock): boolean =>
+  expiresAtMs !== undefined && expiresAtMs <= clock.wallMs();
+
+/** Events are instances of a class, because objects with their own getters limit a reader to 80,000 events a second. */
+export class ReadEvent implements TopicEvent {
+  readonly topic: string;
+  readonly key: string | undefined;
+  readonly headers: TopicEvent["headers"];
+  readonly body: Uint8Array;
+  readonly from: TopicEvent["from"];
+  readonly n: number;
+  readonly time: number;
+  readonly missed: number;
+  readonly text: TopicEvent["text"];
+  readonly json: TopicEvent["json"];
+  more = true;
+  /** A named reader replaces this function. */
+  done: TopicEvent["done"] = notNamed;
+  readonly #run: Run;
+  readonly #labels: LabelledEvent | undefined;
+
+  constructor(run: Run, n: number, body: Uint8Array, labels: LabelledEvent | undefined, missed: number) {
+    const { text, json } = readersOf(body);
+    this.topic = run.topic;
+    this.key = labels?.key;
+    this.headers = labels?.headers ?? NO_HEADERS;
+    this.body = body;
+    this.from = run.from;
+    this.n = n;
+    this.time = run.batch.timeMs;
+    this.missed = missed;
+    this.text = text;
+    this.json = json;
+    this.#run = run;
+    this.#labels = labels;
+  }
+
+  /** Undefined for a plain event, which has no key, headers or expiry. */
+  get labels(): LabelledEvent | undefined {
+    return this.#labels;
+  }
+
+  /** Tables order the changes of a key by this time. */
+  get changedAtMs(): number {
+    return this.#labels?.changedAtMs ?? this.time;
+  }
+
+  get id(): string {
+    const { id, incarnation } = this.#run.batch;
+    return `${id}/${incarnation}/${this.n}`;
+  }
+
+  /** Adds only this event to a position. */
+  addTo(position: Position): void {
+    const { writer, incarnation, origin } = this.#run.batch;
+    if (position.incarnations.originOf(writer, incarnation) === undefined)
+      position.incarnations.learn(writer, incarnation, origin);
+    position.add(writer, incarnation, this.n);
+  }
+
+  removeFrom(position: Position): void {
+    const { writer, incarnation } = this.#run.batch;
+    position.remove(writer, incarnation, this.n, this.n);
+  }
+
+  isIn(position: Position): boolean {
+    const { writer, incarnation } = this.#run.batch;
+    return position.missing(writer, incarnation, this.n, this.n).length === 0;
+  }
+
+  get position(): string {
+    return positionToText(this.#position);
+  }
+
+  get mark(): string {
+    return positionToText(this.marked);
+  }
+
+  /** Like `position`, but not as a string. */
+  get reached(): Position {
+    return this.#position.copy();
+  }
+
+  /** Like `mark`, but not as a string. */
+  get marked(): Position {
+    return this.#position.onlyWriter(this.#run.batch.writer);
+  }
+
+  get #position(): Position {
+    return this.#run.positions.after(this.#run.index, this.n);
+  }
+}
+
+async function notNamed(): Promise<never> {
+  throw new MeshError("MESH_E_BAD_OPERATION", "done() needs a name for the reader: read(topic, { reader })");
+}
+
+/** Computes the position after any event of some runs. */
+class Positions {
+  readonly #before: Position;
+  readonly #runs: readonly Run[];
+  /** Caches the position after event `#n` of run `#run`, because most programs ask in order. */
+  #current: Position | undefined;
+  #run = 0;
+  #n = 0;
+
+  constructor(before: Position, runs: readonly Run[]) {
+    this.#before = before;
+    this.#runs = runs;
+  }
+
+  after(run: number, n: number): Position {
+    if (this.#current === undefined || run < this.#run || (run === this.#run && n < this.#n)) {
+      this.#current = this.#before.copy();
+      this.#run = 0;
+      this.#n = 0;
+    }
+    for (; this.#run < run; this.#run++, this.#n = 0) this.#addUpTo(this.#current, this.#runs[this.#run]!.last);
+    this.#addUpTo(this.#current, n);
+    return this.#current;
+  }
+
+  #addUpTo(position: Position, last: number): void {
+    const { batch, first } = this.#runs[this.#run]!;
+    const next = Math.max(first, this.#n + 1);
+    if (next <= last) position.add(batch.writer, batch.incarnation, next, last);
+    this.#n = last;
+  }
+}

@@ -1,0 +1,184 @@
+/**
+ * The reads that run on this node. Each read borrows the replica of its topic, and lets the replica's `TopicReader`
+ * find the events on this disk or at keepers.
+ *
+ * Owner: Topics, which ends all reads with `close`. Bounds: the loops of programs, and the positions of the last
+ * `MAX_REMEMBERED` topics that were read.
+ */
+import { Position } from "@meshwork/log";
+import { MeshError, setNewest } from "@meshwork/protocol";
+import type { Reading } from "@meshwork/replicator";
+import type { EventsHost } from "../../host.js";
+import { checkedSignal } from "../../values/user-values.js";
+import type { LinkedTopics } from "../access/linked-topics.js";
+import type { Tenants } from "../access/tenants.js";
+import type { KeptSet } from "../kept-set.js";
+import type { Replicas } from "../storage/replicas.js";
+import { BatchIterator } from "./batch-iterator.js";
+import type { ReadQuery } from "./query.js";
+import { isExpired, type ReadEvent } from "./read-event.js";
+
+const DEFAULT_TIMEOUT_MS = 30_000;
+const MAX_REMEMBERED = 100;
+const LOOP_LEFT = new MeshError("MESH_E_CANCELLED", "the loop has ended");
+const CLIENT_LEFT = new MeshError("MESH_E_CANCELLED", "the HTTP client has left for which a stream read the topic");
+
+export interface ReadingsOptions {
+  readonly host: EventsHost;
+  readonly kept: KeptSet;
+  readonly tenants: Tenants;
+  readonly linked: LinkedTopics;
+  readonly replicas: Replicas;
+}
+
+/** Batches of events, some of which may be empty. */
+type Batches = AsyncGenerator<readonly ReadEvent[]>;
+
+/** These facts are taken when the read is called. Its loop may begin much later. */
+interface Call {
+  readonly end: AbortController;
+  readonly askedAtMs: number;
+  /** What this node had at the call. Only a live read of the last events needs it. */
+  readonly seenBefore: Promise<Position> | undefined;
+  readonly untaken: () => number;
+}
+
+export class Readings {
+  readonly #options: ReadingsOptions;
+  readonly #running = new Map<AbortController, { key: string; readonly live: boolean; readonly position: Position }>();
+  /** Holds how far the last finished read of each topic has got. A read of only new events leaves these events out. */
+  readonly #finished = new Map<string, Position>();
+  #isClosed = false;
+
+  constructor(options: ReadingsOptions) {
+    this.#options = options;
+  }
+
+  get size(): number {
+    return this.#running.size;
+  }
+
+  /** Returns the events of a topic, ready for a loop. */
+  events(key: string, query: ReadQuery): BatchIterator<ReadEvent> {
+    const call = this.#call(key, query, () => events.untaken + (query.tracking?.untaken?.() ?? 0));
+    const events = this.deliver(this.#read(key, query, call), query, (reason) => call.end.abort(reason));
+    return events;
+  }
+
+  /** Like `events`, for a caller that passes the batches to `deliver` itself. The query's signal ends them. */
+  batches(key: string, query: ReadQuery): Batches {
+    const call = this.#call(key, query, () => 0);
+    return this.#read(key, query, call);
+  }
+
+  /** Hands batches to a loop, drops events that expire meanwhile, and traces the others. `stop` ends the batches. */
+  deliver(
+    batches: Batches,
+    { includeExpired, signal }: Pick<ReadQuery, "includeExpired" | "signal">,
+    stop: (reason: MeshError) => void,
+  ): BatchIterator<ReadEvent> {
+    const { host } = this.#options;
+    const spans: (() => void)[] = [];
+    return new BatchIterator(batches, {
+      onNext: (event) => {
+        const { labels } = event;
+        if (labels === undefined) return true;
+        // The program may have spent a long time on the previous event.
+        if (!includeExpired && isExpired(labels, host.clock)) return false;
+        if (event.headers.traceparent !== undefined) spans.push(host.tracing.begin(event));
+        return true;
+      },
+      onDone: () => {
+        while (spans.length > 0) spans.pop()!();
+      },
+      // A program that passes a signal ends its read by itself.
+      onBegin: () => signal ?? host.onClientGone(() => stop(CLIENT_LEFT)),
+      onReturn: () => stop(LOOP_LEFT),
+    });
+  }
+
+  #call(key: string, { last, live }: ReadQuery, untaken: () => number): Call {
+    const seenBefore = last !== undefined && live ? this.#seenNow(key) : undefined;
+    // The loop gets the error. If it never begins, nobody needs the error.
+    seenBefore?.catch(() => {});
+    return { end: new AbortController(), askedAtMs: this.#options.host.clock.nowMs(), seenBefore, untaken };
+  }
+
+  /** Resolves with the events of a topic that this node stores, or that its reads have returned. */
+  async #seenNow(key: string): Promise<Position> {
+    const seen = new Position();
+    for (const reading of this.#running.values()) if (reading.key === key) seen.merge(reading.position);
+    seen.merge(this.#finished.get(key) ?? new Position());
+    const replica = await this.#options.replicas.existing(key);
+    if (replica !== undefined) seen.merge(replica.log.seen);
+    return seen;
+  }
+
+  async *#read(named: string, query: ReadQuery, { end, askedAtMs, untaken, ...call }: Call): Batches {
+    const { last, sinceMs, from, tracking, live = false, timeoutMs = DEFAULT_TIMEOUT_MS } = query;
+    // The read adds events and incarnations to its position, so it shares neither with the caller.
+    const position = new Position();
+    if (query.after !== undefined) position.merge(query.after);
+    const given = checkedSignal(query.signal);
+    const stop = () => end.abort(given?.reason);
+    given?.addEventListener("abort", stop);
+    if (given?.aborted) stop();
+    if (this.#isClosed) end.abort(closing());
+    const { signal } = end;
+    const running = { key: named, live, position };
+    this.#running.set(end, running);
+    try {
+      let seenBefore = await call.seenBefore;
+      if (from !== "disk")
+        running.key = await this.#options.linked.keyToRead(named, signal, live ? Number.POSITIVE_INFINITY : timeoutMs);
+      if (running.key !== named) seenBefore &&= await this.#seenNow(running.key);
+      const reading: Reading = {
+        ...{ position, seenBefore, askedAtMs, live, timeoutMs, signal, untaken },
+        beginning: last === undefined && sinceMs === undefined ? undefined : { last, sinceMs },
+        key: query.key,
+        includeExpired: query.includeExpired,
+        offset: query.offset,
+        looks: tracking === undefined,
+        client: tracking?.client,
+      };
+      if (!signal.aborted) yield* this.#readReplica(running.key, reading, from);
+      // Without an error, the program would believe that it has read the whole topic.
+      if (signal.reason === CLIENT_LEFT || (!live && signal.reason !== LOOP_LEFT)) signal.throwIfAborted();
+    } catch (error) {
+      if (!signal.aborted || signal.reason === CLIENT_LEFT || !live) throw error;
+    } finally {
+      given?.removeEventListener("abort", stop);
+      this.#running.delete(end);
+      setNewest(this.#finished, running.key, position, MAX_REMEMBERED);
+    }
+  }
+
+  async *#readReplica(key: string, reading: Reading, from: ReadQuery["from"]): Batches {
+    const { host, kept, tenants, replicas } = this.#options;
+    if (kept.has(key)) tenants.check(key);
+    const { replica, release } = await replicas.borrow(key);
+    const { position, live, looks, untaken, client } = reading;
+    const { id } = host.self;
+    const reader = { id, name: host.members.byId(id)?.name, client, isLive: true, untaken };
+    const tracker = live && !looks ? replica.activity?.track(reader) : undefined;
+    tracker?.onStart(position);
+    try {
+      yield* from === "disk" ? replica.reader.readDisk(reading) : replica.reader.read(reading);
+    } finally {
+      tracker?.onEnd();
+      release();
+    }
+  }
+
+  /** Ends the live reads. The other reads may belong to running handlers, which still need their events. */
+  endLive(): void {
+    for (const [end, { live }] of this.#running) if (live) end.abort(closing());
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const end of this.#running.keys()) end.abort(closing());
+  }
+}
+
+const closing = () => new MeshError("MESH_E_CLOSED", "the node is closing");

@@ -1,0 +1,256 @@
+/**
+ * What this node stores of one topic: the log, and the parts that copy it, serve it and read it.
+ *
+ * Owner: Replicas, which ends it with `close`.
+ */
+import { join } from "node:path";
+import { INCARNATION_BYTES, type Log, Position, writerOf } from "@meshwork/log";
+import { type KeeperTrouble, type MeshError, parseTopicKey } from "@meshwork/protocol";
+import { type Keeper, type Receiver, Replicator, TopicReader, TopicServer } from "@meshwork/replicator";
+import type { KeepLimits } from "../../api/types.js";
+import type { EventsHost, KeeperRef } from "../../host.js";
+import { REFUSED_MS } from "../access/linked-topics.js";
+import type { TopicRealms } from "../access/realms.js";
+import type { WriterPasses } from "../access/writer-passes.js";
+import { TopicActivity } from "../figures/activity.js";
+import { Unconfirmed } from "../figures/unconfirmed.js";
+import type { Keepers } from "../keepers.js";
+import type { KeptSet } from "../kept-set.js";
+import { meshOf, nameOf, tenantOf } from "../keys.js";
+import { newEvents, type ReadEvent } from "../reading/read-event.js";
+import { fileBytesFor } from "./file-sizes.js";
+import { Retention } from "./retention.js";
+import type { TopicFolders } from "./topic-folders.js";
+
+/** All replicas of a node share this context. */
+export interface ReplicaContext {
+  readonly host: EventsHost;
+  readonly kept: KeptSet;
+  readonly realms: TopicRealms;
+  readonly passes: WriterPasses;
+  readonly folders: TopicFolders;
+  readonly keepers: Keepers;
+  /** A node that does not keep a topic stores this many bytes of it until a keeper has the events. */
+  readonly ownBytes: number;
+  readonly fileBytes: number | undefined;
+  readonly receiverOf: (key: string, keeper: KeeperRef) => Receiver;
+  readonly onOwnEventsRestored: (key: string) => void;
+}
+
+/** Events that a keeper confirms within this time do not count as waiting. */
+const CONFIRMATION_MS = 500;
+
+export class Replica {
+  readonly key: string;
+  readonly log: Log;
+  /** Undefined if this node does not keep the topic. */
+  readonly limits: KeepLimits | undefined;
+  /** Whether the keepers are in a linked mesh. */
+  readonly isRemote: boolean;
+  readonly replicator: Replicator;
+  readonly server: TopicServer;
+  readonly reader: TopicReader<ReadEvent>;
+  readonly unconfirmed: Unconfirmed;
+  /** Undefined if this node does not keep the topic. */
+  readonly activity: TopicActivity | undefined;
+  readonly #context: ReplicaContext;
+  readonly #retention: Retention | undefined;
+  /** Holds the events that each damaged file has lost since the log was opened. */
+  readonly #damaged: ReadonlyMap<string, Position>;
+  #isClosed = false;
+  /** The linked mesh has said since this time that it does not offer the topic. */
+  #refusedAtMs = Number.POSITIVE_INFINITY;
+  #refusal: MeshError | undefined;
+
+  static async open(key: string, context: ReplicaContext): Promise<Replica> {
+    const { host, kept, folders, ownBytes, fileBytes = fileBytesFor(ownBytes, kept.limitsOf(key)) } = context;
+    const { id, sign, verify } = host.self;
+    const damaged = new Map<string, Position>();
+    let replica: Replica | undefined;
+    const log = await folders.openLog(key, {
+      ...{ id, sign, verify },
+      clock: host.clock,
+      now: host.clock.wallMs,
+      randomIncarnation: () => Buffer.from(host.random.bytes(INCARNATION_BYTES)).toString("hex"),
+      keeps: kept.wantedOf(key),
+      maxFileBytes: fileBytes,
+      onDamage: ({ file }, lost) => {
+        const all = damaged.get(file) ?? new Position();
+        all.merge(lost);
+        damaged.set(file, all);
+        host.report({ kind: "damaged-file", topic: key, file: join(folders.of(key).path, file) });
+        replica?.replicator.lost(lost);
+      },
+      onCopied: (writer) => host.report({ kind: "copied-machine", topic: key, writer }),
+    });
+    replica = new Replica({ key, log, damaged, fileBytes }, context);
+    return replica;
+  }
+
+  private constructor(
+    { key, log, damaged, fileBytes }: { key: string; log: Log; damaged: Map<string, Position>; fileBytes: number },
+    context: ReplicaContext,
+  ) {
+    const { host, kept, realms, folders, keepers } = context;
+    const limits = kept.limitsOf(key);
+    const onShortHistory = () => host.report({ kind: "short-history", topic: key, mainWriter: this.#mainWriter() });
+    this.key = key;
+    this.log = log;
+    this.limits = limits;
+    this.isRemote = realms.isRemote(key);
+    this.#context = context;
+    this.#damaged = damaged;
+    this.#retention = limits && new Retention({ log, limits, fileBytes, clock: host.clock, onShortHistory });
+    this.replicator = this.#createReplicator();
+    this.server = new TopicServer(this.replicator);
+    this.reader = this.#createReader();
+    this.unconfirmed = new Unconfirmed(this.replicator, host.clock);
+    this.activity = limits && new TopicActivity(log, folders.of(key), host.clock);
+    log.onOwnEventsRestored = () => context.onOwnEventsRestored(key);
+    if (!this.isRemote) this.setKeepers(keepers.of(key));
+  }
+
+  #createReplicator(): Replicator {
+    const { key, log, isRemote } = this;
+    const { host, keepers, ownBytes, receiverOf } = this.#context;
+    const { self, members } = host;
+    return new Replicator({
+      topic: nameOf(key),
+      name: key,
+      id: self.id,
+      log,
+      keeps: this.limits !== undefined,
+      isRemote,
+      network: host.network,
+      maxOwnBytes: ownBytes,
+      clock: host.clock,
+      random: host.random.next,
+      receiverOf: (keeper) => receiverOf(key, this.#keeperRef(keeper)),
+      onStored: () => this.#retention?.apply(),
+      mayFindKeepers: () => (isRemote ? this.isSearching : !members.knows(meshOf(key))),
+      lastSeen: () => keepers.lastSeen(key),
+      search: () => void this.search(),
+      onFailed: (keeper, error) => this.#reportFailure(this.#keeperRef(keeper).name, error),
+      writerAt: (writer) => this.#memberNamed(writer)?.id,
+      onCopied: () => host.report({ kind: "copied-machine", topic: key, writer: self.id }),
+    });
+  }
+
+  #createReader(): TopicReader<ReadEvent> {
+    const { key, isRemote } = this;
+    const { host, passes } = this.#context;
+    // Programs know a topic of a linked mesh by the name under which they read it.
+    const topic = isRemote ? parseTopicKey(key).topic : nameOf(key);
+    return new TopicReader({
+      replicator: this.replicator,
+      server: this.server,
+      eventsOf: (batches, reading) => newEvents(topic, batches, reading, host),
+      timeOf: ({ time }) => time,
+      prove: (keeper, batches) => passes.readable(key, this.#keeperRef(keeper), batches),
+      mesh: () => {
+        // This node has no directory of a linked mesh to wait for. It searches for the keepers there.
+        const isKnown = isRemote || host.members.knows(meshOf(key));
+        return { isKnown, isAlone: isKnown && host.members.isAloneIn(meshOf(key)) };
+      },
+      onNoKeeper: () => host.report({ kind: "no-keeper", topic: key, isRemote }),
+      refusal: () => this.#refusal,
+    });
+  }
+
+  hasEventsOf(id: string): boolean {
+    return this.log.seen.endsOf(writerOf(id)).length > 0;
+  }
+
+  /** Whether the log holds events that other nodes wrote. */
+  get hasCopies(): boolean {
+    const own = writerOf(this.#context.host.self.id);
+    return [...this.log.held.writers].some((writer) => writer !== own);
+  }
+
+  /** Counts the damaged files whose events no other node has sent again. */
+  get damagedFiles(): number {
+    return [...this.#damaged.values()].filter((lost) => !this.log.seen.contains(lost)).length;
+  }
+
+  /** Whether the keepers are in a linked mesh, and none of them is known. */
+  get isSearching(): boolean {
+    return this.isRemote && this.replicator.keepers.length === 0;
+  }
+
+  setKeepers(keepers: readonly Keeper[]): void {
+    this.unconfirmed.beforeKeepersChange(keepers);
+    this.replicator.keepersAre(keepers);
+  }
+
+  /** Finds the keepers in a linked mesh. */
+  async search(): Promise<void> {
+    const mesh = meshOf(this.key);
+    try {
+      const found = await this.#context.host.members.findKeepers(mesh, nameOf(this.key));
+      this.#refusedAtMs = Number.POSITIVE_INFINITY;
+      this.#refusal = undefined;
+      if (found.length > 0 && !this.#isClosed) this.setKeepers(found.map(({ id, name }) => ({ id, name })));
+    } catch (error) {
+      this.#recordRefusal(error as MeshError);
+      this.#reportFailure(mesh, error);
+    }
+  }
+
+  /** Readers of an offered topic fail when the offer stays away. This mesh's own topics wait until it is back. */
+  #recordRefusal(error: MeshError): void {
+    if (error.code !== "MESH_E_NOT_ADMITTED" || tenantOf(this.key) === undefined) return;
+    const nowMs = this.#context.host.clock.nowMs();
+    this.#refusedAtMs = Math.min(this.#refusedAtMs, nowMs);
+    if (nowMs - this.#refusedAtMs >= REFUSED_MS) this.#refusal = error;
+  }
+
+  #reportFailure(keeper: string, error: unknown): void {
+    this.#context.host.report({ kind: "replication-failed", topic: this.key, keeper, error });
+  }
+
+  /** Names the writer of most of the events that are stored now. */
+  #mainWriter(): string {
+    const { held } = this.log;
+    const counts = [...held.writers].map((writer) => ({ writer, count: held.onlyWriter(writer).count }));
+    const { writer = "" } = counts.sort((one, other) => other.count - one.count)[0] ?? {};
+    return this.#memberNamed(writer)?.name ?? writer;
+  }
+
+  /** Positions name a writer by the first bytes of its id. */
+  #memberNamed(writer: string) {
+    return this.#context.host.members.entries(meshOf(this.key)).find(({ id }) => writerOf(id) === writer);
+  }
+
+  #keeperRef(id: string): KeeperRef {
+    const name = this.replicator.keepers.find((keeper) => keeper.id === id)?.name;
+    return { id, name: name ?? this.#context.host.members.byId(id)?.name ?? id };
+  }
+
+  /** Lists the keepers with which this node cannot exchange events now. */
+  get troubles(): readonly KeeperTrouble[] {
+    const nowMs = this.#context.host.clock.nowMs();
+    return this.replicator.states.flatMap(({ keeper, lacks, error, nextAtMs }) => {
+      if (nextAtMs === undefined) return [];
+      return {
+        keeper: this.#keeperRef(keeper).name,
+        ...(lacks !== undefined && { lacks }),
+        ...(error !== undefined && { error }),
+        retryMs: Math.max(0, Math.round(nextAtMs - nowMs)),
+      };
+    });
+  }
+
+  /** A writer waits briefly until a keeper has confirmed its events. A keeper does not wait. */
+  async awaitConfirmation(): Promise<void> {
+    if (this.limits !== undefined || this.unconfirmed.count === 0) return;
+    await this.replicator.wait({ kind: "handed-over", untilMs: this.#context.host.clock.nowMs() + CONFIRMATION_MS });
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    this.replicator.stop();
+    await this.#retention?.idle();
+    this.activity?.store();
+    await this.log.close();
+  }
+}

@@ -1,0 +1,144 @@
+/**
+ * The replicas that a node has open. A topic without events leaves no trace on the disk, and its replica closes when
+ * its last user releases it.
+ *
+ * Owner: Topics, which ends it with `close`. Bounds: 1,000 stored topics of the node's meshes, 1,000 of linked meshes,
+ * and one more replica for each open stream.
+ */
+import { allSettled, MeshError } from "@meshwork/protocol";
+import type { TopicRealms } from "../access/realms.js";
+import { tenantOf } from "../keys.js";
+import type { Replica } from "./replica.js";
+import type { TopicFolders } from "./topic-folders.js";
+
+const MAX_TOPICS = 1_000;
+
+export interface ReplicasOptions {
+  readonly folders: TopicFolders;
+  readonly realms: TopicRealms;
+  readonly create: (key: string) => Promise<Replica>;
+}
+
+export class Replicas {
+  readonly #options: ReplicasOptions;
+  /** Holds all replicas, also those that are still opening. */
+  readonly #replicas = new Map<string, Promise<Replica>>();
+  readonly #opened = new Map<string, Replica>();
+  /** Each of these topics has a folder, or will have one when its promise resolves. */
+  readonly #stored = new Map<string, Promise<void>>();
+  readonly #withFolder = new Set<string>();
+  readonly #borrowers = new Map<string, number>();
+  /** Events of this node have come back to these topics from other nodes. */
+  readonly #restored = new Set<string>();
+  readonly #restoreListeners = new Set<{ readonly key: string; readonly listener: () => void }>();
+  #isClosed = false;
+
+  constructor(options: ReplicasOptions) {
+    this.#options = options;
+  }
+
+  get opened(): readonly Replica[] {
+    return [...this.#opened.values()];
+  }
+
+  /** The fast path of `open`. Returns undefined if there is something to wait for, and for topics of linked meshes. */
+  ready(key: string): Replica | undefined {
+    const replica = this.#withFolder.has(key) ? this.#opened.get(key) : undefined;
+    // Signatures name a topic of a linked mesh differently, and that name changes with the link.
+    return replica?.log.topic === key ? replica : undefined;
+  }
+
+  /** Opens a topic that has events here, or is about to get some. Its replica stays open until the node closes. */
+  async open(key: string): Promise<Replica> {
+    // Every caller takes the same number of steps, so that the first events of a topic stay in order.
+    await (this.#stored.get(key) ?? this.#prepare(key));
+    const replica = await this.#get(key);
+    if (replica.log.topic === this.#options.realms.signedNameOf(key)) return replica;
+    // The link now leads to another mesh, whose events need a folder of their own.
+    await this.#options.folders.prepare(key);
+    await this.#close(key);
+    return this.#get(key);
+  }
+
+  #prepare(key: string): Promise<void> {
+    const isOfGuests = tenantOf(key) !== undefined;
+    const others = [...this.#stored.keys()].filter((other) => (tenantOf(other) !== undefined) === isOfGuests);
+    if (others.length >= MAX_TOPICS)
+      return Promise.reject(new MeshError("MESH_E_OVERLOADED", `a node stores the events of ${MAX_TOPICS} topics`));
+    const prepared = this.#options.folders.prepare(key);
+    this.#stored.set(key, prepared);
+    prepared.then(
+      () => this.#withFolder.add(key),
+      () => this.#stored.delete(key),
+    );
+    return prepared;
+  }
+
+  /** Resolves with undefined if this node has no events of the topic, and nobody uses it. */
+  async existing(key: string): Promise<Replica | undefined> {
+    return (await this.#options.folders.has(key)) ? this.open(key) : this.#replicas.get(key);
+  }
+
+  /** Opens a topic for a reader or a peer, without creating its folder. The borrower has to call `release`. */
+  async borrow(key: string): Promise<{ readonly replica: Replica; readonly release: () => void }> {
+    this.#borrowers.set(key, (this.#borrowers.get(key) ?? 0) + 1);
+    const release = () => {
+      const left = this.#borrowers.get(key)! - 1;
+      if (left > 0) this.#borrowers.set(key, left);
+      else this.#borrowers.delete(key);
+      if (left === 0 && !this.#stored.has(key)) void this.#close(key);
+    };
+    try {
+      if (await this.#options.folders.has(key)) return { replica: await this.open(key), release };
+      return { replica: await this.#get(key), release };
+    } catch (error) {
+      release();
+      throw error;
+    }
+  }
+
+  /** Resolves with the size of all logs of a realm. */
+  async bytesIn(realm: string): Promise<number> {
+    const opening = (await this.#options.folders.keysIn(realm)).map((key) => this.open(key));
+    return (await Promise.all(opening)).reduce((sum, { log }) => sum + log.bytes, 0);
+  }
+
+  ownEventsRestored(key: string): void {
+    this.#restored.add(key);
+    for (const each of [...this.#restoreListeners]) if (each.key === key) each.listener();
+  }
+
+  onOwnEventsRestored(key: string, listener: () => void): () => void {
+    const entry = { key, listener };
+    this.#restoreListeners.add(entry);
+    if (this.#restored.has(key)) listener();
+    return () => this.#restoreListeners.delete(entry);
+  }
+
+  #get(key: string): Promise<Replica> {
+    if (this.#isClosed) return Promise.reject(new MeshError("MESH_E_CLOSED", `the topic ${key}`));
+    const known = this.#replicas.get(key);
+    if (known !== undefined) return known;
+    const opening = this.#options.create(key);
+    this.#replicas.set(key, opening);
+    opening.then(
+      (replica) => this.#replicas.has(key) && this.#opened.set(key, replica),
+      // The next call tries again.
+      () => this.#replicas.delete(key),
+    );
+    return opening;
+  }
+
+  async #close(key: string): Promise<void> {
+    const replica = this.#replicas.get(key);
+    this.#replicas.delete(key);
+    this.#opened.delete(key);
+    await (await replica)?.close();
+  }
+
+  /** Stores what was appended before. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await allSettled([...this.#replicas.keys()].map((key) => this.#close(key)));
+  }
+}

@@ -1,0 +1,91 @@
+/**
+ * Applies a keeper's limits to its log: it deletes the oldest events, or compacts old values of keys away.
+ *
+ * Owner: a Replica. Bound: one deletion at a time.
+ */
+import type { Clock, Log } from "@meshwork/log";
+import type { KeepLimits } from "../../api/types.js";
+
+export const DAY_MS = 86_400_000;
+/** Each check for expired events reads the oldest file of the log. */
+const EXPIRE_EVERY_MS = 3_600_000;
+
+export interface RetentionOptions {
+  readonly log: Log;
+  readonly limits: KeepLimits;
+  readonly fileBytes: number;
+  readonly clock: Clock;
+  /** So many events arrive that none of them stays for a day. */
+  readonly onShortHistory: () => void;
+}
+
+export class Retention {
+  readonly #options: RetentionOptions;
+  /** Counts what the limit `bytes` has deleted within a day. */
+  #trimmed = { sinceMs: Number.NEGATIVE_INFINITY, bytes: 0 };
+  #expiredAtMs = Number.NEGATIVE_INFINITY;
+  #compactedBytes: number;
+  #running: Promise<void> | undefined;
+
+  constructor(options: RetentionOptions) {
+    this.#options = options;
+    this.#compactedBytes = options.log.compactedBytes;
+  }
+
+  /** Call this when the log has grown. An idle log needs no deletion, because ages count from its newest event. */
+  apply(): void {
+    if (this.#running !== undefined) return;
+    const { log, limits, clock } = this.#options;
+    const { bytes = Number.POSITIVE_INFINITY, days, compact } = limits;
+    if (compact) return void this.#compact(days);
+    const isDue = days !== undefined && clock.nowMs() - this.#expiredAtMs >= EXPIRE_EVERY_MS;
+    if (log.bytes <= bytes && !isDue) return;
+    this.#run(async () => {
+      const before = log.bytes;
+      if ((await log.trim(bytes)) > 0) this.#countTrimmed(before - log.bytes, bytes);
+      if (!isDue) return;
+      this.#expiredAtMs = clock.nowMs();
+      await log.expire(days * DAY_MS);
+    });
+  }
+
+  /** A deletion that fails is tried again after a later event. */
+  #run(work: () => Promise<void>): void {
+    this.#running = work()
+      .catch(() => {})
+      .finally(() => {
+        this.#running = undefined;
+      });
+  }
+
+  /**
+   * A compaction reads the whole log. It therefore waits until the log has at least two files, and twice the size that
+   * the last compaction left. It deletes only events that are older than `days`.
+   */
+  #compact(days = 0): void {
+    const { log, fileBytes } = this.#options;
+    const isDue = () => log.bytes >= 2 * Math.max(fileBytes, this.#compactedBytes);
+    if (!isDue()) return;
+    this.#run(async () => {
+      // Many events can arrive during a compaction, and no later event may come to start the next one.
+      while (isDue()) {
+        // If this compaction fails, the next one waits until the log has doubled.
+        this.#compactedBytes = log.bytes;
+        this.#compactedBytes = await log.compact(days * DAY_MS);
+      }
+    });
+  }
+
+  /** If a day's deletions add up to the limit, no event in the log is older than a day. */
+  #countTrimmed(deletedBytes: number, limitBytes: number): void {
+    const nowMs = this.#options.clock.nowMs();
+    if (nowMs - this.#trimmed.sinceMs >= DAY_MS) this.#trimmed = { sinceMs: nowMs, bytes: 0 };
+    this.#trimmed.bytes += Math.max(0, deletedBytes);
+    if (this.#trimmed.bytes >= limitBytes) this.#options.onShortHistory();
+  }
+
+  /** Resolves when the running deletion has ended. */
+  async idle(): Promise<void> {
+    await this.#running;
+  }
+}

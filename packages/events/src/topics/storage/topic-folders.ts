@@ -1,0 +1,101 @@
+/** The folders of topics, below `topics` in a node's data directory. The path of each folder is the topic's key. */
+import { type Folder, Log, type LogOptions } from "@meshwork/log";
+import { isTopicName, MeshError } from "@meshwork/protocol";
+import type { EventsHost } from "../../host.js";
+import { textOf } from "../../values/user-values.js";
+import type { TopicRealms } from "../access/realms.js";
+import { realmOf, tenantOf } from "../keys.js";
+
+/** This file stands beside the topics of a linked mesh, and holds the key of that mesh's authority. */
+const OWNER_FILE = ".owner";
+
+/** Returns the folder of a topic or realm. */
+export const folderOf = (host: Pick<EventsHost, "diskAt">, key: string): Folder => host.diskAt(`topics/${key}`);
+
+export class TopicFolders {
+  readonly #host: Pick<EventsHost, "diskAt">;
+  readonly #realms: Pick<TopicRealms, "signedNameOf" | "ownerOf">;
+
+  constructor(host: Pick<EventsHost, "diskAt">, realms: Pick<TopicRealms, "signedNameOf" | "ownerOf">) {
+    this.#host = host;
+    this.#realms = realms;
+  }
+
+  of(key: string): Folder {
+    return folderOf(this.#host, key);
+  }
+
+  async openLog(key: string, options: Omit<LogOptions, "disk" | "topic">): Promise<Log> {
+    const topic = this.#realms.signedNameOf(key);
+    if (await this.has(key)) this.checkOwner(key, "MESH_E_DATA_DIR");
+    return this.#withPathInError(key, (disk) => Log.open({ ...options, disk, topic }));
+  }
+
+  /** Creates the folder before the topic's first event. Rejects with MESH_E_DATA_DIR. */
+  async prepare(key: string): Promise<void> {
+    this.checkOwner(key, "MESH_E_DATA_DIR");
+    await this.#withPathInError(key, async (folder) => folder.make());
+  }
+
+  /**
+   * The folder of a linked mesh belongs to the key of its authority. If a link to another mesh later gets the same
+   * name, that mesh must not get the old events, so this throws an error with the given code.
+   */
+  checkOwner(key: string, code: "MESH_E_REFUSED" | "MESH_E_DATA_DIR"): void {
+    const owner = this.#realms.ownerOf(key);
+    if (owner === undefined) return;
+    const folder = this.of(realmOf(key));
+    folder.make();
+    const known = ownerIn(folder);
+    // A crash can leave a part of the key.
+    if (known.length < owner.length) folder.replaceTextSync(OWNER_FILE, owner);
+    else if (known !== owner)
+      throw new MeshError(code, `${folder.path} has events of another mesh with this name; move it away`);
+  }
+
+  async #withPathInError<T>(key: string, work: (folder: Folder) => Promise<T>): Promise<T> {
+    const folder = this.of(key);
+    try {
+      return await work(folder);
+    } catch (error) {
+      throw new MeshError("MESH_E_DATA_DIR", `${folder.path}: ${textOf(error)}`, { cause: error });
+    }
+  }
+
+  /** Whether the topic's folder has any file. */
+  async has(key: string): Promise<boolean> {
+    return (await this.#namesIn(key)).length > 0;
+  }
+
+  /** Returns the keys of all topics that have a folder. */
+  async keys(): Promise<string[]> {
+    const meshes = await this.#namesIn("");
+    return (await Promise.all(meshes.map((mesh) => this.keysIn(mesh)))).flat();
+  }
+
+  /** Returns the keys of the topics of one realm, and of the linked meshes in it. */
+  async keysIn(realm: string): Promise<string[]> {
+    const names = await this.#namesIn(realm);
+    const tenants = names.filter((name) => name.startsWith("@")).map((name) => this.keysIn(`${realm}/${name}`));
+    const topics = names.filter(isTopicName).map((topic) => `${realm}/${topic}`);
+    if (tenantOf(realm) === undefined) return [...topics, ...(await Promise.all(tenants)).flat()];
+    // Earlier versions made a folder for each topic that a linked mesh had only searched for.
+    const hasEvents = await Promise.all(topics.map((topic) => this.has(topic)));
+    return topics.filter((_, at) => hasEvents[at]);
+  }
+
+  #namesIn(key: string): Promise<readonly string[]> {
+    return this.of(key)
+      .list()
+      .catch(() => []);
+  }
+}
+
+function ownerIn(folder: Folder): string {
+  try {
+    return folder.readTextSync(OWNER_FILE);
+  } catch (error) {
+    if ((error as NodeJS.ErrnoException).code === "ENOENT") return "";
+    throw error;
+  }
+}

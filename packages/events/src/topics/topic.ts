@@ -1,0 +1,119 @@
+/** One topic, as tables, groups, HTTP and MQTT use it: they append to it and read it. */
+import { type Appended, type EventName, eventsOf, type PackedEvents, type Position, writerOf } from "@meshwork/log";
+import { MeshError, parseTopicKey } from "@meshwork/protocol";
+import type { Appending } from "@meshwork/replicator";
+import { tenantOf } from "./keys.js";
+import type { ReadQuery } from "./reading/query.js";
+import type { ReadEvent } from "./reading/read-event.js";
+import type { Readings } from "./reading/readings.js";
+import type { Appends } from "./storage/appends.js";
+import type { Replicas } from "./storage/replicas.js";
+
+/** A topic is a cheap handle. It holds no log open, and needs no `close`. */
+export interface Topic {
+  /** Tells the topics of all meshes apart: `shop/sales`. */
+  readonly key: string;
+  /** The key's first part: `shop`. */
+  readonly mesh: string;
+  /** The rest of the key: `sales`, or `@acme/orders` for the topic of a linked mesh. */
+  readonly name: string;
+  /**
+   * Stores an event that `encodeEvent` has written, and calls `done` with the name of the event. Promises would take
+   * most of the time of a program that appends very many events. Other callers use `appendTo`.
+   */
+  append(event: Uint8Array | PackedEvents, how: Appending, done: Appended): void;
+  /** Returns the events in batches. No batch is empty. */
+  read(query: ReadQuery): AsyncIterable<readonly ReadEvent[]>;
+  /** Resolves with all events that this node has or had. */
+  position(): Promise<Position>;
+  /** Returns the last events that this node has appended and still has on its disk. */
+  ownEvents(last: number): AsyncIterable<OwnEvent>;
+  /**
+   * Calls the listener whenever events of this node come back from other nodes, for example after a restored backup.
+   * If that has already happened in this process, it calls the listener at once.
+   */
+  onOwnEventsRestored(listener: () => void): () => void;
+}
+
+export interface OwnEvent {
+  readonly name: EventName;
+  /** The bytes that `encodeEvent` has written. */
+  readonly event: Uint8Array;
+}
+
+/** With these settings, an append waits only for this node's disk. */
+export const WITHOUT_COPIES: Appending = { copies: 0, timeoutMs: 10_000 };
+
+/** Like `Topic.append`, but with a promise. */
+export function appendTo(topic: Topic, event: Uint8Array, how = WITHOUT_COPIES): Promise<EventName> {
+  return new Promise((resolve, reject) => {
+    topic.append(event, how, (error, incarnation, n) =>
+      error === undefined ? resolve({ incarnation, n }) : reject(error),
+    );
+  });
+}
+
+/** Throws if the topic belongs to a linked mesh, because only the nodes of that mesh append to it. */
+export function checkWritable({ key, name }: Topic): void {
+  if (name.startsWith("@")) throw new MeshError("MESH_E_REFUSED", `only nodes of ${tenantOf(key)} append to ${name}`);
+}
+
+/** All handles of a node share these parts. */
+export interface TopicParts {
+  readonly self: string;
+  readonly appends: Appends;
+  readonly readings: Readings;
+  readonly replicas: Replicas;
+}
+
+export class TopicHandle implements Topic {
+  readonly key: string;
+  readonly mesh: string;
+  readonly name: string;
+  readonly #parts: TopicParts;
+
+  constructor(key: string, parts: TopicParts) {
+    const { mesh, name } = parseTopicKey(key);
+    this.key = key;
+    this.mesh = mesh;
+    this.name = name;
+    this.#parts = parts;
+  }
+
+  append(event: Uint8Array | PackedEvents, how: Appending, done: Appended): void {
+    this.#parts.appends.add(this.key, event, how, done);
+  }
+
+  read(query: ReadQuery): AsyncIterable<readonly ReadEvent[]> {
+    return this.#parts.readings.events(this.key, query).batches();
+  }
+
+  async position(): Promise<Position> {
+    const { replica, release } = await this.#parts.replicas.borrow(this.key);
+    release();
+    return replica.log.seen.copy();
+  }
+
+  async *ownEvents(last: number): AsyncGenerator<OwnEvent> {
+    const { log } = await this.#parts.replicas.open(this.key);
+    const writer = writerOf(this.#parts.self);
+    const all = log.seen.copy();
+    const position = log.seen.copy();
+    for (const { incarnation, n } of log.seen.endsOf(writer))
+      position.remove(writer, incarnation, Math.max(1, n - last + 1), n);
+    if (position.contains(all)) return;
+    for await (const batches of log.read(position)) {
+      for (const batch of batches) {
+        if (batch.writer !== writer) continue;
+        let { first: n } = batch;
+        for (const event of eventsOf(batch)) yield { name: { incarnation: batch.incarnation, n: n++ }, event };
+      }
+      // Other writers may send events faster than this loop reads them, so it cannot wait for the end of the log.
+      if (position.contains(all)) return;
+    }
+  }
+
+  onOwnEventsRestored(listener: () => void): () => void {
+    return this.#parts.replicas.onOwnEventsRestored(this.key, listener);
+  }
+}

@@ -1,0 +1,199 @@
+/**
+ * Opens, finds and closes the topics of a node. docs/topic-logs.md explains the rules.
+ *
+ * Every node writes only its own log. Keepers copy the logs of all nodes and serve them. Topics go by their key,
+ * "<mesh>/<topic>".
+ *
+ * Owner: Events, which ends it with `close`.
+ */
+import { type MeshError, setNewest } from "@meshwork/protocol";
+import type { KeepLimits } from "../api/types.js";
+import type { EventsHost } from "../host.js";
+import { every } from "../timers.js";
+import { LinkedTopics } from "./access/linked-topics.js";
+import { TopicRealms } from "./access/realms.js";
+import { Receivers } from "./access/receivers.js";
+import { TopicRights } from "./access/rights.js";
+import { Tenants } from "./access/tenants.js";
+import { WriterPasses } from "./access/writer-passes.js";
+import { Keepers } from "./keepers.js";
+import { covers, KeptSet } from "./kept-set.js";
+import { meshOf, realmOf } from "./keys.js";
+import { Readings } from "./reading/readings.js";
+import { Appends } from "./storage/appends.js";
+import { DiskReserve, TenantShare } from "./storage/disk-space.js";
+import { ownBytesOn } from "./storage/file-sizes.js";
+import { handOver } from "./storage/hand-over.js";
+import { Replica, type ReplicaContext } from "./storage/replica.js";
+import { Replicas } from "./storage/replicas.js";
+import { TopicFolders } from "./storage/topic-folders.js";
+import { type Topic, TopicHandle, type TopicParts } from "./topic.js";
+
+export interface TopicsOptions {
+  /** The topics of the node's own mesh that it keeps. */
+  readonly keep: ReadonlyMap<string, KeepLimits>;
+  /** This node uses only keepers of these types. An empty list allows all types. */
+  readonly keeperTypes: readonly string[];
+  /** The simulator uses small files, so that a few events fill many of them. Default: as `fileBytesFor` says. */
+  readonly fileBytes?: number | undefined;
+}
+
+const MAX_CACHED_HANDLES = 100;
+const TICK_MS = 10_000;
+/** The node checks for deleted files on every sixth tick. */
+const CHECK_FILES_EVERY = 6;
+
+export class Topics {
+  readonly host: EventsHost;
+  readonly kept: KeptSet;
+  readonly realms: TopicRealms;
+  readonly rights: TopicRights;
+  readonly passes: WriterPasses;
+  readonly tenants: Tenants;
+  readonly receivers: Receivers;
+  readonly keepers: Keepers;
+  readonly reserve: DiskReserve;
+  readonly folders: TopicFolders;
+  readonly replicas: Replicas;
+  readonly readings: Readings;
+  readonly #linked: LinkedTopics;
+  readonly #parts: TopicParts;
+  /** Caches topics of the node's own mesh by name, because every append needs one. */
+  readonly #handles = new Map<string, Topic>();
+  /** These replicas are being opened, because a keeper may lack their events. */
+  readonly #openingToPush = new Set<Promise<unknown>>();
+  readonly #stopTicking: () => void;
+  #ticks = 0;
+
+  /** Each part needs only those above it, or gets a function that runs later. */
+  constructor(host: EventsHost, { keep, keeperTypes, fileBytes }: TopicsOptions) {
+    const kept = new KeptSet(host.self.mesh, keep);
+    const realms = new TopicRealms(host);
+    const rights = new TopicRights({ host, kept, realms, keeperTypes });
+    const passes = new WriterPasses({ host, realms, rights });
+    const folders = new TopicFolders(host, realms);
+    const tenants = new Tenants({ host, realms, folders });
+    const linked = new LinkedTopics({ host, realms, folders });
+    const reserve = new DiskReserve(host);
+    const share = new TenantShare(host, (realm) => replicas.bytesIn(realm));
+    const replicas: Replicas = new Replicas({ folders, realms, create: (key) => Replica.open(key, context) });
+    const receivers = new Receivers({ host, kept, realms, passes, tenants, reserve, share, replicas });
+    const keepers = new Keepers(host, rights, (name) => void this.#keepersChanged(name));
+    const context: ReplicaContext = {
+      ...{ host, kept, realms, passes, folders, keepers, fileBytes },
+      ownBytes: ownBytesOn(host.diskAt("")),
+      receiverOf: (key, keeper) => receivers.forKeeper(key, keeper),
+      onOwnEventsRestored: (key) => replicas.ownEventsRestored(key),
+    };
+    const readings = new Readings({ host, kept, tenants, linked, replicas });
+    this.#parts = { self: host.self.id, appends: new Appends(replicas, linked), readings, replicas };
+    this.host = host;
+    this.kept = kept;
+    this.realms = realms;
+    this.rights = rights;
+    this.passes = passes;
+    this.tenants = tenants;
+    this.receivers = receivers;
+    this.keepers = keepers;
+    this.reserve = reserve;
+    this.folders = folders;
+    this.replicas = replicas;
+    this.readings = readings;
+    this.#linked = linked;
+    this.#stopTicking = every(host.clock, TICK_MS, () => this.#tick());
+  }
+
+  /** Returns the topic that a program names. Throws if the name is not valid, or this node has no way to the mesh. */
+  get(name: string, mesh?: string): Topic {
+    const cached = mesh === undefined ? this.#handles.get(name) : undefined;
+    if (cached !== undefined) return cached;
+    const topic = this.at(this.realms.keyOf(name, mesh));
+    if (mesh === undefined) setNewest(this.#handles, name, topic, MAX_CACHED_HANDLES);
+    return topic;
+  }
+
+  /** Returns the topic with a key that is known to be valid. */
+  at(key: string): Topic {
+    return new TopicHandle(key, this.#parts);
+  }
+
+  /** Opens the topics that this node keeps, and those whose events a keeper may lack. */
+  async start(): Promise<void> {
+    const mistake = this.rights.mistakeIn(this.host.self.mesh);
+    if (mistake !== undefined) this.#cannotKeep(mistake);
+    // Large logs take seconds to open. Calls wait for them, and after a failure the next call tries again.
+    for (const key of this.kept.named) this.replicas.open(key).catch((error) => this.#cannotKeep(error));
+    for (const key of await this.folders.keys())
+      if (this.realms.isRemote(key) || this.keepers.of(key).length > 0) this.#openToPush(key);
+  }
+
+  /** A linked mesh has become reachable, so topics that have found no keeper there search again. */
+  linkedMeshReached(mesh: string): void {
+    for (const replica of this.replicas.opened)
+      if (replica.isSearching && meshOf(replica.key) === mesh) void replica.search();
+  }
+
+  #cannotKeep(error: MeshError): void {
+    this.host.report({ kind: "cannot-keep", error });
+  }
+
+  #openToPush(key: string): void {
+    const opening: Promise<unknown> = this.replicas
+      .open(key)
+      .catch((error: MeshError) => error.code === "MESH_E_CLOSED" || this.#cannotKeep(error))
+      .finally(() => this.#openingToPush.delete(opening));
+    this.#openingToPush.add(opening);
+  }
+
+  /** `name` is the key of a topic, or a pattern for several topics. */
+  async #keepersChanged(name: string): Promise<void> {
+    for (const replica of this.replicas.opened)
+      if (covers(name, replica.key) && !replica.isRemote) replica.setKeepers(this.keepers.of(replica.key));
+    for (const key of await this.folders.keysIn(realmOf(name)))
+      if (covers(name, key) && this.keepers.of(key).length > 0 && (await this.folders.has(key))) this.#openToPush(key);
+  }
+
+  #tick(): void {
+    if (this.kept.names.length > 0) void this.reserve.watch();
+    const checksFiles = ++this.#ticks % CHECK_FILES_EVERY === 0;
+    for (const { activity, log } of this.replicas.opened) {
+      activity?.sample();
+      // If the disk is gone, the next append or read fails with the reason.
+      if (checksFiles) log.checkMissing().catch(() => {});
+    }
+  }
+
+  sizes(): Record<string, number> {
+    const { opened } = this.replicas;
+    return {
+      topicLogs: opened.length,
+      topicReadings: this.readings.size,
+      topicTenants: this.tenants.size,
+      topicNamesElsewhere: this.#linked.size,
+      topicReaders: opened.reduce((sum, { activity }) => sum + (activity?.size ?? 0), 0),
+      topicHandOvers: opened.reduce((sum, { replicator }) => sum + replicator.size, 0),
+      topicSearches: opened.filter(({ isSearching }) => isSearching).length,
+    };
+  }
+
+  /**
+   * Waits until each topic has another keeper with all that this node has, but no longer than `timeoutMs`. Resolves
+   * with the time that it took.
+   */
+  async handOver(timeoutMs: number): Promise<number> {
+    const { clock } = this.host;
+    const startedAtMs = clock.nowMs();
+    // A node that has just started may still be opening the topics that it has to push.
+    await Promise.all(this.#openingToPush);
+    if (this.replicas.opened.length === 0) return 0;
+    await Promise.all(this.replicas.opened.map((replica) => handOver(this.host, replica, timeoutMs)));
+    return Math.min(clock.nowMs() - startedAtMs, timeoutMs);
+  }
+
+  async close(): Promise<void> {
+    this.readings.close();
+    this.#stopTicking();
+    this.keepers.stop();
+    await this.replicas.close();
+  }
+}

@@ -1,0 +1,114 @@
+/** Checks what programs pass to `append`, `read` and `table`. An error names the value and what is expected instead. */
+import { isAnyArrayBuffer } from "node:util/types";
+import { MAX_EVENT_BYTES, Position, positionFromText } from "@meshwork/log";
+import {
+  DecodeError,
+  EVENT_LIMITS,
+  type EventLabels,
+  isGroupName,
+  isKey,
+  isKeyFilter,
+  isReservedKey,
+  MAX_TIME_MS,
+  MeshError,
+} from "@meshwork/protocol";
+import type { AppendOptions } from "../api/types.js";
+import type { EventsHost, HostClock } from "../host.js";
+import { describe, toBody } from "./user-values.js";
+
+const COPIES_MS = 10_000;
+const MAX_COPIES = 3;
+const MAX_TIMEOUT_MS = 3_600_000;
+
+export function badOption(name: string, value: unknown, expected: string, cause?: unknown): MeshError {
+  return new MeshError("MESH_E_BAD_OPTION", `${name} is ${describe(value)}; it must be ${expected}`, { cause });
+}
+
+/** A misspelt option would otherwise be ignored in silence. */
+export function reportUnknown(host: EventsHost, call: string, options: object, known: readonly string[]): void {
+  const names = Object.keys(options).filter((name) => !known.includes(name));
+  if (names.length > 0) host.report({ kind: "unknown-options", call, names, known });
+}
+
+/** Returns how many copies an append waits for, and how long. */
+export function checkedCopies({ copies = 0, timeoutMs }: Pick<AppendOptions, "copies" | "timeoutMs"> = {}) {
+  if (!(Number.isInteger(copies) && copies >= 0 && copies <= MAX_COPIES)) {
+    throw badOption("copies", copies, `a whole number from 0 to ${MAX_COPIES}`);
+  }
+  return { copies, timeoutMs: checkedTimeout(timeoutMs) ?? COPIES_MS };
+}
+
+export function checkedLabels(clock: HostClock, { key, headers, expiresMs }: AppendOptions = {}): EventLabels {
+  if (key !== undefined) checkKey(key);
+  if (expiresMs !== undefined && !(typeof expiresMs === "number" && expiresMs > 0))
+    throw badOption("expiresMs", expiresMs, "a number above 0");
+  const expiresAtMs = expiresMs && Math.min(Math.ceil(clock.wallMs() + expiresMs), MAX_TIME_MS);
+  return { key, headers: headers && checkedHeaders(headers), expiresAtMs };
+}
+
+export function checkKey(key: unknown): asserts key is string {
+  if (typeof key === "string" && isKey(key) && !isReservedKey(key)) return;
+  throw badOption("key", key, "text of 1 to 1,024 bytes, of which no level is +, # or $meshwork");
+}
+
+/** Groups and named readers have the same rule for their names. */
+export function checkGroupName(option: "group" | "reader", name: unknown): asserts name is string {
+  if (typeof name === "string" && isGroupName(name)) return;
+  const expected = "1 to 32 lower-case letters, digits, - and _";
+  throw new MeshError("MESH_E_BAD_OPTION", `${option} is ${describe(name)}; it must have ${expected}`);
+}
+
+/** A form or a database may give `null`, which means that there is no filter. */
+export function checkedFilter(key: string | null | undefined): string | undefined {
+  if (key === undefined || key === null) return undefined;
+  if (typeof key === "string" && isKeyFilter(key)) return key;
+  throw badOption("key", key, "a key, or levels with + and # such as berlin/#, of at most 1,024 bytes");
+}
+
+function checkedHeaders(headers: unknown): Readonly<Record<string, string>> {
+  const { headers: max, headerNameBytes, headerBytes } = EVENT_LIMITS;
+  // Two headers are reserved for the trace.
+  const expected = `up to ${max - 2} texts by their names, of at most ${headerBytes} bytes each`;
+  if (typeof headers !== "object" || headers === null || Array.isArray(headers))
+    throw badOption("headers", headers, expected);
+  const pairs = Object.entries(headers as Readonly<Record<string, unknown>>).filter(([, value]) => value !== undefined);
+  const isValid = ([name, value]: [string, unknown]) =>
+    typeof value === "string" &&
+    name !== "" &&
+    Buffer.byteLength(name) <= headerNameBytes &&
+    Buffer.byteLength(value) <= headerBytes;
+  if (pairs.length > max - 2 || !pairs.every(isValid)) throw badOption("headers", headers, expected);
+  return Object.fromEntries(pairs as [string, string][]);
+}
+
+/** Returns undefined if the program has given no time. */
+export function checkedTimeout(timeoutMs: number | null | undefined): number | undefined {
+  if (timeoutMs === undefined || timeoutMs === null) return undefined;
+  if (typeof timeoutMs === "number" && timeoutMs > 0 && timeoutMs <= MAX_TIMEOUT_MS) return timeoutMs;
+  throw badOption("timeoutMs", timeoutMs, `a number above 0 and at most ${MAX_TIMEOUT_MS}`);
+}
+
+/** Returns the bytes of an event. The program may change its own bytes while the disk syncs, so they are copied. */
+export function eventBody(value: unknown): Uint8Array {
+  const body = toBody(value);
+  if (typeof body === "string") throw new MeshError("MESH_E_BAD_ARGUMENT", `the event is ${body}`);
+  if (body.length > MAX_EVENT_BYTES) {
+    throw new MeshError("MESH_E_BODY_TOO_LARGE", `an event of ${body.length} bytes, at most ${MAX_EVENT_BYTES}`);
+  }
+  // Bytes that were just encoded need no copy. Small Buffers share their memory, so they cost less than other arrays.
+  return ArrayBuffer.isView(value) || isAnyArrayBuffer(value) ? Buffer.from(body) : body;
+}
+
+/** Parses the option `after`, which is one position or the marks of several writers. */
+export function positionAfter(after: string | readonly string[] = []): Position {
+  const position = new Position();
+  for (const text of typeof after === "string" ? [after] : after) {
+    try {
+      position.merge(positionFromText(text));
+    } catch (error) {
+      if (!(error instanceof DecodeError)) throw error;
+      throw badOption("after", text, "the `position` of an event, or the `mark` of each writer's last one", error);
+    }
+  }
+  return position;
+}

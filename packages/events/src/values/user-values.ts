@@ -1,0 +1,160 @@
+/**
+ * Turns values from user code into what the library needs: bytes for bodies, and text for whatever was thrown.
+ * Programs in plain JavaScript can pass anything, so no conversion throws, even if reading the value does.
+ */
+import { setMaxListeners } from "node:events";
+import { Stream } from "node:stream";
+import { inspect, types } from "node:util";
+import { isThenable, MeshError } from "@meshwork/protocol";
+
+const MAX_SHOWN_CHARS = 120;
+const EMPTY = new Uint8Array(0);
+const encoder = new TextEncoder();
+
+/** Shows a value in a message to the programmer, as it would stand in source code, cut to 120 characters. */
+export function describe(value: unknown): string {
+  try {
+    const text = inspect(value, {
+      depth: 1,
+      breakLength: Number.POSITIVE_INFINITY,
+      maxArrayLength: 5,
+      maxStringLength: MAX_SHOWN_CHARS,
+      customInspect: false,
+    });
+    return text.length > MAX_SHOWN_CHARS ? `${text.slice(0, MAX_SHOWN_CHARS - 1)}…` : text;
+  } catch {
+    return `a value of type ${typeof value}`;
+  }
+}
+
+/** Returns the message of an error, or a description of any other thrown value. The result is never empty. */
+export function textOf(thrown: unknown): string {
+  if (typeof thrown === "string" && thrown !== "") return thrown;
+  try {
+    // `instanceof` would miss an error from another realm, such as a `vm` context.
+    const { message, code, name } = thrown as { message?: unknown; code?: unknown; name?: unknown };
+    // Node's AggregateError of a failed connection has a code, but no message.
+    for (const text of [message, code, name]) if (typeof text === "string" && text !== "") return text;
+  } catch {
+    // Undefined and null have no fields, and a getter can throw.
+  }
+  return `${describe(thrown)} was thrown`;
+}
+
+/** Reads the fields of a `MeshError` from whatever was thrown. */
+export function codeOf(thrown: unknown): { readonly code?: unknown; readonly detail?: unknown } {
+  try {
+    const { code, detail } = thrown as { code?: unknown; detail?: unknown };
+    return { code, detail };
+  } catch {
+    return {};
+  }
+}
+
+/** Returns an error as it is, and wraps any other thrown value in an error that describes it. */
+export function asError(thrown: unknown): Error {
+  return isErrorLike(thrown) ? thrown : new Error(textOf(thrown));
+}
+
+/** Unlike `instanceof`, this also recognises errors from other realms. */
+function isErrorLike(thrown: unknown): thrown is Error {
+  try {
+    const { message, name, stack } = thrown as { message?: unknown; name?: unknown; stack?: unknown };
+    return [message, name, stack].every((field) => typeof field === "string");
+  } catch {
+    return false;
+  }
+}
+
+/**
+ * Returns the bytes of a body: strings and bytes as they are, and any other value as JSON. If JSON would lose the
+ * content, it returns a string that completes the sentence "the body is …".
+ */
+export function toBody(value: unknown): Uint8Array | string {
+  const bytes = toBytes(value);
+  if (bytes !== undefined) return bytes;
+  try {
+    const text = JSON.stringify(value, withContent);
+    if (text === undefined || (text === "{}" && hasMembers(value as object))) throw new TypeError("it has no fields");
+    return encoder.encode(text);
+  } catch (error) {
+    const why = textOf(error).split("\n")[0];
+    return `${describe(value)}; expected text, bytes or a value that JSON can express (${why})`;
+  }
+}
+
+/**
+ * `JSON.stringify` calls this function for each part of a value, after `toJSON`. Without it, JSON would write errors
+ * without their message, and `{}` for a promise, a map or a blob.
+ */
+function withContent(name: string, part: unknown): unknown {
+  if (typeof part !== "object" || part === null) return part;
+  if (isThenable(part)) throw new TypeError(`${name && `${name} is a promise: `}did you forget await?`);
+  if (isErrorLike(part)) {
+    const { message, cause, errors } = part as AggregateError;
+    return { ...part, name: part.name, message, cause, errors };
+  }
+  if (isOpaque(part)) throw new TypeError(`JSON has no form for ${name && `${name}: `}${describe(part)}`);
+  return part;
+}
+
+/** Whether an object of Node.js or JavaScript itself has its content elsewhere than in its fields. */
+function isOpaque(part: object): boolean {
+  if (part instanceof Stream) return true;
+  if (Array.isArray(part) || kindOf(part) === "[object Object]") return false;
+  return !types.isTypedArray(part) && !types.isBoxedPrimitive(part) && Object.keys(part).length === 0;
+}
+
+/** Whether an object that JSON writes as `{}` has functions, or a class whose methods may read private fields. */
+function hasMembers(value: object): boolean {
+  if ("toJSON" in value) return false;
+  if (Object.values(value).some((field) => field !== undefined)) return true;
+  const prototype: object | null = Object.getPrototypeOf(value);
+  // In every realm, the prototype of a plain object has no prototype itself.
+  if (prototype === null || Object.getPrototypeOf(prototype) === null) return false;
+  return Reflect.ownKeys(prototype).length > 1 || hasMembers(prototype);
+}
+
+/** Returns a string such as "[object Map]", also for a proxy of a map. */
+export const kindOf = (value: unknown): string => Object.prototype.toString.call(value);
+
+/** Parses a body as JSON. An empty body is null. */
+function jsonOf(body: Uint8Array): unknown {
+  if (body.length === 0) return null;
+  try {
+    return JSON.parse(new TextDecoder().decode(body));
+  } catch (error) {
+    throw new MeshError("MESH_E_BAD_ARGUMENT", `the body is no JSON (${textOf(error)})`, { cause: error });
+  }
+}
+
+/** Returns the functions with which every message offers its body. */
+export function readersOf(body: Uint8Array): { readonly text: () => string; readonly json: <T = unknown>() => T } {
+  return { text: () => new TextDecoder().decode(body), json: <T>() => jsonOf(body) as T };
+}
+
+/** Returns the bytes of a string, bytes, a number or a boolean. Returns undefined for any other value. */
+export function toBytes(value: unknown): Uint8Array | undefined {
+  if (value === undefined || value === null) return EMPTY;
+  if (typeof value === "string") return encoder.encode(value);
+  if (value instanceof Uint8Array) return value;
+  if (ArrayBuffer.isView(value)) return new Uint8Array(value.buffer, value.byteOffset, value.byteLength);
+  if (types.isAnyArrayBuffer(value)) return new Uint8Array(value);
+  if (typeof value === "number" || typeof value === "bigint" || typeof value === "boolean")
+    return encoder.encode(String(value));
+  return undefined;
+}
+
+/**
+ * One signal may end many calls and reads at once. Each of them removes its listener again, so Node's warning of a leak
+ * would be wrong, and is switched off.
+ */
+export function checkedSignal(signal: AbortSignal | undefined | null): AbortSignal | undefined {
+  if (signal === undefined || signal === null) return undefined;
+  if (typeof signal.aborted !== "boolean" || typeof signal.addEventListener !== "function") {
+    const expected = "an AbortSignal, such as the `signal` of an AbortController";
+    throw new MeshError("MESH_E_BAD_ARGUMENT", `signal is ${describe(signal)}; it must be ${expected}`);
+  }
+  if (signal instanceof EventTarget) setMaxListeners(0, signal);
+  return signal;
+}

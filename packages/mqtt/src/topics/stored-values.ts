@@ -1,0 +1,215 @@
+/**
+ * Stores the newest value of each key in a topic, with its bytes and headers. So retained messages and sessions need no
+ * files of their own, and other keepers give them back after a lost disk.
+ *
+ * Owner: the broker, which ends it with `close`. Bounds: `MAX_KEYS` and `MAX_BYTES`. Beyond them, a change of this node
+ * is refused, and a change of another node is left out.
+ */
+import {
+  follow,
+  type HostClock,
+  isExpired,
+  LatestValues,
+  type ReadEvent,
+  type ReadQuery,
+  type Topic,
+  WITHOUT_COPIES,
+} from "@meshwork/events";
+import type { Position } from "@meshwork/log";
+import { encodeEvent, MAX_TIME_MS, MeshError } from "@meshwork/protocol";
+
+const MAX_KEYS = 200_000;
+const MAX_BYTES = 256 * 2 ** 20;
+/** An entry takes this many bytes besides its key, body and headers. */
+const ENTRY_BYTES = 200;
+/** A node with an empty disk waits this long for the values of other keepers. */
+const RETURN_MS = 5_000;
+
+export interface Value {
+  /** Undefined if the key was deleted. */
+  readonly body: Uint8Array | undefined;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly expiresAtMs: number | undefined;
+  readonly changedAtMs: number;
+  /** The id of the event: `<writer>/<incarnation>/<number>`. */
+  readonly id: string;
+}
+
+export interface StoredValuesOptions {
+  readonly topic: Topic;
+  readonly clock: HostClock;
+  /** The id of this node. */
+  readonly self: string;
+  /** Only keys that match this filter count. */
+  readonly filter?: string;
+  /** If true, only the changes that this node has made with `set` count. Other nodes can append events with any key. */
+  readonly isPrivate?: boolean;
+  /** Names who has set a value, so that nobody takes all the room. Each owner gets half of what the others leave. */
+  readonly ownerOf?: (value: Pick<Value, "headers" | "id">) => string;
+  readonly maxKeys?: number;
+  readonly onError: (error: unknown) => void;
+}
+
+type Change = Partial<Omit<Value, "id">>;
+
+export class StoredValues {
+  /** Whether this disk had values at the start. */
+  wasOnDisk = false;
+  readonly #options: StoredValuesOptions;
+  readonly #latest: LatestValues<Value>;
+  readonly #end = new AbortController();
+  /** Holds what the values of each owner take. */
+  readonly #owners = new Map<string, { readonly keys: number; readonly bytes: number }>();
+  #latestMs = 0;
+  /** The time of this node's last change. */
+  #ownMs = 0;
+  #following: Promise<void> = Promise.resolve();
+
+  constructor(options: StoredValuesOptions) {
+    this.#options = options;
+    this.#latest = new LatestValues({
+      isDeletion: ({ body }) => body === undefined,
+      bytesOf,
+      maxTombstones: MAX_KEYS,
+      onCount: (count, value, bytes) => this.#countForOwner(value, count, count * bytes),
+    });
+  }
+
+  /** Counts values and deletions. */
+  get size(): number {
+    return this.#latest.size;
+  }
+
+  get bytes(): number {
+    return this.#latest.bytes;
+  }
+
+  /** Resolves when it has all values of this disk, and then follows the topic. */
+  async start(): Promise<void> {
+    const { topic, clock, onError } = this.#options;
+    let after = await this.#catchUp({ from: "disk" });
+    this.wasOnDisk = after !== undefined;
+    // After a lost disk, other nodes have the values. Clients must not connect before the values are back.
+    after ??= await this.#catchUp({ timeoutMs: RETURN_MS }).catch(() => undefined);
+    const options = { clock, onError, retriesRefusals: true };
+    this.#following = follow(topic, { ...this.#query, after }, (events) => this.#takeAll(events), options);
+  }
+
+  get #query() {
+    return { key: this.#options.filter, includeExpired: true, signal: this.#end.signal };
+  }
+
+  /** Resolves with the position after the last event, or with undefined if there is no event. */
+  async #catchUp(query: ReadQuery): Promise<Position | undefined> {
+    let last: ReadEvent | undefined;
+    for await (const events of this.#options.topic.read({ ...this.#query, ...query })) {
+      this.#takeAll(events);
+      last = events.at(-1);
+    }
+    return last?.reached;
+  }
+
+  #takeAll(events: readonly ReadEvent[]): void {
+    const { isPrivate = false, self } = this.#options;
+    for (const { key, labels, headers, changedAtMs, id, from } of events) {
+      const counts = !isPrivate || (from.id === self && labels?.changedAtMs !== undefined);
+      if (key !== undefined && counts)
+        this.take(key, { body: labels?.body, headers, expiresAtMs: labels?.expiresAtMs, changedAtMs, id });
+    }
+  }
+
+  get(key: string): Value | undefined {
+    const value = this.#latest.values.get(key);
+    return value === undefined || this.#isGone(value) ? undefined : value;
+  }
+
+  *entries(): Generator<readonly [key: string, value: Value & { readonly body: Uint8Array }]> {
+    for (const [key, value] of this.#latest.values)
+      if (!this.#isGone(value)) yield [key, value as Value & { readonly body: Uint8Array }];
+  }
+
+  /** Like `get`, but it also returns a deletion, and a value that has expired. */
+  lastOf(key: string): Value | undefined {
+    return this.#latest.lastOf(key);
+  }
+
+  /** Also returns the keys whose values have expired. */
+  keys(): IterableIterator<string> {
+    return this.#latest.values.keys();
+  }
+
+  /** The time of the latest change of any key. */
+  get latestMs(): number {
+    return this.#latestMs;
+  }
+
+  /** Returns a time with which a change of this key wins. Other keys do not count, because a clock may be years ahead. */
+  nextMs(key: string): number {
+    this.#ownMs = Math.max(this.#options.clock.wallMs(), this.#ownMs + 1);
+    return this.#latest.nextTime(key, this.#ownMs) ?? MAX_TIME_MS;
+  }
+
+  /** Calls `done` when the change is on the disk and in memory, or with the reason why it is not. */
+  set(key: string, change: Change, done: (error?: unknown) => void): void {
+    const { topic, self, ownerOf } = this.#options;
+    const { body, headers = {}, expiresAtMs, changedAtMs = this.nextMs(key) } = change;
+    const value = { body, headers, expiresAtMs, changedAtMs, id: `${self}/` };
+    if (body !== undefined && !this.#hasRoomFor(key, value, ownerOf?.(value))) {
+      done(new MeshError("MESH_E_OVERLOADED", `${topic.name} has ${this.size} values`));
+      return;
+    }
+    topic.append(
+      encodeEvent({ key, body, headers, expiresAtMs, changedAtMs }),
+      WITHOUT_COPIES,
+      (error, incarnation, n) => {
+        if (error === undefined) this.take(key, { ...value, id: `${self}/${incarnation}/${n}` });
+        done(error);
+      },
+    );
+  }
+
+  /** Returns the key's newest value, which can be another one than this. Returns undefined if there is no room. */
+  take(key: string, value: Value): Value | undefined {
+    if (value.changedAtMs <= MAX_TIME_MS) this.#latestMs = Math.max(this.#latestMs, value.changedAtMs);
+    const outcome = this.#latest.apply(key, value, () => this.#hasRoomFor(key, value));
+    return outcome === "no-room" ? undefined : this.lastOf(key);
+  }
+
+  /** Deletions and expired values give way, because a change that is older than they are rarely arrives late. */
+  #hasRoomFor(key: string, value: Value, owner?: string): boolean {
+    const { maxKeys = MAX_KEYS } = this.#options;
+    const known = this.lastOf(key);
+    const more = bytesOf(key, value) - (known === undefined ? 0 : bytesOf(key, known));
+    const fits = () => {
+      const own = (owner !== undefined && this.#owners.get(owner)) || { keys: 0, bytes: 0 };
+      const hasKey = known !== undefined || this.size + own.keys < maxKeys;
+      return hasKey && (more <= 0 || this.bytes + own.bytes + more <= MAX_BYTES);
+    };
+    if (fits()) return true;
+    this.#latest.dropIf((other, last) => other !== key && this.#isGone(last));
+    return fits();
+  }
+
+  #countForOwner(value: Value, keys: number, bytes: number): void {
+    const owner = this.#options.ownerOf?.(value);
+    if (owner === undefined) return;
+    const own = this.#owners.get(owner) ?? { keys: 0, bytes: 0 };
+    if (own.keys + keys === 0) this.#owners.delete(owner);
+    else this.#owners.set(owner, { keys: own.keys + keys, bytes: own.bytes + bytes });
+  }
+
+  #isGone(value: Value): boolean {
+    return value.body === undefined || isExpired(value, this.#options.clock);
+  }
+
+  async close(): Promise<void> {
+    this.#end.abort(new MeshError("MESH_E_CLOSED", "the node is closing"));
+    await this.#following;
+  }
+}
+
+const bytesOf = (key: string, { body, headers }: Value): number =>
+  ENTRY_BYTES +
+  2 * key.length +
+  (body?.length ?? 0) +
+  Object.values(headers).reduce((sum, text) => sum + text.length, 0);

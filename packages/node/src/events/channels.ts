@@ -1,0 +1,79 @@
+/** Wraps the streams between nodes as the channels that events use. */
+import type { Duplex } from "node:stream";
+import { MeshError } from "@meshwork/protocol";
+import type { Channel } from "@meshwork/replicator";
+import { ByteStream } from "../streams/byte-stream.js";
+
+export function channelOf(stream: Duplex): Channel {
+  return {
+    write: (bytes) => write(stream, bytes),
+    end: () => void stream.end(),
+    destroy: () => void stream.destroy(),
+    reset: (error) => void stream.destroy(error),
+    read: (take) => read(stream, take),
+    ...(stream instanceof ByteStream && { wakeOnlyFor: (mark) => stream.wakeOnlyFor(mark) }),
+  };
+}
+
+const lost = () => new MeshError("MESH_E_PEER_LOST", "the stream has closed");
+
+function write(stream: Duplex, bytes: Uint8Array): Promise<void> | undefined {
+  if (stream.destroyed) return Promise.reject(stream.errored ?? lost());
+  if ((stream instanceof ByteStream && stream.writeShort(bytes)) || stream.write(bytes)) return undefined;
+  return new Promise((resolve, reject) => {
+    const end = () => {
+      stream.off("drain", end);
+      stream.off("close", end);
+      if (stream.destroyed) reject(stream.errored ?? lost());
+      else resolve();
+    };
+    stream.on("drain", end);
+    stream.on("close", end);
+  });
+}
+
+/**
+ * Passes a short chunk on as it arrives. Otherwise it passes on everything that has arrived at once, so that one
+ * signature check covers many batches.
+ */
+function read(stream: Duplex, take: (chunk: Buffer) => Promise<void> | undefined): Promise<void> {
+  return new Promise((resolve, reject) => {
+    let taken: Promise<void> | undefined;
+    let hasFailed = false;
+    const fail = (error: unknown) => {
+      hasFailed = true;
+      reject(error);
+    };
+    const isFree = () => taken === undefined && !hasFailed;
+    const takeOne = (chunk: Buffer) => {
+      if (!isFree()) return false;
+      try {
+        taken = take(chunk);
+        void taken?.then(goOn, fail);
+      } catch (error) {
+        fail(error);
+      }
+      return true;
+    };
+    const takeAll = () => {
+      while (isFree()) {
+        const chunk = stream.read();
+        if (chunk === null) return;
+        takeOne(chunk);
+      }
+    };
+    const goOn = () => {
+      taken = undefined;
+      takeAll();
+    };
+    stream.on("readable", takeAll);
+    if (stream instanceof ByteStream) stream.takeShort = takeOne;
+    // The stream ends although `take` may still be working on the last chunk.
+    stream.once("end", () => resolve(taken));
+    stream.once("close", () => reject(stream.errored ?? lost()));
+    // The stream may have ended or closed already.
+    if (stream.readableEnded) resolve();
+    else if (stream.destroyed) reject(stream.errored ?? lost());
+    else takeAll();
+  });
+}

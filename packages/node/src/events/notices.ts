@@ -1,0 +1,117 @@
+/** Turns the notices of events into warnings and lines of the log. */
+import type { Notice } from "@meshwork/events";
+import { textOf } from "@meshwork/events/values";
+import { MeshError, parseTopicKey } from "@meshwork/protocol";
+import { refusalIn } from "@meshwork/replicator";
+import { type Directories, isAloneIn } from "../directory/directories.js";
+import { log } from "../logging/log.js";
+import { peerWarnings } from "../logging/peer-warnings.js";
+import { warn, warnOnce } from "../logging/warn.js";
+import { warnOfUnknown } from "../values/unknown-names.js";
+
+/** The node whose events have reported the notice. */
+export interface Reporter {
+  readonly name: string;
+  readonly mesh: string;
+  readonly dataDir: string;
+  readonly directories: Directories;
+}
+
+export function showNotice(node: Reporter, notice: Notice): void {
+  const { name, dataDir } = node;
+  switch (notice.kind) {
+    case "unknown-options":
+      return void warnOfUnknown(notice.call, notice.names, notice.known);
+    case "listener-threw":
+      // The program sees the error like one of any other callback, and decides what to do.
+      return void process.nextTick(() => {
+        throw notice.error;
+      });
+    case "cannot-keep":
+      return void warnOnce(`topics ${name} ${notice.error.code}`, notice.error);
+    case "damaged-file": {
+      const why = `${notice.file} is damaged; the node gets lost events of ${notice.topic} from others if they have them`;
+      return void warn(new MeshError("MESH_E_DATA_DIR", why));
+    }
+    case "no-keeper": {
+      const error = new MeshError("MESH_E_NO_CANDIDATE", whyNoKeeper(node, notice.topic, notice.isRemote));
+      return void warnOnce(`keeper ${name} ${notice.topic}`, error);
+    }
+    case "replication-failed": {
+      const { topic, keeper, error } = notice;
+      const refusal = refusalIn(error);
+      if (refusal !== undefined) warnOnce(`refused ${name} ${topic}`, refusal);
+      const line = () => `copying events of ${topic} with ${keeper} failed and begins again: ${textOf(error)}`;
+      return void log("info", name, line);
+    }
+    case "unproven-events": {
+      const { topic, keeper, writer, lacks } = notice;
+      const of = lacks === "right" ? "and its type is none of the writers" : `and no ${lacks} of that node`;
+      const why = `${keeper} has events of ${topic} by ${writer} ${of}; they are left out`;
+      const error = new MeshError("MESH_E_NOT_ADMITTED", why);
+      return void peerWarnings.warnOnce("unproven events", `${name} ${topic} ${writer}`, error);
+    }
+    case "false-keeper": {
+      const { topic, keeper } = notice;
+      const why = `${keeper} says that it keeps ${topic}, which it may not read, so other nodes give it their events; remove it, or name the types of your keepers to all nodes (MESH_KEEPER_TYPES)`;
+      const error = new MeshError("MESH_E_NOT_ADMITTED", why);
+      return void peerWarnings.warnOnce("false keeper", `${name} ${topic} ${keeper}`, error);
+    }
+    case "copied-machine": {
+      const { topic, writer } = notice;
+      const why = `${node.directories.byId(writer)?.name ?? writer}: its machine was copied or set back while it ran, and events of ${topic} since then may be lost`;
+      const error = new MeshError("MESH_E_DUPLICATE_IDENTITY", why);
+      return void peerWarnings.warnOnce("copied machine", `${name} ${topic} ${writer}`, error);
+    }
+    case "short-history": {
+      const { topic, mainWriter } = notice;
+      const why = `${topic}: new events fill the limit of bytes within a day, and push out all earlier ones; most are by ${mainWriter}`;
+      return void peerWarnings.warnOnce("short history", `${name} ${topic}`, new MeshError("MESH_E_OVERLOADED", why));
+    }
+    case "tenant-full":
+      return void peerWarnings.warnOnce("full share", `${name} ${notice.realm}`, notice.error);
+    case "unsent-events": {
+      const { topic, count } = notice;
+      const what = count === 1 ? "1 event" : `${count} events`;
+      const why = `no running keeper has ${what} of ${topic} by this node yet; a node that starts again with ${dataDir} gives them`;
+      return void warnOnce(`unsent ${name} ${topic}`, new MeshError("MESH_E_NO_CANDIDATE", why));
+    }
+    case "copies-not-passed-on": {
+      const { topic, keeper, reason } = notice;
+      const why = `${keeper} may lack events of ${topic} that this node has: ${reason}; they stay in ${dataDir}`;
+      return void warnOnce(`copies ${name} ${topic}`, new MeshError("MESH_E_TIMEOUT", why));
+    }
+    case "leader-failed": {
+      const { topic, group, error, stepsBack } = notice;
+      log("info", name, () => `the group ${topic}, ${group} begins again at this keeper: ${textOf(error)}`);
+      if (stepsBack && error instanceof MeshError) warnOnce(`groups ${name} ${error.code}`, error);
+      return;
+    }
+    case "no-leader": {
+      const { topic, group, error } = notice;
+      if ((error as MeshError).code !== "MESH_E_NO_CANDIDATE")
+        return void log("info", name, () => `the group ${group} of ${topic} has lost its keeper: ${textOf(error)}`);
+      const why = `nobody hands out the work of ${topic}, so the group ${group} waits; start a node of this version with { keep: ["${parseTopicKey(topic).name}"] }`;
+      return void warnOnce(`group ${name} ${topic} ${group}`, new MeshError("MESH_E_NO_CANDIDATE", why));
+    }
+    case "derive-stalled": {
+      const { topic, source, eventId, error } = notice;
+      const what =
+        eventId === undefined ? "does not grow now" : `waits for the result of event ${eventId} of ${source}`;
+      const { code, detail } =
+        error instanceof MeshError ? error : new MeshError("MESH_E_LISTENER_FAILED", textOf(error));
+      return void warn(new MeshError(code, `${name}: ${topic} ${what}: ${detail}`), error);
+    }
+    default:
+      notice satisfies never;
+  }
+}
+
+function whyNoKeeper(node: Reporter, key: string, isRemote: boolean): string {
+  const { mesh, name: topic } = parseTopicKey(key);
+  if (isAloneIn(node.directories, mesh))
+    return `this node has reached no other node of ${mesh}, so it cannot read ${topic}; check its seeds`;
+  if (isRemote)
+    return `${mesh} has no node that keeps ${topic} for ${node.mesh}; its operator can start one of an offered type with { keep: ["@${node.mesh}/*"] }`;
+  return `no node keeps the topic ${topic}, so nobody can read it; start one with { keep: ["${topic}"] }`;
+}

@@ -1,0 +1,127 @@
+/** Builds the host on which a node's events run, and routes the calls of other nodes to them. */
+import { randomBytes } from "node:crypto";
+import { join } from "node:path";
+import { Events, type EventsHost } from "@meshwork/events";
+import { NodeFolder } from "@meshwork/log";
+import { ATTR, SPAN } from "@meshwork/telemetry";
+import { SpanKind } from "@opentelemetry/api";
+import type { Handler } from "../api/types.js";
+import { isAloneIn } from "../directory/directories.js";
+import { channelOf } from "../events/channels.js";
+import { HOST_CLOCK } from "../events/clock.js";
+import { onBrowserGone, watchHttpRequests } from "../events/http-clients.js";
+import { showNotice } from "../events/notices.js";
+import type { OwnLabels } from "../mesh/own-labels.js";
+import type { Handlers } from "../messages/handlers.js";
+import type { ByteStreams } from "../streams/byte-streams.js";
+import type { RemoteMeshes } from "../targets/remote-meshes.js";
+import type { Finder, Requests } from "../targets/requests.js";
+import { observeTopics } from "../telemetry/topic-metrics.js";
+import type { MeshMember } from "./mesh-member.js";
+import type { NodeParts } from "./node-parts.js";
+
+const OPENING_MS = 5_000;
+
+/** The parts of a node through which events reach other nodes. */
+export interface EventsLinks {
+  readonly member: MeshMember;
+  readonly labels: OwnLabels;
+  readonly streams: ByteStreams;
+  readonly handlers: Handlers<Handler>;
+  readonly finder: Finder;
+  readonly requests: Requests;
+  readonly remote: RemoteMeshes;
+}
+
+export function createEvents(parts: NodeParts, links: EventsLinks): Events {
+  const { keep, keeperTypes } = parts.options;
+  watchHttpRequests();
+  const events = new Events(hostOf(parts, links), { keep, keeperTypes });
+  const { requests, streams } = events.peerHandlers;
+  for (const [operation, answer] of Object.entries(requests)) links.handlers.register(operation, answer);
+  for (const [operation, serve] of Object.entries(streams))
+    links.streams.handlers.register(operation, (stream, call) => serve(channelOf(stream), call));
+  observeTopics(parts.telemetry, () => events.figures());
+  links.remote.onReachable = (mesh) => events.linkedMeshReached(mesh);
+  if (keep.size > 0) links.labels.set({ keeps: [...keep.keys()], servesGroups: true });
+  return events;
+}
+
+function hostOf(parts: NodeParts, links: EventsLinks): EventsHost {
+  const { name, identity, verifier, options } = parts;
+  const { type, mesh, dataDir } = options;
+  const reporter = { name, mesh, dataDir, directories: links.member.directories };
+  return {
+    self: { id: identity.id, type, mesh, sign: (message) => identity.sign(message), verify: verifier.verify },
+    clock: HOST_CLOCK,
+    random: { next: Math.random, bytes: randomBytes },
+    diskAt: (directory) => new NodeFolder(join(dataDir, directory)),
+    network: networkOf(links),
+    members: membersOf(links),
+    access: accessOf(parts, links),
+    tracing: tracingOf(parts),
+    onClientGone: onBrowserGone,
+    report: (notice) => showNotice(reporter, notice),
+  };
+}
+
+function networkOf({ finder, streams, requests }: EventsLinks): EventsHost["network"] {
+  return {
+    open: async (id, operation, body) => {
+      const limits = { signal: undefined, timeoutMs: OPENING_MS };
+      const entry = await finder.find(id, { operation, ...limits });
+      const stream = await streams.open(entry, operation, { body, isEndless: true, ...limits });
+      // The user of the channel gets the stream's error. Without a listener, that error would also end the process.
+      return channelOf(stream.on("error", () => {}));
+    },
+    request: async (id, operation, body) => (await requests.request(id, operation, body)).body,
+  };
+}
+
+function membersOf({ member, labels, remote }: EventsLinks): EventsHost["members"] {
+  const { directories } = member;
+  return {
+    byId: (id) => directories.byId(id),
+    entries: (mesh) => directories.entries(mesh === undefined ? undefined : { mesh }),
+    hasDeparted: (id) => directories.hasDeparted(id),
+    onChange: (listener) => directories.onChange(listener),
+    knows: (mesh) => member.knows(mesh),
+    isAloneIn: (mesh) => isAloneIn(directories, mesh),
+    findKeepers: (mesh, topic) => remote.find(mesh, { keeps: topic }),
+    setServesGroups: (servesGroups) => labels.set({ servesGroups }),
+  };
+}
+
+function accessOf({ identity, admissions, transport, topics }: NodeParts, links: EventsLinks): EventsHost["access"] {
+  return {
+    meshes: topics.map(({ mesh }) => mesh),
+    admissionOf: (mesh) => admissions.of(mesh),
+    linksOf: (mesh) => admissions.links.of(mesh),
+    credentialOf: (mesh, id) => {
+      if (id === identity.id) return admissions.passOf(mesh);
+      // Guests and visitors that append have no record in the directory.
+      const shown = transport.peer(id)?.hello?.credentials?.find((credential) => credential.mesh === mesh);
+      return shown?.pass ?? links.member.directories.of(mesh)?.get(id)?.record.credential;
+    },
+    topicsFor: (guest) => admissions.links.topicsFor(guest),
+    mayKeepFor: (guest, type) => admissions.links.mayKeepFor(guest, type),
+    missingOffer: (guest, offer) => admissions.links.missingOffer(guest, offer),
+  };
+}
+
+function tracingOf({ telemetry }: NodeParts): EventsHost["tracing"] {
+  return {
+    headers: () => ({ ...telemetry.inject() }),
+    begin: ({ topic, headers, body, from }) => {
+      const attributes = {
+        [ATTR.operation]: topic,
+        [ATTR.bytes]: body.length,
+        [ATTR.outcome]: "ok",
+        ...(from.name && { [ATTR.peerName]: from.name }),
+      };
+      const parent = telemetry.extract(headers);
+      const span = telemetry.startSpan(SPAN.messageReceived, { kind: SpanKind.CONSUMER, attributes }, parent);
+      return () => span.end();
+    },
+  };
+}

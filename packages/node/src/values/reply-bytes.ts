@@ -1,0 +1,21 @@
+/** Turns what a handler returns into the body of its reply. */
+import { kindOf, toBody, toBytes } from "@meshwork/events/values";
+import type { OutgoingReply } from "../api/types.js";
+
+const EMPTY = new Uint8Array(0);
+/** Short handlers return objects of these kinds by accident, such as `() => map.set(key, value)`. */
+const RETURNED_BY_ACCIDENT = /^\[object (Object|(Async)?Function|(Weak)?(Map|Set))\]$/;
+
+/**
+ * A handler returns `{ body }`, or the body itself. An object without fields means an empty reply, if a handler may
+ * have returned it by accident. Like `toBody`, this returns a string if JSON would lose the content.
+ */
+export function replyBytes(returned: unknown): Uint8Array | string {
+  const itself = toBytes(returned);
+  if (itself !== undefined || typeof returned === "symbol") return itself ?? toBody(returned);
+  const reply = returned as OutgoingReply;
+  if ("body" in reply) return toBody(reply.body);
+  // Dates and URLs have no fields, but a form in JSON.
+  const isEmpty = Object.keys(reply).length === 0 && !("toJSON" in reply);
+  return isEmpty && RETURNED_BY_ACCIDENT.test(kindOf(reply)) ? EMPTY : toBody(returned);
+}
