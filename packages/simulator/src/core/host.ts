@@ -12,15 +12,18 @@
  */
 
 import type { Random } from "@meshwork/protocol/testing";
-import type { Processor } from "./processor.js";
-import type { Task, World } from "./world.js";
+import type { Processor, WorkKind } from "./processor.js";
+import type { Scheduler, Task } from "./task.js";
 
-export type WorkKind = "timer" | "input" | "connection" | "datagram";
+/** The part of the `World` that a host uses. */
+interface HostWorld extends Scheduler {
+  readonly trace: { fold(atMs: number, where: number, what: number): void };
+}
 
 const FOLD_TIMER = 1;
 
 export class Host {
-  readonly world: World;
+  readonly world: HostWorld;
   readonly index: number;
   readonly random: Random;
   up = false;
@@ -37,7 +40,7 @@ export class Host {
   #lateTimers: Task[] = [];
   #lateInputs: Task[] = [];
 
-  constructor(world: World, index: number, random: Random) {
+  constructor(world: HostWorld, index: number, random: Random) {
     this.world = world;
     this.index = index;
     this.random = random;

@@ -4,11 +4,12 @@
  *
  * Owner: the scenario, which assigns it to hosts. Waiting work is bounded by what is scheduled and sent.
  */
-import type { WorkKind } from "./host.js";
-import type { Task, World } from "./world.js";
+import type { Scheduler, Task } from "./task.js";
+
+export type WorkKind = "timer" | "input" | "connection" | "datagram";
 
 export class Processor {
-  readonly #world: World;
+  readonly #world: Scheduler;
   readonly #workMs: Readonly<Record<WorkKind, number>>;
   /** Tasks that have a time slot and wait for it. */
   readonly #admitted = new Set<Task>();
@@ -16,7 +17,7 @@ export class Processor {
   longestBacklogMs = 0;
   readonly done: Record<WorkKind, number> = { timer: 0, input: 0, connection: 0, datagram: 0 };
 
-  constructor(world: World, workMs: Readonly<Record<WorkKind, number>>) {
+  constructor(world: Scheduler, workMs: Readonly<Record<WorkKind, number>>) {
     this.#world = world;
     this.#workMs = workMs;
   }

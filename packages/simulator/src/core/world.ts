@@ -6,10 +6,7 @@
  */
 import { EventQueue, Random } from "@meshwork/protocol/testing";
 import { Host } from "./host.js";
-
-export interface Task {
-  run(): void;
-}
+import type { Task } from "./task.js";
 
 export class World {
   readonly seed: number;

@@ -12,7 +12,8 @@
  * Owner: the scenario. Connections end when they are lost, closed or unused. Frames that wait for a dial are bounded.
  */
 import { DialTimes } from "@meshwork/protocol";
-import { Delivery, type Host, type WorkKind } from "../core/host.js";
+import { Delivery, type Host } from "../core/host.js";
+import type { WorkKind } from "../core/processor.js";
 import type { World } from "../core/world.js";
 import { Connection, type Frame, type Lane, sameLives } from "./connection.js";
 import { HelloExchange } from "./hello-exchange.js";

@@ -6,15 +6,8 @@
  */
 import { Admission, CHARTER_LEAD, CharterRepeats, type PassRole } from "@meshwork/protocol";
 import type { Gate } from "../net/hello-exchange.js";
-import type { SimNode } from "./sim-node.js";
-
-/** What a node keeps on disk. It survives restarts. */
-export interface StoredMembership {
-  /** The authority that the node follows. Undefined: it follows none. */
-  readonly root: string | undefined;
-  readonly pass: Uint8Array | undefined;
-  charter: Uint8Array | undefined;
-}
+import type { StoredMembership } from "./cluster-options.js";
+import type { NodeContext } from "./node-context.js";
 
 interface SimHello {
   readonly role: PassRole;
@@ -25,13 +18,13 @@ interface SimHello {
 
 export class AdmissionDriver implements Gate {
   readonly admission: Admission;
-  readonly #node: SimNode;
+  readonly #node: NodeContext;
   readonly #stored: StoredMembership;
   readonly #repeats: CharterRepeats;
   #shared: Admission | undefined;
   readonly #hellos = new Map<number, SimHello>();
 
-  constructor(node: SimNode, mesh: string, stored: StoredMembership) {
+  constructor(node: NodeContext, mesh: string, stored: StoredMembership) {
     const { crypto } = node.cluster;
     this.#node = node;
     this.#stored = stored;

@@ -6,78 +6,31 @@
  */
 import {
   type Admission,
-  type Broadcast,
   CHARTER_LEAD,
-  type DirectoryChange,
-  decodeBroadcast,
-  dropOldest,
-  type GossipConfig,
   MERGED_LEAD,
   type NeighborRole,
   type NodeRecord,
   OBITUARY_LEAD,
-  type Obituary,
   refreshIntervalMs,
   type SignedRecord,
-  type Standing,
   type TopicMessage,
 } from "@meshwork/protocol";
 import { SETTLE_MS } from "../core/times.js";
 import { World } from "../core/world.js";
 import { Network } from "../net/network.js";
-import { type NetProfile, QUIC } from "../net/profile.js";
-import type { StoredMembership } from "./admission-driver.js";
+import { QUIC } from "../net/profile.js";
 import { BroadcastStat } from "./broadcast.js";
-import type { PacketKind } from "./packets.js";
+import type { ClusterOptions } from "./cluster-options.js";
+import type { ClusterContext, ClusterWatch, NodeContext } from "./node-context.js";
+import type { TrafficKind } from "./packets.js";
+import { RecordCache } from "./record-cache.js";
 import { type KeyPair, SharedCrypto } from "./shared-crypto.js";
 import { SimNode } from "./sim-node.js";
-import type { SimMembershipOptions } from "./simulated-port.js";
-
-export interface ClusterOptions {
-  readonly seed: number;
-  readonly profile?: Partial<NetProfile>;
-  readonly gossip?: Partial<GossipConfig>;
-  /** Enables records, directories, failure detection, healing and sync. Without it, only the gossip overlay runs. */
-  readonly membership?: SimMembershipOptions;
-  /** What each host keeps on disk about the mesh's authority. Without it, nodes admit everybody. */
-  readonly admission?: (index: number) => StoredMembership;
-  /** The type and tags of each member. By default all have the same type. */
-  readonly labels?: (index: number) => Pick<NodeRecord, "type" | "tags">;
-  /** For several clusters in one run, which then share their hashes and signature checks. */
-  readonly crypto?: SharedCrypto;
-  /** For large closed meshes: nodes with the same charter share the passes that they have verified. */
-  readonly sharesJudgements?: boolean;
-  /** Selects the members, if not all hosts are. The other hosts act like other implementations without a directory. */
-  readonly isMember?: (index: number) => boolean;
-  /** Selects observers. They have a directory of the mesh but publish no record in it, like a node that observes another mesh. */
-  readonly observes?: (index: number) => boolean;
-  /** Without membership: watches the active links, so that a node notices a dead neighbour after 3.7 s and not after QUIC's 30 s. */
-  readonly probeLinks?: boolean;
-  /** Without membership: uses public keys as ids, so that a scenario can sign for the hosts. */
-  readonly keys?: boolean;
-}
 
 /** The type of members without labels. */
 const SIM_TYPE = "sim";
 
-/** Callbacks for scenarios. Nodes are identified by host index. */
-export interface ClusterWatch {
-  change?(node: number, change: DirectoryChange): void;
-  /** Called before the issuer broadcasts an obituary. */
-  obituary?(issuer: number, obituary: Obituary): void;
-  /** With `admission`: a node judged a peer, by its hello or by a new charter. */
-  judged?(node: number, peer: number, standing: Standing): void;
-  /** Sees each new broadcast first. Returns true if it was for the scenario. */
-  received?(node: number, content: Uint8Array): boolean;
-  neighborUp?(node: number, peer: number): void;
-  /** With `probeLinks`: a neighbour was silent on every path until it counted as dead, and its link ends. */
-  silent?(node: number, peer: number): void;
-}
-
-/** The kinds by which sent bytes are counted: gossip messages, the content of broadcasts, and other packets. */
-export type TrafficKind = TopicMessage["kind"] | "record" | "charter" | "obituary" | "merged" | PacketKind;
-
-export class Cluster {
+export class Cluster implements ClusterContext {
   readonly options: ClusterOptions;
   readonly world: World;
   readonly network: Network;
@@ -295,41 +248,6 @@ function contentKind(content: Uint8Array): TrafficKind {
   return content[0] === MERGED_LEAD ? "merged" : "record";
 }
 
-const RECORDS_CAPACITY = 65_536;
-
-/**
- * Decodes each broadcast and record only once per run, so that all nodes share the same objects. Gossip delivers the
- * same bytes to every node, and syncs bring the same records again. A record that differs in any byte gets its own
- * object.
- *
- * Owner: Cluster. A broadcast is dropped together with its bytes. At the bound the oldest record is removed.
- */
-class RecordCache {
-  readonly #broadcasts = new WeakMap<Uint8Array, Broadcast>();
-  readonly #records = new Map<string, SignedRecord>();
-
-  /** Throws `DecodeError`. Failures are not cached. */
-  readonly decode = (content: Uint8Array): Broadcast => {
-    const known = this.#broadcasts.get(content);
-    if (known !== undefined) return known;
-    const read = decodeBroadcast(content);
-    const broadcast: Broadcast = read.kind === "record" ? { kind: "record", signed: this.same(read.signed) } : read;
-    this.#broadcasts.set(content, broadcast);
-    return broadcast;
-  };
-
-  /** The shared object for this record. */
-  same(signed: SignedRecord): SignedRecord {
-    const { id, generation, sequence } = signed.record;
-    const key = `${id}${generation}.${sequence}`;
-    const known = this.#records.get(key);
-    if (known !== undefined) return Buffer.compare(known.bytes, signed.bytes) === 0 ? known : signed;
-    this.#records.set(key, signed);
-    dropOldest(this.#records, RECORDS_CAPACITY);
-    return signed;
-  }
-}
-
 /**
  * Copies records directly into all directories while a large mesh boots. A real boot of n nodes takes 2n floods and as
  * many syncs, which would take too long to simulate.
@@ -360,7 +278,7 @@ class DirectoryCopier {
   }
 
   /** Copies a record that its node is about to broadcast. Returns false for other broadcasts, which the caller must send as usual. */
-  record(from: SimNode, content: Uint8Array): boolean {
+  record(from: NodeContext, content: Uint8Array): boolean {
     const broadcast = this.#cluster.records.decode(content);
     if (broadcast.kind !== "record") return false;
     const { signed } = broadcast;

@@ -2,7 +2,7 @@
  * The packets that simulated nodes send besides gossip, with their sizes on the wire. Some use their own lanes, others
  * are datagrams.
  */
-import { encodeProbeFrame, type LaneFrame } from "@meshwork/protocol";
+import { encodeProbeFrame, type LaneFrame, type TopicMessage } from "@meshwork/protocol";
 
 /** The length field before each frame of a stream. */
 export const FRAME_HEADER_BYTES = 4;
@@ -21,6 +21,9 @@ export const PONG: ProbePacket = { ping: false, asNeighbor: false };
 
 /** Traffic is counted by these kinds and by those of gossip messages. */
 export type PacketKind = "ping" | "pong" | "sync" | "ask" | "answer" | "tell";
+
+/** The kinds by which sent bytes are counted: gossip messages, the content of broadcasts, and other packets. */
+export type TrafficKind = TopicMessage["kind"] | "record" | "charter" | "obituary" | "merged" | PacketKind;
 
 export function packetBytes(packet: LaneFrame): number {
   // The last frame carries the end of the stream.

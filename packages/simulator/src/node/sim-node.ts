@@ -21,7 +21,7 @@ import type { Host } from "../core/host.js";
 import { MovingTimer } from "../core/moving-timer.js";
 import type { Program } from "../net/program.js";
 import { AdmissionDriver } from "./admission-driver.js";
-import type { Cluster } from "./cluster.js";
+import type { ClusterContext, NodeContext } from "./node-context.js";
 import { FRAME_HEADER_BYTES, NEIGHBOR_PING, PING, PING_BYTES, PONG, type ProbePacket } from "./packets.js";
 import { SimulatedPort } from "./simulated-port.js";
 
@@ -32,8 +32,8 @@ const MAX_PINGS_WAITING = 64;
 /** The same value as in the real node's gossip driver. */
 const OBSERVER_ACTIVE_VIEW = 2;
 
-export class SimNode implements Program {
-  readonly cluster: Cluster;
+export class SimNode implements Program, NodeContext {
+  readonly cluster: ClusterContext;
   readonly host: Host;
   readonly id: string;
   readonly router: GossipRouter;
@@ -48,7 +48,7 @@ export class SimNode implements Program {
   readonly #listens: boolean;
   #quit = false;
 
-  constructor(cluster: Cluster, host: Host) {
+  constructor(cluster: ClusterContext, host: Host) {
     this.cluster = cluster;
     this.host = host;
     this.id = cluster.idOf(host.index);

@@ -8,7 +8,6 @@ import {
   decodeObituary,
   type GossipInput,
   type LaneFrame,
-  type MembershipEvent,
   type MembershipOptions,
   type MembershipOutput,
   MeshPeer,
@@ -18,36 +17,29 @@ import {
   type PeerTimer,
 } from "@meshwork/protocol";
 import { MovingTimer } from "../core/moving-timer.js";
+import type { AdmissionDriver } from "./admission-driver.js";
+import type { SimMembershipOptions } from "./cluster-options.js";
+import type { NodeContext } from "./node-context.js";
 import { packetBytes, packetKind } from "./packets.js";
-import type { SimNode } from "./sim-node.js";
 
 const VERSION = "0.1.0";
 
 /** Each life of a host is another process. */
 export const bootNonceOf = (life: number): string => life.toString(16).padStart(16, "0");
 
-export interface SimMembershipOptions {
-  readonly mesh: string;
-  readonly gossipIntervalMs?: number;
-  readonly stalenessMs?: number;
-  /** What a node has of the mesh's links (`MeshLinks.serials`), and what it does about those that a peer showed in a sync. */
-  readonly linkSerials?: (node: number) => readonly number[];
-  readonly onLinkSerials?: (node: number, serials: readonly number[], peer: number) => void;
-  /** Breaks a rule on purpose, to show that a judge notices. If a function returns false, the node ignores the event, or does not act on the output. */
-  readonly spoil?: {
-    readonly event?: (event: MembershipEvent, self: string) => boolean;
-    readonly output?: (output: MembershipOutput, self: string) => boolean;
-  };
+/** The port also asks the node's gate, which is undefined if the cluster has no `admission`. */
+interface GatedNode extends NodeContext {
+  readonly gate: AdmissionDriver | undefined;
 }
 
 export class SimulatedPort implements PeerPort {
   readonly peer: MeshPeer;
-  readonly #node: SimNode;
+  readonly #node: GatedNode;
   readonly #options: SimMembershipOptions;
   readonly #timer: MovingTimer;
   #nextLane = 1;
 
-  constructor(node: SimNode, options: SimMembershipOptions) {
+  constructor(node: GatedNode, options: SimMembershipOptions) {
     const { gate, id, cluster } = node;
     this.#node = node;
     this.#options = options;
@@ -166,7 +158,7 @@ export class SimulatedPort implements PeerPort {
   }
 }
 
-function membershipOptions(node: SimNode, options: SimMembershipOptions): MembershipOptions {
+function membershipOptions(node: GatedNode, options: SimMembershipOptions): MembershipOptions {
   const { host, cluster, index, gate } = node;
   const isObserver = cluster.observes(index);
   return {
@@ -188,7 +180,7 @@ function membershipOptions(node: SimNode, options: SimMembershipOptions): Member
 }
 
 /** What a member publishes about itself. Observers publish nothing. */
-function ownOf(node: SimNode): NonNullable<MembershipOptions["own"]> {
+function ownOf(node: GatedNode): NonNullable<MembershipOptions["own"]> {
   const { host, cluster, index } = node;
   return {
     // The host counts the life when it starts, after this.

@@ -3,7 +3,7 @@ import { refreshIntervalMs } from "@meshwork/protocol";
 import { stepUntil } from "../core/times.js";
 import { untilWhole } from "../measure/divergent.js";
 import { Histogram } from "../measure/histogram.js";
-import type { CaseFindings, Stage } from "./membership.js";
+import type { Stage } from "./membership-stage.js";
 
 const CRASHES = 10;
 /** How long a crash and a return are observed: three times what each may take. */
@@ -20,6 +20,29 @@ const ORDINARY = { loss: 0.01, jitterMs: 20, freezeMs: 2_000, freezeEveryMs: 600
 const BAD = { loss: 0.1, jitterMs: 200, freezeMs: 2_000, freezeEveryMs: 60_000 } as const;
 const SPLIT_MS = 600_000;
 const HEAL_LIMIT_MS = 120_000;
+
+const NO_TIMES = new Histogram().data();
+
+/** The results that only some cases have. The other results are read after each case. All are plain data, which a worker can send. */
+export const NO_FINDINGS = {
+  /** Crashes: the times until the last survivor knows of each death, and until each survivor knows of it. */
+  everywhereMs: NO_TIMES,
+  detections: NO_TIMES,
+  floodsPerDeath: [] as readonly number[],
+  /** Newcomers: from the first neighbour until the newcomer knows the whole mesh, and from its start until every directory lists it. */
+  completeMs: NO_TIMES,
+  knownMs: NO_TIMES,
+  /** Splits: from the end of the split until the overlay is one component and all directories are equal. */
+  healedMs: NO_TIMES,
+  /** Application bytes sent and received, per node and second. */
+  bytesPerNodeSecond: undefined as number | undefined,
+  bytesByKind: {} as Readonly<Record<string, number>>,
+  /** Networks: how often nodes froze, how many were declared dead for it, and how long directories missed them. */
+  freezes: 0,
+  mistakes: 0,
+  absencesMs: NO_TIMES,
+};
+export type CaseFindings = Partial<typeof NO_FINDINGS>;
 
 export type MembershipCase =
   | "crash"

@@ -9,7 +9,7 @@ import { countDivergentDirectories } from "../measure/divergent.js";
 import { MembershipWatch } from "../measure/membership-watch.js";
 import { components, overlayOf } from "../measure/overlay.js";
 import { Cluster } from "../node/cluster.js";
-import type { SimMembershipOptions } from "../node/simulated-port.js";
+import type { SimMembershipOptions } from "../node/cluster-options.js";
 
 const KILL_SHARE = 0.3;
 const BROADCASTS = 5;

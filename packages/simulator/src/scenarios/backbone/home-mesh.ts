@@ -5,8 +5,8 @@
  * Owner: the scenario.
  */
 import { Random } from "@meshwork/protocol/testing";
-import type { StoredMembership } from "../../node/admission-driver.js";
 import { Cluster } from "../../node/cluster.js";
+import type { StoredMembership } from "../../node/cluster-options.js";
 import type { SharedCrypto } from "../../node/shared-crypto.js";
 import { SimAuthority } from "../admission-authority.js";
 import { GuestGate, type GuestHello } from "./guest-gate.js";

@@ -1,0 +1,73 @@
+/** A simulated node sees its cluster through these interfaces, and its drivers see the node through them. */
+import type {
+  Admission,
+  DirectoryChange,
+  GossipInput,
+  MeshPeer,
+  NeighborRole,
+  NodeRecord,
+  Obituary,
+  Standing,
+  TopicMessage,
+} from "@meshwork/protocol";
+import type { Host } from "../core/host.js";
+import type { Network } from "../net/network.js";
+import type { ClusterOptions } from "./cluster-options.js";
+import type { TrafficKind } from "./packets.js";
+import type { RecordCache } from "./record-cache.js";
+import type { KeyPair, SharedCrypto } from "./shared-crypto.js";
+
+/** Callbacks for scenarios. Nodes are identified by host index. */
+export interface ClusterWatch {
+  change?(node: number, change: DirectoryChange): void;
+  /** Called before the issuer broadcasts an obituary. */
+  obituary?(issuer: number, obituary: Obituary): void;
+  /** With `admission`: a node judged a peer, by its hello or by a new charter. */
+  judged?(node: number, peer: number, standing: Standing): void;
+  /** Sees each new broadcast first. Returns true if it was for the scenario. */
+  received?(node: number, content: Uint8Array): boolean;
+  neighborUp?(node: number, peer: number): void;
+  /** With `probeLinks`: a neighbour was silent on every path until it counted as dead, and its link ends. */
+  silent?(node: number, peer: number): void;
+}
+
+/** The part of the `Cluster` that its nodes use. */
+export interface ClusterContext {
+  readonly options: ClusterOptions;
+  readonly network: Network;
+  readonly crypto: SharedCrypto;
+  readonly records: RecordCache;
+  readonly judgements: Map<string, Admission>;
+  readonly topic: string;
+  readonly watch: ClusterWatch;
+  readonly directoryCopier: { record(from: NodeContext, content: Uint8Array): boolean } | undefined;
+  idOf(index: number): string;
+  indexOf(id: string): number;
+  isMember(index: number): boolean;
+  observes(index: number): boolean;
+  roleOf(index: number): NeighborRole;
+  labelsOf(index: number): Pick<NodeRecord, "type" | "tags">;
+  keysOf(index: number): KeyPair;
+  nextGeneration(index: number, atLeast?: number): number;
+  onPayload(content: Uint8Array): void;
+  onReceived(node: number, content: Uint8Array, hops: number | undefined): void;
+  onSend(message: TopicMessage, bytes: number): void;
+  count(kind: TrafficKind, bytes: number): void;
+}
+
+/** The part of a `SimNode` that its `SimulatedPort` and its `AdmissionDriver` use. */
+export interface NodeContext {
+  readonly cluster: ClusterContext;
+  readonly host: Host;
+  readonly id: string;
+  readonly index: number;
+  readonly membership: MeshPeer | undefined;
+  handle(input: GossipInput): void;
+  broadcast(content: Uint8Array): void;
+  neighbors(): readonly string[];
+  connectMs(peer: string): number;
+  lastHeardMs(id: string): number | undefined;
+  lifeOf(peer: number): number | undefined;
+  ping(peer: number, dial: boolean, asNeighbor: boolean): void;
+  disconnect(peer: number): void;
+}

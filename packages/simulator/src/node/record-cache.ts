@@ -1,0 +1,36 @@
+import { type Broadcast, decodeBroadcast, dropOldest, type SignedRecord } from "@meshwork/protocol";
+
+const RECORDS_CAPACITY = 65_536;
+
+/**
+ * Decodes each broadcast and record only once per run, so that all nodes share the same objects. Gossip delivers the
+ * same bytes to every node, and syncs bring the same records again. A record that differs in any byte gets its own
+ * object.
+ *
+ * Owner: Cluster. A broadcast is dropped together with its bytes. At the bound the oldest record is removed.
+ */
+export class RecordCache {
+  readonly #broadcasts = new WeakMap<Uint8Array, Broadcast>();
+  readonly #records = new Map<string, SignedRecord>();
+
+  /** Throws `DecodeError`. Failures are not cached. */
+  readonly decode = (content: Uint8Array): Broadcast => {
+    const known = this.#broadcasts.get(content);
+    if (known !== undefined) return known;
+    const read = decodeBroadcast(content);
+    const broadcast: Broadcast = read.kind === "record" ? { kind: "record", signed: this.same(read.signed) } : read;
+    this.#broadcasts.set(content, broadcast);
+    return broadcast;
+  };
+
+  /** The shared object for this record. */
+  same(signed: SignedRecord): SignedRecord {
+    const { id, generation, sequence } = signed.record;
+    const key = `${id}${generation}.${sequence}`;
+    const known = this.#records.get(key);
+    if (known !== undefined) return Buffer.compare(known.bytes, signed.bytes) === 0 ? known : signed;
+    this.#records.set(key, signed);
+    dropOldest(this.#records, RECORDS_CAPACITY);
+    return signed;
+  }
+}

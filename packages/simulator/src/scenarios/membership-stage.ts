@@ -1,0 +1,93 @@
+/** The cases of the membership scenario (membership.ts) run on this mesh. */
+import { SETTLE_MS } from "../core/times.js";
+import { MembershipWatch } from "../measure/membership-watch.js";
+import { Cluster } from "../node/cluster.js";
+import type { SimMembershipOptions } from "../node/cluster-options.js";
+import type { TrafficKind } from "../node/packets.js";
+
+const JOIN_SPACING_MS = 50;
+/** For `longUp`: joins overlap. */
+const LONG_UP_SPACING_MS = 20;
+/** The pause between two cases. */
+const REST_MS = 30_000;
+/** How many seeds an observer's configuration names. */
+const OBSERVERS_SEEDS = 3;
+const HOUR_MS = 3_600_000;
+
+export interface StageOptions {
+  readonly seed: number;
+  readonly nodes: number;
+  /** The number of additional observers, such as gateways of other meshes and consoles. Their directories must be correct, too. */
+  readonly observers?: number;
+  /**
+   * Copies records directly into the directories during the boot, because a real boot of a large mesh takes longer than
+   * all cases (`DirectoryCopier`).
+   */
+  readonly longUp?: boolean;
+  /** How long the cases `ordinary-network` and `bad-network` last; an hour by default. */
+  readonly networkMs?: number;
+  /** Breaks a rule on purpose. Only for tests, because a function cannot be sent to a worker. */
+  readonly spoil?: SimMembershipOptions["spoil"];
+}
+
+/** A settled mesh with helpers for the cases. */
+export class Stage {
+  readonly cluster: Cluster;
+  readonly nodes: number;
+  readonly longUp: boolean;
+  readonly networkMs: number;
+  /** For the current case. */
+  watch: MembershipWatch;
+
+  constructor({ seed, nodes, observers = 0, longUp, networkMs, spoil }: StageOptions) {
+    this.nodes = nodes;
+    this.longUp = longUp === true;
+    this.networkMs = networkMs ?? HOUR_MS;
+    this.cluster = new Cluster({
+      seed,
+      membership: { mesh: "sim", ...(spoil === undefined ? {} : { spoil }) },
+      ...(observers > 0 ? { observes: (index: number) => index >= nodes && index < nodes + observers } : {}),
+    });
+    this.watch = new MembershipWatch(this.cluster);
+    if (this.longUp) this.cluster.bootLongUp(nodes, LONG_UP_SPACING_MS);
+    else this.cluster.bootSequentially(nodes, JOIN_SPACING_MS);
+    const first = this.cluster.addHosts(observers);
+    for (let index = first; index < first + observers; index++)
+      this.cluster.boot(index, this.pickMembers(OBSERVERS_SEEDS));
+    this.cluster.world.runFor(SETTLE_MS);
+  }
+
+  /** Lets the mesh recover between two cases. */
+  rest(): void {
+    this.cluster.world.runFor(REST_MS);
+    this.watch = new MembershipWatch(this.cluster);
+  }
+
+  runFor(durationMs: number): void {
+    this.cluster.world.runFor(durationMs);
+  }
+
+  indexes(): number[] {
+    return this.cluster.members().map(({ index }) => index);
+  }
+
+  pickMembers(count: number): number[] {
+    return this.cluster.world.random.sample(this.indexes(), count);
+  }
+
+  /** Runs for this time. Returns the application bytes per node and second: all sent and received bytes, and the sent bytes by kind. */
+  traffic(durationMs: number): { bytesPerNodeSecond: number; bytesByKind: Record<string, number> } {
+    const { cluster } = this;
+    const total = () =>
+      cluster.network.traffic.reduce((sum, { sentBytes, receivedBytes }) => sum + sentBytes + receivedBytes, 0);
+    const before = total();
+    const kindsBefore = new Map<TrafficKind, number>(cluster.sentBytesByKind);
+    this.runFor(durationMs);
+    const nodeSeconds = (cluster.running().length * durationMs) / 1_000;
+    const bytesByKind: Record<string, number> = {};
+    for (const [kind, bytes] of cluster.sentBytesByKind) {
+      bytesByKind[kind] = (bytes - (kindsBefore.get(kind) ?? 0)) / nodeSeconds;
+    }
+    return { bytesPerNodeSecond: (total() - before) / nodeSeconds, bytesByKind };
+  }
+}
