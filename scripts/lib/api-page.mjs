@@ -19,7 +19,13 @@ const PARTS = [
 /** The variable that replaces an option, in the option's comment. An option with two variables has several fields, which only this page lists. */
 const VARIABLE = /\b(?:Default|as)(?:: the file in)? (MESH_[A-Z_]+)\b(?! and )/;
 
-const DECLARATIONS = declarationsIn(["content.ts", "node-options.ts", "types.ts", "kept-topic-types.ts"]);
+const DECLARATIONS = declarationsIn([
+  "content.ts",
+  "handler-types.ts",
+  "node-options.ts",
+  "types.ts",
+  "kept-topic-types.ts",
+]);
 const membersOf = (name) => DECLARATIONS.get(name).members;
 
 export function apiPage() {

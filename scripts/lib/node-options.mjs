@@ -16,7 +16,7 @@ export function nodeOptionsSource(options = OPTIONS) {
     "// Written by `node scripts/generate-docs.mjs` from config/option-table.ts.",
     'import type { MeshError } from "@meshwork/protocol";',
     'import type { KeepLimits } from "./kept-topic-types.js";',
-    'import type { Logger, TelemetryOptions } from "./types.js";',
+    'import type { Logger, TelemetryOptions } from "./reporting-types.js";',
     "",
     "/**",
     " * Options of `startNode`. Most can also be set by an environment variable, which applies if the option is absent.",

@@ -43,6 +43,7 @@ export * from "./tokens.js";
 export * from "./topics/change-order.js";
 export * from "./topics/companions.js";
 export * from "./topics/derived-event.js";
+export * from "./topics/event-labels.js";
 export * from "./topics/group-progress.js";
 export * from "./topics/group-work.js";
 export * from "./topics/keys.js";

@@ -5,13 +5,15 @@
  */
 import type { ManagedChildOptions } from "./managed-child.js";
 import { baseEnvironment, nodeEnvironment } from "./node-environment.js";
-import type { Supervisor } from "./supervisor.js";
 import type { NodeSpec, SupervisorOptions } from "./types.js";
 import type { Watchdog } from "./watchdog.js";
 
 const OWN_SEEDS = 3;
 /** Of each other mesh. */
 const OTHER_SEEDS = 2;
+
+/** Returns up to `count` seeds of ready nodes in a mesh. `except` is the slot of the new node itself. */
+export type PickSeeds = (mesh: string, count: number, except?: string) => string[];
 
 /** What a node is started with, besides its tickets. */
 interface NodeStart extends NodeSpec {
@@ -23,12 +25,12 @@ interface NodeStart extends NodeSpec {
 
 export class ChildSettings {
   readonly #options: SupervisorOptions;
-  readonly #pickSeeds: Supervisor["pickSeeds"];
+  readonly #pickSeeds: PickSeeds;
   readonly #watchdog: Watchdog;
   /** Of all processes. */
   readonly baseEnv: Readonly<Record<string, string>>;
 
-  constructor(options: SupervisorOptions, pickSeeds: Supervisor["pickSeeds"], watchdog: Watchdog) {
+  constructor(options: SupervisorOptions, pickSeeds: PickSeeds, watchdog: Watchdog) {
     this.#options = options;
     this.#pickSeeds = pickSeeds;
     this.#watchdog = watchdog;

@@ -2,14 +2,28 @@
  * The supervisor's operations for the console. Their parameters are checked here and in the
  * supervisor, so that a faulty or compromised console can do nothing that is not allowed.
  */
+import type { PickSeeds } from "./child-settings.js";
 import type { Handlers, SupervisorOperations } from "./console-link.js";
 import { SupervisorError } from "./errors.js";
-import type { Supervisor } from "./supervisor.js";
+import type { ManagedNode, NodeSpec, ReadyNode, SpawnManyResult, StopOutcome } from "./types.js";
 import { isLabel, isRecord, validateCount } from "./validate.js";
 
 const MAX_SEEDS = 16;
 
-export function supervisorHandlers(supervisor: Supervisor): Handlers<SupervisorOperations> {
+/** The part of the `Supervisor` that the console may use. */
+interface NodeControl {
+  list(): readonly ManagedNode[];
+  spawnMany(request: NodeSpec & { readonly count: number }): Promise<SpawnManyResult>;
+  stop(name: string): Promise<StopOutcome>;
+  kill(name: string): Promise<void>;
+  delete(name: string): boolean;
+  restart(name: string): Promise<ReadyNode>;
+  freeze(name: string): void;
+  thaw(name: string): void;
+  readonly pickSeeds: PickSeeds;
+}
+
+export function supervisorHandlers(supervisor: NodeControl): Handlers<SupervisorOperations> {
   return {
     list: () => supervisor.list(),
     spawn: (params) => supervisor.spawnMany(object(params)),

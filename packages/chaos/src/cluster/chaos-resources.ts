@@ -18,7 +18,7 @@ import { HubProcess } from "../lab/hub-process.js";
 import { Lab } from "../lab/lab.js";
 import { COLLECTOR_PORT, Collector, type CollectorState, type Services } from "./collector.js";
 import { copyData, OwnProcesses } from "./own-processes.js";
-import type { Conditions, Twin } from "./owner.js";
+import type { Conditions, Twin, TwinOf } from "./owner.js";
 
 const CONSOLE_SLOT = "console";
 
@@ -37,15 +37,6 @@ export interface ChaosResourcesOptions {
 export interface Place {
   readonly prefix: readonly string[];
   readonly env: Readonly<Record<string, string>>;
-}
-
-/** The node to duplicate. */
-export interface TwinOf {
-  readonly mesh: string;
-  readonly type: string;
-  readonly observes: readonly string[];
-  readonly slot: string;
-  readonly seeds: readonly string[];
 }
 
 interface Slot {

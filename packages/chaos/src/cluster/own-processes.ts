@@ -10,20 +10,23 @@ import { join } from "node:path";
 import { MeshError } from "@meshwork/protocol";
 import { baseEnvironment, NodeProcess, nodeEnvironment } from "@meshwork/supervisor";
 import { entryPath } from "../entries.js";
+import type { Abilities } from "../lab/abilities.js";
 import { type LabHost, onHost } from "../lab/host.js";
+import type { HostFaultInjector } from "../lab/host-fault-injector.js";
 import type { Ledger } from "../lab/ledger.js";
-import type { ChaosResources } from "./chaos-resources.js";
 import { ClusterNode } from "./cluster-node.js";
 import type { CollectorState } from "./collector.js";
-import type { Conditions, Twin } from "./owner.js";
 import {
   type ChaosEnvironment,
+  type Conditions,
   type Contacts,
   isNode,
   type LabEnvironment,
   type NodeStart,
   type Processes,
   type RunningProcess,
+  type Twin,
+  type TwinOf,
 } from "./owner.js";
 import { DIRECTORY_VARIABLE } from "./places.js";
 
@@ -43,6 +46,23 @@ export interface PlaceOptions {
   readonly env?: Readonly<Record<string, string>>;
 }
 
+/** What the members of a cluster need besides their processes. `ChaosResources` provides it. */
+export interface ClusterResources {
+  readonly lab: { readonly abilities: Abilities } | undefined;
+  readonly injector: HostFaultInjector | undefined;
+  hosts(): Readonly<Record<string, LabHost>>;
+  hostOf(slot: string, host?: LabHost): LabHost | undefined;
+  placeFor(slot: string, dataDir: string): { readonly env: Readonly<Record<string, string>> };
+  vacate(slot: string): Promise<void>;
+  settle(slot: string, conditions: Conditions): void;
+  release(slot?: string): void;
+  startTwin(original: TwinOf): Promise<void>;
+  twinFailure(): Promise<string | undefined>;
+  endTwin(): Promise<void>;
+  setCollector(state: CollectorState): Promise<void>;
+  close(): Promise<unknown>;
+}
+
 type Entry = { -readonly [Field in keyof RunningProcess]: RunningProcess[Field] } & {
   readonly host: LabHost | undefined;
   readonly env: Readonly<Record<string, string>>;
@@ -54,7 +74,7 @@ export class OwnProcesses implements Processes, ChaosEnvironment {
   readonly lab: LabEnvironment | undefined;
   readonly #directory: string;
   readonly #ledger: Ledger | undefined;
-  readonly #resources: ChaosResources | undefined;
+  readonly #resources: ClusterResources | undefined;
   readonly #entries = new Map<string, Entry>();
   #count = 0;
 
@@ -62,7 +82,7 @@ export class OwnProcesses implements Processes, ChaosEnvironment {
    * `directory` has the agents' sockets and the received test messages (places.ts). With `ledger`, others find the processes if this one is killed.
    * `resources` are for members of a cluster.
    */
-  constructor(directory: string, ledger?: Ledger, resources?: ChaosResources) {
+  constructor(directory: string, ledger?: Ledger, resources?: ClusterResources) {
     this.#directory = directory;
     this.#ledger = ledger;
     this.#resources = resources;

@@ -19,6 +19,15 @@ export interface Twin {
   end(): Promise<void>;
 }
 
+/** The node to duplicate. */
+export interface TwinOf {
+  readonly mesh: string;
+  readonly type: string;
+  readonly observes: readonly string[];
+  readonly slot: string;
+  readonly seeds: readonly string[];
+}
+
 export interface RunningProcess {
   readonly slot: string;
   readonly mesh: string;

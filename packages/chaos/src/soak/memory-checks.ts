@@ -2,7 +2,7 @@
  * Checks of a soak's memory. Each series gets a verdict (statistics/leak-verdict.ts). A node that leaks on purpose has its own check and does not
  * count in the general one.
  */
-import type { Check } from "./report.js";
+import type { Check } from "./check.js";
 import type { SoakState } from "./state.js";
 import {
   HIGH_WATER_MINUTE,

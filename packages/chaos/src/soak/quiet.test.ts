@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
-import { type BaselineReturn, mergeReturns } from "./quiet.js";
+import { mergeReturns } from "./quiet.js";
+import type { BaselineReturn } from "./state.js";
 
 test("a leak at the end of a soak stays reported after the soak was continued", () => {
   const kept = { process: "node 0", count: "handles", kind: "exact", before: 1, after: 2, returned: false } as const;

@@ -1,8 +1,9 @@
 /** Reads the counts of all permanent processes while the soak is quiet, and compares them with the baseline from before the first fault. */
 import { setTimeout as sleep } from "node:timers/promises";
-import { compareCounts, type Difference, type QuietCounts, QuietWindow } from "./baseline.js";
+import { compareCounts, type QuietCounts, QuietWindow } from "./baseline.js";
 import { readProc } from "./proc.js";
 import type { SampledSoak } from "./sampler.js";
+import type { BaselineReturn } from "./state.js";
 
 /** Idle connections close after 30 s (`idleMs` of the transport), and gossip forgets delivered messages after 90 s. */
 const SETTLE_MS = 45_000;
@@ -22,13 +23,6 @@ export async function readBaseline(soak: SampledSoak): Promise<Baseline> {
     await sleep(READ_MS, undefined, { signal: soak.signal });
   }
   return baselineOf(windows);
-}
-
-export interface BaselineReturn {
-  readonly settledMs: number;
-  readonly compared: number;
-  /** Counts that differ from the baseline. */
-  readonly differences: readonly Difference[];
 }
 
 /** Combines the results of a soak that was continued after its end. Earlier leaks stay reported. */

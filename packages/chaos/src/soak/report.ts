@@ -2,15 +2,10 @@
  * Judges a soak from its state alone, so that the report can be rebuilt at any time, even for a stopped soak. A check passes, fails, or is skipped
  * with the reason why it could not decide.
  */
+import type { Check } from "./check.js";
 import { leakCheck, plantedLeakChecks, type SlopeRow, slopesOf } from "./memory-checks.js";
 import type { SoakState } from "./state.js";
 import { quantileOf } from "./statistics/slope.js";
-
-export interface Check {
-  readonly id: string;
-  readonly outcome: "passed" | "failed" | "skipped";
-  readonly detail: string;
-}
 
 /** Waiting times in milliseconds over all pairs of an event and a survivor. `never` counts survivors that exceeded the timeout. */
 export interface WaitFigures {

@@ -7,7 +7,7 @@ import { existsSync, mkdirSync, readFileSync, renameSync, writeFileSync } from "
 import { join } from "node:path";
 import type { FalseDeath } from "../judge/invariants.js";
 import { commitOf, machineOf } from "../provenance.js";
-import type { BaselineReturn } from "./quiet.js";
+import type { Difference } from "./baseline.js";
 import type { Place, SoakPlan } from "./schedule.js";
 
 const STATE_VERSION = 1;
@@ -99,6 +99,13 @@ export interface RespawnRecord {
   readonly successor: string | null;
   readonly detail: string;
   readonly waitsMs: readonly (number | null)[];
+}
+
+export interface BaselineReturn {
+  readonly settledMs: number;
+  readonly compared: number;
+  /** Counts that differ from the baseline. */
+  readonly differences: readonly Difference[];
 }
 
 export interface Consumer {

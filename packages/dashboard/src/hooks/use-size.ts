@@ -1,6 +1,6 @@
 /** The current size of an element. It is 0 before the first measurement. */
 import { type RefObject, useEffect, useRef, useState } from "react";
-import type { Size } from "../layout/lanes.js";
+import type { Size } from "../layout/geometry.js";
 
 const UNMEASURED: Size = { width: 0, height: 0 };
 

@@ -1,5 +1,5 @@
 /** Pan and zoom of the canvas map. Pure. */
-import type { Point, Size } from "./lanes.js";
+import type { Point, Size } from "./geometry.js";
 
 /** The point (`x`, `y`) of the map appears on the screen at (`x * scale + dx`, `y * scale + dy`). */
 export interface Camera {

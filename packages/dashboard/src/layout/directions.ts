@@ -1,5 +1,5 @@
 /** Finds the next node for an arrow key: the nearest one in that direction. Distance to the side counts 2.5 times. */
-import type { Point } from "./lanes.js";
+import type { Point } from "./geometry.js";
 
 export const DIRECTIONS: Readonly<Record<string, Point>> = {
   ArrowLeft: { x: -1, y: 0 },

@@ -1,5 +1,5 @@
 /** The grid of the canvas map: each mesh is a lane of equal cells, as large as the frame allows. */
-import type { Point, Size } from "./lanes.js";
+import type { Point, Size } from "./geometry.js";
 
 export interface FieldLane extends Point, Size {
   readonly mesh: string;

@@ -3,17 +3,8 @@
  * the space in the middle. Each side has several columns if the lane would otherwise be too high for the window, or its middle too wide.
  */
 import type { FieldLane } from "./field-grid.js";
+import type { Point, Size } from "./geometry.js";
 import type { Side, Slot } from "./slot-allocator.js";
-
-export interface Point {
-  readonly x: number;
-  readonly y: number;
-}
-
-export interface Size {
-  readonly width: number;
-  readonly height: number;
-}
 
 export interface Lane extends FieldLane {
   readonly inner: Side;

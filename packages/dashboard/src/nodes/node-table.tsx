@@ -1,11 +1,11 @@
 /** One row per node: state, uptime, links, CPU, memory and frame rates. */
-import type { LinkView, MeshRules, NodeView } from "@meshwork/console/api-types";
+import type { MeshRules, NodeView } from "@meshwork/console/api-types";
 import type { ReactNode } from "react";
 import { countText, displayName, rateText, UNKNOWN } from "../format/texts.js";
 import { useSize } from "../hooks/use-size.js";
 import { useWindowRows } from "../hooks/use-window-rows.js";
 import { passText } from "../model/admission.js";
-import { type Consumers, consumerRank } from "../model/consumers.js";
+import { consumerRank } from "../model/consumers.js";
 import { linkReport } from "../model/link-kind.js";
 import { BudgetBar } from "../parts/budget-bar.js";
 import { AgeCell, NodeName, NodeState, Opinions, TypeMark } from "../parts/texts.js";
@@ -14,15 +14,7 @@ import type { Sorting } from "../tables/sorting.js";
 import { num, SpacerRow, Table } from "../tables/table.js";
 import { NAME_ORDER } from "./node-order.js";
 import { ConsumerMark, useCpuLines } from "./node-tiles.js";
-
-/** The nodes of the tab, and what their rows and cards need. */
-export interface ShownNodes {
-  readonly rows: readonly Received<NodeView>[];
-  readonly links: ReadonlyMap<string, readonly LinkView[]>;
-  readonly consumers: Consumers;
-  /** Empty if no mesh has an authority. The table then has no column for passes. */
-  readonly admission: readonly MeshRules[];
-}
+import type { ShownNodes } from "./shown-nodes.js";
 
 export interface NodeTableProps {
   readonly shown: ShownNodes;

@@ -13,7 +13,7 @@ import { BudgetBar } from "../parts/budget-bar.js";
 import { PassMark } from "../parts/pass-mark.js";
 import { NodeName, NodeState, Opinions, TypeMark } from "../parts/texts.js";
 import type { Received } from "../state/live-state.js";
-import type { ShownNodes } from "./node-table.js";
+import type { ShownNodes } from "./shown-nodes.js";
 
 const TILE_PX = 268;
 const GAP_PX = 10;

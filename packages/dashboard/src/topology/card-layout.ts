@@ -1,4 +1,5 @@
 /** Layout of the card map, for a few dozen nodes: one card per node, with curves for links and message flows. */
+import type { Point } from "../layout/geometry.js";
 import {
   type CardPlace,
   cardPlace,
@@ -7,7 +8,6 @@ import {
   laneCentre,
   laneColumns,
   laneGrid,
-  type Point,
 } from "../layout/lanes.js";
 import type { SlotAllocator } from "../layout/slot-allocator.js";
 import type { Flow } from "../model/flows.js";

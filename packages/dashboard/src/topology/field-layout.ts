@@ -2,7 +2,7 @@
 
 import type { CellAllocator } from "../layout/cell-allocator.js";
 import { cellAt, cellPoint, type FieldGrid, type FieldLane, fieldGrid } from "../layout/field-grid.js";
-import type { Point, Size } from "../layout/lanes.js";
+import type { Point, Size } from "../layout/geometry.js";
 import { type MeshFlow, meshFlows, pairFlows } from "../model/flows.js";
 import { isGone } from "../model/member-state.js";
 import type { MapLink, MapNode, MeshMap } from "./map-model.js";

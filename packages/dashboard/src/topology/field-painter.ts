@@ -8,7 +8,7 @@
 import { groupsOf } from "../format/groups.js";
 import { briefRateText, rateText } from "../format/texts.js";
 import type { Camera } from "../layout/camera.js";
-import type { Point, Size } from "../layout/lanes.js";
+import type { Point, Size } from "../layout/geometry.js";
 import { nodeSymbol } from "../parts/state-ring.js";
 import { typeColour } from "../state/type-colours.js";
 import type { Palette } from "../styles/palette.js";

@@ -3,7 +3,7 @@
  * `close()`.
  */
 import { type Camera, fitted, panned, showing, toField, zoomed } from "../layout/camera.js";
-import type { Point, Size } from "../layout/lanes.js";
+import type { Point, Size } from "../layout/geometry.js";
 import type { FieldMap, FieldNode } from "./field-layout.js";
 import { type FieldLook, paintField } from "./field-painter.js";
 

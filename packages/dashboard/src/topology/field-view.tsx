@@ -7,14 +7,14 @@ import { ageNow, ageText, bytesText, coresText, rateText } from "../format/texts
 import { useSession } from "../hooks/use-live.js";
 import { useSize } from "../hooks/use-size.js";
 import { DIRECTIONS, nearestInDirection } from "../layout/directions.js";
-import type { Point } from "../layout/lanes.js";
+import type { Point } from "../layout/geometry.js";
 import { Button } from "../parts/fields.js";
 import { routeHash, type Tab } from "../state/route.js";
 import { usePalette } from "../styles/palette.js";
 import { type FieldNode, fieldMap } from "./field-layout.js";
 import { FieldScreen } from "./field-screen.js";
 import type { MeshMap } from "./map-model.js";
-import type { MapView } from "./mesh-map-view.js";
+import type { MapView } from "./map-view.js";
 
 const STEP_PX = 60;
 const ZOOM_STEP = 1.4;

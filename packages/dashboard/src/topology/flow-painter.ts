@@ -4,7 +4,7 @@
  */
 import { rateText } from "../format/texts.js";
 import type { Camera } from "../layout/camera.js";
-import type { Point } from "../layout/lanes.js";
+import type { Point } from "../layout/geometry.js";
 import { flowWidthPx } from "../model/flows.js";
 import type { Palette } from "../styles/palette.js";
 import type { FieldFlow, FieldLink } from "./field-layout.js";

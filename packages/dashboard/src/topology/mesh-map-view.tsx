@@ -1,7 +1,7 @@
 /** The card map: lanes at the bottom, curves above them, cards on top. It is never scaled, so text keeps its size. */
 
 import type { MeshRules, ServiceGraph } from "@meshwork/console/api-types";
-import { type Dispatch, memo, type SetStateAction } from "react";
+import { memo } from "react";
 import { ageNow, ageText, idPrefix, rateText } from "../format/texts.js";
 import { useLive, useNow } from "../hooks/use-live.js";
 import type { Lane } from "../layout/lanes.js";
@@ -10,26 +10,9 @@ import { flowWidthPx, meshFlows } from "../model/flows.js";
 import { pathText } from "../model/link-kind.js";
 import { ARROW, ArrowMarker } from "../parts/arrow-marker.js";
 import type { Received } from "../state/live-state.js";
-import type { Tab } from "../state/route.js";
-import type { Card, CardMap, DrawnFlow, DrawnLink } from "./card-layout.js";
+import type { CardMap, DrawnFlow, DrawnLink } from "./card-layout.js";
+import type { MapView } from "./map-view.js";
 import { NodeCard } from "./node-card.js";
-
-/** How the map is shown, for cards and for the canvas. */
-export interface MapView {
-  /** The tab that shows the map. A click chooses a node there. */
-  readonly tab: Tab;
-  /** The id of the hovered or chosen node. Its links are highlighted. */
-  readonly focus: string | null;
-  readonly near: ReadonlySet<string>;
-  readonly chosen: string | null;
-  /** Ids of the nodes that match the filter. Null without a filter. */
-  readonly matching: ReadonlySet<string> | null;
-  /** Older metrics are shown as outdated. */
-  readonly oldAfterMs: number;
-  readonly onHover: Dispatch<SetStateAction<string | null>>;
-  /** Null if the page cannot act on processes. */
-  readonly onKill: ((card: Card) => void) | null;
-}
 
 export function MeshMapView({ map, view }: { readonly map: CardMap; readonly view: MapView }) {
   const { grid, cards, links, flows } = map;

@@ -15,7 +15,7 @@ import { routeHash } from "../state/route.js";
 import { typeStyle } from "../state/type-colours.js";
 import type { Card } from "./card-layout.js";
 import type { Role } from "./map-model.js";
-import type { MapView } from "./mesh-map-view.js";
+import type { MapView } from "./map-view.js";
 
 /** Narrower cards omit the type's name. Its letter and colour remain. */
 const WIDE_CARD_PX = 185;

@@ -26,7 +26,7 @@ import type { LiveData, Received } from "../state/live-state.js";
 import { routeHash, type Tab } from "../state/route.js";
 import { typeStyle } from "../state/type-colours.js";
 import type { MapNode, MeshMap } from "./map-model.js";
-import type { MapView } from "./mesh-map-view.js";
+import type { MapView } from "./map-view.js";
 
 const WhySection = lazyView(async () => (await import("../why/why-section.js")).WhySection);
 

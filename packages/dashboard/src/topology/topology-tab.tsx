@@ -22,7 +22,8 @@ import { isFiltering, NODE_FILTER } from "../state/query.js";
 import { routeHash } from "../state/route.js";
 import { type CardMap, cardMap } from "./card-layout.js";
 import { type MeshMap, meshMap, nearOf } from "./map-model.js";
-import { type MapView, MeshMapView } from "./mesh-map-view.js";
+import type { MapView } from "./map-view.js";
+import { MeshMapView } from "./mesh-map-view.js";
 import { NodePanel } from "./node-panel.js";
 
 /** Metrics never count as outdated before this age, so that a single late report does not matter. */

@@ -2,7 +2,7 @@
  * The traffic map as boxes, paths and labels, for the available width. Positions depend only on who calls whom, so that changing figures move no box.
  * Pure.
  */
-import type { Point, Size } from "../layout/lanes.js";
+import type { Point, Size } from "../layout/geometry.js";
 import { columnsOf, curveBetween, placesOf, type Spot, singleColumns } from "./places.js";
 import type { Traffic, TrafficEnd, TrafficLine } from "./traffic.js";
 

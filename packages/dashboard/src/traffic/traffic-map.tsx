@@ -2,7 +2,7 @@
 import { type CSSProperties, memo, useMemo, useState } from "react";
 import { durationText, partText, rateText, shortName } from "../format/texts.js";
 import { useSize } from "../hooks/use-size.js";
-import type { Point } from "../layout/lanes.js";
+import type { Point } from "../layout/geometry.js";
 import { ARROW, ArrowMarker } from "../parts/arrow-marker.js";
 import { routeHash } from "../state/route.js";
 import { typeStyle } from "../state/type-colours.js";

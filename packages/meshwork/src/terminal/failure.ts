@@ -1,6 +1,5 @@
 /** A command fails with a stable error code, a message, a hint and an exit code. */
 import { MeshError } from "@meshwork/protocol";
-import type { Io } from "./io.js";
 import { plainText } from "./plain-text.js";
 
 /** `mesh --help` lists these codes for scripts. */
@@ -42,8 +41,14 @@ export function describeFailure(error: unknown) {
   };
 }
 
+/** The part of a command's `Io` that is needed to print a failure. */
+interface ErrorOutput {
+  readonly env: { readonly MESH_DEBUG?: string | undefined };
+  err(text: string): void;
+}
+
 /** Prints the error and its hint to standard error, as one line of JSON if `json` is set. Returns the exit code. */
-export function printFailure(io: Io, error: unknown, json: boolean): number {
+export function printFailure(io: ErrorOutput, error: unknown, json: boolean): number {
   const { code, message, hint, exitCode } = describeFailure(error);
   if (json) io.err(`${JSON.stringify({ code, message, hint })}\n`);
   else {

@@ -1,9 +1,9 @@
 /** What a program can see and do about admission: `MeshNode.admission`. */
 import { formatTicket, isNodeId, MeshError, type PassRole } from "@meshwork/protocol";
 import type { AdmissionControl, InviteOptions, PassInfo } from "../api/types.js";
+import type { AdmissionParts } from "./admission-parts.js";
 import { admittedWith, createInvitation, MAX_USES } from "./invitations.js";
 import type { MeshAdmissions } from "./mesh-admissions.js";
-import type { AdmissionParts } from "./node-admission.js";
 
 const DAY_MS = 86_400_000;
 const MAX_FOR_MS = 366 * DAY_MS;

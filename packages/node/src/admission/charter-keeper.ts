@@ -21,8 +21,8 @@ import { RetriedWrite } from "../identity/retried-write.js";
 import { type StoredMesh, writeMembership } from "../identity/stored-membership.js";
 import { peerWarnings } from "../logging/peer-warnings.js";
 import { warn } from "../logging/warn.js";
+import type { AdmissionParts } from "./admission-parts.js";
 import { DocumentExchange } from "./document-exchange.js";
-import type { AdmissionParts } from "./node-admission.js";
 
 /** The members that a node remembers for its next start. */
 const MAX_SEEDS = 8;

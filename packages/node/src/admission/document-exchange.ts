@@ -6,11 +6,10 @@
  */
 import { DecodeError } from "@meshwork/protocol";
 import type { Handler } from "../api/types.js";
+import type { AdmissionParts } from "./admission-parts.js";
 import type { MeshAdmissions } from "./mesh-admissions.js";
-import type { AdmissionParts } from "./node-admission.js";
 
 export const DOCUMENTS_OPERATION = "mesh.documents";
-export const CHARTER_OPERATION = "mesh.charter";
 const PAGE_BYTES = 512 * 1_024;
 const PAUSE_MS = 10_000;
 /** More than a member has: 1,000 charters, and the links. Otherwise one that never ends its answer would keep this node busy. */

@@ -8,8 +8,8 @@
 import { textOf } from "@meshwork/events/values";
 import { isNodeId, MAX_ISSUERS, MeshError, type SignedCharter } from "@meshwork/protocol";
 import { warn } from "../logging/warn.js";
+import type { AdmissionParts } from "./admission-parts.js";
 import { Authority } from "./authority.js";
-import type { AdmissionParts } from "./node-admission.js";
 
 export class LateIssuer {
   readonly #parts: AdmissionParts;

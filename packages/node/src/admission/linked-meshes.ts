@@ -24,8 +24,9 @@ import {
 } from "@meshwork/protocol";
 import type { LinkedPeer } from "@meshwork/transport";
 import type { StoredMesh } from "../identity/stored-membership.js";
-import { CHARTER_OPERATION } from "./document-exchange.js";
 
+/** A guest shows the newest charter of its mesh with this operation. */
+export const CHARTER_OPERATION = "mesh.charter";
 /** The only operations of the node itself that every guest may call. */
 const GUEST_OPERATIONS: readonly string[] = ["mesh.directory", CHARTER_OPERATION];
 /** With these, guests use their own topics at nodes of the offered types. */

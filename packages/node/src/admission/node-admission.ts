@@ -2,55 +2,21 @@
  * Everything that a running node does about admission: applies charters, answers guests, guards its own handlers, and reports if its mesh
  * refuses it. Owner: the node; ends with `stop`.
  */
-import {
-  formatSeed,
-  type Hello,
-  MESH_ERRORS,
-  MeshError,
-  type MeshErrorCode,
-  REFUSAL_CODE,
-  type Refusal,
-  type Seed,
-} from "@meshwork/protocol";
-import { CloseCode, type InboundStream, type Transport, type TransportEvent } from "@meshwork/transport";
+import { formatSeed, MESH_ERRORS, MeshError, type MeshErrorCode, REFUSAL_CODE, type Refusal } from "@meshwork/protocol";
+import { CloseCode, type InboundStream, type TransportEvent } from "@meshwork/transport";
 import type { AdmissionControl, Handler } from "../api/types.js";
 import type { Swarm } from "../config/meshes.js";
-import type { ResolvedOptions } from "../config/options.js";
-import type { Directories } from "../directory/directories.js";
-import type { Identity } from "../identity/identity.js";
-import type { StoredMesh } from "../identity/stored-membership.js";
 import { peerWarnings } from "../logging/peer-warnings.js";
-import type { Calls } from "../messages/calls.js";
 import type { Handlers } from "../messages/handlers.js";
 import { admissionControl } from "./admission-control.js";
+import type { AdmissionParts } from "./admission-parts.js";
 import { CharterKeeper } from "./charter-keeper.js";
 import { LateIssuer } from "./late-issuer.js";
-import type { MeshAdmissions } from "./mesh-admissions.js";
 import { admissionHandlers } from "./operations.js";
 import { redeemServer } from "./redeem-server.js";
 
 /** How long a node waits for an answer of another member. It then admits guests, and invites others if it has the authority's file. */
 const ALONE_MS = 10_000;
-
-/** What the parts of admission share. */
-export interface AdmissionParts {
-  readonly name: string;
-  readonly options: ResolvedOptions;
-  readonly identity: Identity;
-  /** Own mesh first. */
-  readonly topics: readonly Swarm[];
-  readonly followed: ReadonlyMap<string, StoredMesh>;
-  readonly admissions: MeshAdmissions;
-  readonly transport: Transport;
-  readonly hello: Hello;
-  readonly directories: Directories;
-  readonly calls: Calls;
-  /** How others can reach this node. */
-  readonly seeds: () => readonly Seed[];
-  readonly broadcast: (mesh: Swarm, document: Uint8Array) => void;
-  /** Tells the membership that members may have to go. */
-  readonly onCharter: (mesh: Swarm) => void;
-}
 
 export class NodeAdmission {
   readonly charters: CharterKeeper;

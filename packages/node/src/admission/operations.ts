@@ -10,9 +10,10 @@
  */
 import { isNodeId, MeshError } from "@meshwork/protocol";
 import type { Handler, MeshNode } from "../api/types.js";
-import { CHARTER_OPERATION, DOCUMENTS_OPERATION, documentsHandler } from "./document-exchange.js";
+import type { AdmissionParts } from "./admission-parts.js";
+import { DOCUMENTS_OPERATION, documentsHandler } from "./document-exchange.js";
 import { type AdmittedNode, admittedWith } from "./invitations.js";
-import type { AdmissionParts } from "./node-admission.js";
+import { CHARTER_OPERATION } from "./linked-meshes.js";
 
 const LINKS_OPERATION = "mesh.links";
 const ADMITTED_WITH_OPERATION = "mesh.admitted-with";

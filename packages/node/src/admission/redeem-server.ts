@@ -14,8 +14,8 @@ import {
 } from "@meshwork/protocol";
 import type { GuestHandler } from "@meshwork/transport";
 import { log } from "../logging/log.js";
+import type { AdmissionParts } from "./admission-parts.js";
 import { findInvitation, UNKNOWN_TICKET, useInvitation } from "./invitations.js";
-import type { AdmissionParts } from "./node-admission.js";
 
 /** `seedsOf`: members through which a new node can join, this one first. */
 export function redeemServer(parts: AdmissionParts, seedsOf: (mesh: string) => readonly string[]): GuestHandler {

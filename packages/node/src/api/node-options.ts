@@ -1,8 +1,7 @@
 // Written by `node scripts/generate-docs.mjs` from config/option-table.ts.
-
 import type { KeepLimits } from "@meshwork/events/types";
 import type { MeshError } from "@meshwork/protocol";
-import type { Logger, TelemetryOptions } from "./types.js";
+import type { Logger, TelemetryOptions } from "./reporting-types.js";
 
 /**
  * Options of `startNode`. Most can also be set by an environment variable, which applies if the option is absent.

@@ -1,6 +1,6 @@
 /** The reply to `mesh.profile`. */
 
-import type { NodeStats } from "./types.js";
+import type { NodeStats } from "./stats-types.js";
 
 /** Figures of a period of time. CPU time and threads are those of the whole process; connections and frames are those of the node. */
 export interface ProfileWindow {

@@ -1,6 +1,6 @@
 /** Byte streams between two nodes, as programs see them. */
 import type { Duplex } from "node:stream";
-import type { IncomingRequest } from "./types.js";
+import type { IncomingRequest } from "./handler-types.js";
 
 export interface IncomingStream {
   /** The name under which the peer opened the stream. */

@@ -27,28 +27,19 @@ import type {
   SignedCharter,
   SignedLinks,
 } from "@meshwork/protocol";
+import type { Handler } from "./handler-types.js";
 import type { NodeProfile } from "./profile-types.js";
-import type { OpenStreamOptions, StreamHandler, StreamStats } from "./stream-types.js";
-import type { Subscription, TopicListener, TopicOptions, TopicStats } from "./topic-types.js";
+import type { NodeStats } from "./stats-types.js";
+import type { OpenStreamOptions, StreamHandler } from "./stream-types.js";
+import type { Subscription, TopicListener, TopicOptions } from "./topic-types.js";
 
 export type * from "@meshwork/events/types";
+export type * from "./handler-types.js";
 export type * from "./node-options.js";
+export type * from "./reporting-types.js";
+export type * from "./stats-types.js";
 export type * from "./stream-types.js";
 export type * from "./topic-types.js";
-
-/** The console that receives the node's traces and metrics, or your own OpenTelemetry SDK for its spans. */
-export interface TelemetryOptions {
-  readonly url?: string;
-  readonly token?: string;
-  readonly tracerProvider?: { getTracer(name: string, version?: string): object };
-}
-
-export interface Logger {
-  debug(message: string): void;
-  info(message: string): void;
-  warn(message: string): void;
-  error(message: string): void;
-}
 
 /**
  * The node to send to: its full name, its id, a unique prefix of either, or a selector that picks any node of a mesh and type.
@@ -107,41 +98,6 @@ export interface CloseOptions {
   readonly drainMs?: number;
 }
 
-export interface IncomingRequest extends Content {
-  readonly operation: string;
-  /**
-   * The caller. The connection proves its `id`. The `name` is undefined if this node does not know the caller yet. The `type` is set only if a
-   * pass for this node's mesh proves it, so a handler can rely on it. It is never set for a `guest`: a node of a linked mesh, whose authority can
-   * give it any type. The guest's `mesh` and `name` begin with the name that this mesh gave to the link (docs/how-to/connect-meshes.md).
-   * `guest.via` is the backbone that vouches for a mesh without a link.
-   */
-  readonly from: {
-    readonly id: string;
-    readonly name: string | undefined;
-    readonly mesh: string;
-    readonly type?: string | undefined;
-    readonly guest?: { readonly mesh: string; readonly type: string | undefined; readonly via?: string };
-  };
-  /**
-   * Aborts if the caller cancels or disconnects, its deadline passes, or this node closes and `drainMs` is over. For a one-way message, only in
-   * the last case.
-   */
-  readonly signal: AbortSignal;
-  /** Milliseconds until the caller's deadline. A one-way message has none, and this starts at 5,000. */
-  remainingMs(): number;
-}
-
-export interface OutgoingReply {
-  readonly body?: unknown;
-}
-
-/**
- * Answers requests for an operation. It returns the reply's body: text, bytes or any JSON value, also as `{ body }`. If it returns nothing, the
- * reply is empty. If it throws, the caller gets MESH_E_HANDLER_FAILED with the error's message, and its `code` as `handlerCode`.
- * To refuse a request, throw a `MeshError` with MESH_E_REFUSED or MESH_E_OVERLOADED, and the caller gets that code.
- */
-export type Handler = (request: IncomingRequest) => unknown;
-
 /** How a node reaches another one now. */
 export interface NetworkPath {
   readonly kind: "direct" | "relay";
@@ -197,99 +153,6 @@ export interface NodeDirectory {
   changes(): AsyncIterableIterator<DirectoryChange>;
   /** Calls `listener` for each further change. Returns a function that removes it. */
   onChange(listener: (change: DirectoryChange) => void): () => void;
-}
-
-/** A node's own figures. A figure that is unknown is absent, never zero. */
-export interface NodeStats {
-  readonly id: string;
-  readonly name: string;
-  readonly mesh: string;
-  readonly type: string;
-  readonly uptimeMs: number;
-  /** The QUIC library: `native` is this project's own, `npm` is the package `@number0/iroh`. */
-  readonly binding?: "native" | "npm";
-  /** Average over at least the last second. Absent if several nodes share the process. */
-  readonly cpuUsedCores?: number;
-  /** Absent if several nodes share the process. */
-  readonly ramUsedBytes?: number;
-  /** The process in which this node runs. Its figures cover all nodes in it. */
-  readonly process: {
-    readonly pid: number;
-    readonly shared: boolean;
-    readonly cpuUsedCores: number;
-    readonly rssBytes: number;
-    /** Number of resources that keep the event loop alive: sockets, timers and running requests. */
-    readonly handles?: number;
-  };
-  readonly cpuBudgetCores: number;
-  readonly ramBudgetBytes: number;
-  /** Since the node started, all kinds together. */
-  readonly framesSent: number;
-  readonly framesReceived: number;
-  /** Since the node started, by kind: gossip, probe, sync, stats, telemetry, request, message, stream and hello. */
-  readonly frames: Readonly<
-    Record<string, { sent: number; received: number; sentBytes: number; receivedBytes: number }>
-  >;
-  /** Measured over the last 60 s, or over the uptime if that is shorter. */
-  readonly framesSentPerMinute: number;
-  readonly framesReceivedPerMinute: number;
-  /** Ids of the node's gossip neighbours (its HyParView active view), by mesh. */
-  readonly activeViews: Readonly<Record<string, readonly string[]>>;
-  /**
-   * The neighbours that the node reaches only through a relay: the relay's URL by the neighbour's id. The paths to all others are direct.
-   * Absent in figures from older versions.
-   */
-  readonly relayedLinks?: Readonly<Record<string, string>>;
-  /** By mesh and name, such as `shop/prices`: the topics that the node subscribes to or has published to. Absent if there are none. */
-  readonly topics?: Readonly<Record<string, TopicStats>>;
-  /** The byte streams that are open now, at most 32. Absent if there are none. */
-  readonly streams?: Readonly<Record<string, StreamStats>>;
-  /** Absent if the node serves no relay. */
-  readonly relay?: RelayStats;
-  /** Number of open connections. */
-  readonly connections: number;
-  /** Number of connections opened since the start, by this node or by its peers. */
-  readonly connectionsOpened: number;
-  /** Number of live members that the node knows, in all its meshes. */
-  readonly directorySize: number;
-  /** 99th percentile since the last reading. Measured only while somebody watches the node's figures. */
-  readonly eventLoopDelayP99Ms?: number;
-  /** Absent if the event loop is hardly late, and where the system does not say it. */
-  readonly eventLoopLateBecause?: LateBecause;
-  /** Number of spans that could not be exported, over all destinations. */
-  readonly telemetryDropped: number;
-  /**
-   * By queue, since the start: how many messages the node refused or lost because the queue was full. `requests` and `replies` are those of other
-   * nodes, `calls` this node's own requests, `topics` messages for slow listeners, and `mqtt` messages with QoS 0 for slow MQTT clients. Absent in figures from
-   * older versions.
-   */
-  readonly overflows?: Readonly<Record<string, number>>;
-  /** The disk of the node's `dataDir`. Absent while it is unknown, and in figures from older versions. */
-  readonly disk?: DiskFigures;
-  /** Sizes of the node's internal collections, by name. A size that keeps growing indicates a leak. */
-  readonly sizes: Readonly<Record<string, number>>;
-}
-
-/**
- * Why an event loop was late: the program computed, the machine was too busy to run it, or the process was stopped, e.g. frozen or on a machine that
- * slept.
- */
-export type LateBecause = "computing" | "no-processor" | "stopped";
-
-export interface DiskFigures {
-  /** What ordinary processes can still use. 0 if the disk has refused to store something, until it takes something again. */
-  readonly freeBytes: number;
-  readonly sizeBytes: number;
-}
-
-/** The relay that a node serves. All but `clients` count since the start. */
-export interface RelayStats {
-  readonly clients: number;
-  /** Bytes that it passed on. */
-  readonly bytes: number;
-  /** Datagrams that it did not pass on, because their receiver reads too slowly or the sender may not reach it. */
-  readonly droppedDatagrams: number;
-  readonly refusedClients: number;
 }
 
 export interface MeshNode {

@@ -5,7 +5,7 @@
  * Owner: Speaker, which calls `check` regularly. Bounds: `TOLD_AT_ONCE` requests for each charter, and `MAX_ATTEMPTS` for each mesh.
  */
 import { forEachLimited, isRefusalCode, MeshError } from "@meshwork/protocol";
-import { CHARTER_OPERATION } from "../admission/document-exchange.js";
+import { CHARTER_OPERATION } from "../admission/linked-meshes.js";
 import type { MeshNode } from "../api/types.js";
 
 const TOLD_AT_ONCE = 8;

@@ -8,17 +8,25 @@
 
 import { describe } from "@meshwork/events/values";
 import { type DirectoryChange, type DirectoryEntry, isTopicName, MeshError, parseTopicKey } from "@meshwork/protocol";
-import type { TransportEvent } from "@meshwork/transport";
+import type { Transport, TransportEvent } from "@meshwork/transport";
 import { reachableAt } from "../addresses/reachable-at.js";
-import { type Swarm, swarmOf } from "../config/meshes.js";
+import { type Hash, type Swarm, swarmOf } from "../config/meshes.js";
+import type { Directories } from "../directory/directories.js";
 import type { GossipDriver } from "../mesh/gossip-driver.js";
-import type { TopicsOptions } from "./topics.js";
 
 /** Known subscribers to which a node turns if its neighbours are gone. */
 const MAX_CONTACTS = 16;
 
+export interface TopicGossipOptions {
+  /** The node's own mesh, and those that it observes. */
+  readonly topics: readonly Swarm[];
+  readonly hash: Hash;
+  readonly transport: Transport;
+  readonly directories: Directories;
+}
+
 export class TopicGossip {
-  readonly #options: TopicsOptions;
+  readonly #options: TopicGossipOptions;
   readonly #gossip: GossipDriver;
   /** By key. */
   readonly #joined = new Map<string, Swarm>();
@@ -26,7 +34,7 @@ export class TopicGossip {
   readonly #nextOf = new Map<string, string>();
   #unfollow: (() => void) | undefined;
 
-  constructor(options: TopicsOptions, gossip: GossipDriver) {
+  constructor(options: TopicGossipOptions, gossip: GossipDriver) {
     this.#options = options;
     this.#gossip = gossip;
   }

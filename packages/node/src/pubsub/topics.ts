@@ -23,12 +23,10 @@ import {
   verifyPublished,
 } from "@meshwork/protocol";
 import { ATTR, SPAN, type Telemetry } from "@meshwork/telemetry";
-import type { Transport, TransportEvent } from "@meshwork/transport";
+import type { TransportEvent } from "@meshwork/transport";
 import { SpanKind, trace } from "@opentelemetry/api";
 import { introduce } from "../addresses/reachable-at.js";
 import type { Subscription, TopicListener, TopicOptions, TopicStats } from "../api/topic-types.js";
-import type { Hash, Swarm } from "../config/meshes.js";
-import type { Directories } from "../directory/directories.js";
 import type { Identity } from "../identity/identity.js";
 import type { Verifier } from "../identity/verifier.js";
 import type { GossipDriver, GossipEvents } from "../mesh/gossip-driver.js";
@@ -38,7 +36,7 @@ import { RateWindow } from "../stats/rate-window.js";
 import { checkedBody, checkFunction } from "../values/arguments.js";
 import { warnOfUnknown } from "../values/unknown-names.js";
 import { PublishPace } from "./publish-pace.js";
-import { checkedKey, TopicGossip } from "./topic-gossip.js";
+import { checkedKey, TopicGossip, type TopicGossipOptions } from "./topic-gossip.js";
 import { TopicSubscription } from "./topic-subscription.js";
 
 export const PUBLISH_OPERATION = "mesh.publish";
@@ -49,15 +47,10 @@ const MAX_RECENT = 4_096;
 /** Topics without a subscription whose counts are kept. */
 const MAX_COUNTED = 256;
 
-export interface TopicsOptions {
+export interface TopicsOptions extends TopicGossipOptions {
   readonly identity: Identity;
-  /** The node's own mesh, and those that it observes. */
-  readonly topics: readonly Swarm[];
-  readonly hash: Hash;
-  readonly transport: Transport;
   readonly telemetry: Telemetry;
   readonly verifier: Verifier;
-  readonly directories: Directories;
   readonly labels: OwnLabels;
   readonly calls: Calls;
   readonly onFailed: (topic: string, error: unknown) => void;

@@ -5,14 +5,22 @@ import type { Swarm } from "../config/meshes.js";
 import { warn } from "../logging/warn.js";
 import { neighborRole } from "../mesh/gossip-driver.js";
 import type { OwnLabels } from "../mesh/own-labels.js";
+import type { ProcessLoad } from "../stats/load-sampler.js";
 import { totals } from "../stats/node-stats.js";
-import type { MeshMember } from "./mesh-member.js";
+import type { NodeNetwork } from "./node-network.js";
 import type { NodeParts } from "./node-parts.js";
+
+/** The changing state that a node publishes in its record. `MeshMember` provides it. */
+interface MemberState {
+  readonly load: ProcessLoad | undefined;
+  readonly network: Pick<NodeNetwork, "addresses" | "relayUrl">;
+  neighbors(mesh: string): readonly string[];
+}
 
 export function membershipOptions(
   parts: NodeParts,
   labels: OwnLabels,
-  member: MeshMember,
+  member: MemberState,
 ): (topic: Swarm) => MembershipOptions {
   const { name, identity, hello, options, hash, transport, verifier, admissions } = parts;
   const own = {
@@ -52,7 +60,7 @@ export function membershipOptions(
 function ownDescription(
   { options, transport, admissions }: NodeParts,
   labels: OwnLabels,
-  member: MeshMember,
+  member: MemberState,
 ): () => RecordDescription {
   const startedAtMs = Date.now();
   const credential = admissions.passOf(options.mesh);

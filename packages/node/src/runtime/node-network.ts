@@ -9,6 +9,7 @@ import { CloseCode } from "@meshwork/transport";
 import { MAX_ADDRESSES } from "../addresses/advertised-addresses.js";
 import { OwnAddresses } from "../addresses/own-addresses.js";
 import type { Handler, NetworkPath } from "../api/types.js";
+import type { Directories } from "../directory/directories.js";
 import type { Member } from "../discovery/discovery.js";
 import type { Calls } from "../messages/calls.js";
 import type { Handlers } from "../messages/handlers.js";
@@ -17,7 +18,6 @@ import { type OwnRelay, startOwnRelay } from "../network/own-relay.js";
 import { PathWatch } from "../network/path-watch.js";
 import { RelayChoice } from "../network/relay-choice.js";
 import { pingRelay } from "../network/web-request.js";
-import type { MeshMember } from "./mesh-member.js";
 import type { NodeParts } from "./node-parts.js";
 
 /** Every node answers this operation with the address at which it sees the caller. It is empty if there is no direct path. */
@@ -43,9 +43,16 @@ export interface NetworkEvents {
   moved(): void;
 }
 
+/** The other nodes that this node knows. `MeshMember` provides them. */
+export interface KnownPeers {
+  readonly directories: Directories;
+  readonly joinSeeds: readonly Seed[];
+  neighbors(mesh: string): readonly string[];
+}
+
 export class NodeNetwork {
   readonly #parts: NodeParts;
-  readonly #member: MeshMember;
+  readonly #member: KnownPeers;
   readonly #events: NetworkEvents;
   readonly #own: OwnAddresses;
   readonly #observed: ObservedAddresses;
@@ -56,7 +63,7 @@ export class NodeNetwork {
   #published: string | undefined;
   #timer: NodeJS.Timeout | undefined;
 
-  constructor(parts: NodeParts, member: MeshMember, calls: Calls, events: NetworkEvents) {
+  constructor(parts: NodeParts, member: KnownPeers, calls: Calls, events: NetworkEvents) {
     const { options, transport, topics } = parts;
     const seedIds = new Set(member.joinSeeds.map(({ id }) => id));
     this.#parts = parts;

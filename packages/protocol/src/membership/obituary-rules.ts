@@ -12,7 +12,7 @@
  */
 import type { Obituary } from "../wire/obituary.js";
 import { compareVersions, type RecordVersion } from "../wire/version-order.js";
-import type { Directory } from "./directory.js";
+import type { Tombstone } from "./tombstones.js";
 
 /**
  * How many starts a node may have forgotten after it was restored from a backup. Without a limit, two colluding members
@@ -24,7 +24,15 @@ const MAX_SEQUENCE_AHEAD = 1_024;
 
 export type ObituaryStanding = "proven" | "claimed" | "void";
 
-export function standingOf(obituary: Obituary, directory: Directory, from?: string): ObituaryStanding {
+/** The part of the receiver's `Directory` by which an obituary is judged. */
+interface KnownMembers {
+  readonly mesh: string;
+  versionOf(id: string): RecordVersion | undefined;
+  tombstoneOf(id: string): Tombstone | undefined;
+  unsuspectedBeside(id: string): number;
+}
+
+export function standingOf(obituary: Obituary, directory: KnownMembers, from?: string): ObituaryStanding {
   const { mesh, accused, generation, issuer, witness } = obituary;
   const held = directory.versionOf(accused);
   if (mesh !== directory.mesh || held === undefined || compareVersions(obituary, held) < 0) return "void";

@@ -14,7 +14,8 @@ import {
   text,
   uint,
 } from "../wire/fields.js";
-import { type EventSource, sourceField } from "./derived-event.js";
+import { sourceField } from "./derived-event.js";
+import type { LabelledEvent } from "./event-labels.js";
 import { isKey, MAX_KEY_BYTES } from "./keys.js";
 import { quickDecode, quickEncode, quickKey } from "./quick-event.js";
 
@@ -22,22 +23,6 @@ export const EVENT_LIMITS = { headers: 64, headerNameBytes: 256, headerBytes: 8_
 const MAX_MESSAGE_BYTES = 2 * 1024 * 1024;
 /** 31 December 9999. A later time is no date, and nothing could win against it. */
 export const MAX_TIME_MS = 253_402_300_799_999;
-
-export interface EventLabels {
-  readonly key?: string | undefined;
-  readonly headers?: Readonly<Record<string, string>> | undefined;
-  /** From this Unix time on, readers leave the event out. */
-  readonly expiresAtMs?: number | undefined;
-  /** In a table: the change with the latest time wins. */
-  readonly changedAtMs?: number | undefined;
-  /** In a derived topic. */
-  readonly source?: EventSource | undefined;
-}
-
-export interface LabelledEvent extends EventLabels {
-  /** Undefined: the key has no value any more. */
-  readonly body: Uint8Array | undefined;
-}
 
 const MARKER = Uint8Array.of(0xe3, 0x91, 0x5c, 0x0f, 0x7a, 0xd8, 0x26, 0xb4);
 const HEADER = new Message({

@@ -1,13 +1,7 @@
 import { expect, test } from "vitest";
 import { Random } from "../testing/index.js";
-import {
-  decodeByTable,
-  decodeEvent,
-  encodeByTable,
-  encodeEvent,
-  type LabelledEvent,
-  likelyKeyOf,
-} from "./labelled-event.js";
+import type { LabelledEvent } from "./event-labels.js";
+import { decodeByTable, decodeEvent, encodeByTable, encodeEvent, likelyKeyOf } from "./labelled-event.js";
 
 const text = (random: Random, characters: string, max: number) =>
   Array.from({ length: random.intBetween(0, max) }, () => characters[random.intBetween(0, characters.length - 1)]).join(

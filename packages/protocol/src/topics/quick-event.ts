@@ -2,8 +2,8 @@
  * The same bytes as the table in labelled-event.ts, for the events that devices and tills append by the million: with a key, short headers and times, all in
  * ASCII. Anything else is left to the table, which takes five times as long.
  */
+import type { LabelledEvent } from "./event-labels.js";
 import { isKey } from "./keys.js";
-import type { LabelledEvent } from "./labelled-event.js";
 
 /** Tags of `LabelledEvent` in topics.proto: the number of the field and its wire type. */
 const TAG = {

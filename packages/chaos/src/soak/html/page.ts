@@ -1,6 +1,7 @@
 /** Renders a soak's report as a self-contained HTML page. */
+import type { Check } from "../check.js";
 import { isPlanted, type SlopeRow } from "../memory-checks.js";
-import { type Check, DEATH_BOUND_MS, type Moment, type SoakReport, type WaitFigures } from "../report.js";
+import { DEATH_BOUND_MS, type Moment, type SoakReport, type WaitFigures } from "../report.js";
 import { LEAK_MB_PER_HOUR, SETTLED_FROM_MINUTE } from "../statistics/leak-verdict.js";
 import { MIN_POINTS } from "../statistics/slope.js";
 import { cores, escapeHtml, gigabytes, megabytes, seconds, span, UNKNOWN } from "./markup.js";

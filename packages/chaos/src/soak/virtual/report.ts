@@ -2,7 +2,7 @@
 
 import { waitsOf } from "../../judge/judge.js";
 import { capOf, compareCounts } from "../baseline.js";
-import type { Check } from "../report.js";
+import type { Check } from "../check.js";
 import { type FinishedVirtualSoak, SOAK_FAULTS, type VirtualVerdict } from "./run.js";
 
 const DEATH_P99_MS = 5_000;

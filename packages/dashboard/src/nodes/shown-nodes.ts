@@ -1,0 +1,12 @@
+import type { LinkView, MeshRules, NodeView } from "@meshwork/console/api-types";
+import type { Consumers } from "../model/consumers.js";
+import type { Received } from "../state/live-state.js";
+
+/** The nodes of the tab, and what their rows and cards need. */
+export interface ShownNodes {
+  readonly rows: readonly Received<NodeView>[];
+  readonly links: ReadonlyMap<string, readonly LinkView[]>;
+  readonly consumers: Consumers;
+  /** Empty if no mesh has an authority. The table then has no column for passes. */
+  readonly admission: readonly MeshRules[];
+}

@@ -1,0 +1,29 @@
+import type { Hello, Seed } from "@meshwork/protocol";
+import type { Transport } from "@meshwork/transport";
+import type { Swarm } from "../config/meshes.js";
+import type { ResolvedOptions } from "../config/options.js";
+import type { Directories } from "../directory/directories.js";
+import type { Identity } from "../identity/identity.js";
+import type { StoredMesh } from "../identity/stored-membership.js";
+import type { Calls } from "../messages/calls.js";
+import type { MeshAdmissions } from "./mesh-admissions.js";
+
+/** What the parts of admission share. */
+export interface AdmissionParts {
+  readonly name: string;
+  readonly options: ResolvedOptions;
+  readonly identity: Identity;
+  /** Own mesh first. */
+  readonly topics: readonly Swarm[];
+  readonly followed: ReadonlyMap<string, StoredMesh>;
+  readonly admissions: MeshAdmissions;
+  readonly transport: Transport;
+  readonly hello: Hello;
+  readonly directories: Directories;
+  readonly calls: Calls;
+  /** How others can reach this node. */
+  readonly seeds: () => readonly Seed[];
+  readonly broadcast: (mesh: Swarm, document: Uint8Array) => void;
+  /** Tells the membership that members may have to go. */
+  readonly onCharter: (mesh: Swarm) => void;
+}

@@ -1,0 +1,18 @@
+/** An event of a kept topic can have labels besides its body. labelled-event.ts encodes and decodes such events. */
+import type { EventSource } from "./derived-event.js";
+
+export interface EventLabels {
+  readonly key?: string | undefined;
+  readonly headers?: Readonly<Record<string, string>> | undefined;
+  /** From this Unix time on, readers leave the event out. */
+  readonly expiresAtMs?: number | undefined;
+  /** In a table: the change with the latest time wins. */
+  readonly changedAtMs?: number | undefined;
+  /** In a derived topic. */
+  readonly source?: EventSource | undefined;
+}
+
+export interface LabelledEvent extends EventLabels {
+  /** Undefined: the key has no value any more. */
+  readonly body: Uint8Array | undefined;
+}
