@@ -109,10 +109,10 @@ module.exports = {
     },
     {
       name: "no-circular",
-      comment: "only types may import each other in a circle",
+      comment: "files must not import each other in a circle, not even for types",
       severity: "error",
       from: {},
-      to: { circular: true, viaOnly: { dependencyTypesNot: ["type-only"] } },
+      to: { circular: true },
     },
     {
       name: "no-unresolvable",

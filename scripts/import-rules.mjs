@@ -1,7 +1,7 @@
 /**
- * Checks which packages import each other (.dependency-cruiser.cjs), that no two folders of a package need each other, and
- * that the check covers every source file. (If dependency-cruiser cannot read TypeScript, it passes with "no violations
- * (0 modules)".)
+ * Checks which packages import each other (.dependency-cruiser.cjs), that no two files or folders of a package need
+ * each other, and that the check covers every source file. (If dependency-cruiser cannot read TypeScript, it passes
+ * with "no violations (0 modules)".)
  *
  * A self-test then adds forbidden imports to a copy of the layout and fails unless each is found. Ends with `N passed, N failed`.
  */
@@ -41,6 +41,12 @@ const PLANTED = [
   ],
 ];
 
+/** These files import only a type from each other. The check may report the circle at either file. */
+const PLANTED_TYPE_CIRCLE = {
+  "packages/log/src/hen.ts": 'import type { Egg } from "./egg.js";\nexport type Hen = { lays: Egg };\n',
+  "packages/log/src/egg.ts": 'import type { Hen } from "./hen.js";\nexport type Egg = { becomes: Hen };\n',
+};
+
 checkRepository();
 selfTest();
 process.stdout.write(`${results.passed} passed, ${results.failed} failed\n`);
@@ -71,11 +77,14 @@ function selfTest() {
       cpSync(join(root, file), join(copy, file));
     linkModules(copy);
     for (const [, path, imported] of PLANTED) write(copy, path, `import "${imported}";\n`);
+    for (const [path, content] of Object.entries(PLANTED_TYPE_CIRCLE)) write(copy, path, content);
     const { violations } = cruise(copy);
     for (const [title, path, , rule] of PLANTED) {
       const isFound = violations.some((violation) => violation.rule === rule && violation.from === path);
       verdict(`self-test: ${title} is found`, isFound);
     }
+    const isCircleFound = violations.some(({ rule, from }) => rule === "no-circular" && from in PLANTED_TYPE_CIRCLE);
+    verdict("self-test: a circle of type imports is found", isCircleFound);
   } finally {
     rmSync(copy, { recursive: true, force: true });
   }
