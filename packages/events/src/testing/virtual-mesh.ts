@@ -166,10 +166,10 @@ export class VirtualMesh {
     const { id, node } = subject;
     const nowMs = this.clock.nowMs();
     const pair = `${observer.id} ${id}`;
-    if (node?.hasLeft && !this.#linkBetween(observer, subject).isCut) return members.remove(id, "left", nowMs);
+    if (node?.hasLeft && !this.#linkBetween(observer, subject).isCut) return void members.remove(id, "left", nowMs);
     if (this.#answers(subject, observer)) {
       network.peerLost(id, node!.network);
-      return members.learn(node!.entry, nowMs);
+      return void members.learn(node!.entry, nowMs);
     }
     const sinceMs = this.#silentSinceMs.get(pair) ?? nowMs;
     this.#silentSinceMs.set(pair, sinceMs);

@@ -16,7 +16,7 @@ import { VirtualNetwork, type VirtualNetworkOptions } from "./virtual-network.js
 import { VirtualProcess } from "./virtual-process.js";
 
 const MESH = "shop";
-const DRAIN_MS = 30_000;
+const DRAIN_MS = 10_000;
 const HAND_OVER_MS = 1_000;
 
 export interface VirtualNodeOptions extends EventsOptions {
