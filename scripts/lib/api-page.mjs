@@ -2,7 +2,6 @@
 import { readFileSync } from "node:fs";
 import ts from "typescript";
 
-const DIRECTORY = "packages/node/src/api";
 /** In the order of the page. */
 const PARTS = [
   ["MeshNode", "A node"],
@@ -20,11 +19,11 @@ const PARTS = [
 const VARIABLE = /\b(?:Default|as)(?:: the file in)? (MESH_[A-Z_]+)\b(?! and )/;
 
 const DECLARATIONS = declarationsIn([
-  "content.ts",
-  "handler-types.ts",
-  "node-options.ts",
-  "types.ts",
-  "kept-topic-types.ts",
+  "packages/events/src/api/content.ts",
+  "packages/events/src/api/types.ts",
+  "packages/node/src/api/handler-types.ts",
+  "packages/node/src/api/node-options.ts",
+  "packages/node/src/api/types.ts",
 ]);
 const membersOf = (name) => DECLARATIONS.get(name).members;
 
@@ -58,7 +57,7 @@ export function optionsByVariable() {
 function declarationsIn(files) {
   const found = new Map();
   for (const file of files) {
-    const text = readFileSync(`${DIRECTORY}/${file}`, "utf8");
+    const text = readFileSync(file, "utf8");
     const source = ts.createSourceFile(file, text, ts.ScriptTarget.Latest, true);
     for (const statement of source.statements)
       if (ts.isInterfaceDeclaration(statement) || ts.isTypeAliasDeclaration(statement))

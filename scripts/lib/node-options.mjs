@@ -14,8 +14,8 @@ const WIDTH = 150;
 export function nodeOptionsSource(options = OPTIONS) {
   return [
     "// Written by `node scripts/generate-docs.mjs` from config/option-table.ts.",
+    'import type { KeepLimits } from "@meshwork/events/types";',
     'import type { MeshError } from "@meshwork/protocol";',
-    'import type { KeepLimits } from "./kept-topic-types.js";',
     'import type { Logger, TelemetryOptions } from "./reporting-types.js";',
     "",
     "/**",
