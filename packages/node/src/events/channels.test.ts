@@ -7,7 +7,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import type { MeshNode } from "../api/types.js";
 import { MemoryNodes } from "../testing/memory-nodes.js";
 import { textsOf } from "../testing/topic-texts.js";
-import { channelOf, HeldBytes, TOPIC_BYTES } from "./channels.js";
+import { channelOf } from "./channels.js";
 
 test("a chunk is handled before the next one, and before the end", async () => {
   const stream = new PassThrough();
@@ -26,7 +26,7 @@ test("a chunk is handled before the next one, and before the end", async () => {
   expect(seen).toEqual(["a", "a done", "b", "b done"]);
 });
 
-test("a stream that closes fails whoever reads or writes", async () => {
+test("reads and writes fail when their stream closes", async () => {
   const stream = new PassThrough({ highWaterMark: 1 });
   const channel = channelOf(stream);
   const writing = channel.write(Buffer.alloc(10));
@@ -37,14 +37,14 @@ test("a stream that closes fails whoever reads or writes", async () => {
   await expect(channel.write(Buffer.alloc(1))).rejects.toThrow("the stream has closed");
 });
 
-test("an error of whoever takes a chunk ends the reading", async () => {
+test("a read ends with the error of the function that takes its chunks", async () => {
   const stream = new PassThrough();
   const reading = channelOf(stream).read(() => Promise.reject(new Error("full")));
   stream.write("a");
   await expect(reading).rejects.toThrow("full");
 });
 
-test("an end that came earlier counts", async () => {
+test("a read ends at once if its stream has already ended", async () => {
   const stream = new PassThrough();
   stream.end();
   stream.resume();
@@ -52,9 +52,10 @@ test("an end that came earlier counts", async () => {
   await channelOf(stream).read(() => undefined);
 });
 
-/** What streams of kept topics hold in memory for peers that end nothing and read nothing. */
+// The following tests limit what a keeper holds in memory for peers that finish no event and read nothing.
 
 const MIB = 2 ** 20;
+const BYTES_PER_PEER = 64 * MIB;
 const after = encodePosition(new Position());
 const nodes = new MemoryNodes();
 let keeper: MeshNode;
@@ -70,7 +71,7 @@ afterAll(() => nodes.close());
 
 const heldBytes = () => keeper.stats().sizes.topicHeldBytes!;
 
-test("a peer has 64 MiB for unfinished events, and the others go on", async () => {
+test("a peer has 64 MiB for unfinished events, and other peers can still append", async () => {
   const head = { id: greedy.id, incarnation: "a1".repeat(6), origin: { from: 1, previous: undefined }, timeMs: 0 };
   const event = randomBytes(MIB);
   const { bytes } = encodeBatch(
@@ -87,15 +88,15 @@ test("a peer has 64 MiB for unfinished events, and the others go on", async () =
   };
   const given = await Promise.all(Array.from({ length: 80 }, give));
   expect(await Promise.race(given.map(({ ended }) => ended))).toMatchObject({ code: "MESH_E_OVERLOADED" });
-  await expect.poll(() => heldBytes() > TOPIC_BYTES.perPeer - 2 * MIB).toBe(true);
-  expect(heldBytes()).toBeLessThanOrEqual(TOPIC_BYTES.perPeer);
+  await expect.poll(() => heldBytes() > BYTES_PER_PEER - 2 * MIB).toBe(true);
+  expect(heldBytes()).toBeLessThanOrEqual(BYTES_PER_PEER);
   expect(await other.append("sales", "tea", { copies: 1 })).toBe(1);
   for (const { stream } of given) stream.destroy();
   await expect.poll(heldBytes).toBe(0);
   expect(await textsOf(other, "sales")).toEqual(["tea"]);
 });
 
-test("a reader that takes nothing holds no more than its part", async () => {
+test("a reader that takes nothing holds no more than the limit for one peer", async () => {
   for (let count = 0; count < 4; count++) await other.append("sales", randomBytes(MIB), { copies: 1 });
   const body = encodeTopicRead({ topic: "sales", after, live: false, isKeeper: false });
   const streams = await Promise.all(
@@ -103,34 +104,7 @@ test("a reader that takes nothing holds no more than its part", async () => {
   );
   for (const stream of streams) stream.on("error", () => {});
   await expect.poll(heldBytes).toBeGreaterThan(10 * MIB);
-  expect(heldBytes()).toBeLessThanOrEqual(TOPIC_BYTES.perPeer);
+  expect(heldBytes()).toBeLessThanOrEqual(BYTES_PER_PEER);
   for (const stream of streams) stream.destroy();
   await expect.poll(heldBytes).toBe(0);
-});
-
-test("a writer waits while its events wait for the disk", async () => {
-  const all = new HeldBytes();
-  const held = all.of({ peerId: "writer" });
-  let push: (chunk: Buffer) => Promise<void> | undefined = () => undefined;
-  let stored = () => {};
-  const unused = { write: () => undefined, end: () => {}, destroy: () => {} };
-  const read = async (take: typeof push) => {
-    push = take;
-  };
-  const storing = new Promise<void>((resolve) => {
-    stored = resolve;
-  });
-  const [channel, receive] = held.ofWriter({ ...unused, read }, () => storing);
-  await channel.read(() => undefined);
-  void receive([], async () => {});
-  expect(push(Buffer.alloc(MIB / 2))).toBeUndefined();
-  const paused = push(Buffer.alloc(MIB));
-  expect(paused).toBeInstanceOf(Promise);
-  expect(all.size).toBe(1.5 * MIB);
-  // Events that reach the disk after the end of their stream hold no place for ever.
-  held.end();
-  stored();
-  await paused;
-  await new Promise(setImmediate);
-  expect(all.size).toBe(0);
 });

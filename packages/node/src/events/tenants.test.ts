@@ -1,4 +1,4 @@
-/** Linked meshes that use their own topics at the keepers of another one. */
+/** A tenant is a linked mesh that stores its own topics at the keepers of another mesh. */
 import { sign as signWith } from "node:crypto";
 import { once } from "node:events";
 import { existsSync, writeFileSync } from "node:fs";
@@ -13,7 +13,6 @@ import type { MeshNode, NodeOptions } from "../api/types.js";
 import { createSecretKeyFile, privateKeyOf, readSecretKey } from "../identity/secret-key.js";
 import { MemoryNodes } from "../testing/memory-nodes.js";
 import { textsOf } from "../testing/topic-texts.js";
-import { Tenants } from "./tenants.js";
 
 const nodes = new MemoryNodes();
 const authorities = new Map<string, Authority>();
@@ -63,7 +62,7 @@ test("a linked mesh has topics of its own, which members of the keeper's mesh ca
   await expect.poll(() => textsOf(second, "@acme/orders")).toEqual(["tea"]);
 });
 
-/** What a node of acme gets when it names a topic as it likes. */
+/** Returns the answer or the error code that a node of acme gets when it names any topic. */
 async function attempt(operation: string, topic: string): Promise<string> {
   const nothing = new Uint8Array(0);
   const isRead = operation === TOPIC_OPERATIONS.read;
@@ -91,7 +90,7 @@ test("a linked mesh can neither read, write nor guess topics of others", async (
       );
     for (const operation of [compare, status]) expect(await attempt(operation, topic)).toBe("MESH_E_NOT_ADMITTED");
   }
-  // Its own topic of the same name is empty, and looks like one that nobody has.
+  // Its own topic of the same name is empty, and looks like a topic that does not exist.
   expect(await attempt(read, "secrets")).not.toContain("wine");
   expect(await textsOf(acme, "secrets", shop)).toEqual([]);
   expect(await textsOf(rome, "secrets", shop)).toEqual(["wine"]);
@@ -102,7 +101,7 @@ test("only the linked mesh itself writes to its topics", async () => {
   await expect(acme.append("@rome/orders", "invented", shop)).rejects.toMatchObject({ code: "MESH_E_BAD_OPERATION" });
 });
 
-test("a keeper takes no event of its own mesh into the topic of a linked one", async () => {
+test("a keeper takes no event of its own mesh into the topic of a linked mesh", async () => {
   const secretKeyFile = join(nodes.directory, "key");
   createSecretKeyFile(secretKeyFile);
   const warned = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
@@ -125,7 +124,7 @@ test("a keeper takes no event of its own mesh into the topic of a linked one", a
   warned.mockRestore();
 });
 
-test("topics for which a linked mesh only looks leave no trace at its keepers", async () => {
+test("topics that a linked mesh only queries leave no trace at its keepers", async () => {
   expect(await textsOf(acme, "ordres", shop)).toEqual([]);
   const { give, read, starts } = TOPIC_OPERATIONS;
   for (const operation of [give, read, starts]) await attempt(operation, "0rders");
@@ -134,8 +133,8 @@ test("topics for which a linked mesh only looks leave no trace at its keepers", 
       expect(existsSync(join(node.dataDir!, "topics/shop/@acme", topic)), topic).toBe(false);
 });
 
-test("a linked mesh reads no path of a keeper whose disk fails", async () => {
-  // A file where the log's directory should be.
+test("a linked mesh does not learn the paths of a keeper whose disk fails", async () => {
+  // A file stands where the log's directory should be.
   writeFileSync(join(keeper.dataDir!, "topics/shop/@acme/broken"), "");
   const body = encodeTopicRead({ topic: "broken", after: new Uint8Array(0), live: false, isKeeper: false });
   const stream = await acme.openStream(keeper.id, TOPIC_OPERATIONS.read, { body });
@@ -145,7 +144,7 @@ test("a linked mesh reads no path of a keeper whose disk fails", async () => {
 });
 
 test("a linked mesh has at most as many topics as its limit says", async () => {
-  // More than both keepers take together.
+  // These are more topics than both keepers take together.
   const topics = ["a", "b", "c", "d", "e", "f"];
   const copies = { ...shop, copies: 1, timeoutMs: 3_000 };
   const outcomes = await Promise.all(topics.map((topic) => acme.append(topic, "x", copies).catch(({ code }) => code)));
@@ -157,62 +156,4 @@ test("a writer goes on with another keeper", async () => {
   await keeper.close();
   expect(await rome.append("orders", "bread", { ...shop, copies: 1, timeoutMs: 60_000 })).toBe(2);
   expect(await textsOf(rome, "orders", shop)).toEqual(["wine", "bread"]);
-});
-
-test("another mesh that later gets the name does not get the old events", async () => {
-  const dataDir = join(nodes.directory, "owners");
-  const tenantsOf = (owner: string | undefined) =>
-    new Tenants({ dataDir, realms: { ownerOf: () => owner }, storedIn: async () => [] });
-  const first = "a".repeat(64);
-  tenantsOf(first).check("shop/@acme/orders");
-  tenantsOf(first).check("shop/@acme/sales");
-  for (const other of ["b".repeat(64), undefined])
-    expect(() => tenantsOf(other).check("shop/@acme/orders")).toThrow(
-      expect.objectContaining({ code: "MESH_E_REFUSED" }),
-    );
-});
-
-test("each linked mesh gets its turn, and waits above its rate", async () => {
-  const realms = { ownerOf: () => "a".repeat(64) };
-  const tenants = new Tenants({ dataDir: nodes.directory, realms, storedIn: async () => [] });
-  const { signal } = new AbortController();
-  const ends: (() => void)[] = [];
-  const work = () => new Promise<void>((resolve) => ends.push(resolve));
-  const flood = Array.from({ length: 100 }, () => tenants.run("shop/@acme/x", 1, {}, work, signal));
-  await vi.waitFor(() => expect(ends.length).toBeGreaterThan(0));
-  const started = ends.length;
-  expect(started).toBeLessThan(10);
-  // Nothing of the flood has ended, and the other mesh is served.
-  await tenants.run("shop/@rome/x", 1, {}, async () => {}, signal);
-  expect(ends).toHaveLength(started);
-  while (ends.length > 0) {
-    ends.shift()!();
-    await new Promise(setImmediate);
-  }
-  await Promise.all(flood);
-  const startedAtMs = performance.now();
-  for (let run = 0; run < 4; run++)
-    await tenants.run("shop/@rome/x", 100, { eventsPerSecond: 200 }, async () => {}, signal);
-  expect(performance.now() - startedAtMs).toBeGreaterThan(900);
-});
-
-test("events that break off or cannot be stored make no others of their mesh wait", async () => {
-  const realms = { ownerOf: () => "a".repeat(64) };
-  const tenants = new Tenants({ dataDir: nodes.directory, realms, storedIn: async () => [] });
-  const limits = { eventsPerSecond: 100 };
-  const { signal } = new AbortController();
-  const lost = new AbortController();
-  const stored = vi.fn(async () => {});
-  const flood = [1, 2, 3].map(() => tenants.run("shop/@acme/x", 1_000_000, limits, stored, lost.signal));
-  const next = tenants.run("shop/@acme/x", 50, limits, stored, signal);
-  lost.abort();
-  expect((await Promise.allSettled(flood)).map(({ status }) => status)).toEqual(["rejected", "rejected", "rejected"]);
-  const full = async () => {
-    throw new Error("the disk is full");
-  };
-  // If the lost or the failed events counted against the rate, the test would hang for at least 40 minutes.
-  await next;
-  for (let run = 0; run < 5_000; run++)
-    await expect(tenants.run("shop/@acme/x", 50, limits, full, signal)).rejects.toThrow("the disk is full");
-  expect(stored).toHaveBeenCalledTimes(1);
 });

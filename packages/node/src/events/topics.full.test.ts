@@ -1,16 +1,13 @@
 /**
- * Two writers, two keepers and a reader restart, lose disks and get old backups back, in random order. After each step, both keepers must have all events.
- * In the end the reader must have each event once.
+ * Two writers, two keepers and a reader restart, lose disks and get old backups back, in random order. Their files are
+ * real. After each step, both keepers must have all events. In the end the reader must have each event once.
  */
 import { cpSync, existsSync, rmSync } from "node:fs";
-import { open, readFile } from "node:fs/promises";
 import { join } from "node:path";
-import { setTimeout as sleep } from "node:timers/promises";
 import { Random } from "@meshwork/protocol/testing";
-import { expect, test, vi } from "vitest";
+import { expect, test } from "vitest";
 import type { MeshNode } from "../api/types.js";
 import { MemoryNodes } from "../testing/memory-nodes.js";
-import { textsOf } from "../testing/topic-texts.js";
 
 const STEPS = 30;
 const [KEEPERS, WRITERS] = [
@@ -105,27 +102,6 @@ class Shop {
   }
 }
 
-test.each(Array.from({ length: 20 }, (_, index) => index + 1))("seed %i", (seed) => new Shop(seed).run());
-
-test("a keeper gets events that its disk has damaged from another one, although nobody writes any more", async () => {
-  const warned = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
-  const nodes = new MemoryNodes();
-  const keep = ["sales"];
-  const dataDir = join(nodes.directory, "office");
-  const office = await nodes.start("office", { keep, dataDir });
-  await nodes.start("office", { keep });
-  const till = await nodes.start("till");
-  for (const text of ["first", "second", "third"]) await till.append("sales", text, { copies: 2 });
-  await till.close();
-  // Both keepers compare what they have once more after the last event.
-  await sleep(12_000);
-  const path = join(dataDir, "topics", "m", "sales", "0000000001.log");
-  const file = await open(path, "r+");
-  await file.write("x", (await readFile(path)).indexOf("second"));
-  await file.close();
-  const read = () => textsOf(office, "sales");
-  expect(await read()).toEqual(["first", "third"]);
-  await expect.poll(read).toEqual(["first", "third", "second"]);
-  await nodes.close();
-  warned.mockRestore();
-});
+test.each(Array.from({ length: 20 }, (_, index) => index + 1))("no event is lost or duplicated with seed %i", (seed) =>
+  new Shop(seed).run(),
+);

@@ -30,7 +30,7 @@ beforeEach(async () => {
 });
 afterEach(() => nodes.close());
 
-/** The first event of a process of the till. */
+/** Returns the first event of an incarnation of the till. */
 function batchOf(text: string, { incarnation = "a1", signer = sign, id = till.id } = {}): Batch {
   const origin = { from: 1, previous: undefined };
   const events = [Buffer.from(text)];
@@ -43,49 +43,49 @@ function batchOf(text: string, { incarnation = "a1", signer = sign, id = till.id
 
 const wrong = () => new Uint8Array(64);
 
-/** A stream on which the till gives its events. */
-async function giving(): Promise<Duplex> {
+/** Opens a stream on which the till pushes its events. */
+async function openPush(): Promise<Duplex> {
   const body = encodeTopicGive({ topic: "sales", starts: encodePosition(new Position()) });
   const stream = await till.openStream(office.id, TOPIC_OPERATIONS.give, { body });
   await once(stream, "data");
   return stream;
 }
 
-/** Resolves when the keeper has confirmed them. */
-async function give(stream: Duplex, ...batches: readonly Batch[]): Promise<void> {
+/** Resolves when the keeper has confirmed the batches. */
+async function push(stream: Duplex, ...batches: readonly Batch[]): Promise<void> {
   stream.write(Buffer.concat([...batches.map(({ bytes }) => bytes), QUESTION]));
   await once(stream, "data");
 }
 
 test.each([
   ["with a wrong signature", () => batchOf("x", { signer: wrong })],
-  ["of another process with a wrong signature", () => batchOf("x", { incarnation: "b2", signer: wrong })],
+  ["of another incarnation with a wrong signature", () => batchOf("x", { incarnation: "b2", signer: wrong })],
 ])("a keeper refuses events %s", async (name, refused) => {
-  const stream = await giving();
-  if (!name.startsWith("with")) await give(stream, batchOf("a"));
-  await expect(give(stream, refused())).rejects.toThrow("wrong signature");
+  const stream = await openPush();
+  if (!name.startsWith("with")) await push(stream, batchOf("a"));
+  await expect(push(stream, refused())).rejects.toThrow("wrong signature");
 });
 
-test("a keeper leaves out events of others with a wrong signature", async () => {
+test("a keeper leaves out events of other writers with a wrong signature", async () => {
   const warned = vi.spyOn(peerWarnings, "warnOnce").mockImplementation(() => {});
-  await give(await giving(), batchOf("a"), batchOf("x", { id: office.id }));
+  await push(await openPush(), batchOf("a"), batchOf("x", { id: office.id }));
   expect(await textsOf(office, "sales")).toEqual(["a"]);
   expect(warned).toHaveBeenCalledOnce();
   warned.mockRestore();
 });
 
-test("events that their writer stops signing are left out elsewhere, and hide no others", async () => {
+test("events that their writer stops signing are left out elsewhere, and hide no other events", async () => {
   const warned = vi.spyOn(peerWarnings, "warnOnce").mockImplementation(() => {});
-  const stream = await giving();
-  await give(stream, batchOf("a"));
+  const stream = await openPush();
+  await push(stream, batchOf("a"));
   const { id } = till;
   const next = { id, incarnation: "a1".repeat(6), origin: { from: 1, previous: undefined }, first: 2, timeMs: 0 };
-  await give(stream, encodeBatch("m/sales", { ...next, before: NO_HASH, events: [Buffer.from("b")] }, wrong));
+  await push(stream, encodeBatch("m/sales", { ...next, before: NO_HASH, events: [Buffer.from("b")] }, wrong));
   await office.append("sales", "c");
   const page = await nodes.start("page");
   expect(await textsOf(page, "sales")).toEqual(["a", "c"]);
   const second = await nodes.start("branch", { keep });
-  // The office gives its own event while the branch fetches the other one.
+  // The office pushes its own event while the branch pulls the till's event.
   await expect.poll(async () => (await textsOf(second, "sales")).sort()).toEqual(["a", "c"]);
   expect(warned.mock.calls.some(([, , { message }]) => message.includes(`${till.id} and no signature`))).toBe(true);
   warned.mockRestore();

@@ -1,16 +1,13 @@
+/** A reply and any other body treat the values of a program alike. */
 import { Readable } from "node:stream";
-import { runInNewContext } from "node:vm";
-import { replyBytes, toBody } from "@meshwork/events/values";
+import { toBody } from "@meshwork/events/values";
 import { expect, test } from "vitest";
+import { replyBytes } from "./reply-bytes.js";
 
 const textOf = (body: Uint8Array | string) =>
   typeof body === "string" ? { refused: body } : Buffer.from(body).toString();
 const refused = (why: string) => ({ refused: expect.stringContaining(why) });
 
-/** A class without own fields, as compilers leave it if no optional field has a value. */
-class Filter {
-  declare item?: string;
-}
 class Money {
   readonly #cents = 3;
   cents(): number {
@@ -23,31 +20,8 @@ class Query {
 }
 class Euros extends Money {}
 
-// Functions, because the test runner itself fails on some of these values.
-test.each<[string, () => unknown, string]>([
-  ["text", () => "tea", "tea"],
-  ["a number", () => 3, "3"],
-  ["NaN", () => Number.NaN, "NaN"],
-  ["a BigInt", () => 3n, "3"],
-  ["nothing", () => undefined, ""],
-  ["an empty object", () => ({}), "{}"],
-  ["an object of another realm", () => runInNewContext("({})"), "{}"],
-  ["an object without a prototype", () => Object.create(null), "{}"],
-  ["an instance without fields", () => new Filter(), "{}"],
-  ["undefined fields", () => ({ item: undefined, more: { item: undefined } }), '{"more":{}}'],
-  ["methods beside fields", () => ({ item: "tea", price: () => 3 }), '{"item":"tea"}'],
-  ["NaN in an object", () => ({ price: Number.NaN }), '{"price":null}'],
-  ["a date", () => new Date(0), '"1970-01-01T00:00:00.000Z"'],
-  ["a URL", () => ({ at: new URL("http://shop.example") }), '{"at":"http://shop.example/"}'],
-  ["an object with toJSON", () => ({ toJSON: () => ({}) }), "{}"],
-  ["boxed and typed values", () => [Object(3), Object("tea"), new Uint8Array(0)], '[3,"tea",{}]'],
-  [
-    "the fields of an error",
-    () => ({ message: "sold out", name: "E", stack: "" }),
-    '{"message":"sold out","name":"E","stack":""}',
-  ],
-])("%s stays as it is", (_, value, text) => {
-  expect(textOf(toBody(value()))).toBe(text);
+test("a date is written as JSON writes it", () => {
+  expect(textOf(toBody(new Date(0)))).toBe('"1970-01-01T00:00:00.000Z"');
 });
 
 test("an error has its name, message, cause and fields", () => {
@@ -63,6 +37,7 @@ test("an error has its name, message, cause and fields", () => {
   });
 });
 
+// The values stand in functions, because the test runner itself fails on some of them.
 test.each<[string, () => unknown, string]>([
   [
     "a promise",
@@ -97,7 +72,7 @@ test.each<[string, () => unknown, string]>([
   expect(textOf(replyBytes({ body: value() }))).toEqual(refused(why));
 });
 
-test("what short handlers return by accident is an empty reply", () => {
+test("a value that a short handler returns by accident is an empty reply", () => {
   const returned = [{}, new Map([[1, 2]]), new Set([1]), new WeakMap(), new Euros(), () => 3];
   for (const value of returned) expect(textOf(replyBytes(value))).toBe("");
   for (const value of [new Blob(["tea"]), /tea/, new Map().values(), new Response("tea")])

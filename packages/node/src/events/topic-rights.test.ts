@@ -22,7 +22,7 @@ afterEach(async () => {
 const keep = { sales: { writers: ["till"], readers: ["office"] } };
 const refused = (text = "") => ({ code: "MESH_E_NOT_ADMITTED", message: expect.stringContaining(text) });
 
-/** A node whose pass names its type. */
+/** Starts a node whose pass names its type. */
 async function join(issuer: MeshNode, type: string, options: NodeOptions = {}): Promise<MeshNode> {
   const node = await mesh.nodes.start(type, { ticket: issuer.admission.invite({ type }), seeds: [], ...options });
   await listEachOther([issuer, node]);
@@ -47,7 +47,7 @@ test("only the named types write and read", async () => {
   await till.request(keeper.id, TOPIC_OPERATIONS.append, event);
 });
 
-test("only readers get work of a group, and have a place that the mesh remembers", { timeout: 30_000 }, async () => {
+test("only readers get work of a group, and have a cursor that the mesh remembers", { timeout: 30_000 }, async () => {
   const keeper = await mesh.issuer({ keep });
   const [till, office] = [await join(keeper, "till"), await join(keeper, "office")];
   await till.append("sales", "tea", { copies: 1 });
@@ -61,7 +61,7 @@ test("only readers get work of a group, and have a place that the mesh remembers
   await expect(till.work("sales", { group: "count" }, async () => {})).rejects.toMatchObject(refused("type till"));
 });
 
-test("a pass for any type proves none", async () => {
+test("a pass for any type proves no type", async () => {
   const keeper = await mesh.issuer({ keep });
   const office = await mesh.nodes.start("office", { ticket: keeper.admission.invite(), seeds: [] });
   await listEachOther([keeper, office]);
@@ -143,7 +143,7 @@ test("a node of another type gets no event by saying that it keeps the topic", a
   expect(told.mock.calls.some(([, , { message }]) => message.includes(`${spy.name} says that it keeps`))).toBe(true);
 });
 
-test("in an open mesh, the keeper refuses all others, and says why", async () => {
+test("in an open mesh, the keeper refuses all other nodes, and says why", async () => {
   const nodes = new MemoryNodes();
   const keeper = await nodes.start("office", { keep });
   expect(warned.mock.calls.some(([text]) => String(text).includes("its mesh is open"))).toBe(true);
@@ -156,7 +156,7 @@ test("in an open mesh, the keeper refuses all others, and says why", async () =>
   await nodes.close();
 });
 
-test("a text can name types, and wrong lists are refused", () => {
+test("a string can name types, and wrong lists are refused", () => {
   const lists = keptTopics("sales=30d,sales=writers:till,sales=writers:Desk,sales=readers:office");
   expect(lists.get("sales")).toEqual({ days: 30, writers: ["till", "desk"], readers: ["office"] });
   for (const writers of ["till", ["a b"], [1], null])

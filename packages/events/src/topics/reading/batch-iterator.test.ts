@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
-import { BatchIterator } from "./topic-events.js";
+import { BatchIterator } from "./batch-iterator.js";
 
-test("hands out all elements once and in order, also to a program that asks for several at once", async () => {
+test("the iterator hands out all elements once and in order, also to a program that asks for several at once", async () => {
   async function* chunks() {
     yield [1, 2];
     yield [];
@@ -28,7 +28,7 @@ test("a loop that ends early also ends the source, and gets no further elements"
   expect(await elements.next()).toEqual({ done: true, value: undefined });
 });
 
-test("batches have all that is here and wanted, go on where a loop ended, and are never empty", async () => {
+test("a batch has all wanted elements that have arrived, begins where the last loop ended, and is never empty", async () => {
   async function* chunks() {
     yield [1, 2, 3];
     yield [-1];

@@ -1,4 +1,4 @@
-/** Keepers in linked meshes, whose directories a writer does not have. */
+/** A writer has no directory of a linked mesh, so it has to search for the keepers there. */
 import { rmSync } from "node:fs";
 import { join } from "node:path";
 import { parseSeed } from "@meshwork/protocol";
@@ -23,7 +23,7 @@ beforeAll(async () => {
 });
 afterAll(() => nodes.close());
 
-/** A closed mesh with one node. */
+/** Starts a closed mesh with one node. */
 async function start(mesh: string, options: NodeOptions = {}) {
   const authority = Authority.create(join(nodes.directory, `${++started}.authority`), mesh, "closed");
   return { authority, node: await nodes.start("office", { mesh, authority: authority.path, seeds: [], ...options }) };
@@ -63,7 +63,7 @@ test("a keeper that comes back without its disk gets everything again from write
   }
 });
 
-test("a topic can be made of one that a linked mesh keeps", async () => {
+test("a topic can be derived from a topic that a linked mesh keeps", async () => {
   await acme.node.derive({ from: "orders", mesh: "shop", to: "copies" }, ({ text }) => `${text()}!`);
   for await (const event of acme.node.read("copies")) {
     expect(event.text()).toBe("tea!");

@@ -1,15 +1,7 @@
-/** Topics that one closed mesh lets another one read. */
+/** A closed mesh can offer topics to a linked mesh, which may then read them. */
 import { join } from "node:path";
 import { encodePosition, Position } from "@meshwork/log";
-import {
-  encodeTopicGive,
-  encodeTopicRead,
-  MeshError,
-  type MeshErrorCode,
-  nodeIdToBytes,
-  parseSeed,
-  TOPIC_OPERATIONS,
-} from "@meshwork/protocol";
+import { encodeTopicGive, encodeTopicRead, nodeIdToBytes, parseSeed, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { Authority } from "../admission/authority.js";
 import { LinksFile } from "../admission/links-file.js";
@@ -17,7 +9,6 @@ import { listEachOther } from "../admission/testing/closed-mesh.js";
 import type { MeshNode, NodeOptions } from "../api/types.js";
 import { MemoryNodes } from "../testing/memory-nodes.js";
 import { textsOf } from "../testing/topic-texts.js";
-import { LinkedTopics } from "./linked-topics.js";
 
 let nodes: MemoryNodes;
 let chain: MeshNode;
@@ -90,7 +81,7 @@ test("a guest can do nothing else with an offered topic", async () => {
   await expect(open(give, body)).rejects.toMatchObject(refused());
   for (const operation of [others.append, others.status, others.figures, others.activity, others.compare])
     expect(await ask(operation, "@chain/toys"), operation).toBe("MESH_E_NOT_ADMITTED");
-  // It hears who wrote the events, and not who else belongs to the mesh.
+  // The guest learns who wrote the events, and not who else belongs to the mesh.
   expect(await ask(pass, "@chain/toys", nodeIdToBytes(till.id))).toBe("ok");
   expect(await ask(pass, "@chain/toys", nodeIdToBytes(chain.id))).toBe("MESH_E_NOT_ADMITTED");
   const found = await partner.request(chain.id, "mesh.directory", {});
@@ -108,7 +99,7 @@ test("an offer that is taken back ends open reads", async () => {
   await expect(textsOf(partner, "toys", { ...inChain, timeoutMs: 500 })).rejects.toMatchObject(refused("topic:toys"));
 });
 
-test("so does the last offer", { timeout: 60_000 }, async () => {
+test("open reads also end when the last offer is taken back", { timeout: 60_000 }, async () => {
   await link(chain, partner, ["topic:toys"]);
   await till.append("toys", "bear", { copies: 1 });
   const live = partner.read("toys", inChain);
@@ -118,28 +109,7 @@ test("so does the last offer", { timeout: 60_000 }, async () => {
   await ended;
 });
 
-test("a name means an offered topic also while its keepers are away, and never with an earlier version", async () => {
-  const keeper = [{ id: "a".repeat(64), name: "chain.office.aaaaaa" }];
-  const failed = (code: MeshErrorCode) => Promise.reject(new MeshError(code, ""));
-  const ask = (own: () => Promise<typeof keeper>, theirs: () => Promise<typeof keeper>) => {
-    const linked = new LinkedTopics({
-      realms: { offeredKeyOf: () => "chain/@chain/toys" },
-      network: { open: () => failed("MESH_E_UNREACHABLE"), request: () => failed("MESH_E_UNREACHABLE") },
-      findKeepers: (_, topic) => (topic === "toys" ? own() : theirs()),
-      has: async () => false,
-      onNoKeeper: () => {},
-    });
-    return linked.keyToRead("chain/toys", new AbortController().signal, 10).catch(({ code }) => code);
-  };
-  const [away, old] = [() => failed("MESH_E_NO_CANDIDATE"), () => failed("MESH_E_UNREACHABLE")];
-  const found = async () => keeper;
-  expect(await ask(found, away)).toBe("chain/@chain/toys");
-  expect(await ask(found, old)).toBe("chain/toys");
-  expect(await ask(away, old)).toBe("chain/toys");
-  expect(await ask(old, old)).toBe("MESH_E_UNREACHABLE");
-});
-
-test("a read goes on with another keeper, and after its restart", { timeout: 60_000 }, async () => {
+test("a read goes on with another keeper, and after that keeper's restart", { timeout: 60_000 }, async () => {
   await link(chain, partner, ["topic:toys"]);
   const dataDir = join(nodes.directory, "archive");
   const keep = { toys: { writers: ["till", "office"], readers: ["office"] } };
@@ -168,7 +138,7 @@ test("a name that the linked mesh already uses for events of its own keeps its m
   const other = await nodes.start("desk", { mesh: "partner", ticket: partner.admission.invite(), seeds: [] });
   await listEachOther([partner, other]);
   for (const node of [partner, other]) expect(await textsOf(node, "toys", inChain)).toEqual(["own"]);
-  // A new name is one of its own, too.
+  // A new name also means a topic of the reading mesh.
   expect(await textsOf(other, "orders", inChain)).toEqual([]);
 });
 

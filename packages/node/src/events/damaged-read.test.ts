@@ -1,4 +1,4 @@
-/** Somebody reads a topic at a keeper whose disk has damaged some of it. */
+/** A program reads a topic at a keeper whose real file is damaged. */
 import { openSync, readdirSync, readFileSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";

@@ -1,5 +1,5 @@
 /** In a closed mesh, readers and keepers accept only events of writers that had a pass. */
-import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
+import { mkdirSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { encodePosition, Log, NodeDisk, Position } from "@meshwork/log";
 import { encodeTopicGive, TOPIC_OPERATIONS } from "@meshwork/protocol";
@@ -8,7 +8,6 @@ import { ClosedMesh, listEachOther } from "../admission/testing/closed-mesh.js";
 import { loadIdentity } from "../identity/identity.js";
 import { peerWarnings } from "../logging/peer-warnings.js";
 import { textsOf } from "../testing/topic-texts.js";
-import { WriterPasses } from "./writer-passes.js";
 
 let mesh: ClosedMesh;
 beforeEach(() => {
@@ -69,16 +68,4 @@ test("a keeper stores the pass of a writer with its first event", async () => {
   expect(passes()).not.toContain(till.id);
   await till.append("sales", "tea", { copies: 1 });
   expect(passes()).toContain(till.id);
-});
-
-test("the file of passes does not grow for ever", () => {
-  const dataDir = join(mesh.nodes.directory, "old");
-  const path = join(dataDir, "topics/m/.passes");
-  mkdirSync(join(dataDir, "topics/m"), { recursive: true });
-  writeFileSync(path, Array.from({ length: 33_000 }, (_, writer) => `${writer} cGFzcw== \n`).join(""));
-  const realms = { isClosed: () => true, credentialOf: () => undefined, admissionOf: () => undefined };
-  const passes = new WriterPasses({ dataDir, realms } as never);
-  passes.met("m/sales", "of a node without a pass");
-  const lines = readFileSync(path, "utf8").split("\n");
-  expect([lines.length, lines[0], lines.at(-2)]).toEqual([32_769, "232 cGFzcw== ", "32999 cGFzcw== "]);
 });

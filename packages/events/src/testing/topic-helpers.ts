@@ -1,0 +1,51 @@
+/** Helpers for tests of topics on a virtual mesh. */
+import type { ReadTopicOptions } from "../api/types.js";
+import type { VirtualMesh } from "./virtual-mesh.js";
+import type { VirtualNode } from "./virtual-node.js";
+
+/** Returns the events that a node can read of a topic now, as strings. */
+export async function textsOf(node: VirtualNode, topic: string, options: ReadTopicOptions = {}): Promise<string[]> {
+  const texts: string[] = [];
+  for await (const event of node.read(topic, { live: false, ...options })) texts.push(event.text());
+  return texts;
+}
+
+/** Repeats a check on virtual time until it passes. If it never passes, this rejects with its last error. */
+export async function eventually(mesh: VirtualMesh, check: () => unknown, timeoutMs = 110_000): Promise<void> {
+  for (const endMs = mesh.clock.nowMs() + timeoutMs; ; await mesh.sleep(100)) {
+    try {
+      return void (await check());
+    } catch (error) {
+      if (mesh.clock.nowMs() > endMs) throw error;
+    }
+  }
+}
+
+/** Resolves when each of these nodes has the current entries of all the others in its directory. */
+export function listEachOther(mesh: VirtualMesh, ...nodes: readonly VirtualNode[]): Promise<void> {
+  const listsAll = ({ members }: VirtualNode) => nodes.every(({ id, entry }) => members.byId(id) === entry);
+  return mesh.until(() => nodes.every(listsAll));
+}
+
+/** Returns the name of the folder that holds a topic's log on a virtual drive. */
+export const folderOfTopic = (topic: string): string => `topics/shop/${topic}`;
+
+/** Copies the files of a topic from the drive of a machine that is switched off. */
+export async function backUp(mesh: VirtualMesh, name: string, topic: string): Promise<Map<string, Uint8Array>> {
+  const disk = mesh.machine(name).drive.diskAt(folderOfTopic(topic));
+  return new Map((await disk.list()).map((file) => [file, Buffer.from(disk.bytesOf(file))]));
+}
+
+/** Replaces the files of a topic with a backup. An empty backup stands for a lost disk. */
+export async function restore(
+  mesh: VirtualMesh,
+  name: string,
+  topic: string,
+  backup: ReadonlyMap<string, Uint8Array>,
+): Promise<void> {
+  const { drive } = mesh.machine(name);
+  const disk = drive.diskAt(folderOfTopic(topic));
+  drive.textsAt(folderOfTopic(topic)).clear();
+  for (const file of await disk.list()) await disk.remove(file);
+  for (const [file, bytes] of backup) await disk.create(file, bytes);
+}

@@ -1,0 +1,82 @@
+/** The console learns these figures of topics. */
+import { TOPIC_OPERATIONS, type TopicFigures } from "@meshwork/protocol";
+import { expect, test } from "vitest";
+import { eventually, listEachOther } from "../../testing/topic-helpers.js";
+import { VirtualMesh } from "../../testing/virtual-mesh.js";
+import type { VirtualNode } from "../../testing/virtual-node.js";
+import { mostImportant } from "./topic-figures.js";
+
+const keep = ["sales"];
+
+/** Starts a node that asks other nodes for their figures of the topic `sales`. */
+function startAsker(mesh: VirtualMesh) {
+  const asker = mesh.start("asker");
+  const figuresOf = async ({ id }: VirtualNode) => {
+    const reply = await asker.request(id, TOPIC_OPERATIONS.figures, new Uint8Array(0));
+    return reply.json<TopicFigures[]>().find(({ topic }) => topic === "sales");
+  };
+  const figuresBecome = (node: VirtualNode, expected: object) =>
+    eventually(mesh, async () => expect(await figuresOf(node)).toMatchObject(expected));
+  return { figuresOf, figuresBecome };
+}
+
+test("a writer says how many events wait for a keeper, and since when", () =>
+  VirtualMesh.test(async (mesh) => {
+    const { figuresOf, figuresBecome } = startAsker(mesh);
+    const till = mesh.start("till");
+    await till.append("sales", "tea");
+    await till.append("sales", "milk");
+    const waiting = await figuresOf(till);
+    expect(waiting).toMatchObject({ keeps: false, waiting: 2, events: 2, writers: 1, readers: [], damagedFiles: 0 });
+    expect(waiting?.waitingMs).toBeGreaterThanOrEqual(0);
+    const office = mesh.start("office", { keep });
+    await figuresBecome(till, { waiting: 0 });
+    expect(await figuresOf(till)).not.toHaveProperty("waitingMs");
+    expect(await figuresOf(office)).toMatchObject({ keeps: true, events: 2, writers: 1, forks: [] });
+    // A keeper does not confirm each event by itself, so the writer has to ask it before the count can fall.
+    for (let count = 0; count < 5; count++) {
+      await till.append("sales", "more");
+      await figuresBecome(till, { waiting: 0 });
+    }
+  }));
+
+test("while the only keeper is away, the events that it had count as waiting since it left", () =>
+  VirtualMesh.test(async (mesh) => {
+    const { figuresOf, figuresBecome } = startAsker(mesh);
+    const [till, office] = [mesh.start("till"), mesh.start("office", { keep })];
+    await till.append("sales", "tea", { copies: 1 });
+    await mesh.sleep(10_000);
+    const closedAtMs = mesh.clock.nowMs();
+    await office.close();
+    await figuresBecome(till, { waiting: 1 });
+    const { waitingMs } = (await figuresOf(till))!;
+    expect(waitingMs).toBeLessThanOrEqual(mesh.clock.nowMs() - closedAtMs);
+    // No keeper has ever had this event.
+    await till.append("sales", "milk");
+    expect(await figuresOf(till)).toMatchObject({ waiting: 2 });
+  }));
+
+test("a keeper says how far behind its readers are", () =>
+  VirtualMesh.test(async (mesh) => {
+    const { figuresBecome } = startAsker(mesh);
+    const [archive, page] = [mesh.start("archive", { keep: { sales: { bytes: 2 ** 30 } } }), mesh.start("page")];
+    await listEachOther(mesh, archive, page);
+    const reading = page.read("sales");
+    const first = reading.next();
+    await archive.append("sales", "a");
+    await first;
+    const second = reading.next();
+    await figuresBecome(archive, { maxBytes: 2 ** 30, readers: [{ id: page.id, behind: 0, isLate: false }] });
+    await reading.return?.();
+    await second;
+    await archive.append("sales", "b");
+    // The keeper still lists the reader, because the reader may come back.
+    await figuresBecome(archive, { readers: [{ id: page.id, behind: 1 }] });
+  }));
+
+test("topics of linked meshes hide no topic of this node's mesh", () => {
+  const figure = (topic: string, bytes: number) => ({ topic, bytes, waiting: 0 }) as TopicFigures;
+  const guests = Array.from({ length: 300 }, (_, count) => figure(`@acme/${count}`, 1_000 + count));
+  const shown = mostImportant([...guests, figure("sales", 1), figure("orders", 2)]).map(({ topic }) => topic);
+  expect([shown.length, ...shown.slice(0, 3)]).toEqual([200, "orders", "sales", "@acme/299"]);
+});

@@ -1,0 +1,28 @@
+import type { Notice } from "@meshwork/events";
+import { MeshError } from "@meshwork/protocol";
+import { afterEach, expect, test, vi } from "vitest";
+import { peerWarnings } from "../logging/peer-warnings.js";
+import { type Reporter, showNotice } from "./notices.js";
+
+afterEach(() => void vi.restoreAllMocks());
+
+const topic = "shop/sales";
+const error = new MeshError("MESH_E_OVERLOADED", "40 MiB are free in /data");
+
+test.each<[Notice, string]>([
+  [{ kind: "cannot-keep", error }, "40 MiB are free in /data"],
+  [{ kind: "tenant-full", realm: "shop/@acme", error }, "40 MiB are free in /data"],
+  [{ kind: "damaged-file", topic, file: "/data/1.log" }, "/data/1.log is damaged"],
+  [{ kind: "short-history", topic, mainWriter: "till" }, "push out all earlier ones; most are by till"],
+  [{ kind: "copies-not-passed-on", topic, keeper: "branch", reason: "full" }, "branch may lack events of shop/sales"],
+  [{ kind: "false-keeper", topic, keeper: "spy" }, "spy says that it keeps shop/sales"],
+  [{ kind: "unproven-events", topic, keeper: "office", writer: "till", lacks: "signature" }, "till and no signature"],
+  [{ kind: "unproven-events", topic, keeper: "office", writer: "till", lacks: "pass" }, "till and no pass"],
+])("the notice $kind becomes one warning that names the cause", (notice, text) => {
+  const shown: string[] = [];
+  vi.spyOn(process, "emitWarning").mockImplementation((warning) => void shown.push(String(warning)));
+  // Other tests in this process may have used up the few warnings that peers can cause within an hour.
+  vi.spyOn(peerWarnings, "warnOnce").mockImplementation((_kind, _key, { message }) => void shown.push(message));
+  showNotice({ name: "shop.notices.aaaaaa", mesh: "shop", dataDir: "/data" } as Reporter, notice);
+  expect(shown).toEqual([expect.stringContaining(text)]);
+});
