@@ -55,10 +55,10 @@ module.exports = {
     },
     {
       name: "events-use-their-host",
-      comment: "events get their clock, disk and network from the host; of Node's modules they use only pure functions",
+      comment: "events get their clock, disk and network from the host; they use only modules of Node without I/O",
       severity: "error",
       from: { path: "^packages/events/src/", pathNot: "\\.test\\.ts$|/testing/" },
-      to: { dependencyTypes: ["core"], pathNot: "^(node:)?(crypto|path|util|util/types|zlib)$" },
+      to: { dependencyTypes: ["core"], pathNot: "^(node:)?(crypto|events|path|stream|util|util/types|zlib)$" },
     },
     {
       name: "no-deep-imports",

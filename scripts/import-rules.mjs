@@ -30,6 +30,7 @@ const results = { passed: 0, failed: 0 };
 const PLANTED = [
   ["a forbidden import between packages", "packages/telemetry/src/planted.ts", "@meshwork/node", "package-telemetry"],
   ["a Node API in the core", "packages/protocol/src/planted.ts", "node:fs", "protocol-is-pure"],
+  ["a file system call in events", "packages/events/src/planted.ts", "node:fs", "events-use-their-host"],
   ["a deep import", "packages/node/src/planted.ts", "../../protocol/src/errors.js", "no-deep-imports"],
   ["a loop between folders", "packages/protocol/src/wire/planted.ts", "../gossip/errors.js", "no-folder-loops"],
   ["a Node API in the client", "packages/console/src/client/planted.ts", "node:fs", "client-is-browser-safe"],
