@@ -140,6 +140,3 @@ export function checkedKey(meshes: readonly Swarm[], topic: string, wanted?: str
   if (meshes.some((known) => known.mesh === mesh)) return `${mesh}/${topic}`;
   throw new MeshError("MESH_E_BAD_OPTION", `the node neither belongs to the mesh ${describe(mesh)} nor observes it`);
 }
-
-export const meshOf = (key: string): string => parseTopicKey(key).mesh;
-export const topicOf = (key: string): string => parseTopicKey(key).name;
