@@ -11,7 +11,19 @@ import { formatMessage } from "publint/utils";
 import { PREBUILT, readManifest } from "./lib/native-library.mjs";
 import { parseReportFlags, Report } from "./lib/report.mjs";
 
-const PACKAGES = ["protocol", "transport", "telemetry", "log", "node", "supervisor", "console", "chaos", "meshwork"];
+const PACKAGES = [
+  "protocol",
+  "transport",
+  "telemetry",
+  "log",
+  "replicator",
+  "events",
+  "node",
+  "supervisor",
+  "console",
+  "chaos",
+  "meshwork",
+];
 const NEEDED = [
   "bin/mesh.js",
   "dist/index.js",

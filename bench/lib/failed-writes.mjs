@@ -1,6 +1,6 @@
 /** Measures how long a linked mesh waits for its rate limit after writes that broke off or could not be stored. */
-import { Tenants } from "../../packages/node/dist/kept-topics/tenants.js";
-import { temporaryDirectory } from "../../tests/kit/leftovers.mjs";
+import { Tenants } from "../../packages/events/dist/topics/access/tenants.js";
+import { REAL_CLOCK } from "../../packages/log/dist/index.js";
 import { round } from "./stats.mjs";
 
 const TOPIC = "shop/@acme/sales";
@@ -11,7 +11,8 @@ const FAILED = { writes: 20, events: 50 };
 /** Resolves with the milliseconds that one stored write and all failed ones take together. */
 export async function measureFailedWrites() {
   const realms = { ownerOf: () => "a".repeat(64) };
-  const tenants = new Tenants({ dataDir: temporaryDirectory(), realms, storedIn: async () => [] });
+  const folders = { keysIn: async () => [] };
+  const tenants = new Tenants({ host: { clock: REAL_CLOCK }, realms, folders });
   const { signal } = new AbortController();
   const lost = new AbortController();
   const stored = async () => {};
