@@ -188,7 +188,7 @@ export const NOTES: Readonly<Record<string, Notes>> = {
     skipped: [
       ["the suite `swarm`", "npm run sim -- swarm --seeds 200"],
       ["takes long", "npm run sim -- all", "npm run sim -- topics --first 201 --seeds 1000"],
-      ["fails on purpose", "npm run sim -- topics --seeds 50 --omit 6"],
+      ["fails on purpose", "npm run sim -- topics --seeds 50 --omit ask-before-deleting"],
     ],
   },
   "docs/soak.md": {
