@@ -133,7 +133,7 @@ test("a node of a linked mesh may call what is offered, and ask for members and 
   const guest = lima.guest({ topics: [TOPIC, OPEN_TOPIC] });
   await connect(guest, node);
   await sendSilently(guest, node);
-  // It may ask for topics of its own mesh (kept-topics/tenants.test.ts).
+  // It may ask for topics of its own mesh (events/tenants.test.ts).
   expect(await openTo(guest, node)).toEqual(["request", "topic", "directory"]);
   await expect.poll(() => messages).toEqual([guest.id]);
   expect(node.neighbors()).not.toContain(guest.id);
