@@ -7,8 +7,8 @@
  *
  * Owner: the consumer. Bound: one position.
  */
-import { Position } from "@meshwork/log";
-import { invariant } from "@meshwork/protocol";
+import { Incarnations, Position } from "@meshwork/log";
+import { DecodeError } from "@meshwork/protocol";
 import { SharedWrite } from "./shared-write.js";
 
 /** `RecordStore` stores a cursor in the mesh, and `CursorFiles` stores it on this node. */
@@ -33,18 +33,22 @@ export class Cursor {
     return this.#position ?? new Position();
   }
 
-  /** Returns the position that the cursor would have after this confirmation. */
+  /**
+   * Returns the position that the cursor would have after this confirmation. Throws a `DecodeError` if that position
+   * would lack events of the current one. A client can cause that with lineages of incarnations that no log can have.
+   */
   including(confirmed: Position): Position {
-    const next = this.position.copy();
+    // The copy gets its own incarnations, so that the cursor does not learn the lineages of a refused position.
+    const next = this.position.rebasedOn(new Incarnations());
     next.merge(confirmed);
+    if (!next.contains(this.position)) throw new DecodeError("the position contradicts earlier confirmations");
     return next;
   }
 
-  confirm(confirmed: Position): Promise<void> {
-    const next = this.including(confirmed);
-    invariant(next.contains(this.position), "a cursor's new position contains the old one");
-    this.#position = next;
-    return this.#write.request();
+  /** Rejects, and changes nothing, if `including` refuses the position. */
+  async confirm(confirmed: Position): Promise<void> {
+    this.#position = this.including(confirmed);
+    await this.#write.request();
   }
 
   /** Moves the cursor back to the topic's beginning, and removes it from its store. */
