@@ -1,17 +1,12 @@
-import { type Clock, Position } from "@meshwork/log";
-import { expect, test, vi } from "vitest";
-import { GroupLeader, type GroupState, type GroupTopic, type LeaderJob } from "./group-leader.js";
+import { Position } from "@meshwork/log";
+import { expect, test } from "vitest";
+import { VirtualMesh } from "../testing/index.js";
+import { GroupLeader } from "./group-leader.js";
 import { GroupMemory } from "./group-memory.js";
+import type { GroupSource, GroupState, LeaderJob } from "./source.js";
 
-const clock: Clock = {
-  nowMs: () => Date.now(),
-  after: (ms, run) => {
-    const timer = setTimeout(run, ms);
-    return () => clearTimeout(timer);
-  },
-};
 async function* nothing() {}
-const empty: GroupTopic = {
+const empty: GroupSource = {
   load: async () => ({ done: new Position(), again: new Position(), members: [] }),
   save: async () => {},
   read: nothing,
@@ -20,45 +15,43 @@ const empty: GroupTopic = {
   deadLetter: async () => {},
   isGone: () => false,
 };
-const lead = (topic: Partial<GroupTopic>, memory = new GroupMemory()) =>
+const lead = (mesh: VirtualMesh, source: Partial<GroupSource>, memory = new GroupMemory()) =>
   new GroupLeader({
-    clock,
-    wallClock: Date.now,
-    soon: (run) => run(),
+    clock: (mesh.machine("office").node ?? mesh.start("office")).host.clock,
     memory,
-    topic: { ...empty, ...topic },
-    onEnd: (error) => expect.fail(String(error)),
+    source: { ...empty, ...source },
+    onFailed: (error) => expect.fail(String(error)),
   });
 
-test("a program that does not come back after a restart of all nodes takes part no more", async () => {
-  vi.useFakeTimers();
-  const saved: GroupState[] = [];
-  const members = [{ member: "old", node: "worker" }];
-  const leader = lead({
-    load: async () => ({ done: new Position(), again: new Position(), members }),
-    save: async (state) => void saved.push(state),
-  });
-  await vi.advanceTimersByTimeAsync(9_000);
-  expect(saved).toEqual([]);
-  await vi.advanceTimersByTimeAsync(2_000);
-  expect(saved.map((state) => state.members)).toEqual([[]]);
-  vi.useRealTimers();
-  await leader.stop();
-});
+test("a leader removes a member that does not come back after a restart of all nodes", () =>
+  VirtualMesh.test(async (mesh) => {
+    const saved: GroupState[] = [];
+    const members = [{ member: "old", node: "worker" }];
+    const leader = lead(mesh, {
+      load: async () => ({ done: new Position(), again: new Position(), members }),
+      save: async (state) => void saved.push(state),
+    });
+    await mesh.sleep(9_000);
+    expect(saved).toEqual([]);
+    await mesh.sleep(2_000);
+    expect(saved.map((state) => state.members)).toEqual([[]]);
+    await leader.stop();
+  }));
 
-test("groups whose programs are slow share a limited memory, and a new group still gets events", async () => {
-  const MIB = 1024 * 1024;
-  const body = new Uint8Array(0);
-  async function* endless(): AsyncGenerator<LeaderJob> {
-    const event = { key: undefined, bytes: MIB, body, headers: [], timeMs: 0, isAgain: false };
-    for (let n = 0; ; n++) yield { ...event, id: String(n), addTo: () => {}, isIn: () => false };
-  }
-  const memory = new GroupMemory();
-  const leaders = Array.from({ length: 20 }, () => lead({ read: endless }, memory));
-  await expect.poll(() => memory.bytes).toBeGreaterThanOrEqual(256 * MIB);
-  const late = lead({ read: endless }, memory);
-  await expect.poll(() => late.size).toBe(1);
-  expect(memory.bytes).toBeLessThan(280 * MIB);
-  await Promise.all([...leaders, late].map((leader) => leader.stop()));
-  expect(memory.bytes).toBe(0);
-});
+test("groups with slow members share a limited memory, and a new group still gets events", () =>
+  VirtualMesh.test(async (mesh) => {
+    const MIB = 1024 * 1024;
+    const body = new Uint8Array(0);
+    async function* endless(): AsyncGenerator<LeaderJob> {
+      const event = { key: undefined, bytes: MIB, body, headers: [], timeMs: 0, isAgain: false };
+      for (let n = 0; ; n++) yield { ...event, id: String(n), addTo: () => {}, isIn: () => false };
+    }
+    const memory = new GroupMemory();
+    const leaders = Array.from({ length: 20 }, () => lead(mesh, { read: endless }, memory));
+    await mesh.until(() => memory.bytes >= 256 * MIB);
+    const late = lead(mesh, { read: endless }, memory);
+    await mesh.until(() => late.size === 1);
+    expect(memory.bytes).toBeLessThan(280 * MIB);
+    await Promise.all([...leaders, late].map((leader) => leader.stop()));
+    expect(memory.bytes).toBe(0);
+  }));

@@ -1,76 +1,51 @@
-/** Changes at two sites that were cut off from each other. */
-import { decodeEvent } from "@meshwork/protocol";
-import { afterEach, expect, test } from "vitest";
-import { StoredValues, type Topics } from "./stored-values.js";
+import { VirtualMesh, type VirtualNode } from "@meshwork/events/testing";
+import { expect, test } from "vitest";
+import { StoredValues, type StoredValuesOptions } from "./stored-values.js";
 
-const open: StoredValues[] = [];
-afterEach(() => Promise.all(open.splice(0).map((values) => values.close())));
+const keep = ["retained"];
 
-/** A node whose topic gets events of others when `arrive` is called. */
-async function site(self: string, more: object = {}) {
-  const written: object[] = [];
-  let arrive: (event: object) => void = () => {};
-  const topics = {
-    keyOf: (name: string) => name,
-    addTo: (
-      _key: string,
-      event: Uint8Array,
-      _how: object,
-      done: (error: unknown, incarnation: string, n: number) => void,
-    ) => {
-      const labels = decodeEvent(event);
-      written.push({ ...labels, labels, headers: {}, id: `${self}/s/${written.length + 1}` });
-      done(undefined, "s", written.length);
-    },
-    read: (_topic: string, { live, signal }: { live: boolean; signal: AbortSignal }) => ({
-      async *batches() {
-        while (live && !signal.aborted) {
-          const event = await new Promise<object | undefined>((resolve) => {
-            arrive = resolve;
-            signal.addEventListener("abort", () => resolve(undefined));
-          });
-          if (event !== undefined) yield [event];
-        }
-      },
-    }),
-  } as unknown as Topics;
+async function valuesAt({ events, id }: VirtualNode, more: Partial<StoredValuesOptions> = {}): Promise<StoredValues> {
   const values = new StoredValues({
-    topics,
-    topic: "retained",
-    self,
+    topic: events.topic("retained"),
+    clock: events.clock,
+    self: id,
     onError: (error) => expect.fail(String(error)),
     ...more,
   });
-  open.push(values);
   await values.start();
-  return { values, written, arrive: (event: object) => arrive(event) };
+  return values;
 }
 
-const set = (values: StoredValues, change: Parameters<StoredValues["set"]>[1]) =>
-  new Promise((resolve) => values.set("lamp", change, resolve));
+/** Resolves with the reason if the change is refused. */
+const set = (values: StoredValues, key: string, change: Parameters<StoredValues["set"]>[1]) =>
+  new Promise((resolve) => values.set(key, change, resolve));
 
-test("an older value that comes later does not bring back what was deleted before it was known", async () => {
-  const [one, other] = [await site("a"), await site("b")];
-  await set(one.values, { body: Buffer.from("on") });
-  await new Promise((resolve) => setTimeout(resolve, 2));
-  await set(other.values, {});
-  other.arrive(one.written[0]!);
-  await new Promise((resolve) => setImmediate(resolve));
-  expect(other.values.get("lamp")).toBeUndefined();
-  one.arrive(other.written[0]!);
-  await new Promise((resolve) => setImmediate(resolve));
-  expect(one.values.get("lamp")).toBeUndefined();
-});
+test("an older value that arrives after a split does not bring back a key that was deleted meanwhile", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [one, other] = [await valuesAt(mesh.start("a", { keep })), await valuesAt(mesh.start("b", { keep }))];
+    mesh.split("a");
+    await set(one, "lamp", { body: Buffer.from("on") });
+    await mesh.sleep(2);
+    await set(other, "lamp", {});
+    expect(one.get("lamp")).toBeDefined();
+    // When a site has the other site's last change, it also has the earlier change of the lamp.
+    await set(one, "last of a", { body: Buffer.from("on") });
+    await set(other, "last of b", { body: Buffer.from("on") });
+    mesh.heal();
+    await mesh.until(() => other.get("last of a") && one.get("last of b"));
+    expect(other.get("lamp")).toBeUndefined();
+    expect(one.get("lamp")).toBeUndefined();
+    await Promise.all([one.close(), other.close()]);
+  }));
 
-test("one user cannot take all places", async () => {
-  const { values } = await site("a", {
-    maxKeys: 8,
-    ownerOf: ({ headers }: { headers: { user: string } }) => headers.user,
-  });
-  const change = (user: string) => ({ body: Buffer.from("on"), headers: { user } });
-  const refused: string[] = [];
-  for (const user of ["lamp", "heater"])
-    for (let number = 0; number < 5; number++)
-      values.set(`${user}/${number}`, change(user), (error) => error && refused.push(`${user} ${number}`));
-  expect(refused).toEqual(["lamp 4", "heater 2", "heater 3", "heater 4"]);
-});
+test("one user cannot take all slots", () =>
+  VirtualMesh.test(async (mesh) => {
+    const values = await valuesAt(mesh.start("a", { keep }), { maxKeys: 8, ownerOf: ({ headers }) => headers.user! });
+    const refused: string[] = [];
+    for (const user of ["lamp", "heater"])
+      for (let number = 0; number < 5; number++)
+        if (await set(values, `${user}/${number}`, { body: Buffer.from("on"), headers: { user } }))
+          refused.push(`${user} ${number}`);
+    expect(refused).toEqual(["lamp 4", "heater 2", "heater 3", "heater 4"]);
+    await values.close();
+  }));

@@ -12,7 +12,7 @@ async function logOf(count: number): Promise<Log> {
   return log;
 }
 
-/** A group that has done all events but these. */
+/** Returns a group that has done all events except these. */
 function lacking(log: Log, id: string, events: readonly number[]) {
   const [writer = ""] = log.seen.writers;
   const done = log.seen.copy();
@@ -20,7 +20,7 @@ function lacking(log: Log, id: string, events: readonly number[]) {
   return { id, done, isOpen: events.length > 0 };
 }
 
-test("finds the oldest event of each group, and reads on from there when it is done", async () => {
+test("the search finds each group's oldest event, and resumes there when the group has done that event", async () => {
   const log = await logOf(200);
   const oldest = new OldestEvents();
   const read = vi.spyOn(log, "read");

@@ -1,0 +1,55 @@
+import { Log } from "@meshwork/log";
+import { expect, onTestFinished, test, vi } from "vitest";
+import { VirtualMesh, type VirtualNode } from "../testing/index.js";
+
+const keep = ["sales"];
+
+async function append(node: VirtualNode, count: number, key?: string): Promise<void> {
+  for (let number = 0; number < count; number++) await node.append("sales", { number }, { key });
+}
+
+test("all keepers know how many jobs a group runs, also while no job is done", () =>
+  VirtualMesh.test(async (mesh) => {
+    const keepers = [mesh.start("office", { keep }), mesh.start("archive", { keep })];
+    let finish = () => {};
+    const end = new Promise<void>((resolve) => {
+      finish = resolve;
+    });
+    await keepers[0]!.work("sales", { group: "fraud", parallel: 2 }, () => end);
+    await append(keepers[0]!, 3);
+    const figures = async (keeper: VirtualNode) => (await keeper.events.figures())[0]?.groups?.[0];
+    for (const keeper of keepers) {
+      await mesh.until(
+        async () => (await figures(keeper))?.running === 2 && (await figures(keeper))?.waiting === 1,
+        20_000,
+      );
+      expect(await figures(keeper)).toMatchObject({ running: 2, waiting: 1, members: 1 });
+    }
+    finish();
+    for (const keeper of keepers) {
+      await mesh.until(async () => (await figures(keeper))?.done === 3, 20_000);
+      expect(await figures(keeper)).toMatchObject({ done: 3, running: 0, waiting: 0 });
+    }
+  }));
+
+test("a keeper reads its log only once for all callers that ask how long the events of its groups have waited", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", { keep });
+    await append(office, 30);
+    for (const reader of ["one", "two", "three"])
+      for await (const { done } of office.read("sales", { reader })) {
+        await done();
+        break;
+      }
+    const read = vi.spyOn(Log.prototype, "read");
+    onTestFinished(() => read.mockRestore());
+    // The keeper also reads the log of the readers' records, which has only three events.
+    const readsOfSales = () => read.mock.contexts.filter((log) => (log as Log).seen.count === 30);
+    const [figures] = await Promise.all([office.events.figures(), office.events.figures()]);
+    expect(figures[0]!.groups!.map(({ waiting, oldestMs }) => [waiting, oldestMs! > 0])).toEqual(
+      Array(3).fill([29, true]),
+    );
+    expect(readsOfSales()).toHaveLength(1);
+    await office.events.figures();
+    expect(readsOfSales()).toHaveLength(1);
+  }));
