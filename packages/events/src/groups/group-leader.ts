@@ -351,8 +351,7 @@ export class GroupLeader {
     this.#runningStored = this.#core.running;
     await this.#options.source.save({ done, again, members }, this.#runningStored);
     if (this.isOver) return;
-    const pauseMs = SAVE_MS + Math.floor(bytes * SAVE_MS_PER_BYTE);
-    await new Promise<void>((resolve) => this.#after(pauseMs, resolve, resolve));
+    await new Promise<void>((resolve) => this.#after(SAVE_MS + bytes * SAVE_MS_PER_BYTE, resolve, resolve));
   }
 
   #tick(): void {
