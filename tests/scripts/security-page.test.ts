@@ -6,11 +6,12 @@ import { fileURLToPath } from "node:url";
 import { expect, test } from "vitest";
 import { BURST_SECONDS, REQUESTS_PER_SECOND, SHARE } from "../../packages/console/src/http/rate-limit.js";
 import { MAX_CONNECTIONS } from "../../packages/console/src/http/server.js";
+import { GROUP_BYTES } from "../../packages/events/src/groups/group-memory.js";
+import { TOPIC_BYTES } from "../../packages/events/src/topics/held-bytes.js";
 import { MAX_WRITERS } from "../../packages/log/src/log.js";
 import { POSITION_LIMITS } from "../../packages/log/src/positions/position-text.js";
 import { INBOX_FILES } from "../../packages/meshwork/src/inbox/stored-files.js";
 import { MAX_CONNECTIONS as MAX_PROBES } from "../../packages/meshwork/src/process/health-server.js";
-import { TOPIC_BYTES } from "../../packages/node/src/kept-topics/channels.js";
 import { LONG_BODIES, SHARED_STREAM_MAX_BODY_BYTES } from "../../packages/node/src/messages/long-bodies.js";
 import { MESSAGE_STREAMS } from "../../packages/node/src/messages/message-server.js";
 import { WAITING_REPLIES } from "../../packages/node/src/messages/request-server.js";
@@ -24,7 +25,6 @@ import { MAX_EXAMINATIONS } from "../../packages/protocol/src/membership/examina
 import { MAX_INBOUND } from "../../packages/protocol/src/peer/probe-lanes.js";
 import { MAX_SESSIONS } from "../../packages/protocol/src/peer/sync-lanes.js";
 import { MAX_TELEMETRY_BATCH_BYTES } from "../../packages/protocol/src/wire/telemetry.js";
-import { GROUP_BYTES } from "../../packages/replicator/src/groups/group-memory.js";
 import { OWN_PLACES } from "../../packages/replicator/src/topic-server.js";
 import { MAX_PER_PEER } from "../../packages/transport/src/connections/peer-setup.js";
 import { DEFAULT_LIMITS as TRANSPORT } from "../../packages/transport/src/limits.js";
@@ -88,7 +88,7 @@ const LIMITS = [
     size,
   ),
   `events that a keeper holds ready for a group: ${size(GROUP_BYTES.perGroup)} of ${size(GROUP_BYTES.total)}; beyond that, ${size(GROUP_BYTES.least)} or one event for each group`,
-  `positions in requests and answers: ${number(POSITION_LIMITS.ends)} branches, of which a writer has up to ${number(POSITION_LIMITS.branches)}, with ${number(POSITION_LIMITS.starts)} starts`,
+  `positions in requests and answers: ${number(POSITION_LIMITS.ends)} branches, of which a writer has up to ${number(POSITION_LIMITS.branches)}, with ${number(POSITION_LIMITS.incarnations)} incarnations`,
   `writers of a topic: ${number(MAX_WRITERS)}, of which others bring ${number(MAX_WRITERS - OWN_PLACES)}`,
   `files in an inbox: ${INBOX_FILES.perPeer} times the size of the largest, ${INBOX_FILES.total} times together`,
   `subscriptions to statistics: ${places(STATS_SUBSCRIBERS)}`,

@@ -40,7 +40,7 @@ export const TESTS_OF_PROMISES: Readonly<Record<string, readonly (readonly [path
   ],
   "Guests hear only the code of an error": [
     ["packages/node/src/admission/guests.test.ts", "a guest hears only the code of an error"],
-    ["packages/node/src/kept-topics/tenants.test.ts", "a linked mesh reads no path of a keeper whose disk fails"],
+    ["packages/node/src/events/tenants.test.ts", "a linked mesh does not learn the paths of a keeper whose disk fails"],
   ],
   "Links open one direction.": [
     ["packages/node/src/admission/linked-meshes.test.ts", "a node that was called may only answer"],
@@ -76,40 +76,49 @@ export const TESTS_OF_PROMISES: Readonly<Record<string, readonly (readonly [path
     ],
   ],
   "A keeper": [
-    ["packages/node/src/kept-topics/writer-passes.test.ts", "a keeper cannot invent a writer"],
-    ["packages/node/src/kept-topics/signatures.test.ts", "a keeper leaves out events of others with a wrong signature"],
+    ["packages/node/src/events/writer-passes.test.ts", "a keeper cannot invent a writer"],
+    [
+      "packages/node/src/events/signatures.test.ts",
+      "a keeper leaves out events of other writers with a wrong signature",
+    ],
   ],
   "A false keeper": [
     [
-      "packages/node/src/kept-topics/false-keeper.test.ts",
-      "a false keeper confirms events that it does not store, but hides none from a read that ends",
+      "packages/events/src/topics/reading/readings.test.ts",
+      "a false keeper confirms events that it does not store, but cannot hide those that another keeper has",
     ],
   ],
   "A writer": [
     [
-      "packages/node/src/kept-topics/signatures.test.ts",
-      "events that their writer stops signing are left out elsewhere, and hide no others",
+      "packages/node/src/events/signatures.test.ts",
+      "events that their writer stops signing are left out elsewhere, and hide no other events",
     ],
     [
-      "packages/node/src/kept-topics/kept-topic.test.ts",
-      "a keeper says when new events push out all others within a day",
+      "packages/events/src/topics/storage/retention.test.ts",
+      "a keeper reports when new events push out all earlier events within a day",
     ],
   ],
   "A greedy writer or reader": [
-    ["packages/node/src/kept-topics/channels.test.ts", "a peer has 64 MiB for unfinished events"],
-    ["packages/node/src/kept-topics/channels.test.ts", "a reader that takes nothing holds no more than its part"],
+    ["packages/node/src/events/channels.test.ts", "a peer has 64 MiB for unfinished events"],
+    [
+      "packages/node/src/events/channels.test.ts",
+      "a reader that takes nothing holds no more than the limit for one peer",
+    ],
   ],
   "A guest": [
+    ["packages/node/src/events/tenants.test.ts", "a linked mesh can neither read, write nor guess topics of others"],
+    ["packages/node/src/events/tenants.test.ts", "only the linked mesh itself writes to its topics"],
     [
-      "packages/node/src/kept-topics/tenants.test.ts",
-      "a linked mesh can neither read, write nor guess topics of others",
+      "packages/node/src/events/tenants.test.ts",
+      "topics that a linked mesh only queries leave no trace at its keepers",
     ],
-    ["packages/node/src/kept-topics/tenants.test.ts", "only the linked mesh itself writes to its topics"],
-    ["packages/node/src/kept-topics/tenants.test.ts", "topics for which a linked mesh only looks leave no trace"],
-    ["packages/node/src/kept-topics/tenants.test.ts", "events that break off or cannot be stored make no others"],
     [
-      "packages/node/src/kept-topics/disk-space.test.ts",
-      "without a limit, a linked mesh stores as much as is free, and then only its own events are refused",
+      "packages/events/src/topics/access/tenants.test.ts",
+      "events whose stream ends, or that cannot be stored, do not delay other events of their tenant",
+    ],
+    [
+      "packages/events/src/topics/storage/disk-space.test.ts",
+      "a linked mesh without a limit stores as much as is free, and then only its own events are refused",
     ],
   ],
   "false identities": [
