@@ -74,7 +74,7 @@ describe("The affected tests", () => {
 describe("In this checkout", () => {
   const CHANGES = [
     ["packages/replicator/src/topic-core.ts", "packages/simulator/src/topics/topics.test.ts"],
-    ["packages/replicator/src/groups/group-leader.ts", "packages/simulator/src/groups/groups.test.ts"],
+    ["packages/events/src/groups/group-leader.ts", "packages/simulator/src/events/events.test.ts"],
     ["packages/protocol/src/membership/examinations.ts", "packages/simulator/src/scenarios/minority.test.ts"],
     ["packages/mqtt/src/index.ts", "tests/integration/mqtt.test.ts"],
     ["examples/job-queue.mjs", "tests/integration/job-queue.test.ts"],
