@@ -56,9 +56,7 @@ export class Readers {
     const id = idOf(name);
     if (!this.#readers.has(id)) await this.#makeRoom(name.client);
     const reader = this.#readers.get(id) ?? { name, cursor: new Cursor(new CursorFiles(this.#disk, name)) };
-    const position = positionIn(given);
-    if (positionToText(reader.cursor.including(position)).length > MAX_POSITION_CHARS)
-      throw invalid("the position is too long");
+    const position = checkedPosition(reader.cursor, given);
     this.#readers.set(id, reader);
     await reader.cursor.confirm(position);
   }
@@ -104,9 +102,14 @@ const idOf = ({ client, topic, name }: ReaderName): string => `${client} ${topic
 
 const invalid = (detail: string) => new ClientError("MESH_E_INVALID_INPUT", detail);
 
-function positionIn(text: string): Position {
+/** The cursor's next position has to fit into its file, and has to be readable after a restart. */
+function checkedPosition(cursor: Cursor, given: string): Position {
   try {
-    return positionFromText(text.slice(0, MAX_POSITION_CHARS));
+    const position = positionFromText(given.slice(0, MAX_POSITION_CHARS));
+    const next = positionToText(cursor.including(position));
+    if (next.length > MAX_POSITION_CHARS) throw invalid("the position is too long");
+    positionFromText(next);
+    return position;
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
     throw invalid("the body holds no position of this topic");

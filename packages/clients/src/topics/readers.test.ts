@@ -1,0 +1,25 @@
+import { mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
+import { Readers } from "./readers.js";
+
+const READER = { client: "till", topic: "shop/sales", name: "billing" };
+
+test.each([
+  ["would lack events of the first one", "AQEBAQEBAQEBAQsKAQEBAQEBAgEBAQEBAQ", "AQEBAQEBAQEBAQYGAgICAgIC"],
+  [
+    "could not be read after a restart",
+    "AQEBAQEBAQEBAQINAQIAAwMDAwMDAwICAgICAgIDAwMDAwM",
+    "AQEBAQEBAQEBAQILAQIAAwMDAwMDDQICAgICAg",
+  ],
+])("a second position is refused if the cursor then %s", async (_, first, second) => {
+  const directory = mkdtempSync(join(tmpdir(), "meshwork-readers-"));
+  onTestFinished(() => rmSync(directory, { recursive: true }));
+  const open = () => new Readers(directory, () => true, expect.fail);
+  const readers = open();
+  await readers.confirm(READER, first);
+  const stored = await readers.positionOf(READER);
+  await expect(readers.confirm(READER, second)).rejects.toMatchObject({ code: "MESH_E_INVALID_INPUT" });
+  expect(await open().positionOf(READER)).toBe(stored);
+});
