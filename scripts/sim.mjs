@@ -15,7 +15,8 @@
  *                (--meshes N, --seeds N)
  *   topics       machines that keep topics for each other while disks, links and processes fail (--seeds N, 10,000 by default;
  *                --omit RULE takes one invariant away, --trace MACHINE shows what one of them decides)
- *   groups       programs that share work while they and their keepers crash, start and are cut off (--seeds N, 1,000 by default)
+ *   events       programs that append, read, work, use tables and derive, under the same faults (--seeds N, 1,000 by default;
+ *                --omit RULE takes one rule away, --trace shows what the programs and faults do)
  *   swarm        random faults with seeds 1 to N (--first S starts at S); --safety checks only the invariants,
  *                --observers N adds N observers
  *   replay       one seed of a swarm run, with details (--observers N as in that run)
@@ -26,7 +27,7 @@
  */
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { FAULT_KINDS, INVARIANTS, runParallel, runSwarm } from "../packages/simulator/dist/index.js";
+import { FAULT_KINDS, INVARIANTS, PLANTED_FAULTS, runParallel, runSwarm } from "../packages/simulator/dist/index.js";
 import { parseReportFlags, Report } from "./lib/report.mjs";
 import { runAdmissionSeeds } from "./sim/admission.mjs";
 import { backbonePlan } from "./sim/backbone.mjs";
@@ -58,6 +59,7 @@ const COMMANDS = [
   "admission",
   "backbone",
   "topics",
+  "events",
   "groups",
   "swarm",
   "replay",
@@ -113,9 +115,12 @@ else if (command === "admission") finish(await runAdmissionSeeds(range(50), repo
 else if (command === "topics") {
   const traced = rest.includes("--trace") ? (rest[rest.indexOf("--trace") + 1] ?? "") : undefined;
   finish(await runTopicSeeds(range(10_000), report, { commit, workers, omit: choice("omit", INVARIANTS), traced }));
-} else if (command === "groups") {
-  const omit = rest.includes("--omit") ? rest[rest.indexOf("--omit") + 1] : undefined;
-  finish(await runTopicSeeds(range(1_000), report, { commit, workers, kind: "groups", omit }));
+} else if (command === "events" || command === "groups") {
+  const options = {
+    omit: choice("omit", Object.keys(PLANTED_FAULTS)),
+    traced: rest.includes("--trace") ? "" : undefined,
+  };
+  finish(await runTopicSeeds(range(1_000), report, { commit, workers, kind: "events", ...options }));
 } else if (command === "backbone") await plan(backbonePlan({ meshes: number("meshes"), ...range(1) }));
 else if (command === "boot") await plan(bootPlan({ nodes: number("nodes") }));
 else if (command === "scale") await plan(scalePlan({ nodes: number("nodes") }));
@@ -130,7 +135,7 @@ else
   );
 
 function list() {
-  report.log("gates, boot, membership, scale, admission, backbone, topics, groups, swarm --seeds N, replay SEED");
+  report.log("gates, boot, membership, scale, admission, backbone, topics, events, swarm --seeds N, replay SEED");
   report.log(`faults: ${FAULT_KINDS.join(", ")}`);
   report.pass("list");
   process.exitCode = report.finish({ commands: COMMANDS, faults: FAULT_KINDS });

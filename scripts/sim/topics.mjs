@@ -1,8 +1,10 @@
 /**
- * `npm run sim -- topics [--seeds N]`: machines that keep topics for each other under random faults, one schedule per seed. `npm run sim -- groups` does the
- * same with groups. Prints only failures and a summary.
+ * `npm run sim -- topics [--seeds N]` runs machines that keep topics for each other under random faults, one schedule
+ * for each seed. `npm run sim -- events` does the same with the programs on top of them. Both print only failures and a
+ * summary.
  *
- * `--omit N` takes away one invariant of `topic-core.ts`, or one rule of `group-machines.ts`. `--trace MACHINE` prints the faults of one seed, and what this machine decides ("" for none).
+ * `--omit RULE` takes one rule away. `--trace` prints the faults of one seed. For `topics`, `--trace MACHINE` also
+ * prints what that machine decides.
  */
 import { runParallel } from "../../packages/simulator/dist/index.js";
 

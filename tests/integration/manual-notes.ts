@@ -187,8 +187,17 @@ export const NOTES: Readonly<Record<string, Notes>> = {
     before: CHECKOUT,
     skipped: [
       ["the suite `swarm`", "npm run sim -- swarm --seeds 200"],
-      ["takes long", "npm run sim -- all", "npm run sim -- topics --first 201 --seeds 1000"],
-      ["fails on purpose", "npm run sim -- topics --seeds 50 --omit ask-before-deleting"],
+      [
+        "takes long",
+        "npm run sim -- all",
+        "npm run sim -- topics --first 201 --seeds 1000",
+        "npm run sim -- events --first 21 --seeds 1000",
+      ],
+      [
+        "fails on purpose",
+        "npm run sim -- topics --seeds 50 --omit ask-before-deleting",
+        "npm run sim -- events --seeds 20 --omit store-before-confirming",
+      ],
     ],
   },
   "docs/soak.md": {

@@ -74,6 +74,7 @@ export interface ReadTopicOptions {
   /** Begin with this many of the last events. With 0, the loop begins with the first event appended after the call. */
   readonly last?: number | undefined;
   /** Leave out events from before this time, by the clocks of their writers. */
+  // biome-ignore lint/style/noRestrictedGlobals: the type reads no clock
   readonly since?: Date | number | undefined;
   /**
    * The loop waits for further events at the end, also while no node keeps the topic. Default true. With false, the

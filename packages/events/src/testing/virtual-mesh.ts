@@ -54,6 +54,7 @@ export class VirtualMesh {
   readonly machines: VirtualMachine[] = [];
   /** Each of these errors has ended a process. */
   readonly uncaught: { readonly node: VirtualNode; readonly error: unknown }[] = [];
+  onEnded: ((node: VirtualNode) => void) | undefined;
   readonly #links = new Map<string, Link>();
   /** Holds since when each observer has had no answer from each machine. An answer calls off the verdict of death. */
   readonly #silentSinceMs = new Map<string, number>();
@@ -89,12 +90,15 @@ export class VirtualMesh {
       generation: (machine.node?.entry.record.generation ?? 0) + 1,
       random: this.random.fork(),
       keep: new Map(Array.isArray(keep) ? keep.map((topic) => [topic, {}]) : Object.entries(keep)),
-      wallMs: () => EPOCH_MS + this.clock.nowMs() + machine.clockErrorMs,
+      wallMs: () => Math.floor(EPOCH_MS + this.clock.nowMs() + machine.clockErrorMs),
       routeTo: (id) => {
         const other = this.machines.find((each) => each.id === id)!;
         return { link: this.#linkBetween(machine, other), target: other.isRunning ? other.node!.network : undefined };
       },
-      onChange: () => this.#spreadNews(machine),
+      onChange: (changed) => {
+        this.#spreadNews(machine);
+        if (!changed.life.isAlive) this.onEnded?.(changed);
+      },
       onUncaught: (failed, error) => {
         this.uncaught.push({ node: failed, error });
         failed.crash();

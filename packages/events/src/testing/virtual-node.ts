@@ -45,6 +45,14 @@ export class VirtualNode {
   /** The entry that other nodes learn. */
   entry: DirectoryEntry;
   hasLeft = false;
+  onNotice: ((notice: Notice) => void) | undefined;
+  /** The time that `close` has allowed for running jobs. */
+  drainMs = DRAIN_MS;
+  /** These promises resolve when `close` is called, and when the process has ended in any way. */
+  readonly closing: Promise<undefined>;
+  readonly ended: Promise<undefined>;
+  #resolveClosing = () => {};
+  #resolveEnded = () => {};
   readonly #options: VirtualNodeOptions;
   #closing: Promise<Leftovers> | undefined;
   #isDrained = false;
@@ -60,6 +68,12 @@ export class VirtualNode {
     // Events read no other field of a record in an open mesh.
     const record: object = { id, generation, bootNonce: generation, startedAtMs: wallMs(), ...keeping };
     const times = { receivedAtMs: 0, firstSeenAtMs: 0 };
+    this.closing = new Promise((resolve) => {
+      this.#resolveClosing = () => resolve(undefined);
+    });
+    this.ended = new Promise((resolve) => {
+      this.#resolveEnded = () => resolve(undefined);
+    });
     this.id = id;
     this.name = name;
     this.life = life;
@@ -79,7 +93,10 @@ export class VirtualNode {
       access: OPEN_MESH,
       tracing: { headers: () => ({}), begin: () => () => {} },
       onClientGone: () => {},
-      report: (notice) => void this.notices.push(notice),
+      report: (notice) => {
+        this.notices.push(notice);
+        this.onNotice?.(notice);
+      },
     };
     this.events = new Events(this.host, options);
     void this.events.start();
@@ -136,6 +153,8 @@ export class VirtualNode {
 
   async #close(drainMs: number): Promise<Leftovers> {
     const { events, network, life } = this;
+    this.drainMs = drainMs;
+    this.#resolveClosing();
     await events.drain(drainMs, HAND_OVER_MS);
     this.hasLeft = true;
     this.#options.onChange(this);
@@ -160,6 +179,7 @@ export class VirtualNode {
     if (!this.life.isAlive) return;
     this.life.isAlive = false;
     this.#options.drive.processEnded(losesPower);
+    this.#resolveEnded();
     this.#options.onChange(this);
   }
 

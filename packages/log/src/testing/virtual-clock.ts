@@ -7,6 +7,8 @@ import { EventQueue } from "@meshwork/protocol/testing";
 import type { Clock } from "../time/clock.js";
 
 export class VirtualClock implements Clock {
+  /** Called after each timer, when all that the timer has triggered has run. */
+  onStep: (() => void) | undefined;
   #nowMs = 0;
   readonly #timers = new EventQueue<{ run: (() => void) | undefined }>();
 
@@ -51,6 +53,7 @@ export class VirtualClock implements Clock {
       this.#nowMs = atMs;
       run();
       await settled();
+      this.onStep?.();
     }
   }
 }

@@ -1,4 +1,5 @@
 /** Scenarios as plain JSON data, so that worker threads can run them: a name, its options and its result. */
+import { runEvents } from "../events/run-events.js";
 import { runTopics } from "../topics/run-topics.js";
 import { runAdmission } from "./admission.js";
 import { runBackbone } from "./backbone/backbone.js";
@@ -12,6 +13,7 @@ import { runSwarm } from "./swarm.js";
 const SCENARIOS = {
   admission: runAdmission,
   backbone: runBackbone,
+  events: runEvents,
   "loaded-boot": runLoadedBoot,
   "loaded-loss": runLoadedLoss,
   "mass-failure": runMassFailure,

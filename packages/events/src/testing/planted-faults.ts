@@ -1,0 +1,82 @@
+/**
+ * Faults that the simulator plants in this package, to prove that its judges notice them. Each fault is named after the
+ * rule that it takes away, and replaces one method until the returned function is called.
+ */
+import { intersect, Position } from "@meshwork/log";
+import { Progress } from "../derived/progress.js";
+import { type CoreJob, GroupCore } from "../groups/group-core.js";
+import { GroupLeader } from "../groups/group-leader.js";
+import { GroupMemory } from "../groups/group-memory.js";
+import { TopicSource } from "../groups/topic-source.js";
+import { Cursor } from "../state/cursor.js";
+import { LatestValues } from "../state/latest-values.js";
+import { Appends } from "../topics/storage/appends.js";
+import { Replicas } from "../topics/storage/replicas.js";
+
+type Restore = () => void;
+
+/** `make` gets the real method, bound to the object on which the replacement was called. */
+function replace<Owner extends object, Name extends keyof Owner>(
+  { prototype }: { readonly prototype: Owner },
+  name: Name,
+  make: (real: Owner[Name], owner: Owner) => Owner[Name],
+): Restore {
+  type Method = (...parameters: unknown[]) => unknown;
+  const real = prototype[name] as Method;
+  const set = (method: Method) => void Reflect.set(prototype, name, method);
+  set(function (this: Owner, ...parameters) {
+    return (make(real.bind(this) as Owner[Name], this) as Method)(...parameters);
+  });
+  return () => set(real);
+}
+
+/** Changes the jobs that the leader finds. A job for which `change` returns undefined is lost. */
+const changeJobs = (change: <Job extends CoreJob>(job: Job) => Job | undefined): Restore =>
+  replace(GroupCore, "handle", (handle) => (event) => {
+    if (event.kind !== "found") return handle(event);
+    const job = change(event.job);
+    return job === undefined ? [] : handle({ ...event, job });
+  });
+
+export const PLANTED_FAULTS = {
+  "hand-out-every-job": () => changeJobs((job) => (job.id.endsWith("/7") ? undefined : job)),
+  "one-job-per-key": () => changeJobs((job) => ({ ...job, key: undefined })),
+  "await-previous-members": () =>
+    replace(TopicSource, "load", (load) => async (signal) => ({ ...(await load(signal)), members: [] })),
+  "report-finished-jobs": () =>
+    replace(
+      GroupLeader,
+      "accept",
+      (accept) => (channel, join, node) => accept(channel, { ...join, finished: [] }, node),
+    ),
+  "wait-for-lost-member": () => replace(TopicSource, "isGone", () => () => true),
+  "read-ahead": () => replace(GroupMemory, "hasRoomFor", () => (group) => group.size < 2),
+  "later-time-wins": () =>
+    replace(LatestValues, "apply", (apply, values) => (key, change) => {
+      values.drop(key);
+      return apply(key, change);
+    }),
+  "store-confirmations": () => replace(Cursor, "confirm", () => async () => {}),
+  "confirm-only-what-was-read": () =>
+    replace(Cursor, "confirm", (confirm) => (position) => {
+      for (const writer of position.writers)
+        for (const { incarnation, n } of position.endsOf(writer)) position.add(writer, incarnation, n + 1);
+      return confirm(position);
+    }),
+  "load-progress": () => replace(Progress, "load", () => async () => {}),
+  "store-before-confirming": () => {
+    let count = 0;
+    return replace(Appends, "add", (add) => (key, events, how, done) => {
+      if (++count % 20 === 0) done(undefined, "", 0);
+      else add(key, events, how, done);
+    });
+  },
+  "close-logs": () => replace(Replicas, "close", () => async () => {}),
+  "search-gaps": () =>
+    replace(Position, "missing", (missing, position) => (writer, ...range) => {
+      for (const { gaps } of position.endsOf(writer)) intersect(gaps, gaps);
+      return missing(writer, ...range);
+    }),
+} satisfies Record<string, () => Restore>;
+
+export type PlantedFault = keyof typeof PLANTED_FAULTS;

@@ -1,0 +1,53 @@
+/** Programs on the real code of events, under random faults. `npm run sim -- events` runs more schedules. */
+import type { PlantedFault } from "@meshwork/events/testing";
+import { expect, test } from "vitest";
+import type { Verdict } from "./findings.js";
+import type { Plan } from "./plan.js";
+import { runEvents } from "./run-events.js";
+
+const SCHEDULES = process.env.MESH_TEST_FULL === "1" ? 200 : 20;
+/** Each test runs few schedules, so that it stays far below its time limit on a busy machine. */
+const GROUP = 5;
+
+test.each(Array.from({ length: SCHEDULES / GROUP }, (_, group) => group * GROUP + 1))(
+  "the promises of the manual hold: schedules from %i",
+  async (first) => {
+    for (let seed = first; seed < first + GROUP; seed++) {
+      const { failure, events } = await runEvents({ seed });
+      expect({ seed, failure }).toEqual({ seed, failure: undefined });
+      expect(events).toBeGreaterThan(0);
+    }
+  },
+);
+
+test("a seed always gives the same schedule", async () => {
+  const traceOf = async () => (await runEvents({ seed: 6, traced: "" })).trace;
+  expect(await traceOf()).toEqual(await traceOf());
+});
+
+const MOST_SEEDS = 60;
+const ORDINARY = { flood: 0, poisonShare: 0, computingShare: 0, isStaggered: false, faults: [] };
+const workers = { programs: ["workers"] } as const;
+
+/** Each rule has a seed whose schedule needs it. After a change of the code, the search goes on from that seed. */
+test.each<[PlantedFault, Verdict, number, Partial<Plan>]>([
+  ["hand-out-every-job", "handled/never-ended", 1, workers],
+  ["one-job-per-key", "order/overlapped", 1, workers],
+  ["await-previous-members", "repeats/ran-twice", 11, { ...workers, faults: ["crash"], keepers: 2 }],
+  ["report-finished-jobs", "repeats/ran-twice", 10, { ...workers, faults: ["crash", "disconnect"] }],
+  ["wait-for-lost-member", "repeats/ran-twice", 28, { ...workers, faults: ["disconnect"] }],
+  ["read-ahead", "blocking/free-key-waits", 15, workers],
+  ["later-time-wins", "tables/differ", 2, { programs: ["tables"], faults: ["split", "clock"], tableLimits: {} }],
+  ["store-confirmations", "cursors/moved-back", 1, { programs: ["readers"] }],
+  ["confirm-only-what-was-read", "cursors/skipped", 1, { programs: ["readers"] }],
+  ["load-progress", "derive/result-twice", 1, { programs: ["derive"] }],
+  ["store-before-confirming", "counts/lost", 1, { programs: ["streams"] }],
+  ["close-logs", "ends/left-open", 1, { programs: ["streams"] }],
+])("without the rule %s, a judge finds %s", async (omit, verdict, first, changes) => {
+  const plan = { ...ORDINARY, ...changes };
+  const finds = async (seed: number, omitted?: PlantedFault) =>
+    (await runEvents({ seed, plan, omit: omitted })).findings.some((finding) => finding.verdict === verdict);
+  for (let seed = first; seed < first + MOST_SEEDS; seed++)
+    if ((await finds(seed, omit)) && !(await finds(seed))) return;
+  expect.fail(`${MOST_SEEDS} schedules did not need the rule`);
+});

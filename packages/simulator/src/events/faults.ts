@@ -1,0 +1,111 @@
+/** Harms machines, disks and the network at random. Each fault ends by itself, or with `heal`. */
+import type { VirtualNode } from "@meshwork/events/testing";
+import type { Fault } from "./plan.js";
+import { isUsable, TOPICS, type World } from "./world.js";
+
+/** A keeper whose disk was full leads no groups for this long. */
+const STEP_BACK_MS = 60_000;
+
+export class Faults {
+  readonly counts: Record<string, number> = {};
+  readonly #world: World;
+  /** These functions end the faults that still last. */
+  readonly #endings = new Set<() => void>();
+  #isSplit = false;
+
+  constructor(world: World) {
+    this.#world = world;
+  }
+
+  step(): void {
+    const { random, plan } = this.#world;
+    const node = this.#world.anyNode();
+    if (plan.faults.length === 0 || node === undefined) return;
+    const fault = random.pick(plan.faults);
+    this.counts[fault] = (this.counts[fault] ?? 0) + 1;
+    this.#world.log(`fault: ${fault} at ${node.name}`);
+    this.#faults[fault](node);
+  }
+
+  heal(): void {
+    for (const end of [...this.#endings]) end();
+  }
+
+  readonly #faults: Record<Fault, (node: VirtualNode) => void> = {
+    crash: (node) => node.crash(),
+    power: (node) => node.crash({ losesPower: true }),
+    stop: (node) => {
+      const { random, mesh } = this.#world;
+      const drainMs = random.pick([0, 100, undefined, undefined]);
+      void this.#world.stop(node, drainMs);
+      if (random.chance(0.3)) mesh.clock.after(random.int(50), () => void node.close());
+    },
+    split: (node) => {
+      const { mesh, random, history } = this.#world;
+      if (this.#isSplit) return;
+      const side = [node.name, ...mesh.machines.filter(() => random.chance(0.3)).map(({ name }) => name)];
+      this.#world.log(`split off: ${side}`);
+      this.#isSplit = true;
+      mesh.split(...side);
+      this.#last(history.begin("split"), () => {
+        this.#isSplit = false;
+        mesh.heal();
+      });
+    },
+    freeze: (node) => {
+      const { mesh, random, history } = this.#world;
+      const ms = random.pick([500, 3_000, 15_000]);
+      node.freeze(ms);
+      mesh.clock.after(ms, history.begin("frozen", node.name));
+    },
+    disconnect: (node) => {
+      const { mesh, history } = this.#world;
+      mesh.breakConnection(node, this.#world.anyNode()!);
+      history.begin("disconnected", node.name)();
+    },
+    "full-disk": ({ name }) => {
+      const { mesh, history } = this.#world;
+      const { drive } = mesh.machine(name);
+      const recovered = history.begin("full", name);
+      drive.setFull(true);
+      this.#last(() => {
+        drive.setFull(false);
+        mesh.clock.after(STEP_BACK_MS, recovered);
+      });
+    },
+    "lost-file": () => void this.#loseFile(),
+    clock: ({ name }) => {
+      const { mesh, random } = this.#world;
+      mesh.machine(name).clockErrorMs = random.pick([-1, 1]) * random.pick([500, 60_000, 400 * 86_400_000]);
+    },
+  };
+
+  #last(...endings: (() => void)[]): void {
+    const { mesh, random } = this.#world;
+    const end = () => {
+      if (!this.#endings.delete(end)) return;
+      this.#world.log("a fault ends");
+      for (const each of endings) each();
+    };
+    this.#endings.add(end);
+    mesh.clock.after(random.pick([300, 3_000, 12_000, 40_000]), end);
+  }
+
+  /** The disk of the first keeper is failing. It loses a file only while another keeper has all its events. */
+  async #loseFile(): Promise<void> {
+    const { keepers, history, random, nowMs } = this.#world;
+    const [{ node, name, drive }] = keepers as [(typeof keepers)[number]];
+    const isSafe = () => history.since(nowMs).every(({ machine, kind }) => machine === name && kind !== "crashed");
+    if (keepers.length < 2 || node === undefined || !isUsable(node) || !isSafe()) return;
+    await this.#world.mesh.sleep(1_000);
+    if (!isUsable(node)) return;
+    await this.#world.stop(node);
+    const disk = drive.diskAt(`topics/shop/${TOPICS.events}`);
+    const files = (await disk.list()).filter((file) => file.endsWith(".log"));
+    if (files.length === 0 || !isSafe() || history.has("full")) return;
+    const file = random.pick(files);
+    this.#world.log(`${name} loses ${file} of ${files}`);
+    history.begin("lost-file", name)();
+    await disk.remove(file);
+  }
+}

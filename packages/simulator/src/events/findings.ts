@@ -1,0 +1,31 @@
+/** The judges, each with the promise of the manual that it checks, and the ways in which that promise can be broken. */
+export const JUDGES = {
+  /** Every event of a group ends as done or as failed, and a retried event runs again. */
+  handled: ["never-ended", "not-run-again"],
+  /** An event runs twice only if its worker or leader has died, or if the network was split. */
+  repeats: ["ran-twice"],
+  /** Two events of a key never run at the same time, and the events of one writer keep their order. */
+  order: ["overlapped", "overtook"],
+  /** An event of a free key starts within a bounded time while a worker has room. */
+  blocking: ["free-key-waits"],
+  /** A table that a connected node opens has every value that a keeper had confirmed. All tables end the same. */
+  tables: ["stale-when-opened", "stale-for-ever", "foreign-value", "differ"],
+  /** A cursor skips nothing, and never moves back. A live loop goes on whatever happens to other nodes. */
+  cursors: ["skipped", "moved-back", "loop-failed"],
+  /** Readers see each result once. */
+  derive: ["result-twice", "result-missing"],
+  /** What a call, an error or a status says was stored, is what was stored. */
+  counts: ["lost", "duplicated", "refused-but-stored", "held-back", "keeper-lacks", "wrong-status"],
+  /** Each promise settles, no error ends a process, and no timer, stream or file outlives `close`. */
+  ends: ["unsettled", "uncaught", "left-open"],
+  /** No single step costs more than a fixed amount of work. */
+  bounded: ["long-step"],
+} as const;
+
+export type Judge = keyof typeof JUDGES;
+export type Verdict = { [Name in Judge]: `${Name}/${(typeof JUDGES)[Name][number]}` }[Judge];
+
+export interface Finding {
+  readonly verdict: Verdict;
+  readonly detail: string;
+}

@@ -1,0 +1,149 @@
+/** Watches the jobs of one group while they run. It judges repeats, the order within a key, and keys that wait. */
+import type { VirtualNode } from "@meshwork/events/testing";
+import { RECOVERY_MS } from "./history.js";
+import { isKeeper, type World } from "./world.js";
+import type { Offered } from "./writers.js";
+
+/** An event of a free key starts within this time. */
+const FREE_KEY_MS = 15_000;
+
+/** One call of `work`. */
+export interface Member {
+  readonly node: VirtualNode;
+  readonly parallel: number;
+  readonly sinceMs: number;
+  running: number;
+  /** The last time at which the member had no room. */
+  fullAtMs: number;
+  isClosing: boolean;
+}
+
+export interface Run {
+  readonly id: string;
+  readonly key: string | undefined;
+  readonly member: Member;
+  readonly fromMs: number;
+  outcome: "running" | "done" | "failed";
+}
+
+interface KeyState {
+  /** These stored events have never run. */
+  readonly waiting: Set<Offered>;
+  /** The ids of events that have begun and are not done. */
+  readonly open: Set<string>;
+  /** The last time at which an event of the key was done. */
+  doneAtMs: number;
+  last: Run | undefined;
+  /** Holds the last event of each writer that has begun. */
+  readonly begun: Map<VirtualNode, Offered>;
+}
+
+export class GroupJudge {
+  readonly members = new Set<Member>();
+  readonly done = new Set<string>();
+  readonly #world: World;
+  readonly #name: string;
+  readonly #last = new Map<string, Run>();
+  readonly #keys = new Map<string | undefined, KeyState>();
+  readonly #begun = new Set<Offered>();
+
+  constructor(world: World, name: string) {
+    this.#world = world;
+    this.#name = name;
+  }
+
+  #stateOf(key: string | undefined): KeyState {
+    const fresh = () => ({ waiting: new Set(), open: new Set(), doneAtMs: 0, last: undefined, begun: new Map() });
+    if (!this.#keys.has(key)) this.#keys.set(key, fresh() as KeyState);
+    return this.#keys.get(key)!;
+  }
+
+  /** The group has to run this event. */
+  expect(offered: Offered): void {
+    if (!this.#begun.has(offered)) this.#stateOf(offered.key).waiting.add(offered);
+  }
+
+  begin(member: Member, id: string, key: string | undefined, offered: Offered | undefined): Run {
+    const run: Run = { id, key, member, fromMs: this.#world.nowMs, outcome: "running" };
+    const state = this.#stateOf(key);
+    this.#judgeRepeat(run, this.#last.get(id));
+    if (key !== undefined) this.#judgeOrder(run, state, offered);
+    if (offered !== undefined) {
+      state.waiting.delete(offered);
+      this.#begun.add(offered);
+    }
+    if (++member.running >= member.parallel) member.fullAtMs = Number.POSITIVE_INFINITY;
+    if (!this.done.has(id)) state.open.add(id);
+    state.last = run;
+    this.#last.set(id, run);
+    return run;
+  }
+
+  end(run: Run, outcome: "done" | "failed"): void {
+    const { id, key, member } = run;
+    const { nowMs } = this.#world;
+    const state = this.#stateOf(key);
+    run.outcome = outcome;
+    member.running--;
+    member.fullAtMs = Math.min(member.fullAtMs, nowMs);
+    if (outcome === "failed") return;
+    this.done.add(id);
+    state.open.delete(id);
+    state.doneAtMs = nowMs;
+  }
+
+  #judgeRepeat(run: Run, before: Run | undefined): void {
+    if (before === undefined || before.outcome === "failed" || this.#mayBeRepeated(before)) return;
+    const where = `runs at ${run.member.node.name}, and is ${before.outcome} at ${before.member.node.name}`;
+    this.#world.find("repeats/ran-twice", `${short(run.id)} of ${this.#name} ${where} since ${before.fromMs}`);
+  }
+
+  #judgeOrder(run: Run, { last, begun }: KeyState, offered: Offered | undefined): void {
+    const world = this.#world;
+    const what = `${short(run.id)} of ${this.#name} with the key ${run.key}`;
+    if (last?.outcome === "running" && last.id !== run.id && !this.#mayBeRepeated(last))
+      world.find("order/overlapped", `${what} runs beside ${short(last.id)}`);
+    if (offered === undefined || this.#begun.has(offered)) return;
+    const later = begun.get(offered.writer);
+    if (later === undefined || later.serial < offered.serial) begun.set(offered.writer, offered);
+    else if (world.history.isCalmSince(offered.atMs)) world.find("order/overtook", `${what} begins after a later one`);
+  }
+
+  /**
+   * Whether the leader may have lost track of this run. The mesh has to cope with one keeper that ends or starts, with
+   * a broken connection, and with workers that stop in order.
+   */
+  #mayBeRepeated({ member, fromMs, outcome }: Run): boolean {
+    const { node, sinceMs, isClosing } = member;
+    // A node that closes waits for its jobs only for a limited time.
+    if (outcome === "running" && (node.hasLeft || !node.life.isAlive)) return true;
+    const relevant = this.#world.history.since(fromMs).filter(({ machine, kind }) => {
+      return machine === undefined || isKeeper(machine) || (machine === node.name && kind !== "off");
+    });
+    const isLeaving = isClosing || node.isClosing;
+    const [only, ...more] = relevant;
+    if (only === undefined) return false;
+    if (more.length > 0) return true;
+    if (only.kind === "disconnected") return isLeaving;
+    if (only.machine === node.name) return only.kind !== "stopped" || node.drainMs < 1_000 || isKeeper(node.name);
+    return !["off", "crashed", "stopped"].includes(only.kind) || isLeaving || sinceMs + RECOVERY_MS > only.fromMs;
+  }
+
+  /** Call this now and then. */
+  judgeWaiting(): void {
+    const { history, nowMs } = this.#world;
+    const sinceMs = nowMs - FREE_KEY_MS;
+    const hasRoom = (member: Member) =>
+      !member.isClosing && member.node.life.isAlive && Math.max(member.sinceMs, member.fullAtMs) < sinceMs;
+    if (!history.isCalmSince(sinceMs) || ![...this.members].some(hasRoom)) return;
+    for (const [key, { waiting, open, doneAtMs }] of this.#keys) {
+      const [first] = waiting;
+      const isFree = key === undefined || (open.size === 0 && doneAtMs < sinceMs);
+      if (isFree && first?.storedAtMs !== undefined && first.storedAtMs < sinceMs)
+        this.#world.find("blocking/free-key-waits", `${first.serial} with the key ${key} waits in ${this.#name}`);
+    }
+  }
+}
+
+/** The id of a virtual node repeats one byte. */
+export const short = (id: string): string => id.replace(/^\w+(\w\w\/)/, "$1");

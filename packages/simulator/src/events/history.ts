@@ -1,0 +1,46 @@
+/** Records when the mesh was disturbed, so that a judge can tell whether the manual allows what has happened. */
+import type { VirtualClock } from "@meshwork/log/testing";
+
+/** A mesh has recovered from a disturbance after this time. */
+export const RECOVERY_MS = 20_000;
+
+export interface Disturbance {
+  /** A machine is "off" before its first start, "crashed" after any sudden end, and "stopped" after an orderly one. */
+  readonly kind: "off" | "crashed" | "stopped" | "split" | "frozen" | "disconnected" | "full" | "lost-file" | "forged";
+  /** Undefined if the disturbance concerns the whole mesh. */
+  readonly machine: string | undefined;
+  readonly fromMs: number;
+  /** Infinite for as long as the disturbance lasts. */
+  toMs: number;
+}
+
+export class History {
+  readonly #clock: VirtualClock;
+  readonly #disturbances: Disturbance[] = [];
+
+  constructor(clock: VirtualClock) {
+    this.#clock = clock;
+  }
+
+  /** Returns a function that records the end of the disturbance. */
+  begin(kind: Disturbance["kind"], machine?: string): () => void {
+    const disturbance = { kind, machine, fromMs: this.#clock.nowMs(), toMs: Number.POSITIVE_INFINITY };
+    this.#disturbances.push(disturbance);
+    return () => {
+      disturbance.toMs = Math.min(disturbance.toMs, this.#clock.nowMs());
+    };
+  }
+
+  /** Returns the disturbances from which the mesh may not have recovered at this time, and all later ones. */
+  since(timeMs: number): readonly Disturbance[] {
+    return this.#disturbances.filter(({ toMs }) => toMs + RECOVERY_MS > timeMs);
+  }
+
+  isCalmSince(timeMs: number): boolean {
+    return this.since(timeMs).length === 0;
+  }
+
+  has(kind: Disturbance["kind"]): boolean {
+    return this.#disturbances.some((disturbance) => disturbance.kind === kind);
+  }
+}

@@ -1,0 +1,30 @@
+/** What an operator does with `mesh topics`. Each command first asks the members for their status, as the real one does. */
+import { askForStatus, forgetConsumer, retryFailed } from "@meshwork/events";
+import type { VirtualNode } from "@meshwork/events/testing";
+import { type GroupFigures, newestGroups } from "@meshwork/protocol";
+import { isKeeper, type World } from "./world.js";
+
+export async function statusOf(node: VirtualNode, topic: string, group: string): Promise<GroupFigures | undefined> {
+  const { answers } = await askForStatus(node, node.members.entries(), topic);
+  return newestGroups(answers.map(({ status }) => status.groups ?? [])).find(({ name }) => name === group);
+}
+
+const changeOf = (node: VirtualNode, topic: string, group: string) => ({
+  topic,
+  group,
+  copies: isKeeper(node.name) ? 0 : 1,
+});
+
+export async function retry(world: World, node: VirtualNode, topic: string, group: string): Promise<void> {
+  const { failed = 0 } = (await statusOf(node, topic, group)) ?? {};
+  world.log(`${node.name} retries ${failed} events of ${group}`);
+  if (failed > 0) await world.call(node, "--retry", retryFailed(node, changeOf(node, topic, group)));
+}
+
+/** Resolves with false if the command refuses, because the group is unknown or has members. */
+export async function forget(world: World, node: VirtualNode, topic: string, group: string): Promise<boolean> {
+  const figures = await statusOf(node, topic, group);
+  if (figures === undefined || figures.members > 0) return false;
+  await world.call(node, "--forget", forgetConsumer(node, figures.kind, changeOf(node, topic, group)));
+  return true;
+}

@@ -1,0 +1,64 @@
+/**
+ * Draws what one schedule consists of. Each schedule gets only some of the programs, workloads and faults. With all of
+ * them at once, the judges would have an excuse for nearly everything.
+ */
+import type { KeepLimits } from "@meshwork/events";
+import type { Random } from "@meshwork/protocol/testing";
+
+const FAULTS = ["crash", "power", "stop", "split", "freeze", "disconnect", "full-disk", "lost-file", "clock"] as const;
+export type Fault = (typeof FAULTS)[number];
+
+/** The chance that a schedule has each kind of program. */
+const PROGRAMS = { workers: 0.6, readers: 0.3, tables: 0.35, derive: 0.3, streams: 0.25, forger: 0.1 };
+export type Program = keyof typeof PROGRAMS;
+
+export interface Plan {
+  readonly keepers: number;
+  readonly others: number;
+  readonly programs: readonly Program[];
+  readonly faults: readonly Fault[];
+  /** Whether the machines start one after the other, while programs already run. */
+  readonly isStaggered: boolean;
+  readonly fileBytes: number;
+  /** The keepers' limits for the topic of the table. */
+  readonly tableLimits: KeepLimits;
+  /** These shares of the events have a key, have the one hot key, and are large. */
+  readonly keyShare: number;
+  readonly hotShare: number;
+  readonly largeShare: number;
+  /** A writer appends this many events at once, one time. */
+  readonly flood: number;
+  /** These shares of the jobs are slow, fail now and then, fail until a repair, end their process, and block it. */
+  readonly slowShare: number;
+  readonly flakyShare: number;
+  readonly brokenShare: number;
+  readonly poisonShare: number;
+  readonly computingShare: number;
+}
+
+export function drawPlan(random: Random): Plan {
+  const sometimes = (chance: number, value: number) => (random.chance(chance) ? value : 0);
+  const all = Object.keys(PROGRAMS) as Program[];
+  const programs = all.filter((program) => random.chance(PROGRAMS[program]));
+  const faultChance = random.pick([0, 0.15, 0.15, 0.4]);
+  const flood = sometimes(0.03, random.intBetween(3_000, 15_000));
+  const fileBytes = flood > 0 ? 64 * 1024 : random.pick([2, 8, 32]) * 1024;
+  return {
+    keepers: random.intBetween(1, 3),
+    others: random.intBetween(1, 3),
+    programs: programs.length > 0 ? programs : [random.pick(all)],
+    faults: FAULTS.filter(() => random.chance(faultChance)),
+    isStaggered: random.chance(0.2),
+    fileBytes,
+    tableLimits: random.pick<KeepLimits>([{}, {}, { compact: true }, { compact: true }, { bytes: 3 * fileBytes }]),
+    keyShare: random.pick([0, 0.7, 1]),
+    hotShare: random.pick([0, 0.5, 0.95]),
+    largeShare: sometimes(0.15, 0.03),
+    flood,
+    slowShare: sometimes(0.5, 0.05),
+    flakyShare: sometimes(0.4, 0.1),
+    brokenShare: sometimes(0.4, 0.04),
+    poisonShare: sometimes(0.1, 0.01),
+    computingShare: sometimes(0.05, 0.01),
+  };
+}

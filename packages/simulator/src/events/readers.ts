@@ -1,0 +1,89 @@
+/** A named reader that moves from node to node, as in the manual, and the judge of its cursor. */
+import type { VirtualNode } from "@meshwork/events/testing";
+import type { MeshError } from "@meshwork/protocol";
+import { isUsable, TOPICS, type Workload, type World } from "./world.js";
+import type { Sale } from "./writers.js";
+
+const READER = "billing";
+
+export class Readers implements Workload {
+  readonly #world: World;
+  /** The program has called `done` for these events, or for later ones. */
+  readonly #handled = new Set<number>();
+  /** Holds the time at which `done` has resolved for each event. */
+  readonly #confirmedAtMs = new Map<number, number>();
+  /** Only one program runs under the reader's name at a time. */
+  #running: { readonly node: VirtualNode; readonly stop: AbortController } | undefined;
+
+  constructor(world: World) {
+    this.#world = world;
+  }
+
+  step(): void {
+    const { random } = this.#world;
+    if (random.chance(0.1)) this.#running?.stop.abort();
+    this.#start(random.pick([1, 5, 50, Number.POSITIVE_INFINITY]));
+  }
+
+  #start(most: number): void {
+    const world = this.#world;
+    const node = world.anyNode();
+    if (this.#running?.node.life.isAlive || node === undefined) return;
+    const running = { node, stop: new AbortController() };
+    this.#running = running;
+    world.log(`${node.name} reads up to ${most} events`);
+    const reading = this.#read(node, most, running.stop.signal).catch((error: MeshError) => {
+      // A program has to expect errors of its own disk, and the end of its own node.
+      if (isUsable(node) && !world.history.since(world.nowMs).some(({ kind }) => kind === "full"))
+        world.find("cursors/loop-failed", `the loop on ${node.name} has ended with ${error.message}`);
+    });
+    void reading.then(() => {
+      if (this.#running === running) this.#running = undefined;
+    });
+  }
+
+  async #read(node: VirtualNode, most: number, signal: AbortSignal): Promise<void> {
+    const world = this.#world;
+    const { random } = world;
+    const confirmChance = world.phase === "faults" ? random.pick([1, 0.3]) : 0;
+    const events = node.read<Sale>(TOPICS.events, { reader: READER, signal });
+    const unconfirmed: number[] = [];
+    for (let left = most; left > 0; left--) {
+      const next = await world.call(node, "a named reader", events.next());
+      if (next.done === true || !node.life.isAlive) return;
+      const { serial } = next.value.json();
+      this.#judgeRepeat(node, serial);
+      unconfirmed.push(serial);
+      if (random.chance(0.1) && world.plan.flood === 0)
+        await Promise.race([node.life.sleep(random.int(500)), node.closing]);
+      if (next.value.more && !random.chance(world.plan.flood > 0 ? 0.001 : confirmChance)) continue;
+      const serials = unconfirmed.splice(0);
+      for (const each of serials) this.#handled.add(each);
+      await world.call(node, "done", next.value.done());
+      world.log(`${node.name} has confirmed ${serials}`);
+      for (const each of node.life.isAlive ? serials : []) this.#confirmedAtMs.set(each, world.nowMs);
+    }
+    await events.return?.();
+  }
+
+  /** A keeper that had the confirmation may be away, and another keeper may not have it yet. */
+  #judgeRepeat(node: VirtualNode, serial: number): void {
+    const { history, keepers } = this.#world;
+    const atMs = this.#confirmedAtMs.get(serial);
+    if (atMs === undefined || history.has("forged")) return;
+    if (keepers.length === 1 || history.isCalmSince(atMs))
+      this.#world.find("cursors/moved-back", `${node.name} gets ${serial} again, which was confirmed at ${atMs}`);
+  }
+
+  async finish(): Promise<void> {
+    const world = this.#world;
+    const serials = (await world.readAll<Sale>(TOPICS.events)).map(({ json }) => json().serial);
+    const skipped = () => serials.filter((serial) => !this.#handled.has(serial));
+    this.#running?.stop.abort();
+    await world.settle(() => {
+      this.#start(Number.POSITIVE_INFINITY);
+      return skipped().length;
+    });
+    if (skipped().length > 0) world.find("cursors/skipped", `the reader never got ${skipped().slice(0, 5)}`);
+  }
+}

@@ -1,0 +1,128 @@
+/**
+ * One random schedule of programs and faults on the real code of `@meshwork/events`. The programs use only the public
+ * calls. After the faults, the mesh heals and the judges of `findings.ts` speak. Then all nodes close.
+ */
+import { PLANTED_FAULTS, type PlantedFault } from "@meshwork/events/testing";
+import { rangeWork } from "@meshwork/log";
+import { failedTopicOf, groupsTopicOf } from "@meshwork/protocol";
+import { Derivers } from "./derivers.js";
+import { Faults } from "./faults.js";
+import type { Finding } from "./findings.js";
+import { Forger } from "./forger.js";
+import { RECOVERY_MS } from "./history.js";
+import { isKnown } from "./known-failures.js";
+import type { Plan } from "./plan.js";
+import { Readers } from "./readers.js";
+import { Tables } from "./tables.js";
+import { Workers } from "./workers.js";
+import { TOPICS, World } from "./world.js";
+import { Writers } from "./writers.js";
+
+const STEPS = 40;
+const MAX_RUN_MS = 4 * 3_600_000;
+/** One step may walk this many ranges of positions, which takes about 20 ms. */
+const MAX_RANGES_OF_STEP = 2_000_000;
+
+export interface EventsOptions {
+  readonly seed: number;
+  /** Takes a rule away from the code. Some judge has to notice. */
+  readonly omit?: PlantedFault | undefined;
+  /** With any string, the result has a trace of all that the programs and faults did. */
+  readonly traced?: string | undefined;
+  /** Replaces parts of the plan that the seed draws. */
+  readonly plan?: Partial<Plan> | undefined;
+}
+
+export interface EventsResult {
+  /** Describes the first finding that is not a known failure. */
+  readonly failure: string | undefined;
+  readonly findings: readonly Finding[];
+  readonly events: number;
+  readonly jobs: number;
+  readonly faults: Readonly<Record<string, number>>;
+  readonly trace: readonly string[] | undefined;
+}
+
+export async function runEvents({ seed, omit, traced, plan }: EventsOptions): Promise<EventsResult> {
+  const world = new World(seed, traced !== undefined, plan);
+  const faults = new Faults(world);
+  const { writers, groups } = addWorkloads(world);
+  const { clock, uncaught } = world.mesh;
+  clock.onStep = () => {
+    if (rangeWork.steps > MAX_RANGES_OF_STEP) world.find("bounded/long-step", `a step walks ${rangeWork.steps} ranges`);
+    rangeWork.steps = 0;
+  };
+  rangeWork.steps = 0;
+  const onUncaught = (error: unknown) => world.find("ends/uncaught", stackOf(error));
+  const restore = omit && PLANTED_FAULTS[omit]();
+  await catchingRejections(onUncaught, () =>
+    clock
+      .runUntil(play(world, faults), MAX_RUN_MS)
+      .catch((error) => world.find("ends/unsettled", `the schedule has not ended: ${stackOf(error)}`)),
+  );
+  restore?.();
+  for (const { error } of uncaught) onUncaught(error);
+  const { findings, trace } = world;
+  const unknown = findings.find((finding) => !isKnown(finding, world.plan));
+  const jobs = groups.reduce((sum, { runs }) => sum + runs, 0);
+  const failure = unknown && `${unknown.verdict}: ${unknown.detail}`;
+  return { failure, findings, events: writers.offered.length, jobs, faults: faults.counts, trace };
+}
+
+function addWorkloads(world: World): { readonly writers: Writers; readonly groups: readonly Workers[] } {
+  const { plan, random, workloads } = world;
+  const writers = new Writers(world);
+  const groups: Workers[] = [];
+  const failed = failedTopicOf(TOPICS.events, "fraud");
+  if (plan.programs.includes("workers")) {
+    groups.push(new Workers(world, writers, TOPICS.events, "fraud"));
+    if (random.chance(0.25)) groups.push(new Workers(world, writers, random.pick([TOPICS.events, failed]), "audit"));
+  }
+  writers.onStored = (offered) => {
+    for (const group of groups) group.onStored(offered);
+  };
+  workloads.push(writers, ...groups);
+  if (plan.programs.includes("readers")) workloads.push(new Readers(world));
+  if (plan.programs.includes("tables")) workloads.push(new Tables(world));
+  if (plan.programs.includes("derive")) workloads.push(new Derivers(world));
+  if (plan.programs.includes("forger")) workloads.push(new Forger(world, [failed, groupsTopicOf(TOPICS.events)]));
+  return { writers, groups };
+}
+
+async function play(world: World, faults: Faults): Promise<void> {
+  const { mesh, random, plan, workloads } = world;
+  for (const machine of mesh.machines)
+    mesh.clock.after(plan.isStaggered ? random.int(30_000) : random.int(200), () => world.start(machine));
+  await mesh.sleep(random.pick([300, RECOVERY_MS + 1_000]));
+  const faultChance = random.pick([0.05, 0.15, 0.4]);
+  for (let step = 0; step < STEPS; step++) {
+    for (const workload of workloads) workload.step();
+    // Faults and further steps often come while the programs are busy.
+    await mesh.sleep(random.length(300));
+    if (random.chance(faultChance)) faults.step();
+    await mesh.sleep(random.int(random.pick([1, 1, 100, 1_000, 3_000, 12_000])));
+  }
+  world.log("the faults are over");
+  world.phase = "healed";
+  faults.heal();
+  for (const machine of mesh.machines) world.start(machine);
+  await mesh.sleep(2 * RECOVERY_MS);
+  for (const workload of workloads) await workload.finish();
+  world.phase = "over";
+  await Promise.all(world.nodes.map((node) => Promise.race([world.stop(node), node.ended])));
+  await mesh.sleep(1);
+}
+
+/** An unhandled rejection would end a real node. Here it must not end the process, or fail an unrelated test. */
+async function catchingRejections(onRejection: (error: unknown) => void, run: () => Promise<void>): Promise<void> {
+  const others = process.listeners("unhandledRejection");
+  process.removeAllListeners("unhandledRejection").on("unhandledRejection", onRejection);
+  try {
+    await run();
+  } finally {
+    process.off("unhandledRejection", onRejection);
+    for (const listener of others) process.on("unhandledRejection", listener);
+  }
+}
+
+const stackOf = (error: unknown): string => (error as Error).stack?.split("\n", 4).join(" ") ?? String(error);

@@ -1,0 +1,140 @@
+/** Programs that open, change and close a table on any node, and the judge of the table's values. */
+import type { TopicTable } from "@meshwork/events";
+import type { VirtualNode } from "@meshwork/events/testing";
+import type { Verdict } from "./findings.js";
+import { isKeeper, isUsable, TOPICS, type Workload, type World } from "./world.js";
+
+const KEYS = ["tea", "tea", "tea", "tea", "coffee", "coffee", "cake", "vat"];
+
+export interface Price {
+  serial: number;
+  padding: string;
+}
+
+interface Change {
+  readonly key: string;
+  readonly isDeletion: boolean;
+  /** The value that the table had when the program changed it. The change wins against that value. */
+  readonly replaces: number | undefined;
+  /** The time at which the program was told that a keeper has the change. */
+  confirmedAtMs: number;
+}
+
+interface Handle {
+  readonly node: VirtualNode;
+  readonly table: TopicTable<Price>;
+}
+
+export class Tables implements Workload {
+  readonly #world: World;
+  /** Holds all changes by their serial numbers. */
+  readonly #changes: Change[] = [];
+  #handles: Handle[] = [];
+  /** Whether programs change the objects that they get from the table. */
+  readonly #isCareless: boolean;
+
+  constructor(world: World) {
+    this.#world = world;
+    this.#isCareless = world.random.chance(0.1);
+  }
+
+  step(): void {
+    const world = this.#world;
+    const { random } = world;
+    const node = world.anyNode();
+    this.#handles = this.#handles.filter((handle) => handle.node.life.isAlive);
+    const usable = this.#handles.filter((handle) => isUsable(handle.node));
+    if (node !== undefined && random.chance(usable.length === 0 ? 1 : 0.25))
+      void world.run(node, async () => this.#handles.push(await this.#open(node, "tables/stale-when-opened")));
+    if (usable.length === 0) return;
+    const handle = random.pick(usable);
+    for (let left = random.length(5); left > 0; left--) void world.run(handle.node, () => this.#change(handle));
+    if (random.chance(0.25)) this.#close(handle);
+  }
+
+  async #open(node: VirtualNode, verdict: Verdict): Promise<Handle> {
+    const world = this.#world;
+    const calledAtMs = world.nowMs;
+    // A table that is already open on this node follows the topic, so it may be behind by the latency of the network.
+    const isShared = this.#handles.some((handle) => handle.node === node) || node.events.sizes().topicTables! > 0;
+    world.log(`${node.name} opens the table`);
+    const handle = { node, table: await world.call(node, "table", node.table<Price>(TOPICS.table)) };
+    const stale = world.history.isCalmSince(calledAtMs) && this.#staleIn(handle, calledAtMs - (isShared ? 2_000 : 0));
+    if (stale) world.find(verdict, stale);
+    return handle;
+  }
+
+  async #change({ node, table }: Handle): Promise<void> {
+    const world = this.#world;
+    const { random } = world;
+    const key = random.pick(KEYS);
+    const serial = this.#changes.length;
+    const known = this.#valueOf({ node, table }, key);
+    const isDeletion = key !== "vat" && random.chance(0.1);
+    const change = { key, isDeletion, replaces: known?.serial, confirmedAtMs: Number.POSITIVE_INFINITY };
+    this.#changes.push(change);
+    if (this.#isCareless && known !== undefined && random.chance(0.2)) Reflect.set(known, "serial", -1);
+    const copies = isKeeper(node.name) ? 0 : random.pick([0, 1, 1]);
+    const value = { serial, padding: "x".repeat(random.int(400)) };
+    world.log(`${node.name} ${isDeletion ? "deletes" : "sets"} ${key} as ${serial}`);
+    await world.call(node, "set", isDeletion ? table.delete(key, { copies }) : table.set(key, value, { copies }));
+    if (node.life.isAlive && (copies > 0 || isKeeper(node.name))) change.confirmedAtMs = world.nowMs;
+  }
+
+  #close(handle: Handle): void {
+    const world = this.#world;
+    const { node, table } = handle;
+    world.log(`${node.name} closes a table`);
+    this.#handles = this.#handles.filter((other) => other !== handle);
+    for (let times = world.random.intBetween(1, 2); times > 0; times--)
+      void world.run(node, () => world.call(node, "the close of a table", table.close()));
+  }
+
+  #valueOf({ node, table }: Handle, key: string): Price | undefined {
+    const value = table.get(key);
+    if (value === undefined || this.#changes[value.serial]?.key === key) return value;
+    this.#world.find("tables/foreign-value", `nobody has set ${key} to ${value.serial}, which ${node.name} has`);
+    return undefined;
+  }
+
+  /** Describes a value of the table that a change had replaced which was confirmed before this time. */
+  #staleIn(handle: Handle, beforeMs: number): string | undefined {
+    for (const key of new Set(KEYS)) {
+      const changes = this.#changes.filter((change) => change.key === key);
+      const confirmed = changes.filter(({ confirmedAtMs }) => confirmedAtMs < beforeMs);
+      const serial = this.#valueOf(handle, key)?.serial;
+      const isStale =
+        serial === undefined
+          ? !handle.table.has(key) && confirmed.length > 0 && !changes.some(({ isDeletion }) => isDeletion)
+          : confirmed.some((change) => this.#hasReplaced(change, serial));
+      if (isStale) return `${handle.node.name} has ${serial ?? "no value"} for ${key}`;
+    }
+    return undefined;
+  }
+
+  #hasReplaced({ replaces }: Change, serial: number): boolean {
+    return replaces !== undefined && (replaces === serial || this.#hasReplaced(this.#changes[replaces]!, serial));
+  }
+
+  async finish(): Promise<void> {
+    const world = this.#world;
+    const { machines } = world.mesh;
+    const open = async (node: VirtualNode) => {
+      const known = this.#handles.find((handle) => handle.node === node);
+      const handle = known ?? (await this.#open(node, "tables/stale-when-opened"));
+      if (known === undefined) this.#handles.push(handle);
+      const values = [...new Set(KEYS)].map((key) => this.#valueOf(handle, key)?.serial);
+      return { stale: this.#staleIn(handle, Number.MAX_VALUE), content: JSON.stringify(values) };
+    };
+    let stale: string[] = [];
+    let contents = new Set<string>();
+    await world.settle(async () => {
+      const tables = await Promise.all(machines.map((machine) => world.onNode(open, machine)));
+      stale = tables.flatMap((table) => table.stale ?? []);
+      contents = new Set(tables.map(({ content }) => content));
+      return stale.length + contents.size - 1;
+    });
+    if (stale.length > 0) world.find("tables/stale-for-ever", stale[0]!);
+    else if (contents.size > 1) world.find("tables/differ", [...contents].join(" and "));
+  }
+}

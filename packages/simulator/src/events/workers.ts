@@ -1,0 +1,193 @@
+/** Programs that work in groups, with handlers that are slow, fail, block their process or end it. */
+import type { GroupWork, TopicEvent, WorkEvent, WorkOptions } from "@meshwork/events";
+import type { VirtualNode } from "@meshwork/events/testing";
+import { FAILED_HEADER, failedTopicOf } from "@meshwork/protocol";
+import { hashedUnit } from "@meshwork/protocol/testing";
+import { GroupJudge, type Member, short } from "./group-judge.js";
+import { forget, retry, statusOf } from "./operator.js";
+import { isUsable, TOPICS, type Workload, type World } from "./world.js";
+import type { Offered, Sale, Writers } from "./writers.js";
+
+const MAX_MEMBERS = 4;
+
+/** The workers of one group. */
+export class Workers implements Workload {
+  readonly #world: World;
+  readonly #writers: Writers;
+  readonly #topic: string;
+  readonly #options: WorkOptions;
+  /** Decides, with an event's serial number, how the handler treats that event. */
+  readonly #salt: number;
+  /** The machines on which a worker starts with each process. */
+  readonly #homes: readonly string[];
+  readonly #works = new Map<Member, GroupWork>();
+  #judge: GroupJudge;
+  /** The group has to run the events from this serial number on. Infinite until a group from "now" has begun. */
+  #firstSerial: number;
+  #isRepaired = false;
+  #isForgetting = false;
+  runs = 0;
+
+  constructor(world: World, writers: Writers, topic: string, group: string) {
+    const { random, mesh } = world;
+    const from = topic === TOPICS.events && random.chance(0.25) ? "now" : undefined;
+    this.#world = world;
+    this.#writers = writers;
+    this.#topic = topic;
+    this.#options = { group, retries: random.pick([0, 1, 3]), from };
+    this.#salt = random.int(2 ** 30);
+    this.#homes = random.sample(mesh.machines, random.intBetween(1, 2)).map(({ name }) => name);
+    this.#judge = new GroupJudge(world, group);
+    this.#firstSerial = from === "now" ? Number.POSITIVE_INFINITY : 0;
+  }
+
+  onStored(offered: Offered): void {
+    if (this.#topic === TOPICS.events && offered.serial >= this.#firstSerial) this.#judge.expect(offered);
+  }
+
+  onStart(node: VirtualNode): void {
+    if (this.#homes.includes(node.name)) this.#join(node);
+  }
+
+  step(): void {
+    const world = this.#world;
+    const node = world.anyNode();
+    const members = [...this.#works.keys()].filter((member) => isUsable(member.node));
+    const action = world.random.weighted({ nothing: 30, join: 6, leave: 6, retry: 6, forget: 1 });
+    this.#judge.judgeWaiting();
+    if (node === undefined) return;
+    if (action === "join" && members.length < MAX_MEMBERS) this.#join(node);
+    else if (action === "leave" && members.length > 0) void this.#leave(world.random.pick(members));
+    else if (action === "retry") void world.run(node, () => retry(world, node, this.#topic, this.#options.group));
+    else if (action === "forget" && world.history.isCalmSince(world.nowMs)) void this.#forget(node);
+  }
+
+  #join(node: VirtualNode): void {
+    const world = this.#world;
+    const judge = this.#judge;
+    if (this.#isForgetting) return;
+    const parallel = world.random.pick([1, 4, 16]);
+    const member: Member = { node, parallel, sinceMs: world.nowMs, running: 0, fullAtMs: 0, isClosing: false };
+    world.log(`${node.name} joins ${this.#options.group} with ${JSON.stringify({ ...this.#options, parallel })}`);
+    judge.members.add(member);
+    void world.run(node, async () => {
+      const handler = (event: WorkEvent<Sale>) => this.#handle(judge, member, event);
+      this.#works.set(
+        member,
+        await world.call(node, "work", node.work(this.#topic, { ...this.#options, parallel }, handler)),
+      );
+      if (!node.isClosing) this.#firstSerial = Math.min(this.#firstSerial, this.#writers.offered.length);
+    });
+  }
+
+  #leave(member: Member): Promise<void> {
+    const world = this.#world;
+    const { node } = member;
+    const work = this.#works.get(member)!;
+    world.log(`${node.name} leaves ${work.group}`);
+    member.isClosing = true;
+    this.#works.delete(member);
+    const close = () => world.run(node, () => world.call(node, "the close of a worker", work.close()));
+    if (world.random.chance(0.3)) node.life.after(world.random.int(100), () => void close());
+    return Promise.race([close(), node.ended]);
+  }
+
+  async #handle(judge: GroupJudge, member: Member, { id, key, json, attempt }: WorkEvent<Sale>): Promise<void> {
+    const { plan, random } = this.#world;
+    const { node } = member;
+    const { serial } = json();
+    const is = (trait: number, share: number) => !this.#isRepaired && hashedUnit(this.#salt, serial, trait) < share;
+    // The events of a flood are ordinary ones, except for a few.
+    const scale = plan.flood > 0 ? 0.02 : 1;
+    if (!node.life.isAlive) return;
+    this.runs++;
+    const offered = this.#topic === TOPICS.events ? this.#writers.offered[serial] : undefined;
+    const run = judge.begin(member, id, offered?.key ?? key, offered);
+    this.#world.log(`${node.name} runs ${serial} (${short(id)}) in ${this.#options.group}, attempt ${attempt}`);
+    if (is(1, scale * plan.computingShare)) node.freeze(random.pick([2_000, 20_000]));
+    await node.life.sleep(is(2, scale * plan.slowShare) ? random.int(8_000) : random.int(40));
+    if (is(3, scale * plan.poisonShare)) return node.crash();
+    const fails = is(4, scale * plan.brokenShare) || (!this.#isRepaired && random.chance(scale * plan.flakyShare));
+    judge.end(run, fails ? "failed" : "done");
+    this.#world.log(`${node.name} has ${run.outcome} ${serial} in ${this.#options.group}`);
+    if (fails) throw new Error("the card is unknown");
+  }
+
+  /** An operator stops all workers, and lets the group begin anew. */
+  async #forget(node: VirtualNode): Promise<void> {
+    const world = this.#world;
+    const isJoining = (member: Member) => !member.isClosing && member.node.life.isAlive && !this.#works.has(member);
+    if (this.#isForgetting || [...this.#judge.members].some(isJoining)) return;
+    this.#isForgetting = true;
+    await Promise.all([...this.#works.keys()].map((member) => this.#leave(member)));
+    await world.mesh.sleep(1_000);
+    let outcome = "unknown";
+    const forgetting = async () => {
+      outcome = (await forget(world, node, this.#topic, this.#options.group)) ? "forgotten" : "refused";
+    };
+    if (isUsable(node)) await Promise.race([world.run(node, forgetting), node.ended]);
+    await world.mesh.sleep(1_000);
+    world.log(`${this.#options.group}: ${outcome}`);
+    if (outcome !== "refused") this.#beginAnew(outcome === "forgotten" && world.history.isCalmSince(world.nowMs));
+    this.#isForgetting = false;
+    for (const each of world.nodes) this.onStart(each);
+  }
+
+  /** If it is uncertain whether the group was forgotten, it may run earlier events again, but need not. */
+  #beginAnew(isCertain: boolean): void {
+    const { offered } = this.#writers;
+    const { group, from } = this.#options;
+    this.#judge = new GroupJudge(this.#world, group);
+    this.#firstSerial = from === "now" ? Number.POSITIVE_INFINITY : isCertain ? 0 : offered.length;
+    if (!isCertain) this.#world.history.begin("forged");
+    for (const each of offered) if (each.outcome === "stored") this.onStored(each);
+  }
+
+  async finish(): Promise<void> {
+    const world = this.#world;
+    const { group } = this.#options;
+    await world.mesh.until(() => !this.#isForgetting, 600_000);
+    for (const node of world.nodes) this.onStart(node);
+    const all = await world.readAll<Sale>(this.#topic);
+    const events = all.filter(({ json }) => this.#topic !== TOPICS.events || json().serial >= this.#firstSerial);
+    const undone = () => events.filter(({ id }) => !this.#judge.done.has(id));
+    let open: readonly TopicEvent<Sale>[] = [];
+    await world.settle(async () => {
+      this.#judge.judgeWaiting();
+      const failed = new Set((await world.readAll(failedTopicOf(this.#topic, group))).map(failedIdOf));
+      open = undone().filter(({ id }) => !failed.has(id));
+      return open.length;
+    }, 150_000);
+    // The developers repair the handler, and the operator sends the failed events back.
+    this.#isRepaired = true;
+    if (open.length > 0) return this.#find("handled/never-ended", open);
+    await world.mesh.sleep(10_000);
+    await world.onNode((node) => retry(world, node, this.#topic, group));
+    await world.settle(() => undone().length);
+    if (undone().length > 0) return this.#find("handled/not-run-again", undone());
+    await this.#judgeStatus();
+  }
+
+  #find(verdict: "handled/never-ended" | "handled/not-run-again", events: readonly TopicEvent<Sale>[]): void {
+    const where = `${events.length} events of ${this.#topic} in ${this.#options.group}`;
+    this.#world.find(verdict, `${where}, such as ${events[0]!.json().serial}`);
+  }
+
+  /** All events are done, and the status has to say so. */
+  async #judgeStatus(): Promise<void> {
+    const world = this.#world;
+    const { group } = this.#options;
+    let shown = "";
+    await world.settle(async () => {
+      const { length } = await world.readAll(this.#topic);
+      const figures = await world.onNode((node) => statusOf(node, this.#topic, group));
+      const { done = 0, running = 0, waiting = 0, failed = 0 } = figures ?? {};
+      const wrong = Math.abs(length - done) + running + waiting + failed;
+      shown = wrong === 0 ? "" : `${JSON.stringify(figures)}, although all ${length} events are done`;
+      return wrong;
+    }, 30_000);
+    if (shown !== "" && !world.history.has("forged")) world.find("counts/wrong-status", shown);
+  }
+}
+
+const failedIdOf = ({ headers }: TopicEvent) => headers[FAILED_HEADER.id];

@@ -1,0 +1,186 @@
+/** The machines of one schedule with their programs, and what all judges share. */
+import type { TopicEvent } from "@meshwork/events";
+import { type VirtualMachine, VirtualMesh, type VirtualNode } from "@meshwork/events/testing";
+import { MeshError } from "@meshwork/protocol";
+import { Random } from "@meshwork/protocol/testing";
+import type { Finding, Verdict } from "./findings.js";
+import { History } from "./history.js";
+import { drawPlan, type Plan } from "./plan.js";
+
+/** Writers append to the first topic, the table is the second one, and `derive` makes the third one. */
+export const TOPICS = { events: "sales", table: "prices", derived: "toys" } as const;
+
+/** In a healed mesh, a call of a judge ends within this time. */
+const CALL_MS = 120_000;
+
+/** A kind of program, with the judges of its promises. */
+export interface Workload {
+  /** A process has started, and may begin its programs. */
+  onStart?(node: VirtualNode): void;
+  /** Does something at random. */
+  step(): void;
+  /** The faults are over. Resolves when the programs have had time to catch up, and the judges have spoken. */
+  finish(): Promise<void>;
+}
+
+export class World {
+  readonly mesh: VirtualMesh;
+  readonly random: Random;
+  readonly plan: Plan;
+  readonly history: History;
+  readonly workloads: Workload[] = [];
+  /** Holds the first finding with each verdict. */
+  readonly findings: Finding[] = [];
+  readonly trace: string[] | undefined;
+  /** After the faults, a service manager restarts every process that ends, until the schedule is over. */
+  phase: "faults" | "healed" | "over" = "faults";
+  /** Holds the calls that have not settled, by process. */
+  readonly #calls = new Map<VirtualNode, Set<{ readonly what: string }>>();
+  /** Ends the disturbance of each machine that is down. */
+  readonly #downtimes = new Map<string, () => void>();
+
+  constructor(seed: number, isTraced: boolean, changes: Partial<Plan> = {}) {
+    this.mesh = new VirtualMesh(seed);
+    this.random = new Random(seed, "events");
+    this.plan = { ...drawPlan(this.random), ...changes };
+    this.history = new History(this.mesh.clock);
+    this.trace = isTraced ? [JSON.stringify(this.plan)] : undefined;
+    const { keepers, others, fileBytes, tableLimits } = this.plan;
+    const keep = { [TOPICS.events]: {}, [TOPICS.table]: tableLimits, [TOPICS.derived]: {} };
+    for (let n = 1; n <= keepers; n++) this.mesh.machine(`keeper${n}`, { keep, fileBytes });
+    for (let n = 1; n <= others; n++) this.mesh.machine(`node${n}`, { fileBytes });
+    for (const { name } of this.mesh.machines) this.#downtimes.set(name, this.history.begin("off", name));
+    this.mesh.onEnded = (node) => this.#ended(node);
+  }
+
+  get nowMs(): number {
+    return this.mesh.clock.nowMs();
+  }
+
+  get keepers(): readonly VirtualMachine[] {
+    return this.mesh.machines.filter(({ name }) => isKeeper(name));
+  }
+
+  /** The processes that can take calls now. */
+  get nodes(): VirtualNode[] {
+    return this.mesh.machines.flatMap(({ node }) => (node !== undefined && isUsable(node) ? [node] : []));
+  }
+
+  anyNode(): VirtualNode | undefined {
+    const { nodes } = this;
+    return nodes.length === 0 ? undefined : this.random.pick(nodes);
+  }
+
+  log(line: string): void {
+    this.trace?.push(`${this.nowMs} ${line}`);
+  }
+
+  find(verdict: Verdict, detail: string): void {
+    if (this.findings.some((finding) => finding.verdict === verdict)) return;
+    this.log(`FOUND ${verdict}: ${detail}`);
+    this.findings.push({ verdict, detail: `${detail} (at ${this.nowMs} ms)` });
+  }
+
+  start({ name, isRunning }: VirtualMachine): void {
+    if (isRunning || this.phase === "over") return;
+    this.log(`${name} starts`);
+    const node = this.mesh.start(name);
+    if (this.trace !== undefined)
+      node.onNotice = (notice) => this.log(`${name} reports ${Object.values(notice).join(", ").slice(0, 200)}`);
+    this.#calls.set(node, new Set());
+    this.#downtimes.get(name)?.();
+    this.#downtimes.delete(name);
+    for (const workload of this.workloads) workload.onStart?.(node);
+  }
+
+  /** Closes a node in order, and judges what it leaves behind. It never resolves if the node crashes meanwhile. */
+  async stop(node: VirtualNode, drainMs?: number): Promise<void> {
+    this.log(`${node.name} stops within ${drainMs ?? "the default"} ms`);
+    if (!this.#downtimes.has(node.name)) this.#downtimes.set(node.name, this.history.begin("stopped", node.name));
+    const open = Object.entries(await node.close(drainMs)).filter(([, count]) => count > 0);
+    const [call] = this.#calls.get(node)!;
+    if (open.length > 0) this.find("ends/left-open", `${node.name} has closed with ${open.join(", ")}`);
+    if (call !== undefined) this.find("ends/unsettled", `${node.name} has closed, and ${call.what} still waits`);
+  }
+
+  #ended(node: VirtualNode): void {
+    const { name } = node;
+    this.log(`${name} has ended`);
+    if (!node.hasLeft) {
+      this.#downtimes.get(name)?.();
+      this.#downtimes.set(name, this.history.begin("crashed", name));
+    }
+    const isSoon = this.phase !== "faults" || this.random.chance(0.7);
+    const machine = this.mesh.machine(name);
+    this.mesh.clock.after(this.random.intBetween(200, isSoon ? 3_000 : 40_000), () => this.start(machine));
+  }
+
+  /** Watches a call of a program, which has to settle before its node has closed. */
+  call<T>(node: VirtualNode, what: string, promise: Promise<T>): Promise<T> {
+    const call = { what };
+    const calls = this.#calls.get(node)!;
+    calls.add(call);
+    return promise.finally(() => calls.delete(call));
+  }
+
+  /** Runs a program. It ends at the first error of meshwork, which a fault may have caused. */
+  run(node: VirtualNode, program: () => Promise<unknown>): Promise<void> {
+    return program().then(
+      () => {},
+      (error: Error) => {
+        this.log(`${node.name}: ${error.message}`);
+        if (!(error instanceof MeshError) && error.name !== "AbortError")
+          this.find("ends/uncaught", `a call on ${node.name} has failed with ${error.stack}`);
+      },
+    );
+  }
+
+  /** Runs work of the judges on a node, and repeats it if that node ends or the work fails. */
+  async onNode<T>(work: (node: VirtualNode) => Promise<T>, machine?: VirtualMachine): Promise<T> {
+    let failure: unknown;
+    for (let attempt = 0; attempt < 20; attempt++) {
+      const node = machine === undefined ? this.anyNode() : machine.node;
+      const working = node !== undefined && isUsable(node) ? work(node).then((value) => ({ value })) : undefined;
+      const failing = working?.catch((error) => {
+        failure = error;
+        return undefined;
+      });
+      const result = await this.#inTime(Promise.race([failing, node?.ended]));
+      if (result !== undefined) return result.value;
+      await this.mesh.sleep(3_000);
+    }
+    throw new Error(`no node can do the work of a judge: ${failure}`);
+  }
+
+  #inTime<T>(work: Promise<T>): Promise<T> {
+    return new Promise((resolve, reject) => {
+      const cancel = this.mesh.clock.after(CALL_MS, () => reject(new Error(`a call still waits after ${CALL_MS} ms`)));
+      void work.then(resolve).finally(cancel);
+    });
+  }
+
+  /** Resolves with all events that the mesh has of a topic, or that the disk of one machine has. */
+  readAll<T>(topic: string, machine?: VirtualMachine): Promise<TopicEvent<T>[]> {
+    return this.onNode(async (node) => {
+      const events: TopicEvent<T>[] = [];
+      const options = { live: false, looks: true, from: machine && ("disk" as const) };
+      for await (const batch of node.read<T>(topic, options).batches()) events.push(...batch);
+      return events;
+    }, machine);
+  }
+
+  /** Resolves when nothing is missing, or when `countMissing` has not fallen for `patienceMs`. */
+  async settle(countMissing: () => number | Promise<number>, patienceMs = 90_000): Promise<void> {
+    let least = await countMissing();
+    for (let pauseMs = 500, sinceMs = this.nowMs; least > 0 && this.nowMs - sinceMs < patienceMs; ) {
+      await this.mesh.sleep(pauseMs);
+      pauseMs = Math.min(2 * pauseMs, 16_000);
+      const missing = await countMissing();
+      if (missing < least) [least, sinceMs] = [missing, this.nowMs];
+    }
+  }
+}
+
+export const isKeeper = (machine: string | undefined): boolean => machine?.startsWith("keeper") === true;
+
+export const isUsable = ({ life, isClosing }: VirtualNode): boolean => life.isAlive && !life.isFrozen && !isClosing;

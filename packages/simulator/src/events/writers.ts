@@ -1,0 +1,158 @@
+/** Programs that append, and the judge that compares what they were told with what the mesh has in the end. */
+import type { VirtualNode } from "@meshwork/events/testing";
+import type { MeshError } from "@meshwork/protocol";
+import { TOPICS, type Workload, type World } from "./world.js";
+
+const KEYS = 6;
+const TOO_LARGE_BYTES = 2 ** 20 + 1;
+/** An event of a stream is on its node's disk within this time, also if no further event follows. */
+const STREAM_MS = 5_000;
+
+/** The body of every event. */
+export interface Sale {
+  readonly serial: number;
+  readonly padding?: string;
+}
+
+export interface Offered {
+  readonly serial: number;
+  readonly key: string | undefined;
+  readonly writer: VirtualNode;
+  readonly atMs: number;
+  storedAtMs?: number;
+  /** What the writer was told. After a crash or a timeout, it stays "unknown". */
+  outcome: "unknown" | "stored" | "refused";
+}
+
+export class Writers implements Workload {
+  /** Holds all events that programs have tried to append, by their serial numbers. */
+  readonly offered: Offered[] = [];
+  onStored = (_: Offered) => {};
+  readonly #world: World;
+  #flood: number;
+
+  constructor(world: World) {
+    this.#world = world;
+    this.#flood = world.plan.flood;
+  }
+
+  step(): void {
+    const world = this.#world;
+    const { random, plan } = world;
+    const node = world.anyNode();
+    if (node === undefined) return;
+    if (this.#flood > 0 && random.chance(0.2)) {
+      this.#appendAll(node, this.#list(node, this.#flood));
+      this.#flood = 0;
+    } else if (plan.programs.includes("streams") && random.chance(0.3)) {
+      const count = random.intBetween(1, 12);
+      this.#appendAll(node, random.chance(0.5) ? this.#list(node, count) : this.#stream(node, count));
+    } else for (let left = random.length(8); left > 0; left--) this.#append(node);
+  }
+
+  #offer(writer: VirtualNode, isSmall = false): Sale {
+    const { random, plan, nowMs } = this.#world;
+    const serial = this.offered.length;
+    const key = random.chance(plan.hotShare) ? "hot" : `k${random.int(KEYS)}`;
+    const hasKey = random.chance(plan.keyShare);
+    this.offered.push({ serial, key: hasKey ? key : undefined, writer, atMs: nowMs, outcome: "unknown" });
+    if (isSmall || !random.chance(plan.largeShare)) return { serial };
+    return { serial, padding: "x".repeat(random.chance(0.2) ? TOO_LARGE_BYTES : random.int(60_000)) };
+  }
+
+  #told(serial: number, outcome: Offered["outcome"]): void {
+    const offered = this.offered[serial]!;
+    offered.outcome = outcome;
+    if (outcome !== "stored") return;
+    offered.storedAtMs = this.#world.nowMs;
+    this.onStored(offered);
+  }
+
+  #append(node: VirtualNode): void {
+    const world = this.#world;
+    const sale = this.#offer(node);
+    const options = { key: this.offered[sale.serial]!.key, copies: world.random.pick([0, 0, 1]) };
+    world.log(`${node.name} appends ${sale.serial} with the key ${options.key}`);
+    world.call(node, "append", node.append(TOPICS.events, sale, options)).then(
+      () => node.life.isAlive && this.#told(sale.serial, "stored"),
+      (error: MeshError) => error.code === "MESH_E_BODY_TOO_LARGE" && this.#told(sale.serial, "refused"),
+    );
+  }
+
+  *#list(node: VirtualNode, count: number): Generator<Sale> {
+    for (let left = count; left > 0; left--) yield this.#offer(node, count > 100);
+  }
+
+  async *#stream(node: VirtualNode, count: number): AsyncGenerator<Sale> {
+    const { random, history } = this.#world;
+    for (const sale of this.#list(node, count)) {
+      yield sale;
+      const pauseMs = random.pick([0, 20, 200, STREAM_MS]);
+      // The program ends its stream when its node closes.
+      await Promise.race([node.life.sleep(pauseMs), node.closing]);
+      if (node.isClosing) return;
+      if (pauseMs < STREAM_MS || !history.isCalmSince(this.#world.nowMs - STREAM_MS)) continue;
+      if (!(await isOnDisk(node, sale)))
+        this.#world.find("counts/held-back", `${node.name} has not stored ${sale.serial} of its stream after 5 s`);
+    }
+  }
+
+  #appendAll(node: VirtualNode, sales: Iterable<Sale> | AsyncIterable<Sale>): void {
+    const world = this.#world;
+    const serials: number[] = [];
+    const labels = (sale: unknown) => {
+      const { serial } = sale as Sale;
+      serials.push(serial);
+      const { key } = this.offered[serial]!;
+      // Events without labels take another path, on which they are packed together.
+      return key === undefined ? undefined! : { key };
+    };
+    const told = (count: number, rest: Offered["outcome"]) => {
+      world.log(`${node.name} has appended ${count} events from ${serials[0]} on`);
+      for (const [at, serial] of node.life.isAlive ? serials.entries() : [])
+        this.#told(serial, at < count ? "stored" : rest);
+    };
+    world.call(node, "appendAll", node.appendAll(TOPICS.events, sales, { labels })).then(
+      (count) => told(count, "refused"),
+      ({ code, message }: MeshError) => {
+        const count = Number(/the first (\d+) events are stored/.exec(message)?.[1] ?? 0);
+        // The manual allows an event to reach a keeper although its writer's disk has failed.
+        told(count, code === "MESH_E_DATA_DIR" ? "unknown" : "refused");
+      },
+    );
+  }
+
+  async finish(): Promise<void> {
+    const world = this.#world;
+    const serialsOf = async (...where: [] | [(typeof world.keepers)[number]]) =>
+      (await world.readAll<Sale>(TOPICS.events, ...where)).map(({ json }) => json().serial);
+    const lacking = (serials: readonly number[]) => {
+      const found = new Set(serials);
+      return this.offered.filter(({ serial, outcome }) => outcome === "stored" && !found.has(serial));
+    };
+    for (const keeper of world.keepers) {
+      let missing: readonly Offered[] = [];
+      await world.settle(async () => {
+        missing = lacking(await serialsOf(keeper));
+        return missing.length;
+      });
+      if (missing.length > 0)
+        world.find(
+          "counts/keeper-lacks",
+          `${keeper.name} lacks ${missing.length} events, such as ${missing[0]!.serial}`,
+        );
+    }
+    const serials = await serialsOf();
+    const [lost] = lacking(serials);
+    const refused = serials.find((serial) => this.offered[serial]!.outcome === "refused");
+    if (lost !== undefined) world.find("counts/lost", `${lost.writer.name} was told that ${lost.serial} is stored`);
+    if (refused !== undefined) world.find("counts/refused-but-stored", `the mesh has ${refused}`);
+    if (new Set(serials).size < serials.length) world.find("counts/duplicated", "a reader got an event twice");
+  }
+}
+
+async function isOnDisk(node: VirtualNode, { serial }: Sale): Promise<boolean> {
+  for await (const { json } of node.read<Sale>(TOPICS.events, { from: "disk", live: false, looks: true }))
+    if (json().serial === serial) return true;
+  return false;
+}
