@@ -5,19 +5,28 @@
  *
  * Owner: Topics. Bound: one swarm for each subscribed topic (`LABEL_LIMITS`).
  */
+
+import { describe } from "@meshwork/events/values";
 import { type DirectoryChange, type DirectoryEntry, isTopicName, MeshError, parseTopicKey } from "@meshwork/protocol";
-import type { TransportEvent } from "@meshwork/transport";
+import type { Transport, TransportEvent } from "@meshwork/transport";
 import { reachableAt } from "../addresses/reachable-at.js";
-import { type Swarm, swarmOf } from "../config/meshes.js";
+import { type Hash, type Swarm, swarmOf } from "../config/meshes.js";
+import type { Directories } from "../directory/directories.js";
 import type { GossipDriver } from "../mesh/gossip-driver.js";
-import { describe } from "../values/user-values.js";
-import type { TopicsOptions } from "./topics.js";
 
 /** Known subscribers to which a node turns if its neighbours are gone. */
 const MAX_CONTACTS = 16;
 
+export interface TopicGossipOptions {
+  /** The node's own mesh, and those that it observes. */
+  readonly topics: readonly Swarm[];
+  readonly hash: Hash;
+  readonly transport: Transport;
+  readonly directories: Directories;
+}
+
 export class TopicGossip {
-  readonly #options: TopicsOptions;
+  readonly #options: TopicGossipOptions;
   readonly #gossip: GossipDriver;
   /** By key. */
   readonly #joined = new Map<string, Swarm>();
@@ -25,7 +34,7 @@ export class TopicGossip {
   readonly #nextOf = new Map<string, string>();
   #unfollow: (() => void) | undefined;
 
-  constructor(options: TopicsOptions, gossip: GossipDriver) {
+  constructor(options: TopicGossipOptions, gossip: GossipDriver) {
     this.#options = options;
     this.#gossip = gossip;
   }
@@ -131,6 +140,3 @@ export function checkedKey(meshes: readonly Swarm[], topic: string, wanted?: str
   if (meshes.some((known) => known.mesh === mesh)) return `${mesh}/${topic}`;
   throw new MeshError("MESH_E_BAD_OPTION", `the node neither belongs to the mesh ${describe(mesh)} nor observes it`);
 }
-
-export const meshOf = (key: string): string => parseTopicKey(key).mesh;
-export const topicOf = (key: string): string => parseTopicKey(key).name;

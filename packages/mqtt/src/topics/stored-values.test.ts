@@ -1,0 +1,51 @@
+import { VirtualMesh, type VirtualNode } from "@meshwork/events/testing";
+import { expect, test } from "vitest";
+import { StoredValues, type StoredValuesOptions } from "./stored-values.js";
+
+const keep = ["retained"];
+
+async function valuesAt({ events, id }: VirtualNode, more: Partial<StoredValuesOptions> = {}): Promise<StoredValues> {
+  const values = new StoredValues({
+    topic: events.topic("retained"),
+    clock: events.clock,
+    self: id,
+    onError: (error) => expect.fail(String(error)),
+    ...more,
+  });
+  await values.start();
+  return values;
+}
+
+/** Resolves with the reason if the change is refused. */
+const set = (values: StoredValues, key: string, change: Parameters<StoredValues["set"]>[1]) =>
+  new Promise((resolve) => values.set(key, change, resolve));
+
+test("an older value that arrives after a split does not bring back a key that was deleted meanwhile", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [one, other] = [await valuesAt(mesh.start("a", { keep })), await valuesAt(mesh.start("b", { keep }))];
+    mesh.split("a");
+    await set(one, "lamp", { body: Buffer.from("on") });
+    await mesh.sleep(2);
+    await set(other, "lamp", {});
+    expect(one.get("lamp")).toBeDefined();
+    // When a site has the other site's last change, it also has the earlier change of the lamp.
+    await set(one, "last of a", { body: Buffer.from("on") });
+    await set(other, "last of b", { body: Buffer.from("on") });
+    mesh.heal();
+    await mesh.until(() => other.get("last of a") && one.get("last of b"));
+    expect(other.get("lamp")).toBeUndefined();
+    expect(one.get("lamp")).toBeUndefined();
+    await Promise.all([one.close(), other.close()]);
+  }));
+
+test("one user cannot take all slots", () =>
+  VirtualMesh.test(async (mesh) => {
+    const values = await valuesAt(mesh.start("a", { keep }), { maxKeys: 8, ownerOf: ({ headers }) => headers.user! });
+    const refused: string[] = [];
+    for (const user of ["lamp", "heater"])
+      for (let number = 0; number < 5; number++)
+        if (await set(values, `${user}/${number}`, { body: Buffer.from("on"), headers: { user } }))
+          refused.push(`${user} ${number}`);
+    expect(refused).toEqual(["lamp 4", "heater 2", "heater 3", "heater 4"]);
+    await values.close();
+  }));
