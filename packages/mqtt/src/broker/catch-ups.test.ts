@@ -56,7 +56,7 @@ test("a session that has left a reading, and is in the next one, is read for onc
   } as unknown as Session;
   const slow = { behind: new Position(), isClosed: false, outbox: { hasRoom: true } } as unknown as Session;
   const read = () => ({
-    async *batches() {
+    async *[Symbol.asyncIterator]() {
       reads++;
       yield [event];
       await new Promise<void>((resolve) => waits.push(resolve));

@@ -1,7 +1,7 @@
 import { setImmediate as nextTurn } from "node:timers/promises";
+import { checkedSignal } from "@meshwork/events/values";
 import { expect, onTestFinished, test } from "vitest";
 import { deadlineOf, within } from "../timers/shared-timer.js";
-import { checkedSignal } from "./arguments.js";
 
 test("many calls with one signal cause no warning of a leak", async () => {
   const warnings: Error[] = [];
