@@ -4,6 +4,7 @@ import { Random } from "@meshwork/protocol/testing";
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { areSigned, type Batch, BatchSplitter, decodeBatch, encodeBatch, eventsOf, NO_HASH } from "./batches/batch.js";
+import { Gaps } from "./positions/gaps.js";
 import { Incarnations } from "./positions/incarnations.js";
 import { type End, Position } from "./positions/position.js";
 import { decodePosition, encodePosition, positionFromText, positionToText } from "./positions/position-text.js";
@@ -173,7 +174,7 @@ test("whatever a position of a stranger says, a log compares it with few steps",
           { length: random.int(gaps + 1) },
           (_, gap) => [from + 2 * gap, from + 2 * gap] as const,
         );
-        ends.push({ incarnation, n: from + 2 * gaps + 1, gaps: missing });
+        ends.push({ incarnation, n: from + 2 * gaps + 1, gaps: Gaps.of(missing) });
       }
       const bytes = encodePosition(new Position(hostile.incarnations, new Map([[writer, ends]])), 10_000);
       const steps = stepsOf(() => {

@@ -7,6 +7,7 @@ export { inspectLog, type LogSummary } from "./files/inspect.js";
 export type { Damage } from "./files/log-file.js";
 export type { Beginning, ReadOffset, ReadOptions } from "./files/read-log.js";
 export * from "./log.js";
+export * from "./positions/gaps.js";
 export * from "./positions/incarnations.js";
 export * from "./positions/position.js";
 export * from "./positions/position-text.js";

@@ -5,6 +5,7 @@ import {
   type Clock,
   decodePosition,
   encodePosition,
+  Gaps,
   type Incarnations,
   joined,
   type Log,
@@ -62,9 +63,8 @@ export function encodeHas(log: Log, writer?: string, incarnations?: number): Top
 /** Returns all events of a writer, without gaps, up to its last event in this position. */
 function upToLast(position: Position, writer: string): Position {
   const ends = position.endsOf(writer).flatMap(({ incarnation, n, gaps }) => {
-    const [from = n + 1, to = 0] = gaps.at(-1) ?? [];
-    const last = to === n ? from - 1 : n;
-    return last > 0 ? [{ incarnation, n: last, gaps: [] }] : [];
+    const last = (gaps.around(n)?.[0] ?? n + 1) - 1;
+    return last > 0 ? [{ incarnation, n: last, gaps: Gaps.NONE }] : [];
   });
   return new Position(position.incarnations, new Map(ends.length > 0 ? [[writer, ends]] : []));
 }

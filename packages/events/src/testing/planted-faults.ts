@@ -74,7 +74,7 @@ export const PLANTED_FAULTS = {
   "close-logs": () => replace(Replicas, "close", () => async () => {}),
   "search-gaps": () =>
     replace(Position, "missing", (missing, position) => (writer, ...range) => {
-      for (const { gaps } of position.endsOf(writer)) intersect(gaps, gaps);
+      for (const { gaps } of position.endsOf(writer)) intersect(gaps.ranges(), gaps.ranges());
       return missing(writer, ...range);
     }),
 } satisfies Record<string, () => Restore>;

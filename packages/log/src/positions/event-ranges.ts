@@ -1,10 +1,11 @@
 /**
- * Collects many events of a log, and builds a position from all of them at once. Adding events to a position one by one
- * would be slow if they have many gaps.
+ * Collects many events of a log, and builds a position from all of them at once, which costs less than adding them one by
+ * one.
  *
  * Owner: the caller that fills it.
  */
 
+import { Gaps } from "./gaps.js";
 import { Incarnations } from "./incarnations.js";
 import { Position } from "./position.js";
 import { type Range, subtract, unite } from "./ranges.js";
@@ -33,7 +34,7 @@ export class EventRanges {
         position.merge(
           new Position(
             position.incarnations,
-            new Map([[writer, [{ incarnation, n, gaps: subtract([[1, n]], held) }]]]),
+            new Map([[writer, [{ incarnation, n, gaps: Gaps.of(subtract([[1, n]], held)) }]]]),
           ),
         );
       }

@@ -12,6 +12,7 @@
  * a keeper that has lost its disk.
  */
 import { DecodeError } from "@meshwork/protocol";
+import { Gaps } from "./gaps.js";
 import { Incarnations } from "./incarnations.js";
 import { type End, Position } from "./position.js";
 import type { Range } from "./ranges.js";
@@ -75,7 +76,7 @@ function pushEnd(bytes: number[], writer: string, { n, gaps }: End, lineage: Ret
   pushNumber(bytes, lineage.names.length * 4 + (lineage.hasEarlier ? 2 : 0) + (gaps.length > 0 ? 1 : 0));
   if (gaps.length > 0) pushNumber(bytes, gaps.length);
   let after = 0;
-  for (const [first, last] of gaps) {
+  for (const [first, last] of gaps.ranges()) {
     pushNumber(bytes, first - after);
     pushNumber(bytes, last - first);
     after = last;
@@ -110,7 +111,7 @@ export function decodePosition(bytes: Uint8Array, known?: Incarnations, isOwn = 
     const writer = reader.hex(WRITER_BYTES);
     const n = reader.positive();
     const shape = reader.number();
-    const gaps = shape % 2 === 1 ? readGaps(reader, n) : [];
+    const gaps = shape % 2 === 1 ? Gaps.of(readGaps(reader, n)) : Gaps.NONE;
     const incarnation = readLineage(
       reader,
       incarnations,

@@ -4,6 +4,7 @@ import { expect, test } from "vitest";
 import { Incarnations } from "./incarnations.js";
 import { Position } from "./position.js";
 import { positionFromText, positionToText } from "./position-text.js";
+import { rangeWork } from "./ranges.js";
 
 const WRITER = "aaaaaaaaaaaaaaaa";
 const incarnationOf = (index: number) => index.toString(16).padStart(12, "0");
@@ -71,7 +72,35 @@ test("events that were passed over are counted once, and are gaps until they tur
   position.incarnations.learn(WRITER, incarnationOf(1), { from: 1, previous: undefined });
   const add = (first: number, last?: number) => position.add(WRITER, incarnationOf(1), first, last);
   expect([add(1, 3), add(6), add(7), add(10), add(4), add(5), add(8, 9)]).toEqual([0, 2, 0, 2, 0, 0, 0]);
-  expect(position.endsOf(WRITER)).toEqual([{ incarnation: incarnationOf(1), n: 10, gaps: [] }]);
+  expect(position.endsOf(WRITER).map(({ n, gaps }) => [n, gaps.ranges()])).toEqual([[10, []]]);
+});
+
+test.each(["one process", "a restart", "a fork"])("with %s, one event costs little among 50,000 gaps", (shape) => {
+  const EVENTS = 100_000;
+  const position = new Position();
+  const [one, two] = [incarnationOf(1), incarnationOf(2)];
+  position.incarnations.learn(WRITER, one, { from: 1, previous: undefined });
+  position.incarnations.learn(WRITER, two, { from: EVENTS / 2 + 1, previous: one });
+  const incarnationAt = (n: number) => (shape !== "one process" && n > EVENTS / 2 ? two : one);
+  if (shape === "a fork") position.add(WRITER, one, EVENTS / 2 + 1);
+  let mostSteps = 0;
+  const forEverySecond = (from: number, change: (incarnation: string, n: number) => void) => {
+    for (let n = from; n <= EVENTS; n += 2) {
+      rangeWork.steps = 0;
+      change(incarnationAt(n), n);
+      // The first event of a new branch walks all gaps.
+      if (n !== EVENTS / 2 + 2) mostSteps = Math.max(mostSteps, rangeWork.steps);
+    }
+  };
+  forEverySecond(2, (incarnation, n) => position.add(WRITER, incarnation, n));
+  const copy = position.copy();
+  const text = positionToText(copy);
+  forEverySecond(1, (incarnation, n) => position.missing(WRITER, incarnation, n, n + 1));
+  forEverySecond(1, (incarnation, n) => position.add(WRITER, incarnation, n));
+  expect(position.missing(WRITER, incarnationAt(EVENTS), 1, EVENTS)).toEqual([]);
+  forEverySecond(1, (incarnation, n) => position.remove(WRITER, incarnation, n, n));
+  expect(mostSteps).toBeLessThan(300);
+  expect([positionToText(position) === text, positionToText(copy) === text]).toEqual([true, true]);
 });
 
 test("a position string has 24 to 51 characters for a writer, however often it restarted", () => {

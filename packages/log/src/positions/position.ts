@@ -7,14 +7,18 @@
  *
  * 1. No end lies on the branch of another end.
  * 2. An event that two branches share is in a gap of both ends or of neither.
+ *
+ * Ends are immutable, so copies of a position share them. `missing`, `add` and `remove` cost the logarithm of the number
+ * of gaps. The methods that take another position walk all gaps.
  */
+import { Gaps } from "./gaps.js";
 import { Incarnations } from "./incarnations.js";
 import { countOf, intersect, type Range, type Ranges, subtract, unite } from "./ranges.js";
 
 export interface End {
   readonly incarnation: string;
   readonly n: number;
-  readonly gaps: Ranges;
+  readonly gaps: Gaps;
 }
 
 /** Up to this many ends, checking each end costs less than building an index. */
@@ -49,7 +53,7 @@ export class Position {
   /** The number of events. An event that several branches share counts once for each branch. */
   get count(): number {
     let count = 0;
-    for (const ends of this.#ends.values()) for (const { n, gaps } of ends) count += n - countOf(gaps);
+    for (const ends of this.#ends.values()) for (const { n, gaps } of ends) count += n - gaps.count;
     return count;
   }
 
@@ -67,7 +71,7 @@ export class Position {
       return last <= end.n || first > last ? [] : [[Math.max(first, end.n + 1), last]];
     if (ends.length === 1) {
       const shared = this.incarnations.shared(writer, end.incarnation, end.n, incarnation, last);
-      return first > last ? [] : intersect([[first, last]], lackedBy(end, shared));
+      return lackedBy(end, shared, first, last);
     }
     return this.#missing(writer, this.incarnations.branch(writer, incarnation, last), first, last);
   }
@@ -75,7 +79,7 @@ export class Position {
   #missing(writer: string, branch: ReadonlyMap<string, number>, first: number, last: number): Ranges {
     let missing: Ranges = first > last ? [] : [[first, last]];
     for (const end of this.#relatives(writer, branch))
-      missing = intersect(missing, lackedBy(end, this.#shared(writer, end, branch)));
+      missing = intersect(missing, lackedBy(end, this.#shared(writer, end, branch), first, last));
     return missing;
   }
 
@@ -124,7 +128,32 @@ export class Position {
       this.#ends.set(writer, [{ incarnation, n: last, gaps: end.gaps }]);
       return 0;
     }
-    return this.#join(writer, { incarnation, n: last, gaps: first === 1 ? [] : [[1, first - 1]] });
+    const shared = this.#sharedByEach(writer, incarnation, last);
+    const known = shared.reduce((most, each) => Math.max(most, each), 0);
+    const nearest = shared.indexOf(known);
+    const nearestEnd = ends[nearest];
+    const isCovered = known >= last;
+    // Only a new branch, or a lineage that has become known late, needs the walk through all gaps.
+    if (nearestEnd === undefined || !(isCovered || known >= nearestEnd.n) || !keepsRules(ends, shared, nearest))
+      return this.#join(writer, { incarnation, n: last, gaps: Gaps.NONE.with(1, first - 1) });
+    const changed = ends.map((each, at) => {
+      const filled = Math.min(last, shared[at]!);
+      return filled < first ? each : { ...each, gaps: each.gaps.without(first, filled) };
+    });
+    if (!isCovered)
+      changed[nearest] = { incarnation, n: last, gaps: changed[nearest]!.gaps.with(known + 1, first - 1) };
+    this.#ends.set(writer, changed);
+    return Math.max(0, first - 1 - known);
+  }
+
+  /** Returns, for each end of the writer, the last number that the end shares with the branch up to event `n`. */
+  #sharedByEach(writer: string, incarnation: string, n: number): number[] {
+    const ends = this.endsOf(writer);
+    if (ends.length <= 1)
+      return ends.map((end) => this.incarnations.shared(writer, end.incarnation, end.n, incarnation, n));
+    const branch = this.incarnations.branch(writer, incarnation, n);
+    const relatives = new Set(this.#relatives(writer, branch));
+    return ends.map((end) => (relatives.has(end) ? this.#shared(writer, end, branch) : 0));
   }
 
   /** Whether event `first` of `incarnation` directly follows event `first - 1` of the incarnation `before`. */
@@ -149,7 +178,8 @@ export class Position {
     const isWhole = ({ incarnation, n, gaps }: End) =>
       incarnation === added.incarnation && n >= added.n && gaps.length === 0;
     if (this.#relatives(writer, branch).some(isWhole)) return 0;
-    const gaps = intersect(this.#missing(writer, branch, 1, added.n), added.gaps);
+    const gaps = intersect(this.#missing(writer, branch, 1, added.n), added.gaps.ranges());
+    const joined = { incarnation: added.incarnation, n: added.n, gaps: Gaps.of(gaps) };
     const relatives = new Set(this.#relatives(writer, branch));
     const others = this.endsOf(writer).filter((end) => !relatives.has(end));
     let known = 0;
@@ -159,19 +189,18 @@ export class Position {
       known = Math.max(known, shared);
       if (shared >= added.n) isCovered = true;
       else if (shared >= end.n) continue;
-      others.push({ ...end, gaps: intersect(end.gaps, lackedBy({ ...added, gaps }, shared)) });
+      others.push({ ...end, gaps: Gaps.of(intersect(end.gaps.ranges(), lackedBy(joined, shared, 1, end.n))) });
     }
-    this.#ends.set(writer, isCovered ? others : [...others, { incarnation: added.incarnation, n: added.n, gaps }]);
+    this.#ends.set(writer, isCovered ? others : [...others, joined]);
     return countOf(intersect(gaps, [[known + 1, Number.POSITIVE_INFINITY]]));
   }
 
   /** Removes events, for example because the disk has damaged them. */
   remove(writer: string, incarnation: string, first: number, last: number): void {
-    const branch = this.incarnations.branch(writer, incarnation, last);
-    const ends = this.endsOf(writer).map((end) => {
-      const shared = Math.min(last, this.#shared(writer, end, branch));
-      return shared < first ? end : { ...end, gaps: unite(end.gaps, [[first, shared]]) };
-    });
+    const shared = this.#sharedByEach(writer, incarnation, last);
+    const ends = this.endsOf(writer).map((end, at) =>
+      shared[at]! < first ? end : { ...end, gaps: end.gaps.with(first, shared[at]!) },
+    );
     if (ends.length > 0) this.#ends.set(writer, ends);
   }
 
@@ -181,7 +210,7 @@ export class Position {
       const ends = this.endsOf(writer).map((end) => {
         const branch = this.incarnations.branch(writer, end.incarnation, end.n);
         const removed = subtract([[1, end.n]], other.#missing(writer, branch, 1, end.n));
-        return removed.length === 0 ? end : { ...end, gaps: unite(end.gaps, removed) };
+        return removed.length === 0 ? end : { ...end, gaps: Gaps.of(unite(end.gaps.ranges(), removed)) };
       });
       if (ends.length > 0) this.#ends.set(writer, ends);
     }
@@ -201,7 +230,9 @@ export class Position {
     for (const writer of other.writers) {
       for (const { incarnation, n, gaps } of other.endsOf(writer)) {
         incarnations.adopt(other.incarnations, writer, incarnation);
-        for (const range of subtract(own.missing(writer, incarnation, 1, n), gaps)) yield [writer, incarnation, range];
+        const missing = own.missing(writer, incarnation, 1, n);
+        if (missing.length === 0) continue;
+        for (const range of subtract(missing, gaps.ranges())) yield [writer, incarnation, range];
       }
     }
   }
@@ -273,9 +304,22 @@ export class Position {
 }
 
 /**
- * Returns the numbers that an end lacks on a branch with which it shares the events up to `shared`. These are the end's
- * gaps up to `shared`, and all numbers after `shared`.
+ * Returns those of the numbers `first` to `last` that an end lacks on a branch with which it shares the events up to
+ * `shared`. These are the end's gaps up to `shared`, and all numbers after `shared`.
  */
-function lackedBy(end: End, shared: number): Ranges {
-  return [...intersect(end.gaps, [[1, shared]]), [shared + 1, Number.POSITIVE_INFINITY]];
+function lackedBy(end: End, shared: number, first: number, last: number): Ranges {
+  const lacked = end.gaps.ranges(first, Math.min(last, shared));
+  if (shared < last && first <= last) lacked.push([Math.max(first, shared + 1), last]);
+  return lacked;
+}
+
+/**
+ * Whether the other ends keep the rules 1 and 2 towards the end at index `nearest`. Ends break these rules if the
+ * lineage that relates them became known after they were added. `shared` is the result of `#sharedByEach`.
+ */
+function keepsRules(ends: readonly End[], shared: readonly number[], nearest: number): boolean {
+  return ends.every(({ n, gaps }, at) => {
+    const last = shared[at]!;
+    return at === nearest || last === 0 || (last < n && gaps.countUpTo(last) === ends[nearest]!.gaps.countUpTo(last));
+  });
 }

@@ -2,7 +2,7 @@
 export type Range = readonly [first: number, last: number];
 export type Ranges = readonly Range[];
 
-/** Counts the ranges that the functions in this file have walked, as a measure of how much work a step costs. */
+/** Counts the ranges that this file and `gaps.ts` have walked or built, as a measure of how much work a step costs. */
 export const rangeWork = { steps: 0 };
 
 /** Returns the numbers that are in both sets. */

@@ -1,0 +1,164 @@
+/**
+ * The gaps of one end of a position: an immutable set of ascending, disjoint ranges.
+ *
+ * A group can have hundreds of thousands of gaps, and changes one of them for each event. The ranges are therefore kept
+ * in an AVL tree. A change builds new nodes along one path, about 20 for a million gaps, and shares all other nodes
+ * with the set that it was made from. All changes are built on `join` (Blelloch et al. 2016, "Just Join for Parallel
+ * Ordered Sets").
+ *
+ * Owner: the ends that refer to it. Each gap costs about 80 bytes.
+ */
+import { type Range, type Ranges, rangeWork } from "./ranges.js";
+
+interface Node {
+  readonly left: Tree;
+  readonly first: number;
+  readonly last: number;
+  readonly right: Tree;
+  readonly height: number;
+  /** The number of ranges in this subtree. */
+  readonly length: number;
+  /** The number of integers in this subtree. */
+  readonly count: number;
+}
+type Tree = Node | undefined;
+
+export class Gaps {
+  static readonly NONE = new Gaps(undefined);
+  readonly #root: Tree;
+
+  private constructor(root: Tree) {
+    this.#root = root;
+  }
+
+  static of(ranges: Ranges): Gaps {
+    return ranges.length === 0 ? Gaps.NONE : new Gaps(build(ranges, 0, ranges.length));
+  }
+
+  /** The number of gaps. */
+  get length(): number {
+    return this.#root?.length ?? 0;
+  }
+
+  /** The number of events in all gaps. */
+  get count(): number {
+    return this.#root?.count ?? 0;
+  }
+
+  /** Returns the gap that contains this number. */
+  around(n: number): Range | undefined {
+    let node = this.#root;
+    for (; node !== undefined && (n < node.first || n > node.last); rangeWork.steps++)
+      node = n < node.first ? node.left : node.right;
+    return node && [node.first, node.last];
+  }
+
+  /** Returns the parts of the gaps that lie between `first` and `last`. Without arguments, it returns all gaps. */
+  ranges(first = 1, last = Number.POSITIVE_INFINITY): Range[] {
+    const found: Range[] = [];
+    if (first <= last) collect(this.#root, first, last, found);
+    return found;
+  }
+
+  /** Returns the number of events in the gaps, up to and including event `n`. */
+  countUpTo(n: number): number {
+    return upTo(this.#root, n)?.count ?? 0;
+  }
+
+  /** Returns a set in which the numbers `first` to `last` are in a gap too. */
+  with(first: number, last: number): Gaps {
+    if (first > last) return this;
+    const from = this.around(first - 1)?.[0] ?? first;
+    const to = this.around(last + 1)?.[1] ?? last;
+    return new Gaps(replace(this.#root, from, to, true));
+  }
+
+  /** Returns a set in which the numbers `first` to `last` are not in a gap. */
+  without(first: number, last: number): Gaps {
+    return first > last || this.#root === undefined ? this : new Gaps(replace(this.#root, first, last, false));
+  }
+}
+
+const heightOf = (tree: Tree): number => tree?.height ?? 0;
+
+function nodeOf(left: Tree, first: number, last: number, right: Tree): Node {
+  rangeWork.steps++;
+  const height = Math.max(heightOf(left), heightOf(right)) + 1;
+  const length = (left?.length ?? 0) + 1 + (right?.length ?? 0);
+  const count = (left?.count ?? 0) + (last - first + 1) + (right?.count ?? 0);
+  return { left, first, last, right, height, length, count };
+}
+
+/** Builds a tree of the ranges from index `from` up to, but not including, index `to`. */
+function build(ranges: Ranges, from: number, to: number): Tree {
+  if (from === to) return undefined;
+  const middle = (from + to) >>> 1;
+  const range = ranges[middle]!;
+  return nodeOf(build(ranges, from, middle), range[0], range[1], build(ranges, middle + 1, to));
+}
+
+function collect(tree: Tree, first: number, last: number, found: Range[]): void {
+  if (tree === undefined) return;
+  rangeWork.steps++;
+  if (first < tree.first) collect(tree.left, first, last, found);
+  if (first <= tree.last && last >= tree.first) found.push([Math.max(first, tree.first), Math.min(last, tree.last)]);
+  if (last > tree.last) collect(tree.right, first, last, found);
+}
+
+/** Takes the numbers `first` to `last` out of a tree. With `isGap`, it puts them back as one range. */
+function replace(tree: Tree, first: number, last: number, isGap: boolean): Tree {
+  if (tree !== undefined && last < tree.first)
+    return join(replace(tree.left, first, last, isGap), tree.first, tree.last, tree.right);
+  if (tree !== undefined && first > tree.last)
+    return join(tree.left, tree.first, tree.last, replace(tree.right, first, last, isGap));
+  const left = upTo(tree, first - 1);
+  const right = after(tree, last);
+  if (isGap) return join(left, first, last, right);
+  if (right === undefined) return left;
+  let next = right;
+  for (; next.left !== undefined; rangeWork.steps++) next = next.left;
+  return join(left, next.first, next.last, after(right, next.last));
+}
+
+/** Returns the numbers up to and including `n`. */
+function upTo(tree: Tree, n: number): Tree {
+  if (tree === undefined) return undefined;
+  rangeWork.steps++;
+  if (n < tree.first) return upTo(tree.left, n);
+  return join(tree.left, tree.first, Math.min(n, tree.last), n > tree.last ? upTo(tree.right, n) : undefined);
+}
+
+/** Returns the numbers after `n`. */
+function after(tree: Tree, n: number): Tree {
+  if (tree === undefined) return undefined;
+  rangeWork.steps++;
+  if (n >= tree.last) return after(tree.right, n);
+  return join(n < tree.first ? after(tree.left, n) : undefined, Math.max(n + 1, tree.first), tree.last, tree.right);
+}
+
+/** Returns a balanced tree of two trees of any heights, and of the range that lies between them. */
+function join(left: Tree, first: number, last: number, right: Tree): Node {
+  if (left !== undefined && left.height > heightOf(right) + 1)
+    return balanced(left.left, left, join(left.right, first, last, right));
+  if (right !== undefined && right.height > heightOf(left) + 1)
+    return balanced(join(left, first, last, right.left), right, right.right);
+  return nodeOf(left, first, last, right);
+}
+
+/** Like `join` with the range of `middle`, for trees whose heights differ by at most 2. These are AVL's rotations. */
+function balanced(left: Tree, middle: Node, right: Tree): Node {
+  if (left !== undefined && left.height > heightOf(right) + 1) {
+    const { left: outer, right: inner } = left;
+    if (inner === undefined || inner.height <= heightOf(outer)) return over(outer, left, over(inner, middle, right));
+    return over(over(outer, left, inner.left), inner, over(inner.right, middle, right));
+  }
+  if (right !== undefined && right.height > heightOf(left) + 1) {
+    const { left: inner, right: outer } = right;
+    if (inner === undefined || inner.height <= heightOf(outer)) return over(over(left, middle, inner), right, outer);
+    return over(over(left, middle, inner.left), inner, over(inner.right, right, outer));
+  }
+  return over(left, middle, right);
+}
+
+/** Returns a node with the range of `middle`, and with new subtrees. */
+const over = (left: Tree, middle: Node, right: Tree): Node => nodeOf(left, middle.first, middle.last, right);
