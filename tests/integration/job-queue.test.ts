@@ -91,9 +91,18 @@ test("every job runs in the order of its key, although workers and keepers die o
     return name === "hash" && waiting === 0 && failed === 1;
   });
   const tries = () => day.notes.filter(({ text }) => text === "fails").length;
-  const before = tries();
+  const [before, retriedAtMs] = [tries(), Date.now()];
   expect(await topics("--retry", "hash")).toMatchObject({ code: 0, stderr: "1 event runs again in the group hash\n" });
   await eventually("it runs again", () => tries() > before);
+  let failed = "";
+  await eventually("it has failed again", async () => {
+    failed = (await topics("--failed", "hash", "--json")).stdout;
+    return failed !== "" && JSON.parse(failed.split("\n")[0]!).failedAt >= retriedAtMs;
+  });
+  const { id } = JSON.parse(failed.split("\n")[0]!);
+  expect((await topics("--discard", "hash", "--event", id)).stderr).toBe("1 event of the group hash is discarded\n");
+  expect((await topics("--retry", "hash", "--event", id)).stderr).toContain("waits as failed in the group hash");
+  expect((await topics("--rewind", "hash", "--since", "2026-12-22")).stderr).toContain("3 programs take part");
   expect((await topics("--forget", "hash")).stderr).toContain("3 programs take part in the group hash");
   expect((await topics("--retry", "mail")).stderr).toContain("jobs has hash");
   await client.close();

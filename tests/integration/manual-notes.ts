@@ -152,7 +152,9 @@ export const NOTES: Readonly<Record<string, Notes>> = {
     skipped: [
       [
         "need a group, as in tests/integration/job-queue.test.ts",
-        "mesh read sales.fraud.failed",
+        "mesh topics sales --failed fraud",
+        "mesh topics sales --discard fraud",
+        "mesh topics sales --rewind fraud --since 2026-12-22",
         "mesh topics sales --retry fraud",
         "mesh topics sales --forget fraud",
       ],

@@ -15,8 +15,8 @@
  *
  * 1. `programs/work.ts` calls `Groups.join` (`groups/groups.ts`). The new `GroupMember` opens a stream to the keeper
  *    that `groups/election.ts` names as the leader.
- * 2. There, `groups/group-leaders.ts` starts a `GroupLeader`. Its `TopicSource` loads the group's cursor, and reads the
- *    events that are not done.
+ * 2. There, `groups/group-leaders.ts` starts a `GroupLeader`. Its `TopicSource` loads the group's position, and its
+ *    `Backlog` reads the events that are not done.
  * 3. `GroupCore` decides which member runs which job. The member runs the handler, and sends the result back.
  * 4. The leader adds the event to the group's position, and stores it as a record (`state/record-store.ts`). A job that
  *    keeps failing goes to the group's topic of failed events.
@@ -31,7 +31,7 @@ export { Events, type EventsOptions } from "./events.js";
 export type { Groups, Joining, Membership } from "./groups/groups.js";
 export type * from "./host.js";
 export type { Notice } from "./notices.js";
-export { forgetConsumer, retryFailed } from "./programs/operator.js";
+export { forEachFailed, forgetConsumer, rewindConsumer, settleFailed } from "./programs/operator.js";
 export { Cursor } from "./state/cursor.js";
 export { CursorFiles, type CursorName, MAX_POSITION_CHARS } from "./state/cursor-files.js";
 export { backOff, follow } from "./state/follow.js";

@@ -34,5 +34,7 @@ export type Notice =
   | { kind: "leader-failed"; topic: string; group: string; error: unknown; stepsBack: boolean }
   /** A member of a group has found no leader for several seconds. */
   | { kind: "no-leader"; topic: string; group: string; error: unknown }
+  /** The handler of a group has failed for the event with this id. */
+  | { kind: "job-failed"; topic: string; group: string; id: string; attempt: number; error: unknown }
   /** A derived topic does not grow. `eventId` names the event of the source whose result has failed. */
   | { kind: "derive-stalled"; topic: string; source: string; eventId: string | undefined; error: unknown };

@@ -6,7 +6,7 @@
 import type { ServerResponse } from "node:http";
 import type { MeshNode } from "@meshwork/node";
 import { eventsOf } from "@meshwork/node/parts";
-import { isGroupName, MAX_BODY_BYTES, MeshError, setNewest } from "@meshwork/protocol";
+import { isEventId, isGroupName, MAX_BODY_BYTES, MeshError, setNewest } from "@meshwork/protocol";
 import type { KnownClients } from "../access/clients-file.js";
 import { checkTopic, mayStill } from "../access/permissions.js";
 import { ClientError } from "../errors.js";
@@ -33,7 +33,6 @@ const MIN_LIMIT_MS = 100;
 /** Node.js has no longer timers. */
 const MAX_LIMIT_MS = 2 ** 31 - 1;
 const MAX_ERROR_CHARS = 1_000;
-const EVENT_ID = /^[\w-]{1,64}\/[\w-]{1,40}\/\d{1,16}$/;
 
 /** Of `GET /topics/{topic}`. */
 const QUERY = {
@@ -188,6 +187,6 @@ const invalid = (detail: string) => new ClientError("MESH_E_INVALID_INPUT", deta
 /** From an event's line, or an id alone. Throws MESH_E_INVALID_INPUT. */
 function givenIn(body: Buffer, topic: string): { readonly id: string; readonly attempt: number | undefined } {
   const { id, attempt } = givenEvent(body, topic) ?? { id: body.toString().trim().replaceAll('"', "") };
-  if (typeof id === "string" && EVENT_ID.test(id)) return { id, attempt: Number(attempt) || undefined };
+  if (typeof id === "string" && isEventId(id)) return { id, attempt: Number(attempt) || undefined };
   throw invalid("the body has no id of an event; send the event's line as it came");
 }

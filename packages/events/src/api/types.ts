@@ -209,8 +209,19 @@ export interface WorkOptions {
   readonly parallel?: number | undefined;
   /** How often a failed event runs again before it is moved to the topic of failed events. Default 10. */
   readonly retries?: number | undefined;
-  /** A new group begins with the next event instead of the first one. */
-  readonly from?: "now" | undefined;
+  /**
+   * A new group begins with the next event (`"now"`), or with the events from this date on, by the clocks of their
+   * writers. Default: the first event.
+   */
+  // biome-ignore lint/style/noRestrictedGlobals: the type reads no clock
+  readonly from?: "now" | Date | undefined;
+  /** After this time, an attempt counts as failed, and the event's `signal` aborts. Default: no limit. */
+  readonly timeoutMs?: number | undefined;
+  /**
+   * How long the program keeps its events while its node does not answer, for example because a handler blocks the
+   * process. Default: until the mesh takes the node for dead, after about 8 s.
+   */
+  readonly graceMs?: number | undefined;
   /** The mesh of the topic: the node's own (default), or an observed one. */
   readonly mesh?: string | undefined;
 }
@@ -226,8 +237,10 @@ export interface WorkEvent<T = unknown> extends Content<T> {
   readonly id: string;
   /** When the event was appended, by the writer's clock. Unix time in ms. */
   readonly time: number;
-  /** The first attempt has the number 1. The count begins again if another keeper takes over. */
+  /** The first attempt has the number 1. The count may begin again if another keeper takes over. */
   readonly attempt: number;
+  /** The signal aborts when `timeoutMs` is over, or when the node has stopped waiting for the handler. */
+  readonly signal: AbortSignal;
 }
 
 /** The event is done when the promise resolves. If the handler fails, the event runs again. */

@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import type { EventsHost, Members } from "../host.js";
-import { isMemberGone, newMemberName } from "./election.js";
+import { fateOf, newMemberName } from "./election.js";
 
 const membersWith = (generation: number) =>
   ({
@@ -17,9 +17,8 @@ const memberName = (generation: number) =>
   } as unknown as EventsHost);
 
 test("a member is gone when its node has restarted, or is known to be dead", () => {
-  const isGone = (node: string, generation: number) =>
-    isMemberGone(membersWith(3), { node, member: memberName(generation) });
-  expect([isGone("worker", 2), isGone("worker", 3), isGone("worker", 4)]).toEqual([true, false, false]);
+  const fate = (node: string, generation: number) => fateOf(membersWith(3), { node, member: memberName(generation) });
+  expect([fate("worker", 2), fate("worker", 3), fate("worker", 4)]).toEqual(["restarted", undefined, undefined]);
   // An unknown node may only be cut off.
-  expect([isGone("dead", 1), isGone("unknown", 1)]).toEqual([true, false]);
+  expect([fate("dead", 1), fate("unknown", 1)]).toEqual(["departed", undefined]);
 });

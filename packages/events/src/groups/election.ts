@@ -1,6 +1,6 @@
 /** Every node decides from its own directory who leads the groups of a topic, and which members are gone. */
 import type { EventsHost, Members } from "../host.js";
-import type { MemberRef } from "../state/records.js";
+import type { MemberRef } from "../state/record-format.js";
 import type { Topics } from "../topics/topics.js";
 
 /** Returns the id of the keeper that has run longest, among those that can lead. Undefined if there is none. */
@@ -16,8 +16,9 @@ export function newMemberName({ self, members, random }: EventsHost): string {
   return `${members.byId(self.id)?.record.generation ?? 0}-${Buffer.from(random.bytes(8)).toString("hex")}`;
 }
 
-/** Whether the member's node has restarted, or is known to be dead. */
-export function isMemberGone(members: Members, { member, node }: MemberRef): boolean {
+/** Tells whether the member's node has restarted, or has left or is taken for dead. */
+export function fateOf(members: Members, { member, node }: MemberRef): "restarted" | "departed" | undefined {
   const entry = members.byId(node);
-  return entry === undefined ? members.hasDeparted(node) : entry.record.generation > Number.parseInt(member, 10);
+  if (entry === undefined) return members.hasDeparted(node) ? "departed" : undefined;
+  return entry.record.generation > Number.parseInt(member, 10) ? "restarted" : undefined;
 }

@@ -57,7 +57,7 @@ test("a job that crashes every member is dead-lettered, and a job that ran besid
 });
 
 test("a new leader waits for the previous leader's members, which report their running and finished jobs", () => {
-  const core = new GroupCore(["x", "y"]);
+  const core = new GroupCore({ awaited: ["x", "y"] });
   const happens = wordsOf(core);
   expect([1, 2, 3, 4].flatMap((id) => happens({ kind: "found", job: job(`${id}`) }))).toEqual([]);
   expect(happens(joins("x", 2, ["1"], ["2"]))).toEqual(["done 2"]);

@@ -9,8 +9,12 @@
  * 3. A member that loses its connection keeps its jobs until it reconnects or is known to be gone.
  * 4. A new leader hands out nothing until each member of the previous leader has rejoined or is gone, because those
  *    members may still be running jobs.
+ * 5. A job can end the leader together with its member. After such an end, the next leader watches its first jobs: it
+ *    stores their attempts before it hands them out, so that rule 2 holds across leaders.
  */
 import { invariant } from "@meshwork/protocol";
+import type { JobAttempts } from "../state/record-format.js";
+import { Queue } from "./queue.js";
 
 export interface CoreJob {
   /** The id identifies the event, and is the same at every keeper. */
@@ -55,9 +59,16 @@ export type GroupEvent<J extends CoreJob> =
   | { readonly kind: "stored"; readonly id: string };
 
 export type GroupDecision<J extends CoreJob> =
-  | { readonly kind: "run"; readonly member: string; readonly job: J; readonly attempt: number }
+  /** If the job is watched, the leader has to store `attempts` before it sends the job. */
+  | {
+      readonly kind: "run";
+      readonly member: string;
+      readonly job: J;
+      readonly attempt: number;
+      readonly isWatched: boolean;
+    }
   | { readonly kind: "done"; readonly job: J }
-  | { readonly kind: "pause"; readonly id: string; readonly key: string | undefined; readonly ms: number }
+  | { readonly kind: "pause"; readonly id: string; readonly ms: number }
   | { readonly kind: "dead-letter"; readonly job: J; readonly error: string; readonly attempts: number };
 
 interface Entry<J> {
@@ -77,6 +88,8 @@ interface Member<J> extends CoreMember {
   readonly running: Set<Entry<J>>;
   /** The member is connected and is not leaving. */
   takesMore: boolean;
+  /** The member has said that it leaves. It starts no job that reaches it afterwards. */
+  isLeaving: boolean;
   /** This is the last suspect that was handed to the member. It is blamed if the member ends while running it. */
   suspect: Entry<J> | undefined;
 }
@@ -87,8 +100,18 @@ const MAX_PAUSE_MS = 60_000;
 const MAX_FINISHED_IDS = 100_000;
 /** A job becomes a suspect after this many members have ended while they ran it. */
 const SUSPECT_AFTER_CRASHES = 3;
-/** A failing key counts as stuck once this many of its jobs are queued. Its further events are read again later. */
-const MAX_JOBS_PER_STUCK_KEY = 1_000;
+/** The core watches at most this many jobs at a time. */
+const MAX_WATCHED = 1_000;
+const CRASH_ERROR = "the program ended while it ran this event";
+
+/** What a new leader takes over from the stored state. */
+export interface Inheritance {
+  /** The names of the previous leader's members. */
+  readonly awaited?: Iterable<string>;
+  readonly attempts?: readonly JobAttempts[];
+  /** The core watches this many of the first jobs that it hands out. */
+  readonly probation?: number;
+}
 
 export class GroupCore<J extends CoreJob> {
   readonly #entries = new Map<string, Entry<J>>();
@@ -112,11 +135,17 @@ export class GroupCore<J extends CoreJob> {
   readonly #finished = new Set<string>();
   /** These members of the previous leader have not rejoined yet, and are not known to be gone. */
   readonly #awaited: Set<string>;
+  /** Earlier leaders have stored these attempts of jobs that this leader has not read yet. */
+  readonly #earlierAttempts: Map<string, JobAttempts>;
+  readonly #watched = new Set<Entry<J>>();
+  #probation: number;
   #decisions: GroupDecision<J>[] = [];
   #bytes = 0;
 
-  constructor(awaited: Iterable<string> = []) {
+  constructor({ awaited = [], attempts = [], probation = 0 }: Inheritance = {}) {
     this.#awaited = new Set(awaited);
+    this.#earlierAttempts = new Map(attempts.map((each) => [each.id, each]));
+    this.#probation = probation;
   }
 
   get size(): number {
@@ -131,24 +160,36 @@ export class GroupCore<J extends CoreJob> {
     return this.#entries.has(id);
   }
 
-  /**
-   * Returns whether the key's first job has failed and its queue has reached `MAX_JOBS_PER_STUCK_KEY`. The leader then
-   * skips the key's events, so that they do not take the slots that other keys need.
-   */
-  isStuck(key: string | undefined): boolean {
-    const queue = key === undefined ? undefined : this.#keyQueues.get(key);
-    return queue !== undefined && queue.length >= MAX_JOBS_PER_STUCK_KEY && queue[0]!.failures > 0;
+  /** Whether a member has a free slot, and no job may run in it. */
+  get isStarved(): boolean {
+    return this.#free.size > 0 && this.#awaited.size === 0;
   }
 
-  /** Drops the jobs of a stuck key beyond the first `MAX_JOBS_PER_STUCK_KEY`. Returns whether it dropped any job. */
-  forgetBehind(key: string): boolean {
-    if (!this.isStuck(key)) return false;
-    const forgotten = this.#keyQueues.get(key)!.splice(MAX_JOBS_PER_STUCK_KEY);
-    for (const { job } of forgotten) {
-      this.#entries.delete(job.id);
-      this.#bytes -= job.bytes;
-    }
-    return forgotten.length > 0;
+  /** Holds the jobs of each key, in their order. */
+  get keyQueues(): ReadonlyMap<string, readonly { readonly job: J }[]> {
+    return this.#keyQueues;
+  }
+
+  /** Forgets these jobs of a key, except for the key's first job and for jobs that run. */
+  drop(key: string, jobs: ReadonlySet<J>): void {
+    const staying = this.#keyQueues.get(key)!.filter((entry, at) => {
+      if (at === 0 || entry.member !== undefined || !jobs.has(entry.job)) return true;
+      this.#entries.delete(entry.job.id);
+      this.#watched.delete(entry);
+      this.#bytes -= entry.job.bytes;
+      return false;
+    });
+    this.#keyQueues.set(key, staying);
+  }
+
+  /** Returns the attempts of the watched jobs. With `ifCrashed`, it counts each running job as a crash already. */
+  attempts(ifCrashed: boolean): JobAttempts[] {
+    return [...this.#watched].map((entry) => {
+      const { job, crashes, failures, member } = entry;
+      const blamed = ifCrashed && member !== undefined ? 1 : 0;
+      if (member?.suspect === entry) return { id: job.id, crashes, failures: failures + blamed };
+      return { id: job.id, crashes: crashes + blamed, failures };
+    });
   }
 
   get running(): number {
@@ -164,7 +205,8 @@ export class GroupCore<J extends CoreJob> {
   handle(event: GroupEvent<J>): readonly GroupDecision<J>[] {
     if (event.kind === "found") this.#found(event.job);
     else if (event.kind === "joined") this.#joined(event.member, event.running, event.finished);
-    else if (event.kind === "lost" || event.kind === "leaving") this.#takesNoMore(event.member);
+    else if (event.kind === "lost" || event.kind === "leaving")
+      this.#takesNoMore(event.member, event.kind === "leaving");
     else if (event.kind === "gone") this.#gone(event.member);
     else if (event.kind === "due") this.#due(event.id);
     else if (event.kind === "stored") this.#remove(event.id);
@@ -179,7 +221,9 @@ export class GroupCore<J extends CoreJob> {
   #found(job: J): void {
     if (this.#entries.has(job.id)) return;
     if (this.#finished.delete(job.id)) return void this.#decisions.push({ kind: "done", job });
-    const entry: Entry<J> = { job, failures: 0, crashes: 0, isReady: false, member: undefined };
+    const { failures = 0, crashes = 0 } = this.#earlierAttempts.get(job.id) ?? {};
+    const entry: Entry<J> = { job, failures, crashes, isReady: false, member: undefined };
+    if (this.#earlierAttempts.delete(job.id)) this.#watched.add(entry);
     this.#entries.set(job.id, entry);
     this.#bytes += job.bytes;
     const isFirst = this.#appendToKeyQueue(entry);
@@ -202,7 +246,7 @@ export class GroupCore<J extends CoreJob> {
   #joined(given: CoreMember, running: readonly string[], finished: readonly string[]): void {
     this.#awaited.delete(given.id);
     const previous = this.#members.get(given.id);
-    const member: Member<J> = { ...given, running: new Set(), takesMore: true, suspect: undefined };
+    const member: Member<J> = { ...given, running: new Set(), takesMore: true, isLeaving: false, suspect: undefined };
     this.#members.set(given.id, member);
     if (previous !== undefined) this.#free.delete(previous);
     for (const id of finished) this.#finish(id);
@@ -242,10 +286,11 @@ export class GroupCore<J extends CoreJob> {
     if (isFree && this.#members.get(member.id) === member) this.#free.add(member);
   }
 
-  #takesNoMore(id: string): void {
+  #takesNoMore(id: string, isLeaving: boolean): void {
     const member = this.#members.get(id);
     if (member === undefined) return;
     member.takesMore = false;
+    member.isLeaving ||= isLeaving;
     this.#updateFree(member);
   }
 
@@ -258,11 +303,11 @@ export class GroupCore<J extends CoreJob> {
     for (const entry of [...member.running]) {
       // The crash counts as a failure of the suspect. Otherwise a job that crashes every member would be retried
       // forever.
-      if (entry === member.suspect) {
-        this.#failed(entry, member, "the program ended while it ran this event");
+      if (entry === member.suspect && !member.isLeaving) {
+        this.#failed(entry, member, CRASH_ERROR);
         continue;
       }
-      entry.crashes++;
+      if (!member.isLeaving) entry.crashes++;
       this.#giveBack(entry);
     }
     for (const [event, at] of this.#runningAt) if (at === member) this.#runningAt.delete(event);
@@ -298,7 +343,7 @@ export class GroupCore<J extends CoreJob> {
     entry.member = undefined;
     const attempts = ++entry.failures;
     if (attempts > member.retries) this.#decisions.push({ kind: "dead-letter", job, error, attempts });
-    else this.#decisions.push({ kind: "pause", id: job.id, key: job.key, ms: pauseAfter(attempts) });
+    else this.#decisions.push({ kind: "pause", id: job.id, ms: pauseAfter(attempts) });
   }
 
   #due(id: string): void {
@@ -323,6 +368,7 @@ export class GroupCore<J extends CoreJob> {
     if (entry === undefined) return;
     this.#entries.delete(id);
     this.#bytes -= entry.job.bytes;
+    this.#watched.delete(entry);
     entry.isReady = false;
     const { member } = entry;
     if (member !== undefined) {
@@ -361,43 +407,29 @@ export class GroupCore<J extends CoreJob> {
         if (!entry.isReady || member === undefined) continue;
         invariant(entry.member === undefined, "a job runs at one member at a time");
         if (isSuspect) member.suspect = entry;
-        this.#assign(entry, member);
-        this.#updateFree(member);
-        this.#decisions.push({
-          kind: "run",
-          member: member.id,
-          job: entry.job,
-          attempt: entry.failures + entry.crashes + 1,
-        });
+        this.#start(entry, member);
       }
     }
+  }
+
+  #start(entry: Entry<J>, member: Member<J>): void {
+    const { job, failures, crashes } = entry;
+    // The job has used up its retries by ending earlier leaders.
+    if (entry === member.suspect && failures > member.retries) {
+      entry.isReady = false;
+      return void this.#decisions.push({ kind: "dead-letter", job, error: CRASH_ERROR, attempts: failures });
+    }
+    if ((this.#probation-- > 0 || crashes > 0) && this.#watched.size < MAX_WATCHED) this.#watched.add(entry);
+    this.#assign(entry, member);
+    this.#updateFree(member);
+    const isWatched = this.#watched.has(entry);
+    this.#decisions.push({ kind: "run", member: member.id, job, attempt: failures + crashes + 1, isWatched });
   }
 
   #freeMemberWithoutSuspect(): Member<J> | undefined {
     for (const member of this.#free)
       if (member.suspect === undefined || !member.running.has(member.suspect)) return member;
     return undefined;
-  }
-}
-
-/** This FIFO queue exists because `shift` is slow on a long array, and a `Set` keeps the holes of deleted items. */
-class Queue<T> {
-  #items: T[] = [];
-  #next = 0;
-
-  get first(): T | undefined {
-    return this.#items[this.#next];
-  }
-
-  push(item: T): void {
-    this.#items.push(item);
-  }
-
-  shift(): void {
-    this.#next++;
-    if (this.#next < 1_000 || this.#next < this.#items.length / 2) return;
-    this.#items = this.#items.slice(this.#next);
-    this.#next = 0;
   }
 }
 

@@ -1,19 +1,21 @@
 import { Position } from "@meshwork/log";
 import { expect, test } from "vitest";
+import { GroupPosition } from "../state/group-position.js";
 import { VirtualMesh } from "../testing/index.js";
 import { GroupLeader } from "./group-leader.js";
 import { GroupMemory } from "./group-memory.js";
 import type { GroupSource, GroupState, LeaderJob } from "./source.js";
 
 async function* nothing() {}
+const fresh = () => ({ position: new GroupPosition(), skipped: new Position(), again: new Position(), attempts: [] });
 const empty: GroupSource = {
-  load: async () => ({ done: new Position(), again: new Position(), members: [] }),
-  save: async () => {},
+  load: async () => ({ ...fresh(), members: [] }),
+  save: async () => 0,
   read: nothing,
   readAgain: nothing,
   others: nothing,
   deadLetter: async () => {},
-  isGone: () => false,
+  fateOf: () => undefined,
 };
 const lead = (mesh: VirtualMesh, source: Partial<GroupSource>, memory = new GroupMemory()) =>
   new GroupLeader({
@@ -28,8 +30,8 @@ test("a leader removes a member that does not come back after a restart of all n
     const saved: GroupState[] = [];
     const members = [{ member: "old", node: "worker" }];
     const leader = lead(mesh, {
-      load: async () => ({ done: new Position(), again: new Position(), members }),
-      save: async (state) => void saved.push(state),
+      load: async () => ({ ...fresh(), members }),
+      save: async (state) => saved.push(state),
     });
     await mesh.sleep(9_000);
     expect(saved).toEqual([]);

@@ -1,12 +1,11 @@
 /**
- * Leads one group: reads the topic, sends jobs to the members, and stores the group's state. `GroupCore` decides which
- * member runs which job.
+ * Leads one group: sends jobs to the members, takes their results, and stores the group's state. `Backlog` reads the
+ * jobs, and `GroupCore` decides which member runs which job.
  *
  * When a leader dies, the next one has a stored state that may be older. It waits for the members that this state
  * names. Each member reports the jobs that it still runs and those that it has finished lately, so nothing runs twice.
  *
- * While a key keeps failing, its further events are skipped, so that other keys can go on. When the key works again,
- * the leader reads the topic again from the events that are done.
+ * Any error ends the leader, and never the process. The members then join again, and a new leader begins.
  *
  * Owner: GroupLeaders, which ends it with `stop` and limits its members. Bound: `GroupMemory`.
  */
@@ -22,8 +21,10 @@ import {
 } from "@meshwork/protocol";
 import type { Channel } from "@meshwork/replicator";
 import type { HostClock } from "../host.js";
-import type { MemberRef } from "../state/records.js";
+import type { MemberRef } from "../state/record-format.js";
 import { SharedWrite } from "../state/shared-write.js";
+import { sleep } from "../timers.js";
+import { Backlog } from "./backlog.js";
 import { GroupCore, type GroupDecision, type GroupEvent } from "./group-core.js";
 import type { GroupMemory } from "./group-memory.js";
 import type { GroupSource, GroupState, LeaderJob } from "./source.js";
@@ -33,22 +34,26 @@ export interface GroupLeaderOptions {
   readonly source: GroupSource;
   /** All groups of the keeper share this memory. */
   readonly memory: GroupMemory;
-  /** The leader has ended by itself. Its members will join again, and a new leader begins. */
+  /** The leader has ended by itself. */
   readonly onFailed: (error: unknown) => void;
 }
 
-/** The leader remembers the ids of this many failed events that have run again. */
+/** The leader remembers the ids of this many failed events that have succeeded in a retry. */
 const MAX_RERUN = 10_000;
 /** A new leader waits this long for the members of the previous leader. */
 const AWAITED_MS = 10_000;
 /** A member without a connection for this long is gone. Usually the directory says so earlier. */
 const LOST_MS = 30_000;
-/** After each write of the state, the leader pauses. The pause grows with the state, which is long with many writers. */
+/** If a member has ended together with the previous leader, the new leader watches this many jobs. */
+const PROBATION_JOBS = 200;
+/** The leader pauses between two writes of its state. The pause grows with the size of the state. */
 const SAVE_MS = 10;
 const SAVE_MS_PER_BYTE = 1 / 256;
 const TICK_MS = 500;
 /** A leader that stood still for this long may have been replaced meanwhile. */
 const STALLED_MS = 2_500;
+
+type Decision<Kind> = Extract<GroupDecision<LeaderJob>, { kind: Kind }>;
 
 /** The stream of a member, with the jobs that wait to be sent on it. */
 interface Session {
@@ -57,30 +62,38 @@ interface Session {
   bytes: number;
 }
 
+/** A member without a stream. It may still be running jobs. */
+interface Absence {
+  readonly sinceMs: number;
+  /** The member is gone after this time, even if its node is alive. */
+  readonly limitMs: number;
+}
+
 export class GroupLeader {
   readonly #options: GroupLeaderOptions;
   readonly #end = new AbortController();
+  /** Holds all members by their names. Each has either a session or an absence, except while it joins. */
+  readonly #members = new Map<string, MemberRef>();
   readonly #sessions = new Map<string, Session>();
-  /** Holds the node of each member, also of members that have not joined this leader yet. */
-  readonly #nodes = new Map<string, string>();
+  readonly #absences = new Map<string, Absence>();
   readonly #timers = new Set<() => void>();
   readonly #ready: Promise<void>;
-  #core: GroupCore<LeaderJob> = new GroupCore();
+  readonly #write = new SharedWrite(() => this.#writeState().catch((error) => this.#fail(error)));
+  /** Two leaders can dead-letter the same event. After one successful retry, the other copies count as done. */
+  readonly #rerun = new Map<string, true>();
+  /** These dead letters end with the job of the same id that the core holds. */
+  readonly #duplicates = new Map<string, LeaderJob[]>();
+  #core = new GroupCore<LeaderJob>();
+  #backlog: Backlog | undefined;
+  #state!: GroupState;
   /** This group's part of the keeper's memory. */
   #bytes = 0;
-  #state!: GroupState;
   #hasChanged = false;
   /** The number of running jobs that the stored state names. */
   #runningStored = 0;
-  readonly #write = new SharedWrite(() => this.#writeState().catch((error) => this.#fail(error)));
+  #nextWriteAtMs = 0;
   #isSending = false;
-  #wakeReaders = () => {};
-  /** These keys keep failing, so their further events were skipped. */
-  readonly #skippedKeys = new Set<string>();
-  #rewind = () => {};
-  /** Two leaders can dead-letter the same event. It runs again only once. */
-  readonly #rerun = new Map<string, true>();
-  readonly #duplicates = new Map<string, LeaderJob[]>();
+  #wakeRetries = () => {};
   #tickAtMs: number;
 
   constructor(options: GroupLeaderOptions) {
@@ -102,118 +115,102 @@ export class GroupLeader {
     return this.#sessions.size;
   }
 
-  get #memberRefs(): MemberRef[] {
-    return [...this.#nodes].map(([member, node]) => ({ member, node }));
-  }
-
   async #begin(): Promise<void> {
-    const { source } = this.#options;
+    const { source, clock } = this.#options;
     const { signal } = this.#end;
     this.#tick();
     this.#state = await source.load(signal);
     signal.throwIfAborted();
-    for (const { member, node } of this.#state.members) this.#nodes.set(member, node);
-    this.#core = new GroupCore(this.#nodes.keys());
-    for (const [member, node] of this.#nodes) if (source.isGone({ member, node })) this.#gone(member);
-    this.#after(AWAITED_MS, () => {
-      // These members have ended while no leader ran. If one of them does come, it joins as a new member.
-      for (const member of [...this.#core.awaited]) this.#gone(member);
-    });
-    const works = [
-      this.#readTopic(),
-      this.#read(source.readAgain(this.#state, signal)),
-      this.#listen(source.others(signal)),
-    ];
-    for (const work of works) work.catch((error) => this.#fail(error));
-  }
-
-  /** During a split, the leader on the other side does a part of the work, too. */
-  async #listen(others: AsyncIterable<Pick<GroupState, "done" | "again">>): Promise<void> {
-    for await (const { done, again } of others) {
-      const { done: own, again: ownAgain } = this.#state;
-      if (own.contains(done) && ownAgain.contains(again)) continue;
-      own.merge(done);
-      ownAgain.merge(again);
-      this.#handle({ kind: "done-elsewhere", isDone: (job) => this.#isDone(job) });
+    const { position, members, attempts } = this.#state;
+    const probation = members.some((member) => source.fateOf(member) !== undefined) ? PROBATION_JOBS : 0;
+    const core = new GroupCore<LeaderJob>({ awaited: members.map(({ member }) => member), attempts, probation });
+    this.#core = core;
+    for (const member of members) {
+      this.#members.set(member.member, member);
+      this.#absences.set(member.member, { sinceMs: clock.nowMs(), limitMs: AWAITED_MS });
     }
+    this.checkAbsent();
+    const onError = (error: unknown) => this.#fail(error);
+    const offer = (job: LeaderJob) => this.#offer(job);
+    this.#backlog = new Backlog({ source, position, core, signal, offer, onError, hasRoom: () => this.#hasRoom });
+    this.#readRetries().catch(onError);
+    this.#listenToOthers().catch(onError);
   }
 
-  #isDone(job: LeaderJob): boolean {
-    return job.isIn(job.isAgain ? this.#state.again : this.#state.done);
-  }
+  // Jobs come in
 
-  async #readTopic(): Promise<void> {
-    while (!this.isOver) {
-      const rewound = new AbortController();
-      this.#rewind = () => rewound.abort();
-      this.#skippedKeys.clear();
-      await this.#read(
-        this.#options.source.read(this.#state, AbortSignal.any([this.#end.signal, rewound.signal])),
-        rewound.signal,
-      );
-      if (!rewound.signal.aborted) return;
-    }
-  }
-
-  async #read(events: AsyncIterable<LeaderJob>, rewound?: AbortSignal): Promise<void> {
-    for await (const job of events) {
-      if (this.isOver || rewound?.aborted) return;
-      if (this.#isDone(job) || this.#isDuplicate(job)) continue;
-      if (this.#skips(job)) continue;
-      this.#handle({ kind: "found", job });
-      while (!this.isOver && !this.#canHold()) await this.#room();
-    }
-  }
-
-  #room(): Promise<void> {
-    return new Promise((resolve) => {
-      const before = this.#wakeReaders;
-      this.#wakeReaders = () => {
-        before();
-        resolve();
-      };
-    });
-  }
-
-  #canHold(): boolean {
+  get #hasRoom(): boolean {
+    this.#setBytes(this.#core.bytes);
     return this.#options.memory.hasRoomFor(this.#core);
   }
 
-  #skips({ key, isAgain, id }: LeaderJob): boolean {
-    if (key === undefined || isAgain || this.#core.has(id)) return false;
-    if (this.#skippedKeys.has(key)) return true;
-    if (!this.#core.isStuck(key)) return false;
-    this.#skippedKeys.add(key);
-    return true;
+  #setBytes(bytes: number): void {
+    const held = this.isOver ? 0 : bytes;
+    this.#options.memory.change(held - this.#bytes);
+    this.#bytes = held;
   }
 
-  #isDuplicate(job: LeaderJob): boolean {
-    if (!job.isAgain) return false;
-    if (this.#rerun.has(job.id)) this.#done(job);
-    else if (this.#core.has(job.id)) this.#duplicates.set(job.id, [...(this.#duplicates.get(job.id) ?? []), job]);
-    else return false;
-    return true;
+  #offer(job: LeaderJob): void {
+    if (this.#isExpired(job)) this.#done(job);
+    else this.#handle({ kind: "found", job });
   }
+
+  #isExpired({ expiresAtMs }: LeaderJob): boolean {
+    return expiresAtMs !== undefined && expiresAtMs <= this.#options.clock.wallMs();
+  }
+
+  async #readRetries(): Promise<void> {
+    const { again } = this.#state;
+    for await (const job of this.#options.source.readAgain(again, this.#end.signal)) {
+      const { id } = job;
+      if (job.isIn(again)) continue;
+      if (this.#rerun.has(id)) this.#done(job);
+      else if (this.#core.has(id)) this.#duplicates.set(id, [...(this.#duplicates.get(id) ?? []), job]);
+      else this.#offer(job);
+      while (!this.isOver && !this.#hasRoom)
+        await new Promise<void>((resolve) => {
+          this.#wakeRetries = resolve;
+        });
+      if (this.isOver) return;
+    }
+  }
+
+  /** During a split, the leader on the other side does a part of the work, too. */
+  async #listenToOthers(): Promise<void> {
+    const { position, skipped, again } = this.#state;
+    for await (const other of this.#options.source.others(skipped, this.#end.signal)) {
+      position.addAll(other.done);
+      again.merge(other.again);
+      this.#handle({ kind: "done-elsewhere", isDone: (job) => job.isIn(job.isAgain ? again : position.of(job.key)) });
+    }
+  }
+
+  // Members come and go
 
   /** Serves a member until it leaves. Rejects if its stream fails. */
   async accept(channel: Channel, join: JoinGroup, node: string): Promise<void> {
-    const { member, parallel, retries, running, finished } = join;
+    const { member, parallel, retries, running, finished, graceMs = 0 } = join;
+    const { signal } = this.#end;
     await this.#ready;
-    this.#end.signal.throwIfAborted();
+    // The next leader has to know of every member that may be running jobs, and of where a new group has begun.
+    if (!this.#members.has(member)) {
+      this.#members.set(member, { member, node, graceMs: Math.min(graceMs, WORK_LIMITS.graceMs) });
+      await this.#save();
+    }
+    signal.throwIfAborted();
     this.#sessions.get(member)?.channel.destroy();
     const session: Session = { channel, jobs: [], bytes: 0 };
     const stop = () => channel.destroy();
-    this.#end.signal.addEventListener("abort", stop);
+    signal.addEventListener("abort", stop);
     this.#sessions.set(member, session);
-    this.#nodes.set(member, node);
+    this.#absences.delete(member);
     this.#handle({ kind: "joined", member: { id: member, parallel, retries }, running, finished });
-    this.#save();
     const splitter = new FrameSplitter();
     try {
       // An empty message tells the member that it belongs to the group.
       await channel.write(encodeJobs([]));
       await channel.read((chunk) => {
-        for (const frame of splitter.push(chunk)) this.#take(member, frame);
+        for (const frame of splitter.push(chunk)) this.#takeResults(member, frame);
         return undefined;
       });
       if (this.#sessions.get(member) === session) this.#gone(member);
@@ -222,11 +219,11 @@ export class GroupLeader {
       if (this.#sessions.get(member) === session && !this.isOver) this.#lost(member);
       throw error;
     } finally {
-      this.#end.signal.removeEventListener("abort", stop);
+      signal.removeEventListener("abort", stop);
     }
   }
 
-  #take(member: string, frame: Uint8Array): void {
+  #takeResults(member: string, frame: Uint8Array): void {
     const { results, isLeaving } = decodeResults(frame);
     if (isLeaving) this.#handle({ kind: "leaving", member });
     for (const { id, error, isBack } of results)
@@ -237,87 +234,76 @@ export class GroupLeader {
 
   #lost(member: string): void {
     this.#sessions.delete(member);
+    this.#absences.set(member, { sinceMs: this.#options.clock.nowMs(), limitMs: LOST_MS });
     this.#handle({ kind: "lost", member });
-    const node = this.#nodes.get(member);
-    if (node !== undefined && this.#options.source.isGone({ member, node })) return void this.#gone(member);
-    this.#after(LOST_MS, () => {
-      if (!this.#sessions.has(member) && this.#nodes.has(member)) this.#gone(member);
-    });
+    this.checkAbsent();
   }
 
-  #gone(member: string): void {
-    this.#sessions.delete(member);
-    this.#nodes.delete(member);
-    this.#handle({ kind: "gone", member });
-    this.#save();
-  }
-
-  /** The node has died, left or restarted, so its members may be gone. */
-  nodeChanged(node: string): void {
-    const { source } = this.#options;
-    for (const [member, at] of this.#nodes)
-      if (at === node && !this.#sessions.has(member) && source.isGone({ member, node })) this.#gone(member);
-  }
-
-  #handle(event: GroupEvent<LeaderJob>): void {
-    if (this.isOver || this.#hasStalled()) return;
-    const decisions = this.#core.handle(event);
-    this.#setBytes(this.#core.bytes);
-    for (const decision of decisions) this.#carryOut(decision);
-    if (this.#canHold()) {
-      const wake = this.#wakeReaders;
-      this.#wakeReaders = () => {};
-      wake();
+  /** Gives the jobs of absent members to others, if these members are gone. Call it when the directory has changed. */
+  checkAbsent(): void {
+    const { source, clock } = this.#options;
+    for (const [name, { sinceMs, limitMs }] of this.#absences) {
+      const member = this.#members.get(name)!;
+      const fate = source.fateOf(member);
+      const waitMs = Math.max(fate === undefined ? limitMs : 0, member.graceMs ?? 0);
+      if (fate === "restarted" || clock.nowMs() - sinceMs >= waitMs) this.#gone(name);
     }
   }
 
-  #setBytes(bytes: number): void {
-    this.#options.memory.change(bytes - this.#bytes);
-    this.#bytes = bytes;
+  #gone(member: string): void {
+    for (const members of [this.#members, this.#sessions, this.#absences]) members.delete(member);
+    this.#handle({ kind: "gone", member });
+    void this.#save();
   }
 
-  #carryOut(decision: GroupDecision<LeaderJob>): void {
-    if (decision.kind === "run") this.#send(decision);
-    else if (decision.kind === "done") this.#done(decision.job);
-    else if (decision.kind === "pause") this.#pause(decision);
-    else this.#deadLetter(decision).catch((error) => this.#fail(error));
+  // The core decides
+
+  #handle(event: GroupEvent<LeaderJob>): void {
+    if (this.isOver || this.#hasStalled()) return;
+    for (const decision of this.#core.handle(event)) {
+      if (decision.kind === "run") this.#run(decision);
+      else if (decision.kind === "done") this.#succeeded(decision.job);
+      else if (decision.kind === "pause")
+        this.#after(decision.ms, () => this.#handle({ kind: "due", id: decision.id }));
+      else this.#deadLetter(decision).catch((error) => this.#fail(error));
+    }
+    if (!this.#hasRoom) return;
+    this.#backlog?.onRoom();
+    this.#wakeRetries();
   }
 
-  #pause({ id, key, ms }: Extract<GroupDecision<LeaderJob>, { kind: "pause" }>): void {
-    this.#after(ms, () => this.#handle({ kind: "due", id }));
-    if (key !== undefined && !this.#canHold() && this.#core.forgetBehind(key)) this.#skippedKeys.add(key);
+  #succeeded(job: LeaderJob): void {
+    if (job.isAgain) setNewest(this.#rerun, job.id, true, MAX_RERUN);
+    this.#done(job);
   }
 
   #done(job: LeaderJob): void {
-    const { id, key, isAgain } = job;
-    job.addTo(isAgain ? this.#state.again : this.#state.done);
-    if (isAgain) {
-      setNewest(this.#rerun, id, true, MAX_RERUN);
-      for (const duplicate of this.#duplicates.get(id) ?? []) duplicate.addTo(this.#state.again);
-      this.#duplicates.delete(id);
-    } else if (key !== undefined && this.#skippedKeys.has(key) && !this.#core.isStuck(key)) this.#rewind();
-    this.#save();
+    const { again } = this.#state;
+    if (job.isAgain) job.addTo(again);
+    else this.#backlog?.markDone(job);
+    for (const duplicate of this.#duplicates.get(job.id) ?? []) duplicate.addTo(again);
+    this.#duplicates.delete(job.id);
+    void this.#save();
   }
 
-  async #deadLetter({
-    job,
-    error,
-    attempts,
-  }: Extract<GroupDecision<LeaderJob>, { kind: "dead-letter" }>): Promise<void> {
+  async #deadLetter({ job, error, attempts }: Decision<"dead-letter">): Promise<void> {
     await this.#options.source.deadLetter(job, error, attempts);
     this.#done(job);
     this.#handle({ kind: "stored", id: job.id });
   }
 
-  #send({ member, job, attempt }: Extract<GroupDecision<LeaderJob>, { kind: "run" }>): void {
+  #run({ member, job, attempt, isWatched }: Decision<"run">): void {
     const session = this.#sessions.get(member);
     // The member has just lost its stream. When it joins again, it reports which jobs it has got.
     if (session === undefined) return;
-    const { id, timeMs, body, key, headers, expiresAtMs = Number.POSITIVE_INFINITY } = job;
-    // An expired job counts as done.
-    if (expiresAtMs <= this.#options.clock.wallMs()) return void this.#handle({ kind: "done", member, id });
+    if (this.#isExpired(job)) this.#handle({ kind: "done", member, id: job.id });
+    else if (!isWatched) this.#send(session, job, attempt);
+    else void this.#save().then(() => this.#sessions.get(member) === session && this.#send(session, job, attempt));
+  }
+
+  #send(session: Session, { id, timeMs, body, key, headers, bytes }: LeaderJob, attempt: number): void {
     session.jobs.push({ id, timeMs, attempt, body, headers, ...(key !== undefined && { key }) });
-    session.bytes += job.bytes;
+    session.bytes += bytes;
     if (session.bytes > WORK_LIMITS.messageBytes / 4) this.#flush(session);
     if (this.#isSending) return;
     this.#isSending = true;
@@ -329,37 +315,48 @@ export class GroupLeader {
 
   #flush(session: Session): void {
     const { jobs, channel } = session;
-    if (jobs.length === 0) return;
+    if (jobs.length === 0 || this.isOver) return;
     session.jobs = [];
     session.bytes = 0;
     // The write needs no flow control, because a member gets no more jobs than it can run. An error ends its stream.
-    channel.write(encodeJobs(jobs))?.catch(() => {});
+    this.#guard(() => channel.write(encodeJobs(jobs))?.catch(() => {}));
   }
 
-  /** Asks for a write of the state. */
-  #save(): void {
+  // The state is stored
+
+  /** Resolves when the state is stored, or when the leader has ended. */
+  #save(): Promise<void> {
     this.#hasChanged = true;
-    if (!this.isOver) void this.#write.request();
+    return this.#write.request();
   }
 
   async #writeState(): Promise<void> {
-    if (this.isOver) return;
+    const { clock, source } = this.#options;
+    const pauseMs = this.#nextWriteAtMs - clock.nowMs();
+    if (pauseMs > 0) await sleep(clock, pauseMs, this.#end.signal);
+    if (this.isOver || !this.#hasChanged) return;
     this.#hasChanged = false;
-    const members = this.#memberRefs;
-    const { done, again } = this.#state;
-    const bytes = 64 * (done.writerCount + members.length);
     this.#runningStored = this.#core.running;
-    await this.#options.source.save({ done, again, members }, this.#runningStored);
-    if (this.isOver) return;
-    await new Promise<void>((resolve) => this.#after(SAVE_MS + bytes * SAVE_MS_PER_BYTE, resolve, resolve));
+    const bytes = await source.save(this.#stateNow(true), this.#runningStored);
+    this.#nextWriteAtMs = clock.nowMs() + SAVE_MS + bytes * SAVE_MS_PER_BYTE;
   }
+
+  /** `mayCrash` tells whether this may be the last state that the leader stores before a job ends it. */
+  #stateNow(mayCrash: boolean): GroupState {
+    return { ...this.#state, members: [...this.#members.values()], attempts: this.#core.attempts(mayCrash) };
+  }
+
+  // Time passes, and the leader ends
 
   #tick(): void {
     this.#after(TICK_MS, () => {
       if (this.#hasStalled()) return;
       this.#tickAtMs = this.#options.clock.nowMs();
+      this.checkAbsent();
+      this.#backlog?.check();
+      this.#wakeRetries();
       // Other keepers show the number of running jobs, too, and a handler can take an hour.
-      if (this.#core.running !== this.#runningStored) this.#save();
+      if (this.#core.running !== this.#runningStored) void this.#save();
       this.#tick();
     });
   }
@@ -370,17 +367,21 @@ export class GroupLeader {
     return hasStalled;
   }
 
-  /** Calls `cancelled` instead of `run` if the leader ends first. */
-  #after(ms: number, run: () => void, cancelled: () => void = () => {}): void {
-    const end = () => {
-      cancel();
-      cancelled();
-    };
+  #after(ms: number, run: () => void): void {
+    if (this.isOver) return;
     const cancel = this.#options.clock.after(ms, () => {
-      this.#timers.delete(end);
-      run();
+      this.#timers.delete(cancel);
+      this.#guard(run);
     });
-    this.#timers.add(end);
+    this.#timers.add(cancel);
+  }
+
+  #guard(run: () => unknown): void {
+    try {
+      run();
+    } catch (error) {
+      this.#fail(error);
+    }
   }
 
   #fail(error: unknown): void {
@@ -394,7 +395,7 @@ export class GroupLeader {
     for (const cancel of this.#timers) cancel();
     this.#timers.clear();
     this.#setBytes(0);
-    this.#wakeReaders();
+    this.#wakeRetries();
   }
 
   /** Ends the leader, and stores its last state. */
@@ -402,8 +403,7 @@ export class GroupLeader {
     if (this.isOver) return;
     this.#stopAll();
     await this.#write.idle();
-    if (this.#hasChanged && this.#state !== undefined) {
-      await this.#options.source.save({ ...this.#state, members: this.#memberRefs }, 0).catch(() => {});
-    }
+    if (this.#backlog !== undefined && (this.#hasChanged || this.#runningStored > 0))
+      await this.#options.source.save(this.#stateNow(false), 0).catch(() => {});
   }
 }

@@ -94,7 +94,7 @@ export class GroupLeaders {
     return leaderOf(this.#topics, key) === this.#topics.host.self.id;
   }
 
-  #ledFor(key: string, { group, isAlone = false, fromNow = false }: JoinGroup): Led {
+  #ledFor(key: string, { group, isAlone = false, fromNow = false, fromMs }: JoinGroup): Led {
     const topics = this.#topics;
     const { clock } = topics.host;
     if (this.#isClosing || !this.#leads(key))
@@ -106,7 +106,7 @@ export class GroupLeaders {
     if (known !== undefined) return known;
     if (this.#led.size >= MAX_GROUPS)
       throw new MeshError("MESH_E_OVERLOADED", `this keeper hands out the work of ${MAX_GROUPS} groups`);
-    const source = new (isAlone ? LeaseSource : TopicSource)({ topics, key, group, fromNow });
+    const source = new (isAlone ? LeaseSource : TopicSource)({ topics, key, group, fromNow, fromMs });
     const onFailed = (error: unknown) => {
       void this.#end(led);
       this.#leaderFailed(key, group, error);
@@ -131,7 +131,7 @@ export class GroupLeaders {
     if (this.#led.size === 0 || change.kind === "lagged") return;
     const { kind, entry } = change;
     if (kind === "updated" && change.previous.record.bootNonce === entry.record.bootNonce) return;
-    for (const { leader } of this.#led.values()) leader.nodeChanged(entry.id);
+    for (const { leader } of this.#led.values()) leader.checkAbsent();
     for (const led of [...this.#led.values()]) if (!this.#leads(led.key)) void this.#end(led);
   }
 

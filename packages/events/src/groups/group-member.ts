@@ -23,7 +23,8 @@ import type { Channel } from "@meshwork/replicator";
 
 export interface GroupMemberOptions {
   readonly clock: Clock;
-  readonly join: Omit<JoinGroup, "running" | "finished">;
+  /** Returns what the member tells each leader about itself. */
+  readonly join: () => Omit<JoinGroup, "running" | "finished">;
   /** The member reports these job ids as done when it joins, although it has not run the jobs itself. */
   readonly finished?: readonly string[] | undefined;
   /** Opens a stream to the keeper that this node believes to be the group's leader. */
@@ -58,17 +59,14 @@ export class GroupMember {
   #hasLeft = false;
   #isOver = false;
   #wake = () => {};
-  #onIdle = () => {};
+  /** Each call of `close` waits here for the running jobs. */
+  readonly #idleWaiters = new Set<() => void>();
   readonly #ended: Promise<void>;
 
   constructor(options: GroupMemberOptions) {
     this.#options = options;
     for (const id of options.finished ?? []) this.#finished.set(id, true);
     this.#ended = this.#run();
-  }
-
-  get name(): string {
-    return this.#options.join.member;
   }
 
   get running(): number {
@@ -99,7 +97,7 @@ export class GroupMember {
     this.#results = [];
     this.#hasLeft = false;
     const channel = await open(
-      encodeJoinGroup({ ...join, running: [...this.#running.keys()], finished: [...this.#finished.keys()] }),
+      encodeJoinGroup({ ...join(), running: [...this.#running.keys()], finished: [...this.#finished.keys()] }),
     );
     if (this.#isOver) return channel.destroy();
     this.#channel = channel;
@@ -130,6 +128,11 @@ export class GroupMember {
     const { id } = job;
     // The job is already running here, and the leader will get the result of that run.
     if (this.#running.has(id)) return;
+    // The leader sent the job before it learned that this member leaves. It hands the job to another member.
+    if (this.#isLeaving) {
+      this.#results.push({ id, isBack: true });
+      return void this.#flush();
+    }
     this.#running.set(id, job);
     this.#options.onJob(job, (result) => {
       if (this.#running.get(id) !== job) return;
@@ -138,7 +141,7 @@ export class GroupMember {
       if (isDone) setNewest(this.#finished, id, true, WORK_LIMITS.finished);
       this.#results.push({ id, ...result });
       this.#hasUnreportedResults = true;
-      if (this.#running.size === 0) this.#onIdle();
+      if (this.#running.size === 0) this.#wakeIdleWaiters();
       if (this.#isFlushScheduled) return;
       this.#isFlushScheduled = true;
       this.#options.soon(() => {
@@ -163,6 +166,10 @@ export class GroupMember {
     if (this.#hasLeft) this.#channel.end();
   }
 
+  #wakeIdleWaiters(): void {
+    for (const end of this.#idleWaiters) end();
+  }
+
   #pause(ms: number): Promise<void> {
     return new Promise((resolve) => {
       const cancel = this.#options.clock.after(ms, resolve);
@@ -182,13 +189,15 @@ export class GroupMember {
     this.#isLeaving = true;
     this.#flush();
     const startedAtMs = clock.nowMs();
-    if (this.#running.size > 0) {
+    if (this.#running.size > 0 && !this.#isOver) {
       await new Promise<void>((resolve) => {
-        const cancel = clock.after(timeoutMs, resolve);
-        this.#onIdle = () => {
+        const end = () => {
           cancel();
+          this.#idleWaiters.delete(end);
           resolve();
         };
+        const cancel = clock.after(timeoutMs, end);
+        this.#idleWaiters.add(end);
       });
     }
     const remainingMs = Math.max(0, Math.min(REPORT_TIMEOUT_MS, timeoutMs - (clock.nowMs() - startedAtMs)));
@@ -208,11 +217,13 @@ export class GroupMember {
     this.#running.clear();
     this.#channel?.end();
     this.#wake();
+    this.#wakeIdleWaiters();
   }
 
   stop(): void {
     this.#isOver = true;
     this.#channel?.destroy();
     this.#wake();
+    this.#wakeIdleWaiters();
   }
 }

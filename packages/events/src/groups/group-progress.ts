@@ -4,13 +4,13 @@
  *
  * Owner: Groups. Bounds: the topics that this node keeps, and their records. An answer lists `MAX_SHOWN` groups.
  */
-import type { Log, Position, ReadOffset } from "@meshwork/log";
+import { type Log, Position, type ReadOffset } from "@meshwork/log";
 import { failedTopicOf, type GroupFigures, groupsTopicOf } from "@meshwork/protocol";
 import { RecordStore } from "../state/record-store.js";
 import { type GroupRecord, GroupRecords, recordKey } from "../state/records.js";
 import { isLate } from "../topics/figures/topic-figures.js";
 import type { Topics } from "../topics/topics.js";
-import { isMemberGone } from "./election.js";
+import { fateOf } from "./election.js";
 import { OldestEvents } from "./oldest-events.js";
 
 const MAX_SHOWN = 50;
@@ -81,7 +81,9 @@ export class GroupProgress {
   /** A record can name dead members, because only a running leader removes them. */
   #membersOf({ members: recorded }: Pick<GroupRecord, "members">): GroupRecord["members"] {
     const { members } = this.#topics.host;
-    return recorded.filter((member) => members.byId(member.node) !== undefined && !isMemberGone(members, member));
+    return recorded.filter(
+      (member) => members.byId(member.node) !== undefined && fateOf(members, member) === undefined,
+    );
   }
 
   #msSince(timeMs: number): number {
@@ -117,8 +119,10 @@ export class GroupProgress {
     const records = [...known.records.entries()].flatMap(([id, record]) => {
       const [kind, group = ""] = id.split("/");
       if (kind !== "group" && kind !== "reader") return [];
-      const open = record.done.countDistinctLacking(log.held);
-      return [{ ...record, id: `${id} ${record.begunMs}`, kind, name: group, open, isOpen: open > 0 } as const];
+      const open = record.position.rest.countDistinctLacking(log.held) + record.position.behind;
+      const again = record.again.copy();
+      again.merge(known.records.get(recordKey("again", group))?.again ?? new Position());
+      return [{ ...record, again, id: `${id} ${record.begunMs}`, kind, name: group, open, isOpen: open > 0 } as const];
     });
     const limits = this.#topics.kept.limitsOf(key) ?? {};
     const oldest = await known.oldest.of(log, records);
@@ -144,7 +148,7 @@ export class GroupProgress {
       kind,
       name,
       open,
-      done,
+      position,
       again,
       atMs,
       ...stored
@@ -152,13 +156,13 @@ export class GroupProgress {
   ): Promise<GroupFigures> {
     const failed = kind === "group" ? await this.#logOf(failedTopicOf(key, name)) : undefined;
     const members = this.#membersOf(stored);
-    const lost = done.countDistinctLacking(log.deleted);
+    const lost = position.rest.countDistinctLacking(log.deleted);
     const running = members.length === 0 ? 0 : Math.min(stored.running, open);
     return {
       name,
       kind,
       // This count includes events that were deleted since, so it only grows.
-      done: done.distinctCount,
+      done: Math.max(0, position.rest.distinctCount - position.behind),
       running,
       waiting: open - running,
       failed: failed === undefined ? 0 : again.countDistinctLacking(failed.held),

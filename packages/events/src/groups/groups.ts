@@ -35,7 +35,12 @@ export interface Joining {
   readonly group: string;
   readonly parallel: number;
   readonly retries: number;
+  /** A new group begins with the events that are appended after `joined` has resolved. */
   readonly fromNow?: boolean;
+  /** A new group begins with the events from this Unix time on, by the clocks of their writers. */
+  readonly fromMs?: number | undefined;
+  /** The member keeps its jobs for this long, even if the mesh takes its node for dead. */
+  readonly graceMs?: number | undefined;
   /** Whether the group is a lease. */
   readonly isAlone?: boolean;
   /** The ids of jobs that are already done. The leader learns of them when the member joins. */
@@ -45,6 +50,8 @@ export interface Joining {
   readonly onJoined?: () => void;
   /** Called each time that the member has lost its leader, or has found none. */
   readonly onLost?: () => void;
+  /** Called when the membership has ended, also if jobs are still running. */
+  readonly onLeft?: () => void;
 }
 
 export interface Membership {
@@ -87,30 +94,41 @@ export class Groups {
   }
 
   /** Turns a job into the event that a program gets. */
-  eventOf<T>({ name: topic }: Topic, { id, key, headers, timeMs, attempt, body }: GroupJob): WorkEvent<T> {
+  eventOf<T>(
+    { name: topic }: Topic,
+    { id, key, headers, timeMs, attempt, body }: GroupJob,
+  ): Omit<WorkEvent<T>, "signal"> {
     const { text, json } = readersOf(body);
     const writer = writerOfId(id);
     const from = { id: writer, name: this.#topics.host.members.byId(writer)?.name };
     return { topic, key, headers: Object.fromEntries(headers), from, id, time: timeMs, attempt, body, text, json };
   }
 
-  join(topic: Topic, { onJob, onJoined, onLost, finished, ...join }: Joining): Membership {
+  join(topic: Topic, { onJob, onJoined, onLost, onLeft, finished, ...join }: Joining): Membership {
     const { host } = this.#topics;
     const { clock } = host;
     checkGroupOf(this.#topics, topic, join.group);
     if (this.#isClosing) throw new MeshError("MESH_E_CLOSED", "the node is closing");
     if (this.#memberships.size >= MAX_MEMBERS)
       throw new MeshError("MESH_E_OVERLOADED", `the programs of this node take part in ${MAX_MEMBERS} groups`);
-    let [resolve, reject] = [(_: boolean) => {}, (_: unknown) => {}];
+    let [settle, reject] = [(_: boolean) => {}, (_: unknown) => {}];
     const joined = new Promise<boolean>((...settlers) => {
-      [resolve, reject] = settlers;
+      [settle, reject] = settlers;
     });
+    // The first leader that answers knows what "now" is. Once the program may append, only the clocks can tell.
+    const calledAtMs = clock.wallMs();
+    let { fromMs } = join;
+    const resolve = (hasJoined: boolean) => {
+      if (join.fromNow) fromMs ??= calledAtMs;
+      settle(hasJoined);
+    };
+    const name = newMemberName(host);
     const stopWaiting = clock.inBackground(JOINING_MS, () => resolve(false));
     let leaderlessSinceMs: number | undefined;
     const member = new GroupMember({
       clock,
       soon: clock.soon,
-      join: { ...join, topic: topic.name, member: newMemberName(host) },
+      join: () => ({ ...join, fromMs, topic: topic.name, member: name }),
       finished,
       open: (body) => this.#openToLeader(topic.key, body),
       onJob,
@@ -135,6 +153,7 @@ export class Groups {
       this.#memberships.delete(membership);
       stopWaiting();
       resolve(false);
+      onLeft?.();
     };
     const membership = { member, joined, leave };
     this.#memberships.add(membership);

@@ -1,5 +1,5 @@
 /** Turns events into the jobs of a group, and jobs into the events of the topic of failed events. */
-import { encodeEvent, FAILED_HEADER as HEADER } from "@meshwork/protocol";
+import { encodeEvent, FAILED_HEADER as HEADER, isEventId, MAX_TIME_MS } from "@meshwork/protocol";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 import type { LeaderJob } from "./source.js";
 
@@ -25,7 +25,9 @@ export function jobOf(event: ReadEvent): LeaderJob {
     timeMs: time,
     isAgain: false,
     addTo: (done) => event.addTo(done),
+    removeFrom: (done) => event.removeFrom(done),
     isIn: (done) => event.isIn(done),
+    reached: () => event.reached,
   };
 }
 
@@ -34,16 +36,21 @@ const OWN: ReadonlySet<string> = new Set(Object.values(HEADER));
 /** Takes an event of the topic of failed events. Returns undefined if a program has appended something else there. */
 export function failedJobOf(event: ReadEvent): (LeaderJob & { readonly isEmpty: boolean }) | undefined {
   const { [HEADER.id]: id, [HEADER.time]: time, [HEADER.expires]: expires, [HEADER.isEmpty]: isEmpty } = event.headers;
-  if (id === undefined) return undefined;
+  if (id === undefined || !isEventId(id)) return undefined;
   return {
     ...jobOf(event),
     id,
     headers: Object.entries(event.headers).filter(([name]) => !OWN.has(name)),
-    timeMs: Number(time) || event.time,
-    expiresAtMs: Number(expires) || undefined,
+    timeMs: timeIn(time) ?? event.time,
+    expiresAtMs: timeIn(expires),
     isAgain: true,
     isEmpty: isEmpty !== undefined,
   };
+}
+
+/** Any writer can give an event these headers. Returns undefined if the header does not hold a time. */
+function timeIn(header = ""): number | undefined {
+  return /^[1-9]\d*$/.test(header) && Number(header) <= MAX_TIME_MS ? Number(header) : undefined;
 }
 
 /** Returns the event for the topic of failed events. With `isEmpty`, it lacks the job's own headers and body. */

@@ -1,5 +1,6 @@
 /** A lease is a group with a single job that is never done. The member that runs this job holds the lease. */
 import { Position } from "@meshwork/log";
+import { GroupPosition } from "../state/group-position.js";
 import type { GroupState, LeaderJob } from "./source.js";
 import { TopicSource, type TopicSourceOptions } from "./topic-source.js";
 
@@ -12,7 +13,9 @@ export const LEASE_JOB: LeaderJob = {
   timeMs: 0,
   isAgain: false,
   addTo: () => {},
+  removeFrom: () => {},
   isIn: () => false,
+  reached: () => new Position(),
 };
 
 export class LeaseSource extends TopicSource {
@@ -21,10 +24,10 @@ export class LeaseSource extends TopicSource {
   }
 
   override async load(signal: AbortSignal): Promise<GroupState> {
-    return { ...(await super.load(signal)), done: new Position(), again: new Position() };
+    return { ...(await super.load(signal)), position: new GroupPosition(), again: new Position(), attempts: [] };
   }
 
-  override async *read(_: GroupState, signal: AbortSignal): AsyncGenerator<LeaderJob> {
+  override async *read(_: Position, signal: AbortSignal): AsyncGenerator<LeaderJob> {
     yield LEASE_JOB;
     await new Promise((resolve) => signal.addEventListener("abort", resolve));
   }

@@ -1,7 +1,7 @@
 /** What the leader of a group needs from the topics of its node. `TopicSource` and `LeaseSource` provide it. */
-import type { Position } from "@meshwork/log";
+import type { Position, ReadOffset } from "@meshwork/log";
 import type { GroupJob } from "@meshwork/protocol";
-import type { MemberRef } from "../state/records.js";
+import type { MemberRef, RecordContent } from "../state/record-format.js";
 import type { CoreJob } from "./group-core.js";
 
 /** A job is an event of the topic, or a failed event that an operator has sent back. */
@@ -10,32 +10,39 @@ export interface LeaderJob extends CoreJob, Omit<GroupJob, "attempt" | "key"> {
   readonly isAgain: boolean;
   /** Adds the job's event to a position. */
   addTo(done: Position): void;
+  removeFrom(done: Position): void;
   isIn(done: Position): boolean;
+  /** Returns the position of the read that found the job, up to and including the job's event. */
+  reached(): Position;
   /** From this Unix time on, no member should run the job. */
   readonly expiresAtMs?: number | undefined;
 }
 
-export interface GroupState {
-  /** The events of the topic that are done. */
+export type GroupState = Pick<RecordContent, "position" | "skipped" | "again" | "members" | "attempts">;
+
+/** Events that are done in the topic, and in the topic of failed events. */
+export interface DoneElsewhere {
   readonly done: Position;
-  /** The events of the topic of failed events that have run again. */
   readonly again: Position;
-  readonly members: readonly MemberRef[];
 }
 
 export interface GroupSource {
   /** Resolves with the group's state, as far as any keeper knows it. */
   load(signal: AbortSignal): Promise<GroupState>;
-  /** Resolves when the state is on this disk. */
-  save(state: GroupState, running: number): Promise<void>;
-  /** Returns the events that are not done, and then new events as they arrive. */
-  read(state: GroupState, signal: AbortSignal): AsyncIterable<LeaderJob>;
-  /** Returns failed events whenever an operator sends them back. */
-  readAgain(state: GroupState, signal: AbortSignal): AsyncIterable<LeaderJob>;
-  /** Returns what other leaders of the group have stored, for example during a split. Rejects if the group is deleted. */
-  others(signal: AbortSignal): AsyncIterable<Pick<GroupState, "done" | "again">>;
+  /** Resolves with the size of the state when it is on this disk. */
+  save(state: GroupState, running: number): Promise<number>;
+  /** Returns the events that the position lacks, and then new events as they arrive. */
+  read(after: Position, signal: AbortSignal): AsyncIterable<LeaderJob>;
+  /** Returns the events of one key that this disk has now, and ends. A later call passes the same offset again. */
+  readKey(key: string, after: Position, offset: ReadOffset, signal: AbortSignal): AsyncIterable<LeaderJob>;
+  /** Resolves with the events that this disk has or had. */
+  stored(): Promise<Position>;
+  /** Returns failed events whenever an operator sends them back. Those that `again` contains are left out. */
+  readAgain(again: Position, signal: AbortSignal): AsyncIterable<LeaderJob>;
+  /** Returns what other leaders have stored, for example during a split. Rejects if the leader has to load the state again. */
+  others(skipped: Position, signal: AbortSignal): AsyncIterable<DoneElsewhere>;
   /** Resolves when the job is on this disk, in the topic of failed events. */
   deadLetter(job: LeaderJob, error: string, attempts: number): Promise<void>;
-  /** Whether the member's process has ended. */
-  isGone(member: MemberRef): boolean;
+  /** Tells whether the member's node has restarted, or is taken for dead. */
+  fateOf(member: MemberRef): "restarted" | "departed" | undefined;
 }

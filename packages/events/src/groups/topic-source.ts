@@ -1,15 +1,17 @@
 /** Reads the jobs of a group from this node's topics, and stores the group's state and its failed events. */
-import { Position, writerOf } from "@meshwork/log";
+import { Position, type ReadOffset, writerOf } from "@meshwork/log";
 import { failedTopicOf, groupsTopicOf, MeshError } from "@meshwork/protocol";
+import { GroupPosition } from "../state/group-position.js";
+import type { MemberRef } from "../state/record-format.js";
 import { RecordStore } from "../state/record-store.js";
-import { type GroupRecord, GroupRecords, type MemberRef, recordKey } from "../state/records.js";
+import { GroupRecords, recordKey } from "../state/records.js";
 import type { ReadQuery } from "../topics/reading/query.js";
-import { isExpired, type ReadEvent } from "../topics/reading/read-event.js";
+import type { ReadEvent } from "../topics/reading/read-event.js";
 import { appendTo } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";
-import { isMemberGone } from "./election.js";
+import { fateOf } from "./election.js";
 import { encodeFailed, failedJobOf, jobOf } from "./jobs.js";
-import type { GroupSource, GroupState, LeaderJob } from "./source.js";
+import type { DoneElsewhere, GroupSource, GroupState, LeaderJob } from "./source.js";
 
 /** A new leader waits this long for other keepers, which may know more about the group. */
 const LOAD_MS = 5_000;
@@ -21,19 +23,19 @@ export interface TopicSourceOptions {
   readonly group: string;
   /** Whether a new group begins with the next event instead of the first one. */
   readonly fromNow: boolean;
+  /** A new group begins with the events from this Unix time on. This field wins against `fromNow`. */
+  readonly fromMs: number | undefined;
 }
 
 export class TopicSource implements GroupSource {
   readonly #options: TopicSourceOptions;
-  readonly #recordKey: string;
   readonly #store: RecordStore;
 
   constructor(options: TopicSourceOptions, kind: "group" | "alone" = "group") {
     const { topics, key, group } = options;
     const records = topics.at(groupsTopicOf(key));
     this.#options = options;
-    this.#recordKey = recordKey(kind, group);
-    this.#store = new RecordStore({ records, key: this.#recordKey, clock: topics.host.clock, copies: 0 });
+    this.#store = new RecordStore({ records, key: recordKey(kind, group), clock: topics.host.clock, copies: 0 });
   }
 
   async load(signal: AbortSignal): Promise<GroupState> {
@@ -44,42 +46,64 @@ export class TopicSource implements GroupSource {
       return this.#store.load({ from: "disk", signal });
     });
     if (known !== undefined) return known;
-    const done = new Position();
-    if (this.#options.fromNow) done.merge(await this.#endOfTopic(signal));
-    return { done, again: new Position(), members: [] };
+    const { topics, key, group } = this.#options;
+    const [done, again] = [new Position(), new Position()];
+    done.merge(await this.#beginning(signal));
+    // The failed events of a forgotten group are not those of its successor.
+    if (this.#store.wasDeleted) again.merge(await topics.at(failedTopicOf(key, group)).position());
+    return { position: new GroupPosition(done), skipped: done.copy(), again, members: [], attempts: [] };
   }
 
-  async #endOfTopic(signal: AbortSignal): Promise<Position> {
-    const { topics, key } = this.#options;
+  /** Resolves with the events that a new group leaves out. */
+  async #beginning(signal: AbortSignal): Promise<Position> {
+    const { topics, key, fromNow, fromMs } = this.#options;
+    if (!fromNow && fromMs === undefined) return new Position();
+    await this.#catchUp(key, signal);
+    if (fromMs === undefined) return this.stored();
+    const { replica, release } = await topics.replicas.borrow(key);
+    return replica.log.leftOut({ sinceMs: fromMs }).finally(release);
+  }
+
+  /** Pulls the events that other keepers have, if they answer. */
+  async #catchUp(key: string, signal: AbortSignal): Promise<void> {
     try {
-      // This read makes the node catch up with the other keepers.
       for await (const _ of this.#events(key, { last: 1, timeoutMs: LOAD_MS, signal }));
     } catch {
       signal.throwIfAborted();
     }
-    return topics.at(key).position();
   }
 
-  save({ done, again, members }: GroupState, running: number): Promise<void> {
-    return this.#store.save(done, { again, members, running });
+  stored(): Promise<Position> {
+    return this.#options.topics.at(this.#options.key).position();
   }
 
-  async *read({ done }: GroupState, signal: AbortSignal): AsyncGenerator<LeaderJob> {
-    const { topics, key } = this.#options;
-    for await (const event of this.#events(key, { after: done, live: true, includeExpired: true, signal })) {
-      if (event.labels !== undefined && isExpired(event.labels, topics.host.clock)) event.addTo(done);
-      else yield jobOf(event);
-    }
+  save(state: GroupState, running: number): Promise<number> {
+    return this.#store.saveGroup({ ...state, running });
   }
 
-  async *readAgain({ again }: GroupState, signal: AbortSignal): AsyncGenerator<LeaderJob> {
+  read(after: Position, signal: AbortSignal): AsyncGenerator<LeaderJob> {
+    return this.#jobs({ after, live: true, signal });
+  }
+
+  readKey(key: string, after: Position, offset: ReadOffset, signal: AbortSignal): AsyncGenerator<LeaderJob> {
+    return this.#jobs({ key, after, offset, from: "disk", signal });
+  }
+
+  async *#jobs(query: ReadQuery): AsyncGenerator<LeaderJob> {
+    for await (const event of this.#events(this.#options.key, { ...query, includeExpired: true })) yield jobOf(event);
+  }
+
+  async *readAgain(again: Position, signal: AbortSignal): AsyncGenerator<LeaderJob> {
     const { key, group } = this.#options;
     const requests = new GroupRecords();
     const query = { key: recordKey("again", group), live: true, includeExpired: true, signal };
-    for await (const request of this.#events(groupsTopicOf(key), query)) {
-      requests.add(request);
-      const wanted = request.more ? undefined : requests.get(query.key)?.done;
-      if (wanted !== undefined && !again.contains(wanted)) yield* this.#failedJobs(wanted, again, signal);
+    for await (const event of this.#events(groupsTopicOf(key), query)) {
+      requests.add(event);
+      const request = event.more ? undefined : requests.get(query.key);
+      if (request === undefined) continue;
+      // The operator has discarded these events.
+      again.merge(request.again);
+      if (!again.contains(request.done)) yield* this.#failedJobs(request.done, again, signal);
     }
     signal.throwIfAborted();
     throw new MeshError("MESH_E_CLOSED", key);
@@ -87,8 +111,10 @@ export class TopicSource implements GroupSource {
 
   /** Returns the wanted failed events that have not run again yet. */
   async *#failedJobs(wanted: Position, again: Position, signal: AbortSignal): AsyncGenerator<LeaderJob> {
-    const { key, group } = this.#options;
-    for await (const event of this.#events(failedTopicOf(key, group), { after: again, from: "disk", signal })) {
+    const failed = failedTopicOf(this.#options.key, this.#options.group);
+    // The request can arrive before an event that an earlier leader has dead-lettered.
+    await this.#catchUp(failed, signal);
+    for await (const event of this.#events(failed, { after: again, from: "disk", signal })) {
       const single = new Position();
       event.addTo(single);
       if (!wanted.contains(single)) continue;
@@ -112,14 +138,11 @@ export class TopicSource implements GroupSource {
     return undefined;
   }
 
-  async *others(signal: AbortSignal): AsyncGenerator<GroupRecord> {
-    const records = new GroupRecords();
-    for await (const event of this.#store.later(signal)) {
-      if (event.labels?.body === undefined) throw new MeshError("MESH_E_CLOSED", "the group begins anew");
-      if (event.from.id === this.#options.topics.host.self.id) continue;
-      records.add(event);
-      const record = event.more ? undefined : records.get(this.#recordKey);
-      if (record !== undefined) yield record;
+  async *others(skipped: Position, signal: AbortSignal): AsyncGenerator<DoneElsewhere> {
+    for await (const record of this.#store.later(this.#options.topics.host.self.id, signal)) {
+      const { done, again } = record;
+      if (!done.contains(skipped)) throw new MeshError("MESH_E_CLOSED", "another keeper has begun the group earlier");
+      yield { done: done.without(record.skipped), again };
     }
   }
 
@@ -138,7 +161,7 @@ export class TopicSource implements GroupSource {
     }
   }
 
-  isGone(member: MemberRef): boolean {
-    return isMemberGone(this.#options.topics.host.members, member);
+  fateOf(member: MemberRef): ReturnType<GroupSource["fateOf"]> {
+    return fateOf(this.#options.topics.host.members, member);
   }
 }

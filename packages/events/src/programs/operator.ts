@@ -1,7 +1,11 @@
-/** What `mesh topics --retry` and `--forget` do. Both change the records of a group through the calls of a program. */
-import { failedTopicOf, groupsTopicOf } from "@meshwork/protocol";
-import type { ReadTopicOptions, TableOptions, TopicEvents, TopicTable } from "../api/types.js";
-import { recordKey } from "../state/records.js";
+/** What `mesh topics` does with a group or named reader. Each change is a record, written with the calls of a program. */
+import { Position, positionToText } from "@meshwork/log";
+import { FAILED_HEADER, failedTopicOf, groupsTopicOf } from "@meshwork/protocol";
+import type { ReadTopicOptions, TableOptions, TopicEvent, TopicEvents, TopicTable } from "../api/types.js";
+import { GroupPosition } from "../state/group-position.js";
+import { type RecordContent, recordFromJson, recordToJson } from "../state/record-format.js";
+import { type RecordKind, recordKey } from "../state/records.js";
+import type { ReadEvent } from "../topics/reading/read-event.js";
 
 interface Program {
   read(topic: string, options: ReadTopicOptions): TopicEvents;
@@ -16,36 +20,99 @@ export interface GroupChange {
   readonly copies: number;
 }
 
-/** Lets all failed events of a group run again. Resolves with false if the group has no failed events. */
-export function retryFailed(node: Program, change: GroupChange): Promise<boolean> {
-  const { mesh, topic, group, copies } = change;
-  return withRecords(node, change, async (records) => {
-    let failed: string | undefined;
-    const options = { mesh, live: false, last: 1, looks: true };
-    for await (const { position } of node.read(failedTopicOf(topic, group), options)) failed = position;
-    if (failed !== undefined) await records.set(recordKey("again", group), { done: failed }, { copies });
-    return failed !== undefined;
+/** Calls `onEvent` with each dead letter of a group that was neither retried nor discarded yet. */
+export function forEachFailed(node: Program, change: GroupChange, onEvent: (event: TopicEvent) => void): Promise<void> {
+  return withRecords(node, change, (records) => records.forEachFailed(onEvent));
+}
+
+/**
+ * Lets the failed events of a group run again, or discards them. With `id`, it takes only the event that had this id in
+ * its topic. Resolves with the number of events.
+ */
+export function settleFailed(node: Program, how: "retry" | "discard", change: GroupChange, id?: string) {
+  return withRecords(node, change, async (records): Promise<number> => {
+    // Compaction keeps only the newest request, so it has to repeat the earlier ones.
+    const { position = new GroupPosition(), again = new Position() } = records.get("again") ?? {};
+    let count = 0;
+    await records.forEachFailed((event) => {
+      if (id !== undefined && event.headers[FAILED_HEADER.id] !== id) return;
+      event.addTo(how === "retry" ? position.rest : again);
+      count++;
+    });
+    if (count > 0) await records.set("again", { position, again });
+    return count;
   });
 }
 
 /** Deletes a group or a named reader. The next one of this name begins like a new one. */
 export function forgetConsumer(node: Program, kind: "group" | "reader", change: GroupChange): Promise<void> {
-  const { group, copies } = change;
   return withRecords(node, change, async (records) => {
-    for (const each of kind === "group" ? (["again", kind] as const) : [kind])
-      if (records.has(recordKey(each, group))) await records.delete(recordKey(each, group), { copies });
+    if (kind === "group") await records.delete("again");
+    await records.delete(kind);
   });
 }
 
-async function withRecords<T>(
-  node: Program,
-  { topic, mesh }: GroupChange,
-  change: (records: TopicTable) => Promise<T>,
-) {
-  const records = await node.table(groupsTopicOf(topic), { mesh });
+/** Moves a group or a named reader, so that it goes on with the events from this Unix time on. */
+export function rewindConsumer(node: Program, kind: "group" | "reader", change: GroupChange, sinceMs: number) {
+  const firstOf = async (options: ReadTopicOptions) => {
+    for await (const event of read(node, change.topic, change, options)) return event;
+    return undefined;
+  };
+  return withRecords(node, change, async (records): Promise<void> => {
+    const last = await firstOf({ last: 1 });
+    const first = await firstOf({ since: sinceMs });
+    const done = (first ?? last)?.reached ?? new Position();
+    first?.removeFrom(done);
+    const { begunMs, rewinds = 0, again = new Position() } = records.get(kind) ?? {};
+    const begun = begunMs ? { begunMs } : {};
+    await records.set(kind, { ...begun, rewinds: rewinds + 1, position: new GroupPosition(done), again });
+  });
+}
+
+function read(node: Program, topic: string, { mesh }: GroupChange, options: ReadTopicOptions) {
+  return node.read(topic, { ...options, mesh, live: false, looks: true }) as AsyncIterable<ReadEvent>;
+}
+
+async function withRecords<T>(node: Program, change: GroupChange, use: (records: Records) => Promise<T>): Promise<T> {
+  const table = await node.table(groupsTopicOf(change.topic), { mesh: change.mesh });
   try {
-    return await change(records);
+    return await use(new Records(node, table, change));
   } finally {
-    await records.close();
+    await table.close();
+  }
+}
+
+/** The newest records of one group or reader. */
+class Records {
+  readonly #node: Program;
+  readonly #table: TopicTable;
+  readonly #change: GroupChange;
+
+  constructor(node: Program, table: TopicTable, change: GroupChange) {
+    this.#node = node;
+    this.#table = table;
+    this.#change = change;
+  }
+
+  get(kind: RecordKind): RecordContent | undefined {
+    return recordFromJson(this.#table.get(recordKey(kind, this.#change.group)), 0);
+  }
+
+  set(kind: RecordKind, content: Parameters<typeof recordToJson>[0]): Promise<void> {
+    const { group, copies } = this.#change;
+    return this.#table.set(recordKey(kind, group), recordToJson(content), { copies });
+  }
+
+  async delete(kind: RecordKind): Promise<void> {
+    const { group, copies } = this.#change;
+    if (this.#table.has(recordKey(kind, group))) await this.#table.delete(recordKey(kind, group), { copies });
+  }
+
+  async forEachFailed(onEvent: (event: ReadEvent) => void): Promise<void> {
+    const { topic, group } = this.#change;
+    const settled = new Position();
+    for (const kind of ["group", "again"] as const) settled.merge(this.get(kind)?.again ?? new Position());
+    const after = positionToText(settled);
+    for await (const event of read(this.#node, failedTopicOf(topic, group), this.#change, { after })) onEvent(event);
   }
 }

@@ -1,16 +1,108 @@
 import { expect, test } from "vitest";
 import { VirtualMesh } from "../testing/index.js";
 
-const keep = ["sales"];
+const KEEP = { keep: ["sales"] };
+const FRAUD = { group: "fraud" };
 
-test("work refuses invalid options, and a handler that is not a function", () =>
+test("a handler that hangs fails at its time limit, its signal aborts, and each failure is reported", () =>
   VirtualMesh.test(async (mesh) => {
-    const office = mesh.start("office", { keep });
-    const code = "MESH_E_BAD_OPTION";
-    await expect(office.work("sales", { group: "Fraud" }, () => {})).rejects.toMatchObject({ code });
-    await expect(office.work("sales", { group: "a", parallel: 0 }, () => {})).rejects.toMatchObject({ code });
-    await expect(office.work("sales", undefined as never, () => {})).rejects.toMatchObject({ code });
-    await expect(office.work("sales", { group: "a" }, undefined as never)).rejects.toMatchObject({
-      code: "MESH_E_BAD_ARGUMENT",
+    const office = mesh.start("office", KEEP);
+    const signals: AbortSignal[] = [];
+    await office.work("sales", { ...FRAUD, parallel: 1, retries: 1, timeoutMs: 2_000 }, ({ text, signal }) => {
+      signals.push(signal);
+      return text() === "hangs" ? new Promise(() => {}) : undefined;
     });
+    await office.appendAll("sales", ["hangs", "tea"]);
+    const { value: failed } = await office.read("sales.fraud.failed").next();
+    expect(failed.headers["failed-error"]).toContain("over 2000 ms");
+    expect(signals.map(({ aborted }) => aborted)).toEqual([true, false, true]);
+    expect(office.notices.filter(({ kind }) => kind === "job-failed")).toMatchObject([{ attempt: 1 }, { attempt: 2 }]);
+  }));
+
+test("a handler's signal aborts when its node stops waiting for it", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", KEEP);
+    let given: AbortSignal | undefined;
+    await office.work("sales", FRAUD, ({ signal }) => {
+      given = signal;
+      return new Promise(() => {});
+    });
+    await office.append("sales", "tea");
+    await mesh.until(() => given);
+    await office.close(100);
+    expect(given?.aborted).toBe(true);
+  }));
+
+test.each([
+  [undefined, 2],
+  [60_000, 1],
+])("with graceMs %s, a job that blocks its process for 20 s runs %i times", (graceMs, times) =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", KEEP);
+    let runs = 0;
+    for (const worker of [mesh.start("one"), mesh.start("other")])
+      await worker.work("sales", { ...FRAUD, graceMs }, () => void (++runs === 1 && worker.freeze(20_000)));
+    await office.append("sales", "video");
+    await mesh.sleep(90_000);
+    expect(runs).toBe(times);
+  }),
+);
+
+test("a group from now gets what is appended while no keeper runs, and not what was appended before", () =>
+  VirtualMesh.test(async (mesh) => {
+    const till = mesh.start("till");
+    const got: string[] = [];
+    await till.append("sales", "before");
+    await mesh.sleep(10);
+    const office = mesh.start("office", KEEP);
+    await till.append("sales", "kept", { copies: 1 });
+    await office.close();
+    await mesh.sleep(10);
+    await till.work("sales", { ...FRAUD, from: "now" }, ({ text }) => void got.push(text()));
+    await till.append("sales", "after");
+    mesh.start("office");
+    await mesh.sleep(10_000);
+    expect(got).toEqual(["after"]);
+  }));
+
+test("a keeper that begins a group from now a second time takes no waiting event away from it", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [office, spare, till] = [mesh.start("office", KEEP), mesh.start("spare", KEEP), mesh.start("till")];
+    const got: string[] = [];
+    const work = () => till.work("sales", { ...FRAUD, from: "now" }, ({ text }) => void got.push(text()));
+    await mesh.sleep(2_000);
+    await spare.close();
+    await (await work()).close();
+    await office.close();
+    mesh.start("spare");
+    await till.append("sales", "waits", { copies: 1 });
+    await mesh.sleep(2_000);
+    await work();
+    mesh.start("office");
+    await mesh.until(() => got.includes("waits"));
+  }));
+
+test("an event that ends the only keeper, which also works, is dead-lettered, and its key goes on", () =>
+  VirtualMesh.test(async (mesh) => {
+    await mesh.start("office", KEEP).appendAll("sales", ["poison", "tea"], { labels: () => ({ key: "ann" }) });
+    let [crashes, isDone] = [0, false];
+    for (let office = mesh.machine("office").node!; !isDone && crashes < 20; office = mesh.start("office")) {
+      void office.work("sales", { ...FRAUD, retries: 0 }, ({ text }) => {
+        isDone = text() === "tea";
+        if (!isDone) crashes++;
+        office.crash();
+      });
+      await office.ended;
+    }
+    expect({ crashes, isDone }).toEqual({ crashes: 5, isDone: true });
+  }));
+
+test("a group on another node works on the failed events of a group", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [office, worker] = [mesh.start("office", KEEP), mesh.start("worker")];
+    const tickets: string[] = [];
+    await worker.work("sales", { ...FRAUD, retries: 0 }, () => Promise.reject(new Error("unknown card")));
+    await worker.work("sales.fraud.failed", { group: "tickets" }, ({ text }) => void tickets.push(text()));
+    await office.append("sales", "tea");
+    await mesh.until(() => tickets.includes("tea"));
   }));

@@ -1,8 +1,12 @@
 /** A program's `work`: checks the options, joins the group, and runs the handler for each job. */
+import { setMaxListeners } from "node:events";
+import { isDate } from "node:util/types";
+import type { Clock } from "@meshwork/log";
 import { type GroupJob, type GroupResult, MeshError, WORK_LIMITS } from "@meshwork/protocol";
 import type { GroupWork, WorkHandler, WorkOptions } from "../api/types.js";
 import type { Groups } from "../groups/groups.js";
 import type { EventsHost } from "../host.js";
+import { unlessAborted } from "../timers.js";
 import type { Topics } from "../topics/topics.js";
 import { badOption, checkGroupName, reportUnknown } from "../values/arguments.js";
 import { describe, textOf } from "../values/user-values.js";
@@ -10,6 +14,7 @@ import { describe, textOf } from "../values/user-values.js";
 const DEFAULT_PARALLEL = 16;
 const DEFAULT_RETRIES = 10;
 const MAX_RETRIES = 1_000;
+const MAX_TIMEOUT_MS = 86_400_000;
 const MAX_ERROR_CHARS = 1_000;
 
 export async function work<T>(
@@ -22,39 +27,67 @@ export async function work<T>(
   if (typeof handler !== "function")
     throw new MeshError("MESH_E_BAD_ARGUMENT", `the handler is ${describe(handler)}; it must be a function`);
   const topic = topics.get(name, options.mesh);
+  const { host } = topics;
+  const { group, timeoutMs } = joining;
+  const abandoned = new AbortController();
+  setMaxListeners(0, abandoned.signal);
+  const attempt = async (job: GroupJob, signal: AbortSignal) => handler({ ...groups.eventOf<T>(topic, job), signal });
   const run = async (job: GroupJob): Promise<Omit<GroupResult, "id">> => {
     try {
-      await handler(groups.eventOf<T>(topic, job));
+      if (timeoutMs === undefined) await attempt(job, abandoned.signal);
+      else await inTime(host.clock, timeoutMs, abandoned.signal, (signal) => attempt(job, signal));
       return {};
     } catch (error) {
+      if (!abandoned.signal.aborted)
+        host.report({ kind: "job-failed", topic: topic.key, group, id: job.id, attempt: job.attempt, error });
       return { error: textOf(error).slice(0, MAX_ERROR_CHARS) || "no message" };
     }
   };
-  const { member, joined, leave } = groups.join(topic, {
-    ...joining,
+  const { timeoutMs: _, ...member } = joining;
+  const membership = groups.join(topic, {
+    ...member,
     onJob: (job, answer) => void run(job).then(answer),
+    onLeft: () => abandoned.abort(new MeshError("MESH_E_CLOSED", "the program has left its group")),
   });
-  await joined;
+  await membership.joined;
   return {
     topic: name,
-    group: joining.group,
+    group,
     get running() {
-      return member.running;
+      return membership.member.running;
     },
-    close: () => leave(Number.POSITIVE_INFINITY),
+    close: () => membership.leave(Number.POSITIVE_INFINITY),
   };
+}
+
+/** Rejects when the time is over, although the work may go on. The work's signal then aborts. */
+async function inTime(clock: Clock, ms: number, outer: AbortSignal, work: (signal: AbortSignal) => Promise<unknown>) {
+  const limit = new AbortController();
+  const passOn = () => limit.abort(outer.reason);
+  const cancel = clock.after(ms, () => limit.abort(new MeshError("MESH_E_TIMEOUT", `the handler took over ${ms} ms`)));
+  outer.addEventListener("abort", passOn);
+  try {
+    await unlessAborted(work(limit.signal), limit.signal);
+  } finally {
+    cancel();
+    outer.removeEventListener("abort", passOn);
+  }
 }
 
 function checkedWork(host: EventsHost, options: WorkOptions) {
   if (typeof options !== "object" || options === null)
     throw new MeshError("MESH_E_BAD_OPTION", `the options are ${describe(options)}; { group } is needed`);
-  reportUnknown(host, "work", options, ["group", "parallel", "retries", "from", "mesh"]);
-  const { group, parallel = DEFAULT_PARALLEL, retries = DEFAULT_RETRIES, from } = options;
+  reportUnknown(host, "work", options, ["group", "parallel", "retries", "from", "timeoutMs", "graceMs", "mesh"]);
+  const { group, parallel = DEFAULT_PARALLEL, retries = DEFAULT_RETRIES, from, timeoutMs, graceMs } = options;
   checkGroupName("group", group);
   checkWhole("parallel", parallel, 1, WORK_LIMITS.parallel);
   checkWhole("retries", retries, 0, MAX_RETRIES);
-  if (from !== undefined && from !== "now") throw badOption("from", from, '"now"');
-  return { group, parallel, retries, fromNow: from === "now" };
+  if (timeoutMs !== undefined) checkWhole("timeoutMs", timeoutMs, 1, MAX_TIMEOUT_MS);
+  if (graceMs !== undefined) checkWhole("graceMs", graceMs, 0, WORK_LIMITS.graceMs);
+  const fromMs = isDate(from) ? from.getTime() : undefined;
+  if (from !== undefined && from !== "now" && !(fromMs !== undefined && fromMs >= 0))
+    throw badOption("from", from, '"now" or a Date');
+  return { group, parallel, retries, fromNow: from === "now", fromMs, timeoutMs, graceMs };
 }
 
 function checkWhole(name: string, value: unknown, least: number, most: number): void {

@@ -3,13 +3,14 @@
  * resume on another machine.
  */
 import type { Position } from "@meshwork/log";
-import { encodeEvent, MAX_TIME_MS, nextChangeTime } from "@meshwork/protocol";
+import { encodeEvent, MAX_TIME_MS, MeshError, nextChangeTime } from "@meshwork/protocol";
 import type { HostClock } from "../host.js";
 import type { ReadQuery } from "../topics/reading/query.js";
-import type { ReadEvent } from "../topics/reading/read-event.js";
 import { appendTo, type Topic, WITHOUT_COPIES } from "../topics/topic.js";
 import type { CursorStore } from "./cursor.js";
-import { encodeRecord, type GroupExtras, type GroupRecord, GroupRecords } from "./records.js";
+import { GroupPosition } from "./group-position.js";
+import { type RecordContent, recordToJson } from "./record-format.js";
+import { type GroupRecord, GroupRecords } from "./records.js";
 
 export interface RecordStoreOptions {
   /** The topic that holds the records, such as `mesh.groups.sales`. */
@@ -21,10 +22,14 @@ export interface RecordStoreOptions {
 }
 
 export class RecordStore implements CursorStore {
+  /** Whether `load` has found that an earlier group or reader of this name was deleted. */
+  wasDeleted = false;
   readonly #options: RecordStoreOptions;
   /** The time of the latest known record. The next record needs a later time, or compaction would drop it. */
   #latestMs = 0;
   #begunMs = 0;
+  #rewinds = 0;
+  #found = new GroupRecords();
   /** `load` has read the records up to this position. */
   #loaded: Position | undefined;
 
@@ -36,6 +41,7 @@ export class RecordStore implements CursorStore {
   async load(query: Pick<ReadQuery, "from" | "timeoutMs" | "signal"> = {}): Promise<GroupRecord | undefined> {
     const { records, key } = this.#options;
     const found = new GroupRecords();
+    this.#found = found;
     for await (const events of records.read({ ...query, key })) {
       for (const event of events) found.add(event);
       this.recordsSeen(found.latestMs);
@@ -43,17 +49,29 @@ export class RecordStore implements CursorStore {
     }
     const known = found.get(key);
     this.#begunMs = known?.begunMs ?? this.#nextTime();
+    this.#rewinds = known?.rewinds ?? 0;
+    this.wasDeleted = found.deletedAtMs(key) > 0;
     return known;
   }
 
-  /** Returns the events of this key that `load` has not seen, as they arrive. */
-  async *later(signal: AbortSignal): AsyncGenerator<ReadEvent> {
+  /**
+   * Returns what others store under this key after `load`, as it arrives. Rejects if somebody deletes or rewinds the
+   * group or reader, because this store's records no longer count then.
+   */
+  async *later(self: string, signal: AbortSignal): AsyncGenerator<GroupRecord> {
     const { records, key } = this.#options;
+    const found = this.#found;
     for await (const events of records.read({ key, after: this.#loaded, live: true, includeExpired: true, signal })) {
-      for (const event of events) {
-        this.recordsSeen(event.changedAtMs);
-        yield event;
-      }
+      // An operator's command can run on this node, too. Its record is later than all that this store has written.
+      const foreign = events.filter(
+        ({ from, changedAtMs, body }) => from.id !== self || changedAtMs > this.#latestMs || body.length === 0,
+      );
+      for (const event of foreign) found.add(event);
+      this.recordsSeen(found.latestMs);
+      const record = found.get(key);
+      if (found.deletedAtMs(key) >= this.#begunMs || (record?.rewinds ?? 0) > this.#rewinds)
+        throw new MeshError("MESH_E_CLOSED", "the group begins anew");
+      if (foreign.length > 0 && record !== undefined) yield record;
     }
   }
 
@@ -62,9 +80,16 @@ export class RecordStore implements CursorStore {
     this.#latestMs = Math.max(this.#latestMs, changedAtMs);
   }
 
-  save(done: Position, extras: Partial<GroupExtras> = {}): Promise<void> {
-    const record = { ...extras, done, begunMs: this.#begunMs };
-    return this.#append((changedAtMs) => encodeRecord(this.#options.key, record, changedAtMs));
+  async save(done: Position): Promise<void> {
+    await this.saveGroup({ position: new GroupPosition(done) });
+  }
+
+  /** Resolves with the size of the record. */
+  async saveGroup(content: Partial<RecordContent> & Pick<RecordContent, "position">): Promise<number> {
+    const json = recordToJson({ ...content, begunMs: this.#begunMs, rewinds: this.#rewinds });
+    const body = Buffer.from(JSON.stringify(json));
+    await this.#append((changedAtMs) => encodeEvent({ key: this.#options.key, changedAtMs, body }));
+    return body.length;
   }
 
   async remove(): Promise<void> {

@@ -49,7 +49,7 @@ export const PLANTED_FAULTS = {
       "accept",
       (accept) => (channel, join, node) => accept(channel, { ...join, finished: [] }, node),
     ),
-  "wait-for-lost-member": () => replace(TopicSource, "isGone", () => () => true),
+  "wait-for-lost-member": () => replace(TopicSource, "fateOf", () => () => "restarted"),
   "read-ahead": () => replace(GroupMemory, "hasRoomFor", () => (group) => group.size < 2),
   "later-time-wins": () =>
     replace(LatestValues, "apply", (apply, values) => (key, change) => {

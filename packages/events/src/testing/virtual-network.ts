@@ -1,9 +1,11 @@
 /** The requests and streams of one virtual node, in both directions. Errors arrive as they do between real nodes. */
+import { setMaxListeners } from "node:events";
 import type { VirtualClock } from "@meshwork/log/testing";
 import { MeshError } from "@meshwork/protocol";
 import type { Channel, Network } from "@meshwork/replicator";
 import { ChannelEnd, type Link } from "@meshwork/replicator/testing";
 import type { Peer, PeerHandlers } from "../host.js";
+import { unlessAborted } from "../timers.js";
 import { codeOf, textOf } from "../values/user-values.js";
 import type { VirtualProcess } from "./virtual-process.js";
 
@@ -28,6 +30,7 @@ export class VirtualNetwork implements Network {
 
   constructor(options: VirtualNetworkOptions) {
     this.#options = options;
+    setMaxListeners(0, this.#closed.signal);
   }
 
   /** Counts the streams that this node has opened, and that have not ended. */
@@ -35,7 +38,15 @@ export class VirtualNetwork implements Network {
     return [...this.#streams].filter(([end, { isOutgoing }]) => isOutgoing && !end.isFinished).length;
   }
 
-  async open(to: string, operation: string, body: Uint8Array): Promise<Channel> {
+  open(to: string, operation: string, body: Uint8Array): Promise<Channel> {
+    return unlessAborted(this.#open(to, operation, body), this.#closed.signal);
+  }
+
+  request(to: string, operation: string, body: Uint8Array): Promise<Uint8Array> {
+    return unlessAborted(this.#request(to, operation, body), this.#closed.signal);
+  }
+
+  async #open(to: string, operation: string, body: Uint8Array): Promise<Channel> {
     const { clock, life, self } = this.#options;
     const { link, target } = await this.#reach(to);
     const [near, far] = ChannelEnd.pair(clock, link, [life, target.#options.life], () => {});
@@ -51,7 +62,7 @@ export class VirtualNetwork implements Network {
     return near;
   }
 
-  async request(to: string, operation: string, body: Uint8Array): Promise<Uint8Array> {
+  async #request(to: string, operation: string, body: Uint8Array): Promise<Uint8Array> {
     const { life, self } = this.#options;
     const { link, target } = await this.#reach(to);
     const answer = target.#options.handlers().requests[operation]!;
@@ -73,7 +84,7 @@ export class VirtualNetwork implements Network {
     const { life, routeTo } = this.#options;
     await life.sleep(routeTo(id).link.latencyMs);
     for (let waitedMs = 0; waitedMs < TIMEOUT_MS; waitedMs += RETRY_MS) {
-      if (this.#closed.signal.aborted) throw new MeshError("MESH_E_CLOSED", "the node is closed");
+      this.#closed.signal.throwIfAborted();
       const { link, target } = routeTo(id);
       if (target !== undefined && !link.isCut && !target.#options.life.isFrozen) {
         if (target.refusesCalls) throw new MeshError("MESH_E_REFUSED", "the node is closing");
@@ -102,7 +113,7 @@ export class VirtualNetwork implements Network {
   }
 
   close(): void {
-    this.#closed.abort();
+    this.#closed.abort(new MeshError("MESH_E_CLOSED", "the node is closed"));
     for (const end of this.#streams.keys()) end.reset("the node is closed");
   }
 }

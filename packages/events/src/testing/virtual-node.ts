@@ -167,9 +167,10 @@ export class VirtualNode {
     await events.close();
     // The loops of programs need a moment to notice the end.
     await life.sleep(1);
-    const leftovers = { timers: life.timers, files: life.openFiles, streams: network.openStreams };
+    const streams = network.openStreams;
     network.close();
     await life.sleep(1);
+    const leftovers = { timers: life.timers, files: life.openFiles, streams };
     this.crash();
     return leftovers;
   }

@@ -38,15 +38,18 @@ export class Keepers {
   }
 
   /** Returns the keepers of a topic, without this node. */
-  of(key: string): readonly Keeper[] {
-    const owner = ownerOfTopic(key);
-    const ofOwner = owner === undefined ? [] : this.leadersOf(owner).map((keeper) => [keeper.id, keeper] as const);
-    return this.#trusted(key, new Map([...ofOwner, ...this.#listedFor(key)]));
+  of(key: string): readonly KnownKeeper[] {
+    return this.#trusted(key, new Map([...this.#ofOwner(key), ...this.#listedFor(key)]));
   }
 
   /** Returns the keepers that can lead the topic's groups, without this node. */
   leadersOf(key: string): readonly KnownKeeper[] {
-    return this.#trusted(key, new Map(this.#listedFor(key))).filter(({ servesGroups }) => servesGroups);
+    return this.of(key).filter(({ servesGroups }) => servesGroups);
+  }
+
+  #ofOwner(key: string): [id: string, keeper: KnownKeeper][] {
+    const owner = ownerOfTopic(key);
+    return owner === undefined ? [] : this.leadersOf(owner).map((keeper) => [keeper.id, keeper]);
   }
 
   #listedFor(key: string): [id: string, keeper: KnownKeeper][] {

@@ -6,6 +6,7 @@ import { refusalIn } from "@meshwork/replicator";
 import { type Directories, isAloneIn } from "../directory/directories.js";
 import { log } from "../logging/log.js";
 import { peerWarnings } from "../logging/peer-warnings.js";
+import { stackOf } from "../logging/stack-of.js";
 import { warn, warnOnce } from "../logging/warn.js";
 import { warnOfUnknown } from "../values/unknown-names.js";
 
@@ -93,6 +94,16 @@ export function showNotice(node: Reporter, notice: Notice): void {
         return void log("info", name, () => `the group ${group} of ${topic} has lost its keeper: ${textOf(error)}`);
       const why = `nobody hands out the work of ${topic}, so the group ${group} waits; start a node of this version with { keep: ["${parseTopicKey(topic).name}"] }`;
       return void warnOnce(`group ${name} ${topic} ${group}`, new MeshError("MESH_E_NO_CANDIDATE", why));
+    }
+    case "job-failed": {
+      const { topic, group, id, attempt, error } = notice;
+      const what = `the handler of the group ${group} of ${topic}`;
+      warnOnce(
+        `job ${name} ${topic} ${group}`,
+        new MeshError("MESH_E_LISTENER_FAILED", `${name}: ${what}: ${textOf(error)}`),
+        error,
+      );
+      return void log("error", name, () => `${what} failed for ${id}, attempt ${attempt}: ${stackOf(error)}`);
     }
     case "derive-stalled": {
       const { topic, source, eventId, error } = notice;

@@ -50,6 +50,7 @@ import { joined } from "../directory/joined.js";
 import { PeerViews } from "../directory/peer-view.js";
 import { decodeRemoteDirectory } from "../directory/remote-directory.js";
 import { log, logTo } from "../logging/log.js";
+import { stackOf } from "../logging/stack-of.js";
 import { warnOnce } from "../logging/warn.js";
 import { OwnLabels } from "../mesh/own-labels.js";
 import { Calls } from "../messages/calls.js";
@@ -537,9 +538,4 @@ export class NodeRuntime implements MeshNode {
       },
     };
   }
-}
-
-function stackOf(error: unknown): string {
-  const { stack } = (error ?? {}) as { stack?: unknown };
-  return typeof stack === "string" ? stack : textOf(error);
 }

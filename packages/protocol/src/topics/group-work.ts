@@ -27,6 +27,8 @@ export const WORK_LIMITS = {
   parallel: 1_000,
   /** The last events that it has finished. Another keeper may not know of them yet. */
   finished: 2_000,
+  /** A program can ask for at most this much time of grace. */
+  graceMs: 86_400_000,
   /** What a message may hold: one event has up to 1 MiB. */
   messageBytes: 4 * 1024 * 1024,
 } as const;
@@ -44,6 +46,10 @@ export interface JoinGroup {
   readonly retries: number;
   /** A new group begins with the next event, not with the first one. */
   readonly fromNow?: boolean | undefined;
+  /** A new group begins with the events from this Unix time on. This field wins against `fromNow`. */
+  readonly fromMs?: number | undefined;
+  /** The program keeps its events for this long, even if the mesh takes its node for dead. */
+  readonly graceMs?: number | undefined;
   /** One member at a time has the group for itself, and gets no events. */
   readonly isAlone?: boolean | undefined;
   /** Ids of events. */
@@ -91,6 +97,8 @@ const JOIN = new Message({
   isAlone: optional(flag(7)),
   running: list(WORK_LIMITS.parallel, "running events", eventId(8)),
   finished: list(WORK_LIMITS.finished, "finished events", eventId(9)),
+  fromMs: optional(uint(10)),
+  graceMs: optional(uint(11)),
 });
 const JOB = new Message({
   id: eventId(1),

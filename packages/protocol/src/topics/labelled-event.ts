@@ -81,6 +81,9 @@ export function isLabelled(bytes: Uint8Array): boolean {
   return true;
 }
 
+/** Whether the text has the form of an event's id: `<writer>/<incarnation>/<number>`. */
+export const isEventId = (text: string): boolean => /^[\w-]{1,64}\/[\w-]{1,40}\/\d{1,16}$/.test(text);
+
 /** The node that has written the event with this id. */
 export const writerOfId = (id: string): string => id.slice(0, id.indexOf("/"));
 

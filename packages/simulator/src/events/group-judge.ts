@@ -41,6 +41,8 @@ interface KeyState {
 export class GroupJudge {
   readonly members = new Set<Member>();
   readonly done = new Set<string>();
+  /** The group has to run the events from this serial number on. Infinite until a group from "now" has begun. */
+  firstSerial = 0;
   readonly #world: World;
   readonly #name: string;
   readonly #last = new Map<string, Run>();
@@ -52,13 +54,17 @@ export class GroupJudge {
     this.#name = name;
   }
 
+  get hasRun(): boolean {
+    return this.#last.size > 0;
+  }
+
   #stateOf(key: string | undefined): KeyState {
     const fresh = () => ({ waiting: new Set(), open: new Set(), doneAtMs: 0, last: undefined, begun: new Map() });
     if (!this.#keys.has(key)) this.#keys.set(key, fresh() as KeyState);
     return this.#keys.get(key)!;
   }
 
-  /** The group has to run this event. */
+  /** The event is stored in the group's topic. */
   expect(offered: Offered): void {
     if (!this.#begun.has(offered)) this.#stateOf(offered.key).waiting.add(offered);
   }
@@ -137,7 +143,7 @@ export class GroupJudge {
       !member.isClosing && member.node.life.isAlive && Math.max(member.sinceMs, member.fullAtMs) < sinceMs;
     if (!history.isCalmSince(sinceMs) || ![...this.members].some(hasRoom)) return;
     for (const [key, { waiting, open, doneAtMs }] of this.#keys) {
-      const [first] = waiting;
+      const first = [...waiting].find(({ serial }) => serial >= this.firstSerial);
       const isFree = key === undefined || (open.size === 0 && doneAtMs < sinceMs);
       if (isFree && first?.storedAtMs !== undefined && first.storedAtMs < sinceMs)
         this.#world.find("blocking/free-key-waits", `${first.serial} with the key ${key} waits in ${this.#name}`);

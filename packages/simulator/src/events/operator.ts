@@ -1,5 +1,5 @@
 /** What an operator does with `mesh topics`. Each command first asks the members for their status, as the real one does. */
-import { askForStatus, forgetConsumer, retryFailed } from "@meshwork/events";
+import { askForStatus, forgetConsumer, settleFailed } from "@meshwork/events";
 import type { VirtualNode } from "@meshwork/events/testing";
 import { type GroupFigures, newestGroups } from "@meshwork/protocol";
 import { isKeeper, type World } from "./world.js";
@@ -16,9 +16,9 @@ const changeOf = (node: VirtualNode, topic: string, group: string) => ({
 });
 
 export async function retry(world: World, node: VirtualNode, topic: string, group: string): Promise<void> {
-  const { failed = 0 } = (await statusOf(node, topic, group)) ?? {};
-  world.log(`${node.name} retries ${failed} events of ${group}`);
-  if (failed > 0) await world.call(node, "--retry", retryFailed(node, changeOf(node, topic, group)));
+  if ((await statusOf(node, topic, group)) === undefined) return;
+  const count = await world.call(node, "--retry", settleFailed(node, "retry", changeOf(node, topic, group)));
+  world.log(`${node.name} retries ${count} events of ${group}`);
 }
 
 /** Resolves with false if the command refuses, because the group is unknown or has members. */

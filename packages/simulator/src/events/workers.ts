@@ -22,27 +22,28 @@ export class Workers implements Workload {
   readonly #homes: readonly string[];
   readonly #works = new Map<Member, GroupWork>();
   #judge: GroupJudge;
-  /** The group has to run the events from this serial number on. Infinite until a group from "now" has begun. */
-  #firstSerial: number;
   #isRepaired = false;
   #isForgetting = false;
   runs = 0;
 
   constructor(world: World, writers: Writers, topic: string, group: string) {
     const { random, mesh } = world;
-    const from = topic === TOPICS.events && random.chance(0.25) ? "now" : undefined;
+    const from =
+      topic === TOPICS.events && !world.plan.faults.includes("clock") && random.chance(0.25) ? "now" : undefined;
+    // The manual asks programs whose handlers block the process for this option.
+    const graceMs = world.plan.computingShare > 0 ? 120_000 : undefined;
     this.#world = world;
     this.#writers = writers;
     this.#topic = topic;
-    this.#options = { group, retries: random.pick([0, 1, 3]), from };
+    this.#options = { group, retries: random.pick([0, 1, 3]), from, graceMs };
     this.#salt = random.int(2 ** 30);
     this.#homes = random.sample(mesh.machines, random.intBetween(1, 2)).map(({ name }) => name);
     this.#judge = new GroupJudge(world, group);
-    this.#firstSerial = from === "now" ? Number.POSITIVE_INFINITY : 0;
+    this.#judge.firstSerial = from === "now" ? Number.POSITIVE_INFINITY : 0;
   }
 
   onStored(offered: Offered): void {
-    if (this.#topic === TOPICS.events && offered.serial >= this.#firstSerial) this.#judge.expect(offered);
+    if (this.#topic === TOPICS.events) this.#judge.expect(offered);
   }
 
   onStart(node: VirtualNode): void {
@@ -76,7 +77,9 @@ export class Workers implements Workload {
         member,
         await world.call(node, "work", node.work(this.#topic, { ...this.#options, parallel }, handler)),
       );
-      if (!node.isClosing) this.#firstSerial = Math.min(this.#firstSerial, this.#writers.offered.length);
+      // The first member that reaches a keeper decides where the group begins.
+      if (this.#options.from === "now" && !node.isClosing && !(judge.hasRun && judge.firstSerial < Number.MAX_VALUE))
+        judge.firstSerial = this.#writers.offered.length;
     });
   }
 
@@ -138,7 +141,7 @@ export class Workers implements Workload {
     const { offered } = this.#writers;
     const { group, from } = this.#options;
     this.#judge = new GroupJudge(this.#world, group);
-    this.#firstSerial = from === "now" ? Number.POSITIVE_INFINITY : isCertain ? 0 : offered.length;
+    this.#judge.firstSerial = from === "now" ? Number.POSITIVE_INFINITY : isCertain ? 0 : offered.length;
     if (!isCertain) this.#world.history.begin("forged");
     for (const each of offered) if (each.outcome === "stored") this.onStored(each);
   }
@@ -149,7 +152,7 @@ export class Workers implements Workload {
     await world.mesh.until(() => !this.#isForgetting, 600_000);
     for (const node of world.nodes) this.onStart(node);
     const all = await world.readAll<Sale>(this.#topic);
-    const events = all.filter(({ json }) => this.#topic !== TOPICS.events || json().serial >= this.#firstSerial);
+    const events = all.filter(({ json }) => this.#topic !== TOPICS.events || json().serial >= this.#judge.firstSerial);
     const undone = () => events.filter(({ id }) => !this.#judge.done.has(id));
     let open: readonly TopicEvent<Sale>[] = [];
     await world.settle(async () => {

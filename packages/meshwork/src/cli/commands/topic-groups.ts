@@ -1,16 +1,13 @@
-/** Groups and named readers of a topic: how far they are, and what an operator does with them. */
+/** Groups and named readers of a topic: how far they are. */
 
-import { askForStatus, forgetConsumer, retryFailed } from "@meshwork/events";
 import type { MeshNode } from "@meshwork/node";
 import { eventsOf } from "@meshwork/node/parts";
-import { type GroupFigures, keepsTopic, newestGroups } from "@meshwork/protocol";
+import { type GroupFigures, newestGroups } from "@meshwork/protocol";
 import type { CommandContext } from "../../terminal/command.js";
-import { ReportedError } from "../../terminal/failure.js";
 import { duration } from "../../terminal/format.js";
 import { defined } from "../../terminal/optional.js";
 import { plainText } from "../../terminal/plain-text.js";
 import { type Column, table } from "../../terminal/table.js";
-import { untilKept } from "../topic-keepers.js";
 
 const number = (value: number) => value.toLocaleString("en");
 
@@ -59,51 +56,3 @@ export async function withFilters(
 /** `told`: by several keepers. */
 export const newestOf = (told: readonly (readonly GroupFigures[])[]): GroupFigures[] =>
   newestGroups(told).sort((one, other) => (one.name < other.name ? -1 : 1));
-
-export interface GroupFlags {
-  readonly retry?: string;
-  readonly forget?: string;
-}
-
-/** Returns what it has done, in words. */
-export async function changeGroup(
-  node: MeshNode,
-  mesh: string,
-  topic: string,
-  { retry, forget }: GroupFlags,
-): Promise<string> {
-  const given = retry ?? forget ?? "";
-  const name = given.startsWith("$share/") ? (await import("@meshwork/mqtt")).groupOf(given) : given;
-  await untilKept(node, mesh, topic);
-  const { answers } = await askForStatus(node, node.directory.entries({ mesh }), topic);
-  const groups = newestOf(answers.map(({ status }) => status.groups ?? []));
-  const group = groups.find((each) => each.name === name);
-  if (group === undefined) throw unknownGroup(topic, name, groups);
-  const isKeeper = node.directory
-    .entries({ mesh })
-    .some(({ id, record }) => id === node.id && keepsTopic(record.keeps, topic));
-  const change = { mesh, topic, group: name, copies: isKeeper ? 0 : 1 };
-  if (forget !== undefined) {
-    checkHasNoMembers(group);
-    await forgetConsumer(node, group.kind, change);
-    return `${name} is forgotten, and begins anew`;
-  }
-  if (group.failed === 0 || !(await retryFailed(node, change)))
-    return `no event of ${topic} has failed in the group ${name}`;
-  return `${group.failed === 1 ? "1 event runs" : `${number(group.failed)} events run`} again in the group ${name}`;
-}
-
-function checkHasNoMembers({ name, members }: GroupFigures): void {
-  if (members === 0) return;
-  throw new ReportedError(
-    "MESH_E_REFUSED",
-    `${members === 1 ? "1 program takes" : `${members} programs take`} part in the group ${name}`,
-    "stop them first",
-  );
-}
-
-function unknownGroup(topic: string, name: string, groups: readonly GroupFigures[]): ReportedError {
-  const known = groups.map((group) => group.name).join(", ");
-  const hint = known === "" ? `${topic} has no groups yet` : `${topic} has ${known}`;
-  return new ReportedError("MESH_E_BAD_OPTION", `${topic} has no group ${JSON.stringify(name)}`, hint);
-}

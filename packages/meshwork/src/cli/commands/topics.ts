@@ -2,10 +2,9 @@
 import type { DirectoryEntry } from "@meshwork/protocol";
 import type { Command } from "commander";
 import { type CommandContext, examples, printJson } from "../../terminal/command.js";
-import { usage } from "../../terminal/failure.js";
 import { type Column, table } from "../../terminal/table.js";
 import { type NodeFlags, useNode, withNode } from "../node-access.js";
-import { changeGroup, type GroupFlags } from "./topic-groups.js";
+import { type GroupFlags, groupCommandIn, runGroupCommand } from "./topic-group-changes.js";
 import { showTopic } from "./topic-status.js";
 import { addTopicsCheck } from "./topics-check.js";
 
@@ -22,7 +21,12 @@ export function addTopics(program: Command, context: CommandContext): void {
   addTopicsCheck(topics, context);
   withNode(topics)
     .argument("[topic]", "show how far its keepers, groups and named readers are, and which events no keeper has yet")
+    .option("--failed <group>", "list the events that have failed in this group, with their ids and errors")
     .option("--retry <group>", "run the events again that have failed in this group")
+    .option("--discard <group>", "give up the events that have failed in this group")
+    .option("--event <id>", "with --retry or --discard: only this event")
+    .option("--rewind <group>", "move this group or named reader to the time of --since")
+    .option("--since <time>", "with --rewind: a date such as 2026-12-22, or a time such as 2h")
     .option("--forget <group>", "let this group or named reader begin anew")
     .addHelpText(
       "after",
@@ -30,19 +34,14 @@ export function addTopics(program: Command, context: CommandContext): void {
         "mesh topics",
         "mesh topics sales",
         "mesh topics sales --retry fraud",
+        "mesh topics sales --rewind fraud --since 2026-12-22",
         "mesh topics --mesh shop --json",
       ]),
     )
     .action(async (topic: string | undefined, flags: NodeFlags & GroupFlags) => {
-      const changes = flags.retry !== undefined || flags.forget !== undefined;
-      if (changes && (topic === undefined || (flags.retry !== undefined && flags.forget !== undefined)))
-        throw usage("name the topic and one group: mesh topics sales --retry fraud");
-      if (topic !== undefined && changes) {
-        const result = await useNode(context, flags, (node, mesh) => changeGroup(node, mesh, topic, flags));
-        if (flags.json) printJson(context, { topic, result });
-        else context.io.err(`${result}\n`);
-        return;
-      }
+      const command = groupCommandIn(topic, flags);
+      if (command !== undefined)
+        return useNode(context, flags, (node, mesh) => runGroupCommand(context, node, mesh, command));
       if (topic !== undefined)
         return useNode(context, flags, (node, mesh) => showTopic(context, node, mesh, topic, flags));
       const rows = await useNode(context, flags, async (node, mesh) => rowsOf(node.directory.entries({ mesh })));

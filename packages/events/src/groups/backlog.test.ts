@@ -1,0 +1,64 @@
+/** One key with more waiting events than a leader holds in memory. */
+import { expect, test } from "vitest";
+import { VirtualMesh, type VirtualNode } from "../testing/index.js";
+
+const COUNT = 24_000;
+const KEEP = { keep: ["sales"] };
+
+/** Every second event has the key `slow`. */
+const flood = (node: VirtualNode) =>
+  node.appendAll(
+    "sales",
+    Array.from({ length: COUNT }, (_, n) => `${n}`),
+    { copies: 1, labels: (n) => (Number(n) % 2 === 1 ? { key: "slow" } : {}) },
+  );
+
+test.each([
+  ["stops in order", (leader: VirtualNode) => leader.close()],
+  ["crashes", (leader: VirtualNode) => leader.crash()],
+])("other keys pass a slow key, which then gets each event once and in order, although the leader %s", (_, end) =>
+  VirtualMesh.test(async (mesh) => {
+    const [office, worker] = [mesh.start("office", KEEP), mesh.start("worker")];
+    await flood(worker);
+    let release = () => {};
+    const released = new Promise<void>((resolve) => {
+      release = resolve;
+    });
+    const [slow, others] = [[] as number[], [] as number[]];
+    await worker.work("sales", { group: "ship", parallel: 1_000 }, async ({ key, text }) => {
+      (key === "slow" ? slow : others).push(Number(text()));
+      if (key === "slow") await released;
+    });
+    await mesh.until(() => others.length === COUNT / 2);
+    await mesh.sleep(1_000);
+    const [figures] = (await office.events.figures()).find(({ topic }) => topic === "sales")!.groups!;
+    expect(figures).toMatchObject({ done: COUNT / 2, running: 1, waiting: COUNT / 2 - 1 });
+    await end(office);
+    mesh.start("office");
+    release();
+    await mesh.until(() => slow.length >= 300);
+    await worker.append("sales", "-2");
+    await mesh.until(() => others.length > COUNT / 2, 5_000);
+    expect(slow).toEqual(slow.map((_, at) => 2 * at + 1));
+    expect(new Set(others).size).toBe(others.length);
+  }),
+);
+
+test("a parked key that has caught up is an ordinary key again", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", KEEP);
+    const large = Array.from({ length: 40 }, (_, n) => `${n}`.padEnd(900_000));
+    await office.appendAll("sales", large, { labels: () => ({ key: "slow" }) });
+    await office.append("sales", "40");
+    const runs: number[] = [];
+    await office.work("sales", { group: "ship" }, async ({ text }) => {
+      runs.push(Number(text()));
+      await mesh.sleep(100);
+    });
+    await mesh.until(() => runs.length === 41);
+    await mesh.sleep(1_000);
+    expect(runs.indexOf(40)).toBeLessThan(3);
+    expect(runs.filter((n) => n < 40)).toEqual(large.map(Number));
+    const record = (await office.table("mesh.groups.sales")).get("group/ship");
+    expect(Object.keys(record as object)).toEqual(["begun", "done", "members"]);
+  }));

@@ -1,0 +1,20 @@
+/** This FIFO queue exists because `shift` is slow on a long array, and a `Set` keeps the holes of deleted items. */
+export class Queue<T> {
+  #items: T[] = [];
+  #next = 0;
+
+  get first(): T | undefined {
+    return this.#items[this.#next];
+  }
+
+  push(item: T): void {
+    this.#items.push(item);
+  }
+
+  shift(): void {
+    this.#next++;
+    if (this.#next < 1_000 || this.#next < this.#items.length / 2) return;
+    this.#items = this.#items.slice(this.#next);
+    this.#next = 0;
+  }
+}

@@ -1,0 +1,84 @@
+import { expect, test } from "vitest";
+import { VirtualMesh, type VirtualNode } from "../testing/index.js";
+import { forEachFailed, rewindConsumer, settleFailed } from "./operator.js";
+
+const KEEP = { keep: ["sales"] };
+const FRAUD = { topic: "sales", group: "fraud", copies: 0 };
+
+async function failedIn(office: VirtualNode) {
+  const ids = new Map<string, string>();
+  await forEachFailed(office, FRAUD, ({ text, headers }) => void ids.set(text(), headers["failed-event"]!));
+  const [figures] = (await office.events.figures()).find(({ topic }) => topic === "sales")!.groups!;
+  expect(figures!.failed).toBe(ids.size);
+  return ids;
+}
+
+test("failed events are listed, and each can be retried again and again, or discarded", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", KEEP);
+    let isRepaired = false;
+    const done: string[] = [];
+    await office.work("sales", { group: "fraud", retries: 0 }, ({ text }) => {
+      if (!isRepaired) throw new Error("the bank does not answer");
+      done.push(text());
+    });
+    await office.appendAll("sales", ["tea", "cake", "coffee"]);
+    await mesh.sleep(1_000);
+    expect(await settleFailed(office, "retry", FRAUD)).toBe(3);
+    await mesh.sleep(1_000);
+    isRepaired = true;
+    const ids = await failedIn(office);
+    expect(await settleFailed(office, "discard", FRAUD, ids.get("tea"))).toBe(1);
+    expect(await settleFailed(office, "retry", FRAUD, ids.get("cake"))).toBe(1);
+    await mesh.sleep(1_000);
+    expect([done, [...(await failedIn(office)).keys()]]).toEqual([["cake"], ["coffee"]]);
+    await settleFailed(office, "retry", FRAUD);
+    await mesh.sleep(1_000);
+    expect([done, (await failedIn(office)).size]).toEqual([["cake", "coffee"], 0]);
+  }));
+
+test.each(["-1", "1e99", "0.5"])("a forged dead letter with the time %s does not stop the group", (time) =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", KEEP);
+    const got: string[] = [];
+    await office.work("sales", { group: "fraud" }, ({ text }) => void got.push(text()));
+    await office.append("sales.fraud.failed", "odd", {
+      headers: { "failed-event": "a/b/1", "failed-event-time": time },
+    });
+    await settleFailed(office, "retry", FRAUD);
+    await mesh.until(() => got.includes("odd"));
+    expect(office.notices).toEqual([]);
+  }),
+);
+
+test.each(["group", "reader"] as const)("a %s that is rewound goes on with the events since that time", (kind) =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", KEEP);
+    const consume = async () => {
+      const got: string[] = [];
+      if (kind === "group") {
+        const work = await office.work("sales", { group: "fraud", parallel: 1 }, ({ text }) => void got.push(text()));
+        await mesh.sleep(1_000);
+        await work.close();
+      } else
+        for await (const event of office.read("sales", { reader: "fraud", live: false })) {
+          got.push(event.text());
+          await event.done();
+        }
+      await mesh.sleep(1_000);
+      return got;
+    };
+    const times: number[] = [];
+    for (const day of ["monday", "tuesday", "wednesday"]) {
+      times.push(office.host.clock.wallMs());
+      await office.append("sales", day);
+      await mesh.sleep(1_000);
+    }
+    expect(await consume()).toHaveLength(3);
+    await rewindConsumer(office, kind, FRAUD, times[1]!);
+    expect([await consume(), await consume()]).toEqual([["tuesday", "wednesday"], []]);
+    await rewindConsumer(office, kind, FRAUD, times[0]!);
+    await rewindConsumer(office, kind, FRAUD, office.host.clock.wallMs());
+    expect(await consume()).toEqual([]);
+  }),
+);

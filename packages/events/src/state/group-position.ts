@@ -1,0 +1,68 @@
+/**
+ * The events that a group has done. Usually that is one position.
+ *
+ * If one key falls far behind the others, a single position would get a gap for each of its events. Such a key is
+ * therefore parked: it gets a position of its own, and `rest` no longer says anything about the key's events.
+ */
+import { Position } from "@meshwork/log";
+
+export interface ParkedKey {
+  /** An event of the key is done if it is in this position. */
+  readonly done: Position;
+  /** Counts the key's events that are in `rest` although they are not done. Only figures use this count. */
+  behind: number;
+}
+
+export class GroupPosition {
+  /** An event whose key is not parked is done if it is in this position. */
+  readonly rest: Position;
+  readonly parked: Map<string, ParkedKey>;
+
+  constructor(rest = new Position(), parked: Iterable<readonly [string, ParkedKey]> = []) {
+    this.rest = rest;
+    this.parked = new Map(parked);
+  }
+
+  /** Returns the position that tells which events of this key are done. */
+  of(key: string | undefined): Position {
+    return (key === undefined ? undefined : this.parked.get(key)?.done) ?? this.rest;
+  }
+
+  /** The events that are done whatever their key is. Earlier versions know only this position. */
+  get common(): Position {
+    let common = this.rest;
+    for (const { done } of this.parked.values()) common = common.without(common.without(done));
+    return common;
+  }
+
+  get behind(): number {
+    return [...this.parked.values()].reduce((sum, { behind }) => sum + behind, 0);
+  }
+
+  /** Adds events that are done whatever their key is. */
+  addAll(done: Position): void {
+    for (const position of this.#all) position.merge(done);
+  }
+
+  removeAll(events: Position): void {
+    for (const position of this.#all) position.removeAll(events);
+  }
+
+  get #all(): Position[] {
+    return [this.rest, ...[...this.parked.values()].map(({ done }) => done)];
+  }
+
+  /** Adds all that an earlier or concurrent record of the group says. */
+  merge(other: GroupPosition): void {
+    for (const key of other.parked.keys())
+      if (!this.parked.has(key)) this.parked.set(key, { done: this.rest.copy(), behind: 0 });
+    for (const [key, { done }] of this.parked) done.merge(other.of(key));
+    this.rest.merge(other.rest);
+    for (const [key, { done }] of this.parked) if (done.contains(this.rest)) this.parked.delete(key);
+  }
+
+  contains(other: GroupPosition): boolean {
+    const keys = [undefined, ...this.parked.keys(), ...other.parked.keys()];
+    return keys.every((key) => this.of(key).contains(other.of(key)));
+  }
+}

@@ -1,0 +1,113 @@
+/**
+ * The JSON of a group's or reader's record. Any reader of a topic can append such JSON, so the decoder checks each
+ * field. Earlier versions ignore the fields `rewinds`, `skipped`, `ahead`, `parked` and `attempts`, and a member's third element.
+ */
+import { type Position, positionFromText, positionToText } from "@meshwork/log";
+import { MAX_TIME_MS } from "@meshwork/protocol";
+import { GroupPosition } from "./group-position.js";
+
+/** Beyond this length, a record leaves its parked keys out. The next leader then repeats events, but loses none. */
+const MAX_PARKED_CHARS = 512 * 1024;
+
+/** Names a member of a group, and the id of the member's node. */
+export interface MemberRef {
+  readonly member: string;
+  readonly node: string;
+  /** The member keeps its jobs for this long, even if the mesh takes its node for dead. */
+  readonly graceMs?: number | undefined;
+}
+
+/** What the next leader has to know about a job that may be ending its programs. */
+export interface JobAttempts {
+  readonly id: string;
+  readonly crashes: number;
+  readonly failures: number;
+}
+
+export interface RecordContent {
+  /** The time at which the group or reader began. A late record of an earlier group of this name does not count. */
+  readonly begunMs: number;
+  /** Counts how often an operator has rewound it. A record from before the last rewind does not count. */
+  readonly rewinds: number;
+  readonly position: GroupPosition;
+  /** The group has left these events out when it began. They are part of `position`, although they never ran. */
+  readonly skipped: Position;
+  /** The events of the group's topic of failed events that have run again, or were discarded. */
+  readonly again: Position;
+  readonly members: readonly MemberRef[];
+  /** The number of running jobs. */
+  readonly running: number;
+  readonly attempts: readonly JobAttempts[];
+}
+
+export function recordToJson(content: Partial<RecordContent> & Pick<RecordContent, "position">): object {
+  const { begunMs, rewinds = 0, position, skipped, again, members = [], running = 0, attempts = [] } = content;
+  const parked = [...position.parked].map(([key, { done, behind }]) => [key, positionToText(done), behind] as const);
+  const fits = parked.reduce((sum, [key, text]) => sum + key.length + text.length, 0) <= MAX_PARKED_CHARS;
+  return {
+    begun: begunMs,
+    done: positionToText(position.common),
+    ...(rewinds > 0 && { rewinds }),
+    ...(parked.length > 0 && fits && { ahead: positionToText(position.rest), parked }),
+    ...(skipped !== undefined && skipped.writerCount > 0 && { skipped: positionToText(skipped) }),
+    ...(again !== undefined && again.writerCount > 0 && { again: positionToText(again) }),
+    ...(members.length > 0 && { members: members.map(memberToJson) }),
+    ...(running > 0 && { running }),
+    ...(attempts.length > 0 && { attempts: attempts.map(({ id, crashes, failures }) => [id, crashes, failures]) }),
+  };
+}
+
+const memberToJson = ({ member, node, graceMs }: MemberRef) => (graceMs ? [member, node, graceMs] : [member, node]);
+
+/** Returns undefined if the JSON is not a record. The requests of `--retry` have no `begun`, and get `changedAtMs`. */
+export function recordFromJson(json: unknown, changedAtMs: number): RecordContent | undefined {
+  try {
+    const {
+      begun = changedAtMs,
+      rewinds = 0,
+      done,
+      ahead,
+      skipped = "",
+      again = "",
+      running = 0,
+      ...lists
+    } = json as Fields;
+    const parked = rowsIn(lists.parked).map(
+      ([key, keyDone, behind]) => [stringIn(key), { done: positionIn(keyDone), behind: countIn(behind) }] as const,
+    );
+    return {
+      begunMs: countIn(begun),
+      rewinds: countIn(rewinds),
+      position: new GroupPosition(positionIn(parked.length > 0 ? ahead : done), parked),
+      skipped: positionIn(skipped),
+      again: positionIn(again),
+      members: rowsIn(lists.members).map(([member, node, graceMs = 0]) => ({
+        member: stringIn(member),
+        node: stringIn(node),
+        graceMs: countIn(graceMs),
+      })),
+      running: countIn(running),
+      attempts: rowsIn(lists.attempts).map(([id, crashes, failures]) => ({
+        id: stringIn(id),
+        crashes: countIn(crashes),
+        failures: countIn(failures),
+      })),
+    };
+  } catch {
+    return undefined;
+  }
+}
+
+type Fields = Readonly<Record<string, unknown>>;
+
+function checked<T>(value: unknown, isValid: boolean): T {
+  if (!isValid) throw new TypeError("a field of the record has another form");
+  return value as T;
+}
+
+const stringIn = (value: unknown) => checked<string>(value, typeof value === "string");
+const positionIn = (value: unknown) => positionFromText(stringIn(value));
+const countIn = (value: unknown) =>
+  checked<number>(value, Number.isInteger(value) && (value as number) >= 0 && (value as number) <= MAX_TIME_MS);
+const rowsIn = (value: unknown = []) =>
+  checked<readonly (readonly unknown[])[]>(value, Array.isArray(value) && value.every(Array.isArray));

@@ -1,0 +1,120 @@
+/** What an operator does with a group or named reader: `mesh topics sales --retry fraud` and its relatives. */
+import { askForStatus, forEachFailed, forgetConsumer, rewindConsumer, settleFailed } from "@meshwork/events";
+import type { MeshNode } from "@meshwork/node";
+import { FAILED_HEADER, type GroupFigures, keepsTopic, readQuantity } from "@meshwork/protocol";
+import { type CommandContext, printJson } from "../../terminal/command.js";
+import { ReportedError, usage } from "../../terminal/failure.js";
+import { plainText } from "../../terminal/plain-text.js";
+import { untilKept } from "../topic-keepers.js";
+import { newestOf } from "./topic-groups.js";
+
+const ACTIONS = ["failed", "retry", "discard", "forget", "rewind"] as const;
+
+export interface GroupFlags extends Partial<Record<(typeof ACTIONS)[number], string>> {
+  readonly event?: string;
+  readonly since?: string;
+  readonly json?: boolean;
+}
+
+interface GroupCommand {
+  readonly action: (typeof ACTIONS)[number];
+  readonly topic: string;
+  readonly name: string;
+  readonly event: string | undefined;
+  readonly sinceMs: number;
+  readonly json: boolean;
+}
+
+/** Returns undefined if the flags name no group. Throws if they do not fit together. */
+export function groupCommandIn(topic: string | undefined, flags: GroupFlags): GroupCommand | undefined {
+  const [action, ...more] = ACTIONS.filter((each) => flags[each] !== undefined);
+  const { event, since, json = false } = flags;
+  if (event !== undefined && action !== "retry" && action !== "discard")
+    throw usage("--event goes with --retry or --discard: mesh topics sales --retry fraud --event ID");
+  if ((since !== undefined) !== (action === "rewind"))
+    throw usage("--rewind and --since go together: mesh topics sales --rewind fraud --since 2026-12-22");
+  if (action === undefined) return undefined;
+  if (topic === undefined || more.length > 0)
+    throw usage("name the topic and one group: mesh topics sales --retry fraud");
+  return { action, topic, name: flags[action]!, event, sinceMs: since === undefined ? 0 : timeIn(since), json };
+}
+
+function timeIn(text: string): number {
+  const spanMs = /^\d+$/.test(text) ? undefined : readQuantity("time", text);
+  const timeMs =
+    typeof spanMs === "number" ? Date.now() - spanMs : /^\d{4}-/.test(text) ? Date.parse(text) : Number.NaN;
+  if (Number.isNaN(timeMs))
+    throw usage(`--since is ${JSON.stringify(text)}; it must be a date such as 2026-12-22, or a time such as 2h`);
+  return Math.max(0, Math.floor(timeMs));
+}
+
+export async function runGroupCommand(context: CommandContext, node: MeshNode, mesh: string, command: GroupCommand) {
+  const { action, topic, json } = command;
+  const group = await groupNamed(node, mesh, command);
+  const isKeeper = keepsTopic(node.directory.entries({ mesh }).find(({ id }) => id === node.id)?.record.keeps, topic);
+  const change = { mesh, topic, group: group.name, copies: isKeeper ? 0 : 1 };
+  const result =
+    action === "failed"
+      ? await listFailed(context, node, change, json)
+      : await changeGroup(node, change, group, command);
+  if (!json) context.io.err(`${result}\n`);
+  else if (action !== "failed") printJson(context, { topic, result });
+}
+
+type Change = Parameters<typeof forgetConsumer>[2];
+
+/** Prints one line for each event, so that a long list needs no memory. */
+async function listFailed({ io }: CommandContext, node: MeshNode, change: Change, json: boolean): Promise<string> {
+  let count = 0;
+  await forEachFailed(node, change, ({ key, headers, time }) => {
+    const { [FAILED_HEADER.id]: id, [FAILED_HEADER.error]: error, [FAILED_HEADER.attempts]: attempts } = headers;
+    const columns = [id, new Date(time).toISOString(), key ?? "-", `${attempts} attempts`, error];
+    const line = json ? JSON.stringify({ id, key, failedAt: time, attempts: Number(attempts), error }) : undefined;
+    io.out(`${line ?? columns.map((column = "") => plainText(column)).join("  ")}\n`);
+    count++;
+  });
+  return `${events(count)} of ${change.topic} ${count === 1 ? "has" : "have"} failed in the group ${change.group}`;
+}
+
+/** Returns what it has done, in words. */
+async function changeGroup(node: MeshNode, change: Change, group: GroupFigures, command: GroupCommand) {
+  const { action, topic, event, sinceMs } = command;
+  const { name, kind } = group;
+  if (action === "retry" || action === "discard") {
+    const count = kind === "group" ? await settleFailed(node, action, change, event) : 0;
+    if (count === 0 && event !== undefined) {
+      const why = `no event with the id ${plainText(event)} waits as failed in the group ${name}`;
+      throw new ReportedError("MESH_E_BAD_OPTION", why, `mesh topics ${topic} --failed ${name} lists the ids`);
+    }
+    if (count === 0) return `no event of ${topic} has failed in the group ${name}`;
+    if (action === "retry") return `${events(count)} ${count === 1 ? "runs" : "run"} again in the group ${name}`;
+    return `${events(count)} of the group ${name} ${count === 1 ? "is" : "are"} discarded`;
+  }
+  checkHasNoMembers(group);
+  if (action === "forget") {
+    await forgetConsumer(node, kind, change);
+    return `${name} is forgotten, and begins anew`;
+  }
+  await rewindConsumer(node, kind, change, sinceMs);
+  return `${name} goes on with the events since ${new Date(sinceMs).toISOString()}`;
+}
+
+const events = (count: number): string => (count === 1 ? "1 event" : `${count.toLocaleString("en")} events`);
+
+async function groupNamed(node: MeshNode, mesh: string, { topic, name: given }: GroupCommand): Promise<GroupFigures> {
+  const name = given.startsWith("$share/") ? (await import("@meshwork/mqtt")).groupOf(given) : given;
+  await untilKept(node, mesh, topic);
+  const { answers } = await askForStatus(node, node.directory.entries({ mesh }), topic);
+  const groups = newestOf(answers.map(({ status }) => status.groups ?? []));
+  const group = groups.find((each) => each.name === name);
+  if (group !== undefined) return group;
+  const known = groups.map((each) => each.name).join(", ");
+  const hint = known === "" ? `${topic} has no groups yet` : `${topic} has ${known}`;
+  throw new ReportedError("MESH_E_BAD_OPTION", `${topic} has no group ${JSON.stringify(name)}`, hint);
+}
+
+function checkHasNoMembers({ name, members }: GroupFigures): void {
+  if (members === 0) return;
+  const why = `${members === 1 ? "1 program takes" : `${members} programs take`} part in the group ${name}`;
+  throw new ReportedError("MESH_E_REFUSED", why, "stop them first");
+}
