@@ -1,6 +1,7 @@
 import { constants, write } from "node:fs";
-import { type FileHandle, mkdir, open, readdir, unlink } from "node:fs/promises";
+import { type FileHandle, open, readdir, unlink } from "node:fs/promises";
 import { join } from "node:path";
+import { makeDirectory, syncNewParents } from "./make-directory.js";
 
 /**
  * The operations that a log needs on its directory. `NodeDisk` uses the real file system. `SimulatedDisk` also produces
@@ -36,11 +37,15 @@ const SYNCED = process.platform === "linux" ? constants.O_DSYNC : 0;
 const SECTOR_BYTES = 4096;
 const CREATED = constants.O_RDWR | constants.O_CREAT | constants.O_TRUNC;
 
+export const PRIVATE_FOLDER = 0o700;
+
 /**
- * A sync fails with these codes if the disk itself fails. Any other error means that the system or the process's
- * permissions do not allow this kind of sync.
+ * A sync fails with these codes if the file system has no such call, or if Node's permission model forbids it. Windows
+ * reports a call that a file system lacks as EISDIR. After any other error, the data may not be on the disk.
  */
-const DISK_ERRORS = new Set(["EIO", "ENOSPC", "EDQUOT"]);
+const NO_SYNC = new Set(["EINVAL", "ENOSYS", "ENOTSUP", "EOPNOTSUPP", "EISDIR", "ERR_ACCESS_DENIED"]);
+/** Windows and some network shares refuse to sync a directory, and a process may lack the right to open a parent. */
+const NO_DIRECTORY_SYNC = new Set([...NO_SYNC, "EPERM", "EACCES", "EBADF"]);
 
 export class NodeDisk implements Disk {
   readonly #directory: string;
@@ -64,12 +69,13 @@ export class NodeDisk implements Disk {
     const file = await openNew().catch(async (error) => {
       if (!isMissing(error)) throw error;
       // Somebody has deleted the directory.
-      await mkdir(this.#directory, { recursive: true, mode: 0o700 });
+      makeDirectory(this.#directory, PRIVATE_FOLDER);
       return openNew();
     });
     try {
       await file.write(content, 0);
-      await this.#syncNames();
+      await syncDirectory(this.#directory);
+      await syncNewParents(this.#directory, syncDirectory);
       return file;
     } catch (error) {
       await file.close();
@@ -83,28 +89,27 @@ export class NodeDisk implements Disk {
 
   async remove(name: string): Promise<void> {
     await unlink(join(this.#directory, name));
-    await this.#syncNames();
-  }
-
-  /** Syncs the directory. Otherwise a power failure can lose a synced file's name, or bring back a removed file. */
-  #syncNames(): Promise<void> {
-    return ifPossible(async () => {
-      const directory = await open(this.#directory, "r");
-      try {
-        await directory.sync();
-      } finally {
-        await directory.close();
-      }
-    });
+    await syncDirectory(this.#directory);
   }
 }
 
-/** Windows and some network shares cannot sync a directory, and Node's permission model allows no sync at all. */
-async function ifPossible(sync: () => Promise<void>): Promise<void> {
+/** Without this sync, a power failure can lose the name of a synced file, or bring back a removed file. */
+function syncDirectory(path: string): Promise<void> {
+  return ifPossible(NO_DIRECTORY_SYNC, async () => {
+    const directory = await open(path, "r");
+    try {
+      await directory.sync();
+    } finally {
+      await directory.close();
+    }
+  });
+}
+
+async function ifPossible(ignored: ReadonlySet<string>, sync: () => Promise<void>): Promise<void> {
   try {
     await sync();
   } catch (error) {
-    if (DISK_ERRORS.has((error as NodeJS.ErrnoException).code ?? "")) throw error;
+    if (!ignored.has((error as NodeJS.ErrnoException).code ?? "")) throw error;
   }
 }
 
@@ -159,7 +164,7 @@ class NodeFile implements DiskFile {
   /** Writes in a loop, because a nearly full disk accepts a part of the bytes and fails only on the next call. */
   async write(bytes: Uint8Array, at: number): Promise<void> {
     for (let written = 0; written < bytes.length; ) written += await this.#writePart(bytes, written, at + written);
-    if (SYNCED === 0) await ifPossible(() => this.#handle.datasync());
+    if (SYNCED === 0) await ifPossible(NO_SYNC, () => this.#handle.datasync());
   }
 
   /**

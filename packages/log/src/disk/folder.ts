@@ -1,8 +1,8 @@
 /** A directory of a node's data. It holds the files of a log and small text files, and reports its disk's space. */
 import { appendFileSync, readFileSync, renameSync, type StatsFs, statfsSync, writeFileSync } from "node:fs";
-import { appendFile, mkdir, readFile, rename, statfs, writeFile } from "node:fs/promises";
+import { appendFile, readFile, rename, statfs, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { type Disk, NodeDisk } from "./disk.js";
+import { type Disk, NodeDisk, PRIVATE_FOLDER } from "./disk.js";
 import { makeDirectory } from "./make-directory.js";
 
 export interface DiskSpace {
@@ -32,7 +32,6 @@ export interface Folder extends Disk {
 }
 
 const PRIVATE_FILE = { mode: 0o600 } as const;
-const PRIVATE_FOLDER = 0o700;
 
 export class NodeFolder extends NodeDisk implements Folder {
   readonly path: string;
@@ -68,7 +67,7 @@ export class NodeFolder extends NodeDisk implements Folder {
 
   async replaceText(name: string, text: string): Promise<void> {
     const file = join(this.path, name);
-    await mkdir(this.path, { recursive: true, mode: PRIVATE_FOLDER });
+    this.make();
     await writeFile(`${file}.new`, text, PRIVATE_FILE);
     await rename(`${file}.new`, file);
   }

@@ -4,7 +4,15 @@
  * ENOENT although the parent exists (`/proc/x`). A mistyped path would then hang the command.
  */
 import { mkdirSync, statSync } from "node:fs";
-import { dirname } from "node:path";
+import { dirname, resolve } from "node:path";
+
+/**
+ * The directories that this process has created, and whose names a power failure can still lose. Their parents are
+ * synced only when a file needs it, because a sync in `makeDirectory` would block the process.
+ *
+ * Bound: the new directories below which no synced file has been created yet. `syncNewParents` removes the others.
+ */
+const unsynced = new Set<string>();
 
 export function makeDirectory(path: string, mode: number): void {
   if (statSync(path, { throwIfNoEntry: false })?.isDirectory()) return;
@@ -15,5 +23,15 @@ export function makeDirectory(path: string, mode: number): void {
   } catch (error) {
     // Another process may have created it in the meantime.
     if (!statSync(path, { throwIfNoEntry: false })?.isDirectory()) throw error;
+  }
+  unsynced.add(resolve(path));
+}
+
+/** Calls `sync` for the parent of each new directory on the way from the root to `directory`. */
+export async function syncNewParents(directory: string, sync: (parent: string) => Promise<void>): Promise<void> {
+  for (let path = resolve(directory); path !== dirname(path); path = dirname(path)) {
+    if (!unsynced.has(path)) continue;
+    await sync(dirname(path));
+    unsynced.delete(path);
   }
 }
