@@ -466,6 +466,16 @@ export class Log {
     return this.#files.check();
   }
 
+  /** Looks for events that the log claims to hold, but that a read has not found. Lost ones then count as missing. */
+  reportUnread(events: Position): Promise<void> {
+    return this.#files.reportUnread(events);
+  }
+
+  /** Waits until all damage that reads have met is scanned. Resolves with a number that grows with each loss. */
+  countLosses(): Promise<number> {
+    return this.#files.countLosses();
+  }
+
   /**
    * Deletes the oldest files while the log is larger than `maxBytes`. `keptElsewhere` holds the events that another
    * node has on its disk now. If it is set, a file is deleted only if that node has all of the file's events.

@@ -15,6 +15,7 @@ import type { Disk } from "../disk/disk.js";
 import { Position } from "../positions/position.js";
 import { removeLogFile } from "./file-names.js";
 import { encodeFileHead, type LogDisk, type LogFile, readFileHead } from "./log-file.js";
+import { inAllHeads } from "./losses.js";
 import { beforeOldest, checkFile } from "./recovery.js";
 
 const LOST = "lost";
@@ -26,6 +27,8 @@ export class Absences {
   #lost = new Position();
   /** The events that came before the oldest file, although the log has no record of deleting them. */
   #unexplained = new Position();
+  /** The events that were lost and came back, in files before the oldest one. So these events are lost again. */
+  #lostAgain = new Position();
   #isElsewhere = false;
   /** The events that the log has deleted on purpose. */
   deleted = new Position();
@@ -50,6 +53,8 @@ export class Absences {
     absences.#lost = (await read(LOST)) ?? absences.#lost;
     await absences.#update(files);
     absences.#unexplained = absences.deleted.without((await read(DELETED)) ?? absences.deleted);
+    if (absences.#lost.count > 0)
+      absences.#lostAgain = await inAllHeads(disk, files, absences.#lost.sharedWith(await beforeOldest(disk, files)));
     return absences;
   }
 
@@ -70,7 +75,14 @@ export class Absences {
    * date from a time when the node only wrote.
    */
   wantedBy(keeps: "everything" | "within limits"): Position {
-    return keeps === "everything" || this.#isElsewhere ? this.deleted : this.#unexplained;
+    const wanted = this.#lostAgain.copy();
+    wanted.merge(keeps === "everything" || this.#isElsewhere ? this.deleted : this.#unexplained);
+    return wanted;
+  }
+
+  /** The events that the log has lost at some time and has not deleted since. They may have come back. */
+  get lost(): Position {
+    return this.#lost;
   }
 
   /** Records that these events are no longer on the disk, and that the node wants them back. */

@@ -15,7 +15,8 @@ import { Absences } from "./absences.js";
 import { type Compaction, planCompaction, writeCompaction } from "./compaction.js";
 import { isCompacted, logNames, nextName, removeLogFile } from "./file-names.js";
 import { completeSums, type Damage, encodeFileHead, type LogDisk, type LogFile } from "./log-file.js";
-import { checkFile, isKept, lostEvents, recordBatch, recover, timesOf } from "./recovery.js";
+import { filesWith, lostEvents, snapshotOf } from "./losses.js";
+import { checkFile, isKept, recordBatch, recover, timesOf } from "./recovery.js";
 import { SumsWriter, sumsOf } from "./signature-sums.js";
 
 /** The last write stays in memory if it is at most this large, so that waiting readers need not read the disk. */
@@ -50,8 +51,10 @@ export class LogFiles {
   readonly #damaged = new Set<string>();
   /** The damaged files that are queued to be scanned for lost events. */
   readonly #pendingScans = new Set<string>();
-  /** The events that this process knows to be lost, by file. They may have come back in another file. */
-  readonly #lostFrom = new Map<string, Position>();
+  /** The files that this process has scanned for lost events. */
+  readonly #scanned = new Set<string>();
+  /** Counts how often events have been removed from `seen` because they were lost. */
+  #losses = 0;
   #repair: Promise<void> = Promise.resolve();
   /** This promise chain serializes all operations that change the last file. */
   #writing: Promise<unknown> = Promise.resolve();
@@ -208,20 +211,42 @@ export class LogFiles {
    * file may turn out to be intact.
    */
   report(damage: Damage, isGuess = false): void {
-    const { file, at } = damage;
-    const location = `${file} ${at}`;
+    const location = `${damage.file} ${damage.at}`;
     if (this.#damaged.has(location)) return;
     this.#damaged.add(location);
+    this.#scan(damage, isGuess);
+  }
+
+  /**
+   * Call this if a read has not found events that the log claims to hold. A file can lose events without any visible
+   * damage, for example if it is replaced with an older copy. Resolves when the lost events count as missing.
+   */
+  async reportUnread(events: Position): Promise<void> {
+    const files = await filesWith(snapshotOf(this.#options.disk, this.#files, this.seen), events);
+    if (!this.#isClosed) for (const { name } of files) this.#scan({ file: name, at: 0, bytes: 0 }, true);
+    await this.#repair;
+  }
+
+  /** Waits until all reported damage has been scanned. Resolves with a number that grows with each loss of events. */
+  async countLosses(): Promise<number> {
+    await this.#repair;
+    return this.#losses;
+  }
+
+  #scan(damage: Damage, isGuess: boolean): void {
+    const { file } = damage;
     // One scan finds all damage in a file, so a file is queued only once.
     if (this.#pendingScans.has(file)) return;
     this.#pendingScans.add(file);
     let isKnown = false;
     const find = async () => {
       this.#pendingScans.delete(file);
-      isKnown = this.#lostFrom.has(file);
-      const all = await lostEvents(this.#options.disk, this.#files, file, this.seen, this.deleted);
-      const lost = all.without(this.#lostFrom.get(file) ?? new Position());
-      this.#lostFrom.set(file, all);
+      isKnown = this.#scanned.has(file);
+      const snapshot = snapshotOf(this.#options.disk, this.#files, this.seen);
+      const all = (await lostEvents(snapshot, file, this.#absences.lost)).without(this.deleted);
+      // An earlier scan of this file has already reported the events that do not count as seen.
+      const lost = isKnown ? all.sharedWith(snapshot.seen) : all;
+      this.#scanned.add(file);
       if (lost.count > 0) await this.#exclusively(() => this.#lose(lost));
       return lost;
     };
@@ -234,6 +259,7 @@ export class LogFiles {
 
   async #lose(events: Position): Promise<void> {
     this.seen.removeAll(events);
+    this.#losses++;
     try {
       await this.#absences.lose(events);
       // Begin a new file, because the head of the newest file tells the next process which events the log has.

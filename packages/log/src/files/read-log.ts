@@ -166,7 +166,7 @@ async function firstUnread(source: LogSource, position: Position): Promise<LogFi
   if (candidates.length < 2) return candidates[0];
   const held = source.held();
   // Only events that the log still holds matter. The reader cannot get any other events here.
-  const hasRead = (before: Position) => position.contains(before.without(before.without(held)));
+  const hasRead = (before: Position) => position.contains(before.sharedWith(held));
   let low = 0;
   let high = candidates.length - 1;
   while (low < high) {

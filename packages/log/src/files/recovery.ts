@@ -8,7 +8,6 @@
  */
 import { BATCH_MARKER, type Batch, batchLength, decodeBatch, MAX_BATCH_BYTES } from "../batches/batch.js";
 import type { Disk, DiskFile } from "../disk/disk.js";
-import { Incarnations } from "../positions/incarnations.js";
 import { Position } from "../positions/position.js";
 import { logNames, nextName, sequenceOf } from "./file-names.js";
 import { type Damage, type LogDisk, type LogFile, OpenLogFile, readFileHead, withLogFile } from "./log-file.js";
@@ -130,42 +129,6 @@ export function checkFile(
 export function recordBatch(seen: Position, { writer, incarnation, origin, first, last }: Batch): void {
   seen.incarnations.learn(writer, incarnation, origin);
   seen.add(writer, incarnation, first, last);
-}
-
-/**
- * Returns the events that were in the file `name` and can no longer be read, so that the node can pull them again. The
- * file itself may be missing.
- *
- * The next intact head after the file tells which events should be there. If there is no such head, `seen` tells it.
- * `deleted` holds the events that the log deleted on purpose.
- */
-export async function lostEvents(
-  disk: LogDisk,
-  all: readonly LogFile[],
-  name: string,
-  seen: Position,
-  deleted: Position,
-): Promise<Position> {
-  // Copy the file sizes and `seen` at the same moment, because the last file keeps growing.
-  const files = all.map((file) => ({ ...file }));
-  let expected = seen.rebasedOn(new Incarnations());
-  const heads = async (index: number) => withLogFile(disk, files[index]!.name, async ({ head }) => head?.before);
-  let end = files.findIndex((file) => sequenceOf(file.name) > sequenceOf(name));
-  for (; end >= 0 && end < files.length; end++) {
-    const before = await heads(end);
-    if (before === undefined) continue;
-    expected = before;
-    break;
-  }
-  if (end < 0) end = files.length;
-  let begin = Math.max(
-    0,
-    files.findLastIndex((file) => sequenceOf(file.name) <= sequenceOf(name)),
-  );
-  while (begin > 0 && (await heads(begin)) === undefined) begin--;
-  const found = deleted.copy();
-  for (const file of files.slice(begin, end)) await checkFile(disk, file, found);
-  return expected.without(found);
 }
 
 /** Returns the events that a log had seen before the first of these files. */

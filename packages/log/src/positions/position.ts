@@ -223,6 +223,11 @@ export class Position {
     return rest;
   }
 
+  /** Returns the events that both positions have. */
+  sharedWith(other: Position): Position {
+    return this.without(this.without(other));
+  }
+
   /** Yields the events of `other` that this position lacks. */
   *lacks(other: Position): Generator<[writer: string, incarnation: string, missing: Range]> {
     const incarnations = new Incarnations(this.incarnations);

@@ -1,0 +1,96 @@
+/**
+ * Finds out which events a log has lost with a damaged or missing file.
+ *
+ * The head of a file lists the events that the log had seen before that file. Two heads therefore tell which events
+ * belong between them. That does not hold for an event that was lost before: an old head still lists it, although it
+ * has come back in a later file, or not at all. Such an event counts as present only if its batch is found.
+ */
+import { Incarnations } from "../positions/incarnations.js";
+import { Position } from "../positions/position.js";
+import { sequenceOf } from "./file-names.js";
+import { type LogDisk, type LogFile, withLogFile } from "./log-file.js";
+import { checkFile, recordBatch } from "./recovery.js";
+
+/** The state of a log at one moment. The sizes and `seen` are copies, because the last file keeps growing. */
+export interface Snapshot {
+  readonly disk: LogDisk;
+  readonly files: readonly LogFile[];
+  readonly seen: Position;
+}
+
+export function snapshotOf(disk: LogDisk, files: readonly LogFile[], seen: Position): Snapshot {
+  return { disk, files: files.map((file) => ({ ...file })), seen: seen.rebasedOn(new Incarnations()) };
+}
+
+/**
+ * Returns the events that were in the file `name` and can no longer be read, so that the node can pull them again. The
+ * file itself may be missing. `lostBefore` holds the events that the log has lost at any earlier time.
+ *
+ * The result can include events that the log has deleted on purpose.
+ */
+export async function lostEvents(log: Snapshot, name: string, lostBefore: Position): Promise<Position> {
+  const suspects = await absentBetweenHeads(log, name);
+  if (lostBefore.count === 0) return suspects;
+  suspects.merge(lostBefore.sharedWith(log.seen));
+  const found = new Position();
+  for (const file of await filesWith(log, suspects))
+    await checkFile(log.disk, file, new Position(), (batch) => recordBatch(found, batch)).catch(ignoreMissing);
+  return suspects.without(found);
+}
+
+/**
+ * The next intact head after the file tells which events should be there. If there is no such head, `seen` tells it.
+ * Returns those of the events that are neither in the last intact head before the file nor in a batch after that head.
+ */
+async function absentBetweenHeads({ disk, files, seen }: Snapshot, name: string): Promise<Position> {
+  let expected = seen;
+  let end = files.findIndex((file) => sequenceOf(file.name) > sequenceOf(name));
+  for (; end >= 0 && end < files.length; end++) {
+    const before = await headOf(disk, files[end]!);
+    if (before === undefined) continue;
+    expected = before;
+    break;
+  }
+  if (end < 0) end = files.length;
+  let begin = Math.max(
+    0,
+    files.findLastIndex((file) => sequenceOf(file.name) <= sequenceOf(name)),
+  );
+  while (begin > 0 && (await headOf(disk, files[begin]!)) === undefined) begin--;
+  const found = new Position();
+  for (const file of files.slice(begin, end)) await checkFile(disk, file, found);
+  return expected.without(found);
+}
+
+/** Returns the files into which some of these events were written, judging by the heads. It reads no batches. */
+export async function filesWith({ disk, files, seen }: Snapshot, events: Position): Promise<LogFile[]> {
+  const found: LogFile[] = [];
+  let seenAfter = events.sharedWith(seen);
+  for (const file of files.toReversed()) {
+    const before = await headOf(disk, file);
+    if (before?.contains(seenAfter) !== true) found.push(file);
+    if (before !== undefined) seenAfter = events.sharedWith(before);
+  }
+  return found;
+}
+
+/** Returns those of the events that the head of every file lists. The files that remain cannot hold such events. */
+export async function inAllHeads(disk: LogDisk, files: readonly LogFile[], events: Position): Promise<Position> {
+  let listed = events;
+  for (const file of files) {
+    if (listed.count === 0) break;
+    listed = listed.sharedWith((await headOf(disk, file)) ?? listed);
+  }
+  return listed;
+}
+
+/** Returns undefined if the head is damaged or the file is gone. */
+function headOf(disk: LogDisk, { name }: LogFile): Promise<Position | undefined> {
+  return withLogFile(disk, name, async ({ head }) => head?.before).catch(ignoreMissing);
+}
+
+/** A file can be deleted during a search. It then holds no events. */
+function ignoreMissing(error: unknown): undefined {
+  if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
+  return undefined;
+}
