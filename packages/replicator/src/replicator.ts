@@ -45,6 +45,7 @@ import {
   readSeen,
 } from "./channel.js";
 import { addStored, Copies, type CopyGroup, endWait } from "./copies.js";
+import { Deadlines } from "./deadlines.js";
 import type { Invariant } from "./invariants.js";
 import { Refusals } from "./refusals.js";
 import {
@@ -151,6 +152,7 @@ export class Replicator {
   readonly #lanes = new Map<string, Lane>();
   readonly #waits = new Map<Wait, (answer: Answer) => void>();
   readonly refusals = new Refusals();
+  readonly deadlines: Deadlines;
   #keepers: readonly Keeper[] = [];
   #cancelTick = () => {};
   #tickAtMs = Number.POSITIVE_INFINITY;
@@ -165,6 +167,7 @@ export class Replicator {
 
   constructor(options: ReplicatorOptions) {
     this.options = options;
+    this.deadlines = new Deadlines(options.clock);
     options.log.onTake = () => this.#copies.seal();
     options.log.onAppended = () => this.#changed();
     this.#writer = writerOf(options.id);
@@ -541,7 +544,7 @@ export class Replicator {
     const isOver = () => clock.nowMs() >= untilMs || log.hasWritten;
     let cancel = () => {};
     const end = new Promise<undefined>((resolve) => {
-      cancel = clock.after(RESUME_WAIT_MS, () => resolve(undefined));
+      cancel = this.deadlines.after(RESUME_WAIT_MS, () => resolve(undefined));
     });
     while (!isOver() && (mayFindKeepers() || this.#keepers.some(({ id }) => !not.has(id)))) {
       const { keeper } = await this.wait({ kind: "keeper", having: new Position(), not, untilMs });
@@ -645,10 +648,10 @@ export class Replicator {
     };
     for (;;) {
       const left = this.#keepers.filter(({ id }) => !answered.has(id));
-      if (left.length === 0 && !mayFindKeepers()) return;
+      if (this.#isStopped || (left.length === 0 && !mayFindKeepers())) return;
       await Promise.all(left.map(ask));
       if (position.isClear(writer) || this.#isStopped || signal.aborted || clock.nowMs() >= untilMs) return;
-      await new Promise<void>((resolve) => clock.after(CLARIFY_AGAIN_MS, resolve));
+      await new Promise<void>((resolve) => this.deadlines.after(CLARIFY_AGAIN_MS, resolve));
     }
   }
 
@@ -668,6 +671,7 @@ export class Replicator {
     for (const name of [...this.#lanes.keys()]) this.#cancel(name);
     for (const end of this.#waits.values()) end({ isMet: false, keeper: undefined });
     this.#waits.clear();
+    this.deadlines.fireAll();
   }
 }
 

@@ -131,14 +131,20 @@ export class TopicReader<T> {
    * Then the method pulls again, because other keepers may still have the lost events.
    */
   async *#readComplete(reading: Reading): AsyncGenerator<readonly T[]> {
-    let isComplete = false;
-    while (!isComplete) {
+    const log = this.#log;
+    for (;;) {
+      // A pull asks only for events that do not count as seen, so it must wait until known damage has been scanned.
+      const losses = await log.countLosses();
       await this.#pullAll(reading);
-      const wanted = this.#log.held.copy();
+      const wanted = log.held.copy();
       yield* atMost(reading, this.readDisk(reading));
-      const { incarnations } = this.#log.seen;
-      isComplete =
-        reading.beginning !== undefined || reading.position.rebasedOn(new Incarnations(incarnations)).contains(wanted);
+      // A second pass would return more than the last events that the program asked for.
+      if (reading.beginning?.last !== undefined) return;
+      const read = reading.position.rebasedOn(new Incarnations(log.seen.incarnations));
+      const hasAll = read.contains(wanted);
+      if (hasAll && (await log.countLosses()) === losses) return;
+      reading.signal.throwIfAborted();
+      if (!hasAll) await log.reportUnread(wanted.without(read));
     }
   }
 
@@ -429,7 +435,7 @@ export class TopicReader<T> {
       report();
       channel.end();
       // The keeper normally ends its half of the stream, too. The timer covers a keeper that is gone.
-      after(PAUSE_MS, () => channel.destroy());
+      this.#replicator.deadlines.after(PAUSE_MS, () => channel.destroy());
     };
   }
 

@@ -2,6 +2,7 @@
 import { expect, test } from "vitest";
 import { eventually, folderOfTopic, textsOf } from "../../testing/topic-helpers.js";
 import { VirtualMesh } from "../../testing/virtual-mesh.js";
+import type { VirtualNode } from "../../testing/virtual-node.js";
 
 const keep = ["sales"];
 
@@ -22,7 +23,52 @@ test("a keeper gets damaged events from another keeper, although no node writes 
     // The keepers compare their events once more after the last event.
     await mesh.sleep(12_000);
     await damage(mesh, "office", "second");
-    expect(await textsOf(office, "sales")).toEqual(["first", "third"]);
+    expect(await textsOf(office, "sales", { from: "disk" })).toEqual(["first", "third"]);
+    await eventually(mesh, async () => expect(await textsOf(office, "sales", { from: "disk" })).toHaveLength(3));
     expect(office.notices).toContainEqual(expect.objectContaining({ kind: "damaged-file", topic: "shop/sales" }));
-    await eventually(mesh, async () => expect(await textsOf(office, "sales")).toEqual(["first", "third", "second"]));
+  }));
+
+/** Starts two keepers with three events, and waits until they rest. `onFirst` is called after the first event. */
+async function restingKeeper(mesh: VirtualMesh, onFirst = () => {}): Promise<VirtualNode> {
+  const office = mesh.start("office", { keep });
+  mesh.start("archive", { keep });
+  const till = mesh.start("till");
+  await till.append("sales", "first", { copies: 2 });
+  onFirst();
+  for (const text of ["second", "third"]) await till.append("sales", text, { copies: 2 });
+  await till.close();
+  await mesh.sleep(12_000);
+  return office;
+}
+
+test.each([{}, { since: 1 }])("a read with %o is complete if it is the first to meet damage", (options) =>
+  VirtualMesh.test(async (mesh) => {
+    const office = await restingKeeper(mesh);
+    await damage(mesh, "office", "second");
+    expect(await textsOf(office, "sales", options)).toEqual(["first", "third", "second"]);
+  }),
+);
+
+test("a read is complete, and ends, if a file was replaced with an older copy that looks intact", () =>
+  VirtualMesh.test(async (mesh) => {
+    const disk = () => mesh.machine("office").drive.diskAt(folderOfTopic("sales"));
+    const file = "0000000001.log";
+    let older = Buffer.alloc(0);
+    const office = await restingKeeper(mesh, () => {
+      older = Buffer.from(disk().bytesOf(file));
+    });
+    // The repair of this damage begins a second file, so a restart does not read the first file.
+    await damage(mesh, "office", "second");
+    await textsOf(office, "sales");
+    await office.close();
+    await disk().create(file, older);
+    expect((await textsOf(mesh.start("office"), "sales")).sort()).toEqual(["first", "second", "third"]);
+  }));
+
+test("a node that closes during a live read leaves no timer and no stream behind", () =>
+  VirtualMesh.test(async (mesh) => {
+    await restingKeeper(mesh);
+    const reader = mesh.start("reader");
+    await reader.read("sales")[Symbol.asyncIterator]().next();
+    expect(await reader.close()).toEqual({ timers: 0, files: 0, streams: 0 });
   }));
