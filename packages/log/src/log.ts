@@ -34,6 +34,7 @@ import { sequenceOf } from "./files/file-names.js";
 import type { Damage } from "./files/log-file.js";
 import { LogFiles, type LogFilesOptions } from "./files/log-files.js";
 import { type Beginning, type LogSource, leftOut, type ReadOptions, readLog } from "./files/read-log.js";
+import { Turns } from "./files/turns.js";
 import type { End, Position } from "./positions/position.js";
 import { hasRoomForBranch, INCARNATION_BYTES, MAX_NUMBER } from "./positions/position-text.js";
 import { countOf } from "./positions/ranges.js";
@@ -105,6 +106,8 @@ class OwnItem implements Queued {
 
 interface CopiedItem extends Queued {
   readonly batches: readonly Batch[];
+  /** Whether `appendAfter` has just made the batches. */
+  readonly isNew?: boolean;
 }
 
 type Item = OwnItem | CopiedItem;
@@ -119,7 +122,7 @@ export class Log {
   /** The last number that this process has assigned to an event. Keepers can have that event before this disk does. */
   #writtenLast = 0;
   #run: Run | undefined;
-  /** The ends of this node's events at a keeper. They are set only if this node has lost its disk. */
+  /** The ends of this node's events at a keeper. They matter only if this disk lacks the last of these events. */
   #keptEnds: readonly End[] = [];
   /**
    * Normally, events are pushed to keepers before this disk has them. After a failed write, pushes wait for this disk
@@ -128,6 +131,7 @@ export class Log {
   #pushesEarly = true;
   readonly #listeners = new Set<() => void>();
   readonly #arrivals = new Arrivals();
+  readonly #turns = new Turns(MAX_WAITING_BYTES);
   #isClosed = false;
 
   private constructor(options: Required<LogOptions>, files: LogFiles) {
@@ -236,7 +240,44 @@ export class Log {
       return void done(new MeshError("MESH_E_BODY_TOO_LARGE", why), "", 0);
     }
     if (this.#isClosed) return void done(this.#closed(), "", 0);
-    this.#queue.add(new OwnItem(events, staysUntilStored, done));
+    if (this.#turns.isTaken) this.#addAfterTurn(events, staysUntilStored, done);
+    else this.#queue.add(new OwnItem(events, staysUntilStored, done));
+  }
+
+  #addAfterTurn(events: Uint8Array | PackedEvents, staysUntilStored: boolean, done: Appended): void {
+    if (!this.#turns.wait(sizeIn(events), () => this.add(events, staysUntilStored, done)))
+      done(new MeshError("MESH_E_OVERLOADED", "too many bytes already wait for the disk"), "", 0);
+  }
+
+  /**
+   * Numbers and signs the events, passes their batches to `send`, and stores them only after `send` has resolved. Other
+   * appends wait meanwhile, but batches from other nodes do not. Resolves with the name of the last event.
+   */
+  appendAfter(events: readonly Uint8Array[], send: (batches: readonly Batch[]) => Promise<void>): Promise<EventName> {
+    const store = (batches: readonly Batch[]) =>
+      new Promise<void>((resolve, reject) => {
+        this.#checkOpen();
+        const bytes = batches.reduce((sum, batch) => sum + batch.bytes.length, 0);
+        const done = (error?: unknown) => (error === undefined ? resolve() : reject(error));
+        this.#queue.add({ batches, bytes, isUrgent: true, isNew: true, done });
+      });
+    return this.#turns.run(async () => {
+      // The appends that are already queued get their numbers first.
+      await store([]);
+      const batches = this.#nextBatches([...events]);
+      const { incarnation, origin, last, hash } = batches.at(-1)!;
+      try {
+        await send(batches);
+        await store(batches);
+      } catch (error) {
+        // Keepers may have the events, so their names must not be used again.
+        this.#run = undefined;
+        throw error;
+      }
+      if (this.#run?.incarnation === incarnation) this.#run = { incarnation, origin, last, hash };
+      this.onAppended();
+      return { incarnation, n: last };
+    });
   }
 
   /**
@@ -295,12 +336,16 @@ export class Log {
   async #commit(items: readonly Item[]): Promise<void> {
     const own = items.filter((item) => item instanceof OwnItem);
     const copies = new Map<string, Batch>();
+    let haveReturned = false;
     for (const item of items) {
       if (!("batches" in item)) continue;
-      for (const batch of item.batches) if (!this.#has(batch)) copies.set(batch.hash, batch);
+      for (const batch of item.batches) {
+        if (this.#has(batch)) continue;
+        copies.set(batch.hash, batch);
+        haveReturned ||= batch.id === this.#options.id && !item.isNew;
+      }
     }
     const batches = [...copies.values()];
-    const haveReturned = batches.some(({ id }) => id === this.#options.id);
     if (own.length > 0) batches.push(...this.#nextBatches(own.map(({ events }) => events)));
     if (batches.length === 0) return;
     // Record the arrival before readers can see the batches, because a reader that wants only new events may begin at

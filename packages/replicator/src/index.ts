@@ -1,5 +1,5 @@
 export type { Channel, Network } from "./channel.js";
-export { readHas } from "./channel.js";
+export { readHas, readSeen } from "./channel.js";
 export * from "./invariants.js";
 export { refusalIn } from "./refusals.js";
 export * from "./replicator.js";

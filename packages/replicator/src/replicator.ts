@@ -469,6 +469,16 @@ export class Replicator {
       );
   }
 
+  /** Like `Log.appendAfter`, with the checks of `add`. */
+  async appendAfter(
+    events: readonly Uint8Array[],
+    timeoutMs: number,
+    send: (batches: readonly Batch[]) => Promise<void>,
+  ): Promise<EventName> {
+    await this.#prepare(timeoutMs);
+    return this.options.log.appendAfter(events, send);
+  }
+
   /** Rejects if no event can be appended now. */
   async #prepare(timeoutMs: number): Promise<void> {
     const { log, keeps } = this.options;
@@ -692,7 +702,7 @@ type Open = (operation: string, body: Uint8Array) => Promise<Channel>;
  * Encodes a position with up to `NAMED_INCARNATIONS` incarnations of each branch. If that is too large for a request,
  * only the last few incarnations are listed. The keeper answers with all the incarnations that it knows.
  */
-function encodeForRequest(position: Position): Uint8Array {
+export function encodeForRequest(position: Position): Uint8Array {
   const bytes = encodePosition(position, NAMED_INCARNATIONS);
   return bytes.length <= MAX_REQUEST_BYTES ? bytes : encodePosition(position);
 }

@@ -4,7 +4,8 @@
  * 1. A result names the source events that it settles. Events that no stored result settles are read again, so no event
  *    is left out or gets two results.
  * 2. Results have the order in which their events were read, also if the function is slow or fails.
- * 3. A node that gets the lease first asks the keepers how far the derived topic is.
+ * 3. A node that gets the lease first fences off the former owner (`result-writer.ts`), and then asks the keepers how
+ *    far the derived topic is.
  *
  * Owner: DerivedTopics, which ends it with `close`. Bounds: one event in the function, and an Outbox.
  */
@@ -15,12 +16,13 @@ import type { Groups } from "../groups/groups.js";
 import { acquireLease } from "../groups/lease.js";
 import { sleep, unlessAborted } from "../timers.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
-import { appendTo, type Topic, WITHOUT_COPIES } from "../topics/topic.js";
+import type { Topic } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";
 import { checkedLabels, eventBody } from "../values/arguments.js";
 import { Checkpoints } from "./checkpoints.js";
 import { Outbox } from "./outbox.js";
 import { Progress } from "./progress.js";
+import { KeepersChanged, ResultWriter } from "./result-writer.js";
 
 export interface DerivationOptions {
   readonly topics: Topics;
@@ -45,8 +47,18 @@ const SETTLE_SHARE = 0.1;
 const SETTLE_MS = 3_600_000;
 /** An event takes about this many bytes besides its body. */
 const HEAD_BYTES = 100;
-/** A result stays here until this disk has it. After a crash, the keeper that had got it first could be unreachable. */
-const STORE_FIRST = { ...WITHOUT_COPIES, hooks: { staysUntilStored: true } };
+/** An attempt that has lasted this long does not lengthen the pause before the next one. */
+const STEADY_MS = 5_000;
+/** When a derivation ends, keepers have this long to confirm its last results. The next owner makes those they lack. */
+const CLOSE_MS = 2_000;
+
+interface Signals {
+  readonly lease: AbortSignal;
+  /** Aborts when results can no longer be stored. */
+  readonly failure: AbortSignal;
+  /** Aborts with each of the other two signals, and at `close`. */
+  readonly signal: AbortSignal;
+}
 
 export class Derivation {
   /** Resolves when the topic is being derived, here or on another node. Rejects if `close` comes first. */
@@ -68,7 +80,7 @@ export class Derivation {
     this.#running = this.#run();
   }
 
-  /** Counts the results that wait for the disk. */
+  /** Counts the results that wait to be stored. */
   get waiting(): number {
     return this.#outbox?.size ?? 0;
   }
@@ -82,44 +94,60 @@ export class Derivation {
     const { topics, groups, from, to } = this.#options;
     const { clock } = topics.host;
     const { signal } = this.#stop;
-    const finished = new AbortController();
-    const leasing = { groups, clock, topic: to, purpose: from.key, signal: finished.signal };
-    let pauseMs = FIRST_PAUSE_MS;
-    const onReady = () => {
-      pauseMs = FIRST_PAUSE_MS;
-      this.#resolveReady();
-    };
-    while (!signal.aborted) {
+    const leasing = { groups, clock, topic: to, purpose: from.key, onBusy: this.#resolveReady };
+    for (let pauseMs = FIRST_PAUSE_MS; !signal.aborted; pauseMs = Math.min(2 * pauseMs, MAX_PAUSE_MS)) {
+      const startedAtMs = clock.nowMs();
+      const finished = new AbortController();
       let lease: AbortSignal | undefined;
       try {
-        lease = await unlessAborted(acquireLease({ ...leasing, onBusy: this.#resolveReady }), signal);
-        await this.#derive(lease, onReady);
+        lease = await unlessAborted(acquireLease({ ...leasing, signal: finished.signal }), signal);
+        await this.#withWriter(lease);
       } catch (error) {
-        if (!signal.aborted && lease?.aborted !== true) this.#reportStall(undefined, error);
+        const isNormal = lease?.aborted || (error instanceof KeepersChanged && pauseMs < STEADY_MS);
+        if (!signal.aborted && !isNormal) this.#reportStall(undefined, error);
       }
+      // Each attempt gives its lease back. Otherwise the next attempt would wait for a lease that this node holds.
+      finished.abort();
+      if (clock.nowMs() - startedAtMs >= STEADY_MS) pauseMs = FIRST_PAUSE_MS;
       await sleep(clock, pauseMs, signal);
-      pauseMs = Math.min(2 * pauseMs, MAX_PAUSE_MS);
     }
-    // The next owner of the lease asks the keepers for the last results, so they should have them first.
-    await (await topics.replicas.existing(to.key).catch(() => undefined))?.awaitConfirmation();
-    finished.abort();
   }
 
   /** Resolves when `close` was called or the lease is lost. Rejects if something fails. */
-  async #derive(lease: AbortSignal, onReady: () => void): Promise<void> {
+  async #withWriter(lease: AbortSignal): Promise<void> {
     const { topics, from, to } = this.#options;
-    const { clock } = topics.host;
     const failure = new AbortController();
     const signal = AbortSignal.any([lease, this.#stop.signal, failure.signal]);
-    const progress = new Progress(topics, from, to);
-    await progress.load(signal);
-    const outbox = new Outbox(
-      (event) => appendTo(to, event, STORE_FIRST),
-      (error) => failure.abort(error),
-    );
+    const onFailed = (error: unknown) => failure.abort(error);
+    const replica = await topics.replicas.open(to.key);
+    signal.throwIfAborted();
+    const writer = new ResultWriter({ topics, from, replica, onFailed });
+    let cancel = () => {};
+    const closeSoon = () => {
+      cancel = topics.host.clock.after(CLOSE_MS, () => writer.close());
+    };
+    signal.addEventListener("abort", closeSoon);
+    try {
+      await unlessAborted(writer.claimed(), signal);
+      const progress = new Progress(topics, from, to);
+      await progress.load(signal);
+      writer.check();
+      const outbox = new Outbox((results) => writer.store(results), onFailed);
+      await this.#derive(progress, outbox, { lease, failure: failure.signal, signal });
+      failure.signal.throwIfAborted();
+    } finally {
+      signal.removeEventListener("abort", closeSoon);
+      cancel();
+      writer.close();
+    }
+  }
+
+  async #derive(progress: Progress, outbox: Outbox, { lease, failure, signal }: Signals): Promise<void> {
+    const { topics, from } = this.#options;
+    const { clock } = topics.host;
     this.#outbox = outbox;
     const checkpoints = new Checkpoints({ clock, progress, outbox, lease });
-    onReady();
+    this.#resolveReady();
     const unsettled = new Unsettled(clock);
     const settle = async () => {
       if (unsettled.last === undefined) return;
@@ -146,7 +174,7 @@ export class Derivation {
         if (!signal.aborted) throw error;
       });
       if (lease.aborted) outbox.discard();
-      else if (!failure.signal.aborted) await settle();
+      else if (!failure.aborted) await settle();
     } finally {
       await checkpoints.close();
     }

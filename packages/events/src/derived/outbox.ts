@@ -1,5 +1,5 @@
 /**
- * The Outbox buffers the results of a derivation until they are stored on this node's disk. It stores them in batches,
+ * The Outbox buffers the results of a derivation until they are stored. It stores them in batches,
  * one batch at a time. After a failure, such as a full disk, it starts no further batch, so that no batch is stored
  * after a missing result.
  *
@@ -9,13 +9,12 @@
  */
 
 import type { EventName } from "@meshwork/log";
-import { allSettled } from "@meshwork/protocol";
 
 const MAX_EVENTS = 1_000;
 const MAX_BYTES = 512 * 1024;
 
 export class Outbox {
-  readonly #store: (event: Uint8Array) => Promise<EventName>;
+  readonly #store: (events: readonly Uint8Array[]) => Promise<EventName>;
   readonly #onFailed: (error: unknown) => void;
   #waiting: Uint8Array[] = [];
   #waitingBytes = 0;
@@ -24,7 +23,8 @@ export class Outbox {
   /** `first` is the number of the first stored result. `last` names the last result of the last fully stored batch. */
   stored: { readonly first: number; readonly last: EventName } | undefined;
 
-  constructor(store: (event: Uint8Array) => Promise<EventName>, onFailed: (error: unknown) => void) {
+  /** `store` resolves with the name of the last event. */
+  constructor(store: (events: readonly Uint8Array[]) => Promise<EventName>, onFailed: (error: unknown) => void) {
     this.#store = store;
     this.#onFailed = onFailed;
   }
@@ -49,15 +49,12 @@ export class Outbox {
       this.#waiting = [];
       this.#waitingBytes = 0;
       this.#signalRoom();
-      const results = await allSettled(batch.map((event) => this.#store(event)));
-      const failed = results.find((result) => result.status === "rejected");
-      const last = results.at(-1);
-      if (failed !== undefined) {
-        this.#error = failed.reason;
-        this.#onFailed(failed.reason);
-      } else if (last?.status === "fulfilled") {
-        const first = this.stored?.first ?? last.value.n - batch.length + 1;
-        this.stored = { first, last: last.value };
+      try {
+        const last = await this.#store(batch);
+        this.stored = { first: this.stored?.first ?? last.n - batch.length + 1, last };
+      } catch (error) {
+        this.#error = error;
+        this.#onFailed(error);
       }
     }
     this.#storing = undefined;

@@ -13,7 +13,7 @@ import {
   NotOffered,
   TOPIC_OPERATIONS,
 } from "@meshwork/protocol";
-import type { Channel } from "@meshwork/replicator";
+import type { Channel, Receiver } from "@meshwork/replicator";
 import type { Peer, PeerCall, PeerHandlers } from "../host.js";
 import { every } from "../timers.js";
 import { TopicRefusal } from "./access/refusal.js";
@@ -54,7 +54,7 @@ export class TopicPeerHandlers implements PeerHandlers {
   }
 
   sizes(): Record<string, number> {
-    return { topicHeldBytes: this.#held.size };
+    return { topicHeldBytes: this.#held.size, topicClaims: this.#topics.claims.size };
   }
 
   #keyIn(body: Uint8Array): string {
@@ -75,22 +75,27 @@ export class TopicPeerHandlers implements PeerHandlers {
   }
 
   async #acceptPush(stream: Channel, call: PeerCall): Promise<void> {
-    const { realms, rights, passes, receivers } = this.#topics;
+    const { realms, rights, passes, receivers, claims } = this.#topics;
     const { body, from, signal } = call;
-    const { topic: name, starts: offered } = decodeTopicGive(body);
+    const { topic: name, starts: offered, source } = decodeTopicGive(body);
     const key = realms.keyFor(from, name, "write");
     // A keeper that closes also pushes events of other writers. Their rights are checked for each batch.
     const isOnlyOwn = [...decodePosition(offered).writers].every((writer) => writer === writerOf(from.id));
-    if (isOnlyOwn) rights.check(key, from, "writers");
+    if (isOnlyOwn || source !== undefined) rights.check(key, from, "writers");
     await this.#serve(key, async (replica) => {
       // The pass of a new writer is stored with its first event instead.
       if (replica.hasEventsOf(from.id)) passes.remember(key, from.id);
       const held = this.#held.forStream(from);
       const [channel, receive] = held.ofWriter(stream, receivers.forWriter(key, call));
+      const claim = source === undefined ? undefined : claims.take(key, source, channel.reset);
+      const receiveClaimed: Receiver | undefined =
+        claim && ((batches, store) => receive(batches, (admitted) => claim.write(() => store(admitted))));
       signal.addEventListener("abort", channel.destroy);
       try {
-        await replica.server.acceptPush(channel, body, from.id, receive);
+        if (claim !== undefined) await claim.ready();
+        await replica.server.acceptPush(channel, body, from.id, receiveClaimed ?? receive);
       } finally {
+        claim?.release();
         signal.removeEventListener("abort", channel.destroy);
         held.end();
       }

@@ -21,6 +21,7 @@ import { covers, KeptSet } from "./kept-set.js";
 import { meshOf, realmOf } from "./keys.js";
 import { Readings } from "./reading/readings.js";
 import { Appends } from "./storage/appends.js";
+import { Claims } from "./storage/claims.js";
 import { DiskReserve, TenantShare } from "./storage/disk-space.js";
 import { ownBytesOn } from "./storage/file-sizes.js";
 import { handOver } from "./storage/hand-over.js";
@@ -56,6 +57,7 @@ export class Topics {
   readonly folders: TopicFolders;
   readonly replicas: Replicas;
   readonly readings: Readings;
+  readonly claims = new Claims();
   readonly #linked: LinkedTopics;
   readonly #parts: TopicParts;
   /** Caches topics of the node's own mesh by name, because every append needs one. */

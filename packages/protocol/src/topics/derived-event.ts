@@ -9,7 +9,7 @@ import { bytes, type Field, list, Message, mapped, nested, optional, text } from
 /** How many topics an event names on whose way it came. */
 export const MAX_EARLIER = 32;
 /** "<mesh>/@<mesh>/<topic>" is the longest form. */
-const MAX_TOPIC_BYTES = 256;
+export const MAX_SOURCE_BYTES = 256;
 
 export interface EventSource {
   /** "<mesh>/<topic>" */
@@ -23,9 +23,9 @@ export interface EventSource {
 }
 
 const SOURCE = new Message({
-  topic: text(1, MAX_TOPIC_BYTES, "topic"),
+  topic: text(1, MAX_SOURCE_BYTES, "topic"),
   settles: bytes(2),
-  earlier: list(MAX_EARLIER, "earlier topics", text(3, MAX_TOPIC_BYTES, "topic")),
+  earlier: list(MAX_EARLIER, "earlier topics", text(3, MAX_SOURCE_BYTES, "topic")),
   covers: optional(bytes(4)),
 });
 

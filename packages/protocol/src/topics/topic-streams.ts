@@ -8,6 +8,7 @@ import { parseKeptName } from "../names.js";
 import { bytes, flag, Message, optional, orElse, printableText, text, uint } from "../wire/fields.js";
 import { MAX_PASS_BYTES } from "../wire/hello.js";
 import { MAX_BODY_BYTES } from "../wire/message.js";
+import { MAX_SOURCE_BYTES } from "./derived-event.js";
 import { isKeyFilter, MAX_KEY_BYTES } from "./keys.js";
 
 export const TOPIC_OPERATIONS = {
@@ -196,6 +197,8 @@ export interface TopicGive {
   readonly topic: string;
   /** The writer's position, for the starts that it names. */
   readonly starts: Uint8Array;
+  /** The stream carries the results that the writer derives from this topic. Earlier versions ignore the field. */
+  readonly source?: string | undefined;
 }
 
 export interface TopicRead {
@@ -257,6 +260,7 @@ const REQUEST = new Message({
   looks: optional(flag(8)),
   key: optional(text(9, MAX_KEY_BYTES, "key", isKeyFilter, "the filter for keys is not valid")),
   client: optional(printableText(10, MAX_CLIENT_BYTES, "client")),
+  source: optional(text(11, MAX_SOURCE_BYTES, "source")),
 });
 const PASS = new Message({
   pass: bytes(1, MAX_PASS_BYTES, "pass"),
@@ -270,13 +274,13 @@ const SEEN = new Message({
   takenEveryMs: optional(uint(5)),
 });
 
-export function encodeTopicGive({ topic, starts }: TopicGive): Uint8Array {
-  return REQUEST.encode({ topic, position: starts });
+export function encodeTopicGive({ topic, starts, source }: TopicGive): Uint8Array {
+  return REQUEST.encode({ topic, position: starts, source });
 }
 
 export function decodeTopicGive(content: Uint8Array): TopicGive {
-  const { topic, position } = decodeRequest(content);
-  return { topic, starts: position };
+  const { topic, position, source } = decodeRequest(content);
+  return { topic, starts: position, ...(source !== undefined && { source }) };
 }
 
 export function encodeTopicCompare({ topic, digest }: TopicCompare): Uint8Array {

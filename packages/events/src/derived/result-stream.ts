@@ -1,0 +1,95 @@
+/**
+ * A stream on which a derivation pushes its results to one keeper. Opening the stream claims the derivation there.
+ *
+ * Owner: a ResultWriter, which ends it with `fail`. Bound: the caller sends one batch of results at a time.
+ */
+import { type Batch, decodePosition, Incarnations, joined, type Log, Position, QUESTION } from "@meshwork/log";
+import { encodeTopicGive, MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import { type Channel, encodeForRequest, type Network, readSeen } from "@meshwork/replicator";
+
+export interface ResultStreamOptions {
+  readonly network: Network;
+  readonly keeper: string;
+  /** The name of the derived topic. */
+  readonly topic: string;
+  /** The key of the source. */
+  readonly source: string;
+  readonly log: Log;
+  /** This node's name in positions. */
+  readonly writer: string;
+  readonly onFailed: (error: unknown) => void;
+}
+
+export class ResultStream {
+  /** The events of this node that the keeper has on its disk. */
+  kept = new Position();
+  /** Set when the stream has ended. */
+  failure: { readonly error: unknown } | undefined;
+  /** Resolves when the keeper has granted the claim, or when the stream has failed. */
+  readonly opened: Promise<void>;
+  readonly #options: ResultStreamOptions;
+  #channel: Channel | undefined;
+  #hasCaughtUp = false;
+  #onChange = () => {};
+
+  constructor(options: ResultStreamOptions) {
+    this.#options = options;
+    this.opened = this.#nextChange();
+    this.#run().catch((error) => this.fail(error));
+  }
+
+  async #run(): Promise<void> {
+    const { network, keeper, topic, source, log, writer } = this.#options;
+    const body = encodeTopicGive({ topic, starts: encodeForRequest(log.seen.onlyWriter(writer)), source });
+    const channel = await network.open(keeper, TOPIC_OPERATIONS.give, body);
+    this.#channel = channel;
+    if (this.failure !== undefined) channel.destroy();
+    await readSeen(channel, ({ position }) => {
+      this.kept = decodePosition(position, new Incarnations(log.seen.incarnations));
+      this.#onChange();
+    });
+    throw new MeshError("MESH_E_PEER_LOST", "the keeper has ended the stream");
+  }
+
+  #nextChange(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#onChange = resolve;
+    });
+  }
+
+  /** Resolves with true when the keeper has the batches on its disk, and with false if the stream fails first. */
+  async send(batches: readonly Batch[]): Promise<boolean> {
+    const isKept = ({ writer, incarnation, first, last }: Batch) =>
+      this.kept.missing(writer, incarnation, first, last).length === 0;
+    this.#write(batches).catch((error) => this.fail(error));
+    while (!batches.every(isKept)) {
+      if (this.failure !== undefined) return false;
+      await this.#nextChange();
+    }
+    return true;
+  }
+
+  async #write(batches: readonly Batch[]): Promise<void> {
+    const { log, writer } = this.#options;
+    const channel = this.#channel!;
+    // A keeper that was away gets this node's earlier results first, so that its readers get all results in order.
+    if (!this.#hasCaughtUp && !this.kept.contains(log.heldOf(writer))) {
+      const position = log.seen.rebasedOn(new Incarnations(log.seen.incarnations)).withWriter(writer, this.kept);
+      for await (const earlier of log.read(position)) {
+        if (this.failure !== undefined) return;
+        const own = earlier.filter((batch) => batch.writer === writer);
+        if (own.length > 0) await channel.write(joined(own.map(({ bytes }) => bytes)));
+      }
+    }
+    this.#hasCaughtUp = true;
+    await channel.write(joined([...batches.map(({ bytes }) => bytes), QUESTION]));
+  }
+
+  fail(error: unknown): void {
+    if (this.failure !== undefined) return;
+    this.failure = { error };
+    this.#channel?.destroy();
+    this.#options.onFailed(error);
+    this.#onChange();
+  }
+}

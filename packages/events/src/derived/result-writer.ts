@@ -1,0 +1,166 @@
+/**
+ * Stores the results of a derivation so that the next owner of the lease finds every result that will ever be read.
+ *
+ * 1. Before a node asks how far the derived topic is, it claims the derivation at every keeper. From then on, these
+ *    keepers take no new results from a former owner (`topics/storage/claims.ts`).
+ * 2. Results go to the other keepers first, and only then to this node's disk. A node that returns after a crash or a
+ *    split therefore brings no results that the keepers have not accepted.
+ * 3. If no other keeper confirms the results, a node that keeps the topic stores them alone. Any other node drops them.
+ * 4. If a stream breaks or a new keeper appears, the writer fails, and the derivation begins again with rule 1.
+ * 5. A keeper that is slow or cannot store results is left out for `LEFT_OUT_MS`. Replication brings it up to date.
+ *
+ * A result is made twice only if the next owner reaches none of the keepers that have it. Keepers of earlier versions
+ * ignore claims, but rule 2 holds with them too.
+ *
+ * Owner: a Derivation while it holds its lease. It ends the writer with `close`. Bound: one stream for each keeper.
+ */
+import { type Batch, type EventName, Position, writerOf } from "@meshwork/log";
+import { MeshError } from "@meshwork/protocol";
+import type { Keeper } from "@meshwork/replicator";
+import type { EventsHost } from "../host.js";
+import type { Claim } from "../topics/storage/claims.js";
+import type { Replica } from "../topics/storage/replica.js";
+import { type Topic, WITHOUT_COPIES } from "../topics/topic.js";
+import type { Topics } from "../topics/topics.js";
+import { ResultStream } from "./result-stream.js";
+
+/** Once one keeper has the results, the writer waits this long for the other keepers. */
+const SLOW_MS = 2_000;
+/** The writer waits this long for the first keeper. A full batch takes this time at 70 kbit/s. */
+const SILENT_MS = 60_000;
+const LEFT_OUT_MS = 10_000;
+const TOO_SLOW = new MeshError("MESH_E_OVERLOADED", "a keeper has not confirmed the results in time");
+
+/** The derivation has to begin again, because its keepers have changed. That is normal, and needs no notice. */
+export class KeepersChanged extends MeshError {
+  constructor(cause?: unknown) {
+    super("MESH_E_PEER_LOST", "the keepers of the derived topic have changed", { cause });
+  }
+}
+
+export interface ResultWriterOptions {
+  readonly topics: Topics;
+  readonly from: Topic;
+  /** This node's replica of the derived topic. */
+  readonly replica: Replica;
+  /** Called when the writer takes no further results. */
+  readonly onFailed: (error: unknown) => void;
+}
+
+export class ResultWriter {
+  readonly #options: ResultWriterOptions;
+  readonly #host: EventsHost;
+  /** Holds the streams by `nameOf` their keepers, also those that have failed. */
+  readonly #streams = new Map<string, ResultStream>();
+  /** Undefined if this node does not keep the topic. */
+  readonly #claim: Claim | undefined;
+  #leftOutUntilMs = Number.POSITIVE_INFINITY;
+  #failure: MeshError | undefined;
+
+  constructor(options: ResultWriterOptions) {
+    const { topics, from, replica } = options;
+    const { host } = topics;
+    const { log, replicator } = replica;
+    this.#options = options;
+    this.#host = host;
+    this.#claim = replica.limits && topics.claims.take(replica.key, from.key, (error) => this.#fail(error));
+    for (const keeper of replicator.keepers) {
+      const stream = new ResultStream({
+        ...{ network: host.network, keeper: keeper.id, topic: replicator.options.topic, source: from.key },
+        ...{ log, writer: writerOf(host.self.id) },
+        onFailed: (error) => this.#streamFailed(error),
+      });
+      this.#streams.set(nameOf(keeper), stream);
+    }
+  }
+
+  /** Resolves when no former owner can add results at the keepers any more. Call `check` before you rely on that. */
+  async claimed(): Promise<void> {
+    const streams = [...this.#streams.values()];
+    const cancel = this.#host.clock.after(SILENT_MS, () => this.#fail(TOO_SLOW));
+    await Promise.all(streams.map(({ opened }) => opened)).finally(cancel);
+    await this.#claim?.ready();
+    // After a crash, keepers may have results that this disk lacks. Their numbers must not be used again.
+    const kept = new Position();
+    for (const stream of streams) kept.merge(stream.kept);
+    this.#options.replica.log.goOnAfter(kept);
+  }
+
+  #streamFailed(error: unknown): void {
+    if (isKeepersTrouble(error))
+      this.#leftOutUntilMs = Math.min(this.#leftOutUntilMs, this.#host.clock.nowMs() + LEFT_OUT_MS);
+    else this.#fail(error);
+  }
+
+  #fail(cause?: unknown): void {
+    if (this.#failure !== undefined) return;
+    this.#failure = new KeepersChanged(cause);
+    this.#options.onFailed(this.#failure);
+  }
+
+  get #open(): ResultStream[] {
+    return [...this.#streams.values()].filter(({ failure }) => failure === undefined);
+  }
+
+  /** Throws if the writer takes no further results. */
+  check(): void {
+    const isNew = (keeper: Keeper) => !this.#streams.has(nameOf(keeper));
+    if (this.#options.replica.replicator.keepers.some(isNew) || this.#host.clock.nowMs() >= this.#leftOutUntilMs)
+      this.#fail();
+    if (this.#failure !== undefined) throw this.#failure;
+    if (this.#claim === undefined && this.#open.length === 0) throw this.#whyNoKeeper();
+  }
+
+  #whyNoKeeper(): unknown {
+    return this.#failure ?? [...this.#streams.values()][0]?.failure?.error ?? new KeepersChanged();
+  }
+
+  /** Resolves with the name of the last result. After a failure, keepers may still have the first results, or all. */
+  store(results: readonly Uint8Array[]): Promise<EventName> {
+    const { replicator } = this.#options.replica;
+    const store = () => replicator.appendAfter(results, WITHOUT_COPIES.timeoutMs, (batches) => this.#send(batches));
+    return this.#claim?.write(store) ?? store();
+  }
+
+  async #send(batches: readonly Batch[]): Promise<void> {
+    this.check();
+    const streams = this.#open;
+    const waiting = new Set(streams);
+    const leaveOutAfter = (ms: number) =>
+      this.#host.clock.after(ms, () => {
+        for (const stream of waiting) stream.fail(TOO_SLOW);
+      });
+    let cancel = leaveOutAfter(this.#claim === undefined ? SILENT_MS : SLOW_MS);
+    let isConfirmed = false;
+    const send = async (stream: ResultStream) => {
+      const isKept = await stream.send(batches);
+      waiting.delete(stream);
+      if (!isKept || isConfirmed) return;
+      isConfirmed = true;
+      cancel();
+      cancel = leaveOutAfter(SLOW_MS);
+    };
+    await Promise.all(streams.map(send));
+    cancel();
+    // A keeper that has crashed may have the results. If this keeper dropped them, it would make them a second time.
+    const mayStoreAlone = this.#claim !== undefined && !streams.some(({ failure }) => isReplaced(failure?.error));
+    if (!isConfirmed && !mayStoreAlone) throw this.#whyNoKeeper();
+  }
+
+  close(): void {
+    this.#failure ??= new KeepersChanged();
+    for (const stream of this.#streams.values()) stream.fail(this.#failure);
+    this.#claim?.release();
+  }
+}
+
+/** A keeper that has restarted has forgotten all claims, so it counts as a new keeper. */
+const nameOf = ({ id, boot }: Keeper): string => `${id} ${boot}`;
+
+const codeOf = (error: unknown) => (error as Partial<MeshError> | undefined)?.code;
+
+const isReplaced = (error: unknown): boolean => codeOf(error) === "MESH_E_REFUSED";
+
+/** Whether the keeper can be reached, but takes no results, for example because its disk is full. */
+const isKeepersTrouble = (error: unknown): boolean =>
+  codeOf(error) === "MESH_E_OVERLOADED" || codeOf(error) === "MESH_E_HANDLER_FAILED";

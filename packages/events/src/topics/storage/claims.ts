@@ -1,0 +1,64 @@
+/**
+ * A keeper takes the results of a derivation only from the node that has claimed that derivation last. This fences off
+ * a former owner of the lease, whose last results may still be on their way (`derived/result-writer.ts`).
+ *
+ * Owner: Topics. Bound: one claim for each open stream of results, and one for each derivation that runs on this node.
+ */
+import { MeshError } from "@meshwork/protocol";
+
+export class Claim {
+  readonly #onReplaced: (error: MeshError) => void;
+  readonly #onReleased: () => void;
+  /** Resolves when all writes of this claim, and of the claims before it, have ended. */
+  #idle: Promise<unknown>;
+  #ended: MeshError | undefined;
+
+  constructor(previous: Claim | undefined, onReplaced: (error: MeshError) => void, onReleased: () => void) {
+    this.#onReplaced = onReplaced;
+    this.#onReleased = onReleased;
+    this.#idle = previous === undefined ? Promise.resolve() : previous.#replace();
+  }
+
+  #replace(): Promise<unknown> {
+    if (this.#ended === undefined) {
+      this.#ended = new MeshError("MESH_E_REFUSED", "another node derives this topic now");
+      this.#onReplaced(this.#ended);
+    }
+    return this.#idle;
+  }
+
+  /** Runs the write after all earlier ones. Rejects without running it if the claim has ended by then. */
+  write<T>(write: () => Promise<T>): Promise<T> {
+    const written = this.#idle.then(() => (this.#ended === undefined ? write() : Promise.reject(this.#ended)));
+    this.#idle = written.catch(() => {});
+    return written;
+  }
+
+  /** Resolves when this disk has all results that it will ever take from earlier claims. */
+  ready(): Promise<void> {
+    return this.write(async () => {});
+  }
+
+  release(): void {
+    this.#ended ??= new MeshError("MESH_E_CANCELLED", "the derivation has ended");
+    void this.#idle.then(this.#onReleased);
+  }
+}
+
+export class Claims {
+  readonly #latest = new Map<string, Claim>();
+
+  get size(): number {
+    return this.#latest.size;
+  }
+
+  /** `topic` and `source` are the keys of the derived topic and of its source. The caller has to release the claim. */
+  take(topic: string, source: string, onReplaced: (error: MeshError) => void): Claim {
+    const name = `${topic} ${source}`;
+    const claim: Claim = new Claim(this.#latest.get(name), onReplaced, () => {
+      if (this.#latest.get(name) === claim) this.#latest.delete(name);
+    });
+    this.#latest.set(name, claim);
+    return claim;
+  }
+}

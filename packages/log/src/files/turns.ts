@@ -1,0 +1,40 @@
+/**
+ * Lets one caller at a time have a log's numbering to itself. Appends that arrive during a turn wait, in their order.
+ *
+ * Owner: a log. Bound: `maxWaitingBytes`.
+ */
+export class Turns {
+  readonly #maxWaitingBytes: number;
+  /** Undefined while nobody has a turn. */
+  #waiting: (() => void)[] | undefined;
+  #waitingBytes = 0;
+
+  constructor(maxWaitingBytes: number) {
+    this.#maxWaitingBytes = maxWaitingBytes;
+  }
+
+  get isTaken(): boolean {
+    return this.#waiting !== undefined;
+  }
+
+  /** Calls `retry` when the current turn has ended. Returns false instead if too many bytes wait already. */
+  wait(bytes: number, retry: () => void): boolean {
+    if (this.#waitingBytes + bytes > this.#maxWaitingBytes) return false;
+    this.#waitingBytes += bytes;
+    this.#waiting!.push(retry);
+    return true;
+  }
+
+  async run<T>(work: () => Promise<T>): Promise<T> {
+    while (this.isTaken) await new Promise<void>((resolve) => this.wait(0, resolve));
+    const waiting: (() => void)[] = [];
+    this.#waiting = waiting;
+    try {
+      return await work();
+    } finally {
+      this.#waiting = undefined;
+      this.#waitingBytes = 0;
+      for (const retry of waiting) retry();
+    }
+  }
+}
