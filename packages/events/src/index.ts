@@ -27,6 +27,7 @@
  * @module @meshwork/events
  */
 export type * from "./api/types.js";
+export { DELETION } from "./derived/deletion.js";
 export { Events, type EventsOptions } from "./events.js";
 export type { Groups, Joining, Membership } from "./groups/groups.js";
 export type * from "./host.js";

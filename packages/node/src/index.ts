@@ -2,6 +2,7 @@
  * @module @meshwork/node: a node of a mesh. Users import it from `meshwork`, which re-exports this module.
  */
 
+export { DELETION } from "@meshwork/events";
 export { makeDirectory } from "@meshwork/log";
 export { readSwitch } from "@meshwork/protocol";
 export { AUTHORITY_SUFFIX, Authority } from "./admission/authority.js";

@@ -105,6 +105,8 @@ export interface TopicEvent<T = unknown> extends Content<T> {
   /** Undefined if the event was appended without a key. */
   readonly key: string | undefined;
   readonly headers: Readonly<Record<string, string>>;
+  /** Whether the event deletes its key from a table. Such an event has an empty body. */
+  readonly isDeletion: boolean;
   /** The node that appended the event. Its signature proves the `id`. The name is undefined if the node is gone. */
   readonly from: { readonly id: string; readonly name: string | undefined };
   /** Counts this writer's events from 1, across restarts. A number can repeat after a restored backup. */
@@ -185,17 +187,23 @@ export interface DeriveOptions<T = unknown> {
   readonly to: string;
   /** The mesh of `from`: the node's own (default), an observed or a linked one. */
   readonly mesh?: string | undefined;
-  /** Returns the key and the headers of a result, for example because those of its event name a person. */
+  /**
+   * Returns the key and the headers of a result, for example because those of its event name a person. It also gets
+   * events with `isDeletion`. If it returns no key for such an event, or throws, the deletion is left out.
+   */
   readonly labels?: ((event: TopicEvent<T>) => Pick<AppendOptions, "key" | "headers">) | undefined;
   /** The signal ends the derivation, as `close` does. */
   readonly signal?: AbortSignal | undefined;
 }
 
-/** Returns the body of the result, as for `append`, or undefined if the event has no result. */
+/**
+ * Returns the body of the result, as for `append`, or undefined if the event has no result. `DELETION` deletes the
+ * result's key. The function does not get events with `isDeletion`.
+ */
 export type DeriveFunction<T = unknown> = (event: TopicEvent<T>) => unknown;
 
 export interface DerivedTopic {
-  /** Resolves when all results so far are on this node's disk. */
+  /** Resolves when all results so far are stored. It waits at most two seconds for a keeper that does not answer. */
   close(): Promise<void>;
 }
 

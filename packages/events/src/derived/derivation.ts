@@ -10,16 +10,25 @@
  * Owner: DerivedTopics, which ends it with `close`. Bounds: one event in the function, and an Outbox.
  */
 import { type Clock, encodePosition, MAX_EVENT_BYTES } from "@meshwork/log";
-import { type EventSource, encodeEvent, isThenable, MAX_EARLIER, MeshError } from "@meshwork/protocol";
+import {
+  type EventLabels,
+  type EventSource,
+  encodeEvent,
+  isThenable,
+  MAX_EARLIER,
+  MeshError,
+} from "@meshwork/protocol";
 import type { DeriveFunction, DeriveOptions } from "../api/types.js";
 import type { Groups } from "../groups/groups.js";
 import { acquireLease } from "../groups/lease.js";
+import type { Notice } from "../notices.js";
 import { sleep, unlessAborted } from "../timers.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 import type { Topic } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";
 import { checkedLabels, eventBody } from "../values/arguments.js";
 import { Checkpoints } from "./checkpoints.js";
+import { DELETION } from "./deletion.js";
 import { Outbox } from "./outbox.js";
 import { Progress } from "./progress.js";
 import { KeepersChanged, ResultWriter } from "./result-writer.js";
@@ -68,7 +77,7 @@ export class Derivation {
   readonly #running: Promise<void>;
   #resolveReady: () => void = () => {};
   #outbox: Outbox | undefined;
-  #reportedAtMs = Number.NEGATIVE_INFINITY;
+  readonly #reportedAtMs = new Map<Notice["kind"], number>();
 
   constructor(options: DerivationOptions) {
     this.#options = options;
@@ -198,17 +207,17 @@ export class Derivation {
   }
 
   async #make(event: ReadEvent, progress: Progress, signal: AbortSignal): Promise<Uint8Array | undefined> {
-    const { topics, from, to, result, labels } = this.#options;
+    const { from, to, result } = this.#options;
     const before = event.labels?.source;
     const earlier = before && [...(before.earlier ?? []), before.topic].slice(-MAX_EARLIER);
     // Two topics that are derived from each other would grow for ever.
     if (earlier?.includes(to.key)) return undefined;
     // An event that deletes a key of a table also deletes that key in the derived topic.
-    const isDeletion = event.labels !== undefined && event.labels.body === undefined;
-    const returned = isDeletion ? undefined : result(event);
+    const returned = event.isDeletion ? DELETION : result(event);
     const value = isThenable(returned) ? await unlessAborted(returned, signal) : returned;
-    if (value === undefined && !isDeletion) return undefined;
-    const { key, headers } = labels === undefined ? event : checkedLabels(topics.host.clock, labels(event));
+    if (value === undefined) return undefined;
+    const isDeletion = value === DELETION;
+    const { key, headers } = this.#labelsOf(event);
     if (isDeletion && key === undefined) return undefined;
     const marked = event.marked;
     const source: EventSource = { topic: from.key, settles: encodePosition(marked.without(progress.settled)), earlier };
@@ -226,12 +235,29 @@ export class Derivation {
     return bytes;
   }
 
+  #labelsOf(event: ReadEvent): Pick<EventLabels, "key" | "headers"> {
+    const { topics, from, to, labels } = this.#options;
+    try {
+      return labels === undefined ? event : checkedLabels(topics.host.clock, labels(event));
+    } catch (error) {
+      // A deletion has no value. If `labels` needs one, no retry would ever succeed.
+      if (!event.isDeletion) throw error;
+      this.#report({ kind: "deletion-not-derived", topic: to.key, source: from.key, eventId: event.id, error });
+      return {};
+    }
+  }
+
   #reportStall(eventId: string | undefined, error: unknown): void {
-    const { topics, from, to } = this.#options;
-    const nowMs = topics.host.clock.nowMs();
-    if (nowMs - this.#reportedAtMs < REPORT_EVERY_MS) return;
-    this.#reportedAtMs = nowMs;
-    topics.host.report({ kind: "derive-stalled", topic: to.key, source: from.key, eventId, error });
+    const { from, to } = this.#options;
+    this.#report({ kind: "derive-stalled", topic: to.key, source: from.key, eventId, error });
+  }
+
+  #report(notice: Notice): void {
+    const { host } = this.#options.topics;
+    const nowMs = host.clock.nowMs();
+    if (nowMs - (this.#reportedAtMs.get(notice.kind) ?? Number.NEGATIVE_INFINITY) < REPORT_EVERY_MS) return;
+    this.#reportedAtMs.set(notice.kind, nowMs);
+    host.report(notice);
   }
 }
 

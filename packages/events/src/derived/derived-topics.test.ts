@@ -2,6 +2,7 @@ import { groupsTopicOf } from "@meshwork/protocol";
 import { expect, test } from "vitest";
 import type { TopicEvent } from "../api/types.js";
 import { VirtualMesh, type VirtualNode } from "../testing/index.js";
+import { DELETION } from "./deletion.js";
 
 interface Sale {
   readonly n: number;
@@ -187,6 +188,34 @@ test("a topic that is derived from a table is a table, also if its keys are chan
     await derived.close();
     expect([...(await office.table<Sale>("toys"))]).toEqual([["B", { n: 3 }]]);
     await expect(office.append("toys", "", { key: "$meshwork/derived/shop/sales" })).rejects.toThrow("$meshwork");
+  }));
+
+test("a deletion for which labels fails is left out with a notice, and later events pass", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", { keep });
+    const source = await office.table<Sale>("sales");
+    const labels = ({ json }: TopicEvent<Sale>) => ({ key: `n${json().n}` });
+    await office.derive<Sale>({ from: "sales", to: "toys", labels }, ({ json }) => json());
+    await source.set("a", { n: 1 });
+    await source.delete("a");
+    await source.set("b", { n: 2 });
+    expect(numbers(await read(office, "toys", 2))).toEqual([1, 2]);
+    const events = await read(office, "sales");
+    expect(events.map(({ isDeletion }) => isDeletion)).toEqual([false, true, false]);
+    expect(office.notices).toMatchObject([{ kind: "deletion-not-derived", eventId: events[1]!.id }]);
+  }));
+
+test("the function deletes a key with DELETION, and undefined leaves the key's value", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", { keep });
+    const source = await office.table<Sale>("sales");
+    await office.derive<Sale>({ from: "sales", to: "toys" }, async ({ json }) => [DELETION, json()][json().n]);
+    await office.append("sales", { n: 0 });
+    for (const key of ["stays", "goes"]) await source.set(key, { n: 1 });
+    await source.set("stays", { n: 2 });
+    await source.set("goes", { n: 0 });
+    expect((await read(office, "toys", 3)).at(-1)).toMatchObject({ key: "goes", isDeletion: true });
+    expect([...(await office.table<Sale>("toys"))]).toEqual([["stays", { n: 1 }]]);
   }));
 
 test("derive refuses invalid arguments, and a signal or a closing node ends a call that waits", () =>

@@ -105,6 +105,11 @@ export function showNotice(node: Reporter, notice: Notice): void {
       );
       return void log("error", name, () => `${what} failed for ${id}, attempt ${attempt}: ${stackOf(error)}`);
     }
+    case "deletion-not-derived": {
+      const { topic, source, eventId, error } = notice;
+      const why = `${name}: ${topic} does not get the deletion ${eventId} of ${source}, because labels has failed for it`;
+      return void warn(new MeshError("MESH_E_LISTENER_FAILED", `${why} (see isDeletion): ${textOf(error)}`), error);
+    }
     case "derive-stalled": {
       const { topic, source, eventId, error } = notice;
       const what =

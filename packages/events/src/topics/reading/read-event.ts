@@ -97,6 +97,7 @@ export class ReadEvent implements TopicEvent {
   readonly key: string | undefined;
   readonly headers: TopicEvent["headers"];
   readonly body: Uint8Array;
+  readonly isDeletion: boolean;
   readonly from: TopicEvent["from"];
   readonly n: number;
   readonly time: number;
@@ -115,6 +116,7 @@ export class ReadEvent implements TopicEvent {
     this.key = labels?.key;
     this.headers = labels?.headers ?? NO_HEADERS;
     this.body = body;
+    this.isDeletion = labels !== undefined && labels.body === undefined;
     this.from = run.from;
     this.n = n;
     this.time = run.batch.timeMs;
