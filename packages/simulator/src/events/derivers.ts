@@ -1,8 +1,12 @@
 /** Programs that call `derive` on one or two nodes, and the judge of the results. */
 import type { DerivedTopic, TopicEvent } from "@meshwork/events";
 import type { VirtualNode } from "@meshwork/events/testing";
-import { isUsable, TOPICS, type Workload, type World } from "./world.js";
+import type { Disturbance } from "./history.js";
+import { isKeeper, isUsable, TOPICS, type Workload, type World } from "./world.js";
 import type { Sale } from "./writers.js";
+
+/** A result is stored within this time after the function was called. */
+const STORING_MS = 5_000;
 
 export class Derivers implements Workload {
   readonly #world: World;
@@ -12,6 +16,8 @@ export class Derivers implements Workload {
   readonly #hasLabels: boolean;
   /** Holds undefined while a node's call of `derive` or `close` is pending. */
   readonly #running = new Map<VirtualNode, DerivedTopic | undefined>();
+  /** Holds when the function has run first and last for each serial number. */
+  readonly #ran = new Map<number, { readonly firstMs: number; readonly lastMs: number }>();
 
   constructor(world: World) {
     const { random, plan, mesh } = world;
@@ -38,6 +44,8 @@ export class Derivers implements Workload {
   #resultOf(node: VirtualNode, { json }: TopicEvent<Sale>): unknown {
     const { random, plan } = this.#world;
     const { serial } = json();
+    const { nowMs } = this.#world;
+    this.#ran.set(serial, { firstMs: this.#ran.get(serial)?.firstMs ?? nowMs, lastMs: nowMs });
     const result = hasResult(serial) ? { serial } : undefined;
     if (plan.flood > 0) return result;
     if (random.chance(plan.flakyShare / 2)) throw new Error("the database is busy");
@@ -58,9 +66,8 @@ export class Derivers implements Workload {
 
   async finish(): Promise<void> {
     const world = this.#world;
-    // The deletion of a key has no body.
     const serialsOf = async (topic: string) =>
-      (await world.readAll<Sale>(topic)).filter(({ body }) => body.length > 0).map(({ json }) => json().serial);
+      (await world.readAll<Sale>(topic)).filter(({ isDeletion }) => !isDeletion).map(({ json }) => json().serial);
     const wanted = (await serialsOf(this.#source)).filter(hasResult);
     let results: number[] = [];
     let missing: number[] = [];
@@ -71,9 +78,24 @@ export class Derivers implements Workload {
       missing = wanted.filter((serial) => !found.has(serial));
       return missing.length;
     });
-    const twice = results.length - new Set(results).size;
+    const seen = new Set<number>();
+    const twice = results.filter((serial) => seen.size === seen.add(serial).size && !this.#mayRepeat(serial));
     if (missing.length > 0) world.find("derive/result-missing", `${missing.length} results, such as ${missing[0]}`);
-    if (twice > 0) world.find("derive/result-twice", `readers get ${twice} of ${wanted.length} results twice`);
+    if (twice.length > 0)
+      world.find("derive/result-twice", `readers get ${twice.length} results twice, such as ${twice[0]}`);
+  }
+
+  /** The manual allows a second result if the node that made it has reached none of the keepers with the first one. */
+  #mayRepeat(serial: number): boolean {
+    const keepers = this.#world.keepers.map(({ name }) => name);
+    const { firstMs, lastMs } = this.#ran.get(serial)!;
+    const disturbances = this.#world.history.since(firstMs).filter(({ fromMs }) => fromMs <= lastMs + STORING_MS);
+    const isBetweenKeepers = ({ kind, machine, side }: Disturbance) =>
+      side === undefined
+        ? kind === "frozen" && isKeeper(machine)
+        : side.some(isKeeper) && keepers.some((keeper) => !side.includes(keeper));
+    const wasAway = (keeper: string) => disturbances.some(({ machine }) => machine === keeper);
+    return keepers.length > 1 && (disturbances.some(isBetweenKeepers) || keepers.every(wasAway));
   }
 }
 

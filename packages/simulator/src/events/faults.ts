@@ -47,7 +47,7 @@ export class Faults {
       this.#world.log(`split off: ${side}`);
       this.#isSplit = true;
       mesh.split(...side);
-      this.#last(history.begin("split"), () => {
+      this.#last(history.begin("split", undefined, side), () => {
         this.#isSplit = false;
         mesh.heal();
       });

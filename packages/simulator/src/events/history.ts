@@ -9,6 +9,8 @@ export interface Disturbance {
   readonly kind: "off" | "crashed" | "stopped" | "split" | "frozen" | "disconnected" | "full" | "lost-file" | "forged";
   /** Undefined if the disturbance concerns the whole mesh. */
   readonly machine: string | undefined;
+  /** A split has cut these machines off from the others. */
+  readonly side?: readonly string[] | undefined;
   readonly fromMs: number;
   /** Infinite for as long as the disturbance lasts. */
   toMs: number;
@@ -23,8 +25,8 @@ export class History {
   }
 
   /** Returns a function that records the end of the disturbance. */
-  begin(kind: Disturbance["kind"], machine?: string): () => void {
-    const disturbance = { kind, machine, fromMs: this.#clock.nowMs(), toMs: Number.POSITIVE_INFINITY };
+  begin(kind: Disturbance["kind"], machine?: string, side?: readonly string[]): () => void {
+    const disturbance = { kind, machine, side, fromMs: this.#clock.nowMs(), toMs: Number.POSITIVE_INFINITY };
     this.#disturbances.push(disturbance);
     return () => {
       disturbance.toMs = Math.min(disturbance.toMs, this.#clock.nowMs());
