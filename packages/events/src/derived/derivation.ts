@@ -126,7 +126,8 @@ export class Derivation {
   async #withWriter(lease: AbortSignal): Promise<void> {
     const { topics, from, to } = this.#options;
     const failure = new AbortController();
-    const signal = AbortSignal.any([lease, this.#stop.signal, failure.signal]);
+    const ended = AbortSignal.any([lease, this.#stop.signal]);
+    const signal = AbortSignal.any([ended, failure.signal]);
     const onFailed = (error: unknown) => failure.abort(error);
     const replica = await topics.replicas.open(to.key);
     signal.throwIfAborted();
@@ -137,12 +138,13 @@ export class Derivation {
     };
     signal.addEventListener("abort", closeSoon);
     try {
-      await unlessAborted(writer.claimed(), signal);
+      // A failed claim does not end the load, which waits for an unreachable keeper and says why it has given up.
+      await unlessAborted(writer.claimed(), ended);
       const progress = new Progress(topics, from, to);
-      await progress.load(signal);
+      await progress.load(ended);
       writer.check();
       const outbox = new Outbox((results) => writer.store(results), onFailed);
-      await this.#derive(progress, outbox, { lease, failure: failure.signal, signal });
+      await this.#derive(progress, outbox, { lease, failure: failure.signal, signal }).catch(onFailed);
       failure.signal.throwIfAborted();
     } finally {
       signal.removeEventListener("abort", closeSoon);

@@ -74,6 +74,20 @@ test("a keeper with a full disk does not stop the results for the other keeper",
     expect(await results(office)).toEqual(ALL);
   }));
 
+test("a keeper that restarts causes no notice, and gets all results in order", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", { keep });
+    const other = mesh.start("other", { keep: ["toys"] });
+    const deriver = mesh.start("deriver");
+    await derive(deriver);
+    await sell(mesh, office, () => {
+      other.crash();
+      mesh.clock.after(200, () => mesh.start("other"));
+    });
+    expect(await results(mesh.machine("other").node!)).toEqual(ALL);
+    expect(deriver.notices.filter(({ kind }) => kind === "derive-stalled")).toEqual([]);
+  }));
+
 test("two keepers derive from two sources into one topic, to which they also append", () =>
   VirtualMesh.test(async (mesh) => {
     const nodes = ["one", "two"].map((name) => mesh.start(name, { keep: [name, "toys"] }));

@@ -79,7 +79,7 @@ export class ResultWriter {
     const streams = [...this.#streams.values()];
     const cancel = this.#host.clock.after(SILENT_MS, () => this.#fail(TOO_SLOW));
     await Promise.all(streams.map(({ opened }) => opened)).finally(cancel);
-    await this.#claim?.ready();
+    await this.#claim?.ready().catch((error) => this.#fail(error));
     // After a crash, keepers may have results that this disk lacks. Their numbers must not be used again.
     const kept = new Position();
     for (const stream of streams) kept.merge(stream.kept);

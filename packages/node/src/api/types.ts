@@ -217,7 +217,7 @@ export interface MeshNode {
   table<T = unknown>(topic: string, options?: TableOptions): Promise<TopicTable<T>>;
   /**
    * Makes a topic of another one, with one result for each event that passes. They have one order for all writers. Each result is there once, also after a
-   * crash, unless keepers lose touch with each other. If the function throws, it gets the same event again. Resolves when a keeper has said how far the new topic is.
+   * crash, as long as a keeper that has it can be reached. If the function throws, it gets the same event again. Resolves when a keeper has said how far the new topic is.
    */
   derive<T = unknown>(options: DeriveOptions<T>, result: DeriveFunction<T>): Promise<DerivedTopic>;
   /**
