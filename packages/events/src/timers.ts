@@ -32,10 +32,11 @@ export async function unlessAborted<T>(work: PromiseLike<T>, signal: AbortSignal
   const aborted = new Promise<never>((_, reject) => {
     onAbort = () => reject(signal.reason);
     signal.addEventListener("abort", onAbort);
+    if (signal.aborted) onAbort();
   });
   try {
-    signal.throwIfAborted();
-    return await Promise.race([work, aborted]);
+    // The race also handles a later failure of the work, which would otherwise end the process.
+    return await Promise.race([aborted, work]);
   } finally {
     signal.removeEventListener("abort", onAbort);
   }

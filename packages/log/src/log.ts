@@ -82,6 +82,14 @@ export interface EventName {
 /** This callback gets the name of the last appended event, or the error that kept the events from being stored. */
 export type Appended = (error: unknown, incarnation: string, n: number) => void;
 
+/**
+ * Appends that must be stored without a gap share a series. Their owner sets `error` in the callback of an append that
+ * has failed. The appends that still wait for the disk then fail with that error.
+ */
+export interface Series {
+  readonly error: unknown;
+}
+
 class OwnItem implements Queued {
   readonly events: Uint8Array | PackedEvents;
   readonly staysUntilStored: boolean;
@@ -90,16 +98,26 @@ class OwnItem implements Queued {
   /** The incarnation and the number of the item's last event. Both are set after the write. */
   incarnation = "";
   n = 0;
+  /** The error of the item's series, if the log has left the item out because of it. */
+  #withdrawnBy: unknown;
   readonly #appended: Appended;
+  readonly #series: Series | undefined;
 
-  constructor(events: OwnItem["events"], staysUntilStored: boolean, appended: Appended) {
+  constructor(events: OwnItem["events"], staysUntilStored: boolean, appended: Appended, series: Series | undefined) {
     this.events = events;
     this.staysUntilStored = staysUntilStored;
     this.bytes = sizeIn(events);
     this.#appended = appended;
+    this.#series = series;
   }
 
-  done(error?: unknown): void {
+  /** Call it right before the write. If it returns false, the item must not be written, and `done` reports why. */
+  admit(): boolean {
+    this.#withdrawnBy = this.#series?.error;
+    return this.#withdrawnBy === undefined;
+  }
+
+  done(error: unknown = this.#withdrawnBy): void {
     this.#appended(error, this.incarnation, this.n);
   }
 }
@@ -234,18 +252,18 @@ export class Log {
   }
 
   /** Like `append`, but with a callback instead of a promise. Also takes many events, which get consecutive numbers. */
-  add(events: Uint8Array | PackedEvents, staysUntilStored: boolean, done: Appended): void {
+  add(events: Uint8Array | PackedEvents, staysUntilStored: boolean, done: Appended, series?: Series): void {
     if (events instanceof Uint8Array && events.length > MAX_EVENT_BYTES) {
       const why = `an event of ${events.length} bytes, at most ${MAX_EVENT_BYTES}`;
       return void done(new MeshError("MESH_E_BODY_TOO_LARGE", why), "", 0);
     }
     if (this.#isClosed) return void done(this.#closed(), "", 0);
-    if (this.#turns.isTaken) this.#addAfterTurn(events, staysUntilStored, done);
-    else this.#queue.add(new OwnItem(events, staysUntilStored, done));
+    if (this.#turns.isTaken) this.#addAfterTurn(events, staysUntilStored, done, series);
+    else this.#queue.add(new OwnItem(events, staysUntilStored, done, series));
   }
 
-  #addAfterTurn(events: Uint8Array | PackedEvents, staysUntilStored: boolean, done: Appended): void {
-    if (!this.#turns.wait(sizeIn(events), () => this.add(events, staysUntilStored, done)))
+  #addAfterTurn(...[events, staysUntilStored, done, series]: Parameters<Log["add"]>): void {
+    if (!this.#turns.wait(sizeIn(events), () => this.add(events, staysUntilStored, done, series)))
       done(new MeshError("MESH_E_OVERLOADED", "too many bytes already wait for the disk"), "", 0);
   }
 
@@ -334,7 +352,7 @@ export class Log {
   }
 
   async #commit(items: readonly Item[]): Promise<void> {
-    const own = items.filter((item) => item instanceof OwnItem);
+    const own = items.filter((item): item is OwnItem => item instanceof OwnItem && item.admit());
     const copies = new Map<string, Batch>();
     let haveReturned = false;
     for (const item of items) {

@@ -22,6 +22,7 @@ import {
   type Log,
   type PackedEvents,
   Position,
+  type Series,
   writerOf,
 } from "@meshwork/log";
 import {
@@ -142,6 +143,7 @@ export interface Appending {
   readonly copies: number;
   readonly timeoutMs: number;
   readonly hooks?: AppendHooks | undefined;
+  readonly series?: Series | undefined;
 }
 
 export class Replicator {
@@ -450,7 +452,8 @@ export class Replicator {
 
   /**
    * Like `append`, but with a callback instead of a promise, because programs append hundreds of thousands of events a
-   * second. `done` receives the name of the last event.
+   * second. `done` receives the name of the last event. If only copies are missing, it receives that name together with
+   * the error. After every other error, the number is 0.
    */
   add(events: Uint8Array | PackedEvents, how: Appending, done: Appended): void {
     const { log, keeps, maxOwnBytes } = this.options;
@@ -494,15 +497,15 @@ export class Replicator {
     await this.#makeSpace(timeoutMs);
   }
 
-  #store(events: Uint8Array | PackedEvents, { copies, timeoutMs, hooks }: Appending, done: Appended): void {
+  #store(events: Uint8Array | PackedEvents, { copies, timeoutMs, hooks, series }: Appending, done: Appended): void {
     const { log, clock } = this.options;
     // Fast path: most events come this way, and each further allocation per event would be measurable.
-    if (copies === 0 && hooks === undefined) return void log.add(events, false, done);
+    if (copies === 0 && hooks === undefined) return void log.add(events, false, done, series);
     // The wait begins before the write, so that the request to confirm travels together with the event. The event is
     // sent to the keepers before the log reports its name.
     const group =
       copies === 0 ? undefined : this.#copies.of(copies, timeoutMs, clock.nowMs(), (begun) => this.#awaitCopies(begun));
-    log.add(events, hooks?.staysUntilStored === true, (error, incarnation, n) => {
+    const onWritten: Appended = (error, incarnation, n) => {
       if (error === undefined) hooks?.onStored?.({ incarnation, n });
       if (group === undefined) return done(error, incarnation, n);
       group.unnamed--;
@@ -516,7 +519,8 @@ export class Replicator {
       if (group.unnamed > 0) return;
       if (group.names === undefined) this.#giveUp(group.wait);
       else this.handle({ kind: "named", wait: group.wait });
-    });
+    };
+    log.add(events, hooks?.staysUntilStored === true, onWritten, series);
   }
 
   #awaitCopies(group: CopyGroup): void {

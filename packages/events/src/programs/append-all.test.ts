@@ -1,5 +1,6 @@
-import { expect, test } from "vitest";
-import { VirtualMesh } from "../testing/virtual-mesh.js";
+import type { MeshError } from "@meshwork/protocol";
+import { expect, test, vi } from "vitest";
+import { VirtualMesh, type VirtualNode } from "../testing/index.js";
 
 const keep = ["visits"];
 
@@ -45,4 +46,94 @@ test("the events of one call can have keys, and a value that cannot be an event 
     await expect(office.appendAll("visits", ["c", Promise.resolve(1)])).rejects.toThrow(
       "the first 1 events are stored",
     );
+  }));
+
+/** Yields the values, and then stays silent for ever. */
+async function* thenSilence(...values: unknown[]) {
+  yield* values;
+  await new Promise(() => {});
+}
+
+async function textsOnDisk(node: VirtualNode): Promise<string[]> {
+  const texts: string[] = [];
+  for await (const { text } of node.read("visits", { from: "disk", live: false })) texts.push(text());
+  return texts;
+}
+
+const countIn = ({ message }: Error) => Number(/the first (\d+) events are stored/.exec(message)?.[1]);
+const failureOf = (call: Promise<number>) =>
+  call.then(
+    () => expect.fail("the call has to fail"),
+    (error: MeshError) => error,
+  );
+
+test("the events of a silent stream are stored at once, and the call ends when the node closes", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", { keep });
+    const failure = failureOf(office.appendAll("visits", thenSilence("a", "b")));
+    await mesh.sleep(2_000);
+    expect(await textsOnDisk(office)).toEqual(["a", "b"]);
+    const justInTime = failureOf(office.appendAll("visits", thenSilence("c")));
+    expect(await office.close()).toMatchObject({ timers: 0 });
+    expect([(await failure).code, countIn(await failure), countIn(await justInTime)]).toEqual(["MESH_E_CLOSED", 2, 1]);
+    expect(await textsOnDisk(mesh.start("office"))).toEqual(["a", "b", "c"]);
+  }));
+
+test("a fast stream needs no timer for each event", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", { keep });
+    await office.append("visits", "first");
+    const after = vi.spyOn(office.host.clock, "after");
+    async function* numbers() {
+      for (let number = 0; number < 20_000; number++) yield `visit ${number}`;
+    }
+    expect(await office.appendAll("visits", numbers())).toBe(20_000);
+    expect(after.mock.calls.length).toBeLessThan(50);
+  }));
+
+test("events whose copies come too late count as stored", () =>
+  VirtualMesh.test(async (mesh) => {
+    const till = mesh.start("till");
+    for (const events of [["a", "b"], thenSilence("c", "d")]) {
+      const error = await failureOf(till.appendAll("visits", events, { copies: 1 }));
+      expect([error.code, countIn(error)]).toEqual(["MESH_E_TIMEOUT", 2]);
+    }
+    expect(await textsOnDisk(till)).toEqual(["a", "b", "c", "d"]);
+  }));
+
+test("an event that is too large only with its key ends the call after the earlier events", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", { keep });
+    const events = ["a", "x".repeat(2 ** 20), "b"];
+    const error = await failureOf(office.appendAll("visits", events, { labels: () => ({ key: "k" }) }));
+    expect([error.code, countIn(error)]).toEqual(["MESH_E_BODY_TOO_LARGE", 1]);
+    expect(await textsOnDisk(office)).toEqual(["a"]);
+  }));
+
+test("no event is stored after one that the disk has refused, also if the disk works again", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", { keep });
+    const { drive } = mesh.machine("office");
+    await office.append("visits", "first");
+    drive.setFull(true);
+    // This append shares the first write of the list.
+    office.events.append("visits", "lost", undefined, () => drive.setFull(false));
+    const events = Array.from({ length: 100_000 }, () => "x".repeat(100));
+    const error = await failureOf(office.appendAll("visits", events));
+    expect([error.code, countIn(error)]).toEqual(["MESH_E_DATA_DIR", 0]);
+    expect((await textsOnDisk(office)).length).toBe(1);
+  }));
+
+test("an error of the stream reaches the program only if all earlier events are stored", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", { keep });
+    const broken = new Error("the sensor is gone");
+    async function* sensor() {
+      yield "a";
+      throw broken;
+    }
+    await expect(office.appendAll("visits", sensor())).rejects.toBe(broken);
+    expect(await textsOnDisk(office)).toEqual(["a"]);
+    mesh.machine("office").drive.setFull(true);
+    await expect(office.appendAll("visits", sensor())).rejects.toThrow("the first 0 events are stored");
   }));

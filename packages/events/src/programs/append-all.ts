@@ -1,7 +1,13 @@
-/** A program's `appendAll` stores many events. Their numbers follow each other, and no event has a promise of its own. */
-import { type Appended, EventPacker, isLarge, type PackedEvents } from "@meshwork/log";
+/**
+ * A program's `appendAll` stores many events. No event has a promise or a timer of its own.
+ *
+ * 1. An event of a stream goes to the log within `LINGER_MS`, also if no further event follows.
+ * 2. After a failure, the stored events are exactly the first ones, and the error says how many they are.
+ */
+import { type Appended, EventPacker, isLarge, MAX_EVENT_BYTES, type PackedEvents, type Series } from "@meshwork/log";
 import { encodeEvent, isLabelled, MeshError } from "@meshwork/protocol";
 import type { AppendAllOptions } from "../api/types.js";
+import { unlessAborted } from "../timers.js";
 import { checkWritable } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";
 import { checkedCopies, eventBody, reportUnknown } from "../values/arguments.js";
@@ -10,6 +16,8 @@ import { encodeValue } from "./append.js";
 
 /** A call takes no further events while this many bytes wait for the disk or for copies. */
 const MAX_WAITING_BYTES = 4 * 1024 * 1024;
+/** An event of a stream waits this long for further events to be packed with. A write takes about as long. */
+const LINGER_MS = 10;
 
 type Many = Iterable<unknown> | AsyncIterable<unknown>;
 
@@ -28,8 +36,17 @@ export async function appendAll(
   checkWritable(topic);
   const packer = new EventPacker();
   const window = new Window();
-  const send = (part: Uint8Array | PackedEvents, count: number, bytes: number) =>
-    topic.append(part, copies, window.add(count, bytes));
+  const how = { ...copies, series: window };
+  const send = (part: Uint8Array | PackedEvents, count: number, bytes: number) => {
+    if (window.error === undefined) topic.append(part, how, window.add(count, bytes));
+  };
+  const sendAlone = (event: Uint8Array) => {
+    // The log would refuse the event, too. But that would withdraw the earlier events that still wait for the disk.
+    if (event.length > MAX_EVENT_BYTES)
+      throw new MeshError("MESH_E_BODY_TOO_LARGE", `an event of ${event.length} bytes, at most ${MAX_EVENT_BYTES}`);
+    flush();
+    send(event, 1, event.length);
+  };
   const flush = () => {
     if (packer.count === 0) return;
     const packed = packer.take();
@@ -39,11 +56,7 @@ export async function appendAll(
     const isPlain = typeof value === "string" || value instanceof Uint8Array;
     const own = labels?.(value);
     const body = isPlain && own === undefined ? value : eventBody(value);
-    if (own !== undefined || isLarge(body)) {
-      flush();
-      const event = encodeValue(topics.host, value, own);
-      return void send(event, 1, event.length);
-    }
+    if (own !== undefined || isLarge(body)) return void sendAlone(encodeValue(topics.host, value, own));
     let stored = packer.add(body);
     if (stored === undefined) {
       flush();
@@ -52,9 +65,7 @@ export async function appendAll(
     if (!isLabelled(stored)) return;
     // These bytes happen to begin like a labelled event, so they have to be wrapped in one.
     packer.remove(stored);
-    const event = encodeEvent({ body: Buffer.from(stored) });
-    flush();
-    send(event, 1, event.length);
+    sendAlone(encodeEvent({ body: Buffer.from(stored) }));
   };
   try {
     if (Symbol.iterator in events) {
@@ -62,19 +73,55 @@ export async function appendAll(
         add(value);
         if (window.isFull) await window.room();
       }
-    } else {
-      for await (const value of events) {
-        add(value);
-        if (window.isFull) await window.room();
-      }
-    }
+    } else await addStream(topics, events, { window, add, flush });
   } catch (error) {
     flush();
-    await window.end().catch(() => {});
+    // If an earlier event could not be stored, the program has to learn of that error instead.
+    await window.end();
     throw window.withCount(error);
   }
   flush();
   return window.end();
+}
+
+interface Call {
+  readonly window: Window;
+  readonly add: (value: unknown) => void;
+  /** Sends the events that are packed so far. */
+  readonly flush: () => void;
+}
+
+/** Rejects as soon as an event fails or the node closes, even if the stream is silent. */
+async function addStream(topics: Topics, events: AsyncIterable<unknown>, { window, add, flush }: Call): Promise<void> {
+  const end = new AbortController();
+  let hasEnded = false;
+  let cancelTimer: (() => void) | undefined;
+  const flushNow = () => {
+    cancelTimer?.();
+    cancelTimer = undefined;
+    flush();
+  };
+  const addEach = async () => {
+    for await (const value of events) {
+      if (hasEnded) return;
+      add(value);
+      cancelTimer ??= topics.host.clock.after(LINGER_MS, flushNow);
+      if (window.isFull) await window.room();
+    }
+  };
+  // A closing node still stores the events that reach the log before this listener returns.
+  end.signal.addEventListener("abort", () => {
+    hasEnded = true;
+    flushNow();
+  });
+  window.onFailed = (error) => end.abort(error);
+  const forgetNode = topics.readings.endWithNode(end);
+  try {
+    await unlessAborted(addEach(), end.signal);
+  } finally {
+    forgetNode();
+    cancelTimer?.();
+  }
 }
 
 /** Strings and bytes are iterable, too, but no program means one event for each character or byte. */
@@ -84,25 +131,31 @@ function isMany(events: unknown): events is Many {
 }
 
 /** Counts the events that are on their way to the disk. Owner: one call. */
-class Window {
+class Window implements Series {
+  /** The first failure. From then on, the log writes no further event of this call. */
+  error: unknown;
+  onFailed = (_error: unknown) => {};
   #waitingBytes = 0;
   #waiting = 0;
   #stored = 0;
-  #failure: { readonly error: unknown } | undefined;
   #changed = () => {};
 
   get isFull(): boolean {
-    return this.#waitingBytes >= MAX_WAITING_BYTES || this.#failure !== undefined;
+    return this.#waitingBytes >= MAX_WAITING_BYTES || this.error !== undefined;
   }
 
   add(count: number, bytes: number): Appended {
     this.#waitingBytes += bytes;
     this.#waiting++;
-    return (error) => {
+    return (error, _, n) => {
       this.#waitingBytes -= bytes;
       this.#waiting--;
-      if (error !== undefined) this.#failure ??= { error };
-      else if (this.#failure === undefined) this.#stored += count;
+      // Events that have a number are on this disk, and reach the keepers even if their copies came too late.
+      if (n > 0) this.#stored += count;
+      if (error !== undefined && this.error === undefined) {
+        this.error = error;
+        this.onFailed(error);
+      }
       this.#changed();
     };
   }
@@ -115,19 +168,22 @@ class Window {
 
   /** Resolves when further events may be sent. Rejects if an event could not be stored. */
   async room(): Promise<void> {
-    while (this.#failure === undefined && this.#waitingBytes >= MAX_WAITING_BYTES / 2) await this.#change();
-    if (this.#failure !== undefined) throw this.#failure.error;
+    while (this.error === undefined && this.#waitingBytes >= MAX_WAITING_BYTES / 2) await this.#change();
+    if (this.error !== undefined) throw this.error;
   }
 
   async end(): Promise<number> {
     while (this.#waiting > 0) await this.#change();
-    if (this.#failure !== undefined) throw this.withCount(this.#failure.error);
+    if (this.error !== undefined) throw this.withCount(this.error);
     return this.#stored;
   }
 
   /** Adds the number of stored events to an error, so that the program knows where to resume. */
   withCount(error: unknown): unknown {
     if (!(error instanceof MeshError)) return error;
-    return new MeshError(error.code, `${error.detail}; the first ${this.#stored} events are stored`, { cause: error });
+    // The log pushes events to keepers while it writes them.
+    const doubt = error.code === "MESH_E_DATA_DIR" ? ", and some of the next ones may still reach a keeper" : "";
+    const count = `the first ${this.#stored} events are stored${doubt}`;
+    return new MeshError(error.code, `${error.detail}; ${count}`, { cause: error });
   }
 }

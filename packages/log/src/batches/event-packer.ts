@@ -41,8 +41,11 @@ export class EventPacker {
   }
 
   take(): PackedEvents {
-    const taken = { bytes: this.#bytes.subarray(0, this.#length), count: this.#count };
-    this.#bytes = Buffer.allocUnsafeSlow(PACKED_BYTES);
+    const used = this.#bytes.subarray(0, this.#length);
+    // A slow stream packs few events at a time. They are copied, so that they do not hold on to a whole buffer.
+    const isFew = used.length < PACKED_BYTES / 8;
+    const taken = { bytes: isFew ? Buffer.from(used) : used, count: this.#count };
+    if (!isFew) this.#bytes = Buffer.allocUnsafeSlow(PACKED_BYTES);
     this.#length = 0;
     this.#count = 0;
     return taken;

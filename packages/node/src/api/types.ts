@@ -197,8 +197,9 @@ export interface MeshNode {
    */
   append(topic: string, body?: unknown, options?: AppendOptions): Promise<number>;
   /**
-   * Stores many events in their order: a list, a generator or a stream. Resolves with how many they are when all are on this node's disk. If it fails, the
-   * error says how many are stored.
+   * Stores many events in their order: a list, a generator or a stream. Resolves with how many they are when all are on this node's disk. The events
+   * of a slow stream are stored as they come. If the call fails, the error says how many are stored. An error that your own stream throws stays unchanged,
+   * and means that all events before it are stored.
    */
   appendAll(
     topic: string,

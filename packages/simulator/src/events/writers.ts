@@ -88,9 +88,9 @@ export class Writers implements Workload {
     for (const sale of this.#list(node, count)) {
       yield sale;
       const pauseMs = random.pick([0, 20, 200, STREAM_MS]);
-      // The program ends its stream when its node closes.
       await Promise.race([node.life.sleep(pauseMs), node.closing]);
-      if (node.isClosing) return;
+      // When its node closes, a program either ends its stream, or leaves it open and silent.
+      if (node.isClosing) return void (random.chance(0.5) && (await new Promise(() => {})));
       if (pauseMs < STREAM_MS || !history.isCalmSince(this.#world.nowMs - STREAM_MS)) continue;
       if (!(await isOnDisk(node, sale)))
         this.#world.find("counts/held-back", `${node.name} has not stored ${sale.serial} of its stream after 5 s`);
@@ -112,7 +112,8 @@ export class Writers implements Workload {
       for (const [at, serial] of node.life.isAlive ? serials.entries() : [])
         this.#told(serial, at < count ? "stored" : rest);
     };
-    world.call(node, "appendAll", node.appendAll(TOPICS.events, sales, { labels })).then(
+    const copies = world.plan.programs.includes("streams") ? world.random.pick([0, 0, 1]) : 0;
+    world.call(node, "appendAll", node.appendAll(TOPICS.events, sales, { labels, copies })).then(
       (count) => told(count, "refused"),
       ({ code, message }: MeshError) => {
         const count = Number(/the first (\d+) events are stored/.exec(message)?.[1] ?? 0);

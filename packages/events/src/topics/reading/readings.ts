@@ -48,6 +48,8 @@ export class Readings {
   readonly #running = new Map<AbortController, { key: string; readonly live: boolean; readonly position: Position }>();
   /** Holds how far the last finished read of each topic has got. A read of only new events leaves these events out. */
   readonly #finished = new Map<string, Position>();
+  /** Holds the callers of `endWithNode`, each with whether it ends together with the live reads. */
+  readonly #waiting = new Map<AbortController, { readonly live: boolean }>();
   #isClosed = false;
 
   constructor(options: ReadingsOptions) {
@@ -170,14 +172,24 @@ export class Readings {
     }
   }
 
+  /**
+   * Aborts `end` at the time at which the closing node ends such a read. A call uses this while it waits for something
+   * other than a read, and calls the returned function when the wait is over.
+   */
+  endWithNode(end: AbortController, { live = false }: Pick<ReadQuery, "live"> = {}): () => void {
+    if (this.#isClosed) end.abort(closing());
+    this.#waiting.set(end, { live });
+    return () => this.#waiting.delete(end);
+  }
+
   /** Ends the live reads. The other reads may belong to running handlers, which still need their events. */
   endLive(): void {
-    for (const [end, { live }] of this.#running) if (live) end.abort(closing());
+    for (const [end, { live }] of [...this.#running, ...this.#waiting]) if (live) end.abort(closing());
   }
 
   close(): void {
     this.#isClosed = true;
-    for (const end of this.#running.keys()) end.abort(closing());
+    for (const [end] of [...this.#running, ...this.#waiting]) end.abort(closing());
   }
 }
 
