@@ -1,4 +1,5 @@
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
+import type { ReadTopicOptions, TopicEvent } from "../api/types.js";
 import { VirtualMesh, type VirtualNode } from "../testing/index.js";
 
 const keep = ["sales"];
@@ -41,3 +42,93 @@ test("a named reader resumes on any node after its last confirmed event, and kee
       break;
     }
   }));
+
+/** Starts a keeper with two events, and a reader that has got the first event. */
+async function readerWithEvent(mesh: VirtualMesh, options: ReadTopicOptions = {}) {
+  const office = mesh.start("office", { keep });
+  const desk = mesh.start("desk");
+  await append(office, 2);
+  const events = desk.read<{ number: number }>("sales", { reader: "billing", ...options });
+  const event: TopicEvent = (await events.next()).value;
+  return { office, desk, events, event };
+}
+
+const nextNumber = async (node: VirtualNode) =>
+  (await node.read<{ number: number }>("sales", { reader: "billing" }).next()).value.json().number;
+
+test("done waits for as long as the keeper is off, and the loop goes on afterwards", () =>
+  VirtualMesh.test(async (mesh) => {
+    const { office, desk, events, event } = await readerWithEvent(mesh);
+    await office.close();
+    const onSettled = vi.fn();
+    const done = event.done().finally(onSettled);
+    await mesh.sleep(300_000);
+    expect(onSettled).not.toHaveBeenCalled();
+    expect(desk.notices).toContainEqual({ kind: "no-keeper", topic: "shop/sales", isRemote: false });
+    const back = mesh.start("office");
+    await done;
+    expect((await events.next()).value.json()).toEqual({ number: 1 });
+    desk.crash();
+    expect(await nextNumber(back)).toBe(1);
+  }));
+
+test("done fails without a keeper if the signal aborts, if the node closes, or if the read is not live", async () => {
+  await VirtualMesh.test(async (mesh) => {
+    const stop = new AbortController();
+    const { office, event } = await readerWithEvent(mesh, { signal: stop.signal });
+    await office.close();
+    const done = event.done();
+    await mesh.sleep(20_000);
+    stop.abort();
+    const abortedAtMs = mesh.clock.nowMs();
+    await expect(done).rejects.toBe(stop.signal.reason);
+    expect(mesh.clock.nowMs() - abortedAtMs).toBeLessThanOrEqual(2_000);
+  });
+  await VirtualMesh.test(async (mesh) => {
+    const { office, desk, event } = await readerWithEvent(mesh);
+    await office.close();
+    const failure = event.done().catch((error) => error);
+    await mesh.sleep(20_000);
+    await desk.close();
+    expect(await failure).toMatchObject({ code: "MESH_E_CLOSED" });
+  });
+  await VirtualMesh.test(async (mesh) => {
+    const { office, event } = await readerWithEvent(mesh, { live: false });
+    await office.close();
+    await expect(event.done()).rejects.toMatchObject({ code: "MESH_E_TIMEOUT" });
+  });
+});
+
+test("a program can confirm its last event after it has aborted and left its loop", () =>
+  VirtualMesh.test(async (mesh) => {
+    const stop = new AbortController();
+    const { office, events, event } = await readerWithEvent(mesh, { signal: stop.signal });
+    stop.abort();
+    await events.return?.();
+    await event.done();
+    expect(await nextNumber(office)).toBe(1);
+  }));
+
+test("a live reader finds its cursor after its keeper was listed but silent for minutes", () =>
+  VirtualMesh.test(async (mesh) => {
+    const { office, desk, events, event } = await readerWithEvent(mesh);
+    await event.done();
+    await events.return?.();
+    office.network.refusesCalls = true;
+    mesh.clock.after(120_000, () => {
+      office.network.refusesCalls = false;
+    });
+    expect(await nextNumber(desk)).toBe(1);
+  }));
+
+test("a live reader that still looks for its cursor ends with its node", async () => {
+  for (const waitMs of [0, 3_000, 6_200, 31_000])
+    await VirtualMesh.test(async (mesh) => {
+      const desk = mesh.start("desk");
+      const onEnded = vi.fn();
+      void desk.read("sales", { reader: "billing" }).next().then(onEnded);
+      await mesh.sleep(waitMs);
+      expect(await desk.close()).toMatchObject({ timers: 0 });
+      expect(onEnded).toHaveBeenCalledWith({ done: true, value: undefined });
+    });
+});

@@ -2,8 +2,11 @@
  * A program's `read` with the option `reader`. The mesh remembers the reader's cursor under that name, so the program
  * needs no file, and can resume on another machine.
  *
+ * A live reader outlasts every absence of keepers, both while it looks for its cursor and while it stores it.
+ *
  * Owner: the program's loop. Bound: one cursor.
  */
+import type { Position } from "@meshwork/log";
 import { groupsTopicOf, MeshError } from "@meshwork/protocol";
 import type { ReadTopicOptions } from "../api/types.js";
 import { checkGroupOf } from "../groups/groups.js";
@@ -11,6 +14,7 @@ import { Cursor } from "../state/cursor.js";
 import { backOff } from "../state/follow.js";
 import { RecordStore } from "../state/record-store.js";
 import { recordKey } from "../state/records.js";
+import { unlessAborted } from "../timers.js";
 import type { BatchIterator } from "../topics/reading/batch-iterator.js";
 import type { ReadQuery } from "../topics/reading/query.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
@@ -19,78 +23,140 @@ import type { Topics } from "../topics/topics.js";
 import { checkGroupName } from "../values/arguments.js";
 import { checkedQuery } from "./read.js";
 
-type Query = ReadQuery & { readonly signal: AbortSignal };
+/** A live reader appends its record again if no keeper has confirmed it within this time. */
+const RECORD_AGAIN_MS = 60_000;
+/**
+ * After the program's signal has aborted, a write waits this long for a keeper. So a program that stops in order can
+ * still confirm its last event.
+ */
+const LAST_WRITE_MS = 2_000;
+/** These errors end even a live reader, because no keeper's return would fix them. */
+const LASTING_CODES = ["MESH_E_NOT_ADMITTED", "MESH_E_DATA_DIR", "MESH_E_TOPIC_FULL"];
+
+interface NamedRead {
+  readonly topics: Topics;
+  readonly topic: Topic;
+  readonly reader: string;
+  /** The query has the program's signal. */
+  readonly query: ReadQuery;
+  /** Aborts when the loop ends for any reason. The program may still call `done` afterwards. */
+  readonly end: AbortController;
+}
 
 export function readNamed(
   topics: Topics,
   name: string,
-  { reader, signal, ...options }: ReadTopicOptions,
+  { reader, ...options }: ReadTopicOptions,
 ): BatchIterator<ReadEvent> {
   checkGroupName("reader", reader);
   const topic = topics.get(name, options.mesh);
   checkGroupOf(topics, topic, reader);
   const end = new AbortController();
-  const passOn = () => end.abort(signal?.reason);
-  signal?.addEventListener("abort", passOn);
-  if (signal?.aborted) passOn();
-  return topics.readings.deliver(batchesOf(topics, topic, reader, options, end.signal), { signal }, (reason) => {
-    signal?.removeEventListener("abort", passOn);
-    end.abort(reason);
-  });
+  const batches = batchesOf({ topics, topic, reader, end }, options);
+  return topics.readings.deliver(batches, { signal: options.signal }, (reason) => end.abort(reason));
 }
 
 async function* batchesOf(
-  topics: Topics,
-  topic: Topic,
-  reader: string,
+  read: Omit<NamedRead, "query">,
   options: ReadTopicOptions,
-  signal: AbortSignal,
 ): AsyncGenerator<readonly ReadEvent[]> {
+  const { topics, topic, end } = read;
   const { after, since, last } = options;
   if (after !== undefined || since !== undefined || (last !== undefined && last !== 0))
     throw new MeshError(
       "MESH_E_BAD_OPTION",
       "a named reader begins where it was, and a new one with the first event, or with last: 0 at the next one",
     );
-  const query = { ...checkedQuery(topics.host, options), signal };
-  const cursor = await waitForCursor(topics, topic, reader, query);
-  if (cursor === undefined) return;
-  for await (const batch of topics.readings.batches(topic.key, { ...query, last: undefined, after: cursor.position })) {
-    for (const event of batch) event.done = () => cursor.confirm(event.reached);
-    yield batch;
+  const query = checkedQuery(topics.host, options);
+  const forgetSignal = onAbort(query.signal, (reason) => end.abort(reason));
+  const forgetNode = topics.readings.endWithNode(end, query);
+  try {
+    const cursor = await waitForCursor({ ...read, query });
+    if (cursor === undefined) return;
+    const rest = { ...query, last: undefined, after: cursor.position, signal: end.signal };
+    for await (const batch of topics.readings.batches(topic.key, rest)) {
+      for (const event of batch) event.done = () => cursor.confirm(event.reached);
+      yield batch;
+    }
+  } finally {
+    forgetSignal();
+    forgetNode();
   }
 }
 
-/** A live reader waits for its first keeper. It resolves with undefined if its loop ends meanwhile. */
-async function waitForCursor(topics: Topics, topic: Topic, reader: string, query: Query): Promise<Cursor | undefined> {
-  const { live, signal } = query;
+/** A live reader waits until its keepers answer. It resolves with undefined if its loop ends meanwhile. */
+async function waitForCursor(read: NamedRead): Promise<Cursor | undefined> {
+  const { signal } = read.end;
   for (;;) {
     try {
-      return await openCursor(topics, topic, reader, query);
+      return await unlessAborted(openCursor(read), signal);
     } catch (error) {
-      const { code } = error as MeshError;
-      if (live && (signal.aborted || code === "MESH_E_CLOSED")) return undefined;
-      if (!live || code !== "MESH_E_NO_CANDIDATE") throw error;
-      await backOff(topics.host.clock, signal);
+      if (!read.query.live) throw error;
+      if (signal.aborted) return undefined;
+      if (LASTING_CODES.includes((error as MeshError).code)) throw error;
+      reportIfNoKeeper(read);
+      await backOff(read.topics.host.clock, signal);
     }
   }
 }
 
-async function openCursor(topics: Topics, topic: Topic, reader: string, query: Query): Promise<Cursor> {
-  const { last, timeoutMs, signal } = query;
+async function openCursor(read: NamedRead): Promise<Cursor> {
+  const { topics, topic, reader, query } = read;
+  const { signal } = read.end;
+  const timeoutMs = query.live ? undefined : query.timeoutMs;
   const store = new RecordStore({
     records: topics.at(groupsTopicOf(topic.key)),
     key: recordKey("reader", reader),
     clock: topics.host.clock,
     // A confirmation has to reach a keeper. If this node is a keeper, its own disk is enough.
     copies: topics.kept.has(topic.key) ? 0 : 1,
+    timeoutMs: query.live ? RECORD_AGAIN_MS : undefined,
   });
   const known = await store.load({ timeoutMs, signal });
-  const cursor = new Cursor(store, known?.done);
-  if (known !== undefined || last !== 0) return cursor;
+  const cursor = new Cursor({ save: (done) => save(read, store, done), remove: () => store.remove() }, known?.done);
+  if (known !== undefined || query.last !== 0) return cursor;
   let end = cursor.position;
   for await (const events of topic.read({ last: 1, timeoutMs, signal })) end = events.at(-1)!.reached;
+  // If the loop has ended, the reads may have stopped early without an error.
+  signal.throwIfAborted();
   // The program may end before its first event. The stored cursor keeps it from missing what arrives meanwhile.
   await cursor.confirm(end);
   return cursor;
+}
+
+/** Resolves when a keeper has the position. Rejects if the node closes, or soon after the program's signal aborts. */
+async function save(read: NamedRead, store: RecordStore, position: Position): Promise<void> {
+  const { live, signal } = read.query;
+  const givenUp = new AbortController();
+  let cancelTimer = () => {};
+  const forgetSignal = onAbort(signal, (reason) => {
+    cancelTimer = read.topics.host.clock.after(LAST_WRITE_MS, () => givenUp.abort(reason));
+  });
+  try {
+    for (;;) {
+      try {
+        return await unlessAborted(store.save(position), givenUp.signal);
+      } catch (error) {
+        // A closing node ends the wait with a timeout, too. The next attempt then fails with MESH_E_CLOSED.
+        if (!live || givenUp.signal.aborted || (error as MeshError).code !== "MESH_E_TIMEOUT") throw error;
+        reportIfNoKeeper(read);
+      }
+    }
+  } finally {
+    forgetSignal();
+    cancelTimer();
+  }
+}
+
+function reportIfNoKeeper({ topics, topic: { key }, end }: NamedRead): void {
+  if (end.signal.aborted || topics.kept.has(key) || topics.keepers.of(key).length > 0) return;
+  topics.host.report({ kind: "no-keeper", topic: key, isRemote: false });
+}
+
+/** Calls the listener when the signal aborts, or at once if it has. Returns a function that removes the listener. */
+function onAbort(signal: AbortSignal | undefined, listener: (reason: unknown) => void): () => void {
+  const call = () => listener(signal?.reason);
+  signal?.addEventListener("abort", call);
+  if (signal?.aborted) call();
+  return () => signal?.removeEventListener("abort", call);
 }

@@ -19,6 +19,8 @@ export interface RecordStoreOptions {
   readonly clock: HostClock;
   /** A write waits for this many copies at other nodes. */
   readonly copies: number;
+  /** A write fails if the copies take longer than this. Default 10,000. */
+  readonly timeoutMs?: number | undefined;
 }
 
 export class RecordStore implements CursorStore {
@@ -98,9 +100,9 @@ export class RecordStore implements CursorStore {
   }
 
   async #append(encode: (changedAtMs: number) => Uint8Array): Promise<void> {
-    const { records, copies } = this.#options;
+    const { records, copies, timeoutMs = WITHOUT_COPIES.timeoutMs } = this.#options;
     this.#latestMs = this.#nextTime();
-    await appendTo(records, encode(this.#latestMs), { ...WITHOUT_COPIES, copies });
+    await appendTo(records, encode(this.#latestMs), { copies, timeoutMs });
   }
 
   #nextTime(): number {

@@ -33,6 +33,8 @@ export class Readers implements Workload {
     this.#running = running;
     world.log(`${node.name} reads up to ${most} events`);
     const reading = this.#read(node, most, running.stop.signal).catch((error: MeshError) => {
+      // A `done` that waits for a keeper rejects after the program has aborted its loop.
+      if (error === running.stop.signal.reason) return;
       // A program has to expect errors of its own disk, and the end of its own node.
       if (isUsable(node) && !world.history.since(world.nowMs).some(({ kind }) => kind === "full"))
         world.find("cursors/loop-failed", `the loop on ${node.name} has ended with ${error.message}`);
