@@ -1,8 +1,11 @@
-/** Makes docs/api.md from the types that programs use. Only the first sentence of each comment is shown; editors show the rest. */
+/**
+ * Makes docs/api.md from the types that programs use. The page shows the first sentence of each comment, and editors
+ * show the rest. For an option, it also shows the type, and the sentence that begins with "Default".
+ */
 import { readFileSync } from "node:fs";
 import ts from "typescript";
 
-/** In the order of the page. */
+/** In the order of the page. The members of an interface whose name ends with `Options` are shown as options. */
 const PARTS = [
   ["MeshNode", "A node"],
   ["RequestOptions", "Options of `request` and `send`", "SendOptions"],
@@ -12,6 +15,12 @@ const PARTS = [
   ["AppendOptions", "Options of `append`"],
   ["ReadTopicOptions", "Options of `read`"],
   ["TopicEvent", "Events of kept topics"],
+  ["WorkOptions", "Options of `work`"],
+  ["WorkEvent", "What a handler of `work` gets"],
+  ["GroupWork", "What `work` returns"],
+  ["TableOptions", "Options of `table`"],
+  ["TopicTable", "What `table` returns"],
+  ["DeriveOptions", "Options of `derive`"],
   ["NodeDirectory", "The directory"],
   ["AdmissionControl", "Closed meshes"],
 ];
@@ -67,8 +76,24 @@ function declarationsIn(files) {
 }
 
 function rowOf(member) {
-  const [sentence] = commentOf(member).split(/(?<=\.)\s(?=[A-Z`])/);
-  return `- \`${labelOf(member)}\`${sentence && `: ${sentence}`}`;
+  const [first, ...others] = commentOf(member).split(/(?<=\.)\s(?=[A-Z`])/);
+  if (!member.parent.name.text.endsWith("Options")) return `- \`${labelOf(member)}\`${first && `: ${first}`}`;
+  const text = [first, ...others.filter((sentence) => /^Default\b/.test(sentence))].join(" ");
+  const required = member.questionToken ? "" : ", required";
+  return `- \`${member.name.getText()}\` (\`${typeOf(member)}\`${required})${text && `: ${text}`}`;
+}
+
+/** Returns the type on one line. Every optional member may be undefined, so the page does not repeat that. */
+function typeOf(member) {
+  if (ts.isMethodSignature(member)) return `(${member.parameters.map(textOf).join(", ")}) => ${textOf(member.type)}`;
+  const all = ts.isUnionTypeNode(member.type) ? member.type.types : [member.type];
+  const types = all.filter(({ kind }) => kind !== ts.SyntaxKind.UndefinedKeyword);
+  const [only] = types;
+  return types.length === 1 && ts.isParenthesizedTypeNode(only) ? textOf(only.type) : types.map(textOf).join(" | ");
+}
+
+function textOf(node) {
+  return node.getText().replace(/\s+/g, " ");
 }
 
 function labelOf(member) {

@@ -123,7 +123,10 @@ export interface TopicEvent<T = unknown> extends Content<T> {
   readonly missed: number;
   /** Further events are already here. A program can store its results once for all of them. */
   readonly more: boolean;
-  /** For a named reader: this event and all before it are done. Resolves when a keeper has stored that. */
+  /**
+   * For a named reader: this event and all before it are done. Resolves when a keeper has stored that. In a live loop,
+   * it waits for a keeper until the node closes or the loop's signal aborts, and then rejects.
+   */
   done(): Promise<void>;
 }
 
@@ -144,7 +147,7 @@ export interface TableOptions {
    * the values on the disk.
    */
   readonly timeoutMs?: number | undefined;
-  /** With `"disk"`, the table begins with what this node stores, even if that is nothing. */
+  /** With `"disk"`, the table begins with what this node stores, even if that is nothing. Default: it asks keepers. */
   readonly from?: "disk" | undefined;
   /** With more keys than this, every use of the table fails. Default 100,000. */
   readonly maxKeys?: number | undefined;
@@ -190,6 +193,7 @@ export interface DeriveOptions<T = unknown> {
   /**
    * Returns the key and the headers of a result, for example because those of its event name a person. It also gets
    * events with `isDeletion`. If it returns no key for such an event, or throws, the deletion is left out.
+   * Default: the result has the key and the headers of its event.
    */
   readonly labels?: ((event: TopicEvent<T>) => Pick<AppendOptions, "key" | "headers">) | undefined;
   /** The signal ends the derivation, as `close` does. */
