@@ -91,6 +91,27 @@ test("commands store and print events, and list topics", async () => {
   expect(await mesh("append", "sales")).toMatchObject({ code: 2, errors: expect.stringContaining("--file") });
 });
 
+test("a pipe into mesh append is stored as it arrives, and a signal loses no line", async () => {
+  const directory = temporaryDirectory();
+  const program = 'console.log(node.seed); for await (const { text } of node.read("sales")) console.log(text());';
+  const office = run(directory, { type: "office", keep: ["sales"] }, program);
+  await expect.poll(() => office.lines.length).toBe(1);
+  for (const [signal, ...flags] of [
+    ["SIGINT", "--node", directory],
+    ["SIGTERM", "--mesh", "shop", "--seed", office.lines[0]!],
+  ] as const) {
+    const args = [MESH_BIN, "append", "sales", "--lines", ...flags];
+    const child = spawn(process.execPath, args, { cwd: temporaryDirectory(), stdio: ["pipe", "ignore", "pipe"] });
+    killOnExit(child);
+    child.stdin.write(`tea\n${signal}\nhalf a li`);
+    await expect.poll(() => office.lines.slice(-2), { timeout: 60_000 }).toEqual(["tea", signal]);
+    child.kill(signal);
+    const [errors, [code]] = await Promise.all([text(child.stderr), once(child, "close")]);
+    expect(errors).toBe("interrupted within a line, which is left out\n2 events stored in sales of shop\n");
+    expect(code).toBe(1);
+  }
+});
+
 test("killed writers and keepers neither lose nor double an event", async () => {
   const directory = temporaryDirectory();
   const reader = await startNode({

@@ -34,5 +34,5 @@ export { type AddressTranslation, checkNetwork, type MemberCheck, type NetworkRe
 export { type BootHooks, type BootStepName, bootNode } from "./runtime/boot.js";
 export { startNode, stopOnSignals } from "./runtime/start-node.js";
 export { CLOSE_MS, STOP_GRACE_MS } from "./timers/stop-time.js";
-export { decodeText, readTextFile } from "./values/text-file.js";
+export { decoderFor, decodeText, readTextFile } from "./values/text-file.js";
 export { pathList, userPath } from "./values/user-paths.js";

@@ -1,7 +1,7 @@
 /** Runs a command in the node that answers it, and prints what it prints. */
 import { MeshError } from "@meshwork/protocol";
 import type { Io } from "../terminal/io.js";
-import { type FromNode, write } from "./messages.js";
+import { type FromCommand, type FromNode, write } from "./messages.js";
 import type { Conversation } from "./running-nodes.js";
 
 /** The variables that commands read. Others stay here. */
@@ -22,14 +22,35 @@ const SILENT_MS = 10_000;
 
 /** Resolves with the exit code. Waits for a silent node as long as it runs, and says so. With `mayRepeat`, throws `NodeEnded`. */
 export async function askNode(
-  { socket, messages, greeting }: Conversation,
+  conversation: Conversation,
   args: readonly string[],
   io: Io,
   mayRepeat = false,
 ): Promise<number> {
+  const stopInput = new AbortController();
+  try {
+    return await converse(conversation, args, io, { mayRepeat, stopInput });
+  } finally {
+    // An open standard input would keep this process alive.
+    stopInput.abort();
+  }
+}
+
+async function converse(
+  { socket, messages, greeting }: Conversation,
+  args: readonly string[],
+  io: Io,
+  { mayRepeat, stopInput }: { readonly mayRepeat: boolean; readonly stopInput: AbortController },
+): Promise<number> {
   const { pid, cwd, interactive, columns, colour, confirm } = io;
   const env = Object.fromEntries(Object.entries(io.env).filter(([name]) => VARIABLE.test(name)));
-  write(socket, { args, pid, cwd, env, interactive, columns, colour, answers: confirm !== undefined });
+  const abilities = { answers: confirm !== undefined, sendsInputParts: io.readInputParts !== undefined };
+  write(socket, { args, pid, cwd, env, interactive, columns, colour, ...abilities });
+  let inputParts: AsyncIterator<Uint8Array> | undefined;
+  const onInterrupt = () => {
+    write(socket, { kind: "interrupt" });
+    stopInput.abort();
+  };
   const onSilence = () =>
     io.err(`${greeting.name} is silent; it may be stopped (Ctrl+Z) or busy. Still waiting for it\n`);
   const startWatch = () => (greeting.beats ? setTimeout(onSilence, SILENT_MS) : undefined);
@@ -58,8 +79,13 @@ export async function askNode(
       case "input":
         write(socket, { kind: "input", base64: Buffer.from(await io.readInput()).toString("base64") });
         break;
+      case "input-part":
+        inputParts ??= io.readInputParts!(stopInput.signal)[Symbol.asyncIterator]();
+        // The input may stay silent for hours, and the node can fail meanwhile. So this loop does not wait for it.
+        void nextPartOf(inputParts).then((part) => write(socket, part));
+        break;
       case "interruptible":
-        io.untilInterrupted().addEventListener("abort", () => write(socket, { kind: "interrupt" }), { once: true });
+        io.untilInterrupted().addEventListener("abort", onInterrupt, { once: true });
         break;
       case "exit":
         socket.destroy();
@@ -70,4 +96,13 @@ export async function askNode(
   clearTimeout(watch);
   if (mayRepeat && !hasPrinted) throw new NodeEnded(greeting.name);
   throw new MeshError("MESH_E_UNREACHABLE", `${greeting.name} has ended`);
+}
+
+async function nextPartOf(parts: AsyncIterator<Uint8Array>): Promise<FromCommand> {
+  try {
+    const { done, value } = await parts.next();
+    return { kind: "input-part", base64: done ? "" : Buffer.from(value).toString("base64") };
+  } catch (error) {
+    return { kind: "input-part", base64: "", error: (error as Error).message };
+  }
 }

@@ -20,6 +20,8 @@ export interface Order extends Pick<Io, "pid" | "cwd" | "env" | "interactive" | 
   readonly args: readonly string[];
   /** Whether somebody can answer a yes/no question. */
   readonly answers: boolean;
+  /** Whether the terminal answers `input-part`. Earlier versions do not. */
+  readonly sendsInputParts?: boolean;
 }
 
 export type FromNode =
@@ -27,6 +29,8 @@ export type FromNode =
   | { readonly kind: "confirm"; readonly question: string }
   /** The command reads standard input. */
   | { readonly kind: "input" }
+  /** The command reads the next part of standard input. */
+  | { readonly kind: "input-part" }
   /** From now on the command ends by itself when it is interrupted. */
   | { readonly kind: "interruptible" }
   /** The command still runs, but has nothing to print. */
@@ -36,6 +40,8 @@ export type FromNode =
 export type FromCommand =
   | { readonly kind: "confirmed"; readonly yes: boolean }
   | { readonly kind: "input"; readonly base64: string }
+  /** An empty part ends the input. After an interruption, the terminal sends what it has read, and then ends the input. */
+  | { readonly kind: "input-part"; readonly base64: string; readonly error?: string }
   | { readonly kind: "interrupt" };
 
 export function write(socket: Socket, message: Greeting | Order | FromNode | FromCommand): void {

@@ -5,6 +5,7 @@ import { type FromCommand, type Order, write } from "./messages.js";
 
 export function remoteIo(socket: Socket, order: Order, messages: AsyncGenerator<FromCommand>): Io {
   const ended = new AbortController();
+  const gone = new AbortController();
   const answers = new Map<FromCommand["kind"], (message: FromCommand) => void>();
   void (async () => {
     for await (const message of messages) {
@@ -14,16 +15,32 @@ export function remoteIo(socket: Socket, order: Order, messages: AsyncGenerator<
     }
   })()
     .catch(() => {})
-    .finally(() => ended.abort());
-  const { args: _, answers: hasAnswers, ...place } = order;
-  /** Rejects if the terminal is gone. */
-  const ask = <K extends FromCommand["kind"]>(kind: K, question: Parameters<typeof write>[1]) =>
+    .finally(() => {
+      ended.abort();
+      gone.abort();
+    });
+  const { args: _, answers: hasAnswers, sendsInputParts, ...place } = order;
+  /** Rejects when the signal aborts. By default, it aborts if the command is interrupted or the terminal is gone. */
+  const ask = <K extends FromCommand["kind"]>(kind: K, question: Parameters<typeof write>[1], signal = ended.signal) =>
     new Promise<Extract<FromCommand, { kind: K }>>((resolve, reject) => {
-      ended.signal.throwIfAborted();
-      ended.signal.addEventListener("abort", () => reject(ended.signal.reason), { once: true });
-      answers.set(kind, resolve as (message: FromCommand) => void);
+      signal.throwIfAborted();
+      const onAbort = () => reject(signal.reason);
+      signal.addEventListener("abort", onAbort, { once: true });
+      answers.set(kind, (message) => {
+        signal.removeEventListener("abort", onAbort);
+        resolve(message as Extract<FromCommand, { kind: K }>);
+      });
       write(socket, question);
     });
+  /** The terminal stops reading by itself when the command is interrupted or ends. */
+  async function* readInputParts(): AsyncGenerator<Uint8Array> {
+    for (;;) {
+      const { base64, error } = await ask("input-part", { kind: "input-part" }, gone.signal);
+      if (error !== undefined) throw new Error(error);
+      if (base64 === "") return;
+      yield Buffer.from(base64, "base64");
+    }
+  }
   return {
     ...place,
     out: (text) => write(socket, { kind: "out", text }),
@@ -32,6 +49,7 @@ export function remoteIo(socket: Socket, order: Order, messages: AsyncGenerator<
       if (socket.writableNeedDrain) await drained(socket, ended.signal);
     },
     readInput: async () => Buffer.from((await ask("input", { kind: "input" })).base64, "base64"),
+    ...(sendsInputParts && { readInputParts }),
     ...(hasAnswers && {
       confirm: async (question: string) => (await ask("confirmed", { kind: "confirm", question })).yes,
     }),

@@ -6,6 +6,7 @@ import { isatty } from "node:tty";
 import { MeshError } from "@meshwork/protocol";
 import { isFile, stopSignals } from "@meshwork/telemetry/process";
 import { asksForJson, EXIT, printFailure } from "./failure.js";
+import { partsOf } from "./input-parts.js";
 
 /** Where a command runs. */
 export interface Place {
@@ -24,6 +25,11 @@ export interface Io extends Place {
   keepPrivate?(): void;
   /** Reads standard input to its end. */
   readInput(): Promise<Uint8Array>;
+  /**
+   * Yields standard input as it arrives. `stop` must abort when the command is interrupted or ends. The loop then gets
+   * the bytes that were already read, and ends. Undefined if the node or the terminal is of an earlier version.
+   */
+  readInputParts?(stop: AbortSignal): AsyncIterable<Uint8Array>;
   /** The process that the user sees. If it ends, so does the command. */
   readonly pid: number;
   /** True if standard error is a terminal, where progress may overwrite its own line. */
@@ -79,6 +85,7 @@ export function processIo(args: readonly string[] = []): Io {
       }
     },
     readInput: async () => readFileSync(0),
+    readInputParts: (stop) => partsOf(process.stdin, stop),
     pid: process.pid,
     env: process.env,
     cwd: process.cwd(),

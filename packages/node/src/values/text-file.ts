@@ -8,7 +8,12 @@ export function readTextFile(path: string | 0): string {
 
 /** The text without a byte order mark. */
 export function decodeText(bytes: Uint8Array): string {
-  return new TextDecoder(encodingOf(bytes)).decode(bytes);
+  return decoderFor(bytes).decode(bytes);
+}
+
+/** Returns the decoder for a text that begins with these bytes. It needs the first two bytes. */
+export function decoderFor(beginning: Uint8Array): InstanceType<typeof TextDecoder> {
+  return new TextDecoder(encodingOf(beginning));
 }
 
 /** Without a mark, a zero beside the first character shows UTF-16, because people write no zeros. */

@@ -1,10 +1,12 @@
 /** `mesh append TOPIC`: stores events in a topic. */
-import { type AppendAllOptions, decodeText } from "@meshwork/node";
-import { isKey } from "@meshwork/protocol";
+import type { AppendAllOptions, MeshNode } from "@meshwork/node";
+import { isKey, type MeshError } from "@meshwork/protocol";
 import { type Command, InvalidArgumentError } from "commander";
 import { type CommandContext, examples, printJson, quantity } from "../../terminal/command.js";
-import { usage } from "../../terminal/failure.js";
-import { type BodyFlags, bodyOf } from "../body-flags.js";
+import { describeFailure, EXIT, ReportedError, usage } from "../../terminal/failure.js";
+import type { Io } from "../../terminal/io.js";
+import { type BodyFlags, bodyOf, bodyPartsOf, checkBodyFlags } from "../body-flags.js";
+import { InputLines } from "../input-lines.js";
 import { type NodeFlags, useNode, withNode } from "../node-access.js";
 import { appendAtKeeper, type EventFlags, hasKeeper } from "../topic-keepers.js";
 
@@ -26,40 +28,93 @@ export function addAppend(program: Command, context: CommandContext): void {
         'mesh append sales --data \'{"item":"tea"}\'',
         "mesh append prices --key tea --data 350",
         "mesh append visits --lines < visits.ndjson",
+        "tail -f app.log | mesh append logs --lines",
       ]),
     )
     .action(async (topic: string, flags: AppendFlags) => {
-      const file = flags.file ?? (flags.lines && flags.data === undefined ? "-" : undefined);
-      const body = await bodyOf(context.io, { ...flags, ...(file !== undefined && { file }) });
+      checkBodyFlags(flags);
+      const body = flags.lines ? undefined : await bodyOf(context.io, flags);
       // An event stays for ever, so a forgotten one is not an empty one.
-      if (body === undefined) throw usage("give the event with --data, or with --file");
-      const events = flags.lines ? linesOf(body) : [body];
-      const { place, isKept } = await useNode(context, flags, async (node, mesh) => {
-        // The disk of a temporary node is gone after this command.
-        if (context.node === undefined)
-          for (const event of events) await appendAtKeeper(node, mesh, topic, event, flags);
-        else await node.appendAll(topic, events, { mesh, ...labelsOf(flags) });
-        return { place: `${topic} of ${mesh}`, isKept: hasKeeper(node, mesh, topic) };
+      if (body === undefined && !flags.lines) throw usage("give the event with --data, or with --file");
+      await useNode(context, flags, async (node, mesh) => {
+        const target = { node, mesh, topic, flags, isTemporary: context.node === undefined };
+        const outcome =
+          body === undefined ? await storeLines(context.io, target) : { count: await store(target, [body]) };
+        report(context, target, outcome);
       });
-      const what = flags.lines ? `${events.length} events stored` : "stored";
-      if (flags.json) printJson(context, { topic, stored: true, ...(flags.lines && { events: events.length }) });
-      else if (isKept) context.io.err(`${what} in ${place}\n`);
-      else
-        context.io.err(
-          `${what} in ${place} on this node; no keeper of the topic can be reached now, and the next one gets it\n`,
-        );
     });
+}
+
+interface Target {
+  readonly node: MeshNode;
+  readonly mesh: string;
+  readonly topic: string;
+  readonly flags: AppendFlags;
+  /** The disk of a temporary node is gone after this command. */
+  readonly isTemporary: boolean;
+}
+
+interface Outcome {
+  readonly count: number;
+  readonly wasInterrupted?: boolean;
+  readonly hasCutLine?: boolean;
+}
+
+/** Stores each line as it arrives. After Ctrl+C or SIGTERM, it reads no further, and stores the lines that it has read. */
+async function storeLines(io: Io, target: Target): Promise<Outcome> {
+  const { data, file = "-" } = target.flags;
+  // A terminal or node of an earlier version reads its whole input at once. Only the end of its process stops that.
+  const canStop = data === undefined && (file !== "-" || io.readInputParts !== undefined);
+  const stop = new AbortController();
+  if (canStop) io.untilInterrupted().addEventListener("abort", () => stop.abort());
+  const lines = new InputLines(bodyPartsOf(io, target.flags, stop.signal), stop.signal);
+  try {
+    const count = await store(target, lines);
+    return { count, wasInterrupted: lines.wasInterrupted, hasCutLine: lines.hasCutLine };
+  } finally {
+    stop.abort();
+  }
+}
+
+/** Resolves with the number of events. An error says how many events are stored. */
+async function store(
+  { node, mesh, topic, flags, isTemporary }: Target,
+  events: readonly (string | Uint8Array)[] | AsyncIterable<string>,
+): Promise<number> {
+  if (!isTemporary) return node.appendAll(topic, events, { mesh, ...labelsOf(flags) });
+  let count = 0;
+  try {
+    for await (const event of events) {
+      await appendAtKeeper(node, mesh, topic, event, flags);
+      count++;
+    }
+    return count;
+  } catch (error) {
+    if (count === 0) throw error;
+    const { code, message, hint } = describeFailure(error);
+    const doubt = (error as MeshError).mayHaveRun || code === "MESH_E_TIMEOUT" ? ", and perhaps the next one" : "";
+    throw new ReportedError(code, `${message}; the first ${count} events are stored${doubt}`, hint);
+  }
+}
+
+function report(context: CommandContext, { node, mesh, topic, flags }: Target, outcome: Outcome): void {
+  const { count, wasInterrupted, hasCutLine } = outcome;
+  // A script must not believe that the whole input is stored.
+  if (wasInterrupted) context.setExitCode(EXIT.failed);
+  if (flags.json) {
+    const details = { ...(flags.lines && { events: count }), ...(wasInterrupted && { interrupted: true }) };
+    printJson(context, { topic, stored: true, ...details });
+    return;
+  }
+  if (wasInterrupted) context.io.err(hasCutLine ? "interrupted within a line, which is left out\n" : "interrupted\n");
+  const what = flags.lines ? `${count} events stored` : "stored";
+  const waits = " on this node; no keeper of the topic can be reached now, and the next one gets it";
+  context.io.err(`${what} in ${topic} of ${mesh}${hasKeeper(node, mesh, topic) ? "" : waits}\n`);
 }
 
 /** Only if there are any: events without them are stored many times as fast. */
 function labelsOf({ key, expires: expiresMs }: EventFlags): Pick<AppendAllOptions, "labels"> {
   return key === undefined && expiresMs === undefined ? {} : { labels: () => ({ key, expiresMs }) };
-}
-
-/** Without empty lines, as at the end of a file. */
-function linesOf(body: string | Uint8Array): string[] {
-  const text = typeof body === "string" ? body : decodeText(body);
-  return text.split(/\r?\n/).filter((line) => line !== "");
 }
 
 function checkedKey(key: string): string {
