@@ -511,7 +511,11 @@ class IdleTimeout {
   limit() {
     const { after } = this.#replicator.options.clock;
     const end = new AbortController();
-    const abort = () => end.abort();
+    const abort = () => {
+      // The caller may still wait for a connection, so it cannot be relied on to stop the timer.
+      cancel();
+      end.abort();
+    };
     this.#signal.addEventListener("abort", abort);
     let cancel = after(Math.max(0, this.#timeoutMs - this.silentMs), abort);
     const stop = () => {
