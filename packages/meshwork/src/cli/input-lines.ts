@@ -15,26 +15,42 @@ export class InputLines implements AsyncIterable<string> {
   readonly #parts: AsyncIterable<Uint8Array>;
   readonly #interrupted: AbortSignal;
 
-  /** The parts have to end by themselves after the signal has aborted. */
+  /** The parts have to end, and to close their source, when the signal aborts. */
   constructor(parts: AsyncIterable<Uint8Array>, interrupted: AbortSignal) {
     this.#parts = parts;
     this.#interrupted = interrupted;
   }
 
-  /** Leaves out empty lines, such as the one at the end of a file. */
-  async *[Symbol.asyncIterator](): AsyncGenerator<string> {
+  /** An async generator would need several promises for each line, which doubles the time that a large file takes. */
+  [Symbol.asyncIterator](): AsyncIterator<string> {
+    const batches = this.#batches();
+    let lines: Iterator<string> = [].values();
+    const next = (): Promise<IteratorResult<string>> => {
+      const line = lines.next();
+      if (!line.done) return Promise.resolve(line);
+      return batches.next().then((batch) => {
+        if (batch.done) return batch;
+        lines = batch.value.values();
+        return next();
+      });
+    };
+    return { next };
+  }
+
+  /** Yields the complete lines of each part. Leaves out empty lines, such as the one at the end of a file. */
+  async *#batches(): AsyncGenerator<readonly string[]> {
     let begun = "";
     for await (const text of textsOf(this.#parts)) {
       const lines = (begun + text).split(/\r?\n/);
       begun = lines.pop()!;
-      for (const line of lines) if (line !== "") yield line;
+      yield lines.filter((line) => line !== "");
       // The last character may be the first half of a line break.
       if (begun.length - 1 > MAX_EVENT_BYTES)
         throw new MeshError("MESH_E_BODY_TOO_LARGE", `a line has more than ${MAX_EVENT_BYTES} bytes`);
     }
     this.wasInterrupted = this.#interrupted.aborted;
     this.hasCutLine = this.wasInterrupted && begun !== "";
-    if (begun !== "" && !this.hasCutLine) yield begun;
+    if (begun !== "" && !this.hasCutLine) yield [begun];
   }
 }
 
