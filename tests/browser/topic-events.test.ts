@@ -136,7 +136,12 @@ test("the page shows keys, and the newest value of each one as a table", async (
   const { page } = await open();
   expect(await page.getByTestId("topic-event-key").allTextContents()).toEqual(["", "berlin/till-1"]);
   const rows = [{ key: "tea", text: '{"note":"<b>hot</b>"}' }];
-  fixture.setAnswer("/api/topics/table", { keys: 1, rows } satisfies TopicTable);
+  fixture.setAnswer("/api/topics/table", {
+    keys: 1,
+    rows,
+    isCurrent: true,
+    hasMissedEvents: false,
+  } satisfies TopicTable);
   await page.getByTestId("topic-as-table").click();
   await expect.poll(() => textOf(page, "topic-table")).toContain('{"note":"<b>hot</b>"}');
   await expectAccessible(page);

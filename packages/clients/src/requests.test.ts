@@ -182,7 +182,8 @@ test("a table's value changes only if the client has seen the last one", async (
   expect(outcomes.map(({ status }) => status).sort()).toEqual([204, 412, 412]);
   expect(Object.keys((await (await ask("GET", "/tables/prices")).json()) as object)).toEqual(["berlin/tea"]);
   expect((await ask("DELETE", path)).status).toBe(204);
-  expect((await ask("GET", path)).status).toBe(404);
+  const { status, headers } = await ask("GET", path);
+  expect([status, headers.get("mesh-current"), headers.get("mesh-missed-events")]).toEqual([404, "true", "false"]);
 });
 
 test("the largest event can be confirmed, although its line is longer", async () => {

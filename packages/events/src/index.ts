@@ -39,6 +39,7 @@ export { backOff, follow } from "./state/follow.js";
 export { LatestValues } from "./state/latest-values.js";
 export { recordKey } from "./state/records.js";
 export { SharedWrite } from "./state/shared-write.js";
+export { storedEntries } from "./tables/table-handle.js";
 export { askForStatus } from "./topics/figures/ask-for-status.js";
 export type { ReadQuery } from "./topics/reading/query.js";
 export { isExpired, type ReadEvent } from "./topics/reading/read-event.js";

@@ -9,6 +9,8 @@ export type Notice =
   | { kind: "unknown-options"; call: string; names: readonly string[]; known: readonly string[] }
   /** A listener of a table has thrown. */
   | { kind: "listener-threw"; error: unknown }
+  /** A table lacks events that a limit of this keeper has deleted. */
+  | { kind: "table-missed-events"; topic: string; keeper: string }
   /** This node cannot keep topics as it was told to. */
   | { kind: "cannot-keep"; error: MeshError }
   | { kind: "damaged-file"; topic: string; file: string }

@@ -78,10 +78,19 @@ export class TopicServer {
   readonly #replicator: Replicator;
   /** Holds one function for each open push stream. The function tells the writer to send its events at once. */
   readonly #writers = new Set<() => void>();
+  readonly #dropsEvents: boolean;
   #liveReaders = 0;
 
-  constructor(replicator: Replicator) {
+  /** `dropsEvents` means that a limit deletes the oldest events, even if they hold the newest value of a key. */
+  constructor(replicator: Replicator, { dropsEvents = false } = {}) {
     this.#replicator = replicator;
+    this.#dropsEvents = dropsEvents;
+  }
+
+  /** Counts the events that the position lacks and that a limit has deleted. Returns undefined without such a limit. */
+  countDropped(position: Position): number | undefined {
+    if (!this.#dropsEvents) return undefined;
+    return Math.min(position.countLacking(this.#replicator.options.log.deleted), Number.MAX_SAFE_INTEGER);
   }
 
   /**
@@ -212,12 +221,14 @@ export class TopicServer {
     const beginning = { ...since, isWanted, signal };
     const { log } = this.#replicator.options;
     const position = decodePosition(after, log.seen.incarnations);
+    const dropped = beginning.last === 0 && !live ? this.countDropped(position) : undefined;
     const isPartial = beginning.last !== undefined || beginning.sinceMs !== undefined;
     const skipped = isPartial ? await log.leftOut(beginning) : undefined;
     if (skipped !== undefined) position.merge(skipped);
     const has = isKeeper ? encodeHas(log) : { position: encodePosition(log.seen) };
     await sendSeen(channel, {
       ...has,
+      ...(dropped !== undefined && { dropped }),
       ...(skipped !== undefined && { skipped: encodePosition(skipped) }),
       ...(live && !isKeeper && { takenEveryMs: TAKEN_EVERY_MS }),
     });

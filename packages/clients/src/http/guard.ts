@@ -45,7 +45,7 @@ export class Guard {
     if (origin === undefined || this.#origins.has(origin)) return {};
     return {
       "access-control-allow-origin": origin,
-      "access-control-expose-headers": "ETag, Retry-After, Mesh-From",
+      "access-control-expose-headers": "ETag, Retry-After, Mesh-From, Mesh-Current, Mesh-Missed-Events",
       vary: "Origin",
     };
   }

@@ -4,6 +4,7 @@
  * Owner: `serveClients`, which ends it with `close`. Bound: `MAX_TABLES`; a table that nobody has used for `IDLE_MS` is closed.
  */
 
+import { storedEntries } from "@meshwork/events";
 import type { MeshNode, TopicTable } from "@meshwork/node";
 import { eventsOf } from "@meshwork/node/parts";
 import { isKeyFilter, keyMatcher, MeshError, setNewest } from "@meshwork/protocol";
@@ -20,6 +21,8 @@ const PORTION_CHARS = 64 * 1024;
 const MAX_VALUE_BYTES = 1024 * 1024;
 const MESH: Parameter = { about: "The mesh of the table. Default: the node's own one." };
 const VALUE = { description: "Any JSON value." };
+const STATE =
+  "The header Mesh-Current is false if the node has not caught up with a keeper. Mesh-Missed-Events is true if a keeper's limit has deleted events that the table never got.";
 
 interface OpenTable {
   readonly table: Promise<TopicTable>;
@@ -50,7 +53,7 @@ export class ClientTables {
     method: "GET",
     path: "/tables/{topic}",
     name: "table",
-    about: "All values by their keys, as one JSON object.",
+    about: `All values by their keys, as one JSON object. ${STATE}`,
     query: { key: { about: "Only these keys, such as berlin/#." }, mesh: MESH },
     answers: { 200: ["The values.", JSON_TYPE, { type: "object", additionalProperties: VALUE }] },
     run: async (exchange) => {
@@ -63,7 +66,7 @@ export class ClientTables {
       response.writeHead(200, { ...COMMON_HEADERS, "content-type": JSON_TYPE });
       let text = "{";
       let separator = "";
-      for (const [key, value] of [...table.entries()]) {
+      for (const [key, value] of storedEntries(table)) {
         if (!isWanted(key)) continue;
         text += `${separator}${JSON.stringify(key)}:${JSON.stringify(value)}`;
         separator = ",";
@@ -82,7 +85,7 @@ export class ClientTables {
     method: "GET",
     path: "/tables/{topic}/{key}",
     name: "value",
-    about: "The value of a key.",
+    about: `The value of a key. ${STATE}`,
     query: { mesh: MESH },
     answers: { 200: ["The value. Its ETag changes with each change.", JSON_TYPE, VALUE] },
     run: async (exchange) => {
@@ -164,7 +167,7 @@ export class ClientTables {
     }
   }
 
-  async #tableFor({ client, params, query }: Exchange, right: "read" | "append"): Promise<TopicTable> {
+  async #tableFor({ client, params, query, response }: Exchange, right: "read" | "append"): Promise<TopicTable> {
     const topic = params.topic!;
     const mesh = textIn(query, "mesh");
     checkTopic(this.#node, client, right, topic, mesh);
@@ -187,6 +190,9 @@ export class ClientTables {
       this.#close(key, open);
       throw error;
     }
+    // These headers also go with an error, because a key may be missing only from an old table.
+    response.setHeader("mesh-current", String(table.isCurrent));
+    response.setHeader("mesh-missed-events", String(table.hasMissedEvents));
     return table;
   }
 

@@ -70,7 +70,8 @@ export function topicRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
       const texts = [...table].map(([key, value]) => ({ key, text: JSON.stringify(value).slice(0, MAX_TEXT) }));
       const wanted = texts.filter(({ key, text }) => `${key} ${text}`.toLowerCase().includes(contains.toLowerCase()));
       const rows = wanted.sort((one, other) => (one.key < other.key ? -1 : 1)).slice(0, MAX_ROWS);
-      return c.json({ keys: table.size, rows }, 200);
+      const { size: keys, isCurrent, hasMissedEvents } = table;
+      return c.json({ keys, rows, isCurrent, hasMissedEvents }, 200);
     } finally {
       await table.close();
     }

@@ -199,6 +199,10 @@ export const TopicTable = z
     keys: count,
     /** Up to 500, in the order of their keys. */
     rows: z.array(z.object({ key: z.string(), text: z.string() })).readonly(),
+    /** False if the console's node has not caught up with a keeper, so that the values may be old. */
+    isCurrent: z.boolean(),
+    /** True if a keeper's limit has deleted events that the table never got. */
+    hasMissedEvents: z.boolean(),
   })
   .openapi("TopicTable");
 

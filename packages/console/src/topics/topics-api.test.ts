@@ -81,13 +81,14 @@ test("a topic is shown as a table of its keys, and tables that are no longer nee
   const close = async () => {
     isClosed = true;
   };
-  harness.node.table = (async () => Object.assign(values, { close })) as unknown as typeof harness.node.table;
+  const state = { isCurrent: false, hasMissedEvents: true };
+  harness.node.table = (async () => Object.assign(values, { close }, state)) as unknown as typeof harness.node.table;
   const table = (query: string) => harness.get<TopicTable>(`/api/topics/table?mesh=mesh1&topic=sales${query}`);
   const rows = [
     { key: "Coffee", text: '"black"' },
     { key: "tea", text: '{"cents":350}' },
   ];
-  expect(await table("")).toEqual({ keys: 2, rows });
-  expect(await table("&contains=COFF")).toEqual({ keys: 2, rows: rows.slice(0, 1) });
+  expect(await table("")).toEqual({ keys: 2, rows, ...state });
+  expect(await table("&contains=COFF")).toEqual({ keys: 2, rows: rows.slice(0, 1), ...state });
   expect(isClosed).toBe(true);
 });

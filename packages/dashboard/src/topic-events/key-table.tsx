@@ -28,6 +28,15 @@ export function KeyTable({ mesh, topic, version }: { mesh: string; topic: string
         </span>
       </div>
       <FailureNote failure={failure} what="Could not read the table" />
+      {data?.isCurrent === false && (
+        <p className="muted">These values may be old, because the console has not caught up with a keeper.</p>
+      )}
+      {data?.hasMissedEvents === true && (
+        <p className="muted">
+          Keys may be missing or old, because a keeper's limit has deleted events. Keep the topic with{" "}
+          <code>compact</code> instead.
+        </p>
+      )}
       {data === null && failure === null && <Empty title="Reading…" />}
       {data?.rows.length === 0 && <Empty title={data.keys === 0 ? "No key has a value" : "No such keys"} />}
       {data !== null && data.rows.length > 0 && (

@@ -144,7 +144,7 @@ export interface TableOptions {
   readonly mesh?: string | undefined;
   /**
    * How long the first call on this node waits for a keeper that may have the values. Default 30,000. Later calls find
-   * the values on the disk.
+   * the values on the disk, and wait for a silent keeper for at most 3,000.
    */
   readonly timeoutMs?: number | undefined;
   /** With `"disk"`, the table begins with what this node stores, even if that is nothing. Default: it asks keepers. */
@@ -158,6 +158,17 @@ export interface TableOptions {
 /** The newest value of each key of a topic. The table follows the topic until it is closed. */
 export interface TopicTable<T = unknown> extends Iterable<readonly [key: string, value: T]> {
   readonly size: number;
+  /**
+   * Whether the table has caught up with the keepers. It is false while the table has only the values on this disk,
+   * and while no keeper runs. The table then catches up in the background as soon as it can.
+   */
+  readonly isCurrent: boolean;
+  /**
+   * Whether a keeper's limit of `bytes` or `days` has deleted events that the table never got. The table may then lack
+   * keys or have old values. Keep the topic with `compact` instead.
+   */
+  readonly hasMissedEvents: boolean;
+  /** Returns a copy of the value, as `values`, `entries` and `onChange` do. Only `set` changes the table. */
   get(key: string): T | undefined;
   has(key: string): boolean;
   /** The id of the event that gave the key its value. Another id means that the value was changed. */

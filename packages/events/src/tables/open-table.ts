@@ -4,15 +4,18 @@
  *
  * Owner: Tables, which ends it with `close` when its last handle closes.
  */
-import { type EventName, type Position, positionFromText, positionToText } from "@meshwork/log";
-import { encodeEvent, isReservedKey } from "@meshwork/protocol";
+import { type EventName, Position, positionFromText, positionToText } from "@meshwork/log";
+import { encodeEvent, isReservedKey, MeshError } from "@meshwork/protocol";
 import type { TableOptions, TableSetOptions } from "../api/types.js";
 import type { EventsHost } from "../host.js";
 import { follow } from "../state/follow.js";
+import { unlessAborted } from "../timers.js";
 import type { ReadQuery } from "../topics/reading/query.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 import { appendTo, type Topic } from "../topics/topic.js";
+import type { Topics } from "../topics/topics.js";
 import { checkedCopies, checkedLabels, checkedTimeout, checkKey, reportUnknown } from "../values/arguments.js";
+import { CatchUp } from "./catch-up.js";
 import type { Change } from "./table-file.js";
 import { type TableLimits, TableView } from "./table-view.js";
 
@@ -25,74 +28,125 @@ export class OpenTable {
   readonly #host: EventsHost;
   readonly #topic: Topic;
   readonly #stop = new AbortController();
-  readonly #following: Promise<void>;
+  readonly #catchUp: CatchUp;
   /** The view has all changes up to this position. */
-  #position: Position | undefined;
+  #position = new Position();
   /** Whether the view has once caught up with the mesh. */
   #isComplete = false;
 
-  constructor(host: EventsHost, topic: Topic, limits: TableLimits, opening: Opening) {
-    this.#host = host;
+  /** The table reads its file after `fileIsFree` has resolved. */
+  constructor(topics: Topics, topic: Topic, limits: TableLimits, opening: Opening, fileIsFree?: Promise<void>) {
+    this.#host = topics.host;
     this.#topic = topic;
-    this.view = new TableView(host, topic.key, limits);
-    this.ready = this.#fill(opening);
-    this.#following = this.ready.then(
-      () => this.#follow(),
-      () => {},
-    );
+    this.view = new TableView(topics.host, topic.key, limits);
+    this.#catchUp = new CatchUp({
+      ...{ topics, topic: topic.key, signal: this.#stop.signal },
+      read: async (timeoutMs, onProgress) => {
+        await this.#read({ timeoutMs }, onProgress);
+        this.#stop.signal.throwIfAborted();
+        this.#isComplete = true;
+        this.#recordProgress();
+      },
+      position: () => this.#position,
+      onMissed: () => {
+        this.#recordProgress();
+        this.#reportMissed();
+      },
+    });
+    this.ready = unlessAborted(this.#open(opening, fileIsFree), this.#stop.signal);
   }
 
-  /** A table that has once caught up opens from this disk. Any other table waits for the keepers. */
+  get isCurrent(): boolean {
+    return this.#catchUp.isCurrent && !this.view.hasFailed;
+  }
+
+  get hasMissedEvents(): boolean {
+    return this.#catchUp.missedAt !== undefined;
+  }
+
+  async #open(opening: Opening, fileIsFree: Promise<void> | undefined): Promise<void> {
+    await fileIsFree;
+    await this.#fill(opening);
+    const { missedAt } = this.#catchUp;
+    this.#stop.signal.throwIfAborted();
+    this.#catchUp.start();
+    await this.waitForKeepers(opening);
+    if (missedAt === this.#catchUp.missedAt) this.#reportMissed();
+    void this.#follow();
+  }
+
+  /** A table that has once caught up is filled from this disk. Any other table also needs the keepers. */
   async #fill({ from, timeoutMs }: Opening): Promise<void> {
-    const { changes, position = "", wasComplete } = await this.view.file.read();
+    const { changes, position, wasComplete, missedAt } = await this.view.file.read();
     for (const change of changes) this.view.restore(change, sizeOf(change));
-    this.#position = positionFromText(position);
-    this.#isComplete = wasComplete && position !== "";
+    this.#position = positionFromText(position ?? "");
+    this.#isComplete = wasComplete && position !== undefined;
+    this.#catchUp.missedAt = missedAt;
     // The log may have changes that a crash has kept from the file.
-    await this.#catchUp({ from: "disk" });
+    await this.#read({ from: "disk" });
     if (this.#isComplete || from === "disk") return;
     try {
-      await this.#catchUp({ timeoutMs: checkedTimeout(timeoutMs) });
-      this.#isComplete = true;
-      this.#recordProgress();
+      await this.#catchUp.read(checkedTimeout(timeoutMs));
     } catch (error) {
       // If the file was complete and is damaged now, its old values are better than none.
       if (!wasComplete || changes.length === 0 || this.#stop.signal.aborted) throw error;
     }
   }
 
+  /** Gives the table a short time to catch up. Rejects only if the table has closed or failed meanwhile. */
+  async waitForKeepers({ from, timeoutMs }: Opening): Promise<void> {
+    if (from !== "disk") await this.#catchUp.wait(checkedTimeout(timeoutMs));
+  }
+
+  #reportMissed(): void {
+    const id = this.#catchUp.missedAt;
+    if (id === undefined) return;
+    const keeper = this.#host.members.byId(id)?.name ?? id;
+    this.#host.report({ kind: "table-missed-events", topic: this.#topic.key, keeper });
+  }
+
   get #query() {
     return { after: this.#position, includeExpired: true, signal: this.#stop.signal };
   }
 
-  async #catchUp(query: Pick<ReadQuery, "from" | "timeoutMs">): Promise<void> {
-    for await (const events of this.#topic.read({ ...this.#query, ...query })) this.#take(events);
+  async #read(query: Pick<ReadQuery, "from" | "timeoutMs">, onProgress?: () => void): Promise<void> {
+    for await (const events of this.#topic.read({ ...this.#query, ...query })) {
+      this.#take(events);
+      onProgress?.();
+    }
   }
 
   async #follow(): Promise<void> {
     // The read has already reported the errors that an operator can do something about.
-    const onError = () => this.view.hasFailed && this.#stop.abort();
-    const options = { clock: this.#host.clock, onError };
-    await follow(this.#topic, this.#query, (events) => this.#take(events), options).catch((refusal) =>
-      this.view.fail(refusal),
-    );
+    const take = (events: readonly ReadEvent[]) => {
+      this.#take(events);
+      this.#catchUp.onEvents();
+    };
+    await follow(this.#topic, this.#query, take, { clock: this.#host.clock }).catch((refusal) => {
+      this.view.fail(refusal);
+      this.#stop.abort(refusal);
+    });
   }
 
-  /** Throws if the table has failed. */
+  /** Throws if the table has closed or failed. A table that has failed ends its reads. */
   #take(events: readonly ReadEvent[]): void {
+    this.#stop.signal.throwIfAborted();
     for (const event of events) {
       const { key, body, labels, changedAtMs } = event;
       if (key === undefined || isReservedKey(key)) continue;
       const value = labels?.body === undefined ? undefined : jsonOrText(body);
       this.view.apply({ key, changedAtMs, id: event.id, value }, body.length);
     }
-    this.view.check();
-    this.#position = events.at(-1)!.reached;
+    if (this.view.error !== undefined) this.#stop.abort(this.view.error);
+    this.#stop.signal.throwIfAborted();
+    // The live read and an attempt to catch up can run at the same time, and each has its own position.
+    this.#position.merge(events.at(-1)!.reached);
     this.#recordProgress();
   }
 
   #recordProgress(): void {
-    this.view.file.setProgress({ position: positionToText(this.#position!), isComplete: this.#isComplete });
+    const position = positionToText(this.#position);
+    this.view.file.setProgress({ position, isComplete: this.#isComplete, missedAt: this.#catchUp.missedAt });
   }
 
   /** Without a body, it deletes the key. The view has the change as soon as this disk has it. */
@@ -110,9 +164,9 @@ export class OpenTable {
     });
   }
 
+  /** It does not wait for the reads, because a read that is dialing a dead keeper ends only when the dial fails. */
   async close(): Promise<void> {
-    this.#stop.abort();
-    await this.#following;
+    this.#stop.abort(new MeshError("MESH_E_CLOSED", "the table is closed"));
     await this.view.file.close();
   }
 }

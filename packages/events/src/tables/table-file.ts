@@ -28,6 +28,8 @@ interface Progress {
   readonly position: string;
   /** Whether the table has once caught up with the mesh. Until then, it may lack the values of other nodes. */
   readonly isComplete: boolean;
+  /** The id of a keeper whose limit has deleted events that the table lacks. */
+  readonly missedAt?: string | undefined;
 }
 
 export interface StoredTable {
@@ -36,6 +38,7 @@ export interface StoredTable {
   readonly position: string | undefined;
   /** Whether the table has once caught up. It stays true if a line is damaged. */
   readonly wasComplete: boolean;
+  readonly missedAt: string | undefined;
 }
 
 export interface TableFileOptions {
@@ -71,6 +74,7 @@ export class TableFile {
     const changes: Change[] = [];
     let position: string | undefined;
     let wasComplete = false;
+    let missedAt: string | undefined;
     let isDamaged = false;
     for (const line of text.split("\n")) {
       if (line === "") continue;
@@ -78,12 +82,13 @@ export class TableFile {
       if (found === undefined) isDamaged = true;
       else if ("position" in found) {
         position = found.position;
+        missedAt = found.missedAt;
         wasComplete ||= found.isComplete;
       } else changes.push(found);
     }
     this.#bytes = text.length;
     this.#isStale = isDamaged || text === "";
-    return { changes, position: isDamaged ? undefined : position, wasComplete };
+    return { changes, position: isDamaged ? undefined : position, wasComplete, missedAt };
   }
 
   addChange(change: Change): void {

@@ -2,6 +2,7 @@
 import { MeshError } from "@meshwork/protocol";
 import type { TableSetOptions, TopicTable } from "../api/types.js";
 import { describe, toBody } from "../values/user-values.js";
+import { copyJson } from "./copy-json.js";
 import type { OpenTable } from "./open-table.js";
 import type { TableView } from "./table-view.js";
 
@@ -18,12 +19,24 @@ export class TableHandle<T> implements TopicTable<T> {
     this.#release = release;
   }
 
+  static storedEntries(table: TopicTable): [key: string, value: unknown][] {
+    return #view in table ? Array.from(table.#view.values, ([key, { value }]) => [key, value]) : [...table.entries()];
+  }
+
   get size(): number {
     return this.#view.values.size;
   }
 
+  get isCurrent(): boolean {
+    return this.#closing === undefined && this.#table.isCurrent;
+  }
+
+  get hasMissedEvents(): boolean {
+    return this.#table.hasMissedEvents;
+  }
+
   get(key: string): T | undefined {
-    return this.#view.values.get(key)?.value as T | undefined;
+    return copyJson(this.#view.values.get(key)?.value as T | undefined);
   }
 
   has(key: string): boolean {
@@ -39,11 +52,11 @@ export class TableHandle<T> implements TopicTable<T> {
   }
 
   *values(): IterableIterator<T> {
-    for (const { value } of this.#view.values.values()) yield value as T;
+    for (const { value } of this.#view.values.values()) yield copyJson(value as T);
   }
 
   *entries(): IterableIterator<[string, T]> {
-    for (const [key, { value }] of this.#view.values) yield [key, value as T];
+    for (const [key, { value }] of this.#view.values) yield [key, copyJson(value as T)];
   }
 
   [Symbol.iterator](): IterableIterator<[string, T]> {
@@ -62,7 +75,7 @@ export class TableHandle<T> implements TopicTable<T> {
 
   onChange(listener: (key: string, value: T | undefined) => void): () => void {
     this.#checkOpen();
-    const remove = this.#view.listen(listener as (key: string, value: unknown) => void);
+    const remove = this.#view.listen((key, value) => listener(key, copyJson(value as T | undefined)));
     this.#removeListeners.push(remove);
     return remove;
   }
@@ -77,6 +90,9 @@ export class TableHandle<T> implements TopicTable<T> {
     return this.#closing;
   }
 }
+
+/** Lists a table without copying its values, for a caller that only serializes them. The caller must not change them. */
+export const storedEntries: typeof TableHandle.storedEntries = TableHandle.storedEntries;
 
 /** A value is always stored as JSON, so that a string comes back as a string. */
 function bodyOf(value: unknown): Uint8Array {

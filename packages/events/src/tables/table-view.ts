@@ -67,6 +67,11 @@ export class TableView {
     if (this.#error !== undefined) throw this.#error;
   }
 
+  /** Undefined unless the table has failed. */
+  get error(): MeshError | undefined {
+    return this.#error;
+  }
+
   get hasFailed(): boolean {
     return this.#error !== undefined;
   }

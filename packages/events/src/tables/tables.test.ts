@@ -155,3 +155,13 @@ test("a listener that throws causes a notice, and the other listeners still get 
     expect(keys).toEqual(["tea", "milk"]);
     expect(office.notices).toEqual(Array(2).fill({ kind: "listener-threw", error }));
   }));
+
+test("a program that changes a value which it got does not change the table", () =>
+  VirtualMesh.test(async (mesh) => {
+    const table = await mesh.start("office", { keep }).table<{ sizes: { cents: number }[] }>("prices");
+    const text = '{"sizes":[{"cents":350}],"__proto__":{"a":null}}';
+    table.onChange((_, value) => value!.sizes.pop());
+    await table.set("tea", JSON.parse(text));
+    for (const value of [table.get("tea")!, ...table.values(), ...new Map(table).values()]) value.sizes[0]!.cents--;
+    expect(JSON.stringify(table.get("tea"))).toBe(text);
+  }));

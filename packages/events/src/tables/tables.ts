@@ -23,6 +23,8 @@ interface Shared {
 export class Tables {
   readonly #topics: Topics;
   readonly #open = new Map<string, Shared>();
+  /** Holds each table that is still writing its file. The next table of its topic waits, or both would write it. */
+  readonly #closing = new Map<string, Promise<void>>();
 
   constructor(topics: Topics) {
     this.#topics = topics;
@@ -39,8 +41,9 @@ export class Tables {
     reportUnknown(host, "table", options, ["mesh", "timeoutMs", "from", "maxKeys", "maxBytes"]);
     const topic = this.#topics.get(name, options.mesh);
     checkWritable(topic);
-    const shared = this.#open.get(topic.key) ?? {
-      table: new OpenTable(host, topic, checkedLimits(options), options),
+    const known = this.#open.get(topic.key);
+    const shared = known ?? {
+      table: new OpenTable(this.#topics, topic, checkedLimits(options), options, this.#closing.get(topic.key)),
       handles: 0,
     };
     this.#open.set(topic.key, shared);
@@ -50,6 +53,8 @@ export class Tables {
     };
     try {
       await shared.table.ready;
+      // The call that has opened the table may not have waited for the keepers, or may have found none.
+      if (known !== undefined && !shared.table.isCurrent) await shared.table.waitForKeepers(options);
     } catch (error) {
       await release();
       throw error;
@@ -58,12 +63,18 @@ export class Tables {
   }
 
   #close(key: string, shared: Shared): Promise<void> {
-    if (this.#open.get(key) === shared) this.#open.delete(key);
-    return shared.table.close();
+    if (this.#open.get(key) !== shared) return Promise.resolve();
+    this.#open.delete(key);
+    const closing: Promise<void> = Promise.all([this.#closing.get(key), shared.table.close()]).then(() => {
+      if (this.#closing.get(key) === closing) this.#closing.delete(key);
+    });
+    this.#closing.set(key, closing);
+    return closing;
   }
 
   async close(): Promise<void> {
-    await Promise.all([...this.#open].map(([key, shared]) => this.#close(key, shared)));
+    for (const [key, shared] of [...this.#open]) void this.#close(key, shared);
+    await Promise.all(this.#closing.values());
   }
 }
 

@@ -64,6 +64,11 @@ export function showNotice(node: Reporter, notice: Notice): void {
       const error = new MeshError("MESH_E_DUPLICATE_IDENTITY", why);
       return void peerWarnings.warnOnce("copied machine", `${name} ${topic} ${writer}`, error);
     }
+    case "table-missed-events": {
+      const { topic, keeper } = notice;
+      const why = `the table ${topic} may lack keys or have old values, because a limit of bytes or days at ${keeper} has deleted events that the table never got; keep the topic with { compact: true } instead, and set the lost keys again`;
+      return void warnOnce(`missed ${name} ${topic}`, new MeshError("MESH_E_OVERLOADED", why));
+    }
     case "short-history": {
       const { topic, mainWriter } = notice;
       const why = `${topic}: new events fill the limit of bytes within a day, and push out all earlier ones; most are by ${mainWriter}`;

@@ -20,7 +20,14 @@ const position = Uint8Array.of(1, 2, 3);
 const give = { topic: "sales", starts: position };
 const read = { topic: "sales", after: position, live: true, isKeeper: false, last: 10, sinceMs: 2 ** 41, looks: true };
 const compare = { topic: "sales", digest: position };
-const seen = { position, skipped: Uint8Array.of(9), deleted: Uint8Array.of(8), mayWaitMs: 250, takenEveryMs: 2_000 };
+const seen = {
+  position,
+  skipped: Uint8Array.of(9),
+  deleted: Uint8Array.of(8),
+  mayWaitMs: 250,
+  takenEveryMs: 2_000,
+  dropped: 0,
+};
 
 test("every message is read as it was written", () => {
   expect(decodeTopicGive(encodeTopicGive(give))).toEqual(give);
@@ -33,6 +40,7 @@ test("every message is read as it was written", () => {
     skipped: Buffer.of(9),
     deleted: Buffer.of(8),
     mayWaitMs: 250,
+    dropped: 0,
   });
   expect(takeTopicSeen(first!.rest)?.rest.length).toBe(0);
   for (let length = 0; length < encodeTopicSeen(seen).length; length++) {

@@ -246,6 +246,11 @@ export interface TopicSeen {
   readonly mayWaitMs?: number;
   /** How often a live reader should tell how many of these events its program has taken (`encodeTaken`). Earlier versions do not listen. */
   readonly takenEveryMs?: number;
+  /**
+   * How many events that the reader lacks a limit of bytes or days has deleted. Only a reader that is not live and asks
+   * for the last 0 events is told. Keepers that compact, have no such limit, or are of earlier versions do not tell.
+   */
+  readonly dropped?: number;
 }
 
 const isKeptName = (topic: string) => parseKeptName(topic) !== undefined;
@@ -272,6 +277,7 @@ const SEEN = new Message({
   deleted: optional(bytes(3)),
   mayWaitMs: optional(uint(4)),
   takenEveryMs: optional(uint(5)),
+  dropped: optional(uint(6)),
 });
 
 export function encodeTopicGive({ topic, starts, source }: TopicGive): Uint8Array {

@@ -8,8 +8,11 @@ export const JUDGES = {
   order: ["overlapped", "overtook"],
   /** An event of a free key starts within a bounded time while a worker has room. */
   blocking: ["free-key-waits"],
-  /** A table that a connected node opens has every value that a keeper had confirmed. All tables end the same. */
-  tables: ["stale-when-opened", "stale-for-ever", "foreign-value", "differ"],
+  /**
+   * A table that a connected node opens has every value that a keeper had confirmed. All tables end the same. The
+   * exception is a table which says that it has missed events, and only a keeper's limit may cause that.
+   */
+  tables: ["stale-when-opened", "stale-for-ever", "foreign-value", "differ", "false-alarm"],
   /** A cursor skips nothing, and never moves back. A live loop goes on whatever happens to other nodes. */
   cursors: ["skipped", "moved-back", "loop-failed"],
   /** Readers see each result once. */

@@ -59,7 +59,8 @@ export class Tables implements Workload {
     const isShared = this.#handles.some((handle) => handle.node === node) || node.events.sizes().topicTables! > 0;
     world.log(`${node.name} opens the table`);
     const handle = { node, table: await world.call(node, "table", node.table<Price>(TOPICS.table)) };
-    const stale = world.history.isCalmSince(calledAtMs) && this.#staleIn(handle, calledAtMs - (isShared ? 2_000 : 0));
+    if (!world.history.isCalmSince(calledAtMs)) return handle;
+    const stale = this.#staleIn(handle, calledAtMs - (isShared ? 2_000 : 0));
     if (stale) world.find(verdict, stale);
     return handle;
   }
@@ -97,8 +98,13 @@ export class Tables implements Workload {
     return undefined;
   }
 
-  /** Describes a value of the table that a change had replaced which was confirmed before this time. */
+  /**
+   * Describes a value of the table that a change had replaced which was confirmed before this time. Call this only in a
+   * calm mesh, where a table also has to say that it is current.
+   */
   #staleIn(handle: Handle, beforeMs: number): string | undefined {
+    if (!handle.table.isCurrent) return `${handle.node.name} says that its table is not current`;
+    if (this.#mayLackValues(handle)) return undefined;
     for (const key of new Set(KEYS)) {
       const changes = this.#changes.filter((change) => change.key === key);
       const confirmed = changes.filter(({ confirmedAtMs }) => confirmedAtMs < beforeMs);
@@ -110,6 +116,14 @@ export class Tables implements Workload {
       if (isStale) return `${handle.node.name} has ${serial ?? "no value"} for ${key}`;
     }
     return undefined;
+  }
+
+  /** A table that says that it has missed events may lack values. Only a limit gives it a reason to say so. */
+  #mayLackValues({ node, table }: Handle): boolean {
+    const world = this.#world;
+    if (table.hasMissedEvents && world.plan.tableLimits.bytes === undefined)
+      world.find("tables/false-alarm", `${node.name} says that it has missed events, but no keeper has a limit`);
+    return table.hasMissedEvents;
   }
 
   #hasReplaced({ replaces }: Change, serial: number): boolean {
@@ -124,15 +138,16 @@ export class Tables implements Workload {
       const handle = known ?? (await this.#open(node, "tables/stale-when-opened"));
       if (known === undefined) this.#handles.push(handle);
       const values = [...new Set(KEYS)].map((key) => this.#valueOf(handle, key)?.serial);
-      return { stale: this.#staleIn(handle, Number.MAX_VALUE), content: JSON.stringify(values) };
+      const content = this.#mayLackValues(handle) ? [] : [JSON.stringify(values)];
+      return { stale: this.#staleIn(handle, Number.MAX_VALUE), content };
     };
     let stale: string[] = [];
     let contents = new Set<string>();
     await world.settle(async () => {
       const tables = await Promise.all(machines.map((machine) => world.onNode(open, machine)));
       stale = tables.flatMap((table) => table.stale ?? []);
-      contents = new Set(tables.map(({ content }) => content));
-      return stale.length + contents.size - 1;
+      contents = new Set(tables.flatMap(({ content }) => content));
+      return stale.length + Math.max(0, contents.size - 1);
     });
     if (stale.length > 0) world.find("tables/stale-for-ever", stale[0]!);
     else if (contents.size > 1) world.find("tables/differ", [...contents].join(" and "));

@@ -7,7 +7,7 @@
  */
 import { Position } from "@meshwork/log";
 import { MeshError, setNewest } from "@meshwork/protocol";
-import type { Reading } from "@meshwork/replicator";
+import { askForLosses, type KeeperLoss, type Reading } from "@meshwork/replicator";
 import type { EventsHost } from "../../host.js";
 import { checkedSignal } from "../../values/user-values.js";
 import type { LinkedTopics } from "../access/linked-topics.js";
@@ -180,6 +180,13 @@ export class Readings {
     if (this.#isClosed) end.abort(closing());
     this.#waiting.set(end, { live });
     return () => this.#waiting.delete(end);
+  }
+
+  /** Asks each keeper whether its limits have deleted events that the position lacks. */
+  async losses(named: string, position: Position, signal: AbortSignal): Promise<readonly KeeperLoss[]> {
+    const { linked, replicas } = this.#options;
+    const { replica, release } = await replicas.borrow(await linked.keyToRead(named, signal, DEFAULT_TIMEOUT_MS));
+    return askForLosses(replica, position, signal).finally(release);
   }
 
   /** Ends the live reads. The other reads may belong to running handlers, which still need their events. */

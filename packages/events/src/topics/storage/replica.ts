@@ -102,7 +102,8 @@ export class Replica {
     this.#damaged = damaged;
     this.#retention = limits && new Retention({ log, limits, fileBytes, clock: host.clock, onShortHistory });
     this.replicator = this.#createReplicator();
-    this.server = new TopicServer(this.replicator);
+    const dropsEvents = !limits?.compact && (limits?.bytes ?? limits?.days) !== undefined;
+    this.server = new TopicServer(this.replicator, { dropsEvents });
     this.reader = this.#createReader();
     this.unconfirmed = new Unconfirmed(this.replicator, host.clock);
     this.activity = limits && new TopicActivity(log, folders.of(key), host.clock);

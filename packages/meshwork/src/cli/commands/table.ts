@@ -6,7 +6,7 @@ import { usage } from "../../terminal/failure.js";
 import { plainText } from "../../terminal/plain-text.js";
 import { type Column, table } from "../../terminal/table.js";
 import { type NodeFlags, useNode, withNode } from "../node-access.js";
-import { untilKept } from "../topic-keepers.js";
+import { hasKeeper, untilKept } from "../topic-keepers.js";
 
 type Row = readonly [key: string, value: unknown];
 
@@ -31,6 +31,8 @@ export function addTable(program: Command, context: CommandContext): void {
         const values = await openTable(node, mesh, topic);
         try {
           if (change !== undefined) await change(values);
+          if (!values.isCurrent) context.io.err(`${topic} may have old values: ${NOT_CURRENT}\n`);
+          if (values.hasMissedEvents) context.io.err(`${topic} may lack keys or have old values: ${missed(topic)}\n`);
           return [...values].filter(([each]) => key === undefined || each === key).sort(byKey);
         } finally {
           await values.close();
@@ -46,12 +48,22 @@ type Values = Awaited<ReturnType<MeshNode["table"]>>;
 
 /** Without a keeper, the node knows what it had before. */
 async function openTable(node: MeshNode, mesh: string, topic: string): Promise<Values> {
-  const missing: unknown = await untilKept(node, mesh, topic).catch((error: unknown) => error);
-  const values = await node.table(topic, { mesh, ...(missing !== undefined && { from: "disk" as const }) });
-  if (missing === undefined || values.size > 0) return values;
-  await values.close();
-  throw missing;
+  if (hasKeeper(node, mesh, topic)) return node.table(topic, { mesh });
+  const stored = await node.table(topic, { mesh, from: "disk" });
+  try {
+    // A second handle does not fail without a keeper. It only waits briefly if the node is still joining its mesh.
+    if (stored.size > 0) return await node.table(topic, { mesh });
+  } finally {
+    await stored.close();
+  }
+  await untilKept(node, mesh, topic);
+  return node.table(topic, { mesh });
 }
+
+const NOT_CURRENT = "this node has not caught up with a keeper, and answers from its disk";
+
+const missed = (topic: string): string =>
+  `a keeper's limit has deleted events that this node never got; use \`--keep ${topic}=compact\`, and set the lost keys again`;
 
 function changeIn(
   key: string | undefined,

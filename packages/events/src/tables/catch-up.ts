@@ -1,0 +1,182 @@
+/**
+ * Brings a table up to date with the keepers, and knows what the table may lack.
+ *
+ * 1. An attempt reads from all keepers, unless the table is current. Then it asks the keepers whether a limit has
+ *    deleted events that the table lacks. A gap in the table's position cannot tell that: compaction and late events
+ *    leave gaps too, and a writer whose events are all gone leaves no gap.
+ * 2. An attempt begins when the table opens, when the keepers change, and a while after a failed attempt.
+ * 3. A limit deletes events only when new events arrive. If a keeper has such a limit, new events therefore cause
+ *    another attempt.
+ * 4. Without a keeper, the table is not current.
+ *
+ * Owner: an OpenTable, which ends it with its signal. Bound: one attempt and one timer.
+ */
+import type { Position } from "@meshwork/log";
+import type { KeeperLoss } from "@meshwork/replicator";
+import { unlessAborted } from "../timers.js";
+import { meshOf } from "../topics/keys.js";
+import type { Topics } from "../topics/topics.js";
+
+/** A program that opens a table waits for an attempt until the attempt has made no progress for this long. */
+const WAIT_MS = 3_000;
+/** The pause after a failed attempt doubles from the first time to the second time. */
+const FIRST_RETRY_MS = 1_000;
+const MAX_RETRY_MS = 16_000;
+/** The delay between new events and the next attempt. Each attempt costs every keeper one stream. */
+const CHECK_MS = 30_000;
+
+export interface CatchUpOptions {
+  readonly topics: Topics;
+  /** The key of the table's topic. */
+  readonly topic: string;
+  readonly signal: AbortSignal;
+  /** Reads into the table all events that the keepers have. */
+  readonly read: (timeoutMs: number | undefined, onProgress: () => void) => Promise<void>;
+  /** Returns the events that the table has read. */
+  readonly position: () => Position;
+  /** Called when `missedAt` has changed. */
+  readonly onMissed: () => void;
+}
+
+export class CatchUp {
+  isCurrent = false;
+  /** The id of a keeper whose limit has deleted events that the table lacks. Only that keeper can take this back. */
+  missedAt: string | undefined;
+  readonly #options: CatchUpOptions;
+  /** Each of these functions belongs to a program that waits, and restarts its timer. */
+  readonly #waiting = new Set<() => void>();
+  #attempt: Promise<void> | undefined;
+  /** Whether the keepers have changed during the running attempt. */
+  #mustRepeat = false;
+  #mayHaveLimits = true;
+  #retryMs = FIRST_RETRY_MS;
+  #cancelTimer: (() => void) | undefined;
+
+  constructor(options: CatchUpOptions) {
+    this.#options = options;
+  }
+
+  /** Reads from all keepers. Rejects if a keeper stays silent for `timeoutMs`. */
+  async read(timeoutMs?: number): Promise<void> {
+    await this.#options.read(timeoutMs, () => {
+      for (const restartTimer of this.#waiting) restartTimer();
+    });
+    this.isCurrent = this.#mayHaveKeeper;
+  }
+
+  /** Begins the attempts in the background. */
+  start(): void {
+    const { topics, topic, signal } = this.#options;
+    if (signal.aborted) return;
+    const listKeepers = () => topics.keepers.of(topic).map(({ id, boot }) => `${id} ${boot}`);
+    let known = listKeepers().join();
+    const stopWatching = topics.host.members.onChange(() => {
+      const keepers = listKeepers().join();
+      if (keepers === known) return;
+      known = keepers;
+      this.isCurrent &&= this.#mayHaveKeeper;
+      this.#mustRepeat = true;
+      this.#begin();
+    });
+    signal.addEventListener("abort", () => {
+      stopWatching();
+      this.#clearTimer();
+    });
+    this.#begin();
+  }
+
+  /** Resolves when an attempt has ended or has stalled, and at once if there is no keeper. */
+  async wait(timeoutMs = WAIT_MS): Promise<void> {
+    const { topics, signal } = this.#options;
+    if (!this.isCurrent) this.#begin();
+    if (this.#attempt === undefined || !this.#mayHaveKeeper) return;
+    let cancel = () => {};
+    let restartTimer = () => {};
+    const stalled = new Promise<void>((resolve) => {
+      restartTimer = () => {
+        cancel();
+        cancel = topics.host.clock.after(Math.min(timeoutMs, WAIT_MS), resolve);
+      };
+    });
+    restartTimer();
+    this.#waiting.add(restartTimer);
+    try {
+      await unlessAborted(Promise.race([this.#attempt, stalled]), signal);
+    } finally {
+      this.#waiting.delete(restartTimer);
+      cancel();
+    }
+  }
+
+  /** Call this when the table has got new events. */
+  onEvents(): void {
+    if (this.#mayHaveLimits) this.#beginAfter(CHECK_MS);
+  }
+
+  /** False only if this node knows all members of the mesh, and none of them keeps the topic. */
+  get #mayHaveKeeper(): boolean {
+    const { topics, topic } = this.#options;
+    const { kept, realms, keepers, host } = topics;
+    if (kept.has(topic) || realms.isRemote(topic)) return true;
+    return !host.members.knows(meshOf(topic)) || keepers.of(topic).length > 0;
+  }
+
+  #beginAfter(delayMs: number): void {
+    const { topics, signal } = this.#options;
+    if (signal.aborted) return;
+    this.#cancelTimer ??= topics.host.clock.inBackground(delayMs, () => {
+      this.#cancelTimer = undefined;
+      this.#mustRepeat = true;
+      this.#begin();
+    });
+  }
+
+  #clearTimer(): void {
+    this.#cancelTimer?.();
+    this.#cancelTimer = undefined;
+  }
+
+  #begin(): void {
+    if (this.#attempt !== undefined || this.#options.signal.aborted || !this.#mayHaveKeeper) return;
+    this.#clearTimer();
+    this.#mustRepeat = false;
+    this.#attempt = this.#run().finally(() => {
+      this.#attempt = undefined;
+      if (this.#mustRepeat) this.#begin();
+    });
+  }
+
+  async #run(): Promise<void> {
+    try {
+      if (!this.isCurrent) await this.read();
+      await this.#checkLosses();
+      this.#retryMs = FIRST_RETRY_MS;
+    } catch {
+      // The live read of the table reports the errors that an operator can do something about.
+      this.#clearTimer();
+      this.#beginAfter(this.#retryMs);
+      this.#retryMs = Math.min(2 * this.#retryMs, MAX_RETRY_MS);
+    }
+  }
+
+  async #checkLosses(): Promise<void> {
+    const { topics, topic, signal, position, onMissed } = this.#options;
+    let answers = await topics.readings.losses(topic, position(), signal);
+    if (answers.some(hasLoss)) {
+      // Another keeper may still have the events. If it has compacted them, it has newer values of their keys.
+      await this.read();
+      const covered = position().copy();
+      for (const { seen, dropped } of answers) if (dropped === undefined) covered.merge(seen);
+      answers = await topics.readings.losses(topic, covered, signal);
+    }
+    signal.throwIfAborted();
+    this.#mayHaveLimits = answers.some(({ dropped }) => dropped !== undefined);
+    const isTakenBack = answers.some(({ keeper }) => keeper === this.missedAt);
+    const missedAt = answers.find(hasLoss)?.keeper ?? (isTakenBack ? undefined : this.missedAt);
+    if (missedAt === this.missedAt) return;
+    this.missedAt = missedAt;
+    onMissed();
+  }
+}
+
+const hasLoss = ({ dropped = 0 }: KeeperLoss): boolean => dropped > 0;

@@ -1,0 +1,51 @@
+/** Asks the keepers of a topic whether their limits have deleted events that a reader lacks. */
+import { decodePosition, encodePosition, Incarnations, type Position } from "@meshwork/log";
+import { encodeTopicRead, TOPIC_OPERATIONS, type TopicSeen } from "@meshwork/protocol";
+import { readAnswer } from "./channel.js";
+import type { Replicator } from "./replicator.js";
+import type { TopicServer } from "./topic-server.js";
+
+const ANSWER_MS = 30_000;
+
+export interface KeeperLoss {
+  /** The id of the keeper. */
+  readonly keeper: string;
+  /** The events that the keeper has or had. */
+  readonly seen: Position;
+  /** As in `TopicSeen`. */
+  readonly dropped: number | undefined;
+}
+
+/** Resolves with the answer of each keeper, this node included. Rejects if a keeper does not answer. */
+export async function askForLosses(
+  { replicator, server }: { readonly replicator: Replicator; readonly server: TopicServer },
+  position: Position,
+  signal: AbortSignal,
+): Promise<readonly KeeperLoss[]> {
+  const { id, log, keeps } = replicator.options;
+  const answers = await Promise.all(replicator.keepers.map((keeper) => ask(replicator, keeper.id, position, signal)));
+  if (!keeps) return answers;
+  const dropped = server.countDropped(position.rebasedOn(new Incarnations(log.seen.incarnations)));
+  return [{ keeper: id, seen: log.seen.copy(), dropped }, ...answers];
+}
+
+async function ask(replicator: Replicator, keeper: string, after: Position, signal: AbortSignal): Promise<KeeperLoss> {
+  const { topic, network, clock } = replicator.options;
+  const request = { topic, after: encodePosition(after), last: 0, live: false, isKeeper: false, looks: true };
+  const channel = await network.open(keeper, TOPIC_OPERATIONS.read, encodeTopicRead(request));
+  const stop = () => channel.destroy();
+  const cancel = clock.after(ANSWER_MS, stop);
+  signal.addEventListener("abort", stop);
+  try {
+    signal.throwIfAborted();
+    channel.end();
+    const answers: TopicSeen[] = [];
+    await readAnswer(channel, { seen: (seen) => void answers.push(seen), take: () => undefined });
+    const { position, dropped } = answers[0]!;
+    return { keeper, seen: decodePosition(position), dropped };
+  } finally {
+    signal.removeEventListener("abort", stop);
+    cancel();
+    stop();
+  }
+}
