@@ -227,7 +227,7 @@ export class FakeNode {
   /** The events by their numbers. */
   async table(topic: string) {
     const values = (this.kept.get(topic) ?? []).map((text, index) => [`${index + 1}`, text] as const);
-    return Object.assign(new Map(values), { close: async () => {} });
+    return Object.assign(new Map(values), { isCurrent: true, hasMissedEvents: false, close: async () => {} });
   }
 
   /** The console's receiver for telemetry from the mesh. Tests pass batches to it. */

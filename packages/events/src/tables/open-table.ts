@@ -158,8 +158,12 @@ export class OpenTable {
     const labels = checkedLabels(host.clock, { key, headers: options.headers });
     await this.view.change(key, (changedAtMs) => {
       const value = body && jsonOrText(body);
-      const onStored = ({ incarnation, n }: EventName) =>
-        this.view.apply({ key, changedAtMs, id: `${host.self.id}/${incarnation}/${n}`, value }, body?.length ?? 0);
+      const onStored = ({ incarnation, n }: EventName) => {
+        const change = { key, changedAtMs, id: `${host.self.id}/${incarnation}/${n}`, value };
+        // A closed table must not write its file any more. The next table finds the change in the log.
+        if (this.#stop.signal.aborted) this.view.restore(change, body?.length ?? 0);
+        else this.view.apply(change, body?.length ?? 0);
+      };
       return appendTo(this.#topic, encodeEvent({ ...labels, changedAtMs, body }), { ...copies, hooks: { onStored } });
     });
   }

@@ -60,6 +60,7 @@ test("the documented form is the real one", () => {
     skipped: [9],
     deleted: [8],
     may_wait_ms: 250,
+    dropped: 0,
     taken_every_ms: 2_000,
   });
   const all = { ...read, isKeeper: true };
