@@ -366,7 +366,7 @@ export class TopicReader<T> {
     const openedAtMs = clock.nowMs();
     const request = { topic, after: encodePosition(position), live, isKeeper: false, looks, key, client };
     const body = encodeTopicRead({ ...request, ...this.#beginningNow(reading, travelMs) });
-    const channel = await network.open(keeper, TOPIC_OPERATIONS.read, body);
+    const channel = await openedUnlessAborted(network.open(keeper, TOPIC_OPERATIONS.read, body), signal);
     let stop = () => channel.destroy();
     const onAbort = () => stop();
     signal.addEventListener("abort", onAbort);
@@ -530,6 +530,17 @@ class IdleTimeout {
     };
     return { signal: end.signal, stop, renew };
   }
+}
+
+/** Connecting to a silent keeper takes seconds, and an aborted read must not wait for that. */
+function openedUnlessAborted(opening: Promise<Channel>, signal: AbortSignal): Promise<Channel> {
+  return new Promise((resolve, reject) => {
+    const onAbort = () => reject(signal.reason);
+    signal.addEventListener("abort", onAbort);
+    if (signal.aborted) onAbort();
+    const onOpen = (channel: Channel) => (signal.aborted ? channel.destroy() : resolve(channel));
+    void opening.then(onOpen, reject).finally(() => signal.removeEventListener("abort", onAbort));
+  });
 }
 
 const afterAnswer = ({ beginning, ...rest }: Reading): Reading => ({
