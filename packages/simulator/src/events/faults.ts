@@ -1,5 +1,7 @@
 /** Harms machines, disks and the network at random. Each fault ends by itself, or with `heal`. */
 import type { VirtualNode } from "@meshwork/events/testing";
+import type { Position } from "@meshwork/log";
+import { openLog, type SimulatedDisk } from "@meshwork/log/testing";
 import type { Fault } from "./plan.js";
 import { isUsable, TOPICS, type World } from "./world.js";
 
@@ -100,7 +102,11 @@ export class Faults {
     await this.#world.mesh.sleep(1_000);
     if (!isUsable(node)) return;
     await this.#world.stop(node);
-    const disk = drive.diskAt(`topics/shop/${TOPICS.events}`);
+    const path = `topics/shop/${TOPICS.events}`;
+    const disk = drive.diskAt(path);
+    // A program can append while its node closes. Such events reach the other keepers only after the next start.
+    const [own, ...others] = await Promise.all(keepers.map((keeper) => heldOn(keeper.drive.diskAt(path))));
+    if (!others.some((other) => other.contains(own!))) return;
     const files = (await disk.list()).filter((file) => file.endsWith(".log"));
     if (files.length === 0 || !isSafe() || history.has("full")) return;
     const file = random.pick(files);
@@ -108,4 +114,11 @@ export class Faults {
     history.begin("lost-file", name)();
     await disk.remove(file);
   }
+}
+
+/** Returns the events of the log on a disk, without changing the disk. */
+async function heldOn(disk: SimulatedDisk): Promise<Position> {
+  const log = await openLog(disk.copy(), { verify: undefined });
+  await log.close();
+  return log.held;
 }
