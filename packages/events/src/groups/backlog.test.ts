@@ -2,15 +2,16 @@
 import { expect, test } from "vitest";
 import { VirtualMesh, type VirtualNode } from "../testing/index.js";
 
-const COUNT = 24_000;
+const COUNT = 12_000;
+const OTHERS = COUNT / 10;
 const KEEP = { keep: ["sales"] };
 
-/** Every second event has the key `slow`. */
+/** Nine of ten events have the key `slow`. */
 const flood = (node: VirtualNode) =>
   node.appendAll(
     "sales",
     Array.from({ length: COUNT }, (_, n) => `${n}`),
-    { copies: 1, labels: (n) => (Number(n) % 2 === 1 ? { key: "slow" } : {}) },
+    { copies: 1, labels: (n) => (Number(n) % 10 !== 9 ? { key: "slow" } : {}) },
   );
 
 test.each([
@@ -29,17 +30,17 @@ test.each([
       (key === "slow" ? slow : others).push(Number(text()));
       if (key === "slow") await released;
     });
-    await mesh.until(() => others.length === COUNT / 2);
+    await mesh.until(() => others.length === OTHERS);
     await mesh.sleep(1_000);
     const [figures] = (await office.events.figures()).find(({ topic }) => topic === "sales")!.groups!;
-    expect(figures).toMatchObject({ done: COUNT / 2, running: 1, waiting: COUNT / 2 - 1 });
+    expect(figures).toMatchObject({ done: OTHERS, running: 1, waiting: COUNT - OTHERS - 1 });
     await end(office);
     mesh.start("office");
     release();
-    await mesh.until(() => slow.length >= 300);
+    await mesh.until(() => slow.length >= 50);
     await worker.append("sales", "-2");
-    await mesh.until(() => others.length > COUNT / 2, 5_000);
-    expect(slow).toEqual(slow.map((_, at) => 2 * at + 1));
+    await mesh.until(() => others.length > OTHERS, 5_000);
+    expect(slow).toEqual(slow.map((_, at) => at + Math.floor(at / 9)));
     expect(new Set(others).size).toBe(others.length);
   }),
 );

@@ -44,7 +44,7 @@ const MAX_RERUN = 10_000;
 const AWAITED_MS = 10_000;
 /** A member without a connection for this long is gone. Usually the directory says so earlier. */
 const LOST_MS = 30_000;
-/** If a member has ended together with the previous leader, the new leader watches this many jobs. */
+/** A job may have ended or blocked the previous leader. A leader that takes members over watches this many jobs. */
 const PROBATION_JOBS = 200;
 /** The leader pauses between two writes of its state. The pause grows with the size of the state. */
 const SAVE_MS = 10;
@@ -122,7 +122,7 @@ export class GroupLeader {
     this.#state = await source.load(signal);
     signal.throwIfAborted();
     const { position, members, attempts } = this.#state;
-    const probation = members.some((member) => source.fateOf(member) !== undefined) ? PROBATION_JOBS : 0;
+    const probation = members.length > 0 ? PROBATION_JOBS : 0;
     const core = new GroupCore<LeaderJob>({ awaited: members.map(({ member }) => member), attempts, probation });
     this.#core = core;
     for (const member of members) {

@@ -1,5 +1,5 @@
 /** Reads the jobs of a group from this node's topics, and stores the group's state and its failed events. */
-import { Position, type ReadOffset, writerOf } from "@meshwork/log";
+import { Incarnations, Position, type ReadOffset, writerOf } from "@meshwork/log";
 import { failedTopicOf, groupsTopicOf, MeshError } from "@meshwork/protocol";
 import { GroupPosition } from "../state/group-position.js";
 import type { MemberRef } from "../state/record-format.js";
@@ -45,13 +45,24 @@ export class TopicSource implements GroupSource {
       // The other keepers do not answer. The members will report what they have done.
       return this.#store.load({ from: "disk", signal });
     });
-    if (known !== undefined) return known;
     const { topics, key, group } = this.#options;
+    if (known !== undefined) return this.#withLineages(known);
     const [done, again] = [new Position(), new Position()];
     done.merge(await this.#beginning(signal));
     // The failed events of a forgotten group are not those of its successor.
-    if (this.#store.wasDeleted) again.merge(await topics.at(failedTopicOf(key, group)).position());
+    if (this.#store.deletedMs > 0) again.merge(await topics.at(failedTopicOf(key, group)).position());
     return { position: new GroupPosition(done), skipped: done.copy(), again, members: [], attempts: [] };
+  }
+
+  async #withLineages(state: GroupState): Promise<GroupState> {
+    const { topics, key, group } = this.#options;
+    const [stored, failed] = await Promise.all([this.stored(), topics.at(failedTopicOf(key, group)).position()]);
+    const { rest, parked } = state.position;
+    const keys = [...parked].map(
+      ([name, { done, behind }]) => [name, { done: relatedTo(stored, done), behind }] as const,
+    );
+    const position = new GroupPosition(relatedTo(stored, rest), keys);
+    return { ...state, position, skipped: relatedTo(stored, state.skipped), again: relatedTo(failed, state.again) };
   }
 
   /** Resolves with the events that a new group leaves out. */
@@ -110,14 +121,13 @@ export class TopicSource implements GroupSource {
   }
 
   /** Returns the wanted failed events that have not run again yet. */
-  async *#failedJobs(wanted: Position, again: Position, signal: AbortSignal): AsyncGenerator<LeaderJob> {
+  async *#failedJobs(request: Position, again: Position, signal: AbortSignal): AsyncGenerator<LeaderJob> {
     const failed = failedTopicOf(this.#options.key, this.#options.group);
     // The request can arrive before an event that an earlier leader has dead-lettered.
     await this.#catchUp(failed, signal);
+    const wanted = relatedTo(await this.#options.topics.at(failed).position(), request);
     for await (const event of this.#events(failed, { after: again, from: "disk", signal })) {
-      const single = new Position();
-      event.addTo(single);
-      if (!wanted.contains(single)) continue;
+      if (!event.isIn(wanted)) continue;
       const job = failedJobOf(event);
       const whole = job?.isEmpty === true ? await this.#withContent(job, signal) : job;
       if (whole === undefined) event.addTo(again);
@@ -164,4 +174,14 @@ export class TopicSource implements GroupSource {
   fateOf(member: MemberRef): ReturnType<GroupSource["fateOf"]> {
     return fateOf(this.#options.topics.host.members, member);
   }
+}
+
+/**
+ * A record names only the last incarnations of each writer, so its positions cannot tell whether they contain an event
+ * of an earlier incarnation. Returns a copy that knows all the incarnations of a log.
+ */
+function relatedTo(log: Position, position: Position): Position {
+  const related = new Position(new Incarnations(log.incarnations));
+  related.merge(position);
+  return related;
 }

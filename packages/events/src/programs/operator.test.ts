@@ -82,3 +82,20 @@ test.each(["group", "reader"] as const)("a %s that is rewound goes on with the e
     expect(await consume()).toEqual([]);
   }),
 );
+
+test("a retry also runs the events that failed many restarts of the keeper ago", () =>
+  VirtualMesh.test(async (mesh) => {
+    for (let restarts = 0; restarts < 6; restarts++) {
+      const office = mesh.start("office", KEEP);
+      await office.work("sales", { group: "fraud", retries: 0 }, () => Promise.reject(new Error("no bank")));
+      await office.append("sales", `${restarts}`);
+      await mesh.sleep(1_000);
+      await office.close();
+    }
+    const office = mesh.start("office");
+    const done: string[] = [];
+    await office.work("sales", { group: "fraud" }, ({ text }) => void done.push(text()));
+    await settleFailed(office, "retry", FRAUD);
+    await mesh.sleep(1_000);
+    expect([done.join(""), (await failedIn(office)).size]).toEqual(["012345", 0]);
+  }));

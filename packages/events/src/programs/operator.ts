@@ -1,6 +1,6 @@
 /** What `mesh topics` does with a group or named reader. Each change is a record, written with the calls of a program. */
 import { Position, positionToText } from "@meshwork/log";
-import { FAILED_HEADER, failedTopicOf, groupsTopicOf } from "@meshwork/protocol";
+import { FAILED_HEADER, failedTopicOf, groupsTopicOf, MeshError } from "@meshwork/protocol";
 import type { ReadTopicOptions, TableOptions, TopicEvent, TopicEvents, TopicTable } from "../api/types.js";
 import { GroupPosition } from "../state/group-position.js";
 import { type RecordContent, recordFromJson, recordToJson } from "../state/record-format.js";
@@ -63,9 +63,9 @@ export function rewindConsumer(node: Program, kind: "group" | "reader", change: 
     const first = await firstOf({ since: sinceMs });
     const done = (first ?? last)?.reached ?? new Position();
     first?.removeFrom(done);
-    const { begunMs, rewinds = 0, again = new Position() } = records.get(kind) ?? {};
+    const { begunMs, deletedMs = 0, rewinds = 0, again = new Position() } = records.get(kind) ?? {};
     const begun = begunMs ? { begunMs } : {};
-    await records.set(kind, { ...begun, rewinds: rewinds + 1, position: new GroupPosition(done), again });
+    await records.set(kind, { ...begun, deletedMs, rewinds: rewinds + 1, position: new GroupPosition(done), again });
   });
 }
 
@@ -76,6 +76,8 @@ function read(node: Program, topic: string, { mesh }: GroupChange, options: Read
 async function withRecords<T>(node: Program, change: GroupChange, use: (records: Records) => Promise<T>): Promise<T> {
   const table = await node.table(groupsTopicOf(change.topic), { mesh: change.mesh });
   try {
+    if (!table.isCurrent)
+      throw new MeshError("MESH_E_TIMEOUT", `a keeper of ${change.topic} does not answer, so nothing was changed`);
     return await use(new Records(node, table, change));
   } finally {
     await table.close();

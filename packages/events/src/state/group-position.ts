@@ -31,7 +31,7 @@ export class GroupPosition {
   /** The events that are done whatever their key is. Earlier versions know only this position. */
   get common(): Position {
     let common = this.rest;
-    for (const { done } of this.parked.values()) common = common.without(common.without(done));
+    for (const { done } of this.parked.values()) common = common.sharedWith(done);
     return common;
   }
 

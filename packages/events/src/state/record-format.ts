@@ -1,6 +1,6 @@
 /**
  * The JSON of a group's or reader's record. Any reader of a topic can append such JSON, so the decoder checks each
- * field. Earlier versions ignore the fields `rewinds`, `skipped`, `ahead`, `parked` and `attempts`, and a member's third element.
+ * field. Earlier versions read only `begun`, `done`, `again`, `running` and the first two elements of each member.
  */
 import { type Position, positionFromText, positionToText } from "@meshwork/log";
 import { MAX_TIME_MS } from "@meshwork/protocol";
@@ -27,6 +27,8 @@ export interface JobAttempts {
 export interface RecordContent {
   /** The time at which the group or reader began. A late record of an earlier group of this name does not count. */
   readonly begunMs: number;
+  /** The time at which the predecessor of this name was deleted, or 0. Compaction removes the deletion itself. */
+  readonly deletedMs: number;
   /** Counts how often an operator has rewound it. A record from before the last rewind does not count. */
   readonly rewinds: number;
   readonly position: GroupPosition;
@@ -41,12 +43,23 @@ export interface RecordContent {
 }
 
 export function recordToJson(content: Partial<RecordContent> & Pick<RecordContent, "position">): object {
-  const { begunMs, rewinds = 0, position, skipped, again, members = [], running = 0, attempts = [] } = content;
+  const {
+    begunMs,
+    deletedMs = 0,
+    rewinds = 0,
+    position,
+    skipped,
+    again,
+    members = [],
+    running = 0,
+    attempts = [],
+  } = content;
   const parked = [...position.parked].map(([key, { done, behind }]) => [key, positionToText(done), behind] as const);
   const fits = parked.reduce((sum, [key, text]) => sum + key.length + text.length, 0) <= MAX_PARKED_CHARS;
   return {
     begun: begunMs,
     done: positionToText(position.common),
+    ...(deletedMs > 0 && { deleted: deletedMs }),
     ...(rewinds > 0 && { rewinds }),
     ...(parked.length > 0 && fits && { ahead: positionToText(position.rest), parked }),
     ...(skipped !== undefined && skipped.writerCount > 0 && { skipped: positionToText(skipped) }),
@@ -70,24 +83,25 @@ export function recordFromJson(json: unknown, changedAtMs: number): RecordConten
       skipped = "",
       again = "",
       running = 0,
-      ...lists
+      ...more
     } = json as Fields;
-    const parked = rowsIn(lists.parked).map(
+    const parked = rowsIn(more.parked).map(
       ([key, keyDone, behind]) => [stringIn(key), { done: positionIn(keyDone), behind: countIn(behind) }] as const,
     );
     return {
       begunMs: countIn(begun),
+      deletedMs: countIn(more.deleted ?? 0),
       rewinds: countIn(rewinds),
       position: new GroupPosition(positionIn(parked.length > 0 ? ahead : done), parked),
       skipped: positionIn(skipped),
       again: positionIn(again),
-      members: rowsIn(lists.members).map(([member, node, graceMs = 0]) => ({
+      members: rowsIn(more.members).map(([member, node, graceMs = 0]) => ({
         member: stringIn(member),
         node: stringIn(node),
         graceMs: countIn(graceMs),
       })),
       running: countIn(running),
-      attempts: rowsIn(lists.attempts).map(([id, crashes, failures]) => ({
+      attempts: rowsIn(more.attempts).map(([id, crashes, failures]) => ({
         id: stringIn(id),
         crashes: countIn(crashes),
         failures: countIn(failures),

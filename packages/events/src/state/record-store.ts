@@ -24,8 +24,8 @@ export interface RecordStoreOptions {
 }
 
 export class RecordStore implements CursorStore {
-  /** Whether `load` has found that an earlier group or reader of this name was deleted. */
-  wasDeleted = false;
+  /** The time at which an earlier group or reader of this name was deleted, or 0. */
+  deletedMs = 0;
   readonly #options: RecordStoreOptions;
   /** The time of the latest known record. The next record needs a later time, or compaction would drop it. */
   #latestMs = 0;
@@ -52,7 +52,7 @@ export class RecordStore implements CursorStore {
     const known = found.get(key);
     this.#begunMs = known?.begunMs ?? this.#nextTime();
     this.#rewinds = known?.rewinds ?? 0;
-    this.wasDeleted = found.deletedAtMs(key) > 0;
+    this.deletedMs = found.deletedAtMs(key);
     return known;
   }
 
@@ -88,7 +88,12 @@ export class RecordStore implements CursorStore {
 
   /** Resolves with the size of the record. */
   async saveGroup(content: Partial<RecordContent> & Pick<RecordContent, "position">): Promise<number> {
-    const json = recordToJson({ ...content, begunMs: this.#begunMs, rewinds: this.#rewinds });
+    const json = recordToJson({
+      ...content,
+      begunMs: this.#begunMs,
+      deletedMs: this.deletedMs,
+      rewinds: this.#rewinds,
+    });
     const body = Buffer.from(JSON.stringify(json));
     await this.#append((changedAtMs) => encodeEvent({ key: this.#options.key, changedAtMs, body }));
     return body.length;
@@ -96,6 +101,7 @@ export class RecordStore implements CursorStore {
 
   async remove(): Promise<void> {
     await this.#append((changedAtMs) => encodeEvent({ key: this.#options.key, body: undefined, changedAtMs }));
+    this.deletedMs = this.#latestMs;
     this.#begunMs = this.#nextTime();
   }
 

@@ -22,6 +22,8 @@ export interface GroupRecord extends RecordContent {
   readonly done: Position;
   /** The Unix time at which an event was last done, or a member came or went, by the clock of the record's writer. */
   readonly atMs: number;
+  /** Orders the records of a key, whatever the clocks say. */
+  readonly changedAtMs: number;
 }
 
 export const recordKey = (kind: RecordKind, name: string): string => `${kind}/${name}`;
@@ -55,20 +57,25 @@ export class GroupRecords {
     const { key, changedAtMs } = event;
     if (key === undefined) return;
     this.latestMs = Math.max(this.latestMs, changedAtMs);
-    const known = this.#records.get(key);
-    if (event.labels?.body === undefined) {
-      // A deletion can arrive after the records of the group that began after it.
-      if (known !== undefined && known.begunMs <= changedAtMs) this.#records.delete(key);
-      this.#deletedAtMs.set(key, Math.max(changedAtMs, this.deletedAtMs(key)));
-      return;
-    }
+    if (event.labels?.body === undefined) return void this.#delete(key, changedAtMs);
     const found = recordFromJson(jsonIn(event), changedAtMs);
-    if (found === undefined || found.begunMs <= this.deletedAtMs(key)) return;
+    if (found === undefined || found.begunMs <= Math.max(found.deletedMs, this.deletedAtMs(key))) return;
+    if (found.deletedMs > 0) this.#delete(key, found.deletedMs);
+    const known = this.#records.get(key);
     if (found.rewinds < (known?.rewinds ?? 0)) return;
     const earlier = known?.rewinds === found.rewinds ? known : undefined;
     const atMs = earlier === undefined || showsProgress(found, earlier) ? event.time : earlier.atMs;
     if (earlier !== undefined) addUp(found, earlier);
-    this.#records.set(key, { ...found, done: found.position.common, atMs });
+    // A keeper that was away can bring an old record late. Its members are not the group's members any more.
+    const newest = earlier !== undefined && earlier.changedAtMs > changedAtMs ? earlier : { ...found, changedAtMs };
+    const { position, skipped, again } = found;
+    this.#records.set(key, { ...newest, position, skipped, again, done: position.common, atMs });
+  }
+
+  /** A deletion can arrive after the records of the group that began after it. Those records stay. */
+  #delete(key: string, atMs: number): void {
+    if ((this.#records.get(key)?.begunMs ?? 0) <= atMs) this.#records.delete(key);
+    this.#deletedAtMs.set(key, Math.max(atMs, this.deletedAtMs(key)));
   }
 }
 

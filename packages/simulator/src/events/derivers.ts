@@ -92,7 +92,7 @@ export class Derivers implements Workload {
     const disturbances = this.#world.history.since(firstMs).filter(({ fromMs }) => fromMs <= lastMs + STORING_MS);
     const isBetweenKeepers = ({ kind, machine, side }: Disturbance) =>
       side === undefined
-        ? kind === "frozen" && isKeeper(machine)
+        ? (kind === "frozen" || kind === "computing") && isKeeper(machine)
         : side.some(isKeeper) && keepers.some((keeper) => !side.includes(keeper));
     const wasAway = (keeper: string) => disturbances.some(({ machine }) => machine === keeper);
     return keepers.length > 1 && (disturbances.some(isBetweenKeepers) || keepers.every(wasAway));

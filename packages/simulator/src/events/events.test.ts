@@ -5,7 +5,8 @@ import type { Verdict } from "./findings.js";
 import type { Plan } from "./plan.js";
 import { runEvents } from "./run-events.js";
 
-const SCHEDULES = process.env.MESH_TEST_FULL === "1" ? 200 : 20;
+const IS_FULL = process.env.MESH_TEST_FULL === "1";
+const SCHEDULES = IS_FULL ? 200 : 20;
 /** Each test runs few schedules, so that it stays far below its time limit on a busy machine. */
 const GROUP = 5;
 
@@ -29,20 +30,30 @@ const MOST_SEEDS = 60;
 const ORDINARY = { flood: 0, poisonShare: 0, computingShare: 0, isStaggered: false, faults: [] };
 const workers = { programs: ["workers"] } as const;
 
+type Rule = [PlantedFault, Verdict, seed: number, Partial<Plan>];
+/** This schedule takes as long as all others together. */
+const WITH_FLOOD: Rule = [
+  "search-gaps",
+  "bounded/long-step",
+  1,
+  { ...workers, flood: 8_000, hotShare: 0.5, keyShare: 1 },
+];
+
 /** Each rule has a seed whose schedule needs it. After a change of the code, the search goes on from that seed. */
-test.each<[PlantedFault, Verdict, number, Partial<Plan>]>([
+test.each<Rule>([
   ["hand-out-every-job", "handled/never-ended", 1, workers],
   ["one-job-per-key", "order/overlapped", 1, workers],
-  ["await-previous-members", "repeats/ran-twice", 11, { ...workers, faults: ["crash"], keepers: 2 }],
-  ["report-finished-jobs", "repeats/ran-twice", 10, { ...workers, faults: ["crash", "disconnect"] }],
-  ["wait-for-lost-member", "repeats/ran-twice", 28, { ...workers, faults: ["disconnect"] }],
-  ["read-ahead", "blocking/free-key-waits", 15, workers],
+  ["await-previous-members", "repeats/ran-twice", 20, { ...workers, faults: ["crash"], keepers: 2 }],
+  ["report-finished-jobs", "repeats/ran-twice", 37, { ...workers, faults: ["crash", "disconnect"] }],
+  ["wait-for-lost-member", "repeats/ran-twice", 40, { ...workers, faults: ["disconnect"] }],
+  ["read-ahead", "blocking/free-key-waits", 48, workers],
   ["later-time-wins", "tables/differ", 2, { programs: ["tables"], faults: ["split", "clock"], tableLimits: {} }],
   ["store-confirmations", "cursors/moved-back", 1, { programs: ["readers"] }],
   ["confirm-only-what-was-read", "cursors/skipped", 1, { programs: ["readers"] }],
   ["load-progress", "derive/result-twice", 1, { programs: ["derive"] }],
   ["store-before-confirming", "counts/lost", 1, { programs: ["streams"] }],
   ["close-logs", "ends/left-open", 1, { programs: ["streams"] }],
+  ...(IS_FULL ? [WITH_FLOOD] : []),
 ])("without the rule %s, a judge finds %s", async (omit, verdict, first, changes) => {
   const plan = { ...ORDINARY, ...changes };
   const finds = async (seed: number, omitted?: PlantedFault) =>

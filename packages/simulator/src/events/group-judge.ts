@@ -45,11 +45,13 @@ export class GroupJudge {
   firstSerial = 0;
   readonly #world: World;
   readonly #name: string;
+  readonly #graceMs: number;
   readonly #last = new Map<string, Run>();
   readonly #keys = new Map<string | undefined, KeyState>();
   readonly #begun = new Set<Offered>();
 
-  constructor(world: World, name: string) {
+  constructor(world: World, name: string, graceMs = 0) {
+    this.#graceMs = graceMs;
     this.#world = world;
     this.#name = name;
   }
@@ -124,7 +126,9 @@ export class GroupJudge {
     // A node that closes waits for its jobs only for a limited time.
     if (outcome === "running" && (node.hasLeft || !node.life.isAlive)) return true;
     const relevant = this.#world.history.since(fromMs).filter(({ machine, kind }) => {
-      return machine === undefined || isKeeper(machine) || (machine === node.name && kind !== "off");
+      return (
+        machine === undefined || isKeeper(machine) || (machine === node.name && kind !== "off" && kind !== "computing")
+      );
     });
     const isLeaving = isClosing || node.isClosing;
     const [only, ...more] = relevant;
@@ -141,7 +145,8 @@ export class GroupJudge {
     const sinceMs = nowMs - FREE_KEY_MS;
     const hasRoom = (member: Member) =>
       !member.isClosing && member.node.life.isAlive && Math.max(member.sinceMs, member.fullAtMs) < sinceMs;
-    if (!history.isCalmSince(sinceMs) || ![...this.members].some(hasRoom)) return;
+    // A new leader waits for the members of the previous one, for as long as they have asked.
+    if (!history.isCalmSince(sinceMs - this.#graceMs) || ![...this.members].some(hasRoom)) return;
     for (const [key, { waiting, open, doneAtMs }] of this.#keys) {
       const first = [...waiting].find(({ serial }) => serial >= this.firstSerial);
       const isFree = key === undefined || (open.size === 0 && doneAtMs < sinceMs);

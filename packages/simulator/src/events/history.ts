@@ -6,7 +6,17 @@ export const RECOVERY_MS = 20_000;
 
 export interface Disturbance {
   /** A machine is "off" before its first start, "crashed" after any sudden end, and "stopped" after an orderly one. */
-  readonly kind: "off" | "crashed" | "stopped" | "split" | "frozen" | "disconnected" | "full" | "lost-file" | "forged";
+  readonly kind:
+    | "off"
+    | "crashed"
+    | "stopped"
+    | "split"
+    | "frozen"
+    | "computing"
+    | "disconnected"
+    | "full"
+    | "lost-file"
+    | "forged";
   /** Undefined if the disturbance concerns the whole mesh. */
   readonly machine: string | undefined;
   /** A split has cut these machines off from the others. */

@@ -1,4 +1,5 @@
 /** A named reader that moves from node to node, as in the manual, and the judge of its cursor. */
+import type { TopicEvents } from "@meshwork/events";
 import type { VirtualNode } from "@meshwork/events/testing";
 import type { MeshError } from "@meshwork/protocol";
 import { isUsable, TOPICS, type Workload, type World } from "./world.js";
@@ -45,10 +46,14 @@ export class Readers implements Workload {
   }
 
   async #read(node: VirtualNode, most: number, signal: AbortSignal): Promise<void> {
+    const events = node.read<Sale>(TOPICS.events, { reader: READER, signal });
+    await this.#loop(node, events, most).finally(() => events.return?.());
+  }
+
+  async #loop(node: VirtualNode, events: TopicEvents<Sale>, most: number): Promise<void> {
     const world = this.#world;
     const { random } = world;
     const confirmChance = world.phase === "faults" ? random.pick([1, 0.3]) : 0;
-    const events = node.read<Sale>(TOPICS.events, { reader: READER, signal });
     const unconfirmed: number[] = [];
     for (let left = most; left > 0; left--) {
       const next = await world.call(node, "a named reader", events.next());
@@ -65,7 +70,6 @@ export class Readers implements Workload {
       world.log(`${node.name} has confirmed ${serials}`);
       for (const each of node.life.isAlive ? serials : []) this.#confirmedAtMs.set(each, world.nowMs);
     }
-    await events.return?.();
   }
 
   /** A keeper that had the confirmation may be away, and another keeper may not have it yet. */

@@ -38,7 +38,7 @@ export class Workers implements Workload {
     this.#options = { group, retries: random.pick([0, 1, 3]), from, graceMs };
     this.#salt = random.int(2 ** 30);
     this.#homes = random.sample(mesh.machines, random.intBetween(1, 2)).map(({ name }) => name);
-    this.#judge = new GroupJudge(world, group);
+    this.#judge = new GroupJudge(world, group, graceMs);
     this.#judge.firstSerial = from === "now" ? Number.POSITIVE_INFINITY : 0;
   }
 
@@ -107,13 +107,18 @@ export class Workers implements Workload {
     const offered = this.#topic === TOPICS.events ? this.#writers.offered[serial] : undefined;
     const run = judge.begin(member, id, offered?.key ?? key, offered);
     this.#world.log(`${node.name} runs ${serial} (${short(id)}) in ${this.#options.group}, attempt ${attempt}`);
-    if (is(1, scale * plan.computingShare)) node.freeze(random.pick([2_000, 20_000]));
+    if (is(1, scale * plan.computingShare)) this.#compute(node, random.pick([2_000, 20_000]));
     await node.life.sleep(is(2, scale * plan.slowShare) ? random.int(8_000) : random.int(40));
     if (is(3, scale * plan.poisonShare)) return node.crash();
     const fails = is(4, scale * plan.brokenShare) || (!this.#isRepaired && random.chance(scale * plan.flakyShare));
     judge.end(run, fails ? "failed" : "done");
     this.#world.log(`${node.name} has ${run.outcome} ${serial} in ${this.#options.group}`);
     if (fails) throw new Error("the card is unknown");
+  }
+
+  #compute(node: VirtualNode, ms: number): void {
+    node.freeze(ms);
+    this.#world.mesh.clock.after(ms, this.#world.history.begin("computing", node.name));
   }
 
   /** An operator stops all workers, and lets the group begin anew. */
@@ -140,7 +145,7 @@ export class Workers implements Workload {
   #beginAnew(isCertain: boolean): void {
     const { offered } = this.#writers;
     const { group, from } = this.#options;
-    this.#judge = new GroupJudge(this.#world, group);
+    this.#judge = new GroupJudge(this.#world, group, this.#options.graceMs);
     this.#judge.firstSerial = from === "now" ? Number.POSITIVE_INFINITY : isCertain ? 0 : offered.length;
     if (!isCertain) this.#world.history.begin("forged");
     for (const each of offered) if (each.outcome === "stored") this.onStored(each);
@@ -152,8 +157,9 @@ export class Workers implements Workload {
     await world.mesh.until(() => !this.#isForgetting, 600_000);
     for (const node of world.nodes) this.onStart(node);
     const all = await world.readAll<Sale>(this.#topic);
-    const events = all.filter(({ json }) => this.#topic !== TOPICS.events || json().serial >= this.#judge.firstSerial);
-    const undone = () => events.filter(({ id }) => !this.#judge.done.has(id));
+    const isWanted = ({ json }: TopicEvent<Sale>) =>
+      this.#topic !== TOPICS.events || json().serial >= this.#judge.firstSerial;
+    const undone = () => all.filter((event) => !this.#judge.done.has(event.id) && isWanted(event));
     let open: readonly TopicEvent<Sale>[] = [];
     await world.settle(async () => {
       this.#judge.judgeWaiting();
