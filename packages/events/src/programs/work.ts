@@ -31,11 +31,12 @@ export async function work<T>(
   const { group, timeoutMs } = joining;
   const abandoned = new AbortController();
   setMaxListeners(0, abandoned.signal);
-  const attempt = async (job: GroupJob, signal: AbortSignal) => handler({ ...groups.eventOf<T>(topic, job), signal });
+  const attempt = (job: GroupJob, signal: AbortSignal) =>
+    handler(Object.assign(groups.eventOf<T>(topic, job), { signal }));
   const run = async (job: GroupJob): Promise<Omit<GroupResult, "id">> => {
     try {
       if (timeoutMs === undefined) await attempt(job, abandoned.signal);
-      else await inTime(host.clock, timeoutMs, abandoned.signal, (signal) => attempt(job, signal));
+      else await inTime(host.clock, timeoutMs, abandoned.signal, async (signal) => attempt(job, signal));
       return {};
     } catch (error) {
       if (!abandoned.signal.aborted)
