@@ -2,14 +2,14 @@
 import { parseReportFlags, Report } from "./lib/report.mjs";
 import { runVitest } from "./lib/vitest-run.mjs";
 import { isIntegration } from "./test/affected-tests.mjs";
-import { CAPABILITIES, MESH_SIMULATIONS } from "./test/capabilities.mjs";
+import { CAPABILITIES, MESH_SIMULATIONS, SCHEDULES } from "./test/capabilities.mjs";
 import { recordCosts, slowestFiles } from "./test/costs.mjs";
 
 const USAGE = `Usage: npm test -- [unit] [integration] [FILE…] [-t PATTERN] [OPTION…]
        npm test -- changed [--since COMMIT] [--all] [OPTION…]
 
-Without arguments, the unit tests and one integration file for each capability run. The simulations of whole meshes
-run only with unit or changed.
+Without arguments, the unit tests and one integration file for each capability run. Simulations and long series of
+random schedules run only with unit or changed.
 
   unit, integration  run all tests of this kind, or those whose paths contain FILE
   changed            run what the uncommitted work can affect, or else the last commit, for about a minute
@@ -65,7 +65,10 @@ function take(word) {
 function runsOfArguments() {
   if (words.length === 0) {
     return [
-      { suite: "unit", args: MESH_SIMULATIONS.flatMap((folder) => ["--exclude", `${folder}**`]) },
+      {
+        suite: "unit",
+        args: [...MESH_SIMULATIONS, ...SCHEDULES].flatMap((path) => ["--exclude", path.replace(/\/$/, "/**")]),
+      },
       { suite: "integration", args: CAPABILITIES.map(({ file }) => file) },
     ];
   }

@@ -3,12 +3,13 @@
  *
  * | suite of CI | tests | processor seconds |
  * | --- | --- | --- |
- * | `test` | the unit tests, and one integration file for each capability | 500 |
+ * | `test` | the unit tests, and one integration file for each capability | 480 |
  * | `integration` | all other tests on real nodes, clusters and commands | 340 |
  * | `browser` | the console's page in Chromium | 270 |
  * | `install` | installation from a tarball and a git URL, on four versions of Node | 180 |
  * | `install-tarball` | the same without the git URL, if `install` is left out | 50 |
  * | `newer-node` | HTTP, MQTT and other code that uses Node's own interfaces, on the newest Node | 110 |
+ * | `schedules` | logs, replicators, events and membership under random faults | 85 |
  * | `simulator` | membership, gossip and admission of whole meshes in the simulator | 80 |
  * | `lab` | the network lab, one fault, nodes behind NATs | 80 |
  * | `lint`, `types`, `rules`, `knip`, `documents`, `packages` | format, types, imports, dead code, generated pages, package contents | 70 |
@@ -38,7 +39,7 @@
  */
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
-import { CAPABILITIES, MESH_SIMULATIONS } from "../test/capabilities.mjs";
+import { CAPABILITIES, MESH_SIMULATIONS, SCHEDULES } from "../test/capabilities.mjs";
 import { CACHE_DIR } from "./cache-dir.mjs";
 import { NATIVE_LIBRARY } from "./native-library.mjs";
 
@@ -145,6 +146,7 @@ export const CI_SUITES = [
     ...COMPUTING,
   },
   { name: "newer-node", command: ["node", "scripts/test.mjs", ...NODE_PLACES], env: NEWER, ...COMPUTING },
+  { name: "schedules", command: node("scripts/test.mjs", "unit", ...SCHEDULES), ...COMPUTING },
   {
     name: "simulator",
     command: node("scripts/test.mjs", "unit", ...MESH_SIMULATIONS),

@@ -44,3 +44,14 @@ export const CAPABILITIES = [
 
 /** These folders simulate whole meshes, which takes a minute of processor time. CI runs them as the suite `simulator`. */
 export const MESH_SIMULATIONS = ["packages/simulator/src/scenarios/", "tests/simulator/"];
+
+/**
+ * These tests run many random schedules of faults, which takes a minute and a half of processor time. CI runs them as
+ * the suite `schedules`.
+ */
+export const SCHEDULES = [
+  "packages/simulator/src/events/",
+  "packages/simulator/src/topics/",
+  "packages/log/src/compactions.test.ts",
+  "packages/protocol/src/membership/membership-bounds.test.ts",
+];
