@@ -38,7 +38,7 @@ export type Notice =
   | { kind: "no-leader"; topic: string; group: string; error: unknown }
   /** The handler of a group has failed for the event with this id. */
   | { kind: "job-failed"; topic: string; group: string; id: string; attempt: number; error: unknown }
-  /** `labels` of `derive` has failed for an event that deletes a key, so the derived topic does not get the deletion. */
+  /** `labels` of `derive` has failed for the deletion of a key, so the derived topic does not get the deletion. */
   | { kind: "deletion-not-derived"; topic: string; source: string; eventId: string; error: unknown }
   /** A derived topic does not grow. `eventId` names the event of the source whose result has failed. */
   | { kind: "derive-stalled"; topic: string; source: string; eventId: string | undefined; error: unknown };

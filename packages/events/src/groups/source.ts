@@ -39,7 +39,7 @@ export interface GroupSource {
   stored(): Promise<Position>;
   /** Returns failed events whenever an operator sends them back. Those that `again` contains are left out. */
   readAgain(again: Position, signal: AbortSignal): AsyncIterable<LeaderJob>;
-  /** Returns what other leaders have stored, for example during a split. Rejects if the leader has to load the state again. */
+  /** Returns what other leaders have stored, as in a split. Rejects if the leader has to load the state again. */
   others(skipped: Position, signal: AbortSignal): AsyncIterable<DoneElsewhere>;
   /** Resolves when the job is on this disk, in the topic of failed events. */
   deadLetter(job: LeaderJob, error: string, attempts: number): Promise<void>;

@@ -1,4 +1,4 @@
-/** What `mesh topics` does with a group or named reader. Each change is a record, written with the calls of a program. */
+/** What `mesh topics` does with a group or named reader. It writes records with the calls of a program. */
 import { Position, positionToText } from "@meshwork/log";
 import { FAILED_HEADER, failedTopicOf, groupsTopicOf, MeshError } from "@meshwork/protocol";
 import type { ReadTopicOptions, TableOptions, TopicEvent, TopicEvents, TopicTable } from "../api/types.js";

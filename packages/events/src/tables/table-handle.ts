@@ -91,7 +91,7 @@ export class TableHandle<T> implements TopicTable<T> {
   }
 }
 
-/** Lists a table without copying its values, for a caller that only serializes them. The caller must not change them. */
+/** Lists a table without copying its values, for a caller that only serializes them and never changes them. */
 export const storedEntries: typeof TableHandle.storedEntries = TableHandle.storedEntries;
 
 /** A value is always stored as JSON, so that a string comes back as a string. */

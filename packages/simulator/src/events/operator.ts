@@ -1,4 +1,4 @@
-/** What an operator does with `mesh topics`. Each command first asks the members for their status, as the real one does. */
+/** What an operator does with `mesh topics`. Like the real command, each action first asks for the status. */
 import { askForStatus, forgetConsumer, settleFailed } from "@meshwork/events";
 import type { VirtualNode } from "@meshwork/events/testing";
 import { type GroupFigures, newestGroups } from "@meshwork/protocol";

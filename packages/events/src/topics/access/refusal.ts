@@ -1,4 +1,4 @@
-/** A keeper throws this if a peer may not write or read a topic. The code tells the peer that a retry would not help. */
+/** A keeper throws this if a peer may not write or read a topic. The code tells the peer that no retry would help. */
 export class TopicRefusal extends Error {
   readonly code = "MESH_E_NOT_ADMITTED";
 }
