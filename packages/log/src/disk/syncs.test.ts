@@ -1,62 +1,81 @@
-/** What `NodeDisk` syncs, and which failures of a sync it accepts. The platform and the failures are simulated. */
+/**
+ * What `NodeDisk` syncs, and which failures of a sync it accepts. The platform and the failures are simulated. Test files
+ * share their process, so the simulation runs in a process of its own.
+ */
+import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
-import { join, relative } from "node:path";
-import { expect, onTestFinished, test, vi } from "vitest";
-import { NodeFolder } from "./folder.js";
+import { join } from "node:path";
+import { expect, onTestFinished, test } from "vitest";
 
-const syncs = vi.hoisted(() => {
-  // On Linux, a write needs no sync of its own.
-  Object.defineProperty(process, "platform", { value: "darwin" });
-  return { directories: [] as string[], fileError: "", directoryError: "" };
-});
-
-vi.mock("node:fs/promises", async (original) => {
-  const fs = await original<typeof import("node:fs/promises")>();
-  const failWith = async (code: string) => {
-    if (code !== "") throw Object.assign(new Error(code), { code });
-  };
-  const open = async (path: string, flags: string | number, mode?: number) =>
-    Object.assign(await fs.open(path, flags, mode), {
-      datasync: () => failWith(syncs.fileError),
-      sync: () => failWith(syncs.directoryError).then(() => void syncs.directories.push(path)),
-    });
-  return { ...fs, open };
-});
-
-function newRoot(errors: Partial<typeof syncs> = {}): string {
-  Object.assign(syncs, { directories: [], fileError: "", directoryError: "" }, errors);
-  const root = mkdtempSync(join(tmpdir(), "meshwork-syncs-"));
-  onTestFinished(() => rmSync(root, { recursive: true, force: true }));
-  return root;
+interface Step {
+  /** The step creates a file in this directory, or with `isMade` only the directory. */
+  readonly path: string;
+  readonly isMade?: boolean;
+  readonly fileError?: string;
+  readonly directoryError?: string;
 }
 
-const create = async (path: string) => (await new NodeFolder(path).create("a", Buffer.from("a"))).close();
-
-test.each(["EIO", "ENXIO", "ETIMEDOUT", "EROFS", "UNKNOWN"])("a sync that fails with %s is a failure", async (code) => {
-  await expect(create(newRoot({ fileError: code }))).rejects.toMatchObject({ code });
-  await expect(create(newRoot({ directoryError: code }))).rejects.toMatchObject({ code });
-});
-
-test("a system without syncs can store files", async () => {
-  await create(newRoot({ fileError: "ENOTSUP", directoryError: "EINVAL" }));
-  await create(newRoot({ fileError: "ERR_ACCESS_DENIED", directoryError: "ERR_ACCESS_DENIED" }));
-});
-
-test("Windows may refuse to sync a directory, but not a file", async () => {
-  await create(newRoot({ directoryError: "EPERM" }));
-  await expect(create(newRoot({ fileError: "EPERM" }))).rejects.toMatchObject({ code: "EPERM" });
-});
-
-test("the first file in a new directory also syncs the parents of all new directories", async () => {
-  const root = newRoot();
-  const syncedBy = async (path: string) => {
-    await create(join(root, path));
-    return syncs.directories.splice(0).map((each) => relative(root, each).replaceAll("\\", "/"));
+const PROGRAM = `
+  import fs from "node:fs/promises";
+  import { syncBuiltinESMExports } from "node:module";
+  import { join, relative } from "node:path";
+  const [folderUrl, root, steps] = process.argv.slice(1);
+  const { open } = fs;
+  let step, synced;
+  const failWith = async (code) => {
+    if (code) throw Object.assign(new Error(code), { code });
   };
-  new NodeFolder(join(root, "topics/shop/empty")).make();
-  new NodeFolder(join(root, "topics/shop/sales")).make();
-  expect(await syncedBy("topics/shop/sales")).toEqual(["topics/shop/sales", "topics/shop", "topics", ""]);
-  expect(await syncedBy("topics/shop/sales")).toEqual(["topics/shop/sales"]);
-  expect(await syncedBy("topics/shop/missing")).toEqual(["topics/shop/missing", "topics/shop"]);
+  fs.open = async (path, ...more) =>
+    Object.assign(await open(path, ...more), {
+      datasync: () => failWith(step.fileError),
+      sync: () => failWith(step.directoryError).then(() => synced.push(relative(root, path).replaceAll("\\\\", "/"))),
+    });
+  syncBuiltinESMExports();
+  // On Linux, a write needs no sync of its own.
+  Object.defineProperty(process, "platform", { value: "darwin" });
+  const { NodeFolder } = await import(folderUrl);
+  const results = [];
+  for (step of JSON.parse(steps)) {
+    synced = [];
+    const folder = new NodeFolder(join(root, step.path));
+    if (step.isMade) folder.make();
+    else results.push(await folder.create("a", Buffer.from("a")).then((file) => file.close()).then(() => synced, ({ code }) => code));
+  }
+  console.log(JSON.stringify(results));
+`;
+
+/** Returns, for each file, the directories that were synced or the code of the error. */
+function run(...steps: Step[]): (string[] | string)[] {
+  const root = mkdtempSync(join(tmpdir(), "meshwork-syncs-"));
+  onTestFinished(() => rmSync(root, { recursive: true, force: true }));
+  const folderUrl = new URL("../../dist/disk/folder.js", import.meta.url).href;
+  const args = ["--input-type=module", "-e", PROGRAM, folderUrl, root, JSON.stringify(steps)];
+  return JSON.parse(execFileSync(process.execPath, args, { encoding: "utf8" }));
+}
+
+test("a sync of a file or directory that fails is a failure", () => {
+  const codes = ["EIO", "ENXIO", "ETIMEDOUT", "EROFS", "UNKNOWN"];
+  expect(run(...codes.map((fileError) => ({ path: "", fileError })))).toEqual(codes);
+  expect(run(...codes.map((directoryError) => ({ path: "", directoryError })))).toEqual(codes);
+});
+
+test("a system without syncs can store files", () => {
+  const unsupported = { path: "", fileError: "ENOTSUP", directoryError: "EINVAL" };
+  const forbidden = { path: "", fileError: "ERR_ACCESS_DENIED", directoryError: "ERR_ACCESS_DENIED" };
+  expect(run(unsupported, forbidden)).toEqual([[], []]);
+});
+
+test("Windows may refuse to sync a directory, but not a file", () => {
+  expect(run({ path: "", directoryError: "EPERM" }, { path: "", fileError: "EPERM" })).toEqual([[], "EPERM"]);
+});
+
+test("the first file in a new directory also syncs the parents of all new directories", () => {
+  const made = ["topics/shop/empty", "topics/shop/sales"].map((path) => ({ path, isMade: true }));
+  const files = ["topics/shop/sales", "topics/shop/sales", "topics/shop/missing"].map((path) => ({ path }));
+  expect(run(...made, ...files)).toEqual([
+    ["topics/shop/sales", "topics/shop", "topics", ""],
+    ["topics/shop/sales"],
+    ["topics/shop/missing", "topics/shop"],
+  ]);
 });
