@@ -11,7 +11,7 @@ test("a linked mesh of many nodes has a quarter of the slots, linked meshes toge
   const acme = enter("acme");
   expect(acme).toHaveLength(25);
   expect([enter("lima").length, enter("rome").length, enter().length]).toEqual([25, 0, 50]);
-  // Whoever leaves twice gives back one slot.
+  // A second call of `leave` does not free another slot.
   for (const leave of [...acme, ...acme]) leave();
   expect([slots.taken, enter("rome").length]).toEqual([75, 25]);
 });

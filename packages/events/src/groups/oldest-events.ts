@@ -105,5 +105,5 @@ const isLater = (one: { file: string; at: number }, other: { file: string; at: n
 
 /** Returns the intersection of the positions: the events that every position contains. */
 function commonOf([first = new Position(), ...others]: readonly Position[]): Position {
-  return others.reduce((common, each) => common.without(common.without(each)), first.copy());
+  return others.reduce((common, each) => common.sharedWith(each), first.copy());
 }

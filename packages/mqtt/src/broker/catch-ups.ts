@@ -140,7 +140,7 @@ export class CatchUps {
 /** What all of them have. */
 function sharedBy(sessions: ReadonlySet<Session>): Position {
   const [first, ...others] = [...sessions].map(({ behind }) => behind!);
-  return others.reduce((shared, other) => shared.without(shared.without(other)), first!.copy());
+  return others.reduce((shared, other) => shared.sharedWith(other), first!.copy());
 }
 
 /** Whether the first one has all events of the other. Both may know different starts of a writer. */

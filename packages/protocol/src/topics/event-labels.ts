@@ -13,6 +13,6 @@ export interface EventLabels {
 }
 
 export interface LabelledEvent extends EventLabels {
-  /** Undefined: the key has no value any more. */
+  /** The body is undefined if the event deletes its key. */
   readonly body: Uint8Array | undefined;
 }

@@ -1,6 +1,6 @@
 /**
  * The faults that random schedules find in today's code. A finding with one of their verdicts does not fail a schedule.
- * Whoever repairs a fault removes its entry. `seed` names a schedule that showed the fault when it was listed.
+ * Remove an entry when you repair its fault. `seed` names a schedule that showed the fault when it was listed.
  */
 import type { Finding, Verdict } from "./findings.js";
 import type { Plan } from "./plan.js";

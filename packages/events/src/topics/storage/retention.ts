@@ -15,7 +15,7 @@ export interface RetentionOptions {
   readonly limits: KeepLimits;
   readonly fileBytes: number;
   readonly clock: Clock;
-  /** So many events arrive that none of them stays for a day. */
+  /** Called when new events fill the limit `bytes` within a day, so that no event is kept for longer. */
   readonly onShortHistory: () => void;
 }
 
