@@ -4,7 +4,7 @@
  *
  * Owner: Groups. Bounds: the topics that this node keeps, and their records. An answer lists `MAX_SHOWN` groups.
  */
-import { type Log, Position, type ReadOffset } from "@meshwork/log";
+import { Incarnations, type Log, Position, type ReadOffset } from "@meshwork/log";
 import { failedTopicOf, type GroupFigures, groupsTopicOf } from "@meshwork/protocol";
 import { RecordStore } from "../state/record-store.js";
 import { type GroupRecord, GroupRecords, recordKey } from "../state/records.js";
@@ -157,12 +157,14 @@ export class GroupProgress {
     const failed = kind === "group" ? await this.#logOf(failedTopicOf(key, name)) : undefined;
     const members = this.#membersOf(stored);
     const lost = position.rest.countDistinctLacking(log.deleted);
+    // A record names only the last incarnations of a writer. The log knows which of its ends share events.
+    const done = position.rest.rebasedOn(new Incarnations(log.seen.incarnations)).distinctCount;
     const running = members.length === 0 ? 0 : Math.min(stored.running, open);
     return {
       name,
       kind,
       // This count includes events that were deleted since, so it only grows.
-      done: Math.max(0, position.rest.distinctCount - position.behind),
+      done: Math.max(0, done - position.behind),
       running,
       waiting: open - running,
       failed: failed === undefined ? 0 : again.countDistinctLacking(failed.held),

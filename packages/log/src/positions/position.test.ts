@@ -103,6 +103,22 @@ test.each(["one process", "a restart", "a fork"])("with %s, one event costs litt
   expect([positionToText(position) === text, positionToText(copy) === text]).toEqual([true, true]);
 });
 
+test("a lineage that becomes known late costs one walk through the gaps, not one for each event", () => {
+  const position = new Position();
+  const [one, two, three] = [incarnationOf(1), incarnationOf(2), incarnationOf(3)];
+  position.incarnations.learn(WRITER, one, { from: 1, previous: undefined });
+  position.incarnations.learn(WRITER, three, { from: 10_011, previous: two });
+  for (let n = 2; n <= 10_000; n += 2) position.add(WRITER, one, n);
+  position.add(WRITER, three, 10_011);
+  position.incarnations.learn(WRITER, two, { from: 10_001, previous: one });
+  for (const n of [1, 3]) position.add(WRITER, one, n);
+  rangeWork.steps = 0;
+  position.add(WRITER, one, 5);
+  expect(rangeWork.steps).toBeLessThan(300);
+  expect(position.endsOf(WRITER)).toHaveLength(1);
+  expect(position.count).toBe(5_004);
+});
+
 test("a position string has 24 to 51 characters for a writer, however often it restarted", () => {
   const position = new Position();
   for (let index = 0; index < 100; index++) {

@@ -133,8 +133,10 @@ export class Position {
     const nearest = shared.indexOf(known);
     const nearestEnd = ends[nearest];
     const isCovered = known >= last;
+    const stale = endsBreakingRules(ends, shared, nearest);
+    if (stale.length > 0) this.#joinAgain(writer, stale);
     // Only a new branch, or a lineage that has become known late, needs the walk through all gaps.
-    if (nearestEnd === undefined || !(isCovered || known >= nearestEnd.n) || !keepsRules(ends, shared, nearest))
+    if (nearestEnd === undefined || !(isCovered || known >= nearestEnd.n) || stale.length > 0)
       return this.#join(writer, { incarnation, n: last, gaps: Gaps.NONE.with(1, first - 1) });
     const changed = ends.map((each, at) => {
       const filled = Math.min(last, shared[at]!);
@@ -144,6 +146,14 @@ export class Position {
       changed[nearest] = { incarnation, n: last, gaps: changed[nearest]!.gaps.with(known + 1, first - 1) };
     this.#ends.set(writer, changed);
     return Math.max(0, first - 1 - known);
+  }
+
+  /** Relates these ends to the writer's other ends, so that the next `add` finds the rules kept. */
+  #joinAgain(writer: string, ends: readonly End[]): void {
+    const again = new Set(ends);
+    const others = this.endsOf(writer).filter((end) => !again.has(end));
+    this.#ends.set(writer, others);
+    for (const end of ends) this.#join(writer, end);
   }
 
   /** Returns, for each end of the writer, the last number that the end shares with the branch up to event `n`. */
@@ -319,12 +329,12 @@ function lackedBy(end: End, shared: number, first: number, last: number): Ranges
 }
 
 /**
- * Whether the other ends keep the rules 1 and 2 towards the end at index `nearest`. Ends break these rules if the
- * lineage that relates them became known after they were added. `shared` is the result of `#sharedByEach`.
+ * Returns the ends that break rule 1 or 2 towards the end at index `nearest`. Ends break these rules if the lineage
+ * that relates them became known after they were added. `shared` is the result of `#sharedByEach`.
  */
-function keepsRules(ends: readonly End[], shared: readonly number[], nearest: number): boolean {
-  return ends.every(({ n, gaps }, at) => {
+function endsBreakingRules(ends: readonly End[], shared: readonly number[], nearest: number): End[] {
+  return ends.filter(({ n, gaps }, at) => {
     const last = shared[at]!;
-    return at === nearest || last === 0 || (last < n && gaps.countUpTo(last) === ends[nearest]!.gaps.countUpTo(last));
+    return at !== nearest && last > 0 && (last >= n || gaps.countUpTo(last) !== ends[nearest]!.gaps.countUpTo(last));
   });
 }
