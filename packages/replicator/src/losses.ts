@@ -2,6 +2,7 @@
 import { decodePosition, encodePosition, Incarnations, type Position } from "@meshwork/log";
 import { encodeTopicRead, TOPIC_OPERATIONS, type TopicSeen } from "@meshwork/protocol";
 import { readAnswer } from "./channel.js";
+import { withChannel } from "./opening.js";
 import type { Replicator } from "./replicator.js";
 import type { TopicServer } from "./topic-server.js";
 
@@ -32,20 +33,13 @@ export async function askForLosses(
 async function ask(replicator: Replicator, keeper: string, after: Position, signal: AbortSignal): Promise<KeeperLoss> {
   const { topic, network, clock } = replicator.options;
   const request = { topic, after: encodePosition(after), last: 0, live: false, isKeeper: false, looks: true };
-  const channel = await network.open(keeper, TOPIC_OPERATIONS.read, encodeTopicRead(request));
-  const stop = () => channel.destroy();
-  const cancel = clock.after(ANSWER_MS, stop);
-  signal.addEventListener("abort", stop);
-  try {
-    signal.throwIfAborted();
-    channel.end();
+  const opening = network.open(keeper, TOPIC_OPERATIONS.read, encodeTopicRead(request));
+  return withChannel(opening, signal, async (channel) => {
+    const cancel = clock.after(ANSWER_MS, () => channel.destroy());
     const answers: TopicSeen[] = [];
-    await readAnswer(channel, { seen: (seen) => void answers.push(seen), take: () => undefined });
+    channel.end();
+    await readAnswer(channel, { seen: (seen) => void answers.push(seen), take: () => undefined }).finally(cancel);
     const { position, dropped } = answers[0]!;
     return { keeper, seen: decodePosition(position), dropped };
-  } finally {
-    signal.removeEventListener("abort", stop);
-    cancel();
-    stop();
-  }
+  });
 }

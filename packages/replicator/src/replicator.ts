@@ -48,6 +48,7 @@ import {
 import { addStored, Copies, type CopyGroup, endWait } from "./copies.js";
 import { Deadlines } from "./deadlines.js";
 import type { Invariant } from "./invariants.js";
+import { withChannel } from "./opening.js";
 import { Refusals } from "./refusals.js";
 import {
   type CoreEvent,
@@ -556,16 +557,14 @@ export class Replicator {
     const untilMs = clock.nowMs() + RESUME_WAIT_MS;
     const not = new Set<string>();
     const isOver = () => clock.nowMs() >= untilMs || log.hasWritten;
-    let cancel = () => {};
-    const end = new Promise<undefined>((resolve) => {
-      cancel = this.deadlines.after(RESUME_WAIT_MS, () => resolve(undefined));
-    });
+    const end = new AbortController();
+    const cancel = this.deadlines.after(RESUME_WAIT_MS, () => end.abort());
     while (!isOver() && (mayFindKeepers() || this.#keepers.some(({ id }) => !not.has(id)))) {
       const { keeper } = await this.wait({ kind: "keeper", having: new Position(), not, untilMs });
       if (keeper === undefined) break;
       not.add(keeper);
       // If this keeper does not answer, another keeper may have the events.
-      const kept = await Promise.race([this.#queryOwnEvents(keeper), end]);
+      const kept = await this.#queryOwnEvents(keeper, end.signal);
       if (kept === undefined) continue;
       log.goOnAfter(kept);
       break;
@@ -574,20 +573,17 @@ export class Replicator {
   }
 
   /** Asks a keeper which events of this node it has. Returns undefined if the keeper does not answer or refuses. */
-  async #queryOwnEvents(keeper: string): Promise<Position | undefined> {
+  async #queryOwnEvents(keeper: string, signal: AbortSignal): Promise<Position | undefined> {
     const { topic, network } = this.options;
     const body = encodeTopicGive({ topic, starts: encodePosition(new Position()) });
-    let channel: Channel | undefined;
     try {
-      channel = await network.open(keeper, TOPIC_OPERATIONS.give, body);
-      const { seen } = await readHas(channel, new Incarnations());
+      const opening = network.open(keeper, TOPIC_OPERATIONS.give, body);
+      const { seen } = await withChannel(opening, signal, (channel) => readHas(channel, new Incarnations()));
       this.refusals.record("push", keeper);
       return seen;
     } catch (error) {
-      this.refusals.record("push", keeper, error);
+      if (!signal.aborted) this.refusals.record("push", keeper, error);
       return undefined;
-    } finally {
-      channel?.destroy();
     }
   }
 

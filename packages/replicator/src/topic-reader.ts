@@ -24,6 +24,7 @@ import {
 } from "@meshwork/log";
 import { encodeTaken, encodeTopicRead, MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { type Channel, Chunks, readAnswer } from "./channel.js";
+import { openedUnlessAborted } from "./opening.js";
 import { readerRefusalIn } from "./refusals.js";
 import type { Replicator } from "./replicator.js";
 import { type TopicServer, wantedBy } from "./topic-server.js";
@@ -530,17 +531,6 @@ class IdleTimeout {
     };
     return { signal: end.signal, stop, renew };
   }
-}
-
-/** Connecting to a silent keeper takes seconds, and an aborted read must not wait for that. */
-function openedUnlessAborted(opening: Promise<Channel>, signal: AbortSignal): Promise<Channel> {
-  return new Promise((resolve, reject) => {
-    const onAbort = () => reject(signal.reason);
-    signal.addEventListener("abort", onAbort);
-    if (signal.aborted) onAbort();
-    const onOpen = (channel: Channel) => (signal.aborted ? channel.destroy() : resolve(channel));
-    void opening.then(onOpen, reject).finally(() => signal.removeEventListener("abort", onAbort));
-  });
 }
 
 const afterAnswer = ({ beginning, ...rest }: Reading): Reading => ({

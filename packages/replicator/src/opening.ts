@@ -1,0 +1,31 @@
+/** Ties a channel to a signal, so that neither a wait for the channel nor the channel itself outlives the signal. */
+import type { Channel } from "./channel.js";
+
+/** Connecting to a silent keeper takes seconds, and an aborted caller must not wait for that. */
+export function openedUnlessAborted(opening: Promise<Channel>, signal: AbortSignal): Promise<Channel> {
+  return new Promise((resolve, reject) => {
+    const onAbort = () => reject(signal.reason);
+    signal.addEventListener("abort", onAbort);
+    if (signal.aborted) onAbort();
+    const onOpen = (channel: Channel) => (signal.aborted ? channel.destroy() : resolve(channel));
+    void opening.then(onOpen, reject).finally(() => signal.removeEventListener("abort", onAbort));
+  });
+}
+
+/** Runs `use` with the channel. The channel is destroyed when `use` has settled, or as soon as the signal aborts. */
+export async function withChannel<T>(
+  opening: Promise<Channel>,
+  signal: AbortSignal,
+  use: (channel: Channel) => Promise<T>,
+): Promise<T> {
+  const channel = await openedUnlessAborted(opening, signal);
+  const stop = () => channel.destroy();
+  signal.addEventListener("abort", stop);
+  try {
+    signal.throwIfAborted();
+    return await use(channel);
+  } finally {
+    signal.removeEventListener("abort", stop);
+    stop();
+  }
+}
