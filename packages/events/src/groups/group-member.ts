@@ -73,10 +73,6 @@ export class GroupMember {
     return this.#running.size;
   }
 
-  get isConnected(): boolean {
-    return this.#channel !== undefined;
-  }
-
   async #run(): Promise<void> {
     for (let failures = 0; !this.#isOver; ) {
       try {

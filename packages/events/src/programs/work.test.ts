@@ -106,3 +106,16 @@ test("a group on another node works on the failed events of a group", () =>
     await office.append("sales", "tea");
     await mesh.until(() => tickets.includes("tea"));
   }));
+
+test("a group from now whose only record is unreadable loses no waiting event", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", KEEP);
+    await office.append("sales", "tea");
+    // Compaction leaves this state when a program has appended such an event after the group's last record.
+    await office.append("mesh.groups.sales", { done: 7 }, { key: "group/fraud" });
+    await mesh.sleep(5_000);
+    const texts: string[] = [];
+    await office.work("sales", { ...FRAUD, from: "now" }, ({ text }) => void texts.push(text()));
+    await mesh.sleep(5_000);
+    expect(texts).toEqual(["tea"]);
+  }));

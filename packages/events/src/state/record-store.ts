@@ -49,7 +49,7 @@ export class RecordStore implements CursorStore {
       this.recordsSeen(found.latestMs);
       this.#loaded = events.at(-1)!.reached;
     }
-    const known = found.get(key);
+    const known = found.toResume(key);
     this.#begunMs = known?.begunMs ?? this.#nextTime();
     this.#rewinds = known?.rewinds ?? 0;
     this.deletedMs = found.deletedAtMs(key);

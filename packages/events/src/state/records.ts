@@ -33,11 +33,23 @@ export class GroupRecords {
   readonly #records = new Map<string, GroupRecord>();
   /** Holds the time at which each key was deleted. */
   readonly #deletedAtMs = new Map<string, number>();
+  /** Holds the time of the latest event of each key that was not a valid record. */
+  readonly #unreadableAtMs = new Map<string, number>();
   /** The time of the latest record. */
   latestMs = 0;
 
   get(key: string): GroupRecord | undefined {
     return this.#records.get(key);
+  }
+
+  /**
+   * Like `get`, for the consumer itself. Compaction keeps only the newest event of a key, even if that event is not a
+   * valid record. The consumer then resumes at the first event, because beginning anew at "now" would lose events.
+   */
+  toResume(key: string): GroupRecord | undefined {
+    const [known, atMs = 0] = [this.#records.get(key), this.#unreadableAtMs.get(key)];
+    const empty = atMs > this.deletedAtMs(key) ? recordFromJson({ done: "" }, atMs) : undefined;
+    return known ?? (empty && { ...empty, done: empty.position.common, atMs, changedAtMs: atMs });
   }
 
   entries(): IterableIterator<[string, GroupRecord]> {
@@ -59,7 +71,9 @@ export class GroupRecords {
     this.latestMs = Math.max(this.latestMs, changedAtMs);
     if (event.labels?.body === undefined) return void this.#delete(key, changedAtMs);
     const found = recordFromJson(jsonIn(event), changedAtMs);
-    if (found === undefined || found.begunMs <= Math.max(found.deletedMs, this.deletedAtMs(key))) return;
+    if (found === undefined)
+      return void this.#unreadableAtMs.set(key, Math.max(changedAtMs, this.#unreadableAtMs.get(key) ?? 0));
+    if (found.begunMs <= Math.max(found.deletedMs, this.deletedAtMs(key))) return;
     if (found.deletedMs > 0) this.#delete(key, found.deletedMs);
     const known = this.#records.get(key);
     if (found.rewinds < (known?.rewinds ?? 0)) return;
