@@ -132,3 +132,18 @@ test("a live reader that still looks for its cursor ends with its node", async (
       expect(onEnded).toHaveBeenCalledWith({ done: true, value: undefined });
     });
 });
+
+test("a new reader with last: 0 gets what is appended while no keeper runs, and not what was appended before", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [till, billing] = [mesh.start("till"), mesh.start("billing")];
+    await till.append("sales", "before");
+    await mesh.sleep(5_000);
+    const first = billing.read("sales", { reader: "billing", last: 0 }).next();
+    await mesh.sleep(5_000);
+    await till.append("sales", "meanwhile");
+    await mesh.sleep(20_000);
+    mesh.start("office", { keep: ["sales"] });
+    await mesh.sleep(20_000);
+    await till.append("sales", "afterwards");
+    expect((await first).value.text()).toBe("meanwhile");
+  }));

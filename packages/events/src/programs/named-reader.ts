@@ -6,7 +6,7 @@
  *
  * Owner: the program's loop. Bound: one cursor.
  */
-import type { Position } from "@meshwork/log";
+import { Position } from "@meshwork/log";
 import { groupsTopicOf, MeshError } from "@meshwork/protocol";
 import type { ReadTopicOptions } from "../api/types.js";
 import { checkGroupOf } from "../groups/groups.js";
@@ -30,6 +30,8 @@ const RECORD_AGAIN_MS = 60_000;
  * still confirm its last event.
  */
 const LAST_WRITE_MS = 2_000;
+/** If keepers answer within this time, they know what "now" is. After a longer wait, the writers' clocks decide. */
+const PROMPT_MS = 1_000;
 /** These errors end even a live reader, because no keeper's return would fix them. */
 const LASTING_CODES = ["MESH_E_NOT_ADMITTED", "MESH_E_DATA_DIR", "MESH_E_TOPIC_FULL"];
 
@@ -41,6 +43,8 @@ interface NamedRead {
   readonly query: ReadQuery;
   /** Aborts when the loop ends for any reason. The program may still call `done` afterwards. */
   readonly end: AbortController;
+  /** The Unix time at which the program called `read`. */
+  readonly calledAtMs: number;
 }
 
 export function readNamed(
@@ -52,7 +56,7 @@ export function readNamed(
   const topic = topics.get(name, options.mesh);
   checkGroupOf(topics, topic, reader);
   const end = new AbortController();
-  const batches = batchesOf({ topics, topic, reader, end }, options);
+  const batches = batchesOf({ topics, topic, reader, end, calledAtMs: topics.host.clock.wallMs() }, options);
   return topics.readings.deliver(batches, { signal: options.signal }, (reason) => end.abort(reason));
 }
 
@@ -115,13 +119,22 @@ async function openCursor(read: NamedRead): Promise<Cursor> {
   const known = await store.load({ timeoutMs, signal });
   const cursor = new Cursor({ save: (done) => save(read, store, done), remove: () => store.remove() }, known?.done);
   if (known !== undefined || query.last !== 0) return cursor;
-  let end = cursor.position;
-  for await (const events of topic.read({ last: 1, timeoutMs, signal })) end = events.at(-1)!.reached;
+  const end = await endAtCall(read, { timeoutMs, signal });
   // If the loop has ended, the reads may have stopped early without an error.
   signal.throwIfAborted();
   // The program may end before its first event. The stored cursor keeps it from missing what arrives meanwhile.
   await cursor.confirm(end);
   return cursor;
+}
+
+/** Resolves with the events that a new reader with `last: 0` leaves out. */
+async function endAtCall({ topics, topic, calledAtMs }: NamedRead, query: ReadQuery): Promise<Position> {
+  let end = new Position();
+  for await (const events of topic.read({ ...query, last: 1 })) end = events.at(-1)!.reached;
+  if (topics.host.clock.wallMs() - calledAtMs <= PROMPT_MS) return end;
+  for await (const events of topic.read({ ...query, sinceMs: calledAtMs }))
+    for (const event of events) event.removeFrom(end);
+  return end;
 }
 
 /** Resolves when a keeper has the position. Rejects if the node closes, or soon after the program's signal aborts. */
