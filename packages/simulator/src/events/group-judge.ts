@@ -149,7 +149,8 @@ export class GroupJudge {
     if (!history.isCalmSince(sinceMs - this.#graceMs) || ![...this.members].some(hasRoom)) return;
     for (const [key, { waiting, open, doneAtMs }] of this.#keys) {
       const first = [...waiting].find(({ serial }) => serial >= this.firstSerial);
-      const isFree = key === undefined || (open.size === 0 && doneAtMs < sinceMs);
+      // A distant member seems to have room while its jobs travel, so the key must also have stood still.
+      const isFree = (key === undefined || open.size === 0) && doneAtMs < sinceMs;
       if (isFree && first?.storedAtMs !== undefined && first.storedAtMs < sinceMs)
         this.#world.find("blocking/free-key-waits", `${first.serial} with the key ${key} waits in ${this.#name}`);
     }

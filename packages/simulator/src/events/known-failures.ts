@@ -13,15 +13,7 @@ interface KnownFailure {
   readonly needs?: (plan: Plan) => boolean;
 }
 
-const KNOWN_FAILURES: readonly KnownFailure[] = [
-  { fault: "a node that closes can leave a stream open", seed: 767, verdicts: ["ends/left-open"] },
-  {
-    fault: "an event of a slow stream can be missing from its node's disk after 5 s",
-    seed: 877,
-    verdicts: ["counts/held-back"],
-  },
-  { fault: "one step can walk over two million ranges", seed: 1438, verdicts: ["bounded/long-step"] },
-];
+const KNOWN_FAILURES: readonly KnownFailure[] = [];
 
 export const isKnown = ({ verdict }: Finding, plan: Plan): boolean =>
   KNOWN_FAILURES.some(({ verdicts, needs }) => verdicts.includes(verdict) && needs?.(plan) !== false);

@@ -22,6 +22,8 @@ export interface Offered {
   storedAtMs?: number;
   /** What the writer was told. After a crash or a timeout, it stays "unknown". */
   outcome: "unknown" | "stored" | "refused";
+  /** The event belongs to a stream, and was not on its node's disk after `STREAM_MS`. */
+  wasLate?: boolean;
 }
 
 export class Writers implements Workload {
@@ -64,6 +66,8 @@ export class Writers implements Workload {
     const offered = this.offered[serial]!;
     offered.outcome = outcome;
     if (outcome !== "stored") return;
+    if (offered.wasLate)
+      this.#world.find("counts/held-back", `${offered.writer.name} had not stored ${serial} of its stream after 5 s`);
     offered.storedAtMs = this.#world.nowMs;
     this.onStored(offered);
   }
@@ -92,8 +96,8 @@ export class Writers implements Workload {
       // When its node closes, a program either ends its stream, or leaves it open and silent.
       if (node.isClosing) return void (random.chance(0.5) && (await new Promise(() => {})));
       if (pauseMs < STREAM_MS || !history.isCalmSince(this.#world.nowMs - STREAM_MS)) continue;
-      if (!(await isOnDisk(node, sale)))
-        this.#world.find("counts/held-back", `${node.name} has not stored ${sale.serial} of its stream after 5 s`);
+      // If an earlier event of the call has failed, this one is refused. So the verdict waits for the call's end.
+      if (!(await isOnDisk(node, sale))) this.offered[sale.serial]!.wasLate = true;
     }
   }
 
