@@ -273,7 +273,8 @@ export class GroupLeader {
   }
 
   #succeeded(job: LeaderJob): void {
-    if (job.isAgain) setNewest(this.#rerun, job.id, true, MAX_RERUN);
+    // If another leader has settled the retry, the job may have failed there, and then has a new dead letter.
+    if (job.isAgain && !job.isIn(this.#state.again)) setNewest(this.#rerun, job.id, true, MAX_RERUN);
     this.#done(job);
   }
 

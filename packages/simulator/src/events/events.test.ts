@@ -21,6 +21,15 @@ test.each(Array.from({ length: SCHEDULES / GROUP }, (_, group) => group * GROUP 
   },
 );
 
+test.each([
+  [767, "a keeper freezes while a closing node asks for its own events"],
+  [2200, "a record names too few incarnations to count its events"],
+  [2910, "compaction leaves only a forged record"],
+  [3413, "a retry fails at one of two leaders"],
+])("the promises of the manual hold in schedule %i, in which %s", async (seed) => {
+  expect((await runEvents({ seed })).failure).toBeUndefined();
+});
+
 test("a seed always gives the same schedule", async () => {
   const traceOf = async () => (await runEvents({ seed: 6, traced: "" })).trace;
   expect(await traceOf()).toEqual(await traceOf());
