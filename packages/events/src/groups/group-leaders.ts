@@ -130,9 +130,12 @@ export class GroupLeaders {
   #membersChanged(change: DirectoryChange): void {
     if (this.#led.size === 0 || change.kind === "lagged") return;
     const { kind, entry } = change;
-    if (kind === "updated" && change.previous.record.bootNonce === entry.record.bootNonce) return;
+    const before = kind === "updated" ? change.previous.record : undefined;
+    if (before?.bootNonce === entry.record.bootNonce && before.servesGroups === entry.record.servesGroups) return;
     for (const { leader } of this.#led.values()) leader.checkAbsent();
-    for (const led of [...this.#led.values()]) if (!this.#leads(led.key)) void this.#end(led);
+    // A keeper that is short of space goes on leading until another keeper can.
+    const { id } = this.#topics.host.self;
+    for (const led of [...this.#led.values()]) if ((leaderOf(this.#topics, led.key) ?? id) !== id) void this.#end(led);
   }
 
   async #end(led: Led): Promise<void> {

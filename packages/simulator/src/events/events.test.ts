@@ -26,6 +26,7 @@ test.each([
   [2200, "a record names too few incarnations to count its events"],
   [2910, "compaction leaves only a forged record"],
   [3413, "a retry fails at one of two leaders"],
+  [5313, "a keeper can lead again after its disk was full"],
 ])("the promises of the manual hold in schedule %i, in which %s", async (seed) => {
   expect((await runEvents({ seed })).failure).toBeUndefined();
 });

@@ -147,10 +147,12 @@ export class GroupJudge {
       !member.isClosing && member.node.life.isAlive && Math.max(member.sinceMs, member.fullAtMs) < sinceMs;
     // A new leader waits for the members of the previous one, for as long as they have asked.
     if (!history.isCalmSince(sinceMs - this.#graceMs) || ![...this.members].some(hasRoom)) return;
+    // A distant member seems to have room while its jobs travel. It is busy if it works off events without a key.
+    const keyless = this.#stateOf(undefined);
+    if (keyless.waiting.size > 0 && keyless.doneAtMs >= sinceMs) return;
     for (const [key, { waiting, open, doneAtMs }] of this.#keys) {
       const first = [...waiting].find(({ serial }) => serial >= this.firstSerial);
-      // A distant member seems to have room while its jobs travel, so the key must also have stood still.
-      const isFree = (key === undefined || open.size === 0) && doneAtMs < sinceMs;
+      const isFree = key === undefined || (open.size === 0 && doneAtMs < sinceMs);
       if (isFree && first?.storedAtMs !== undefined && first.storedAtMs < sinceMs)
         this.#world.find("blocking/free-key-waits", `${first.serial} with the key ${key} waits in ${this.#name}`);
     }

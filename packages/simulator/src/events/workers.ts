@@ -165,7 +165,8 @@ export class Workers implements Workload {
       this.#judge.judgeWaiting();
       const failed = new Set((await world.readAll(failedTopicOf(this.#topic, group))).map(failedIdOf));
       open = undone().filter(({ id }) => !failed.has(id));
-      return open.length;
+      // A group that was forgotten first runs events that the judge does not ask for. That is progress too.
+      return open.length === 0 ? 0 : open.length + all.length - this.#judge.done.size;
     }, 150_000);
     // The developers repair the handler, and the operator sends the failed events back.
     this.#isRepaired = true;
