@@ -26,12 +26,13 @@ import { sleep, unlessAborted } from "../timers.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 import type { Topic } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";
-import { checkedLabels, eventBody } from "../values/arguments.js";
+import { checkedLabels } from "../values/arguments.js";
 import { Checkpoints } from "./checkpoints.js";
 import { DELETION } from "./deletion.js";
 import { Outbox } from "./outbox.js";
 import { Progress } from "./progress.js";
 import { KeepersChanged, ResultWriter } from "./result-writer.js";
+import { bodyOfResult, Ties } from "./table-results.js";
 
 export interface DerivationOptions {
   readonly topics: Topics;
@@ -77,6 +78,7 @@ export class Derivation {
   readonly #running: Promise<void>;
   #resolveReady: () => void = () => {};
   #outbox: Outbox | undefined;
+  readonly #ties = new Ties();
   readonly #reportedAtMs = new Map<Notice["kind"], number>();
 
   constructor(options: DerivationOptions) {
@@ -214,6 +216,7 @@ export class Derivation {
     const earlier = before && [...(before.earlier ?? []), before.topic].slice(-MAX_EARLIER);
     // Two topics that are derived from each other would grow for ever.
     if (earlier?.includes(to.key)) return undefined;
+    if (this.#ties.loses(event)) return undefined;
     // An event that deletes a key of a table also deletes that key in the derived topic.
     const returned = event.isDeletion ? DELETION : result(event);
     const value = isThenable(returned) ? await unlessAborted(returned, signal) : returned;
@@ -224,7 +227,7 @@ export class Derivation {
     const marked = event.marked;
     const source: EventSource = { topic: from.key, settles: encodePosition(marked.without(progress.settled)), earlier };
     const bytes = encodeEvent({
-      body: isDeletion ? undefined : eventBody(value),
+      body: isDeletion ? undefined : bodyOfResult(event, value),
       key,
       headers,
       expiresAtMs: event.labels?.expiresAtMs,

@@ -1,7 +1,8 @@
-import { groupsTopicOf } from "@meshwork/protocol";
+import { encodeEvent, groupsTopicOf } from "@meshwork/protocol";
 import { expect, test } from "vitest";
 import type { TopicEvent } from "../api/types.js";
 import { VirtualMesh, type VirtualNode } from "../testing/index.js";
+import { appendTo } from "../topics/topic.js";
 import { DELETION } from "./deletion.js";
 
 interface Sale {
@@ -254,4 +255,22 @@ test("derive refuses a name that is too long, and waits for the first keeper of 
     const shop = mesh.start("shop", { keep: ["toys"] });
     await derived;
     expect(numbers(await read(shop, "toys", 1))).toEqual([3]);
+  }));
+
+test("a derived table has the values of its source, also strings, null, and changes at the same time", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", { keep: ["prices", "copies"] });
+    const [prices, copies] = [await office.table("prices"), await office.table("copies")];
+    await office.derive({ from: "prices", to: "copies" }, ({ json }) => json());
+    await prices.set("iban", "12345678901234567890");
+    await prices.set("none", null);
+    const [one, other] = [mesh.start("one"), mesh.start("other")];
+    const changedAtMs = office.host.clock.wallMs();
+    for (const [key, writers] of Object.entries({ tea: [one, other], cake: [other, one] }))
+      for (const { events, name } of writers) {
+        await appendTo(events.topic("prices"), encodeEvent({ key, changedAtMs, body: Buffer.from(`["${name}"]`) }));
+        await mesh.sleep(5_000);
+      }
+    expect(prices.size).toBe(4);
+    expect([...copies]).toEqual([...prices]);
   }));
