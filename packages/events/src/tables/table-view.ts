@@ -4,7 +4,7 @@
  *
  * Owner: an OpenTable. Bounds: `maxKeys` and `maxBytes`, and as many tombstones as `maxKeys`.
  */
-import { MeshError } from "@meshwork/protocol";
+import { isThenable, MeshError } from "@meshwork/protocol";
 import type { EventsHost } from "../host.js";
 import { LatestValues } from "../state/latest-values.js";
 import { realmOf } from "../topics/keys.js";
@@ -95,10 +95,12 @@ export class TableView {
     if (!this.restore(change, bytes)) return;
     this.file.addChange(change);
     for (const listener of [...this.#listeners]) {
+      const onError = (error: unknown) => this.#host.report({ kind: "listener-threw", error });
       try {
-        listener(change.key, change.value);
+        const result: unknown = listener(change.key, change.value);
+        if (isThenable(result)) result.then(undefined, onError);
       } catch (error) {
-        this.#host.report({ kind: "listener-threw", error });
+        onError(error);
       }
     }
   }

@@ -23,11 +23,12 @@ export function showNotice(node: Reporter, notice: Notice): void {
   switch (notice.kind) {
     case "unknown-options":
       return void warnOfUnknown(notice.call, notice.names, notice.known);
-    case "listener-threw":
-      // The program sees the error like one of any other callback, and decides what to do.
-      return void process.nextTick(() => {
-        throw notice.error;
-      });
+    case "listener-threw": {
+      const { error } = notice;
+      const why = `${name}: a listener of a table: ${textOf(error)}`;
+      warnOnce(`table listener ${name}`, new MeshError("MESH_E_LISTENER_FAILED", why), error);
+      return void log("error", name, () => `a listener of a table failed: ${stackOf(error)}`);
+    }
     case "cannot-keep":
       return void warnOnce(`topics ${name} ${notice.error.code}`, notice.error);
     case "damaged-file": {
@@ -121,6 +122,7 @@ export function showNotice(node: Reporter, notice: Notice): void {
         eventId === undefined ? "does not grow now" : `waits for the result of event ${eventId} of ${source}`;
       const { code, detail } =
         error instanceof MeshError ? error : new MeshError("MESH_E_LISTENER_FAILED", textOf(error));
+      log("error", name, () => `${topic} ${what}: ${stackOf(error)}`);
       return void warn(new MeshError(code, `${name}: ${topic} ${what}: ${detail}`), error);
     }
     default:
