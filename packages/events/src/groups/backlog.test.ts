@@ -63,3 +63,15 @@ test("a parked key that has caught up is an ordinary key again", () =>
     const record = (await office.table("mesh.groups.sales")).get("group/ship");
     expect(Object.keys(record as object)).toEqual(["begun", "done", "members"]);
   }));
+
+test("twenty busy keys with large events leave room for another key", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", KEEP);
+    const keys = new Set<string | undefined>();
+    await office.work("sales", { group: "ship", parallel: 100 }, ({ key }) => keys.add(key) && office.closing);
+    const video = new Uint8Array(200_000);
+    for (let n = 0; n < 240; n++) await office.append("sales", video, { key: `camera${Math.floor(n / 12)}` });
+    await office.append("sales", "tea", { key: "till" });
+    await mesh.until(() => keys.has("till"));
+    expect(keys.size).toBe(21);
+  }));

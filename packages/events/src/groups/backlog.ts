@@ -14,6 +14,8 @@ import type { GroupSource, LeaderJob } from "./source.js";
 
 const MAX_PARKED = 64;
 const JOBS_OF_PARKED_KEY = 16;
+/** A parked key reads no further job beyond this size, so all parked keys together leave room for the other keys. */
+const BYTES_OF_PARKED_KEY = 128 * 1024;
 
 export interface BacklogOptions {
   readonly source: Pick<GroupSource, "read" | "readKey" | "stored">;
@@ -147,7 +149,7 @@ export class Backlog {
         if (!job.isIn(position.rest)) this.#postpone(job);
         jobs.push(job);
         offer(job);
-        while (!signal.aborted && jobs.length >= (hasRoom() ? JOBS_OF_PARKED_KEY : 1)) await change();
+        while (!signal.aborted && jobs.length > 0 && (isFull(jobs) || !hasRoom())) await change();
         signal.throwIfAborted();
       }
       after = last?.reached() ?? after;
@@ -158,3 +160,6 @@ export class Backlog {
     this.#keyReads.delete(key);
   }
 }
+
+const isFull = (jobs: readonly LeaderJob[]): boolean =>
+  jobs.length >= JOBS_OF_PARKED_KEY || jobs.reduce((sum, { bytes }) => sum + bytes, 0) >= BYTES_OF_PARKED_KEY;
