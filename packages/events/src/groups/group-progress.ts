@@ -13,7 +13,7 @@ import type { Topics } from "../topics/topics.js";
 import { fateOf } from "./election.js";
 import { OldestEvents } from "./oldest-events.js";
 
-const MAX_SHOWN = 50;
+const MAX_SHOWN = 1_000;
 
 interface Known {
   readonly records: GroupRecords;

@@ -15,6 +15,9 @@ const MAX_FORKS = 10;
 /** A reader that is behind by this share of the keeper's limits may soon lose events. */
 const LATE_SHARE = 0.8;
 
+/** The console gets this many groups of a topic, those with the most waiting events. */
+const MAX_GROUPS = 50;
+
 /** The groups, HTTP clients and MQTT clients that use a topic. */
 export type TopicUsers = {
   readonly [Field in "clients" | "groups" | "mqtt"]?: TopicFigures[Field] | undefined;
@@ -49,7 +52,7 @@ export async function figuresOf(
     forks: forks.slice(0, MAX_FORKS),
     readers: readers.sort((one, other) => other.behind - one.behind).slice(0, MAX_READERS),
     ...(clients.length > 0 && { clients: clients.slice(0, MAX_CLIENTS) }),
-    ...(groups.length > 0 && { groups }),
+    ...(groups.length > 0 && { groups: groups.slice(0, MAX_GROUPS) }),
     ...(mqtt !== undefined && { mqtt }),
   };
 }

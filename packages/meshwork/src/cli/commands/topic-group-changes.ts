@@ -106,7 +106,8 @@ async function groupNamed(node: MeshNode, mesh: string, { topic, name: given }: 
   await untilKept(node, mesh, topic);
   const { answers } = await askForStatus(node, node.directory.entries({ mesh }), topic);
   const groups = newestOf(answers.map(({ status }) => status.groups ?? []));
-  const group = groups.find((each) => each.name === name);
+  const named = groups.filter((each) => each.name === name);
+  const group = named.find(({ kind }) => kind === "group") ?? named[0];
   if (group !== undefined) return group;
   const known = groups.map((each) => each.name).join(", ");
   const hint = known === "" ? `${topic} has no groups yet` : `${topic} has ${known}`;
