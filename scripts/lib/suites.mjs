@@ -121,6 +121,20 @@ const PACKAGE_INPUTS = [...BUILD_INPUTS, "packages", "examples", ":!*.test.ts", 
 const UNIT_INPUTS = ["packages/protocol", "package-lock.json", "vitest.config.ts", "tests/kit", "scripts/test.mjs"];
 /** If the native library exists, `test` has run the tests of the transport on it. */
 const NATIVE_TESTS = existsSync(NATIVE_LIBRARY) ? ["--", "tests/native/"] : [];
+/** These tests show the page with a fake console, so they need no cluster. */
+const PAGE_TESTS = ["page", "states", "topic-events"].map((name) => `tests/browser/${name}.test.ts`);
+/** Everything that goes into the built page, and the tests themselves. */
+const PAGE_INPUTS = [
+  "packages/dashboard",
+  "packages/console/src/client",
+  "packages/console/src/schemas",
+  "packages/node/src/profile",
+  "package-lock.json",
+  "tests/browser",
+  "tests/kit",
+  "scripts/test-browser.mjs",
+];
+const BEYOND_PAGE_TESTS = PAGE_TESTS.flatMap((file) => ["--exclude", file]);
 const BEYOND_NPM_TEST = CAPABILITIES.flatMap(({ file }) => ["--exclude", file]);
 
 /**
@@ -130,8 +144,14 @@ const BEYOND_NPM_TEST = CAPABILITIES.flatMap(({ file }) => ["--exclude", file]);
 export const CI_SUITES = [
   { name: "interop", command: npm("run", "test:interop"), inputs: INTEROP_INPUTS, isBeside: true },
   { name: "test", command: npm("test"), env: { MESH_PROMTOOL: promtool }, isFirst: true },
-  { name: "browser", command: npm("run", "test:browser") },
+  { name: "browser", command: npm("run", "test:browser", "--", ...BEYOND_PAGE_TESTS) },
   { name: "integration", command: node("scripts/test.mjs", "integration", ...BEYOND_NPM_TEST), ...LONG },
+  {
+    name: "page",
+    command: node("scripts/test-browser.mjs", ...PAGE_TESTS),
+    env: { MESH_TEST_CLUSTER: "none" },
+    inputs: PAGE_INPUTS,
+  },
   { name: "lab", command: npm("run", "test:lab") },
   {
     name: "install",
@@ -146,7 +166,12 @@ export const CI_SUITES = [
     ...COMPUTING,
   },
   { name: "newer-node", command: ["node", "scripts/test.mjs", ...NODE_PLACES], env: NEWER, ...COMPUTING },
-  { name: "schedules", command: node("scripts/test.mjs", "unit", ...SCHEDULES), ...COMPUTING },
+  {
+    name: "schedules",
+    command: node("scripts/test.mjs", "unit", ...SCHEDULES),
+    inputs: [...UNIT_INPUTS, ...["log", "replicator", "events", "simulator"].map((name) => `packages/${name}`)],
+    ...COMPUTING,
+  },
   {
     name: "simulator",
     command: node("scripts/test.mjs", "unit", ...MESH_SIMULATIONS),

@@ -1,9 +1,13 @@
-/** Starts Chromium and one cluster for all test files. A test that kills or stops nodes must start its own cluster. */
+/**
+ * Starts Chromium and one cluster for all test files. A test that kills or stops nodes must start its own cluster.
+ * With `MESH_TEST_CLUSTER=none`, only Chromium starts. That is enough for the files that use the fake console.
+ */
 import { chromium } from "playwright-core";
 import type { TestProject } from "vitest/node";
 import { startCluster } from "../kit/cluster.mjs";
 
 const TYPES = "gateway=1,broker=2,compute=1,registry=1";
+const FLAGS = ["--chaos", "--mesh", "mesh1", "--mesh", "mesh2", "--types", TYPES];
 const JAEGER = "http://127.0.0.1:16686/jaeger";
 
 export default async function setup(project: TestProject) {
@@ -26,14 +30,14 @@ export default async function setup(project: TestProject) {
         "--disable-dev-shm-usage",
       ],
     }),
-    startCluster(["--chaos", "--mesh", "mesh1", "--mesh", "mesh2", "--types", TYPES], { MESH_JAEGER_URL: JAEGER }),
+    process.env.MESH_TEST_CLUSTER === "none" ? undefined : startCluster(FLAGS, { MESH_JAEGER_URL: JAEGER }),
   ]);
-  const { url, token, consolePid } = cluster;
   project.provide("chromium", server.wsEndpoint());
-  project.provide("cluster", { url, token, consolePid });
+  if (cluster !== undefined)
+    project.provide("cluster", { url: cluster.url, token: cluster.token, consolePid: cluster.consolePid });
   project.provide("jaeger", JAEGER);
   return async () => {
     await server.close();
-    await cluster.stop();
+    await cluster?.stop();
   };
 }

@@ -45,7 +45,7 @@ export interface AppendOptions {
   /** What the event is about, in levels such as `berlin/till-1`, up to 1,024 bytes. Readers can ask for some keys. */
   readonly key?: string | undefined;
   /**
-   * Up to 64 short strings that travel with the event. An event with a key, headers or an expiry also carries the trace
+   * Up to 62 short strings that travel with the event. An event with a key, headers or an expiry also carries the trace
    * in which it is appended.
    */
   readonly headers?: Readonly<Record<string, string>> | undefined;
@@ -254,6 +254,8 @@ export interface WorkEvent<T = unknown> extends Content<T> {
   readonly topic: string;
   readonly key: string | undefined;
   readonly headers: Readonly<Record<string, string>>;
+  /** Whether the event deletes its key from a table. Its body is then empty. */
+  readonly isDeletion: boolean;
   /** The node that appended the event. */
   readonly from: { readonly id: string; readonly name: string | undefined };
   /** The id is the same each time that this event runs. */

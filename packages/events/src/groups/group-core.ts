@@ -198,6 +198,12 @@ export class GroupCore<J extends CoreJob> {
     return running;
   }
 
+  /** Whether the member runs no job, as far as the core knows. */
+  isIdle(id: string): boolean {
+    const member = this.#members.get(id);
+    return member?.running.size === 0 && ![...this.#runningAt.values()].includes(member);
+  }
+
   get awaited(): ReadonlySet<string> {
     return this.#awaited;
   }

@@ -161,7 +161,8 @@ export class GroupLeader {
 
   async #readRetries(): Promise<void> {
     const { again } = this.#state;
-    for await (const job of this.#options.source.readAgain(again, this.#end.signal)) {
+    const onDiscarded = () => this.#handle({ kind: "done-elsewhere", isDone: (job) => job.isAgain && job.isIn(again) });
+    for await (const job of this.#options.source.readAgain(again, this.#end.signal, onDiscarded)) {
       const { id } = job;
       if (job.isIn(again)) continue;
       if (this.#rerun.has(id)) this.#done(job);
@@ -288,7 +289,8 @@ export class GroupLeader {
   }
 
   async #deadLetter({ job, error, attempts }: Decision<"dead-letter">): Promise<void> {
-    await this.#options.source.deadLetter(job, error, attempts);
+    const isDiscarded = job.isAgain && job.isIn(this.#state.again);
+    if (!isDiscarded) await this.#options.source.deadLetter(job, error, attempts);
     this.#done(job);
     this.#handle({ kind: "stored", id: job.id });
   }
@@ -302,8 +304,10 @@ export class GroupLeader {
     else void this.#save().then(() => this.#sessions.get(member) === session && this.#send(session, job, attempt));
   }
 
-  #send(session: Session, { id, timeMs, body, key, headers, bytes }: LeaderJob, attempt: number): void {
-    session.jobs.push({ id, timeMs, attempt, body, headers, ...(key !== undefined && { key }) });
+  #send(session: Session, job: LeaderJob, attempt: number): void {
+    const { id, timeMs, body, key, headers, isDeletion, bytes } = job;
+    const labels = { headers, ...(key !== undefined && { key }), ...(isDeletion && { isDeletion }) };
+    session.jobs.push({ id, timeMs, attempt, body, ...labels });
     session.bytes += bytes;
     if (session.bytes > WORK_LIMITS.messageBytes / 4) this.#flush(session);
     if (this.#isSending) return;
@@ -344,7 +348,11 @@ export class GroupLeader {
 
   /** `mayCrash` tells whether this may be the last state that the leader stores before a job ends it. */
   #stateNow(mayCrash: boolean): GroupState {
-    return { ...this.#state, members: [...this.#members.values()], attempts: this.#core.attempts(mayCrash) };
+    // After its last state, a leader hands out nothing. An idle member then has no job that grace would protect.
+    const members = [...this.#members.values()].map((ref) =>
+      !mayCrash && this.#sessions.has(ref.member) && this.#core.isIdle(ref.member) ? { ...ref, graceMs: 0 } : ref,
+    );
+    return { ...this.#state, members, attempts: this.#core.attempts(mayCrash) };
   }
 
   // Time passes, and the leader ends
@@ -404,7 +412,8 @@ export class GroupLeader {
     if (this.isOver) return;
     this.#stopAll();
     await this.#write.idle();
-    if (this.#backlog !== undefined && (this.#hasChanged || this.#runningStored > 0))
+    const hasGrace = [...this.#members.values()].some(({ graceMs }) => graceMs);
+    if (this.#backlog !== undefined && (this.#hasChanged || this.#runningStored > 0 || hasGrace))
       await this.#options.source.save(this.#stateNow(false), 0).catch(() => {});
   }
 }

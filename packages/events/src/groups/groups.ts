@@ -96,12 +96,12 @@ export class Groups {
   /** Turns a job into the event that a program gets. */
   eventOf<T>(
     { name: topic }: Topic,
-    { id, key, headers, timeMs, attempt, body }: GroupJob,
+    { id, key, timeMs: time, attempt, body, isDeletion = false, headers: pairs }: GroupJob,
   ): Omit<WorkEvent<T>, "signal"> {
     const { text, json } = readersOf(body);
     const writer = writerOfId(id);
     const from = { id: writer, name: this.#topics.host.members.byId(writer)?.name };
-    return { topic, key, headers: Object.fromEntries(headers), from, id, time: timeMs, attempt, body, text, json };
+    return { topic, key, headers: Object.fromEntries(pairs), isDeletion, from, id, time, attempt, body, text, json };
   }
 
   join(topic: Topic, { onJob, onJoined, onLost, onLeft, finished, ...join }: Joining): Membership {

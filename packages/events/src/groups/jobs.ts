@@ -23,6 +23,7 @@ export function jobOf(event: ReadEvent): LeaderJob {
     headers: pairs,
     expiresAtMs: labels?.expiresAtMs,
     timeMs: time,
+    ...(event.isDeletion && { isDeletion: true }),
     isAgain: false,
     addTo: (done) => event.addTo(done),
     removeFrom: (done) => event.removeFrom(done),
@@ -55,14 +56,14 @@ function timeIn(header = ""): number | undefined {
 
 /** Returns the event for the topic of failed events. With `isEmpty`, it lacks the job's own headers and body. */
 export function encodeFailed(
-  { id, key, body, headers, timeMs, expiresAtMs }: LeaderJob,
+  { id, key, body, headers, timeMs, expiresAtMs, isDeletion }: LeaderJob,
   { error, attempts }: { readonly error: string; readonly attempts: number },
   isEmpty = false,
 ): Uint8Array {
   const own = isEmpty ? [] : headers.slice(0, MAX_OWN_HEADERS);
   return encodeEvent({
     key,
-    body: isEmpty ? new Uint8Array(0) : body,
+    body: isDeletion ? undefined : isEmpty ? new Uint8Array(0) : body,
     headers: {
       ...Object.fromEntries(own),
       [HEADER.id]: id,

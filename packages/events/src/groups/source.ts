@@ -37,8 +37,11 @@ export interface GroupSource {
   readKey(key: string, after: Position, offset: ReadOffset, signal: AbortSignal): AsyncIterable<LeaderJob>;
   /** Resolves with the events that this disk has or had. */
   stored(): Promise<Position>;
-  /** Returns failed events whenever an operator sends them back. Those that `again` contains are left out. */
-  readAgain(again: Position, signal: AbortSignal): AsyncIterable<LeaderJob>;
+  /**
+   * Returns failed events whenever an operator sends them back. Those that `again` contains are left out. When the
+   * operator discards events, the source adds them to `again`, and calls `onDiscarded`.
+   */
+  readAgain(again: Position, signal: AbortSignal, onDiscarded: () => void): AsyncIterable<LeaderJob>;
   /** Returns what other leaders have stored, as in a split. Rejects if the leader has to load the state again. */
   others(skipped: Position, signal: AbortSignal): AsyncIterable<DoneElsewhere>;
   /** Resolves when the job is on this disk, in the topic of failed events. */

@@ -104,7 +104,7 @@ export class TopicSource implements GroupSource {
     for await (const event of this.#events(this.#options.key, { ...query, includeExpired: true })) yield jobOf(event);
   }
 
-  async *readAgain(again: Position, signal: AbortSignal): AsyncGenerator<LeaderJob> {
+  async *readAgain(again: Position, signal: AbortSignal, onDiscarded: () => void): AsyncGenerator<LeaderJob> {
     const { key, group } = this.#options;
     const requests = new GroupRecords();
     const query = { key: recordKey("again", group), live: true, includeExpired: true, signal };
@@ -112,8 +112,8 @@ export class TopicSource implements GroupSource {
       requests.add(event);
       const request = event.more ? undefined : requests.get(query.key);
       if (request === undefined) continue;
-      // The operator has discarded these events.
       again.merge(request.again);
+      onDiscarded();
       if (!again.contains(request.done)) yield* this.#failedJobs(request.done, again, signal);
     }
     signal.throwIfAborted();

@@ -119,7 +119,7 @@ async function openCursor(read: NamedRead): Promise<Cursor> {
   const known = await store.load({ timeoutMs, signal });
   const cursor = new Cursor({ save: (done) => save(read, store, done), remove: () => store.remove() }, known?.done);
   if (known !== undefined || query.last !== 0) return cursor;
-  const end = await endAtCall(read, { timeoutMs, signal });
+  const end = await endAtCall(read, { timeoutMs, signal, includeExpired: true });
   // If the loop has ended, the reads may have stopped early without an error.
   signal.throwIfAborted();
   // The program may end before its first event. The stored cursor keeps it from missing what arrives meanwhile.

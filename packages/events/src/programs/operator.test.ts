@@ -99,3 +99,48 @@ test("a retry also runs the events that failed many restarts of the keeper ago",
     await mesh.sleep(1_000);
     expect([done.join(""), (await failedIn(office)).size]).toEqual(["012345", 0]);
   }));
+
+const failing = () => {
+  throw new Error("the bank does not answer");
+};
+
+/** Resolves with the events that the group runs in the next seconds. */
+async function runFor(mesh: VirtualMesh, office: VirtualNode): Promise<string[]> {
+  const texts: string[] = [];
+  const work = await office.work("sales", { group: "fraud" }, ({ text }) => void texts.push(text()));
+  await mesh.sleep(5_000);
+  await work.close();
+  return texts;
+}
+
+test("a last event that has expired sends neither a rewind nor a new reader back to the first event", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", KEEP);
+    await office.append("sales", "tea");
+    await office.append("sales", "open the door", { expiresMs: 1_000 });
+    await runFor(mesh, office);
+    await rewindConsumer(office, "group", FRAUD, office.host.clock.wallMs());
+    const first = office.read("sales", { reader: "billing", last: 0 }).next();
+    expect(await runFor(mesh, office)).toEqual([]);
+    await office.append("sales", "cake");
+    expect((await first).value.text()).toBe("cake");
+  }));
+
+test.each([
+  ["a discard after a retry", [], (office: VirtualNode) => settleFailed(office, "discard", FRAUD)],
+  ["a rewind", ["tea"], (office: VirtualNode) => rewindConsumer(office, "group", FRAUD, 0)],
+])("%s settles a failed event", (_, expected, settle) =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", KEEP);
+    const work = await office.work("sales", { group: "fraud", retries: 0 }, failing);
+    await office.append("sales", "tea");
+    await mesh.sleep(2_000);
+    await work.close();
+    await settleFailed(office, "retry", FRAUD);
+    await mesh.sleep(2_000);
+    await settle(office);
+    await mesh.sleep(2_000);
+    expect(await runFor(mesh, office)).toEqual(expected);
+    expect((await failedIn(office)).size).toBe(0);
+  }),
+);

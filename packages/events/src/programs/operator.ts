@@ -1,11 +1,14 @@
 /** What `mesh topics` does with a group or named reader. It writes records with the calls of a program. */
-import { Position, positionToText } from "@meshwork/log";
-import { FAILED_HEADER, failedTopicOf, groupsTopicOf, MeshError } from "@meshwork/protocol";
+import { Position, positionToText, writerOf } from "@meshwork/log";
+import { FAILED_HEADER, failedTopicOf, groupsTopicOf, isEventId, MeshError } from "@meshwork/protocol";
 import type { ReadTopicOptions, TableOptions, TopicEvent, TopicEvents, TopicTable } from "../api/types.js";
 import { GroupPosition } from "../state/group-position.js";
 import { type RecordContent, recordFromJson, recordToJson } from "../state/record-format.js";
 import { type RecordKind, recordKey } from "../state/records.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
+import { INCLUDE_EXPIRED } from "./read.js";
+
+const WITH_EXPIRED = { [INCLUDE_EXPIRED]: true };
 
 interface Program {
   read(topic: string, options: ReadTopicOptions): TopicEvents;
@@ -55,7 +58,7 @@ export function forgetConsumer(node: Program, kind: "group" | "reader", change: 
 /** Moves a group or a named reader, so that it goes on with the events from this Unix time on. */
 export function rewindConsumer(node: Program, kind: "group" | "reader", change: GroupChange, sinceMs: number) {
   const firstOf = async (options: ReadTopicOptions) => {
-    for await (const event of read(node, change.topic, change, options)) return event;
+    for await (const event of read(node, change.topic, change, { ...options, ...WITH_EXPIRED })) return event;
     return undefined;
   };
   return withRecords(node, change, async (records): Promise<void> => {
@@ -64,9 +67,19 @@ export function rewindConsumer(node: Program, kind: "group" | "reader", change: 
     const done = (first ?? last)?.reached ?? new Position();
     first?.removeFrom(done);
     const { begunMs, deletedMs = 0, rewinds = 0, again = new Position() } = records.get(kind) ?? {};
+    // A failed event that runs again anyway must not run once more with a later `--retry`.
+    if (kind === "group")
+      await records.forEachFailed((event) => {
+        if (lacks(done, event.headers[FAILED_HEADER.id])) event.addTo(again);
+      });
     const begun = begunMs ? { begunMs } : {};
     await records.set(kind, { ...begun, deletedMs, rewinds: rewinds + 1, position: new GroupPosition(done), again });
   });
+}
+
+function lacks(position: Position, id = ""): boolean {
+  const [writer = "", incarnation = "", n] = id.split("/");
+  return isEventId(id) && position.missing(writerOf(writer), incarnation, Number(n), Number(n)).length > 0;
 }
 
 function read(node: Program, topic: string, { mesh }: GroupChange, options: ReadTopicOptions) {

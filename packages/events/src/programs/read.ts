@@ -11,6 +11,9 @@ import { checkedSignal } from "../values/user-values.js";
 
 const OPTIONS = ["mesh", "after", "last", "since", "live", "from", "looks", "key", "timeoutMs", "signal"];
 
+/** Commands set this option of `read` if they need the position after an event that has expired. */
+export const INCLUDE_EXPIRED: unique symbol = Symbol("includeExpired");
+
 /** Describes a program beside this node, such as an HTTP client, for which the node reads. */
 export interface ReadClient extends Tracking {
   /** The client passes the same object each time that it resumes, so that the log finds its offset at once. */
@@ -49,5 +52,6 @@ export function checkedQuery(host: EventsHost, options: ReadTopicOptions): ReadQ
     throw badOption("since", since, "a date, or Unix time in ms");
   const signal = checkedSignal(options.signal);
   const timeoutMs = checkedTimeout(options.timeoutMs);
-  return { after, last, sinceMs, from, live, signal, timeoutMs, key: checkedFilter(options.key) };
+  const includeExpired = INCLUDE_EXPIRED in options;
+  return { after, last, sinceMs, from, live, signal, timeoutMs, includeExpired, key: checkedFilter(options.key) };
 }

@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { VirtualMesh } from "../testing/index.js";
+import { settleFailed } from "./operator.js";
 
 const KEEP = { keep: ["sales"] };
 const FRAUD = { group: "fraud" };
@@ -118,4 +119,35 @@ test("a group from now whose only record is unreadable loses no waiting event", 
     await office.work("sales", { ...FRAUD, from: "now" }, ({ text }) => void texts.push(text()));
     await mesh.sleep(5_000);
     expect(texts).toEqual(["tea"]);
+  }));
+
+test("after an orderly stop, a group does not wait for the grace of a member that ran nothing", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [office, worker] = [mesh.start("office", KEEP), mesh.start("worker")];
+    await worker.work("sales", { ...FRAUD, graceMs: 3_600_000 }, () => {});
+    await office.close();
+    await worker.close();
+    await mesh.sleep(5_000);
+    let hasRun = false;
+    await mesh.start("office").append("sales", "tea");
+    await mesh.start("spare").work("sales", FRAUD, () => {
+      hasRun = true;
+    });
+    await mesh.sleep(30_000);
+    expect(hasRun).toBe(true);
+  }));
+
+test("a group tells the deletions of a table from empty events, also after a retry", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [office, worker] = [mesh.start("office", KEEP), mesh.start("worker")];
+    const seen: boolean[] = [];
+    await worker.work("sales", { ...FRAUD, retries: 0 }, ({ isDeletion }) => {
+      if (seen.push(isDeletion) === 2) throw new Error("the cache is busy");
+    });
+    await office.append("sales", "", { key: "tea" });
+    await (await office.table("sales")).delete("tea");
+    await mesh.sleep(2_000);
+    await settleFailed(office, "retry", { topic: "sales", group: "fraud", copies: 0 });
+    await mesh.sleep(2_000);
+    expect(seen).toEqual([false, true, true]);
   }));

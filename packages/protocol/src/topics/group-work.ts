@@ -65,6 +65,8 @@ export interface GroupJob {
   readonly body: Uint8Array;
   readonly key?: string;
   readonly headers: readonly (readonly [string, string])[];
+  /** The event deletes its key from a table. */
+  readonly isDeletion?: boolean;
 }
 
 /** What has become of it. */
@@ -107,6 +109,7 @@ const JOB = new Message({
   body: bytes(4),
   key: optional(text(5, MAX_KEY_BYTES, "key", isKey, "the key is not valid")),
   headers: list(EVENT_LIMITS.headers, "headers", headerField),
+  isDeletion: optional(flag(7)),
 });
 const RESULT = new Message({
   id: eventId(1),
