@@ -34,8 +34,8 @@ export type Notice =
   | { kind: "copies-not-passed-on"; topic: string; keeper: string; reason: string }
   /** The leader of a group has ended. With `stepsBack`, its disk has failed, and another keeper leads for a while. */
   | { kind: "leader-failed"; topic: string; group: string; error: unknown; stepsBack: boolean }
-  /** A member of a group has found no leader for several seconds. */
-  | { kind: "no-leader"; topic: string; group: string; error: unknown }
+  /** A member of a group has found no leader for several seconds. The lease of `derive` has no `group`. */
+  | { kind: "no-leader"; topic: string; group: string | undefined; error: unknown }
   /** The handler of a group has failed for the event with this id. */
   | { kind: "job-failed"; topic: string; group: string; id: string; attempt: number; error: unknown }
   /** `labels` of `derive` has failed for the deletion of a key, so the derived topic does not get the deletion. */

@@ -96,9 +96,10 @@ export function showNotice(node: Reporter, notice: Notice): void {
     }
     case "no-leader": {
       const { topic, group, error } = notice;
+      const who = group === undefined ? "derive" : `the group ${group}`;
       if ((error as MeshError).code !== "MESH_E_NO_CANDIDATE")
-        return void log("info", name, () => `the group ${group} of ${topic} has lost its keeper: ${textOf(error)}`);
-      const why = `nobody hands out the work of ${topic}, so the group ${group} waits; start a node of this version with { keep: ["${parseTopicKey(topic).name}"] }`;
+        return void log("info", name, () => `${who} of ${topic} has lost its keeper: ${textOf(error)}`);
+      const why = `nobody hands out the work of ${topic}, so ${who} waits; start a node of this version with { keep: ["${parseTopicKey(topic).name}"] }`;
       return void warnOnce(`group ${name} ${topic} ${group}`, new MeshError("MESH_E_NO_CANDIDATE", why));
     }
     case "job-failed": {

@@ -43,9 +43,15 @@ function timeIn(text: string): number {
   const spanMs = /^\d+$/.test(text) ? undefined : readQuantity("time", text);
   const timeMs =
     typeof spanMs === "number" ? Date.now() - spanMs : /^\d{4}-/.test(text) ? Date.parse(text) : Number.NaN;
-  if (Number.isNaN(timeMs))
+  if (Number.isNaN(timeMs) || isNoDay(text))
     throw usage(`--since is ${JSON.stringify(text)}; it must be a date such as 2026-12-22, or a time such as 2h`);
   return Math.max(0, Math.floor(timeMs));
+}
+
+/** `Date.parse` takes 31 February for 3 March. */
+function isNoDay(text: string): boolean {
+  const [day] = /^\d{4}-\d\d-\d\d/.exec(text) ?? [];
+  return day !== undefined && new Date(day).toJSON()?.startsWith(day) !== true;
 }
 
 export async function runGroupCommand(context: CommandContext, node: MeshNode, mesh: string, command: GroupCommand) {
