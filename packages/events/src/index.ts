@@ -30,6 +30,7 @@ export type * from "./api/types.js";
 export { DELETION } from "./derived/deletion.js";
 export { Events, type EventsOptions } from "./events.js";
 export type { Groups, Joining, Membership } from "./groups/groups.js";
+export { Queue } from "./groups/queue.js";
 export type * from "./host.js";
 export type { Notice } from "./notices.js";
 export { forEachFailed, forgetConsumer, rewindConsumer, settleFailed } from "./programs/operator.js";

@@ -75,3 +75,14 @@ test("twenty busy keys with large events leave room for another key", () =>
     await mesh.until(() => keys.has("till"));
     expect(keys.size).toBe(21);
   }));
+
+test("an unordered group hands out the events of one key side by side, in their order", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [office, { events }] = [mesh.start("office", KEEP), mesh.start("hub")];
+    const texts: string[] = [];
+    const onJob = ({ body }: { body: Uint8Array }) => void texts.push(Buffer.from(body).toString());
+    events.groups.join(events.topic("sales"), { group: "collect", parallel: 10, retries: 0, isUnordered: true, onJob });
+    await office.appendAll("sales", ["1", "2", "3"], { labels: () => ({ key: "press" }) });
+    await mesh.sleep(10_000);
+    expect(texts).toEqual(["1", "2", "3"]);
+  }));

@@ -4,6 +4,7 @@
  * that come back. The core does no I/O, so the simulator runs the same code.
  *
  * 1. A job runs at one member at a time. Of the jobs with the same key, only the first unfinished job is handed out.
+ *    An unordered group ignores keys.
  * 2. A job leaves the core when it is done, or when it has used up its retries and its dead letter is stored. A job
  *    that keeps crashing its members is dead-lettered too.
  * 3. A member that loses its connection keeps its jobs until it reconnects or is known to be gone.
@@ -73,6 +74,8 @@ export type GroupDecision<J extends CoreJob> =
 
 interface Entry<J> {
   readonly job: J;
+  /** The job waits for earlier jobs with this key. */
+  readonly key: string | undefined;
   failures: number;
   /**
    * This counts the members that ended while they ran the job. A crash while the job is a suspect is a failure instead.
@@ -138,11 +141,13 @@ export class GroupCore<J extends CoreJob> {
   /** Earlier leaders have stored these attempts of jobs that this leader has not read yet. */
   readonly #earlierAttempts: Map<string, JobAttempts>;
   readonly #watched = new Set<Entry<J>>();
+  readonly #isUnordered: boolean;
   #probation: number;
   #decisions: GroupDecision<J>[] = [];
   #bytes = 0;
 
-  constructor({ awaited = [], attempts = [], probation = 0 }: Inheritance = {}) {
+  constructor({ awaited = [], attempts = [], probation = 0 }: Inheritance = {}, isUnordered = false) {
+    this.#isUnordered = isUnordered;
     this.#awaited = new Set(awaited);
     this.#earlierAttempts = new Map(attempts.map((each) => [each.id, each]));
     this.#probation = probation;
@@ -228,7 +233,8 @@ export class GroupCore<J extends CoreJob> {
     if (this.#entries.has(job.id)) return;
     if (this.#finished.delete(job.id)) return void this.#decisions.push({ kind: "done", job });
     const { failures = 0, crashes = 0 } = this.#earlierAttempts.get(job.id) ?? {};
-    const entry: Entry<J> = { job, failures, crashes, isReady: false, member: undefined };
+    const key = this.#isUnordered ? undefined : job.key;
+    const entry: Entry<J> = { job, key, failures, crashes, isReady: false, member: undefined };
     if (this.#earlierAttempts.delete(job.id)) this.#watched.add(entry);
     this.#entries.set(job.id, entry);
     this.#bytes += job.bytes;
@@ -241,7 +247,7 @@ export class GroupCore<J extends CoreJob> {
 
   /** Appends the job to the queue of its key. Returns true if the job is first in that queue, or has no key. */
   #appendToKeyQueue(entry: Entry<J>): boolean {
-    const { key } = entry.job;
+    const { key } = entry;
     if (key === undefined) return true;
     const queue = this.#keyQueues.get(key);
     if (queue === undefined) this.#keyQueues.set(key, [entry]);
@@ -358,7 +364,7 @@ export class GroupCore<J extends CoreJob> {
   }
 
   #isFirst(entry: Entry<J>): boolean {
-    const { key } = entry.job;
+    const { key } = entry;
     return key === undefined || this.#keyQueues.get(key)?.[0] === entry;
   }
 
@@ -386,7 +392,7 @@ export class GroupCore<J extends CoreJob> {
 
   /** Removes the job from the queue of its key. If the job was first, the key's next job becomes ready. */
   #advanceKeyQueue(entry: Entry<J>): void {
-    const { key } = entry.job;
+    const { key } = entry;
     const queue = key === undefined ? undefined : this.#keyQueues.get(key);
     if (key === undefined || queue === undefined) return;
     const isFirst = queue[0] === entry;

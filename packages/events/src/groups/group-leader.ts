@@ -34,6 +34,8 @@ export interface GroupLeaderOptions {
   readonly source: GroupSource;
   /** All groups of the keeper share this memory. */
   readonly memory: GroupMemory;
+  /** Whether jobs with the same key may run at the same time. */
+  readonly isUnordered?: boolean | undefined;
   /** The leader has ended by itself. */
   readonly onFailed: (error: unknown) => void;
 }
@@ -123,7 +125,8 @@ export class GroupLeader {
     signal.throwIfAborted();
     const { position, members, attempts } = this.#state;
     const probation = members.length > 0 ? PROBATION_JOBS : 0;
-    const core = new GroupCore<LeaderJob>({ awaited: members.map(({ member }) => member), attempts, probation });
+    const awaited = members.map(({ member }) => member);
+    const core = new GroupCore<LeaderJob>({ awaited, attempts, probation }, this.#options.isUnordered);
     this.#core = core;
     for (const member of members) {
       this.#members.set(member.member, member);

@@ -94,7 +94,7 @@ export class GroupLeaders {
     return leaderOf(this.#topics, key) === this.#topics.host.self.id;
   }
 
-  #ledFor(key: string, { group, isAlone = false, fromNow = false, fromMs }: JoinGroup): Led {
+  #ledFor(key: string, { group, isAlone = false, fromNow = false, fromMs, isUnordered }: JoinGroup): Led {
     const topics = this.#topics;
     const { clock } = topics.host;
     if (this.#isClosing || !this.#leads(key))
@@ -111,7 +111,7 @@ export class GroupLeaders {
       void this.#end(led);
       this.#leaderFailed(key, group, error);
     };
-    const leader = new GroupLeader({ clock, memory: this.#memory, source, onFailed });
+    const leader = new GroupLeader({ clock, memory: this.#memory, source, isUnordered, onFailed });
     const led: Led = { key, leader, cancelIdleEnd: undefined };
     this.#led.set(name, led);
     return led;

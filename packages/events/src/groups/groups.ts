@@ -43,6 +43,8 @@ export interface Joining {
   readonly graceMs?: number | undefined;
   /** Whether the group is a lease. */
   readonly isAlone?: boolean;
+  /** Whether events with the same key may run at the same time. All members of the group must agree on it. */
+  readonly isUnordered?: boolean;
   /** The ids of jobs that are already done. The leader learns of them when the member joins. */
   readonly finished?: readonly string[];
   readonly onJob: (job: GroupJob, answer: (result: Omit<GroupResult, "id">) => void) => void;
@@ -145,7 +147,7 @@ export class Groups {
         // A short time without a leader is normal after a start, and while another keeper takes over.
         leaderlessSinceMs ??= clock.nowMs();
         if (clock.nowMs() - leaderlessSinceMs >= JOINING_MS)
-          host.report({ kind: "no-leader", topic: topic.key, group: join.group, error });
+          host.report({ kind: "no-leader", topic: topic.key, group: join.isAlone ? undefined : join.group, error });
       },
     });
     const leave = async (timeoutMs: number) => {

@@ -1,10 +1,18 @@
 /** This FIFO queue exists because `shift` is slow on a long array, and a `Set` keeps the holes of deleted items. */
 export class Queue<T> {
-  #items: T[] = [];
+  #items: (T | undefined)[] = [];
   #next = 0;
 
   get first(): T | undefined {
     return this.#items[this.#next];
+  }
+
+  get size(): number {
+    return this.#items.length - this.#next;
+  }
+
+  *[Symbol.iterator](): Generator<T> {
+    for (let at = this.#next; at < this.#items.length; at++) yield this.#items[at]!;
   }
 
   push(item: T): void {
@@ -12,7 +20,7 @@ export class Queue<T> {
   }
 
   shift(): void {
-    this.#next++;
+    this.#items[this.#next++] = undefined;
     if (this.#next < 1_000 || this.#next < this.#items.length / 2) return;
     this.#items = this.#items.slice(this.#next);
     this.#next = 0;

@@ -1,6 +1,6 @@
 /** Reads a topic live for as long as its caller wants, and resumes after each failure. */
 import type { Clock } from "@meshwork/log";
-import type { MeshError } from "@meshwork/protocol";
+import { isThenable, type MeshError } from "@meshwork/protocol";
 import { sleep } from "../timers.js";
 import type { ReadQuery } from "../topics/reading/query.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
@@ -22,13 +22,13 @@ export interface FollowOptions {
 }
 
 /**
- * Calls `onBatch` with each batch of events. If the read or `onBatch` fails, `follow` waits for a second, and resumes
- * after the last batch that `onBatch` has finished.
+ * Calls `onBatch` with each batch of events, and waits if it returns a promise. If the read or `onBatch` fails, `follow`
+ * waits for a second, and resumes after the last batch that `onBatch` has finished.
  */
 export async function follow(
   topic: Pick<Topic, "read">,
   query: FollowQuery,
-  onBatch: (events: readonly ReadEvent[]) => void,
+  onBatch: (events: readonly ReadEvent[]) => unknown,
   { clock, onError, retriesRefusals = false }: FollowOptions,
 ): Promise<void> {
   const { signal } = query;
@@ -37,7 +37,8 @@ export async function follow(
   while (!signal.aborted) {
     try {
       for await (const events of topic.read({ ...query, after: last?.reached ?? query.after, live: true })) {
-        onBatch(events);
+        const handling = onBatch(events);
+        if (isThenable(handling)) await handling;
         last = events.at(-1);
       }
     } catch (error) {

@@ -16,7 +16,7 @@ export interface LatestValuesOptions<Change> {
   /** Beyond this number, the oldest tombstone goes. */
   readonly maxTombstones: number;
   /** Called with 1 when a change is added, and with -1 when it is replaced or dropped. */
-  readonly onCount?: (count: 1 | -1, change: Change, bytes: number) => void;
+  readonly onCount?: (count: 1 | -1, change: Change, bytes: number, key: string) => void;
 }
 
 export class LatestValues<Change extends ChangeStamp> {
@@ -104,6 +104,6 @@ export class LatestValues<Change extends ChangeStamp> {
   #count(count: 1 | -1, key: string, change: Change): void {
     const bytes = this.#options.bytesOf(key, change);
     this.#bytes += count * bytes;
-    this.#options.onCount?.(count, change, bytes);
+    this.#options.onCount?.(count, change, bytes, key);
   }
 }

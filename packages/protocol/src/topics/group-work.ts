@@ -52,6 +52,8 @@ export interface JoinGroup {
   readonly graceMs?: number | undefined;
   /** One member at a time has the group for itself, and gets no events. */
   readonly isAlone?: boolean | undefined;
+  /** Events with the same key may run at the same time. The member that starts a leader decides this. */
+  readonly isUnordered?: boolean | undefined;
   /** Ids of events. */
   readonly running: readonly string[];
   readonly finished: readonly string[];
@@ -101,6 +103,7 @@ const JOIN = new Message({
   finished: list(WORK_LIMITS.finished, "finished events", eventId(9)),
   fromMs: optional(uint(10)),
   graceMs: optional(uint(11)),
+  isUnordered: optional(flag(12)),
 });
 const JOB = new Message({
   id: eventId(1),
@@ -124,7 +127,12 @@ const RESULTS = new Message({
 });
 
 export const encodeJoinGroup = (join: JoinGroup): Uint8Array =>
-  JOIN.encode({ ...join, fromNow: join.fromNow || undefined, isAlone: join.isAlone || undefined });
+  JOIN.encode({
+    ...join,
+    fromNow: join.fromNow || undefined,
+    isAlone: join.isAlone || undefined,
+    isUnordered: join.isUnordered || undefined,
+  });
 
 /** Throws only `DecodeError`, as do the others. */
 export const decodeJoinGroup = (content: Uint8Array): JoinGroup => JOIN.decode(content, MAX_BODY_BYTES, "member");
