@@ -216,7 +216,6 @@ export class Derivation {
     const earlier = before && [...(before.earlier ?? []), before.topic].slice(-MAX_EARLIER);
     // Two topics that are derived from each other would grow for ever.
     if (earlier?.includes(to.key)) return undefined;
-    if (this.#ties.loses(event)) return undefined;
     // An event that deletes a key of a table also deletes that key in the derived topic.
     const returned = event.isDeletion ? DELETION : result(event);
     const value = isThenable(returned) ? await unlessAborted(returned, signal) : returned;
@@ -231,7 +230,7 @@ export class Derivation {
       key,
       headers,
       expiresAtMs: event.labels?.expiresAtMs,
-      changedAtMs: key === undefined ? undefined : event.changedAtMs,
+      changedAtMs: key === undefined ? undefined : this.#ties.timeOfResult(event),
       source,
     });
     if (bytes.length > MAX_EVENT_BYTES)

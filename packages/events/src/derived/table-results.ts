@@ -16,20 +16,20 @@ export function bodyOfResult(source: ReadEvent, value: unknown): Uint8Array {
 
 /**
  * Two writers can change a key at the same time. The source table then decides by the writers' ids. The derived table
- * has only one writer and takes the later result, so the losing change must get no result after the winning one.
+ * has only one writer and takes the later result, so a losing change that arrives late needs an earlier time.
  *
  * Owner: a Derivation. Bound: the last `MAX_KEYS` keys that have changed.
  */
 export class Ties {
   readonly #latest = new Map<string, ChangeStamp>();
 
-  /** Whether an earlier event has changed the same key at the same time, and wins against this event. */
-  loses(event: ReadEvent): boolean {
-    if (!isTableChange(event)) return false;
-    const change = { changedAtMs: event.changedAtMs, id: event.id };
-    const known = this.#latest.get(event.key!);
-    if (known !== undefined && isLaterChange(known, change)) return known.changedAtMs === change.changedAtMs;
-    setNewest(this.#latest, event.key!, change, MAX_KEYS);
-    return false;
+  timeOfResult(event: ReadEvent): number {
+    const { key, changedAtMs } = event;
+    if (!isTableChange(event)) return changedAtMs;
+    const change = { changedAtMs, id: event.id };
+    const known = this.#latest.get(key!);
+    if (known === undefined || !isLaterChange(known, change)) setNewest(this.#latest, key!, change, MAX_KEYS);
+    else if (known.changedAtMs === changedAtMs) return Math.max(0, changedAtMs - 1);
+    return changedAtMs;
   }
 }
