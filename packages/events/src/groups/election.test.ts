@@ -18,7 +18,7 @@ const memberName = (generation: number) =>
 
 test("a member is gone when its node has restarted, or is known to be dead", () => {
   const fate = (node: string, generation: number) => fateOf(membersWith(3), { node, member: memberName(generation) });
-  expect([fate("worker", 2), fate("worker", 3), fate("worker", 4)]).toEqual(["restarted", undefined, undefined]);
+  expect([fate("worker", 2), fate("worker", 3), fate("worker", 4)]).toEqual(["restarted", "alive", "alive"]);
   // An unknown node may only be cut off.
-  expect([fate("dead", 1), fate("unknown", 1)]).toEqual(["departed", undefined]);
+  expect([fate("dead", 1), fate("unknown", 1)]).toEqual(["departed", "unknown"]);
 });

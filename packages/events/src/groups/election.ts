@@ -16,9 +16,12 @@ export function newMemberName({ self, members, random }: EventsHost): string {
   return `${members.byId(self.id)?.record.generation ?? 0}-${Buffer.from(random.bytes(8)).toString("hex")}`;
 }
 
-/** Tells whether the member's node has restarted, or has left or is taken for dead. */
-export function fateOf(members: Members, { member, node }: MemberRef): "restarted" | "departed" | undefined {
+/** A node that has left or is taken for dead has departed. A node is unknown while this node's directory fills. */
+export type Fate = "alive" | "restarted" | "departed" | "unknown";
+
+/** Tells what has become of the member's node. */
+export function fateOf(members: Members, { member, node }: MemberRef): Fate {
   const entry = members.byId(node);
-  if (entry === undefined) return members.hasDeparted(node) ? "departed" : undefined;
-  return entry.record.generation > Number.parseInt(member, 10) ? "restarted" : undefined;
+  if (entry === undefined) return members.hasDeparted(node) ? "departed" : "unknown";
+  return entry.record.generation > Number.parseInt(member, 10) ? "restarted" : "alive";
 }

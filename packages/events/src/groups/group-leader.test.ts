@@ -15,7 +15,7 @@ const empty: GroupSource = {
   readAgain: nothing,
   others: nothing,
   deadLetter: async () => {},
-  fateOf: () => undefined,
+  fateOf: () => "unknown",
 };
 const lead = (mesh: VirtualMesh, source: Partial<GroupSource>, memory = new GroupMemory()) =>
   new GroupLeader({

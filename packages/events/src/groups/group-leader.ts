@@ -69,6 +69,8 @@ interface Absence {
   readonly sinceMs: number;
   /** The member is gone after this time, even if its node is alive. */
   readonly limitMs: number;
+  /** The last time at which the directory did not list the member's node. */
+  unlistedAtMs?: number;
 }
 
 export class GroupLeader {
@@ -246,11 +248,16 @@ export class GroupLeader {
   /** Gives the jobs of absent members to others, if these members are gone. Call it when the directory has changed. */
   checkAbsent(): void {
     const { source, clock } = this.#options;
-    for (const [name, { sinceMs, limitMs }] of this.#absences) {
+    const nowMs = clock.nowMs();
+    for (const [name, absence] of this.#absences) {
       const member = this.#members.get(name)!;
       const fate = source.fateOf(member);
-      const waitMs = Math.max(fate === undefined ? limitMs : 0, member.graceMs ?? 0);
-      if (fate === "restarted" || clock.nowMs() - sinceMs >= waitMs) this.#gone(name);
+      if (fate !== "alive") absence.unlistedAtMs = nowMs;
+      const { sinceMs, limitMs, unlistedAtMs = sinceMs } = absence;
+      // Grace is for a node that is blocked. If the node has answered for a long time, its member has left.
+      const graceMs = nowMs - unlistedAtMs < LOST_MS ? (member.graceMs ?? 0) : 0;
+      const waitMs = Math.max(fate === "departed" ? 0 : limitMs, graceMs);
+      if (fate === "restarted" || nowMs - sinceMs >= waitMs) this.#gone(name);
     }
   }
 

@@ -81,9 +81,7 @@ export class GroupProgress {
   /** A record can name dead members, because only a running leader removes them. */
   #membersOf({ members: recorded }: Pick<GroupRecord, "members">): GroupRecord["members"] {
     const { members } = this.#topics.host;
-    return recorded.filter(
-      (member) => members.byId(member.node) !== undefined && fateOf(members, member) === undefined,
-    );
+    return recorded.filter((member) => fateOf(members, member) === "alive");
   }
 
   #msSince(timeMs: number): number {

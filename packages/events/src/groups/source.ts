@@ -2,6 +2,7 @@
 import type { Position, ReadOffset } from "@meshwork/log";
 import type { GroupJob } from "@meshwork/protocol";
 import type { MemberRef, RecordContent } from "../state/record-format.js";
+import type { Fate } from "./election.js";
 import type { CoreJob } from "./group-core.js";
 
 /** A job is an event of the topic, or a failed event that an operator has sent back. */
@@ -46,6 +47,6 @@ export interface GroupSource {
   others(skipped: Position, signal: AbortSignal): AsyncIterable<DoneElsewhere>;
   /** Resolves when the job is on this disk, in the topic of failed events. */
   deadLetter(job: LeaderJob, error: string, attempts: number): Promise<void>;
-  /** Tells whether the member's node has restarted, or is taken for dead. */
-  fateOf(member: MemberRef): "restarted" | "departed" | undefined;
+  /** Tells what has become of the member's node. */
+  fateOf(member: MemberRef): Fate;
 }

@@ -22,6 +22,8 @@ test.each(Array.from({ length: SCHEDULES / GROUP }, (_, group) => group * GROUP 
 );
 
 test.each([
+  [207, "a worker with grace leaves while no keeper leads"],
+  [662, "two writers change a key of a derived table at the same time"],
   [767, "a keeper freezes while a closing node asks for its own events"],
   [2200, "a record names too few incarnations to count its events"],
   [2910, "compaction leaves only a forged record"],
