@@ -87,6 +87,8 @@ export class GroupLeader {
   readonly #rerun = new Map<string, true>();
   /** These dead letters end with the job of the same id that the core holds. */
   readonly #duplicates = new Map<string, LeaderJob[]>();
+  /** These dead letters are on their way to the disk. */
+  readonly #deadLetters = new Set<Promise<void>>();
   #core = new GroupCore<LeaderJob>();
   #backlog: Backlog | undefined;
   #state!: GroupState;
@@ -276,7 +278,7 @@ export class GroupLeader {
       else if (decision.kind === "done") this.#succeeded(decision.job);
       else if (decision.kind === "pause")
         this.#after(decision.ms, () => this.#handle({ kind: "due", id: decision.id }));
-      else this.#deadLetter(decision).catch((error) => this.#fail(error));
+      else this.#deadLetter(decision);
     }
     if (!this.#hasRoom) return;
     this.#backlog?.onRoom();
@@ -298,11 +300,18 @@ export class GroupLeader {
     void this.#save();
   }
 
-  async #deadLetter({ job, error, attempts }: Decision<"dead-letter">): Promise<void> {
-    const isDiscarded = job.isAgain && job.isIn(this.#state.again);
-    if (!isDiscarded) await this.#options.source.deadLetter(job, error, attempts);
-    this.#done(job);
-    this.#handle({ kind: "stored", id: job.id });
+  #deadLetter({ job, error, attempts }: Decision<"dead-letter">): void {
+    const store = async () => {
+      // The core must not be called while its decisions are carried out.
+      await undefined;
+      const isDiscarded = job.isAgain && job.isIn(this.#state.again);
+      if (!isDiscarded) await this.#options.source.deadLetter(job, error, attempts);
+      this.#done(job);
+      this.#handle({ kind: "stored", id: job.id });
+    };
+    const storing = store().catch((failure) => this.#fail(failure));
+    this.#deadLetters.add(storing);
+    void storing.then(() => this.#deadLetters.delete(storing));
   }
 
   #run({ member, job, attempt, isWatched }: Decision<"run">): void {
@@ -421,6 +430,8 @@ export class GroupLeader {
   async stop(): Promise<void> {
     if (this.isOver) return;
     this.#stopAll();
+    // Otherwise the next leader would run these jobs again, and store a second dead letter for each.
+    await Promise.all(this.#deadLetters);
     await this.#write.idle();
     const hasGrace = [...this.#members.values()].some(({ graceMs }) => graceMs);
     if (this.#backlog !== undefined && (this.#hasChanged || this.#runningStored > 0 || hasGrace))

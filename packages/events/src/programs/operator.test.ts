@@ -1,5 +1,6 @@
 import { expect, test } from "vitest";
 import { VirtualMesh, type VirtualNode } from "../testing/index.js";
+import { textsOf } from "../testing/topic-helpers.js";
 import { forEachFailed, rewindConsumer, settleFailed } from "./operator.js";
 
 const KEEP = { keep: ["sales"] };
@@ -144,3 +145,18 @@ test.each([
     expect((await failedIn(office)).size).toBe(0);
   }),
 );
+
+test("a leader that stops in order while events fail leaves one dead letter for each", async () => {
+  for (let seed = 1; seed <= 30; seed++)
+    await VirtualMesh.test(async (mesh) => {
+      const [keepers, worker] = [[mesh.start("a", KEEP), mesh.start("b", KEEP)], mesh.start("worker")];
+      await worker.work("sales", { group: "fraud", retries: 1 }, () => mesh.sleep(20).then(failing));
+      await worker.appendAll("sales", Array(100).fill("tea"), { copies: 2 });
+      await mesh.sleep(100 + (seed % 20) * 23);
+      await keepers[seed % 2]!.close();
+      await mesh.sleep(20_000);
+      mesh.start(keepers[seed % 2]!.name);
+      await mesh.sleep(20_000);
+      expect(await textsOf(worker, "sales.fraud.failed")).toHaveLength(100);
+    }, seed);
+});
