@@ -197,12 +197,13 @@ export class GroupLeader {
 
   /** Serves a member until it leaves. Rejects if its stream fails. */
   async accept(channel: Channel, join: JoinGroup, node: string): Promise<void> {
-    const { member, parallel, retries, running, finished, graceMs = 0 } = join;
+    const { member, parallel, retries, running, finished } = join;
+    const graceMs = Math.min(join.graceMs ?? 0, WORK_LIMITS.graceMs);
     const { signal } = this.#end;
     await this.#ready;
     // The next leader has to know of every member that may be running jobs, and of where a new group has begun.
-    if (!this.#members.has(member)) {
-      this.#members.set(member, { member, node, graceMs: Math.min(graceMs, WORK_LIMITS.graceMs) });
+    if (this.#members.get(member)?.graceMs !== graceMs) {
+      this.#members.set(member, { member, node, graceMs });
       await this.#save();
     }
     signal.throwIfAborted();

@@ -151,3 +151,16 @@ test("a group tells the deletions of a table from empty events, also after a ret
     await mesh.sleep(2_000);
     expect(seen).toEqual([false, true, true]);
   }));
+
+test("a member that was idle when its keeper restarted has its grace again afterwards", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", KEEP);
+    let runs = 0;
+    for (const worker of [mesh.start("one"), mesh.start("other")])
+      await worker.work("sales", { ...FRAUD, graceMs: 60_000 }, () => void (++runs === 1 && worker.freeze(20_000)));
+    await office.close();
+    await mesh.sleep(1_000);
+    await mesh.start("office").append("sales", "video");
+    await mesh.sleep(90_000);
+    expect(runs).toBe(1);
+  }));
