@@ -32,7 +32,8 @@ export {
   type Permissions,
   removeClient,
 } from "./access/clients-file.js";
-export { isMqttFilter, mayPublish, maySubscribe } from "./access/mqtt-rights.js";
+export { isMqttFilter, mayPublish, maySubscribe, mayUseId } from "./access/mqtt-rights.js";
+export { PasswordChecks } from "./access/passwords.js";
 export { CLIENT_ERRORS, ClientError } from "./errors.js";
 export { Certificate, type TlsFiles } from "./http/certificate.js";
 export { listenAt } from "./http/listen.js";

@@ -1,13 +1,18 @@
 /**
  * Devices that speak MQTT, on topics that keep their events (docs/how-to/mqtt.md). Loaded only if a node has `mqtt`.
  *
+ * `listeners/` accepts connections, `packets/` decodes them, and `connection/` handles the packets of one client.
+ * `broker/` connects all clients with the topic, `sessions/` holds what each client gets, and `retained/` the state.
+ *
  * @module @meshwork/mqtt
  */
 import { KnownClients, mayPublish } from "@meshwork/clients";
 import type { MeshNode } from "@meshwork/node";
-import { addBootTime, attachTo, eventsOf } from "@meshwork/node/parts";
+import { addBootTime, attachTo, eventsOf, log } from "@meshwork/node/parts";
 import { Broker } from "./broker/broker.js";
-import { Server } from "./broker/server.js";
+import { Logins } from "./connection/logins.js";
+import { RefusalLog } from "./connection/refusal-log.js";
+import { Server } from "./connection/server.js";
 import { openListeners } from "./listeners/listeners.js";
 import { type MqttOptions, mqttSettings } from "./options.js";
 import { tellIfSlow } from "./tell-if-slow.js";
@@ -15,33 +20,33 @@ import { tellIfSlow } from "./tell-if-slow.js";
 export { groupOf, sharedFilters } from "./broker/shared-groups.js";
 export { type MqttOptions, mqttSettings, valueTopicsOf } from "./options.js";
 
-/** Serves MQTT clients until the node closes. Resolves with the port; undefined without `mqtt`. Throws MESH_E_BAD_OPTION, MESH_E_PORT_TAKEN or MESH_E_BIND. */
+/**
+ * Serves MQTT clients until the node closes. Resolves with the port, or with undefined without `mqtt`. Throws
+ * MESH_E_BAD_OPTION, MESH_E_PORT_TAKEN or MESH_E_BIND.
+ */
 export async function serveMqtt(node: MeshNode, options: MqttOptions): Promise<number | undefined> {
   const settings = mqttSettings(options);
   if (settings === undefined) return undefined;
   const calledAtMs = performance.now();
+  const { name, directory } = node;
   const tell = (text: string, detail?: string) =>
-    process.emitWarning(`MQTT clients of ${node.name}: ${text}`, {
-      type: "MeshworkWarning",
-      ...(detail && { detail }),
-    });
+    process.emitWarning(`MQTT clients of ${name}: ${text}`, { type: "MeshworkWarning", ...(detail && { detail }) });
   const warn = (error: unknown) => tell((error as Error).message, String((error as Error).stack));
   const events = eventsOf(node);
   const clients = new KnownClients(node.dataDir, warn);
   const starting = Broker.start({
-    ...settings,
-    events,
+    ...{ ...settings, events, name, directory, warn, tell },
     self: node.id,
-    mayPublish: (user, topic) => user === "" || mayPublish(clients.named(user) ?? { mqtt: [] }, topic),
-    warn,
-    tell,
+    mayPublish: (user, topic, clientId) => user === "" || mayPublish(clients.named(user) ?? {}, topic, clientId),
   });
   const broker = await tellIfSlow(starting, () =>
     tell("they can connect when this hub has caught up with its messages"),
   );
-  const server = new Server({ name: node.name, broker, clients });
+  const refusals = new RefusalLog((line) => log("warn", name, () => line), tell);
+  const server = new Server({ broker, logins: new Logins(clients, settings.needsLogin), refusals });
   const listeners = await openListeners(node, settings, {
     onIncoming: (incoming) => server.accept(incoming),
+    onRefused: (address, fault) => refusals.add(`MQTT client at ${address}`, fault),
     onError: warn,
   }).catch(async (error) => {
     await broker.end();
@@ -54,8 +59,8 @@ export async function serveMqtt(node: MeshNode, options: MqttOptions): Promise<n
     overflows: () => ({ mqtt: broker.dropped }),
     close: async () => {
       server.close();
-      await listeners.close();
-      await broker.end();
+      // The broker appends its last events at once, before the node closes its topics.
+      await Promise.all([listeners.close(), broker.end()]);
     },
   });
   addBootTime(node, performance.now() - calledAtMs);

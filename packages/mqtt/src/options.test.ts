@@ -1,8 +1,9 @@
 import { expect, test } from "vitest";
+import { USUAL_LIMITS } from "./limits.js";
 import { mqttSettings } from "./options.js";
 
 test("a port alone is on loopback, and the rest has defaults", () => {
-  const defaults = { tls: undefined, topic: "devices", copies: 0, expire: [] };
+  const defaults = { tls: undefined, topic: "devices", copies: 0, expire: [], needsLogin: false, limits: USUAL_LIMITS };
   expect(mqttSettings({ mqtt: "1883" })).toEqual({ ip: "127.0.0.1", port: 1883, ...defaults });
   expect(mqttSettings({ mqtt: "[::1]:0" })).toMatchObject({ ip: "::1", port: 0 });
   expect(mqttSettings({ mqttTopic: "x" })).toBeUndefined();

@@ -2,6 +2,7 @@
 import { isLoopback, listenAddress, type TlsFiles, tlsFiles } from "@meshwork/clients";
 import { readSwitch } from "@meshwork/node";
 import { isOperationName, listItems, MeshError, readQuantity } from "@meshwork/protocol";
+import { type HubLimits, readLimits } from "./limits.js";
 import { isTopicFilter, parseShared } from "./packets/filters.js";
 
 export interface MqttOptions {
@@ -9,6 +10,8 @@ export interface MqttOptions {
   readonly mqttCertificate?: string | undefined;
   readonly mqttKey?: string | undefined;
   readonly mqttPlain?: boolean | string | undefined;
+  readonly mqttLogin?: boolean | string | undefined;
+  readonly mqttLimits?: Readonly<Record<string, number | string>> | string | undefined;
   readonly mqttTopic?: string | undefined;
   readonly mqttCopies?: number | string | undefined;
   readonly mqttExpire?: Readonly<Record<string, number | string>> | string | undefined;
@@ -19,6 +22,9 @@ export interface MqttSettings {
   /** 0: any free one. */
   readonly port: number;
   readonly tls: TlsFiles | undefined;
+  /** Whether programs on the hub's own machine have to log in too. */
+  readonly needsLogin: boolean;
+  readonly limits: HubLimits;
   /** In which the mesh keeps the messages. `valueTopicsOf` names two others. */
   readonly topic: string;
   /** How many keepers besides this node must have a message before it is confirmed. */
@@ -43,13 +49,12 @@ const bad = (detail: string): MeshError => new MeshError("MESH_E_BAD_OPTION", de
 
 /** Undefined without `mqtt`. Throws MESH_E_BAD_OPTION. */
 export function mqttSettings(options: MqttOptions): MqttSettings | undefined {
-  const { mqtt, mqttCertificate, mqttKey, mqttPlain = false, mqttTopic = DEFAULT_TOPIC, mqttCopies = 0 } = options;
+  const { mqtt, mqttCertificate, mqttKey, mqttPlain, mqttTopic = DEFAULT_TOPIC, mqttCopies = 0 } = options;
   if (mqtt === undefined) return undefined;
   const { ip, port } = listenAddress("mqtt", mqtt);
   const tls = tlsFiles("mqtt", mqttCertificate, mqttKey);
-  const isPlain = typeof mqttPlain === "string" ? readSwitch(mqttPlain) : mqttPlain;
-  if (typeof isPlain !== "boolean")
-    throw bad(`--mqtt-plain (MESH_MQTT_PLAIN) is ${JSON.stringify(mqttPlain)}; it must be 0 or 1`);
+  const isPlain = switchOf("--mqtt-plain (MESH_MQTT_PLAIN)", mqttPlain);
+  const needsLogin = switchOf("--mqtt-login (MESH_MQTT_LOGIN)", options.mqttLogin);
   if (!isLoopback(ip) && tls === undefined && !isPlain)
     throw bad(
       `--mqtt ${mqtt} would send passwords unencrypted over the network. Add --mqtt-certificate and --mqtt-key, or --mqtt-plain if you trust the network`,
@@ -62,7 +67,22 @@ export function mqttSettings(options: MqttOptions): MqttSettings | undefined {
   const copies = readQuantity("whole", String(mqttCopies), 0, MAX_COPIES);
   if (typeof copies !== "number")
     throw bad(`--mqtt-copies (MESH_MQTT_COPIES) is ${JSON.stringify(mqttCopies)}; it must be ${copies.wanted}`);
-  return { ip, port, tls, topic, copies, expire: expiries(options) };
+  return {
+    ip,
+    port,
+    tls,
+    needsLogin,
+    topic,
+    copies,
+    expire: expiries(options),
+    limits: readLimits(options.mqttLimits),
+  };
+}
+
+function switchOf(name: string, given: boolean | string = false): boolean {
+  const isOn = typeof given === "string" ? readSwitch(given) : given;
+  if (typeof isOn !== "boolean") throw bad(`${name} is ${JSON.stringify(given)}; it must be 0 or 1`);
+  return isOn;
 }
 
 function expiries({ mqttExpire = {} }: MqttOptions): MqttSettings["expire"] {

@@ -3,17 +3,21 @@
  * when it has changed, so that a removed client is out within a second.
  *
  * Format: `{ "version": 1, "clients": [{ "name", "token": <SHA-256 as hex>, "append": [], "read": [], "work": [], "call": [], "mqtt": [], "origins": [] }] }`
+ * A client may also have `password`, `mqttPublish`, `mqttSubscribe` and `mqttIds`.
  */
 import { createHash, randomBytes } from "node:crypto";
 import { statSync } from "node:fs";
 import { join } from "node:path";
 import { listField, readPrivateJson, writePrivateFile } from "@meshwork/node/parts";
 import { MeshError } from "@meshwork/protocol";
+import { hashPassword } from "./passwords.js";
 
 export interface Client {
   readonly name: string;
   /** SHA-256 of the token, as hex. */
   readonly token: string;
+  /** The hash of a password for MQTT that the operator has chosen (`passwords.ts`). */
+  readonly password?: string;
   /** Topics, or `orders.*` for all that begin so, or `*`. Those of another mesh as `lima/orders`. */
   readonly append: readonly string[];
   readonly read: readonly string[];
@@ -23,15 +27,37 @@ export interface Client {
   readonly call: readonly string[];
   /** Filters of MQTT such as `home/lamp/#`, below which it may publish and subscribe. */
   readonly mqtt: readonly string[];
+  /** Like `mqtt`, but the client may only publish there. */
+  readonly mqttPublish: readonly string[];
+  /** Like `mqtt`, but the client may only subscribe there. */
+  readonly mqttSubscribe: readonly string[];
+  /** Patterns such as `shelly-*`. If there are any, the id of an MQTT client has to match one of them. */
+  readonly mqttIds: readonly string[];
   /** Web pages that may use the token, such as `https://shop.example`. */
   readonly origins: readonly string[];
 }
 
-export type Permissions = Pick<Client, "append" | "read" | "work" | "call" | "mqtt" | "origins">;
+const RIGHTS = [
+  "append",
+  "read",
+  "work",
+  "call",
+  "mqtt",
+  "mqttPublish",
+  "mqttSubscribe",
+  "mqttIds",
+  "origins",
+] as const;
+
+export type Permissions = Pick<Client, (typeof RIGHTS)[number]>;
+
+const permissionsOf = (listOf: (right: keyof Permissions) => readonly string[]): Permissions =>
+  Object.fromEntries(RIGHTS.map((right) => [right, listOf(right)])) as Permissions;
 
 const FILE = "clients.json";
 const MAX_CLIENTS = 1_000;
-const NAME = /^[a-z0-9][a-z0-9._-]{0,62}$/;
+/** Devices bring user names such as `DVES_USER`. */
+const NAME = /^[A-Za-z0-9][\w.@-]{0,62}$/;
 /** How long a change of the file may stay unnoticed. */
 const LOOK_MS = 1_000;
 const PREFIX = "mesh_";
@@ -45,12 +71,8 @@ function readClients(dataDir: string): readonly Client[] {
     return json.clients.map((client: Record<string, unknown>) => ({
       name: String(client.name),
       token: String(client.token),
-      append: listField(client, "append"),
-      read: listField(client, "read"),
-      work: listField(client, "work"),
-      call: listField(client, "call"),
-      mqtt: listField(client, "mqtt"),
-      origins: listField(client, "origins"),
+      ...(typeof client.password === "string" && { password: client.password }),
+      ...permissionsOf((right) => listField(client, right)),
     }));
   };
   return readPrivateJson(join(dataDir, FILE), read, "MESH_E_DATA_DIR", "MESH_E_DATA_DIR") ?? [];
@@ -60,17 +82,20 @@ export function listClients(dataDir: string): readonly Client[] {
   return readClients(dataDir);
 }
 
-/** Adds a client and returns its token. `renews`: one that exists gets another token. Throws MESH_E_BAD_ARGUMENT. */
+/**
+ * Adds a client and returns its token. With `renews`, a client that exists gets another token, and loses its earlier
+ * password. Throws MESH_E_BAD_ARGUMENT.
+ */
 export function addClient(
   dataDir: string,
   name: string,
   given: Partial<Permissions>,
-  { renews = false }: { readonly renews?: boolean } = {},
+  { renews = false, password }: { readonly renews?: boolean; readonly password?: string | undefined } = {},
 ): string {
   if (!NAME.test(name))
     throw new MeshError(
       "MESH_E_BAD_ARGUMENT",
-      `the name is ${JSON.stringify(name.slice(0, 100))}; use a-z, 0-9, '.', '_' and '-', at most 63 characters`,
+      `the name is ${JSON.stringify(name.slice(0, 100))}; use letters, digits, '.', '_', '@' and '-', at most 63 characters`,
     );
   const clients = readClients(dataDir);
   const known = clients.find((client) => client.name === name);
@@ -82,7 +107,8 @@ export function addClient(
   if (known === undefined && clients.length >= MAX_CLIENTS)
     throw new MeshError("MESH_E_OVERLOADED", `a node has at most ${MAX_CLIENTS} clients`);
   const token = `${PREFIX}${randomBytes(24).toString("base64url")}`;
-  store(dataDir, clients, { name, token: digestOf(token), ...bothOf(known, given) });
+  const hash = password !== undefined && { password: hashPassword(password) };
+  store(dataDir, clients, { name, token: digestOf(token), ...hash, ...bothOf(known, given) });
   return token;
 }
 
@@ -98,15 +124,7 @@ const store = (dataDir: string, clients: readonly Client[], changed: Client): vo
   write(dataDir, [...clients.filter(({ name }) => name !== changed.name), changed]);
 
 function bothOf(one: Partial<Permissions> = {}, other: Partial<Permissions>): Permissions {
-  const both = (right: keyof Permissions) => [...new Set([...(one[right] ?? []), ...(other[right] ?? [])])];
-  return {
-    append: both("append"),
-    read: both("read"),
-    work: both("work"),
-    call: both("call"),
-    mqtt: both("mqtt"),
-    origins: both("origins"),
-  };
+  return permissionsOf((right) => [...new Set([...(one[right] ?? []), ...(other[right] ?? [])])]);
 }
 
 /** Returns whether there was one. */
@@ -163,7 +181,9 @@ export class KnownClients {
   /** Whether some client may use MQTT. */
   get hasMqttUsers(): boolean {
     this.#look();
-    return [...this.#byToken.values()].some(({ mqtt }) => mqtt.length > 0);
+    return [...this.#byToken.values()].some(
+      (each) => each.mqtt.length + each.mqttPublish.length + each.mqttSubscribe.length > 0,
+    );
   }
 
   /** Web pages that may use some client. */

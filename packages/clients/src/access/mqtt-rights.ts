@@ -1,6 +1,7 @@
 /**
- * What a client may do over MQTT: publish and subscribe below its filters, such as `home/lamp/#`. Filters and names have levels with `/` between. `+` stands for one
- * level, and `#` at the end for all that follow, also for none.
+ * What a client may do over MQTT: publish and subscribe below its filters, such as `home/lamp/#`. Filters and names have
+ * levels with `/` between them. `+` stands for one level, and `#` at the end for any number of levels. `%c` stands for
+ * the client id, so that many devices can share one user.
  */
 import type { Client } from "./clients-file.js";
 
@@ -14,20 +15,46 @@ export function isMqttFilter(text: string): boolean {
   return text !== "" && Buffer.byteLength(text) <= MAX_BYTES && levels.every(isLevel);
 }
 
-export const mayPublish = ({ mqtt }: Pick<Client, "mqtt">, topic: string): boolean =>
-  isMqttFilter(topic) && !/[+#]/.test(topic) && mqtt.some((filter) => covers(filter, topic));
+type Rights = Partial<Pick<Client, "mqtt" | "mqttPublish" | "mqttSubscribe">>;
 
-/** A single filter of the client must cover all that `filter` asks for. A shared subscription (`$share/<group>/<filter>`) needs the same right as its filter. */
-export function maySubscribe({ mqtt }: Pick<Client, "mqtt">, filter: string): boolean {
+export function mayPublish({ mqtt = [], mqttPublish = [] }: Rights, topic: string, clientId = ""): boolean {
+  const allows = (right: string) => covers(filterOf(right, clientId), topic);
+  return isMqttFilter(topic) && !/[+#]/.test(topic) && (mqtt.some(allows) || mqttPublish.some(allows));
+}
+
+/** A single filter of the client must cover all that `filter` asks for. A shared subscription needs no other right. */
+export function maySubscribe({ mqtt = [], mqttSubscribe = [] }: Rights, filter: string, clientId = ""): boolean {
   const wanted = filter.replace(SHARED, "");
-  return isMqttFilter(wanted) && mqtt.some((allowed) => covers(allowed, wanted));
+  const allows = (right: string) => covers(filterOf(right, clientId), wanted);
+  return isMqttFilter(wanted) && !wanted.startsWith("$share/") && (mqtt.some(allows) || mqttSubscribe.some(allows));
+}
+
+/** In a pattern, `*` stands for any characters. */
+export function mayUseId({ mqttIds }: Pick<Client, "mqttIds">, clientId: string): boolean {
+  return mqttIds.length === 0 || mqttIds.some((pattern) => fits(pattern.split("*"), clientId));
+}
+
+function fits([first = "", ...parts]: readonly string[], text: string): boolean {
+  const last = parts.pop();
+  if (last === undefined || !text.startsWith(first)) return text === first && last === undefined;
+  let at = first.length;
+  for (const part of parts) at = at < 0 || !text.includes(part, at) ? -1 : text.indexOf(part, at) + part.length;
+  return at >= 0 && text.length - last.length >= at && text.endsWith(last);
+}
+
+/** A client id that would add levels or wildcards gets no right from `%c`. */
+function filterOf(right: string, clientId: string): string | undefined {
+  if (!right.includes("%c")) return right;
+  return /^[^/+#]+$/.test(clientId) ? right.replaceAll("%c", () => clientId) : undefined;
 }
 
 /** Whether each topic that matches `wanted` also matches `allowed`. */
-function covers(allowed: string, wanted: string): boolean {
+function covers(allowed: string | undefined, wanted: string): boolean {
+  // The right to everything includes the server's own topics.
+  if (allowed === undefined || allowed === "#") return allowed === "#";
   const levels = wanted.split("/");
   const rights = allowed.split("/");
-  // A wildcard at the beginning does not stand for the server's own topics, such as `$SYS/clients`.
+  // Otherwise a wildcard at the beginning does not stand for such topics as `$SYS/clients`.
   if (wanted.startsWith("$") && /^[+#]/.test(allowed)) return false;
   for (const [at, right] of rights.entries()) {
     if (right === "#") return true;

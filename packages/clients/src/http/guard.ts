@@ -31,7 +31,8 @@ export class Guard {
 
   isOpenTo({ headers }: Pick<IncomingMessage, "headers">, { origins }: Pick<Client, "origins">): boolean {
     const origin = headers.origin?.toLowerCase();
-    return origin === undefined || this.#origins.has(origin) || origins.includes(origin) || origins.includes("*");
+    if (origin === undefined || isOwnOrigin(origin, headers.host)) return true;
+    return this.#origins.has(origin) || origins.includes(origin) || origins.includes("*");
   }
 
   /** The headers that let a page read the answer. Throws MESH_E_CROSS_SITE. */
@@ -49,6 +50,11 @@ export class Guard {
       vary: "Origin",
     };
   }
+}
+
+/** Some libraries name the address that they call as their origin. No other site is involved then. */
+function isOwnOrigin(origin: string, host = ""): boolean {
+  return origin.replace(/^https?:\/\//, "") === host.toLowerCase();
 }
 
 /** The answer to a browser that asks whether a page may send a request. The request itself shows its token, and is checked then. */

@@ -24,14 +24,16 @@ export async function prepareMqtt(options: NodeOptions): Promise<PreparedMqtt | 
     mqttCertificate: options.mqttCertificate ?? env.MESH_MQTT_CERTIFICATE,
     mqttKey: options.mqttKey ?? env.MESH_MQTT_KEY,
     mqttPlain: options.mqttPlain ?? env.MESH_MQTT_PLAIN,
+    mqttLogin: options.mqttLogin ?? env.MESH_MQTT_LOGIN,
+    mqttLimits: options.mqttLimits ?? env.MESH_MQTT_LIMITS,
     mqttTopic: options.mqttTopic ?? env.MESH_MQTT_TOPIC,
     mqttCopies: options.mqttCopies ?? env.MESH_MQTT_COPIES,
     mqttExpire: options.mqttExpire ?? env.MESH_MQTT_EXPIRE,
   };
-  const { topic } = mqttSettings(given)!;
+  const { topic, limits } = mqttSettings(given)!;
   // Sleeping clients get every message, so only the newest values of the other two may replace earlier ones.
   const own = {
-    [topic]: { days: MESSAGE_DAYS },
+    [topic]: { days: Math.max(MESSAGE_DAYS, limits.sessionDays) },
     ...Object.fromEntries(valueTopicsOf(topic).map((name) => [name, { compact: true }])),
   };
   return {

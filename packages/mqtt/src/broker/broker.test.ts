@@ -153,10 +153,9 @@ test("a client that subscribes again and again without reading gets its retained
   expect(hub.broker.sizes().mqttWaiting).toBeLessThanOrEqual(5_010);
 });
 
-test("filters have limits", async () => {
+test("a filter may be as long as a topic name", async () => {
   const client = await hub.connect({ clientId: unique("deep") });
-  expect(await client.subscribe("a".repeat(1_025))).toEqual([0x8f]);
-  expect(await client.subscribe([`a${"/".repeat(990)}`, "b/b/b/b/b/b/b/b/b/b", "c"])).toEqual([1, 0x97, 1]);
+  expect(await client.subscribe(["a".repeat(1_025), `a${"/".repeat(1_023)}`])).toEqual([0x8f, 1]);
 });
 
 test("a session lasts 30 days at most, also if the client asks for more when it leaves", async () => {

@@ -2,29 +2,45 @@
 
 import type { ReadEvent } from "@meshwork/events";
 import { Position, REAL_CLOCK } from "@meshwork/log";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test } from "vitest";
+import type { Delivery } from "../sessions/delivery.js";
 import type { Session } from "../sessions/session.js";
 import { CatchUps } from "./catch-ups.js";
 
 const turn = () => new Promise((resolve) => setTimeout(resolve, 5));
-const event = { isIn: () => false, reached: new Position(), removeFrom: () => {} } as unknown as ReadEvent;
+const followed = new Position();
+followed.add("0123456789abcdef", "0123456789ab", 1);
+const event = { isIn: (position) => position === followed, reached: new Position(), removeFrom: () => {} } as ReadEvent;
+
+const sessionOf = (hasRoom: () => boolean, room?: () => Promise<void>) =>
+  ({
+    behind: new Position(),
+    outbox: { queue: { hasRoomForEvents: hasRoom } },
+    room,
+    offerRead() {},
+    caughtUp() {},
+  }) as unknown as Session;
 
 /** All events are for this session. */
-const catchUpsOf = (session: Session, read: () => object) =>
-  new CatchUps({
+function catchUpsOf(session: Session, read: () => object) {
+  const end = new AbortController();
+  onTestFinished(() => end.abort());
+  return new CatchUps({
     topic: { read },
     clock: REAL_CLOCK,
-    feed: () => ({ position: new Position(), recent: [] }),
-    match: (_, offer) => offer(session, () => {}),
-    onDone: () => {},
-    warn: (error) => expect.fail(String(error)),
+    signal: end.signal,
+    followed: () => followed,
+    prepare: () => undefined,
+    match: (_event, _readers, offer) => offer(session, {} as Delivery),
+    onError: (error) => expect.fail(String(error)),
   });
+}
 
 test("the log is read again for a client only when it has room", async () => {
   let reads = 0;
   const rooms: (() => void)[] = [];
   const room = () => new Promise<void>((resolve) => rooms.push(resolve));
-  const session = { behind: new Position(), isClosed: false, outbox: { hasRoom: false }, room } as unknown as Session;
+  const session = sessionOf(() => false, room);
   const read = () => ({
     async *[Symbol.asyncIterator]() {
       reads++;
@@ -41,20 +57,17 @@ test("the log is read again for a client only when it has room", async () => {
   rooms[0]!();
   await turn();
   expect(reads).toBe(2);
-  catchUps.close();
 });
 
 test("a session that has left a reading, and is in the next one, is read for once", async () => {
   let [reads, room] = [0, () => {}];
   const waits: (() => void)[] = [];
   const outbox = { hasRoom: false };
-  const session = {
-    behind: new Position(),
-    isClosed: false,
-    outbox,
-    room: () => new Promise<void>((resolve) => (room = resolve)),
-  } as unknown as Session;
-  const slow = { behind: new Position(), isClosed: false, outbox: { hasRoom: true } } as unknown as Session;
+  const session = sessionOf(
+    () => outbox.hasRoom,
+    () => new Promise<void>((resolve) => (room = resolve)),
+  );
+  const slow = sessionOf(() => true);
   const read = () => ({
     async *[Symbol.asyncIterator]() {
       reads++;
@@ -75,5 +88,4 @@ test("a session that has left a reading, and is in the next one, is read for onc
   waits[1]!();
   await expect.poll(() => catchUps.size).toBe(0);
   expect(reads).toBe(2);
-  catchUps.close();
 });

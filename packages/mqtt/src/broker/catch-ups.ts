@@ -1,14 +1,16 @@
 /**
- * Reads the log for sessions that are behind, until they follow the feed like all others. After a restart of the hub, all of its clients are behind at the same
- * time, so one reading serves many of them.
+ * Reads the log for sessions that are behind, until they follow the feed like all others. After a restart of the hub,
+ * all of its clients are behind at the same time, so one reading serves many of them.
  *
- * Owner: the broker, which ends it with `close`. Bound: the sessions of connected clients. One whose client takes nothing more leaves the reading, and joins a
- * later one.
+ * A reading never passes the feed. Messages with QoS 0 come only from the feed, and must keep their place in the order.
+ *
+ * Owner: the dispatcher, whose signal ends it. Bound: the sessions of connected clients. A session whose client takes
+ * nothing more leaves the reading, and joins a later one.
  */
 import { backOff, type HostClock, type ReadEvent, type Topic } from "@meshwork/events";
-import { Incarnations, type Position } from "@meshwork/log";
+import { Incarnations, type Position, type ReadOffset } from "@meshwork/log";
+import type { Delivery } from "../sessions/delivery.js";
 import type { Session } from "../sessions/session.js";
-import type { Feed } from "../topics/feed.js";
 
 /** A client that is far behind must not hold up others that come back. */
 const MAX_READINGS = 4;
@@ -16,21 +18,26 @@ const MAX_READINGS = 4;
 export interface CatchUpsOptions {
   readonly topic: Pick<Topic, "read">;
   readonly clock: HostClock;
-  readonly feed: () => Pick<Feed, "position" | "recent">;
-  /** The sessions that want the event, each once, and what gives it to them. */
-  readonly match: (event: ReadEvent, offer: (session: Session, give: () => void) => unknown) => void;
-  /** The session follows the feed from now on. */
-  readonly onDone: (session: Session) => void;
-  readonly warn: (error: unknown) => void;
+  readonly signal: AbortSignal;
+  /** Returns the events that the feed has handed out. */
+  readonly followed: () => Position;
+  /** The reading waits for the result before it handles the batch. */
+  readonly prepare: (events: readonly ReadEvent[]) => Promise<void> | undefined;
+  /** Calls `offer` once for each of the readers that wants the event. */
+  readonly match: (
+    event: ReadEvent,
+    readers: ReadonlySet<Session>,
+    offer: (session: Session, delivery: Delivery) => void,
+  ) => void;
+  readonly onError: (error: unknown) => void;
 }
 
 export class CatchUps {
   readonly #options: CatchUpsOptions;
+  /** These sessions wait for the next reading. */
   readonly #behind = new Set<Session>();
-  /** Their clients confirm nothing for now. */
+  /** The clients of these sessions confirm nothing for now. */
   readonly #waiting = new Set<Session>();
-  readonly #end = new AbortController();
-  /** Those for which a reading is under way. */
   readonly #reading = new Set<Session>();
   #readings = 0;
 
@@ -42,10 +49,6 @@ export class CatchUps {
     return this.#behind.size + this.#reading.size + this.#waiting.size;
   }
 
-  get isReading(): boolean {
-    return this.#readings > 0;
-  }
-
   /** Does nothing for a session that is not behind, is read for already, or has no room. */
   add(session: Session): void {
     if (session.behind === undefined || session.isClosed) return;
@@ -55,72 +58,63 @@ export class CatchUps {
   }
 
   async #run(): Promise<void> {
+    const { clock, signal, onError } = this.#options;
     if (this.#readings >= MAX_READINGS) return;
     this.#readings++;
     // Clients that come back together begin together.
     await new Promise((resolve) => setImmediate(resolve));
-    while (this.#behind.size > 0 && !this.#end.signal.aborted) {
-      // Those that leave this reading may be in another one before it ends.
+    while (this.#behind.size > 0 && !signal.aborted) {
       const readers = new Set(this.#behind);
       this.#behind.clear();
       for (const session of readers) this.#reading.add(session);
       try {
-        await this.#read(readers);
+        const offset: ReadOffset = {};
+        while (this.#letJoin(readers)) await this.#read(readers, offset);
       } catch (error) {
-        if (this.#end.signal.aborted) break;
-        this.#options.warn(error);
-        await backOff(this.#options.clock, this.#end.signal);
+        if (signal.aborted) break;
+        onError(error);
+        await backOff(clock, signal);
+        for (const session of readers) if (this.#reading.delete(session)) this.#behind.add(session);
       }
-      for (const session of readers)
-        if (this.#reading.delete(session) && session.behind !== undefined && !session.isClosed)
-          this.#behind.add(session);
     }
     this.#readings--;
   }
 
-  async #read(readers: Set<Session>): Promise<void> {
-    const { topic, feed, match } = this.#options;
-    const followed = feed().position;
-    for await (const events of topic.read({ after: sharedBy(readers), from: "disk", signal: this.#end.signal })) {
-      for (const event of events)
-        match(event, (session, give) => {
-          if (!readers.has(session) || event.isIn(session.behind!)) return;
-          if (session.outbox.hasRoom) return give();
-          readers.delete(session);
-          session.behind!.merge(event.reached);
-          event.removeFrom(session.behind!);
-          this.#waitFor(session);
-        });
-      const { reached } = events.at(-1)!;
-      for (const session of readers) session.behind!.merge(reached);
-      if (readers.size === 0) return;
-    }
-    for (const session of readers) {
-      // Limits may have deleted some of them, and others have expired.
-      session.behind!.merge(followed);
-      if (session.isClosed || !this.#joins(session)) continue;
+  async #read(readers: Set<Session>, offset: ReadOffset): Promise<void> {
+    const { topic, signal, followed, prepare, match } = this.#options;
+    const atStart = followed();
+    const offer = (session: Session, delivery: Delivery, event: ReadEvent) => {
+      if (!readers.has(session) || event.isIn(session.behind!)) return;
+      if (session.outbox.queue.hasRoomForEvents()) return void session.offerRead(delivery);
       readers.delete(session);
-      this.#reading.delete(session);
-      session.ahead = session.behind;
-      session.behind = undefined;
-      this.#options.onDone(session);
+      session.behind!.merge(event.reached);
+      event.removeFrom(session.behind!);
+      this.#waitFor(session);
+    };
+    for await (const events of topic.read({ after: sharedBy(readers), from: "disk", offset, signal })) {
+      await prepare(events);
+      const limit = followed();
+      const isAhead = !events.at(-1)!.isIn(limit);
+      for (const event of isAhead ? events.filter((each) => each.isIn(limit)) : events)
+        match(event, readers, (session, delivery) => offer(session, delivery, event));
+      const reached = isAhead ? limit : events.at(-1)!.reached;
+      for (const session of readers) session.behind!.merge(reached);
+      if (!this.#letJoin(readers)) return;
     }
+    // Limits may have deleted some of the events, and others have expired.
+    for (const session of readers) session.behind!.merge(atStart);
   }
 
-  /** Gives the session what has come while it read, if that is little. */
-  #joins(session: Session): boolean {
-    const { match, feed } = this.#options;
-    const { position, recent } = feed();
-    const behind = session.behind!;
-    if (includes(behind, position)) return true;
-    if (recent.length === 0 || !includes(behind, recent[0]!.before)) return false;
-    for (const event of recent.flatMap(({ events }) => events)) {
-      if (event.isIn(behind)) continue;
-      if (!session.outbox.hasRoom) return false;
-      match(event, (other, give) => other === session && give());
-      event.addTo(behind);
+  /** Removes the sessions that have caught up or have ended. Returns whether any session is left. */
+  #letJoin(readers: Set<Session>): boolean {
+    const followed = this.#options.followed();
+    for (const session of readers) {
+      if (!session.isClosed && !includes(session.behind!, followed)) continue;
+      readers.delete(session);
+      this.#reading.delete(session);
+      if (!session.isClosed) session.caughtUp();
     }
-    return true;
+    return readers.size > 0;
   }
 
   #waitFor(session: Session): void {
@@ -131,18 +125,14 @@ export class CatchUps {
       this.add(session);
     });
   }
-
-  close(): void {
-    this.#end.abort();
-  }
 }
 
-/** What all of them have. */
+/** Returns the events that all of the sessions have passed. */
 function sharedBy(sessions: ReadonlySet<Session>): Position {
   const [first, ...others] = [...sessions].map(({ behind }) => behind!);
   return others.reduce((shared, other) => shared.sharedWith(other), first!.copy());
 }
 
-/** Whether the first one has all events of the other. Both may know different starts of a writer. */
+/** Whether the first position has all events of the other one. They may know different incarnations of a writer. */
 export const includes = (position: Position, other: Position): boolean =>
   position.rebasedOn(new Incarnations(other.incarnations)).contains(other);

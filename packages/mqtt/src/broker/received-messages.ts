@@ -48,8 +48,15 @@ export class ReceivedMessages {
     if (isLasting && storing.length > 0) setNewest(this.#storing, clientId, new Map(storing), MAX_CLIENTS);
   }
 
+  /** A message has ended. `n` is the number of its event, or undefined if the hub could not store it. */
+  ended(session: Session, packetId: number, message: ReceivedMessage, n: number | undefined): void {
+    message.n = n;
+    if (n === undefined) this.#refused(session, packetId, message);
+    else if (session.isClosed && session.isLasting) this.#storedLate(session.clientId, packetId, n);
+  }
+
   /** A message is stored after its connection has ended. */
-  stored(clientId: string, packetId: number, n: number): void {
+  #storedLate(clientId: string, packetId: number, n: number): void {
     const { store } = this.#options;
     this.#storing.get(clientId)?.delete(packetId);
     const record = store.get(clientId);
@@ -58,7 +65,7 @@ export class ReceivedMessages {
   }
 
   /** A message cannot be stored. The client may have another session meanwhile, and sends it again. */
-  refused({ clientId, received }: Session, packetId: number, message: ReceivedMessage): void {
+  #refused({ clientId, received }: Session, packetId: number, message: ReceivedMessage): void {
     const now = [...this.#options.sessions].find((session) => session.clientId === clientId);
     for (const each of [received, this.#storing.get(clientId), now?.received])
       if (each?.get(packetId) === message) each.delete(packetId);

@@ -1,118 +1,143 @@
 /**
- * Shared subscriptions: `$share/checks/home/#` gives each message to one client of all sites. Each name and filter is a group of the mesh, so what nobody has
- * confirmed goes to another client, and waits in the log while there is none. `UnusedGroups` ends it when no session has it any more.
+ * Shared subscriptions: `$share/checks/home/#` gives each message to one client of all sites. Each name and filter is a
+ * group of the mesh. So a message that nobody has confirmed goes to another client, and waits in the log while no
+ * client is there. `UnusedGroups` ends the group when no session has it any more.
  *
- * Owner: the broker. Bound: `MAX_GROUPS`; a group without a client here is left.
+ * Owner: the broker. Bound: the hub's limit of shared subscriptions. The hub leaves a group that has no client here.
  */
 import type { Groups, Joining, Membership, Topic } from "@meshwork/events";
-import { type GroupJob, type GroupResult, keyMatcher, MeshError } from "@meshwork/protocol";
+import type { Position } from "@meshwork/log";
+import { type GroupJob, type GroupResult, keyMatcher, WORK_LIMITS } from "@meshwork/protocol";
+import { LimitError } from "../limits.js";
 import { Shares } from "../listeners/shares.js";
-import type { Qos } from "../packets/packet.js";
+import { Reason } from "../packets/packet.js";
 import { userOf } from "../sessions/client-id.js";
-import type { Session, Subscribed } from "../sessions/session.js";
-import type { Message } from "../topics/message.js";
+import { deliveryOf, hasEvent } from "../sessions/delivery.js";
+import type { Session } from "../sessions/session.js";
+import type { Subscribed } from "../sessions/subscription-set.js";
+import { LARGE_KEY, loadLarge, readHead } from "../topics/large-events.js";
+import { type KeyedEvent, type Message, messageOf } from "../topics/message.js";
 import { groupOf } from "./shared-groups.js";
 
-const MAX_GROUPS = 200;
-/** Messages that this node has at the same time, for each of its clients in a group. */
-const PARALLEL = 100;
 /** The client decides how often it tries. */
 const RETRIES = 1_000;
-/** For telling the keeper that the last client here has left. Otherwise it would wait for this node for 30 s. */
+/** The hub has this long to tell the keeper that its last client has left. Otherwise the keeper would wait for 30 s. */
 const LEAVING_MS = 1_000;
+/** A job can arrive before the parts of its large message. */
+const PARTS_MS = 60_000;
+
+type Answer = (result: Omit<GroupResult, "id">) => void;
+
+export interface SharedSubscriptionsOptions {
+  readonly groups: Groups;
+  readonly topic: Topic;
+  readonly limit: number;
+  readonly signal: AbortSignal;
+  /** Returns the message as clients get it, or undefined if it is too old or was replaced. */
+  readonly checked: (message: Message, job: GroupJob) => Message | undefined;
+  /** Resolves with all events so far if no other session has this subscription, because it then begins anew. */
+  readonly unwanted: (filter: string) => Promise<Position | undefined>;
+  readonly onError: (error: unknown) => void;
+}
 
 interface Group {
-  /** Of the first member. */
+  /** The user of the first member. */
   readonly user: string;
+  readonly isWanted: (topic: string | undefined) => boolean;
   readonly members: Map<Session, Subscribed>;
-  readonly joined: Membership;
-  /** Members that have got their SUBACK. */
+  /** These members have their SUBACK. The first one gets the next message. */
   readonly ready: Set<Session>;
-  /** Jobs that have come before. At most `PARALLEL`. */
-  early: (() => void)[];
-  next: number;
+  /** These jobs have come while no member was ready. */
+  readonly early: (() => void)[];
+  /** The group has waited with these events for clients whose sessions have ended. */
+  unwanted?: Position | undefined;
+  membership?: Membership;
+  begun?: Promise<unknown>;
 }
 
 export class SharedSubscriptions {
-  readonly #groups: Groups;
-  readonly #topic: Topic;
-  readonly #messageIn: (job: GroupJob) => Message | undefined;
+  readonly #options: SharedSubscriptionsOptions;
   readonly #joined = new Map<string, Group>();
-  readonly #shares = new Shares(MAX_GROUPS);
+  readonly #shares: Shares;
 
-  constructor(groups: Groups, topic: Topic, messageIn: (job: GroupJob) => Message | undefined) {
-    this.#groups = groups;
-    this.#topic = topic;
-    this.#messageIn = messageIn;
+  constructor(options: SharedSubscriptionsOptions) {
+    this.#options = options;
+    this.#shares = new Shares(options.limit);
   }
 
   get size(): number {
     return this.#joined.size;
   }
 
-  /** `filter`: without `$share/…/`. Resolves when the group has a place for this node. Throws MESH_E_OVERLOADED. */
-  add(session: Session, subscription: Subscribed, filter: string): Promise<unknown> {
-    const known = this.#joined.get(subscription.filter);
-    if (known !== undefined) {
-      known.members.set(session, subscription);
-      return known.joined.joined;
-    }
+  /**
+   * `filter` is the subscription's filter without `$share/…/`. Resolves when the group has a place for this node.
+   * Throws a LimitError.
+   */
+  add(session: Session, subscription: Subscribed, filter: string, isNew: boolean): Promise<unknown> {
+    const group = this.#joined.get(subscription.filter) ?? this.#join(session, subscription, filter, isNew);
+    group.members.set(session, subscription);
+    return group.begun!;
+  }
+
+  #join(session: Session, subscription: Subscribed, filter: string, isNew: boolean): Group {
+    const { groups, topic, unwanted } = this.#options;
     const user = userOf(session.clientId);
     if (!this.#shares.take(user))
-      throw new MeshError("MESH_E_OVERLOADED", `the clients of this node take part in ${this.#joined.size} groups`);
-    const isWanted = keyMatcher(filter);
-    const run = (job: GroupJob, answer: (result: Omit<GroupResult, "id">) => void): void => {
-      const message = isWanted(job.key) ? this.#messageIn(job) : undefined;
-      const [member, wanted] = this.#choose(group) ?? [];
-      if (message === undefined) answer({});
-      else if (member !== undefined && wanted !== undefined)
-        member.offer({
-          message,
-          qos: Math.min(message.qos, wanted.qos) as Qos,
-          retain: false,
-          identifiers: wanted.identifier === undefined ? undefined : [wanted.identifier],
-          event: undefined,
-          onEnd: (isDone) => answer(isDone ? {} : { isBack: true }),
-        });
-      else if (group.members.size > 0) group.early.push(() => run(job, answer));
-      else answer({ isBack: true });
+      throw new LimitError(Reason.quotaExceeded, "its user has too many shared subscriptions", "sharedSubscriptions");
+    const group: Group = { user, isWanted: keyMatcher(filter), members: new Map(), ready: new Set(), early: [] };
+    const joining: Joining = {
+      ...{ group: groupOf(subscription.filter), parallel: WORK_LIMITS.parallel, retries: RETRIES, isUnordered: true },
+      // A keeper that has never heard of the group must not begin it later than the SUBACK has promised.
+      ...{ fromNow: true, fromMs: isNew ? undefined : subscription.sinceMs },
+      onJob: (job, answer) => this.#run(group, job, answer),
     };
-    const joined = this.#join(user, {
-      group: groupOf(subscription.filter),
-      parallel: PARALLEL,
-      retries: RETRIES,
-      fromNow: true,
-      onJob: run,
-    });
-    const members = new Map([[session, subscription]]);
-    const group: Group = { user, members, ready: new Set(), early: [], joined, next: 0 };
     this.#joined.set(subscription.filter, group);
-    return joined.joined;
+    const begin = async () => {
+      group.membership = groups.join(topic, joining);
+      const [, found] = await Promise.all([group.membership.joined, isNew ? unwanted(subscription.filter) : undefined]);
+      group.unwanted = found;
+    };
+    group.begun = begin();
+    return group;
   }
 
-  #join(user: string, options: Joining): Membership {
-    try {
-      return this.#groups.join(this.#topic, options);
-    } catch (error) {
-      this.#shares.giveBack(user);
-      throw error;
-    }
+  #run(group: Group, job: GroupJob, answer: Answer): void {
+    const { topic, signal, onError } = this.#options;
+    const headers = Object.fromEntries(job.headers);
+    const head = job.key === LARGE_KEY ? readHead(headers) : undefined;
+    const offer = (content: Omit<KeyedEvent, "expiresAtMs">) => this.#offer(group, job, content, answer);
+    if (!group.isWanted(head?.key ?? job.key)) answer({});
+    else if (head === undefined) offer({ key: job.key, body: job.body, headers });
+    else
+      loadLarge(topic, { id: job.id, headers }, AbortSignal.any([signal, AbortSignal.timeout(PARTS_MS)]), true).then(
+        (large) => offer(large!),
+        (error) => {
+          if (!signal.aborted) onError(error);
+          answer({ isBack: signal.aborted });
+        },
+      );
   }
 
-  /** The client has got its SUBACK, or its CONNACK. */
+  #offer(group: Group, job: GroupJob, content: Omit<KeyedEvent, "expiresAtMs">, answer: Answer): void {
+    if (group.members.size === 0) return void answer({ isBack: true });
+    if (group.ready.size === 0) return void group.early.push(() => this.#offer(group, job, content, answer));
+    const found =
+      group.unwanted && hasEvent(group.unwanted, job.id)
+        ? undefined
+        : messageOf({ ...content, expiresAtMs: undefined });
+    const message = found && this.#options.checked(found, job);
+    if (message === undefined) return void answer({});
+    const session = chooseIn(group);
+    const share = { onEnd: (isDone: boolean) => answer(isDone ? {} : { isBack: true }) };
+    session.offer({ ...deliveryOf(message, [group.members.get(session)!], undefined), share });
+  }
+
+  /** Call this when the client has its SUBACK, or its CONNACK. */
   begin(session: Session, filter: string): void {
     const group = this.#joined.get(filter);
     if (!group?.members.has(session)) return;
     group.ready.add(session);
     for (const run of group.early.splice(0)) run();
-  }
-
-  /** In turn, but clients with room first. */
-  #choose(group: Group): readonly [Session, Subscribed] | undefined {
-    const all = [...group.members].filter(([session]) => group.ready.has(session));
-    const first = group.next++ % Math.max(1, all.length);
-    const inTurn = [...all.slice(first), ...all.slice(0, first)];
-    return inTurn.find(([{ outbox }]) => outbox.isHalfEmpty) ?? inTurn[0];
   }
 
   remove(session: Session, filter: string): void {
@@ -123,11 +148,23 @@ export class SharedSubscriptions {
     this.#joined.delete(filter);
     this.#shares.giveBack(group.user);
     for (const run of group.early.splice(0)) run();
-    void group.joined.leave(LEAVING_MS);
+    void group.membership?.leave(LEAVING_MS);
   }
 
   close(): void {
-    for (const { joined } of this.#joined.values()) void joined.leave(0);
+    for (const { membership } of this.#joined.values()) void membership?.leave(0);
     this.#joined.clear();
   }
+}
+
+/** Members take turns. A member for which messages already wait is passed over. */
+function chooseIn({ ready }: Group): Session {
+  let chosen: Session | undefined;
+  for (const session of ready) {
+    if (chosen === undefined || session.outbox.queue.size < chosen.outbox.queue.size) chosen = session;
+    if (chosen.outbox.queue.size === 0) break;
+  }
+  ready.delete(chosen!);
+  ready.add(chosen!);
+  return chosen!;
 }

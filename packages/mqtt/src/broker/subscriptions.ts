@@ -1,111 +1,77 @@
 /**
- * Which sessions want a message.
+ * Finds the subscribers that want a message. Shared subscriptions are not among them.
  *
- * Owner: the broker. Bound: the limits for filters of each session, which it removes at its end.
+ * Owner: the dispatcher for connected clients, and the mailboxes for absent ones. Bound: the limits of each session.
  */
-import type { Groups, ReadEvent, Topic } from "@meshwork/events";
-import type { GroupJob } from "@meshwork/protocol";
-import { FilterTree, parseShared } from "../packets/filters.js";
-import type { Qos } from "../packets/packet.js";
-import type { Delivery } from "../sessions/delivery.js";
-import type { Session, Subscribed } from "../sessions/session.js";
+import type { ReadEvent } from "@meshwork/events";
+import { FilterTree } from "../packets/filters.js";
+import { type Delivery, deliveryOf } from "../sessions/delivery.js";
+import type { Subscribed } from "../sessions/subscription-set.js";
 import type { Message } from "../topics/message.js";
-import { SharedSubscriptions } from "./shared-subscriptions.js";
 
-interface Target {
-  readonly session: Session;
+interface Target<Subscriber> {
+  readonly subscriber: Subscriber;
   readonly subscription: Subscribed;
 }
 
-export class Subscriptions {
-  readonly #tree = new FilterTree<Target>();
-  readonly #targets = new Map<Subscribed, Target>();
-  readonly #shared: SharedSubscriptions;
-  readonly #self: string;
-  readonly #found: Target[] = [];
-
-  /** `self`: this node. `messageIn`: what clients get of a group's work. */
-  constructor(groups: Groups, topic: Topic, self: string, messageIn: (job: GroupJob) => Message | undefined) {
-    this.#shared = new SharedSubscriptions(groups, topic, messageIn);
-    this.#self = self;
-  }
-
-  sizes(): Record<string, number> {
-    return { mqttSubscriptions: this.#tree.size, mqttGroups: this.#shared.size };
-  }
-
-  /** Replaces one with the same filter. Resolves when a shared one has its place. Throws MESH_E_OVERLOADED. */
-  add(session: Session, subscription: Subscribed): Promise<unknown> | undefined {
-    this.remove(session, subscription.filter);
-    const shared = parseShared(subscription.filter);
-    const joined = shared && this.#shared.add(session, subscription, shared.filter);
-    session.subscriptions.set(subscription.filter, subscription);
-    if (shared !== undefined) return joined;
-    const target = { session, subscription };
-    this.#targets.set(subscription, target);
-    this.#tree.add(subscription.filter, target);
-    return undefined;
-  }
-
-  /** The client knows that it has subscribed. */
-  begin(session: Session, filter: string): void {
-    this.#shared.begin(session, filter);
-  }
-
-  /** Returns whether there was such a subscription. */
-  remove(session: Session, filter: string): boolean {
-    const subscription = session.subscriptions.get(filter);
-    if (subscription === undefined) return false;
-    session.subscriptions.delete(filter);
-    const target = this.#targets.get(subscription);
-    this.#targets.delete(subscription);
-    if (target === undefined) this.#shared.remove(session, filter);
-    else this.#tree.remove(filter, target);
-    return true;
-  }
-
-  /** Calls `offer` once for each session that wants the event. */
-  match(message: Message, event: ReadEvent, offer: (session: Session, delivery: Delivery) => void): void {
-    if (this.#tree.size === 0) return;
-    const found = this.#found;
-    found.length = 0;
-    this.#tree.match(message.topic, (target) => {
-      const { session, subscription } = target;
-      const isOwn = subscription.noLocal && event.from.id === this.#self && message.sender === session.clientId;
-      if (!isOwn && (subscription.since === undefined || !event.isIn(subscription.since))) found.push(target);
-    });
-    if (found.length === 0) return;
-    if (found.length === 1) {
-      offer(found[0]!.session, deliveryOf(message, [found[0]!.subscription], event));
-      return;
-    }
-    // A client gets a message once, however many of its subscriptions match.
-    const bySession = new Map<Session, Subscribed[]>();
-    for (const { session, subscription } of found) {
-      const own = bySession.get(session);
-      if (own === undefined) bySession.set(session, [subscription]);
-      else own.push(subscription);
-    }
-    for (const [session, subscriptions] of bySession) offer(session, deliveryOf(message, subscriptions, event));
-  }
-
-  close(): void {
-    this.#shared.close();
-  }
+/** Says where a message comes from. */
+export interface Origin {
+  /** Whether a client of this hub has published the message. */
+  readonly isOwn: boolean;
+  /** Undefined if the message is passed on without the log. */
+  readonly event?: ReadEvent;
 }
 
-export function deliveryOf(
-  message: Message,
-  subscriptions: readonly Subscribed[],
-  event: ReadEvent | undefined,
-): Delivery {
-  let qos = 0;
-  let retain = event === undefined;
-  let identifiers: number[] | undefined;
-  for (const subscription of subscriptions) {
-    qos = Math.max(qos, Math.min(subscription.qos, message.qos));
-    retain ||= subscription.retainAsPublished && message.retain;
-    if (subscription.identifier !== undefined) identifiers = [...(identifiers ?? []), subscription.identifier];
+export class Subscriptions<Subscriber extends { readonly clientId: string }> {
+  readonly #tree = new FilterTree<Target<Subscriber>>();
+  readonly #targets = new Map<Subscribed, Target<Subscriber>>();
+
+  get size(): number {
+    return this.#tree.size;
   }
-  return { message, qos: qos as Qos, retain, identifiers, event };
+
+  add(subscriber: Subscriber, subscription: Subscribed): void {
+    const target = { subscriber, subscription };
+    this.#targets.set(subscription, target);
+    this.#tree.add(subscription.filter, target);
+  }
+
+  remove(subscription: Subscribed): void {
+    const target = this.#targets.get(subscription);
+    this.#targets.delete(subscription);
+    if (target !== undefined) this.#tree.remove(subscription.filter, target);
+  }
+
+  #targetsOf(topic: string): Target<Subscriber>[] {
+    const found: Target<Subscriber>[] = [];
+    if (this.#tree.size > 0) this.#tree.match(topic, (target) => found.push(target));
+    return found;
+  }
+
+  /** Whether any subscriber that passes the test has a matching subscription. */
+  isWanted(topic: string, test: (subscriber: Subscriber) => boolean = () => true): boolean {
+    return this.#targetsOf(topic).some(({ subscriber }) => test(subscriber));
+  }
+
+  /** Returns the subscriptions of one subscriber that match. */
+  of(subscriber: Subscriber, topic: string): Subscribed[] {
+    return this.#targetsOf(topic).flatMap((target) => (target.subscriber === subscriber ? target.subscription : []));
+  }
+
+  /** Calls `offer` once for each subscriber that wants the message, however many of its subscriptions match. */
+  match(message: Message, { isOwn, event }: Origin, offer: (subscriber: Subscriber, delivery: Delivery) => void): void {
+    if (this.#tree.size === 0) return;
+    const bySubscriber = new Map<Subscriber, Subscribed[]>();
+    this.#tree.match(message.topic, ({ subscriber, subscription }) => {
+      const { noLocal, since } = subscription;
+      if ((noLocal && isOwn && message.sender === subscriber.clientId) || (since && event?.isIn(since))) return;
+      const known = bySubscriber.get(subscriber);
+      if (known === undefined) bySubscriber.set(subscriber, [subscription]);
+      else known.push(subscription);
+    });
+    if (bySubscriber.size === 0) return;
+    const eventId = message.qos > 0 ? event?.id : undefined;
+    for (const [subscriber, subscriptions] of bySubscriber)
+      offer(subscriber, deliveryOf(message, subscriptions, eventId));
+  }
 }

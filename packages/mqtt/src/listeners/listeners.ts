@@ -2,7 +2,7 @@
 import type { MeshNode } from "@meshwork/node";
 import type { MqttSettings } from "../options.js";
 import type { Incoming } from "./incoming.js";
-import { Places } from "./places.js";
+import { type OnRefused, Places } from "./places.js";
 import { TcpListener } from "./tcp.js";
 import { acceptWebSockets } from "./web-socket.js";
 
@@ -16,6 +16,8 @@ export interface Listeners {
 
 export interface ListenersOptions {
   readonly onIncoming: (incoming: Incoming) => void;
+  /** A connection has ended before its login. */
+  readonly onRefused: OnRefused;
   /** For example a renewed certificate that cannot be read. The listeners go on. */
   readonly onError: (error: unknown) => void;
 }
@@ -24,12 +26,12 @@ export interface ListenersOptions {
 export async function openListeners(
   node: MeshNode,
   settings: MqttSettings,
-  { onIncoming, onError }: ListenersOptions,
+  { onIncoming, onRefused, onError }: ListenersOptions,
 ): Promise<Listeners> {
-  const places = new Places();
+  const places = new Places(settings.limits.connections, undefined, onRefused);
   const tcp = new TcpListener(settings, places, onIncoming, onError);
   const port = await tcp.listen();
-  acceptWebSockets(node, places, onIncoming);
+  acceptWebSockets(node, places, settings.limits.packetBytes, onIncoming);
   return {
     port,
     sizes: () => ({ mqttConnections: places.size }),

@@ -6,14 +6,17 @@
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { OpenConnections } from "@meshwork/node/parts";
+import { type Fault, LimitError } from "../limits.js";
+import { Reason } from "../packets/packet.js";
 import { Shares } from "./shares.js";
 
-const MAX_CONNECTIONS = 2_000;
 /** That have not logged in. */
 const MAX_STRANGERS = 500;
 const LOGIN_MS = 10_000;
 /** A CONNECT can have a last will with 64 KiB. */
 const LOGIN_BYTES = 128 * 1024;
+
+export type OnRefused = (address: string, fault: Fault) => void;
 
 export interface Place {
   /** Ends the connection if this stream brings too much before the login. */
@@ -26,10 +29,12 @@ export class Places {
   readonly #connections: OpenConnections;
   readonly #shares: Shares;
   readonly #loginMs: number;
+  readonly #onRefused: OnRefused;
   readonly #sockets = new Set<Socket>();
   #isClosed = false;
 
-  constructor(maxConnections: number = MAX_CONNECTIONS, loginMs: number = LOGIN_MS) {
+  constructor(maxConnections: number, loginMs: number = LOGIN_MS, onRefused: OnRefused = () => {}) {
+    this.#onRefused = onRefused;
     const strangers = Math.min(maxConnections / 2, MAX_STRANGERS);
     this.#connections = new OpenConnections({ total: maxConnections, strangers });
     this.#shares = new Shares(maxConnections);
@@ -42,12 +47,18 @@ export class Places {
 
   /** Undefined if all are taken. The connection is then closed. */
   add(socket: Socket): Place | undefined {
-    if (this.#isClosed) socket.destroy();
-    if (this.#isClosed || !this.#connections.add(socket)) return undefined;
+    const { remoteAddress = "" } = socket;
+    const refuse = (fault: Fault) => {
+      this.#onRefused(remoteAddress, fault);
+      socket.destroy();
+    };
+    if (this.#isClosed) return void socket.destroy();
+    if (!this.#connections.add(socket))
+      return void refuse(new LimitError(Reason.serverBusy, "the hub has too many connections", "connections"));
     this.#sockets.add(socket);
     let isTrusted = false;
     let bytes = 0;
-    const deadline = setTimeout(() => socket.destroy(), this.#loginMs);
+    const deadline = setTimeout(() => refuse(`it has not logged in within ${this.#loginMs} ms`), this.#loginMs);
     socket.once("close", () => {
       clearTimeout(deadline);
       this.#sockets.delete(socket);
@@ -57,12 +68,14 @@ export class Places {
         const count = (chunk: Buffer) => {
           bytes += chunk.length;
           if (isTrusted) stream.off("data", count);
-          else if (bytes > LOGIN_BYTES) socket.destroy();
+          else if (bytes > LOGIN_BYTES) refuse("it has sent too much before its login");
         };
         stream.on("data", count);
       },
       trust: (user) => {
-        if (socket.destroyed || !this.#shares.take(user)) return false;
+        // A sensor may be gone by the time that its password is checked. Its packets still count.
+        if (socket.destroyed) return true;
+        if (!this.#shares.take(user)) return false;
         socket.once("close", () => this.#shares.giveBack(user));
         isTrusted = true;
         clearTimeout(deadline);

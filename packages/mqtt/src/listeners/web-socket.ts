@@ -8,16 +8,21 @@ import type { Places } from "./places.js";
 
 const WEB_SOCKET_PATH = "/mqtt";
 const SUBPROTOCOLS = ["mqtt", "mqttv3.1"];
-/** A message has at most 1 MiB. Some clients put several packets into a frame. */
-const MAX_FRAME_BYTES = 2 * 1024 * 1024;
+/** Some clients put several packets into a frame. A packet that is too large should reach the check that says so. */
+const PACKETS_OF_FRAME = 2;
 
 /** Returns false if the node has no HTTP port. */
-export function acceptWebSockets(node: MeshNode, places: Places, onIncoming: (incoming: Incoming) => void): boolean {
+export function acceptWebSockets(
+  node: MeshNode,
+  places: Places,
+  packetBytes: number,
+  onIncoming: (incoming: Incoming) => void,
+): boolean {
   const server = new WebSocketServer({
     noServer: true,
     clientTracking: false,
     perMessageDeflate: false,
-    maxPayload: MAX_FRAME_BYTES,
+    maxPayload: PACKETS_OF_FRAME * packetBytes,
     handleProtocols: (offered) => SUBPROTOCOLS.find((protocol) => offered.has(protocol)) ?? false,
   });
   const serve = ({ request, socket, head, client, isOpenTo, trust }: Upgrade) => {

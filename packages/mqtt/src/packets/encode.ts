@@ -20,6 +20,7 @@ const returnCodes: ReadonlyMap<number, number> = new Map([
   [Reason.serverUnavailable, 3],
   [Reason.serverBusy, 3],
   [Reason.serverShuttingDown, 3],
+  [Reason.quotaExceeded, 3],
   [Reason.badUserOrPassword, 4],
   [Reason.badAuthenticationMethod, 4],
   [Reason.notAuthorized, 5],

@@ -29,8 +29,8 @@ export function parseShared(filter: string): { group: string; filter: string } |
 
 interface Node<T> {
   /** By level. Wildcards are levels, too, because no topic name contains them. */
-  readonly children: Map<string, Node<T>>;
-  readonly values: Set<T>;
+  children?: Map<string, Node<T>>;
+  values?: Set<T>;
 }
 
 /**
@@ -39,7 +39,7 @@ interface Node<T> {
  * Owner: whoever adds filters also removes them, and limits their number. A level without filters is removed.
  */
 export class FilterTree<T> {
-  readonly #root: Node<T> = { children: new Map(), values: new Set() };
+  readonly #root: Node<T> = {};
   #size = 0;
 
   /** The number of values, counted once for each of their filters. */
@@ -51,13 +51,12 @@ export class FilterTree<T> {
   add(filter: string, value: T): void {
     let node = this.#root;
     for (const level of filter.split("/")) {
-      let child = node.children.get(level);
-      if (!child) {
-        child = { children: new Map(), values: new Set() };
-        node.children.set(level, child);
-      }
+      node.children ??= new Map();
+      const child = node.children.get(level) ?? {};
+      node.children.set(level, child);
       node = child;
     }
+    node.values ??= new Set();
     if (node.values.has(value)) return;
     node.values.add(value);
     this.#size++;
@@ -67,16 +66,16 @@ export class FilterTree<T> {
     const levels = filter.split("/");
     const path = [this.#root];
     for (const level of levels) {
-      const child = path.at(-1)!.children.get(level);
+      const child = path.at(-1)!.children?.get(level);
       if (!child) return;
       path.push(child);
     }
-    if (!path.at(-1)!.values.delete(value)) return;
+    if (!path.at(-1)!.values?.delete(value)) return;
     this.#size--;
     for (let depth = levels.length; depth > 0; depth--) {
       const { children, values } = path[depth]!;
-      if (children.size > 0 || values.size > 0) return;
-      path[depth - 1]!.children.delete(levels[depth - 1]!);
+      if (children?.size || values?.size) return;
+      path[depth - 1]!.children!.delete(levels[depth - 1]!);
     }
   }
 
@@ -88,20 +87,20 @@ export class FilterTree<T> {
     for (const level of topic.split("/")) {
       const next: Node<T>[] = [];
       for (const { children } of nodes) {
-        const same = children.get(level);
+        const same = children?.get(level);
         if (same) next.push(same);
         if (!hasWildcards) continue;
-        const any = children.get("+");
+        const any = children?.get("+");
         if (any) next.push(any);
-        for (const value of children.get("#")?.values ?? []) found(value);
+        for (const value of children?.get("#")?.values ?? []) found(value);
       }
       if (next.length === 0) return;
       nodes = next;
       hasWildcards = true;
     }
     for (const { children, values } of nodes) {
-      for (const value of values) found(value);
-      for (const value of children.get("#")?.values ?? []) found(value);
+      for (const value of values ?? []) found(value);
+      for (const value of children?.get("#")?.values ?? []) found(value);
     }
   }
 }

@@ -3,6 +3,8 @@ import { type ClientPacket, PacketError, Reason, type Version } from "./packet.j
 import { PacketType } from "./packet-types.js";
 
 const FIRST_ALLOCATION_BYTES = 1_024;
+/** The topic name and the packet id of a PUBLISH lie within this many bytes. */
+const PUBLISH_HEAD_BYTES = 65_539;
 const nothing: Buffer = Buffer.alloc(0);
 
 /**
@@ -10,6 +12,9 @@ const nothing: Buffer = Buffer.alloc(0);
  *
  * A packet within one chunk is decoded where it is. The body of any other is collected in a buffer that doubles as data arrive, so
  * that an announced length alone takes no memory.
+ *
+ * Before MQTT 5, a client cannot know the limit, and would send a larger PUBLISH again after each reconnect. So the
+ * splitter skips the payload of such a packet, and marks the packet as too large.
  */
 export class PacketSplitter {
   /** Known from CONNECT on. Until then, only a CONNECT is accepted. */
@@ -24,6 +29,9 @@ export class PacketSplitter {
   /** The part of its body from earlier chunks. */
   #body = nothing;
   #bodyBytes = 0;
+  #isTooLarge = false;
+  /** The rest of a packet that is too large. */
+  #bytesToSkip = 0;
 
   /** The limit includes the header of a packet. */
   constructor(maxBytes: number) {
@@ -58,6 +66,12 @@ export class PacketSplitter {
   *#read(bytes: Buffer): Generator<ClientPacket, void, undefined> {
     let at = 0;
     while (at < bytes.length) {
+      if (!this.#hasLength && this.#bytesToSkip > 0) {
+        const skipped = Math.min(this.#bytesToSkip, bytes.length - at);
+        this.#bytesToSkip -= skipped;
+        at += skipped;
+        continue;
+      }
       if (!this.#hasLength) {
         this.#readHeader(bytes[at++]!);
         if (!this.#hasLength || (this.#length > 0 && at === bytes.length)) continue;
@@ -70,10 +84,11 @@ export class PacketSplitter {
         if (this.#bodyBytes < this.#length) continue;
         body = this.#body;
       }
-      const first = this.#first!;
+      const [first, isTooLarge] = [this.#first!, this.#isTooLarge];
       this.#reset();
       this.version ??= versionOf(body);
-      yield decodePacket(first, body, this.version);
+      const packet = decodePacket(first, body, this.version);
+      yield isTooLarge && packet.type === "publish" ? { ...packet, isTooLarge } : packet;
     }
   }
 
@@ -98,10 +113,13 @@ export class PacketSplitter {
     if (this.#length > 0 && (type === PacketType.pingreq || type === PacketType.pingresp)) {
       throw new PacketError(unanswered, "a ping has no body");
     }
-    if (1 + this.#lengthBytes + this.#length > this.#maxBytes) {
-      throw new PacketError(Reason.packetTooLarge, `the packet has more than ${this.#maxBytes} bytes`);
-    }
     this.#hasLength = true;
+    this.#isTooLarge = 1 + this.#lengthBytes + this.#length > this.#maxBytes;
+    if (!this.#isTooLarge) return;
+    if (type !== PacketType.publish || this.version === 5)
+      throw new PacketError(Reason.packetTooLarge, `the packet has more than ${this.#maxBytes} bytes`);
+    this.#bytesToSkip = Math.max(0, this.#length - Math.min(PUBLISH_HEAD_BYTES, this.#maxBytes));
+    this.#length -= this.#bytesToSkip;
   }
 
   #collect(part: Buffer): void {

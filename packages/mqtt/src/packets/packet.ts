@@ -80,6 +80,8 @@ export interface Publish {
   /** Undefined with QoS 0. */
   readonly packetId: number | undefined;
   readonly properties: Properties;
+  /** The packet was larger than the limit, so its payload is cut off. */
+  readonly isTooLarge?: boolean;
 }
 
 /** The answers to a PUBLISH. */
@@ -170,6 +172,18 @@ export const Reason = {
   serverShuttingDown: 0x8b,
   sharedSubscriptionsNotSupported: 0x9e,
 } as const;
+
+/** The reasons that the hub has for ending a connection, and that the standard allows in only one of two packets. */
+const NOT_IN = {
+  connack: [0x8b, 0x8d, 0x8e, 0x8f, 0x91, 0x92, 0x93, 0x94, 0x96, 0x98, 0x9e],
+  disconnect: [0x84, 0x85, 0x86, 0x88, 0x8c, 0x91, 0x92],
+};
+
+/** Returns the reason if this packet may have it (sections 3.2.2.2 and 3.14.2.1), and otherwise a general one. */
+export function reasonFor(type: keyof typeof NOT_IN, reason: number): number {
+  if (!NOT_IN[type].includes(reason)) return reason;
+  return reason === Reason.serverShuttingDown ? Reason.serverUnavailable : Reason.protocolError;
+}
 
 /** The peer breaks the standard, so its connection ends. */
 export class PacketError extends Error {

@@ -1,22 +1,77 @@
 /** A message on its way to a client. */
-
-import type { ReadEvent } from "@meshwork/events";
-import type { Qos } from "../packets/packet.js";
+import { type Position, writerOf } from "@meshwork/log";
+import type { Publish, Qos } from "../packets/packet.js";
 import type { Message } from "../topics/message.js";
+import type { Subscribed } from "./subscription-set.js";
 
 export interface Delivery {
   readonly message: Message;
   readonly qos: Qos;
   readonly retain: boolean;
-  /** Of the subscriptions that it comes from. */
+  /** The identifiers of the subscriptions that match. */
   readonly identifiers: readonly number[] | undefined;
-  /** Undefined for a retained message and for a share of a group's work. */
-  readonly event: ReadEvent | undefined;
-  /** Called once: whether the client has it, or its connection has ended before. */
-  readonly onEnd?: (isDone: boolean) => void;
+  /** The id of the message's event, if the client gets the message again from the log when it does not confirm it. */
+  readonly eventId: string | undefined;
+  /** Set if a shared subscription has chosen this client. */
+  readonly share?: Share;
 }
 
-/** Besides the payload and the topic. */
-const FIXED_BYTES = 64;
+export interface Share {
+  /** Called once. If `isDone` is false, another client may get the message. */
+  readonly onEnd?: (isDone: boolean) => void;
+  /** Set if an earlier connection has sent the message with this id. */
+  readonly packetId?: number;
+}
+
+/** A delivery takes about this much memory besides its payload and its topic. */
+const FIXED_BYTES = 200;
+
+/** An expiry in MQTT has 32 bits. */
+const MAX_SECONDS = 2 ** 32 - 1;
 
 export const bytesOf = ({ message }: Delivery): number => FIXED_BYTES + message.payload.length + message.topic.length;
+
+/** `isStored` is true for a retained message that a client gets because it has just subscribed. */
+export function deliveryOf(
+  message: Message,
+  subscriptions: readonly Subscribed[],
+  eventId: string | undefined,
+  isStored = false,
+): Delivery {
+  let qos = 0;
+  let retain = isStored;
+  let identifiers: number[] | undefined;
+  for (const subscription of subscriptions) {
+    qos = Math.max(qos, Math.min(subscription.qos, message.qos));
+    retain ||= subscription.retainAsPublished && message.retain;
+    if (subscription.identifier === undefined) continue;
+    identifiers ??= [];
+    identifiers.push(subscription.identifier);
+  }
+  return { message, qos: qos as Qos, retain, identifiers, eventId: qos === 0 ? undefined : eventId };
+}
+
+export function packetOf(
+  { message, qos, retain, identifiers }: Delivery,
+  packetId: number | undefined,
+  dup: boolean,
+): Publish {
+  const { topic, payload, expiresAtMs } = message;
+  let { properties } = message;
+  if (identifiers !== undefined) properties = { ...properties, subscriptionIdentifiers: identifiers };
+  if (expiresAtMs !== undefined) {
+    const leftSeconds = Math.ceil(Math.max(0, expiresAtMs - Date.now()) / 1_000);
+    properties = { ...properties, messageExpiryInterval: Math.min(MAX_SECONDS, leftSeconds) };
+  }
+  return { type: "publish", topic, payload, qos, retain, dup, packetId, properties };
+}
+
+export function removeEvent(position: Position, eventId: string): void {
+  const [node = "", incarnation = "", n] = eventId.split("/");
+  position.remove(writerOf(node), incarnation, Number(n), Number(n));
+}
+
+export function hasEvent(position: Position, eventId: string): boolean {
+  const [node = "", incarnation = "", n] = eventId.split("/");
+  return position.missing(writerOf(node), incarnation, Number(n), Number(n)).length === 0;
+}

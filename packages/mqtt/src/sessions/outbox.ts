@@ -1,60 +1,60 @@
 /**
- * What a client was sent and has not confirmed, and what waits for a place. Messages keep their order.
+ * Sends a client what its queue holds, and remembers which messages the client has not confirmed.
  *
- * Owner: a session, as long as its client is connected. Bounds: the client's Receive Maximum and `MAX_IN_FLIGHT`, `MAX_WAITING` and `MAX_BYTES`.
+ * Owner: a session, as long as its client is connected. Bounds: the client's Receive Maximum, `MAX_IN_FLIGHT`, and the
+ * hub's limit of queued bytes.
  */
+import type { HubLimits } from "../limits.js";
 import { bytesOf, type Delivery } from "./delivery.js";
+import { SendQueue } from "./send-queue.js";
 
 export const MAX_IN_FLIGHT = 1_000;
-const MAX_WAITING = 1_000;
-const MAX_BYTES = 4 * 2 ** 20;
 const PACKET_IDS = 65_535;
 
 /** Sends packets to the client. */
 export interface Sender {
-  /** False while the client takes nothing. */
+  /** False while the client takes nothing. The sender calls `pump` when that has changed. */
   readonly hasRoom: boolean;
-  publish(delivery: Delivery, packetId: number | undefined, dup: boolean): void;
+  /** Returns false if the client does not accept such a message, and never will. */
+  publish(delivery: Delivery, packetId: number | undefined, dup: boolean): boolean;
 }
 
 interface Sent {
   readonly delivery: Delivery;
-  /** The client has it, but does not know yet that its packet id is free again (QoS 2). */
+  /** The client has the message, but does not know yet that its packet id is free again (QoS 2). */
   isReceived: boolean;
 }
 
+export interface OutboxOptions {
+  readonly limits: Pick<HubLimits, "queuedMessages" | "queuedBytes">;
+  readonly receiveMaximum: number;
+  /** The packet ids that an earlier connection has left in use, by the ids of their events. */
+  readonly earlier: Map<string, number>;
+  /** The packet ids of QoS 2 that the client has received on an earlier connection, but not released. */
+  readonly unreleased: Set<number>;
+  /** New ids follow this one. A client may still hold ids that the hub has forgotten, and would ignore their reuse. */
+  readonly lastId: number;
+}
+
 export class Outbox {
+  readonly queue: SendQueue;
+  /** Counts the client's confirmations. */
+  confirmations = 0;
   readonly #sender: Sender;
+  readonly #options: OutboxOptions;
   readonly #window: number;
   readonly #sent = new Map<number, Sent>();
-  #waiting: Delivery[] = [];
-  #bytes = 0;
+  #sentBytes = 0;
   #lastId: number;
-  /** Ids that an earlier connection has left in use, by the event that they belong to. */
-  readonly #earlier: Map<string, number>;
-  /** Those of QoS 2 that the client has received, but not released. */
-  readonly #unreleased: Set<number>;
+  #pause: NodeJS.Immediate | undefined;
+  #isStarted = false;
 
-  constructor(
-    sender: Sender,
-    {
-      receiveMaximum,
-      earlier = new Map(),
-      unreleased = new Set(),
-      lastId = 0,
-    }: {
-      readonly receiveMaximum: number;
-      readonly earlier?: Map<string, number>;
-      readonly unreleased?: Set<number>;
-      /** Of an earlier connection. With QoS 2, a client may still hold ids that the hub has forgotten, and ignores a new message that has one of them. */
-      readonly lastId?: number | undefined;
-    },
-  ) {
+  constructor(sender: Sender, options: OutboxOptions) {
+    this.queue = new SendQueue(options.limits);
     this.#sender = sender;
-    this.#window = Math.min(receiveMaximum, MAX_IN_FLIGHT);
-    this.#earlier = earlier;
-    this.#unreleased = unreleased;
-    this.#lastId = lastId;
+    this.#options = options;
+    this.#window = Math.min(options.receiveMaximum, MAX_IN_FLIGHT);
+    this.#lastId = options.lastId;
   }
 
   get lastId(): number {
@@ -62,109 +62,118 @@ export class Outbox {
   }
 
   get size(): number {
-    return this.#sent.size + this.#waiting.length;
+    return this.#sent.size + this.queue.size;
   }
 
   get bytes(): number {
-    return this.#bytes;
+    return this.#sentBytes + this.queue.bytes;
   }
 
-  /** Whether it takes another message. */
-  get hasRoom(): boolean {
-    return this.#waiting.length < MAX_WAITING && this.#bytes < MAX_BYTES;
-  }
-
-  /** Whether half of the places are free. */
-  get isHalfEmpty(): boolean {
-    return this.#waiting.length <= MAX_WAITING / 2 && this.#bytes <= MAX_BYTES / 2;
-  }
-
-  /** What the client may not have: its events must come again if the connection ends now. */
-  get unconfirmed(): readonly Delivery[] {
-    const sent = [...this.#sent.values()].filter(({ isReceived }) => !isReceived);
-    return [...sent.map(({ delivery }) => delivery), ...this.#waiting];
-  }
-
-  /** The packet ids of events that the client may have got, so that they come again with the same ones. */
-  get packetIds(): readonly (readonly [event: string, packetId: number])[] {
-    const own = [...this.#sent].flatMap(([packetId, { delivery, isReceived }]): [string, number][] =>
-      isReceived || delivery.event === undefined ? [] : [[delivery.event.id, packetId]],
+  /** The messages that were sent and may not have arrived, by their packet ids. */
+  get inFlight(): readonly (readonly [packetId: number, delivery: Delivery])[] {
+    return [...this.#sent].flatMap(([packetId, { delivery, isReceived }]) =>
+      isReceived ? [] : [[packetId, delivery] as const],
     );
-    return [...this.#earlier, ...own];
+  }
+
+  /** The messages that the client may lack if its connection ends now. */
+  get unconfirmed(): readonly Delivery[] {
+    return [...this.inFlight.map(([, delivery]) => delivery), ...this.queue.deliveries()];
+  }
+
+  /** The packet ids of events that the client may have got, so that the events come again with the same ids. */
+  get packetIds(): readonly (readonly [event: string, packetId: number])[] {
+    const own = this.inFlight.flatMap(([packetId, { eventId }]) => (eventId ? [[eventId, packetId] as const] : []));
+    return [...this.#options.earlier, ...own];
   }
 
   get unreleased(): readonly number[] {
     const own = [...this.#sent].filter(([, { isReceived }]) => isReceived).map(([packetId]) => packetId);
-    return [...this.#unreleased, ...own];
+    return [...this.#options.unreleased, ...own];
   }
 
-  add(delivery: Delivery): void {
-    this.#bytes += bytesOf(delivery);
-    this.#waiting.push(delivery);
+  /** Call this when the client has its CONNACK. */
+  start(): void {
+    this.#isStarted = true;
     this.pump();
   }
 
-  /** Sends what has a place. To be called when the client takes more. */
+  /** Sends as much as the client takes. */
   pump(): void {
-    let count = 0;
-    while (
-      count < this.#waiting.length &&
-      this.#sent.size + this.#unreleased.size < this.#window &&
-      this.#sender.hasRoom
-    ) {
-      const delivery = this.#waiting[count++]!;
-      if ((delivery.message.expiresAtMs ?? Number.POSITIVE_INFINITY) <= Date.now()) {
-        this.#end(delivery, true);
-        continue;
-      }
-      const known = delivery.event === undefined ? undefined : this.#earlier.get(delivery.event.id);
-      const packetId = known ?? this.#nextId();
-      if (known !== undefined) this.#earlier.delete(delivery.event!.id);
-      this.#sent.set(packetId, { delivery, isReceived: false });
-      this.#sender.publish(delivery, packetId, known !== undefined);
+    const { queue } = this;
+    while (this.#isStarted && this.#pause === undefined && this.#sender.hasRoom) {
+      const next = queue.peek();
+      if (next === "later") return void this.#pumpLater();
+      if (next === undefined || (next.qos > 0 && this.#isWindowFull)) return;
+      queue.shift();
+      this.#send(next);
     }
-    if (count > 0) this.#waiting = this.#waiting.slice(count);
+  }
+
+  #pumpLater(): void {
+    this.#pause = setImmediate(() => {
+      this.#pause = undefined;
+      this.pump();
+    });
+  }
+
+  get #isWindowFull(): boolean {
+    const { unreleased, limits } = this.#options;
+    return this.#sent.size + unreleased.size >= this.#window || this.#sentBytes >= limits.queuedBytes;
+  }
+
+  #send(delivery: Delivery): void {
+    const { message, qos, eventId, share } = delivery;
+    const { earlier } = this.#options;
+    const known = share?.packetId ?? (eventId === undefined ? undefined : earlier.get(eventId));
+    if (known !== undefined && eventId !== undefined) earlier.delete(eventId);
+    const hasExpired = message.expiresAtMs !== undefined && message.expiresAtMs <= Date.now();
+    const packetId = qos === 0 || hasExpired ? undefined : (known ?? this.#nextId());
+    const isSent =
+      !hasExpired && this.#sender.publish(delivery, packetId, packetId !== undefined && packetId === known);
+    if (!isSent || packetId === undefined) return void share?.onEnd?.(true);
+    this.#sent.set(packetId, { delivery, isReceived: false });
+    this.#sentBytes += bytesOf(delivery);
   }
 
   #nextId(): number {
-    const taken = new Set(this.#earlier.size > 0 ? this.#earlier.values() : []);
+    const { earlier, unreleased } = this.#options;
+    const taken = earlier.size > 0 ? new Set(earlier.values()) : undefined;
     do this.#lastId = (this.#lastId % PACKET_IDS) + 1;
-    while (this.#sent.has(this.#lastId) || this.#unreleased.has(this.#lastId) || taken.has(this.#lastId));
+    while (this.#sent.has(this.#lastId) || unreleased.has(this.#lastId) || taken?.has(this.#lastId));
     return this.#lastId;
   }
 
-  /** The client has everything that it had missed. Those that did not come again have expired. */
+  /** Call this when the session has read the log. An earlier event that has not come again has expired. */
   forgetEarlier(): void {
-    this.#earlier.clear();
+    const { earlier } = this.#options;
+    if (earlier.size === 0) return;
+    const waiting = new Set(this.queue.deliveries().map(({ eventId }) => eventId));
+    for (const eventId of earlier.keys()) if (!waiting.has(eventId)) earlier.delete(eventId);
   }
 
-  /** PUBACK, or PUBREC with an error. Returns false if there is no such message. */
-  confirmed(packetId: number): boolean {
+  /** Takes a PUBACK, or a PUBREC with an error. */
+  confirmed(packetId: number): void {
     const sent = this.#sent.get(packetId);
-    if (sent === undefined || sent.isReceived) return false;
+    if (sent === undefined || sent.isReceived) return;
     this.#sent.delete(packetId);
-    this.#end(sent.delivery, true);
-    this.pump();
-    return true;
+    this.#arrived(sent.delivery);
   }
 
-  /** PUBREC. */
+  /** Takes a PUBREC. Returns false if no message has this id. */
   received(packetId: number): boolean {
     const sent = this.#sent.get(packetId);
-    if (sent === undefined) return this.#unreleased.has(packetId);
-    if (!sent.isReceived) {
-      sent.isReceived = true;
-      this.#end(sent.delivery, true);
-    }
+    if (sent === undefined) return this.#options.unreleased.has(packetId);
+    if (!sent.isReceived) this.#arrived(sent.delivery);
+    sent.isReceived = true;
     return true;
   }
 
-  /** PUBCOMP. */
-  released(packetId: number): boolean {
-    const isKnown = this.#unreleased.delete(packetId) || this.#sent.get(packetId)?.isReceived === true;
+  /** Takes a PUBCOMP. */
+  released(packetId: number): void {
+    this.#options.unreleased.delete(packetId);
     this.#sent.delete(packetId);
-    this.pump();
-    return isKnown;
+    this.confirmations++;
   }
 
   stateOf(packetId: number): { readonly qos: number; readonly isReceived: boolean } | undefined {
@@ -172,15 +181,14 @@ export class Outbox {
     return sent && { qos: sent.delivery.qos, isReceived: sent.isReceived };
   }
 
-  #end(delivery: Delivery, isDone: boolean): void {
-    this.#bytes -= bytesOf(delivery);
-    delivery.onEnd?.(isDone);
+  #arrived(delivery: Delivery): void {
+    this.#sentBytes -= bytesOf(delivery);
+    this.confirmations++;
+    delivery.share?.onEnd?.(true);
   }
 
-  /** The connection has ended. */
   close(): void {
-    for (const delivery of this.unconfirmed) this.#end(delivery, false);
-    this.#sent.clear();
-    this.#waiting = [];
+    clearImmediate(this.#pause);
+    this.#isStarted = false;
   }
 }

@@ -11,6 +11,8 @@ export interface StoredSubscription extends Subscription {
   readonly identifier?: number | undefined;
   /** For a client that has not read everything yet: events up to here came before the subscription. */
   readonly after?: string | undefined;
+  /** For a shared subscription: the Unix time at which the client has subscribed. */
+  readonly sinceMs?: number | undefined;
 }
 
 export interface SessionRecord {
@@ -22,6 +24,12 @@ export interface SessionRecord {
   /** Undefined while the client is connected. */
   readonly endedAtMs?: number | undefined;
   readonly subscriptions: readonly StoredSubscription[];
+  /** The number of further pages of subscriptions (`session-parts.ts`). */
+  readonly pages?: number | undefined;
+  /** The number of subscriptions in all pages, if there are further pages. */
+  readonly subscriptionCount?: number | undefined;
+  /** The packet ids of messages of shared subscriptions that stay with this client. */
+  readonly shares?: readonly number[] | undefined;
   /** Everything up to here has reached the client, or is not for it. */
   readonly position: string;
   /** Events that the client may have got, and with which packet ids. */
@@ -38,11 +46,24 @@ export interface SessionRecord {
   /** The node has crashed while the client was connected, so it may have received more. */
   readonly hasCrashed?: boolean | undefined;
   readonly will?: StoredWill | undefined;
+  /** The Unix time of the client's last sign of life, as far as it was stored. It dates the will. */
+  readonly heardAtMs?: number | undefined;
 }
 
 export interface StoredWill extends Omit<Will, "payload"> {
   /** As base64. */
   readonly payload: string;
+}
+
+export const storedWill = ({ payload, ...will }: Will): StoredWill => ({
+  ...will,
+  payload: Buffer.from(payload).toString("base64"),
+});
+
+export function willIn({ payload, properties, ...will }: StoredWill): Will {
+  // JSON has turned the Buffer into an object, which `Buffer.from` understands.
+  const ofData = properties.correlationData && { correlationData: Buffer.from(properties.correlationData) };
+  return { ...will, properties: { ...properties, ...ofData }, payload: Buffer.from(payload, "base64") };
 }
 
 /** How far the sessions of connected clients are, but for the busy ones, whose records say it themselves. */
@@ -87,16 +108,19 @@ export function readSession(body: Uint8Array | undefined): SessionRecord | undef
   const record = readRecord<SessionRecord>(body);
   if (record === undefined) return undefined;
   const { clientId, expirySeconds, position, subscriptions, packetIds, unreleased, retained, received, will } = record;
-  const lists = [subscriptions, packetIds, unreleased, retained, received];
+  const lists = [packetIds, unreleased, retained, received, record.shares ?? []];
   const isWhole =
     typeof clientId === "string" &&
     clientId.includes("/") &&
     Number.isFinite(expirySeconds) &&
     lists.every(Array.isArray) &&
-    subscriptions.every((subscription) => typeof subscription?.filter === "string") &&
+    areSubscriptions(subscriptions) &&
     (will === undefined || (typeof will?.topic === "string" && typeof will.payload === "string"));
   return isWhole && isPosition(position) ? record : undefined;
 }
+
+export const areSubscriptions = (value: unknown): value is readonly StoredSubscription[] =>
+  Array.isArray(value) && value.every((subscription) => typeof subscription?.filter === "string");
 
 function isPosition(text: string): boolean {
   try {

@@ -1,30 +1,15 @@
 /** Clients whose hub starts again, with a wrong clock, a full disk, or notes that others have written. */
-import { rmSync } from "node:fs";
 import { afterEach, expect, test, vi } from "vitest";
-import { TestHub } from "../testing/test-hub.js";
+import { Hubs } from "../testing/hubs.js";
 
 const HOUR_MS = 3_600_000;
-const open: TestHub[] = [];
-const dataDirs = new Set<string>();
+const hubs = new Hubs();
+const [start, restart] = [hubs.start.bind(hubs), hubs.restart.bind(hubs)];
 
 afterEach(async () => {
   vi.restoreAllMocks();
-  for (const hub of open.splice(0)) await hub.close();
-  for (const dataDir of dataDirs) rmSync(dataDir, { recursive: true, force: true });
+  await hubs.close();
 });
-
-async function start(options: Parameters<typeof TestHub.start>[0] = {}): Promise<TestHub> {
-  const hub = await TestHub.start(options);
-  open.push(hub);
-  dataDirs.add(hub.dataDir);
-  return hub;
-}
-
-async function restart(hub: TestHub, options: Parameters<typeof TestHub.start>[0] = {}): Promise<TestHub> {
-  open.splice(open.indexOf(hub), 1);
-  await hub.close({ keepsFiles: true });
-  return start({ ...options, dataDir: hub.dataDir });
-}
 
 function shiftClock(byMs: number): () => void {
   const real = Date.now;

@@ -1,7 +1,7 @@
 /**
  * What a node remembers of clients that may come back, as values of the topic `<topic>.sessions`.
  *
- * Owner: the broker, which ends it with `close`. Bounds: `MAX_OF_USER` sessions for each user, `MAX_SAVING` changes that are not on the disk, and those of
+ * Owner: the broker, which ends it with `close`. Bounds: the hub's limit of sessions for each user, `MAX_SAVING` changes that are not on the disk, and those of
  * `StoredValues`.
  */
 import { type Position, positionToText } from "@meshwork/log";
@@ -9,6 +9,7 @@ import { type MeshError, setNewest } from "@meshwork/protocol";
 import { StoredValues, type StoredValuesOptions } from "../topics/stored-values.js";
 import { userOf } from "./client-id.js";
 import type { Session } from "./session.js";
+import { type Parts, partNamesOf, readPages } from "./session-parts.js";
 import {
   CHECKPOINT,
   type Checkpoint,
@@ -17,19 +18,22 @@ import {
   readSession,
   recordName,
   type SessionRecord,
+  type StoredSubscription,
   writeRecord,
 } from "./session-record.js";
 
-const MAX_OF_USER = 1_000;
-const MAX_SAVING = 10_000;
+const MAX_SAVING = 100_000;
 const BEGUN = "begun";
 /** Clocks differ. */
 const CLOCKS_MS = 10_000;
 
-/** What a client has become, until it is stored. */
+/** The keys of records are `<node>/<user>/<hash of the client id>`. The key of a part has one more level. */
+const RECORD_LEVELS = 3;
+
+/** A record or a part, until it is stored. */
 interface Saving {
-  /** Undefined: forgotten. */
-  readonly record: SessionRecord | undefined;
+  /** Undefined if the key is deleted. */
+  readonly body: Uint8Array | undefined;
   readonly expiresAtMs: number | undefined;
   /** The disk was full, for example. What it has is older, so it must not count. */
   hasFailed: boolean;
@@ -39,13 +43,23 @@ export class SessionStore {
   readonly #options: StoredValuesOptions;
   readonly #values: StoredValues;
   readonly #saving = new Map<string, Saving>();
+  readonly #maxOfUser: number;
+  readonly #recordKeys = new Set<string>();
+  readonly #partKeys = new Set<string>();
   #begunMs = 0;
   /** By the monotonic clock. */
   readonly #startedAtMs = performance.now();
 
-  constructor(options: StoredValuesOptions) {
+  constructor(options: StoredValuesOptions, maxOfUser: number) {
+    const onKey = (key: string, isPresent: boolean) => {
+      const levels = key.split("/").length;
+      const keys = levels === RECORD_LEVELS ? this.#recordKeys : levels > RECORD_LEVELS ? this.#partKeys : undefined;
+      if (isPresent) keys?.add(key);
+      else keys?.delete(key);
+    };
     this.#options = options;
-    this.#values = new StoredValues({ ...options, filter: `${options.self}/#`, isPrivate: true });
+    this.#maxOfUser = maxOfUser;
+    this.#values = new StoredValues({ ...options, filter: `${options.self}/#`, isPrivate: true, onKey });
   }
 
   /** `hasEvents`: this disk had messages before any could come from other nodes. */
@@ -67,7 +81,7 @@ export class SessionStore {
 
   #begin(begunMs: number): void {
     this.#begunMs = begunMs;
-    this.#values.set(this.#keyOf(BEGUN), { body: Buffer.from(JSON.stringify({ version: 1, begunMs })) }, this.#warn);
+    this.#values.set(this.#keyOf(BEGUN), { body: Buffer.from(JSON.stringify({ version: 1, begunMs })) }, this.warn);
   }
 
   /** Whether a message was sent before the hub began with its disk. */
@@ -88,10 +102,32 @@ export class SessionStore {
     return this.#values.size;
   }
 
-  /** Without the notes of the hub itself. */
+  /** Counts the stored sessions. */
+  get count(): number {
+    return this.#ofClients().length;
+  }
+
   #ofClients() {
-    const notes = [CHECKPOINT, BEGUN].map((name) => this.#keyOf(name));
-    return [...this.#values.entries()].filter(([key]) => !notes.includes(key));
+    return [...this.#recordKeys].flatMap((key) => {
+      const value = this.#values.get(key);
+      return value === undefined ? [] : [[key, { ...value, body: value.body! }] as const];
+    });
+  }
+
+  /** Returns all records, also those that are on their way to the disk. */
+  records(): SessionRecord[] {
+    const keys = new Set([...this.#recordKeys, ...this.#saving.keys()]);
+    return [...keys].flatMap((key) => readSession(this.#bodyOf(key)) ?? []);
+  }
+
+  /** Whether any session has this shared subscription. */
+  hasSubscription(filter: string): boolean {
+    return this.records().some(({ subscriptions }) => subscriptions.some((each) => each.filter === filter));
+  }
+
+  /** A record can outlast its session, because its will has not been sent yet. */
+  isResumable({ expirySeconds, endedAtMs = this.nowMs }: SessionRecord): boolean {
+    return expirySeconds > 0 && endedAtMs + expirySeconds * 1_000 > Date.now();
   }
 
   /** Those of clients that were connected when the node has crashed, or whose will waits. */
@@ -100,7 +136,8 @@ export class SessionStore {
     return this.#ofClients().flatMap(([, { body, changedAtMs }]) => {
       const record = readSession(body);
       if (record === undefined || (record.endedAtMs !== undefined && record.will === undefined)) return [];
-      return [{ ...record, position: positionToText(reachedIn(record, changedAtMs, checkpoint)) }];
+      const position = positionToText(reachedIn(record, changedAtMs, checkpoint));
+      return [{ heardAtMs: changedAtMs, ...record, position }];
     });
   }
 
@@ -112,43 +149,65 @@ export class SessionStore {
   }
 
   get(clientId: string): SessionRecord | undefined {
-    const key = this.#keyOfClient(clientId);
-    const saving = this.#saving.get(key);
-    return saving === undefined ? readSession(this.#values.get(key)?.body) : saving.record;
+    return readSession(this.#bodyOf(this.#keyOfClient(clientId)));
+  }
+
+  partOf(clientId: string, name: string): Uint8Array | undefined {
+    return this.#bodyOf(`${this.#keyOfClient(clientId)}/${name}`);
+  }
+
+  /** Returns the subscriptions of a session, page by page. Returns undefined if a page is lost. */
+  pagesOf(record: SessionRecord): (readonly StoredSubscription[])[] | undefined {
+    return readPages(record, (name) => this.partOf(record.clientId, name));
+  }
+
+  #bodyOf(key: string): Uint8Array | undefined {
+    return (this.#saving.get(key) ?? this.#values.get(key))?.body;
   }
 
   /** Whether another lasting session of this client's user may begin. */
   hasRoomFor(clientId: string): boolean {
-    if (this.get(clientId) !== undefined || this.#values.size < MAX_OF_USER) return true;
+    if (this.#recordKeys.size + this.#saving.size < this.#maxOfUser || this.get(clientId) !== undefined) return true;
     const beginning = this.#keyOfClient(clientId).slice(0, -recordName("").length);
-    let count = 0;
-    for (const key of this.#values.keys())
-      if (key.startsWith(beginning) && this.#values.get(key) !== undefined) count++;
-    return count < MAX_OF_USER;
+    const isRecord = (key: string) => key.startsWith(beginning) && !key.includes("/", beginning.length);
+    const keys = [...new Set([...this.#recordKeys, ...this.#saving.keys()])];
+    return keys.filter((key) => isRecord(key) && this.#bodyOf(key) !== undefined).length < this.#maxOfUser;
   }
 
-  /** `done`: it is on the disk. */
-  save(record: SessionRecord, done?: (error?: unknown) => void): void {
-    const { endedAtMs, expirySeconds } = record;
-    const expiresAtMs = endedAtMs === undefined ? undefined : endedAtMs + expirySeconds * 1_000;
-    this.#store(record.clientId, { record, expiresAtMs, hasFailed: false }, done);
+  /** Calls `done` when the record is on the disk. The parts that have changed are written before it. */
+  save(record: SessionRecord, done?: (error?: unknown) => void, parts: Parts = new Map()): void {
+    const { clientId, endedAtMs, expirySeconds, will } = record;
+    const key = this.#keyOfClient(clientId);
+    const expiresAtMs = endedAtMs === undefined || will !== undefined ? undefined : endedAtMs + expirySeconds * 1_000;
+    for (const [name, body] of parts) this.#store(`${key}/${name}`, body, undefined);
+    this.#store(key, writeRecord(record), expiresAtMs, done);
   }
 
   forget(clientId: string): void {
-    if (this.get(clientId) !== undefined)
-      this.#store(clientId, { record: undefined, expiresAtMs: undefined, hasFailed: false });
+    if (this.get(clientId) !== undefined) this.#store(this.#keyOfClient(clientId), undefined, undefined);
   }
 
-  #store(clientId: string, saving: Saving, done: (error?: unknown) => void = this.#warn): void {
-    const key = this.#keyOfClient(clientId);
+  /** Deletes the parts that no record names any more. */
+  removeOrphans(): void {
+    const owners = new Set([...this.#partKeys].map((key) => key.slice(0, key.lastIndexOf("/"))));
+    const named = new Set<string>();
+    for (const owner of owners) {
+      const record = readSession(this.#bodyOf(owner));
+      for (const name of record === undefined ? [] : partNamesOf(record)) named.add(`${owner}/${name}`);
+    }
+    for (const key of [...this.#partKeys]) if (!named.has(key)) this.#store(key, undefined, undefined);
+  }
+
+  #store(key: string, body: Saving["body"], expiresAtMs: Saving["expiresAtMs"], done = this.warn): void {
+    const saving = { body, expiresAtMs, hasFailed: false };
     setNewest(this.#saving, key, saving, MAX_SAVING);
     this.#write(key, saving, done);
   }
 
   #write(key: string, saving: Saving, done: (error?: unknown) => void): void {
-    const { record, expiresAtMs } = saving;
+    const { body, expiresAtMs } = saving;
     saving.hasFailed = false;
-    this.#values.set(key, { body: record && writeRecord(record), expiresAtMs }, (error) => {
+    this.#values.set(key, { body, expiresAtMs }, (error) => {
       if (error !== undefined) saving.hasFailed = true;
       else if (this.#saving.get(key) === saving) this.#saving.delete(key);
       done(error);
@@ -167,7 +226,7 @@ export class SessionStore {
       position: positionToText(position),
       busy: busy.map(({ clientId }) => recordName(clientId)),
     };
-    this.#values.set(this.#keyOf(CHECKPOINT), { body: writeRecord(note) }, this.#warn);
+    this.#values.set(this.#keyOf(CHECKPOINT), { body: writeRecord(note) }, this.warn);
   }
 
   #keyOfClient(clientId: string): string {
@@ -178,7 +237,7 @@ export class SessionStore {
     return `${this.#options.self}/${name}`;
   }
 
-  readonly #warn = (error?: unknown): void => {
+  readonly warn = (error?: unknown): void => {
     if (error !== undefined && (error as MeshError).code !== "MESH_E_CLOSED") this.#options.onError(error);
   };
 

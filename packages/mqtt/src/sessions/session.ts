@@ -1,29 +1,38 @@
 /**
  * A client as the broker knows it while it is connected: what it wants, what it was sent, and how far it is in the log.
  *
- * A session either follows the feed, like all others, or is behind: then it reads the log on its own until it has caught up. Nothing is dropped while a client
- * sleeps or is slow, and nothing waits for it in memory.
+ * A session either follows the feed, like all others, or is behind. It then reads the log on its own until it has
+ * caught up. So no message with QoS 1 or 2 is dropped while a client sleeps or is slow.
  *
- * Owner: the broker, until the connection ends. Bounds: those of its filters and its outbox.
+ * Owner: the registry, until the connection ends. Bounds: those of its subscriptions and its outbox.
  */
-import type { SharedWrite } from "@meshwork/events";
+import type { ReadEvent, SharedWrite } from "@meshwork/events";
 import { type Position, positionToText } from "@meshwork/log";
-import { parseShared } from "../packets/filters.js";
-import type { Will } from "../packets/packet.js";
-import type { Delivery } from "./delivery.js";
+import { type Fault, type HubLimits, LimitError } from "../limits.js";
+import { Reason, type Will } from "../packets/packet.js";
+import { type Delivery, removeEvent } from "./delivery.js";
 import { Outbox, type Sender } from "./outbox.js";
-import type { SessionRecord, StoredSubscription, StoredWill } from "./session-record.js";
+import type { RetainedRun } from "./send-queue.js";
+import { type SessionRecord, storedWill } from "./session-record.js";
+import { SubscriptionSet } from "./subscription-set.js";
 
-export interface Subscribed extends StoredSubscription {
-  /** For a session that is behind: events that came before the subscription are not for it. */
-  readonly since: Position | undefined;
+/** If the client lacks more retained topics than this, its record says that it lacks all of them. */
+const MAX_RETAINED_CHARS = 64 * 1024;
+
+/** What a session needs from its connection. */
+export interface SessionClient extends Sender {
+  /** The Unix time at which the client has last sent anything. */
+  readonly heardAtMs: number;
+  onFault(fault: Fault): void;
+  /** Ends the connection. */
+  fail(error: unknown): void;
 }
 
-/** With QoS 2, from the client. */
+/** A message with QoS 2 from the client. */
 export interface ReceivedMessage {
-  /** This node's event, as soon as it is stored. */
+  /** The number of this node's event, as soon as it is stored. */
   n: number | undefined;
-  /** The client has sent it again meanwhile, and waits for its answer. */
+  /** Set if the client has sent the message again meanwhile, and waits for its answer. */
   onEnd?: (reason: number) => void;
 }
 
@@ -32,180 +41,193 @@ export interface SessionOptions {
   readonly expirySeconds: number;
   readonly will: Will | undefined;
   readonly receiveMaximum: number;
-  readonly sender: Sender;
-  /** Of an earlier connection. */
+  readonly client: SessionClient;
+  readonly limits: HubLimits;
+  /** The record of an earlier connection. */
   readonly record: SessionRecord | undefined;
-  readonly behind: Position | undefined;
-  /** This node's last event. A new session has sent none of them. */
-  readonly ownN?: number;
+  readonly feed: { readonly position: Position; readonly ownN: number };
 }
 
 export class Session {
   readonly clientId: string;
+  readonly client: SessionClient;
   readonly outbox: Outbox;
-  readonly subscriptions = new Map<string, Subscribed>();
-  readonly #sender: Sender;
+  readonly subscriptions = new SubscriptionSet();
   expirySeconds: number;
   will: Will | undefined;
-  /** It reads the log on its own, and has everything up to here. Undefined: it follows the feed. */
+  /** While the session reads the log on its own, this holds the events that it has passed. */
   behind: Position | undefined;
-  /** It has read these events itself, and the feed still offers some of them. */
-  ahead: Position | undefined;
-  /** Packet ids of QoS 2 from the client that it has not released. The value: this node's event, as soon as it is stored. */
+  /** Holds the messages with QoS 2 that the client has not released, by their packet ids. */
   readonly received = new Map<number, ReceivedMessage>();
   releasedN: number;
-  /** The node has crashed since the client was last connected. */
+  /** Whether the node has crashed since the client was last connected. */
   readonly hasCrashed: boolean;
-  /** What it had sent before is not among `received` yet. */
+  /** Whether `received` still lacks what the client had sent before the crash. */
   mustRecall: boolean;
-  /**
-   * Filters and topics of which the client still gets the retained messages, one after the other. The value: no later changes than this, because the client
-   * gets them as they come.
-   */
-  readonly retained: Map<string, number>;
-  isGettingRetained = false;
   isClosed = false;
-  /** Stores the session's record. The broker creates it for the first caller that waits for a write. */
+  /** Stores the session's record. The registry creates it for the first caller that waits for a write. */
   write: SharedWrite | undefined;
-  /** Messages with QoS 0 for which the client had no room. */
+  /** Counts the messages with QoS 0 for which the client had no room. */
   dropped = 0;
-  /** Messages from the client that are stored, and the newest of them. */
+  /** Counts the client's messages, and describes the newest one. */
   readonly published = { count: 0, topic: "", atMs: 0 };
-  #waiting: (() => void)[] = [];
+  readonly #feed: SessionOptions["feed"];
+  #onRoom: (() => void) | undefined;
 
-  constructor({ clientId, expirySeconds, will, receiveMaximum, sender, record, behind, ownN = 0 }: SessionOptions) {
+  constructor({ clientId, expirySeconds, will, receiveMaximum, client, limits, record, feed }: SessionOptions) {
     this.clientId = clientId;
+    this.client = client;
     this.expirySeconds = expirySeconds;
     this.will = will;
-    this.behind = behind;
-    this.#sender = sender;
-    this.outbox = new Outbox(sender, {
+    this.#feed = feed;
+    const [earlier, unreleased] = [new Map(record?.packetIds), new Set(record?.unreleased)];
+    this.outbox = new Outbox(client, {
+      limits,
       receiveMaximum,
-      earlier: new Map(record?.packetIds),
-      unreleased: new Set(record?.unreleased),
-      lastId: record?.lastPacketId,
+      earlier,
+      unreleased,
+      lastId: record?.lastPacketId ?? 0,
     });
-    this.releasedN = record?.released ?? ownN;
+    this.releasedN = record?.released ?? feed.ownN;
     for (const [packetId, n] of record?.received ?? []) this.received.set(packetId, { n });
     this.hasCrashed = record?.hasCrashed === true;
     this.mustRecall = this.hasCrashed;
-    this.retained = new Map(record?.retained.map((topic) => [topic, Number.POSITIVE_INFINITY]));
   }
 
-  /** Whether it outlives the connection. */
+  /** Whether the session outlives the connection. */
   get isLasting(): boolean {
     return this.expirySeconds > 0;
   }
 
-  /** Whether the disk has its subscriptions: a shared one stays while any session has it. */
+  /** Whether the disk has the subscriptions. A shared subscription stays while any session has it. */
   get isStored(): boolean {
-    return this.isLasting || [...this.subscriptions.keys()].some((filter) => parseShared(filter) !== undefined);
+    return this.isLasting || this.subscriptions.hasShared;
   }
 
-  /** For a message that all clients are offered now. */
-  offer(delivery: Delivery): void {
-    const { event, qos } = delivery;
-    if (qos === 0) {
-      this.#sendNow(delivery);
-      return;
-    }
-    if (event !== undefined && (this.behind !== undefined || (this.ahead !== undefined && event.isIn(this.ahead))))
-      return;
-    if (event === undefined || this.outbox.hasRoom) {
-      this.outbox.add(delivery);
-      return;
-    }
-    this.behind = event.reached;
-    event.removeFrom(this.behind);
+  /** Whether the client certainly has everything that it was offered. */
+  get isIdle(): boolean {
+    return this.behind === undefined && this.outbox.size === 0 && this.outbox.packetIds.length === 0;
   }
 
-  /** A message from the client is stored. */
+  /** Takes a message that comes now. `event` is set if the feed hands the message out. */
+  offer(delivery: Delivery, event?: ReadEvent): void {
+    const { queue } = this.outbox;
+    const { message, eventId, share } = delivery;
+    if (message.retain && share === undefined) queue.cancelLatest(message.topic);
+    if (eventId === undefined) this.#queue(delivery);
+    else if (this.behind !== undefined) return;
+    else if (queue.hasRoomForEvents()) queue.add(delivery);
+    else {
+      this.behind = event!.reached;
+      event!.removeFrom(this.behind);
+    }
+    this.outbox.pump();
+  }
+
+  /** Takes a message that the session would not find in the log. A shared subscription limits its messages itself. */
+  #queue(delivery: Delivery): void {
+    const { queue } = this.outbox;
+    const after = this.#heldUntil;
+    if (queue.hasRoom || delivery.share !== undefined) return void queue.add(delivery, after);
+    if (delivery.message.retain && queue.addLatest(delivery, after)) return;
+    // A client that connects again gets the current state with its subscriptions.
+    if (delivery.message.retain) return void this.client.fail(tooSlow("for the changes of retained messages"));
+    if (this.dropped++ % 1_000 === 0) this.client.onFault(tooSlow("and loses messages with QoS 0"));
+  }
+
+  get #heldUntil(): Position | undefined {
+    return this.behind && this.#feed.position;
+  }
+
+  offerRetained(run: RetainedRun): void {
+    this.outbox.queue.addRun(run, this.#heldUntil);
+  }
+
+  /** Takes an event that the session has read from the log. */
+  offerRead(delivery: Delivery): void {
+    this.outbox.queue.release(delivery.eventId);
+    this.outbox.queue.add(delivery);
+    this.outbox.pump();
+  }
+
+  /** The session follows the feed from now on. */
+  caughtUp(): void {
+    this.behind = undefined;
+    this.outbox.queue.release();
+    this.outbox.forgetEarlier();
+    this.outbox.pump();
+  }
+
+  /** Call this when the client takes more, or has confirmed something. */
+  pump(): void {
+    this.outbox.pump();
+    if (this.#onRoom === undefined || !(this.isClosed || this.outbox.queue.hasRoomForEvents(0.5))) return;
+    this.#onRoom();
+    this.#onRoom = undefined;
+  }
+
+  /** Resolves when there is room for further events, or the connection has ended. One caller may wait at a time. */
+  room(): Promise<void> {
+    return new Promise((resolve) => {
+      this.#onRoom = resolve;
+      this.pump();
+    });
+  }
+
   notePublished(topic: string): void {
     this.published.count++;
     this.published.topic = topic;
     this.published.atMs = performance.now();
   }
 
-  /** Messages with QoS 0 are for clients that take them at once. */
-  #sendNow(delivery: Delivery): void {
-    if (this.#sender.hasRoom) this.#sender.publish(delivery, undefined, false);
-    else this.dropped++;
-    delivery.onEnd?.(true);
+  /**
+   * Returns the messages of shared subscriptions that stay with this client, by their packet ids. Once a message with
+   * QoS 2 was sent, no other client may get it (MQTT-4.8.2-4 and -5).
+   */
+  get ownShares(): ReadonlyMap<number, Delivery> {
+    const sent = this.outbox.inFlight.filter(([, { share, qos }]) => share !== undefined && qos === 2);
+    const waiting = this.outbox.queue.deliveries().filter(({ share }) => share?.packetId !== undefined);
+    return new Map([...sent, ...waiting.map((delivery) => [delivery.share!.packetId!, delivery] as const)]);
   }
 
-  hasRoomFor({ qos }: Delivery): boolean {
-    return qos === 0 ? this.#sender.hasRoom : this.outbox.hasRoom;
-  }
-
-  /** The client takes more, or has confirmed something. */
-  pump(): void {
-    this.outbox.pump();
-    this.#wake();
-  }
-
-  /** Resolves when there is room for further messages, or the connection has ended. With QoS 0, only the connection counts. */
-  async room(qos = 1): Promise<void> {
-    while (!this.isClosed && !(this.#sender.hasRoom && (qos === 0 || this.outbox.isHalfEmpty)))
-      await new Promise<void>((resolve) => {
-        this.#waiting.push(resolve);
-      });
-  }
-
-  /** Whether the client certainly has everything that it was offered. */
-  get isIdle(): boolean {
-    const { size, packetIds } = this.outbox;
-    return this.behind === undefined && size === 0 && packetIds.length === 0 && this.retained.size === 0;
-  }
-
-  /** `followed`: what all clients were offered. */
-  record(followed: Position, endedAtMs: number | undefined): SessionRecord {
-    const position = (this.behind ?? followed).copy();
-    if (this.behind === undefined && this.ahead !== undefined) position.merge(this.ahead);
-    const { unconfirmed, packetIds, unreleased, lastId } = this.outbox;
-    const retained = new Set(this.retained.keys());
-    for (const { event, message } of unconfirmed) {
-      if (event === undefined) retained.add(message.topic);
-      else event.removeFrom(position);
+  /** `endedAtMs` is undefined while the client is connected. */
+  record(endedAtMs: number | undefined): SessionRecord {
+    const position = (this.behind ?? this.#feed.position).copy();
+    const { unconfirmed, packetIds, unreleased, lastId, queue } = this.outbox;
+    const retained = new Set(queue.filters);
+    for (const { eventId, message, share } of unconfirmed) {
+      if (eventId !== undefined) removeEvent(position, eventId);
+      else if (message.retain && share === undefined) retained.add(message.topic);
     }
+    // Until the connection ends, the group answers for a new share.
+    const shares = [...this.ownShares].filter(([, { share }]) => endedAtMs !== undefined || share!.packetId);
+    const pages = this.isLasting ? this.subscriptions.furtherPages : 0;
     return {
       version: 1,
       clientId: this.clientId,
       expirySeconds: this.expirySeconds,
       endedAtMs,
-      subscriptions: [...this.subscriptions.values()].map(({ since, ...subscription }) => ({
-        ...subscription,
-        ...(since !== undefined && this.behind !== undefined && { after: positionToText(since) }),
-      })),
+      subscriptions: this.subscriptions.page(0),
+      ...(pages > 0 && { pages, subscriptionCount: this.subscriptions.size }),
       position: positionToText(position),
       packetIds,
       unreleased,
       lastPacketId: lastId,
-      retained: [...retained],
+      retained: [...retained].join().length <= MAX_RETAINED_CHARS ? [...retained] : ["#"],
+      ...(shares.length > 0 && { shares: shares.map(([packetId]) => packetId) }),
       released: this.releasedN,
       // The client sends again what was not confirmed.
       received: [...this.received].flatMap(([packetId, { n }]) => (n === undefined ? [] : [[packetId, n] as const])),
       ...(this.hasCrashed && { hasCrashed: true }),
-      ...(this.will !== undefined && { will: storedWill(this.will) }),
+      ...(this.will !== undefined && { will: storedWill(this.will), heardAtMs: this.client.heardAtMs }),
     };
   }
 
   close(): void {
     this.isClosed = true;
     this.outbox.close();
-    this.#wake();
-  }
-
-  #wake(): void {
-    for (const wake of this.#waiting.splice(0)) wake();
+    this.pump();
   }
 }
 
-const storedWill = ({ payload, ...will }: Will): StoredWill => ({
-  ...will,
-  payload: Buffer.from(payload).toString("base64"),
-});
-
-export const willIn = ({ payload, ...will }: StoredWill): Will => ({
-  ...will,
-  payload: Buffer.from(payload, "base64"),
-});
+const tooSlow = (how: string) => new LimitError(Reason.quotaExceeded, `it reads too slowly ${how}`, "queuedMessages");

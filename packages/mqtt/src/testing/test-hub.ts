@@ -7,22 +7,28 @@ import { appendTo, type Events, type Topic } from "@meshwork/events";
 import { type MeshNode, type NodeOptions, startNode } from "@meshwork/node";
 import { eventsOf } from "@meshwork/node/parts";
 import { encodeEvent, type LabelledEvent } from "@meshwork/protocol";
-import type { Access } from "../broker/access.js";
 import { Broker, type BrokerOptions } from "../broker/broker.js";
-import { Connection } from "../broker/connection.js";
+import type { Access } from "../connection/access.js";
+import { Connection } from "../connection/connection.js";
+import { type HubLimits, USUAL_LIMITS } from "../limits.js";
 import { valueTopicsOf } from "../options.js";
 import { encodePacket } from "../packets/encode.js";
 import { type Connect, type Packet, type Publish, Reason, type Subscription } from "../packets/packet.js";
 
 const TOPIC = "devices";
-const EVERYTHING: Access = { user: "", isKnown: () => true, mayPublish: () => true, maySubscribe: () => true };
+const EVERYTHING: Access = { user: "", rights: () => EVERYTHING, mayPublish: () => true, maySubscribe: () => true };
 
-type HubOptions = Partial<Pick<BrokerOptions, "expire" | "mayPublish">> & Pick<NodeOptions, "seeds" | "dataDir">;
+type HubOptions = Partial<Pick<BrokerOptions, "expire" | "mayPublish">> &
+  Pick<NodeOptions, "seeds" | "dataDir"> & { readonly limits?: Partial<HubLimits> };
 
 export class TestHub {
   readonly node: MeshNode;
   readonly dataDir: string;
   readonly warnings: unknown[] = [];
+  /** Holds why clients and their messages were refused. */
+  readonly faults: string[] = [];
+  /** Counts the appends to each topic, by its name. */
+  readonly appends: Record<string, number> = {};
   broker!: Broker;
   isDiskFull = false;
 
@@ -48,11 +54,14 @@ export class TestHub {
     return hub;
   }
 
-  async startBroker({ expire = [], mayPublish = () => true }: HubOptions = {}): Promise<void> {
+  async startBroker({ expire = [], mayPublish = () => true, limits }: HubOptions = {}): Promise<void> {
     this.broker = await Broker.start({
       events: this.#events(),
       topic: TOPIC,
       self: this.node.id,
+      name: this.node.name,
+      directory: this.node.directory,
+      limits: { ...USUAL_LIMITS, ...limits },
       copies: 0,
       expire,
       mayPublish,
@@ -67,6 +76,7 @@ export class TestHub {
     const topic: Events["topic"] = (...names) => {
       const real = events.topic(...names);
       const append: Topic["append"] = (event, how, done) => {
+        this.appends[real.name] = (this.appends[real.name] ?? 0) + 1;
         if (this.isDiskFull) setTimeout(() => done(new Error("no space left on the disk"), "", 0), 20);
         else real.append(event, how, done);
       };
@@ -88,7 +98,7 @@ export class TestHub {
   }
 
   connect(options: ClientOptions): Promise<TestClient> {
-    return TestClient.connect(this.broker, options);
+    return TestClient.connect(this, options);
   }
 
   /** `keepsFiles`: for a hub that starts again. */
@@ -116,7 +126,8 @@ export interface Answer {
 export class TestClient {
   readonly #stream: ReturnType<typeof duplexPair>[0];
   readonly #version: 4 | 5;
-  readonly #confirms: boolean;
+  /** Whether the client confirms what it gets. */
+  confirms: boolean;
   #data: Buffer = Buffer.alloc(0);
   readonly answers: Answer[] = [];
   /** "<topic> <payload>" */
@@ -127,7 +138,7 @@ export class TestClient {
   private constructor(stream: ReturnType<typeof duplexPair>[0], version: 4 | 5, confirms: boolean) {
     this.#stream = stream;
     this.#version = version;
-    this.#confirms = confirms;
+    this.confirms = confirms;
     stream.on("data", (chunk: Buffer) => this.#take(chunk));
     stream.on("end", () => {
       this.isEnded = true;
@@ -136,7 +147,7 @@ export class TestClient {
   }
 
   static async connect(
-    broker: Broker,
+    { broker, faults }: TestHub,
     { access, confirms = true, version = 5, ...connect }: ClientOptions,
   ): Promise<TestClient> {
     const [near, far] = duplexPair();
@@ -145,7 +156,7 @@ export class TestClient {
       broker,
       login: () => ({ ...EVERYTHING, ...access }),
       onConnected: () => {},
-      onFault: () => {},
+      onFault: (fault) => faults.push(String(fault)),
       onEnd: () => {},
       newClientId: () => "new",
     });
@@ -198,6 +209,18 @@ export class TestClient {
     while (!this.isEnded) await new Promise((resolve) => setTimeout(resolve, 5));
   }
 
+  /** Confirms all messages with QoS 1 so far, and all further ones. */
+  confirmAll(): void {
+    this.confirms = true;
+    for (const packetId of [...this.packetIds]) if (packetId > 0) this.send({ type: "puback", packetId, reason: 0 });
+  }
+
+  /** Resolves when the hub has confirmed the message. */
+  async publishAndWait(topic: string, payload: string, more: Partial<Publish> = {}): Promise<void> {
+    this.publish(topic, payload, more);
+    await this.answer(4);
+  }
+
   /** Without a word. */
   break(): void {
     this.#stream.end();
@@ -228,7 +251,7 @@ export class TestClient {
     if (this.#version === 5) at += 1 + body[at]!;
     this.got.push(`${topic} ${body.toString("utf8", at)}`);
     this.packetIds.push(packetId);
-    if (qos > 0 && this.#confirms)
+    if (qos > 0 && this.confirms)
       this.send({ type: qos === 1 ? "puback" : "pubrec", packetId, reason: Reason.success });
   }
 }

@@ -8,8 +8,11 @@ import { PacketError, type Properties, type Publish, type Qos, Reason } from "..
 
 const MQTT_HEADER = "mqtt";
 const CONTENT_TYPE = "content-type";
-/** Not for MQTT clients. */
-const OWN_HEADERS = new Set([MQTT_HEADER, CONTENT_TYPE, "traceparent", "tracestate"]);
+/** The parts of a large message have this header, and its head has the other one (`large-events.ts`). */
+export const PART_HEADER = "mqtt-part";
+export const HEAD_HEADER = "mqtt-parts";
+/** MQTT clients do not get these headers as user properties. */
+const OWN_HEADERS = new Set([MQTT_HEADER, CONTENT_TYPE, PART_HEADER, HEAD_HEADER, "traceparent", "tracestate"]);
 /** A number would lose its place among the headers, and `__proto__` its value. */
 const IS_NAME = /^(?!\d+$|__proto__$)[\x21-\x7e]{1,256}$/;
 
@@ -100,17 +103,17 @@ export function eventOf(
   };
   const values = Object.values(headers);
   if (
-    values.length > EVENT_LIMITS.headers ||
+    values.length >= EVENT_LIMITS.headers ||
     values.some((value) => Buffer.byteLength(value) > EVENT_LIMITS.headerBytes)
   )
-    throw new PacketError(Reason.packetTooLarge, "an event cannot hold these properties");
+    throw new PacketError(Reason.implementationSpecific, "an event cannot hold these properties");
   return { key: topic, body: payload, headers, expiresAtMs };
 }
 
 const expiryOf = (lifeMs: number): number | undefined =>
   lifeMs === Number.POSITIVE_INFINITY ? undefined : Date.now() + lifeMs;
 
-interface KeyedEvent {
+export interface KeyedEvent {
   readonly key: string | undefined;
   readonly body: Uint8Array;
   readonly headers: Readonly<Record<string, string>>;

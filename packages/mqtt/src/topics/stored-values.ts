@@ -2,7 +2,7 @@
  * Stores the newest value of each key in a topic, with its bytes and headers. So retained messages and sessions need no
  * files of their own, and other keepers give them back after a lost disk.
  *
- * Owner: the broker, which ends it with `close`. Bounds: `MAX_KEYS` and `MAX_BYTES`. Beyond them, a change of this node
+ * Owner: its creator, which ends it with `close`. Bounds: `maxKeys` and `maxBytes`. Beyond them, a change of this node
  * is refused, and a change of another node is left out.
  */
 import {
@@ -15,14 +15,15 @@ import {
   type Topic,
   WITHOUT_COPIES,
 } from "@meshwork/events";
-import type { Position } from "@meshwork/log";
-import { encodeEvent, MAX_TIME_MS, MeshError } from "@meshwork/protocol";
+import type { Appended, Position } from "@meshwork/log";
+import { MAX_TIME_MS, MeshError } from "@meshwork/protocol";
+import { appendParts } from "./large-events.js";
+import { LargeValues } from "./large-values.js";
 
 const MAX_KEYS = 200_000;
 const MAX_BYTES = 256 * 2 ** 20;
 /** An entry takes this many bytes besides its key, body and headers. */
 const ENTRY_BYTES = 200;
-/** A node with an empty disk waits this long for the values of other keepers. */
 const RETURN_MS = 5_000;
 
 export interface Value {
@@ -34,6 +35,9 @@ export interface Value {
   /** The id of the event: `<writer>/<incarnation>/<number>`. */
   readonly id: string;
 }
+
+/** `order` counts the changes that the store had taken with this one. */
+type TakenValue = Value & { readonly order: number };
 
 export interface StoredValuesOptions {
   readonly topic: Topic;
@@ -47,6 +51,13 @@ export interface StoredValuesOptions {
   /** Names who has set a value, so that nobody takes all the room. Each owner gets half of what the others leave. */
   readonly ownerOf?: (value: Pick<Value, "headers" | "id">) => string;
   readonly maxKeys?: number;
+  readonly maxBytes?: number;
+  /** A node with an empty disk waits this long for the values of other keepers. Default 5,000. */
+  readonly waitMs?: number;
+  /** Called when a key gets a value, and when it has none any more. */
+  readonly onKey?: (key: string, isPresent: boolean) => void;
+  /** Gets the changes that arrive after `start`. They then count only when the caller passes them to `take`. */
+  readonly onChange?: (key: string, value: Value) => void;
   readonly onError: (error: unknown) => void;
 }
 
@@ -55,8 +66,11 @@ type Change = Partial<Omit<Value, "id">>;
 export class StoredValues {
   /** Whether this disk had values at the start. */
   wasOnDisk = false;
+  /** Counts the changes that were taken. */
+  changes = 0;
   readonly #options: StoredValuesOptions;
-  readonly #latest: LatestValues<Value>;
+  readonly #latest: LatestValues<TakenValue>;
+  readonly #large: LargeValues;
   readonly #end = new AbortController();
   /** Holds what the values of each owner take. */
   readonly #owners = new Map<string, { readonly keys: number; readonly bytes: number }>();
@@ -67,12 +81,21 @@ export class StoredValues {
 
   constructor(options: StoredValuesOptions) {
     this.#options = options;
-    this.#latest = new LatestValues({
+    this.#large = new LargeValues(options.isPrivate ? `${options.self}/` : "");
+    this.#latest = new LatestValues<TakenValue>({
       isDeletion: ({ body }) => body === undefined,
       bytesOf,
       maxTombstones: MAX_KEYS,
-      onCount: (count, value, bytes) => this.#countForOwner(value, count, count * bytes),
+      onCount: (count, value, bytes, key) => {
+        this.#countForOwner(value, count, count * bytes);
+        if (value.body !== undefined) options.onKey?.(key, this.#latest.values.has(key));
+      },
     });
+  }
+
+  /** Counts the values. */
+  get count(): number {
+    return this.#latest.values.size;
   }
 
   /** Counts values and deletions. */
@@ -86,13 +109,13 @@ export class StoredValues {
 
   /** Resolves when it has all values of this disk, and then follows the topic. */
   async start(): Promise<void> {
-    const { topic, clock, onError } = this.#options;
+    const { topic, clock, waitMs = RETURN_MS, onChange, onError } = this.#options;
     let after = await this.#catchUp({ from: "disk" });
     this.wasOnDisk = after !== undefined;
     // After a lost disk, other nodes have the values. Clients must not connect before the values are back.
-    after ??= await this.#catchUp({ timeoutMs: RETURN_MS }).catch(() => undefined);
+    if (waitMs > 0) after ??= await this.#catchUp({ timeoutMs: waitMs }).catch(() => undefined);
     const options = { clock, onError, retriesRefusals: true };
-    this.#following = follow(topic, { ...this.#query, after }, (events) => this.#takeAll(events), options);
+    this.#following = follow(topic, { ...this.#query, after }, (events) => this.#takeAll(events, onChange), options);
   }
 
   get #query() {
@@ -109,16 +132,18 @@ export class StoredValues {
     return last?.reached;
   }
 
-  #takeAll(events: readonly ReadEvent[]): void {
+  #takeAll(events: readonly ReadEvent[], take = (key: string, value: Value): unknown => this.take(key, value)): void {
     const { isPrivate = false, self } = this.#options;
-    for (const { key, labels, headers, changedAtMs, id, from } of events) {
+    for (const event of events) {
+      const { key, labels, changedAtMs, id, from } = event;
       const counts = !isPrivate || (from.id === self && labels?.changedAtMs !== undefined);
-      if (key !== undefined && counts)
-        this.take(key, { body: labels?.body, headers, expiresAtMs: labels?.expiresAtMs, changedAtMs, id });
+      const content = counts ? this.#large.decode(event) : undefined;
+      if (key !== undefined && content !== undefined)
+        take(key, { ...content, expiresAtMs: labels?.expiresAtMs, changedAtMs, id });
     }
   }
 
-  get(key: string): Value | undefined {
+  get(key: string): TakenValue | undefined {
     const value = this.#latest.values.get(key);
     return value === undefined || this.#isGone(value) ? undefined : value;
   }
@@ -151,43 +176,49 @@ export class StoredValues {
 
   /** Calls `done` when the change is on the disk and in memory, or with the reason why it is not. */
   set(key: string, change: Change, done: (error?: unknown) => void): void {
-    const { topic, self, ownerOf } = this.#options;
+    const { topic, self } = this.#options;
     const { body, headers = {}, expiresAtMs, changedAtMs = this.nextMs(key) } = change;
     const value = { body, headers, expiresAtMs, changedAtMs, id: `${self}/` };
-    if (body !== undefined && !this.#hasRoomFor(key, value, ownerOf?.(value))) {
-      done(new MeshError("MESH_E_OVERLOADED", `${topic.name} has ${this.size} values`));
-      return;
-    }
-    topic.append(
-      encodeEvent({ key, body, headers, expiresAtMs, changedAtMs }),
-      WITHOUT_COPIES,
-      (error, incarnation, n) => {
-        if (error === undefined) this.take(key, { ...value, id: `${self}/${incarnation}/${n}` });
-        done(error);
-      },
-    );
+    if (this.lackOfRoom(key, value, true) !== undefined)
+      return void done(new MeshError("MESH_E_OVERLOADED", `${topic.name} has ${this.size} values`));
+    this.write(key, value, (error, incarnation, n) => {
+      if (error === undefined) this.take(key, { ...value, id: `${self}/${incarnation}/${n}` });
+      done(error);
+    });
+  }
+
+  /** Appends a change to the topic, and changes nothing in memory. */
+  write(key: string, { body, headers, expiresAtMs, changedAtMs }: Value, done: Appended): void {
+    const events = this.#large.encode({ key, body, headers, expiresAtMs, changedAtMs });
+    appendParts(this.#options.topic, events, WITHOUT_COPIES, done);
   }
 
   /** Returns the key's newest value, which can be another one than this. Returns undefined if there is no room. */
   take(key: string, value: Value): Value | undefined {
     if (value.changedAtMs <= MAX_TIME_MS) this.#latestMs = Math.max(this.#latestMs, value.changedAtMs);
-    const outcome = this.#latest.apply(key, value, () => this.#hasRoomFor(key, value));
+    const taken = { ...value, body: value.body && unshared(value.body), order: ++this.changes };
+    const outcome = this.#latest.apply(key, taken, () => this.lackOfRoom(key, value, false) === undefined);
     return outcome === "no-room" ? undefined : this.lastOf(key);
   }
 
-  /** Deletions and expired values give way, because a change that is older than they are rarely arrives late. */
-  #hasRoomFor(key: string, value: Value, owner?: string): boolean {
-    const { maxKeys = MAX_KEYS } = this.#options;
+  /**
+   * Returns what the store lacks for a value. A new value of this node has to fit into the share of its owner, unless
+   * it is a deletion. Deletions and expired values give way, because an older change rarely arrives that late.
+   */
+  lackOfRoom(key: string, value: Value, isNew: boolean): "keys" | "bytes" | undefined {
+    const { maxKeys = MAX_KEYS, maxBytes = MAX_BYTES, ownerOf } = this.#options;
+    if (isNew && value.body === undefined) return undefined;
+    const owner = isNew ? ownerOf?.(value) : undefined;
     const known = this.lastOf(key);
     const more = bytesOf(key, value) - (known === undefined ? 0 : bytesOf(key, known));
-    const fits = () => {
+    const lack = () => {
       const own = (owner !== undefined && this.#owners.get(owner)) || { keys: 0, bytes: 0 };
-      const hasKey = known !== undefined || this.size + own.keys < maxKeys;
-      return hasKey && (more <= 0 || this.bytes + own.bytes + more <= MAX_BYTES);
+      if (known === undefined && this.size + own.keys >= maxKeys) return "keys";
+      return more > 0 && this.bytes + own.bytes + more > maxBytes ? "bytes" : undefined;
     };
-    if (fits()) return true;
+    if (lack() === undefined) return undefined;
     this.#latest.dropIf((other, last) => other !== key && this.#isGone(last));
-    return fits();
+    return lack();
   }
 
   #countForOwner(value: Value, keys: number, bytes: number): void {
@@ -207,6 +238,10 @@ export class StoredValues {
     await this.#following;
   }
 }
+
+/** A view would keep the whole chunk in memory in which it has arrived. */
+const unshared = (body: Uint8Array): Uint8Array =>
+  body.byteLength === body.buffer.byteLength ? body : Buffer.from(new Uint8Array(body).buffer);
 
 const bytesOf = (key: string, { body, headers }: Value): number =>
   ENTRY_BYTES +

@@ -130,6 +130,10 @@ export interface NodeOptions {
    * MESH_MQTT_PLAIN, then false.
    */
   readonly mqttPlain?: boolean;
+  /** Whether MQTT clients on this machine need a user name and a password too. Default MESH_MQTT_LOGIN, then false. */
+  readonly mqttLogin?: boolean;
+  /** Other limits of the hub: `{ packetBytes: "16MiB" }`. Default MESH_MQTT_LIMITS. See docs/how-to/mqtt.md. */
+  readonly mqttLimits?: Readonly<Record<string, number | string>>;
   /** Topic that has the messages, for 30 days unless MESH_KEEP says otherwise. Default MESH_MQTT_TOPIC, then devices. */
   readonly mqttTopic?: string;
   /** Other keepers that must have a message on disk before it is confirmed. From 0 to 3. Default MESH_MQTT_COPIES, then 0. */

@@ -332,6 +332,25 @@ export const OPTIONS = {
     about:
       "Whether `mqtt` can be an address in a network without a certificate. Everyone there can then read passwords and messages. Default MESH_MQTT_PLAIN, then false.",
   },
+  mqttLogin: {
+    kind: "other",
+    type: "boolean",
+    variable: "MESH_MQTT_LOGIN",
+    unit: "0 or 1",
+    default: "0",
+    text: "With 1, MQTT clients on this machine need a user name and a password too.",
+    about:
+      "Whether MQTT clients on this machine need a user name and a password too. Default MESH_MQTT_LOGIN, then false.",
+  },
+  mqttLimits: {
+    kind: "other",
+    type: "Readonly<Record<string, number | string>>",
+    variable: "MESH_MQTT_LIMITS",
+    unit: "name=value,…",
+    default: "none",
+    text: "Other [limits of the hub](mqtt.md#limits): `packet-bytes=16MiB`.",
+    about: 'Other limits of the hub: `{ packetBytes: "16MiB" }`. Default MESH_MQTT_LIMITS. See docs/how-to/mqtt.md.',
+  },
   mqttTopic: {
     kind: "name",
     variable: "MESH_MQTT_TOPIC",

@@ -1,4 +1,6 @@
 /** `mesh client`: which programs may use a node over HTTP or MQTT, and what each may do (docs/how-to/clients.md). */
+import { readFile } from "node:fs/promises";
+import { resolve } from "node:path";
 import type { Permissions } from "@meshwork/clients";
 import type { MeshNode } from "@meshwork/node";
 import type { Command } from "commander";
@@ -20,7 +22,11 @@ interface RightFlags {
   readonly work?: string[];
   readonly call?: string[];
   readonly mqtt?: string[];
+  readonly mqttPublish?: string[];
+  readonly mqttSubscribe?: string[];
+  readonly mqttId?: string[];
   readonly origin?: string[];
+  readonly passwordFile?: string;
   readonly newToken?: boolean;
   readonly json?: boolean;
 }
@@ -49,27 +55,35 @@ export function addClient(program: Command, context: CommandContext): void {
       )
       .option(
         "--mqtt <filter>",
-        "MQTT topics to which it may publish and subscribe, such as home/lamp/#; repeat it for several",
+        "MQTT topics to which it may publish and subscribe, such as home/lamp/# or home/%c/#, where %c is the client id; repeat it for several",
         collect,
       )
+      .option("--mqtt-publish <filter>", "MQTT topics to which it may only publish; repeat it for several", collect)
+      .option("--mqtt-subscribe <filter>", "MQTT topics to which it may only subscribe; repeat it for several", collect)
+      .option("--mqtt-id <pattern>", "client ids that it may use, such as shelly-* (default: any)", collect)
       .option("--origin <url>", "web page that may use its token, such as https://shop.example", collect);
 
   withRights(addPart("add", "add a client, and print its token"))
-    .option("--new-token", "replace the token of a client that exists")
+    .option("--new-token", "replace the token and the password of a client that exists")
+    .option("--password-file <path>", "file with a password of your own for MQTT, or - for standard input")
     .addHelpText(
       "after",
       examples([
         "mesh client add delivery --append delivered --read orders",
         "mesh client add shipping --work orders",
         "mesh client add lamp --mqtt 'home/lamp/#'",
+        "mesh client add plugs --mqtt 'plugs/%c/#' --password-file password.txt",
       ]),
     )
     .action(async (name: string, flags: RightFlags) => {
       const { dataDir } = nodeOf(context);
       const { addClient: add } = await import("@meshwork/clients");
       const given = await permissionsIn(flags);
-      const token = add(dataDir, name, given, { renews: flags.newToken === true });
+      const password = flags.passwordFile === undefined ? undefined : await passwordIn(context, flags.passwordFile);
+      const token = add(dataDir, name, given, { renews: flags.newToken === true, password });
       if (flags.json) return printJson(context, { name, ...given, token });
+      const needsToken = [given.append, given.read, given.work, given.call].flat().length > 0;
+      if (password !== undefined && !needsToken) return context.io.err(`${name} can log in with this password\n`);
       context.io.out(`${token}\n`);
       context.io.err(`this is the token of ${name}; nobody can show it again\n`);
     });
@@ -86,11 +100,14 @@ export function addClient(program: Command, context: CommandContext): void {
 
   addPart("list", "list the clients of this node, and what they may do").action(async ({ json }: RightFlags) => {
     const { listClients } = await import("@meshwork/clients");
-    const clients = listClients(nodeOf(context).dataDir).map(({ token: _, ...client }) => client);
+    const clients = listClients(nodeOf(context).dataDir).map(({ token: _, password: __, ...client }) => client);
     if (json) return printJson(context, clients);
-    const columns = (["name", "append", "read", "work", "call", "mqtt", "origins"] as const).map((title) => ({
-      title,
-      cell: (client: (typeof clients)[number]) => [client[title]].flat().join(", "),
+    const rare = (["mqttPublish", "mqttSubscribe", "mqttIds"] as const).filter((field) =>
+      clients.some((each) => each[field].length > 0),
+    );
+    const columns = (["name", "append", "read", "work", "call", "mqtt", ...rare, "origins"] as const).map((field) => ({
+      title: field.replace(/[A-Z]/, (letter) => ` ${letter.toLowerCase()}`),
+      cell: (client: (typeof clients)[number]) => [client[field]].flat().join(", "),
     }));
     context.io.out(clients.length > 0 ? table(columns, clients, context.io.columns) : "no clients yet\n");
   });
@@ -109,13 +126,30 @@ const unknown = (name: string) => usage(`there is no client ${name}; \`mesh clie
 
 async function permissionsIn(flags: RightFlags): Promise<Permissions> {
   const { append = [], read = [], work = [], call = [], mqtt = [], origin = [] } = flags;
+  const { mqttPublish = [], mqttSubscribe = [], mqttId: mqttIds = [] } = flags;
   const { isMqttFilter } = await import("@meshwork/clients");
-  const wrong = mqtt.find((filter) => !isMqttFilter(filter));
-  if (wrong !== undefined)
-    throw usage(
-      `--mqtt ${JSON.stringify(wrong.slice(0, 200))}: give a filter of MQTT, such as home/lamp/# or home/+/state`,
-    );
-  return { append, read, work, call, mqtt, origins: origin.map(originOf) };
+  for (const [flag, filters] of Object.entries({
+    mqtt,
+    "mqtt-publish": mqttPublish,
+    "mqtt-subscribe": mqttSubscribe,
+  })) {
+    const wrong = filters.find((filter) => !isMqttFilter(filter))?.slice(0, 200);
+    if (wrong !== undefined)
+      throw usage(`--${flag} ${JSON.stringify(wrong)}: give a filter of MQTT, such as home/lamp/# or home/+/state`);
+  }
+  return { append, read, work, call, mqtt, mqttPublish, mqttSubscribe, mqttIds, origins: origin.map(originOf) };
+}
+
+/** Editors add a line end, and on Windows a byte order mark. Neither belongs to the password. */
+async function passwordIn({ io }: CommandContext, path: string): Promise<string> {
+  const reading = path === "-" ? io.readInput() : readFile(resolve(io.cwd, path));
+  const bytes = await reading.catch((error: Error) => {
+    throw usage(`--password-file cannot be read: ${error.message}`);
+  });
+  const isUtf16 = bytes[0] === 0xff && bytes[1] === 0xfe;
+  const password = new TextDecoder(isUtf16 ? "utf-16le" : "utf-8").decode(bytes).replace(/[\r\n]+$/, "");
+  if (/^[^\r\n\ufffd]{1,1000}$/.test(password)) return password;
+  throw usage("--password-file must hold one line of UTF-8 text, with 1 to 1,000 characters");
 }
 
 function nodeOf({ node }: CommandContext): MeshNode {

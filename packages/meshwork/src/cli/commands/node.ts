@@ -39,6 +39,8 @@ interface NodeFlags
   readonly mqttCertificate?: string;
   readonly mqttKey?: string;
   readonly mqttPlain?: boolean;
+  readonly mqttLogin?: boolean;
+  readonly mqttLimit?: string[];
   readonly mqttTopic?: string;
   readonly mqttCopies?: number;
   readonly mqttExpire?: string[];
@@ -103,6 +105,12 @@ export function addNode(program: Command, context: CommandContext): void {
     .option("--mqtt-certificate <path>", "certificate for that address, with its chain")
     .option("--mqtt-key <path>", "secret key of that certificate")
     .option("--mqtt-plain", "allow other addresses than loopback without a certificate")
+    .option("--mqtt-login", "demand a user name and password from programs on this machine too")
+    .option(
+      "--mqtt-limit <name=value>",
+      "a limit of the hub, such as packet-bytes=16MiB; repeat it for several",
+      collect,
+    )
     .option("--mqtt-topic <topic>", "topic that has the messages (default: MESH_MQTT_TOPIC, then devices)")
     .option(
       "--mqtt-copies <number>",
@@ -200,14 +208,16 @@ ${examples([
       const watchers = await watchOver(io, flags.health);
       const { observe, keep, bind, advertise, relay, relayUrl, relays, discovery, secretKeyFile } = flags;
       const { http, httpHost: httpHosts, httpCertificate, httpKey } = flags;
-      const { mqtt, mqttCertificate, mqttKey, mqttPlain, mqttTopic, mqttCopies } = flags;
-      const mqttExpire = flags.mqttExpire && Object.fromEntries(flags.mqttExpire.map(expiryOf));
+      const { mqtt, mqttCertificate, mqttKey, mqttPlain, mqttLogin, mqttTopic, mqttCopies } = flags;
+      const mqttExpire = flags.mqttExpire && Object.fromEntries(flags.mqttExpire.map(pairOf));
+      const mqttLimits = flags.mqttLimit && Object.fromEntries(flags.mqttLimit.map(pairOf));
       const serve = flags.serve && Object.fromEntries(flags.serve.map(programOf));
       const node = await startNode({
         ...choice,
         ...defined({ observe, keep, backbone, bind, advertise, relay, relayUrl, relays, discovery, secretKeyFile }),
         ...defined({ http, httpHosts, httpCertificate, httpKey, serve }),
-        ...defined({ mqtt, mqttCertificate, mqttKey, mqttPlain, mqttTopic, mqttCopies, mqttExpire }),
+        ...defined({ mqtt, mqttCertificate, mqttKey, mqttPlain, mqttLogin, mqttTopic, mqttCopies }),
+        ...defined({ mqttExpire, mqttLimits }),
         ...defined({ cpuBudgetCores: flags.cpuBudget, ramBudgetBytes: flags.ramBudget, telemetry }),
       }).catch((error: unknown) => {
         throw explainTicket(error, choice.ticket);
@@ -248,7 +258,7 @@ function programOf(text: string): [name: string, url: string] {
 }
 
 /** `cmnd/#=10s`. A filter may contain `=`. */
-function expiryOf(text: string): [filter: string, time: string] {
+function pairOf(text: string): [name: string, value: string] {
   const at = text.lastIndexOf("=");
   return [text.slice(0, Math.max(0, at)).trim(), text.slice(at + 1).trim()];
 }

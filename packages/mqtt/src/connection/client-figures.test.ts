@@ -1,7 +1,7 @@
 import { Position } from "@meshwork/log";
 import { expect, test } from "vitest";
-import { Session } from "../sessions/session.js";
 import { writeRecord } from "../sessions/session-record.js";
+import { testSession } from "../testing/test-session.js";
 import { clientThatLeft, figuresOf } from "./client-figures.js";
 
 const followed = new Position();
@@ -9,17 +9,8 @@ const none = { connected: [], away: [], left: new Map(), followed };
 
 function connected(id, { behind = undefined, dropped = 0, publishes = [] } = {}) {
   const clientId = `/${id}`;
-  const sender = { hasRoom: false, publish: () => {} };
-  const options = {
-    clientId,
-    expirySeconds: 0,
-    will: undefined,
-    receiveMaximum: 10,
-    sender,
-    record: undefined,
-    behind,
-  };
-  const session = new Session(options);
+  const session = testSession({ clientId, expirySeconds: 0 });
+  session.behind = behind;
   session.dropped = dropped;
   for (const topic of publishes) session.notePublished(topic);
   return { session, sinceMs: performance.now() - 5_000, address: "127.0.0.1" };

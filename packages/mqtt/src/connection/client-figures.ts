@@ -1,8 +1,7 @@
 /** What the console shows of a node's MQTT clients: how many there are, and those with most to tell. */
 import { type Position, positionFromText } from "@meshwork/log";
 import type { MqttClientFigures, MqttFigures } from "@meshwork/protocol";
-import { parseShared } from "../packets/filters.js";
-import type { Subscription } from "../packets/packet.js";
+import { letsMessagesWait } from "../broker/mailboxes.js";
 import { userOf } from "../sessions/client-id.js";
 import type { Session } from "../sessions/session.js";
 import { readRecord, type SessionRecord } from "../sessions/session-record.js";
@@ -83,14 +82,15 @@ function figuresOfConnected({ session, sinceMs, address }: ConnectedClient, foll
 }
 
 function figuresOfAway(record: SessionRecord, left: ClientThatLeft | undefined, followed: Position): MqttClientFigures {
-  const { clientId, endedAtMs = Date.now(), subscriptions, packetIds, retained, position } = record;
+  const { clientId, endedAtMs = Date.now(), subscriptions, pages = 0, packetIds, retained, position } = record;
   return {
     ...namesIn(clientId),
     awayMs: Math.max(0, Date.now() - endedAtMs),
-    subscriptions: subscriptions.length,
+    subscriptions: record.subscriptionCount ?? subscriptions.length,
     ...publishedBy(left?.published),
     unconfirmed: packetIds.length + retained.length,
-    behind: subscriptions.some(waits) ? positionFromText(position).countDistinctLacking(followed) : 0,
+    behind:
+      pages > 0 || subscriptions.some(letsMessagesWait) ? positionFromText(position).countDistinctLacking(followed) : 0,
     lost: 0,
   };
 }
@@ -112,9 +112,6 @@ function namesIn(clientId: string): Pick<MqttClientFigures, "id" | "user"> {
 }
 
 const ageOf = (atMs: number): number => Math.round(performance.now() - atMs);
-
-/** Messages with QoS 0 do not wait, and those of a shared subscription wait for all its clients. */
-const waits = ({ qos, filter }: Subscription): boolean => qos > 0 && parseShared(filter) === undefined;
 
 const cut = (text: string): string =>
   text.length <= MAX_CHARS ? text : `${text.slice(0, MAX_CHARS - 1).replace(/[\ud800-\udbff]$/, "")}…`;

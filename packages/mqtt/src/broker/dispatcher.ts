@@ -1,0 +1,182 @@
+/**
+ * Decides which sessions get a message. The messages come from the feed, from the log for sessions that are behind,
+ * and directly from the intake.
+ *
+ * Owner: the broker, which ends it with `close`. Bounds: those of its parts.
+ */
+import { type HostClock, Queue, type ReadEvent, type Topic } from "@meshwork/events";
+import type { Position } from "@meshwork/log";
+import { MeshError, writerOfId } from "@meshwork/protocol";
+import type { HubLimits } from "../limits.js";
+import { RetainedMessages, retainedValue } from "../retained/retained-messages.js";
+import { type Delivery, deliveryOf } from "../sessions/delivery.js";
+import type { RetainedRun } from "../sessions/send-queue.js";
+import type { Session } from "../sessions/session.js";
+import { Feed } from "../topics/feed.js";
+import { EventContents } from "../topics/large-events.js";
+import type { Lifetimes } from "../topics/lifetimes.js";
+import { type Message, messageOf } from "../topics/message.js";
+import type { Value } from "../topics/stored-values.js";
+import { CatchUps, includes } from "./catch-ups.js";
+import { Mailboxes, type Missed } from "./mailboxes.js";
+import { type Origin, Subscriptions } from "./subscriptions.js";
+
+export interface DispatcherOptions {
+  readonly topic: Topic;
+  readonly retainedTopic: Topic;
+  readonly clock: HostClock;
+  readonly self: string;
+  readonly limits: HubLimits;
+  readonly lifetimes: Lifetimes;
+  /** Whether clients get no events from this time, because the hub did not exist yet. */
+  readonly isHistory: (timeMs: number) => boolean;
+  /** Returns the hub's own topics below `$SYS` that match. */
+  readonly systemTopics: (filter: string) => readonly Message[];
+  readonly onError: (error: unknown) => void;
+}
+
+export class Dispatcher {
+  readonly subscriptions = new Subscriptions<Session>();
+  readonly mailboxes = new Mailboxes();
+  readonly retained: RetainedMessages;
+  readonly lifetimes: Lifetimes;
+  readonly catchUps: CatchUps;
+  /** Set by `follow`. */
+  feed!: Feed;
+  /** Counts the events with QoS 1 and 2, because only they move the positions of sessions in a way that matters. */
+  storedMessages = 0;
+  readonly #options: DispatcherOptions;
+  readonly #end = new AbortController();
+  readonly #contents: EventContents;
+  /** Holds the numbers of this node's events that subscribers have already got from the intake. */
+  readonly #passedOn = new Queue<number>();
+
+  constructor(options: DispatcherOptions) {
+    const { topic, retainedTopic, clock, lifetimes, onError } = options;
+    const { signal } = this.#end;
+    const isWanted = (name: string) => this.subscriptions.isWanted(name) || this.mailboxes.subscriptions.isWanted(name);
+    this.#options = options;
+    this.lifetimes = lifetimes;
+    this.#contents = new EventContents({ topic, signal, isWanted, onError });
+    this.retained = new RetainedMessages({ ...options, topic: retainedTopic, announce: (each) => this.announce(each) });
+    this.catchUps = new CatchUps({
+      ...{ topic, clock, signal, onError },
+      followed: () => this.feed.position,
+      prepare: (events) => this.#contents.load(events),
+      match: (event, readers, offer) => this.#matchRead(event, readers, offer),
+    });
+  }
+
+  get signal(): AbortSignal {
+    return this.#end.signal;
+  }
+
+  /** Begins to hand out the events that this position lacks. */
+  follow(position: Position): void {
+    const prepare = (events: readonly ReadEvent[]) => this.#contents.load(events);
+    this.feed = new Feed({ ...this.#options, signal: this.signal, prepare, onEvent: this.#offerEvent }, position);
+  }
+
+  // New messages
+
+  /** The feed leaves out this node's event with this number. The log reports a number before readers see its event. */
+  leaveOut(n: number): void {
+    this.#passedOn.push(n);
+  }
+
+  #wasPassedOn(n: number): boolean {
+    while ((this.#passedOn.first ?? n) < n) this.#passedOn.shift();
+    return this.#passedOn.first === n;
+  }
+
+  readonly #offerEvent = (event: ReadEvent): void => {
+    const { from, time, changedAtMs } = event;
+    const isOwn = from.id === this.#options.self;
+    if ((isOwn && this.#wasPassedOn(event.n)) || this.#options.isHistory(time)) return;
+    if (!isOwn) this.retained.early.eventArrived(from.id, time);
+    const content = this.#contents.of(event);
+    let message = messageOf(content);
+    if (message?.retain) message = this.retained.take(message, retainedValue(content, changedAtMs, event.id));
+    message &&= this.lifetimes.limit(message, time);
+    if (message === undefined) return;
+    const origin = { isOwn, event };
+    this.#offer(message, origin);
+    if (message.qos === 0) return;
+    this.storedMessages++;
+    this.mailboxes.offer(message, origin, event);
+  };
+
+  /** Offers a message of this hub's clients without the log. `value` is set if the message is retained. */
+  passOn(message: Message, value: Value | undefined): void {
+    const current = value === undefined ? message : this.retained.take(message, value);
+    if (current !== undefined) this.#offer(current, { isOwn: true });
+  }
+
+  /** Offers a retained change that no client of this hub has made. */
+  announce(message: Message): void {
+    this.#offer(message, { isOwn: false });
+  }
+
+  #offer(message: Message, origin: Origin): void {
+    this.subscriptions.match(message, origin, (session, delivery) => {
+      session.offer(delivery, origin.event);
+      if (session.behind !== undefined) this.catchUps.add(session);
+    });
+  }
+
+  // Earlier messages
+
+  #matchRead(event: ReadEvent, readers: ReadonlySet<Session>, offer: (session: Session, delivery: Delivery) => void) {
+    const { from, time, changedAtMs } = event;
+    const content = this.#contents.of(event);
+    // Most events are for other clients, and need not be decoded.
+    if (!this.subscriptions.isWanted(content.key ?? "", (session) => readers.has(session))) return;
+    const found = this.#options.isHistory(time) ? undefined : messageOf(content);
+    const message = found && !this.isReplaced(found, event.id, changedAtMs) && this.lifetimes.limit(found, time);
+    if (!message) return;
+    this.subscriptions.match(message, { isOwn: from.id === this.#options.self, event }, (session, delivery) => {
+      if (delivery.qos > 0) offer(session, delivery);
+    });
+  }
+
+  /** Whether another site has changed a retained message since. A site that was cut off must not turn a light on again. */
+  isReplaced({ retain, topic }: Message, eventId: string, changedAtMs: number): boolean {
+    return retain && this.retained.isReplaced(topic, writerOfId(eventId), changedAtMs);
+  }
+
+  /** Gives a session what it has missed while its client was away. */
+  resume(session: Session, { passed, letters, since }: Missed): void {
+    if (!includes(passed, this.feed.position)) session.behind = passed;
+    for (const { delivery, changedAtMs } of letters)
+      if (!this.isReplaced(delivery.message, delivery.eventId!, changedAtMs))
+        session.outbox.queue.add(delivery, session.behind && since);
+    if (session.behind === undefined) session.caughtUp();
+    else this.catchUps.add(session);
+  }
+
+  /** Queues the retained messages that match now. They wait until the caller opens the run. */
+  offerRetained(session: Session, filter: string): RetainedRun {
+    const own = filter.startsWith("$SYS") ? this.#options.systemTopics(filter) : [];
+    const deliveries = this.#deliveriesOf(session, filter, [own, this.retained.matching(filter)]);
+    const run = { filter, isOpen: false, deliveries };
+    session.offerRetained(run);
+    return run;
+  }
+
+  *#deliveriesOf(session: Session, filter: string, sources: readonly Iterable<Message | undefined>[]) {
+    for (const messages of sources) {
+      for (const message of messages) {
+        // A record also names single topics, to which the client may have lost its right.
+        const own = session.subscriptions.get(filter);
+        const subscriptions = message === undefined ? [] : own ? [own] : this.subscriptions.of(session, message.topic);
+        if (message === undefined) yield undefined;
+        else if (subscriptions.length > 0) yield deliveryOf(message, subscriptions, undefined, true);
+      }
+    }
+  }
+
+  async close(): Promise<void> {
+    this.#end.abort(new MeshError("MESH_E_CLOSED", "the node is closing"));
+    await Promise.all([this.feed?.ended, this.retained.close()]);
+  }
+}

@@ -1,0 +1,226 @@
+/**
+ * Takes the messages of this hub's clients, and gives them one order.
+ *
+ * 1. A message with QoS 1 or 2 is stored at once. Subscribers get it from the feed, when it is on the disk.
+ * 2. A message with QoS 0 needs no disk. Subscribers get it as soon as they were offered all earlier messages, even if
+ *    the disk is full. It is stored later, for other hubs and for programs, and the feed leaves it out.
+ * 3. The log gets all messages in the order of their arrival.
+ *
+ * Owner: the broker, which ends it with `close`. Bound: each connection limits its messages that are not stored yet.
+ */
+import { Queue, type Topic } from "@meshwork/events";
+import type { Appended } from "@meshwork/log";
+import { decodeEvent } from "@meshwork/protocol";
+import { type HubLimits, LimitError } from "../limits.js";
+import { type Publish, Reason } from "../packets/packet.js";
+import { retainedValue } from "../retained/retained-messages.js";
+import { appendParts, encodeInParts, loadLarge, readHead } from "../topics/large-events.js";
+import { type EventParts, eventOf, isRetained, messageOf } from "../topics/message.js";
+import type { Value } from "../topics/stored-values.js";
+import { CopyWatch } from "./copy-watch.js";
+import type { Dispatcher } from "./dispatcher.js";
+import { WriteBatches } from "./write-batches.js";
+
+/** A keeper that is away may come back after days. The client waits, and asks again when it likes. */
+const COPIES_MS = 2 ** 31 - 1;
+/** What this disk refuses must not reach clients elsewhere. */
+const WITHOUT_COPIES = { copies: 0, timeoutMs: COPIES_MS, hooks: { staysUntilStored: true } } as const;
+/** After a crash, the hub looks among this many of its events for retained messages that it had not written. */
+const LAST_EVENTS = 10_000;
+/** The hub writes them long before they leave that range. */
+const WRITE_RETAINED_EVERY = 2_000;
+
+export interface IntakeOptions {
+  readonly topic: Topic;
+  readonly self: string;
+  readonly copies: number;
+  readonly limits: HubLimits;
+  readonly dispatcher: Dispatcher;
+  readonly tell: (text: string) => void;
+}
+
+export type Published = Pick<Publish, "topic" | "payload" | "qos" | "retain" | "packetId" | "properties">;
+
+export interface Publishing {
+  /** Set for a will: the Unix time of the connection's last sign of life. */
+  readonly heardAtMs?: number;
+  /** Called when the message is on this disk, or has failed. */
+  readonly onStored?: () => void;
+  /** Called when the message has its copies too. Gets the number of this node's event, or the reason for a failure. */
+  readonly onDone: (error: unknown, n: number) => void;
+}
+
+/** A message with its event, and with the change of the retained state that it makes. */
+interface Prepared {
+  readonly event: EventParts;
+  readonly value: Value | undefined;
+  readonly bytes: readonly Uint8Array[];
+}
+
+export class Intake {
+  /** Counts the messages with QoS 1 and 2. `isOffered` takes such a count. */
+  count = 0;
+  readonly #options: IntakeOptions;
+  readonly #batches: WriteBatches;
+  readonly #copies: CopyWatch;
+  /** Counts those of the messages with QoS 1 and 2 that were offered, or have failed. */
+  #offered = 0;
+  readonly #waiting = new Queue<{ readonly count: number; readonly run: () => void }>();
+  #writing = 0;
+  #writes = 0;
+  readonly #onWritten: (() => void)[] = [];
+  #isFailing = false;
+
+  constructor(options: IntakeOptions) {
+    this.#options = options;
+    this.#batches = new WriteBatches(options.limits.batchMs);
+    this.#copies = new CopyWatch(options.tell);
+  }
+
+  get size(): number {
+    return this.#batches.size + this.#waiting.size;
+  }
+
+  /** Throws a PacketError if the hub cannot take the message. */
+  publish(clientId: string, message: Published, publishing: Publishing): void {
+    const prepared = this.#prepare(clientId, message, publishing.heardAtMs);
+    if (message.qos > 0) this.#store(prepared, publishing);
+    else this.#passOn(prepared, message.payload.length, publishing);
+  }
+
+  #prepare(clientId: string, message: Published, heardAtMs: number | undefined): Prepared {
+    const { self, dispatcher } = this.#options;
+    const { retained, lifetimes } = dispatcher;
+    const event = eventOf(clientId, message, lifetimes.msOf(message.topic));
+    if (!message.retain) return { event, value: undefined, bytes: encodeInParts(event) };
+    const limit = retained.limitFor(event.key, retainedValue(event, 0, `${self}/`));
+    if (limit !== undefined)
+      throw new LimitError(Reason.quotaExceeded, "its user has too many retained messages", limit);
+    const changedAtMs = retained.begin(event.key, heardAtMs);
+    return {
+      event,
+      value: retainedValue(event, changedAtMs, `${self}/`),
+      bytes: encodeInParts({ ...event, changedAtMs }),
+    };
+  }
+
+  #store({ event, value, bytes }: Prepared, { onStored, onDone }: Publishing): void {
+    const { topic, copies, dispatcher } = this.#options;
+    const { retained, feed } = dispatcher;
+    let isOnDisk = false;
+    const ended = value === undefined ? this.#oneOffered : () => this.#retainedOffered(event.key, value);
+    const written = (error: unknown, n: number) => {
+      isOnDisk = error === undefined;
+      if (isOnDisk && value !== undefined) retained.writes.add(event.key, value, true);
+      if (isOnDisk) feed.afterOwn(n, ended);
+      else ended();
+      this.#written(error);
+      onStored?.();
+    };
+    const awaitCopies = ({ n }: { readonly n: number }) => {
+      this.#copies.begin();
+      written(undefined, n);
+    };
+    const done: Appended = (error, _, n) => {
+      if (isOnDisk) this.#copies.end(error === undefined);
+      else written(error, n);
+      onDone(error, n);
+    };
+    const how =
+      copies === 0
+        ? WITHOUT_COPIES
+        : { copies, timeoutMs: COPIES_MS, hooks: { onStored: awaitCopies, staysUntilStored: true } };
+    this.#batches.flush();
+    this.count++;
+    this.#writing++;
+    appendParts(topic, bytes, how, done);
+  }
+
+  #retainedOffered(topic: string, { changedAtMs }: Value): void {
+    this.#options.dispatcher.retained.ended(topic, changedAtMs);
+    this.#oneOffered();
+  }
+
+  readonly #oneOffered = (): void => {
+    this.#offered++;
+    for (
+      let next = this.#waiting.first;
+      next !== undefined && next.count <= this.#offered;
+      next = this.#waiting.first
+    ) {
+      this.#waiting.shift();
+      next.run();
+    }
+  };
+
+  #passOn({ event, value, bytes }: Prepared, size: number, { onStored, onDone }: Publishing): void {
+    const { topic, dispatcher } = this.#options;
+    const done: Appended = (error, _, n) => {
+      if (error === undefined) dispatcher.leaveOut(n);
+      this.#written(error);
+      onStored?.();
+      onDone(error, n);
+    };
+    this.#writing++;
+    this.#batches.add(size, () => appendParts(topic, bytes, WITHOUT_COPIES, done));
+    if (value !== undefined) dispatcher.retained.writes.add(event.key, value, false);
+    this.afterAll(() => {
+      dispatcher.passOn(messageOf(event)!, value);
+      if (value !== undefined) dispatcher.retained.ended(event.key, value.changedAtMs);
+    });
+  }
+
+  #written(error: unknown): void {
+    const { dispatcher, tell } = this.#options;
+    if (error === undefined && this.#isFailing) tell("messages are stored again");
+    if (error !== undefined && !this.#isFailing)
+      tell(`messages cannot be stored, so only QoS 0 reaches the clients of this hub: ${(error as Error).message}`);
+    this.#isFailing = error !== undefined;
+    if (++this.#writes % WRITE_RETAINED_EVERY === 0) dispatcher.retained.writes.hurry();
+    if (--this.#writing === 0 || this.#writes % WRITE_RETAINED_EVERY === 0) this.#wakeWriters();
+  }
+
+  #wakeWriters(): void {
+    for (const resolve of this.#onWritten.splice(0)) resolve();
+  }
+
+  /** Whether subscribers were offered all messages that had arrived when `count` had this value. */
+  isOffered(count: number): boolean {
+    return count <= this.#offered;
+  }
+
+  /** Calls `run` when subscribers were offered all messages that have arrived so far. */
+  afterAll(run: () => void): void {
+    if (this.#offered === this.count && this.#waiting.size === 0) run();
+    else this.#waiting.push({ count: this.count, run });
+  }
+
+  /** Resolves when all messages that have arrived so far are on the disk, or have failed. */
+  async flush(): Promise<void> {
+    const wanted = this.#writes + this.#writing;
+    this.#batches.flush();
+    while (this.#writes < wanted) await new Promise<void>((resolve) => this.#onWritten.push(resolve));
+  }
+
+  /** Finds the retained messages whose events were stored before a crash, and whose values were not. */
+  async restoreRetained(signal: AbortSignal): Promise<void> {
+    const { topic, self, dispatcher } = this.#options;
+    const { retained } = dispatcher;
+    for await (const { name, event } of topic.ownEvents(LAST_EVENTS)) {
+      const { body = new Uint8Array(0), headers = {}, expiresAtMs, changedAtMs, ...labels } = decodeEvent(event);
+      if (changedAtMs === undefined || !isRetained(headers)) continue;
+      const key = readHead(headers)?.key ?? labels.key;
+      if (key === undefined || changedAtMs <= retained.changedAtMs(key)) continue;
+      const id = `${self}/${name.incarnation}/${name.n}`;
+      const large = await loadLarge(topic, { id, headers }, signal).catch(() => null);
+      if (large === null) continue;
+      const content = { key, body, headers, ...large, expiresAtMs };
+      retained.restore(key, retainedValue(content, changedAtMs, id));
+    }
+  }
+
+  async close(): Promise<void> {
+    await this.flush();
+    this.#copies.close();
+  }
+}

@@ -1,0 +1,83 @@
+/** Sessions at size, while they sleep, and across restarts of their hub. */
+import { afterEach, expect, test } from "vitest";
+import { Hubs } from "../testing/hubs.js";
+
+const hubs = new Hubs();
+afterEach(() => hubs.close());
+
+const filtersOf = (count: number) => Array.from({ length: count }, (_, n) => `zigbee/device ${n}/availability`);
+const willOf = (topic: string, more = {}) =>
+  ({ topic, payload: Buffer.from("offline"), qos: 1, retain: true, properties: {}, ...more }) as const;
+
+test("a lasting session keeps 10,000 subscriptions across a restart, and one more costs two writes", async () => {
+  let hub = await hubs.start();
+  const server = await hub.connect({ clientId: "server" });
+  const filters = filtersOf(10_001);
+  expect(new Set(await server.subscribe(filters.slice(0, 9_999)))).toEqual(new Set([1]));
+  const before = hub.appends["devices.sessions"]!;
+  expect(await server.subscribe(filters.slice(9_999))).toEqual([1, 0x97]);
+  expect(hub.appends["devices.sessions"]! - before).toBe(2);
+  server.send({ type: "unsubscribe", packetId: 2, filters: [filters[5_000]!], properties: {} });
+  await server.answer(11);
+  hub = await hubs.restart(hub);
+  for (const n of [0, 5_000, 9_999]) await hub.node.append("devices", "online", { key: filters[n] });
+  const back = await hub.connect({ clientId: "server" });
+  await expect.poll(() => back.got).toEqual([`${filters[0]} online`, `${filters[9_999]} online`]);
+  await back.disconnect(0);
+  hub.broker.store.removeOrphans();
+  await expect.poll(() => hub.broker.store.partOf("/server", "page-1")).toBeUndefined();
+});
+
+test.each([
+  ["fit into its mailbox", 3, 0],
+  ["overflow its mailbox", 2_000, 1],
+])("a sleeping client gets its commands once and in order if they %s", async (_, count, readers) => {
+  const hub = await hubs.start();
+  const valve = await hub.connect({ clientId: "valve" });
+  await valve.subscribe("valve");
+  await valve.disconnect();
+  const texts = Array.from({ length: 2 * count }, (_, n) => `${n}`);
+  await hub.node.appendAll("devices", texts, { labels: (n) => ({ key: Number(n) % 2 === 0 ? "valve" : "meter" }) });
+  await (await hub.connect({ clientId: "desk" })).publishAndWait("all-are-offered", "");
+  const connecting = hub.connect({ clientId: "valve" });
+  await new Promise((resolve) => process.nextTick(resolve));
+  expect(hub.broker.sizes().mqttBehind).toBe(readers);
+  const back = await connecting;
+  await hub.node.append("devices", "end", { key: "valve" });
+  await expect.poll(() => back.got.at(-1)).toBe("valve end");
+  expect(back.got.slice(0, -1)).toEqual(texts.filter((n) => Number(n) % 2 === 0).map((n) => `valve ${n}`));
+});
+
+test("a will from before a crash does not replace what the device has said at another hub since", async () => {
+  const north = await hubs.start();
+  const south = await hubs.start({ seeds: [north.node.seed] });
+  const watcher = await north.connect({ clientId: "watcher" });
+  await watcher.subscribe("plug/#");
+  await (await south.connect({ clientId: "plug", will: willOf("plug/state") })).publishAndWait("plug/state", "south", {
+    retain: true,
+  });
+  await expect.poll(() => watcher.got).toEqual(["plug/state south"]);
+  await south.broker.end();
+  await (await north.connect({ clientId: "plug" })).publishAndWait("plug/state", "north", { retain: true });
+  await south.startBroker();
+  await (await south.connect({ clientId: "other" })).publishAndWait("plug/end", "");
+  await expect.poll(() => watcher.got).toEqual(["plug/state south", "plug/state north", "plug/end "]);
+});
+
+test.each([
+  ["resumes its session", false, []],
+  ["starts clean", true, ["pump offline"]],
+])("a will with a delay outlasts a restart, until the device %s", async (_, cleanStart, expected) => {
+  let hub = await hubs.start();
+  const pump = await hub.connect({
+    clientId: "pump",
+    will: willOf("pump", { properties: { willDelayInterval: 600 } }),
+  });
+  await pump.subscribe("stored");
+  hub = await hubs.restart(hub);
+  const pager = await hub.connect({ clientId: "pager" });
+  await pager.subscribe("pump");
+  expect(hub.broker.sizes().mqttWills).toBe(1);
+  await (await hub.connect({ clientId: "pump", cleanStart })).publishAndWait("pump", "back");
+  await expect.poll(() => pager.got).toEqual([...expected, "pump back"]);
+});

@@ -1,0 +1,268 @@
+/**
+ * Begins, stores and ends the sessions of a hub, with their subscriptions and wills.
+ *
+ * Owner: the broker, which ends it with `close`. Bound: one session for each connection.
+ */
+import { SharedWrite } from "@meshwork/events";
+import { positionToText } from "@meshwork/log";
+import type { HubLimits } from "../limits.js";
+import { parseShared } from "../packets/filters.js";
+import { removeEvent } from "../sessions/delivery.js";
+import { MAX_IN_FLIGHT } from "../sessions/outbox.js";
+import { Session, type SessionOptions } from "../sessions/session.js";
+import { type Parts, pagePart, readShares, sharePart } from "../sessions/session-parts.js";
+import { type SessionRecord, willIn } from "../sessions/session-record.js";
+import type { SessionStore } from "../sessions/session-store.js";
+import { type Subscribed, subscribedOf } from "../sessions/subscription-set.js";
+import type { Dispatcher } from "./dispatcher.js";
+import { letsMessagesWait } from "./mailboxes.js";
+import type { SharedSubscriptions } from "./shared-subscriptions.js";
+import { delayMsOf, type LastWill, Wills } from "./wills.js";
+
+/** After a crash, clients get the messages with QoS 1 and 2 of this time again. */
+const CHECKPOINT_MS = 5_000;
+/** While only messages with QoS 0 arrive, every 120th checkpoint is written. */
+const QUIET_CHECKPOINTS = 120;
+/** After the hub's start, a client has this long to come back, even if the delay of its will has passed meanwhile. */
+const RETURN_MS = 60_000;
+
+export interface SessionRegistryOptions {
+  readonly store: SessionStore;
+  readonly dispatcher: Dispatcher;
+  readonly shared: SharedSubscriptions;
+  readonly limits: HubLimits;
+  readonly publishWill: (last: LastWill) => void;
+  readonly onError: (error: unknown) => void;
+}
+
+export interface Opening extends Omit<SessionOptions, "record" | "feed" | "limits"> {
+  readonly cleanStart: boolean;
+  /** The client may have lost some of its rights. */
+  readonly maySubscribe: (filter: string) => boolean;
+}
+
+export class SessionRegistry {
+  readonly connected = new Set<Session>();
+  readonly wills = new Wills((last) => this.#publishWill(last));
+  readonly #options: SessionRegistryOptions;
+  #timer: NodeJS.Timeout | undefined;
+  #checkpoints = 0;
+  /** Describes the progress that the last checkpoint has stored. */
+  #noted = { messages: 0, confirmations: 0, events: 0 };
+
+  constructor(options: SessionRegistryOptions) {
+    this.#options = options;
+  }
+
+  /** Takes over the sessions that the last run of the hub has left. */
+  start(): void {
+    const { store, dispatcher } = this.#options;
+    for (const record of store.unfinished()) this.#endEarlier(record);
+    for (const record of store.records()) {
+      const subscriptions = (store.pagesOf(record) ?? []).flat().map(subscribedOf);
+      if (store.isResumable(record))
+        dispatcher.mailboxes.open(record.clientId, subscriptions, dispatcher.feed.position);
+    }
+    this.#timer = setInterval(() => this.#checkpoint(), CHECKPOINT_MS).unref();
+  }
+
+  /** The node has crashed while this client was connected, or has ended while its will waited. */
+  #endEarlier({ will: stored, heardAtMs = 0, ...record }: SessionRecord): void {
+    const { store } = this.#options;
+    const { clientId, expirySeconds, endedAtMs = store.nowMs, lastPacketId = 0 } = record;
+    const isCrash = record.endedAtMs === undefined;
+    // Nobody has noted which ids the last messages had.
+    const ended = {
+      ...record,
+      endedAtMs,
+      ...(isCrash && { hasCrashed: true, lastPacketId: lastPacketId + MAX_IN_FLIGHT }),
+    };
+    const will = stored && willIn(stored);
+    const delayMs = will === undefined ? 0 : delayMsOf(will, expirySeconds);
+    const waitMs = Math.min(delayMs, Math.max(RETURN_MS, endedAtMs + delayMs - store.nowMs));
+    const waits = will !== undefined && this.wills.send({ clientId, will, heardAtMs }, waitMs);
+    store.save(waits ? { ...ended, will: stored, heardAtMs } : ended);
+  }
+
+  /** The session sends nothing until `begin`. */
+  open({ cleanStart, maySubscribe, ...options }: Opening): { readonly session: Session; readonly isPresent: boolean } {
+    const { store, dispatcher, limits } = this.#options;
+    const { clientId } = options;
+    const known = cleanStart ? undefined : store.get(clientId);
+    const pages = known !== undefined && store.isResumable(known) ? store.pagesOf(known) : undefined;
+    const record = pages && known;
+    this.wills.returned(clientId, record !== undefined);
+    const session = new Session({ ...options, limits, record, feed: dispatcher.feed });
+    this.connected.add(session);
+    for (const [page, subscriptions] of pages?.entries() ?? [])
+      for (const stored of subscriptions) this.#restore(session, subscribedOf(stored), page, maySubscribe);
+    if (record !== undefined) this.#resume(session, record);
+    dispatcher.mailboxes.remove(clientId);
+    if (session.isLasting || session.will !== undefined) this.#save(session);
+    else store.forget(clientId);
+    return { session, isPresent: record !== undefined };
+  }
+
+  #restore(session: Session, subscription: Subscribed, page: number, maySubscribe: Opening["maySubscribe"]): void {
+    const { filter } = subscription;
+    const giveUp = (error: unknown) => {
+      session.client.onFault(`its subscription ${JSON.stringify(filter)} ends: ${(error as Error).message}`);
+      this.unsubscribe(session, filter);
+    };
+    session.subscriptions.restore(subscription, page);
+    try {
+      if (!maySubscribe(filter)) throw new Error("the user has lost the right to it");
+      this.#attach(session, subscription, false)?.catch(giveUp);
+    } catch (error) {
+      // The mailbox may hold messages that only this subscription has wanted.
+      this.#options.dispatcher.mailboxes.remove(session.clientId);
+      giveUp(error);
+    }
+  }
+
+  #resume(session: Session, record: SessionRecord): void {
+    const { store, dispatcher } = this.#options;
+    const { clientId, position, retained } = record;
+    for (const delivery of readShares(record, (name) => store.partOf(clientId, name)))
+      session.outbox.queue.add(delivery);
+    if ([...session.subscriptions.values()].some(letsMessagesWait))
+      dispatcher.resume(session, dispatcher.mailboxes.take(clientId, position, dispatcher.feed.position));
+    else session.caughtUp();
+    for (const filter of retained) dispatcher.offerRetained(session, filter).isOpen = true;
+  }
+
+  /** Call this when the client has its CONNACK. */
+  begin(session: Session): void {
+    session.outbox.start();
+    if (!session.subscriptions.hasShared) return;
+    for (const { filter } of session.subscriptions.values()) this.#options.shared.begin(session, filter);
+  }
+
+  /** Replaces a subscription with the same filter. Resolves when a shared one has its place. Throws a LimitError. */
+  subscribe(session: Session, wanted: Omit<Subscribed, "since">): Promise<unknown> | undefined {
+    const { dispatcher } = this.#options;
+    const known = session.subscriptions.get(wanted.filter);
+    const since = known === undefined && session.behind !== undefined ? dispatcher.feed.position : known?.since;
+    const ofShared = parseShared(wanted.filter) && { sinceMs: known?.sinceMs ?? Date.now() };
+    const subscription = { ...wanted, since, ...ofShared };
+    const joined = this.#attach(session, subscription, known === undefined);
+    if (known !== undefined) dispatcher.subscriptions.remove(known);
+    session.subscriptions.set(subscription);
+    return joined;
+  }
+
+  #attach(session: Session, subscription: Subscribed, isNew: boolean): Promise<unknown> | undefined {
+    const { dispatcher, shared } = this.#options;
+    const parts = parseShared(subscription.filter);
+    if (parts !== undefined) return shared.add(session, subscription, parts.filter, isNew);
+    dispatcher.subscriptions.add(session, subscription);
+    return undefined;
+  }
+
+  /** Returns whether there was such a subscription. */
+  unsubscribe(session: Session, filter: string): boolean {
+    const subscription = session.subscriptions.get(filter);
+    if (subscription === undefined) return false;
+    this.#detach(session, subscription);
+    session.subscriptions.delete(filter);
+    session.outbox.queue.cancelRun(filter);
+    return true;
+  }
+
+  #detach(session: Session, subscription: Subscribed): void {
+    this.#options.dispatcher.subscriptions.remove(subscription);
+    this.#options.shared.remove(session, subscription.filter);
+  }
+
+  close(session: Session, hasWill: boolean): void {
+    const { store, dispatcher, onError } = this.#options;
+    const { will, clientId, isLasting, expirySeconds, client, ownShares } = session;
+    if (!this.connected.delete(session)) return;
+    const subscriptions = [...session.subscriptions.values()];
+    const own = new Set(ownShares.values());
+    for (const each of session.outbox.unconfirmed) if (!own.has(each)) each.share?.onEnd?.(false);
+    const settle = (error?: unknown) => {
+      if (error !== undefined) onError(error);
+      for (const { share } of own) share!.onEnd?.(true);
+    };
+    const last = hasWill && will !== undefined ? { clientId, will, heardAtMs: client.heardAtMs } : undefined;
+    const delayMs = last === undefined ? 0 : delayMsOf(last.will, expirySeconds);
+    if (delayMs === 0) session.will = undefined;
+    if (isLasting) {
+      const shares = [...ownShares].map(([packetId, delivery]) => sharePart(packetId, delivery));
+      store.save(session.record(store.nowMs), settle, new Map([...changedPages(session), ...shares]));
+      dispatcher.mailboxes.open(clientId, subscriptions, dispatcher.feed.position);
+    } else {
+      store.forget(clientId);
+      settle();
+    }
+    for (const subscription of subscriptions) this.#detach(session, subscription);
+    session.close();
+    if (last !== undefined) this.wills.send(last, delayMs);
+  }
+
+  #publishWill(last: LastWill): void {
+    const { store, publishWill } = this.#options;
+    publishWill(last);
+    // A will that has waited must not be sent again after a restart.
+    const record = store.get(last.clientId);
+    if (record?.will !== undefined && record.endedAtMs !== undefined) store.save({ ...record, will: undefined });
+  }
+
+  #save(session: Session, done?: (error?: unknown) => void): void {
+    if (session.isClosed) done?.();
+    else this.#options.store.save(session.record(undefined), done, changedPages(session));
+  }
+
+  /** Resolves when the session as it is now is on the disk. Several calls share a write. */
+  saved(session: Session): Promise<void> {
+    session.write ??= new SharedWrite(
+      () => new Promise((resolve, reject) => this.#save(session, (error) => (error ? reject(error) : resolve()))),
+    );
+    return session.write.request();
+  }
+
+  #checkpoint(): void {
+    const { store, dispatcher } = this.#options;
+    const { position } = dispatcher.feed;
+    const isRare = ++this.#checkpoints % QUIET_CHECKPOINTS === 0;
+    store.retry();
+    if (isRare) this.#removeExpired();
+    const lasting = [...this.connected].filter(({ isLasting }) => isLasting);
+    const confirmations = lasting.reduce((sum, { outbox }) => sum + outbox.confirmations, 0);
+    const now = { messages: dispatcher.storedMessages, confirmations, events: position.count };
+    const hasMoved = now.messages !== this.#noted.messages || now.confirmations !== this.#noted.confirmations;
+    if (lasting.length === 0 || !(hasMoved || (isRare && now.events !== this.#noted.events))) return;
+    this.#noted = now;
+    const busy = lasting.filter(({ isIdle }) => !isIdle);
+    for (const session of busy) this.#save(session);
+    store.note(position, busy);
+  }
+
+  #removeExpired(): void {
+    const { store, dispatcher } = this.#options;
+    store.removeOrphans();
+    for (const clientId of dispatcher.mailboxes.clientIds)
+      if (store.get(clientId) === undefined) dispatcher.mailboxes.remove(clientId);
+  }
+
+  /** Stores how far the mailboxes have got, so that their sessions need not read all of that after the next start. */
+  stop(): void {
+    const { store, dispatcher } = this.#options;
+    clearInterval(this.#timer);
+    this.wills.close();
+    for (const clientId of dispatcher.mailboxes.clientIds) {
+      const record = store.get(clientId);
+      if (record === undefined) continue;
+      const { passed, letters } = dispatcher.mailboxes.take(clientId, record.position, dispatcher.feed.position);
+      for (const { delivery } of letters) removeEvent(passed, delivery.eventId!);
+      const position = positionToText(passed);
+      if (position !== record.position) store.save({ ...record, position });
+    }
+  }
+}
+
+function changedPages({ subscriptions, isLasting }: Session): Parts {
+  const changed = subscriptions.takeChanged();
+  return new Map(isLasting ? changed.map((index) => pagePart(index, subscriptions.page(index))) : []);
+}

@@ -1,0 +1,47 @@
+/** Shared subscriptions follow the rules of MQTT, not those of groups. */
+import { eventsOf } from "@meshwork/node/parts";
+import { afterEach, expect, test } from "vitest";
+import { Hubs } from "../testing/hubs.js";
+
+const hubs = new Hubs();
+afterEach(() => hubs.close());
+
+const FILTER = "$share/robots/orders";
+
+test("collectors get many messages of one topic before they confirm the first", async () => {
+  const hub = await hubs.start();
+  const collectors = await Promise.all(["a", "b"].map((clientId) => hub.connect({ clientId, confirms: false })));
+  for (const collector of collectors) await collector.subscribe(FILTER);
+  await hub.node.appendAll("devices", Array(100).fill("drill"), { labels: () => ({ key: "orders" }) });
+  await expect.poll(() => collectors.map(({ got }) => got.length)).toEqual([50, 50]);
+});
+
+test("a message with QoS 2 stays with its client, also across a restart of the hub", async () => {
+  let hub = await hubs.start();
+  const one = await hub.connect({ clientId: "one", confirms: false });
+  await one.subscribe(FILTER, { qos: 2 });
+  (await hub.connect({ clientId: "desk" })).publish("orders", "drill", { qos: 2 });
+  await expect.poll(() => one.got).toEqual(["orders drill"]);
+  const two = await hub.connect({ clientId: "two" });
+  await two.subscribe(FILTER, { qos: 2 });
+  await one.disconnect();
+  await hub.node.append("devices", "saw", { key: "orders" });
+  await expect.poll(() => two.got).toEqual(["orders saw"]);
+  await two.disconnect();
+  await expect.poll(() => eventsOf(hub.node).groups.sizes().groupMembers).toBe(0);
+  hub = await hubs.restart(hub);
+  const back = await hub.connect({ clientId: "one" });
+  await expect.poll(() => [back.got, back.packetIds]).toEqual([["orders drill"], one.packetIds]);
+});
+
+test("a new subscriber gets nothing from the time in which no session had the subscription", async () => {
+  const hub = await hubs.start();
+  const visitor = await hub.connect({ clientId: "visitor", properties: {} });
+  await visitor.subscribe(FILTER);
+  await visitor.disconnect();
+  await hub.node.append("devices", "old", { key: "orders" });
+  const next = await hub.connect({ clientId: "next", properties: {} });
+  await next.subscribe(FILTER);
+  await hub.node.append("devices", "new", { key: "orders" });
+  await expect.poll(() => next.got).toEqual(["orders new"]);
+});

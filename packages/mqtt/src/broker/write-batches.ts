@@ -1,0 +1,55 @@
+/**
+ * Writes the messages with QoS 0 in batches, because each write costs an SD card about 18 kB, however little it holds.
+ *
+ * A quiet hub writes at once, so that a switch reaches a lamp at another site without delay. A busy hub writes once in
+ * `batchMs`.
+ *
+ * Owner: the intake, which flushes it before each other write and at the end. Bounds: `MAX_EVENTS` and `MAX_BYTES`.
+ */
+const MAX_EVENTS = 1_000;
+const MAX_BYTES = 256 * 1024;
+/** After a quiet time, this many writes may follow each other at once. */
+const BURST = 5;
+
+export class WriteBatches {
+  readonly #batchMs: number;
+  #writes: (() => void)[] = [];
+  #bytes = 0;
+  /** Each batch moves this time on by `batchMs`. It is in the past while the hub is quiet. */
+  #paidUntilMs = Number.NEGATIVE_INFINITY;
+  #cancel: (() => void) | undefined;
+
+  constructor(batchMs: number) {
+    this.#batchMs = batchMs;
+  }
+
+  get size(): number {
+    return this.#writes.length;
+  }
+
+  add(bytes: number, write: () => void): void {
+    this.#writes.push(write);
+    this.#bytes += bytes;
+    if (this.#writes.length >= MAX_EVENTS || this.#bytes >= MAX_BYTES) this.flush();
+    else this.#cancel ??= this.#schedule();
+  }
+
+  #schedule(): () => void {
+    const pay = () => {
+      this.#paidUntilMs = Math.max(this.#paidUntilMs, performance.now()) + this.#batchMs;
+      this.flush();
+    };
+    const timer = setTimeout(pay, Math.max(0, this.#paidUntilMs - (BURST - 1) * this.#batchMs - performance.now()));
+    return () => clearTimeout(timer);
+  }
+
+  flush(): void {
+    if (this.#writes.length === 0) return;
+    const writes = this.#writes;
+    this.#cancel?.();
+    this.#cancel = undefined;
+    this.#writes = [];
+    this.#bytes = 0;
+    for (const write of writes) write();
+  }
+}

@@ -1,0 +1,9 @@
+/** What a client may do. A program of the hub's machine that has no user may do everything. */
+export interface Access {
+  /** The user name. It is empty for programs without one. */
+  readonly user: string;
+  /** Returns another object after the rights have changed, and undefined if the user was removed. */
+  readonly rights: () => object | undefined;
+  readonly mayPublish: (topic: string) => boolean;
+  readonly maySubscribe: (filter: string) => boolean;
+}

@@ -1,0 +1,307 @@
+/**
+ * The connection of one client. It logs the client in, passes its packets to the parts that handle them, and encodes
+ * what the client gets.
+ *
+ * Owner: the server, until the connection ends. Bounds: those of `Input` and `Output`.
+ */
+import type { Duplex } from "node:stream";
+import type { Broker } from "../broker/broker.js";
+import { type Fault, LimitError } from "../limits.js";
+import { unanswered } from "../packets/decode.js";
+import { encodePacket } from "../packets/encode.js";
+import {
+  type ClientPacket,
+  type Connect,
+  type Disconnect,
+  type Packet,
+  PacketError,
+  Reason,
+  reasonFor,
+  type Version,
+} from "../packets/packet.js";
+import { PacketSplitter } from "../packets/packet-splitter.js";
+import { isReserved } from "../retained/system-topics.js";
+import { type Delivery, packetOf } from "../sessions/delivery.js";
+import type { Session, SessionClient } from "../sessions/session.js";
+import type { Access } from "./access.js";
+import { takeAcknowledgement } from "./acknowledgements.js";
+import { Input } from "./input.js";
+import { Output } from "./output.js";
+import { type Peer, shown } from "./peer.js";
+import { Publications, tooLarge } from "./publications.js";
+import { Subscribing } from "./subscribing.js";
+
+const DEFAULT_RECEIVE_MAXIMUM = 65_535;
+const MAX_CLIENT_ID_BYTES = 1_024;
+
+export interface ConnectionOptions {
+  readonly stream: Duplex;
+  readonly broker: Broker;
+  /** Returns a promise if the hub needs time to check the password. */
+  readonly prepareLogin?: (connect: Connect) => Promise<unknown> | undefined;
+  /** Throws a PacketError if the client may not connect. `clientId` is the client's own id, or a new one. */
+  readonly login: (connect: Connect, clientId: string) => Access;
+  /** The client has said who it is. An earlier connection of the same client has to end now. */
+  readonly onConnected: (clientId: string) => void;
+  /** The connection ends because of this fault, or the hub has refused what `about` names. */
+  readonly onFault: (fault: Fault, about?: string) => void;
+  readonly onEnd: () => void;
+  readonly newClientId: () => string;
+}
+
+/** The parts of a connection whose client has logged in. */
+interface Parts extends Peer {
+  readonly publications: Publications;
+  readonly subscribing: Subscribing;
+}
+
+export class Connection implements SessionClient {
+  readonly sinceMs: number = performance.now();
+  readonly #options: ConnectionOptions;
+  readonly #splitter: PacketSplitter;
+  readonly #input: Input;
+  readonly #output: Output;
+  #parts: Parts | undefined;
+  #maximumPacketSize = Number.POSITIVE_INFINITY;
+  #silenceMs = Number.POSITIVE_INFINITY;
+  #excusedUntilMs = 0;
+  #isLoginPrepared = false;
+  #isClosed = false;
+  #hasSaidGoodbye = false;
+
+  constructor(options: ConnectionOptions) {
+    const { stream, broker } = options;
+    this.#options = options;
+    this.#splitter = new PacketSplitter(broker.limits.packetBytes);
+    this.#output = new Output(stream, () => this.session?.pump());
+    this.#input = new Input({
+      stream,
+      splitter: this.#splitter,
+      waitFor: (packet) => this.#waitFor(packet),
+      handle: (packet) => this.#handle(packet),
+      onBytes: (bytes) => {
+        broker.traffic.bytesIn += bytes;
+      },
+      onError: (error) => this.fail(isTooLarge(error) ? tooLarge(broker.limits.packetBytes) : error),
+      onEnd: () => this.#close(),
+    });
+  }
+
+  /** Undefined until the client has logged in. */
+  get session(): Session | undefined {
+    return this.#parts?.session;
+  }
+
+  get access(): Access | undefined {
+    return this.#parts?.access;
+  }
+
+  get hasRoom(): boolean {
+    return this.#output.hasRoom;
+  }
+
+  get heardAtMs(): number {
+    return Math.floor(Date.now() - (performance.now() - this.#input.heardMs));
+  }
+
+  get #version(): Version {
+    return this.#splitter.version ?? 4;
+  }
+
+  // What the client sends
+
+  #waitFor(packet: ClientPacket): Promise<unknown> | undefined {
+    const parts = this.#parts;
+    if (parts !== undefined)
+      return parts.subscribing.waitFor(packet) ?? parts.publications.waitFor(packet) ?? this.#output.untilTaken();
+    if (packet.type !== "connect" || this.#isLoginPrepared) return undefined;
+    this.#isLoginPrepared = true;
+    return this.#options.prepareLogin?.(packet);
+  }
+
+  #handle(packet: ClientPacket): void {
+    const parts = this.#parts;
+    this.#options.broker.traffic.packetsIn++;
+    if (packet.type === "connect") return void this.#connect(packet);
+    if (parts === undefined) throw new PacketError(Reason.protocolError, "the first packet is not a CONNECT");
+    switch (packet.type) {
+      case "publish":
+        return void parts.publications.publish(packet);
+      case "pubrel":
+        return void parts.publications.release(packet);
+      case "puback":
+      case "pubrec":
+      case "pubcomp":
+        return void takeAcknowledgement(parts, packet);
+      case "subscribe":
+        return void parts.subscribing.subscribe(packet);
+      case "unsubscribe":
+        return void parts.subscribing.unsubscribe(packet);
+      case "pingreq":
+        return void this.#write({ type: "pingresp" });
+      case "disconnect":
+        return void this.#disconnect(parts.session, packet);
+      case "auth":
+        throw new PacketError(Reason.protocolError, "the client has named no authentication method");
+      default:
+        throw new PacketError(Reason.protocolError, "a server gets no such packet");
+    }
+  }
+
+  #connect(connect: Connect): void {
+    const { broker, login, newClientId, onConnected } = this.#options;
+    const { version, cleanStart, properties, keepAliveSeconds, will, isBridge = false } = connect;
+    const given = connect.clientId || newClientId();
+    if (properties.authenticationMethod !== undefined)
+      throw new PacketError(Reason.badAuthenticationMethod, "only user name and password are known");
+    const access = login(connect, given);
+    if (will !== undefined && (isReserved(will.topic) || !access.mayPublish(will.topic)))
+      throw new PacketError(Reason.notAuthorized, `the client may not publish its will to ${shown(will.topic)}`);
+    if (Buffer.byteLength(given) > MAX_CLIENT_ID_BYTES)
+      throw new PacketError(Reason.clientIdNotValid, "a client id has at most 1,024 bytes");
+    // The same id of another user is another client.
+    const clientId = `${access.user}/${given}`;
+    const wantedSeconds =
+      version === 5 ? (properties.sessionExpiryInterval ?? 0) : cleanStart ? 0 : this.#longestSeconds;
+    const expirySeconds = Math.min(wantedSeconds, this.#longestSeconds);
+    if (expirySeconds > 0 && !broker.store.hasRoomFor(clientId))
+      throw new LimitError(Reason.quotaExceeded, "its user has too many lasting sessions", "sessions");
+    onConnected(clientId);
+    const { receiveMaximum = DEFAULT_RECEIVE_MAXIMUM, maximumPacketSize = Number.POSITIVE_INFINITY } = properties;
+    const opening = { clientId, cleanStart, expirySeconds, will, receiveMaximum, maySubscribe: access.maySubscribe };
+    const { session, isPresent } = broker.sessions.open({ ...opening, client: this });
+    broker.received.open(session, isPresent);
+    this.#parts = this.#partsOf({ broker, session, access, version, isBridge });
+    this.#maximumPacketSize = maximumPacketSize;
+    if (keepAliveSeconds > 0) this.#silenceMs = keepAliveSeconds * 1_500;
+    this.#write({
+      type: "connack",
+      sessionPresent: isPresent,
+      reason: Reason.success,
+      properties: {
+        receiveMaximum: broker.limits.unconfirmedMessages,
+        topicAliasMaximum: broker.limits.topicAliases,
+        maximumPacketSize: broker.limits.packetBytes,
+        ...(connect.clientId === "" && { assignedClientIdentifier: given }),
+        ...(expirySeconds < wantedSeconds && { sessionExpiryInterval: expirySeconds }),
+      },
+    });
+    for (const packetId of session.outbox.unreleased) this.#write({ type: "pubrel", packetId, reason: Reason.success });
+    broker.sessions.begin(session);
+  }
+
+  #partsOf(client: Omit<Peer, "write" | "fail" | "onFault">): Parts {
+    const write = (packet: Packet) => this.#write(packet);
+    const peer = { ...client, write, fail: (error: unknown) => this.fail(error), onFault: this.#options.onFault };
+    return { ...peer, publications: new Publications(peer), subscribing: new Subscribing(peer) };
+  }
+
+  get #longestSeconds(): number {
+    return this.#options.broker.limits.sessionDays * 86_400;
+  }
+
+  // What the client gets
+
+  publish(delivery: Delivery, packetId: number | undefined, dup: boolean): boolean {
+    try {
+      const bytes = encodePacket(packetOf(delivery, packetId, dup), this.#version);
+      if (bytes.length > this.#maximumPacketSize) throw new Error("it is larger than the client accepts");
+      this.#send(bytes);
+      this.#options.broker.traffic.messagesOut++;
+      return true;
+    } catch (error) {
+      // Programs can append any event, and one event must not stop all others.
+      this.#options.onFault(error as Error, `a message to ${shown(delivery.message.topic)} is not sent`);
+      return false;
+    }
+  }
+
+  #write(packet: Packet): void {
+    const bytes = encodePacket(packet, this.#version);
+    if (bytes.length > this.#maximumPacketSize) this.#close();
+    else if (bytes.length > 0) this.#send(bytes);
+  }
+
+  #send(bytes: Buffer): void {
+    const { traffic } = this.#options.broker;
+    traffic.packetsOut++;
+    traffic.bytesOut += bytes.length;
+    this.#output.send(bytes);
+  }
+
+  // The end
+
+  #disconnect(session: Session, { reason, properties }: Disconnect): void {
+    const expirySeconds = properties?.sessionExpiryInterval;
+    if (expirySeconds !== undefined) {
+      if (!session.isLasting && expirySeconds > 0)
+        throw new PacketError(Reason.protocolError, "a session that ends with its connection cannot last");
+      session.expirySeconds = Math.min(expirySeconds, this.#longestSeconds);
+    }
+    this.#hasSaidGoodbye = reason !== Reason.disconnectWithWill;
+    this.#close();
+  }
+
+  /** The hub has not listened for this long. That time does not count as silence of the client. */
+  excuse(ms: number): void {
+    this.#excusedUntilMs = Math.min(performance.now(), this.#silentSinceMs + ms);
+  }
+
+  get #silentSinceMs(): number {
+    return Math.max(this.#input.heardMs, this.#excusedUntilMs);
+  }
+
+  /** Whether the client has been silent for longer than its keep-alive allows. */
+  isOverdue(nowMs: number): boolean {
+    return !this.#input.isPaused && nowMs - this.#silentSinceMs > this.#silenceMs;
+  }
+
+  onFault(fault: Fault): void {
+    this.#options.onFault(fault);
+  }
+
+  fail(error: unknown): void {
+    if (this.#isClosed) return;
+    this.#options.onFault(error as Error);
+    this.#closeWith(error instanceof PacketError ? error.reason : Reason.unspecified);
+  }
+
+  /** Ends the connection, although the client has done nothing wrong. The packets that have arrived still count. */
+  end(reason: number, why?: string): void {
+    const publications = this.#parts?.publications;
+    try {
+      // The client repeats a message with QoS 2 that it has no answer to.
+      for (const packet of publications ? this.#input.rest() : [])
+        if (!publications!.needsRecall(packet)) this.#handle(packet);
+    } catch (error) {
+      this.fail(error);
+    }
+    if (this.#isClosed) return;
+    if (why !== undefined) this.#options.onFault(why);
+    this.#closeWith(reason);
+  }
+
+  /** Says why, as far as the version of the client allows it. */
+  #closeWith(reason: number): void {
+    const type = this.#parts === undefined ? "connack" : "disconnect";
+    if (reason !== unanswered) this.#write({ type, sessionPresent: false, reason: reasonFor(type, reason) });
+    this.#close();
+  }
+
+  #close(): void {
+    if (this.#isClosed) return;
+    const { broker, onEnd } = this.#options;
+    const { session } = this;
+    this.#isClosed = true;
+    this.#input.stop();
+    this.#output.end();
+    if (session !== undefined) {
+      broker.received.close(session);
+      broker.traffic.dropped += session.dropped;
+      broker.sessions.close(session, !this.#hasSaidGoodbye);
+    }
+    onEnd();
+  }
+}
+
+const isTooLarge = (error: unknown): boolean => error instanceof PacketError && error.reason === Reason.packetTooLarge;

@@ -1,0 +1,127 @@
+/**
+ * The packets that a client has sent, in their order. A packet that has to wait holds back those behind it.
+ *
+ * The end of the stream comes after all packets. A battery sensor publishes and closes without waiting for an answer,
+ * and its last packets still count.
+ *
+ * Owner: a connection. Bounds: one packet that arrives, and `MAX_AHEAD_BYTES` behind a packet that waits.
+ */
+import type { Duplex } from "node:stream";
+import type { ClientPacket } from "../packets/packet.js";
+import type { PacketSplitter } from "../packets/packet-splitter.js";
+
+const MAX_AHEAD_BYTES = 256 * 1024;
+
+export interface InputOptions {
+  readonly stream: Duplex;
+  readonly splitter: PacketSplitter;
+  /** Returns a promise if the packet cannot be handled yet. The input asks again when the promise has resolved. */
+  readonly waitFor: (packet: ClientPacket) => Promise<unknown> | undefined;
+  readonly handle: (packet: ClientPacket) => void;
+  readonly onBytes: (bytes: number) => void;
+  readonly onError: (error: unknown) => void;
+  /** Called when the stream has ended, and all of its packets are handled. */
+  readonly onEnd: () => void;
+}
+
+export class Input {
+  /** The time at which bytes have last arrived, by the monotonic clock. */
+  heardMs: number = performance.now();
+  readonly #options: InputOptions;
+  readonly #chunks: Buffer[] = [];
+  #bytes = 0;
+  #packets: Generator<ClientPacket> | undefined;
+  /** The packet that waits. */
+  #next: ClientPacket | undefined;
+  #isWaiting = false;
+  #hasEnded = false;
+  #isStopped = false;
+
+  constructor(options: InputOptions) {
+    const { stream } = options;
+    const onEnd = () => {
+      if (this.#hasEnded) return;
+      this.#hasEnded = true;
+      if (!this.#isWaiting) this.#run();
+    };
+    this.#options = options;
+    stream.on("data", (chunk: Buffer) => this.#arrived(chunk));
+    stream.on("end", onEnd).on("close", onEnd);
+    stream.on("error", () => {
+      // A failed write destroys the stream, which may still hold chunks.
+      for (let chunk = stream.read(); chunk !== null; chunk = stream.read()) this.#arrived(chunk);
+      onEnd();
+    });
+  }
+
+  /** While the input is paused, nobody knows whether the client is silent. */
+  get isPaused(): boolean {
+    return this.#options.stream.isPaused();
+  }
+
+  #arrived(chunk: Buffer): void {
+    if (this.#isStopped) return;
+    const { stream, onBytes } = this.#options;
+    this.heardMs = performance.now();
+    this.#chunks.push(chunk);
+    this.#bytes += chunk.length;
+    onBytes(chunk.length);
+    if (!this.#isWaiting) this.#run();
+    else if (this.#bytes > MAX_AHEAD_BYTES || this.#next?.type === "connect") stream.pause();
+  }
+
+  #take(): ClientPacket | undefined {
+    for (;;) {
+      const step = this.#packets?.next();
+      if (step !== undefined && step.done !== true) return step.value;
+      const chunk = this.#chunks.shift();
+      this.#packets = chunk && this.#options.splitter.push(chunk);
+      if (chunk === undefined) return undefined;
+      this.#bytes -= chunk.length;
+    }
+  }
+
+  #run(): void {
+    const { stream, waitFor, handle, onError, onEnd } = this.#options;
+    try {
+      while (!this.#isStopped) {
+        const packet = this.#next ?? this.#take();
+        if (packet === undefined) break;
+        const waiting = waitFor(packet);
+        this.#next = waiting && packet;
+        if (waiting !== undefined) return void this.#wait(waiting);
+        handle(packet);
+      }
+    } catch (error) {
+      onError(error);
+    }
+    if (this.#hasEnded) onEnd();
+    else if (stream.isPaused()) this.#resume();
+  }
+
+  #resume(): void {
+    this.heardMs = performance.now();
+    this.#options.stream.resume();
+  }
+
+  #wait(waiting: Promise<unknown>): void {
+    this.#isWaiting = true;
+    waiting.then(() => {
+      this.#isWaiting = false;
+      this.#run();
+    }, this.#options.onError);
+  }
+
+  /** Yields the packets that have arrived and are not handled, for a connection that has to end at once. */
+  *rest(): Generator<ClientPacket> {
+    for (let packet = this.#next ?? this.#take(); packet !== undefined && !this.#isStopped; packet = this.#take())
+      yield packet;
+  }
+
+  /** Ignores all further packets. */
+  stop(): void {
+    this.#isStopped = true;
+    this.#next = undefined;
+    this.#chunks.length = 0;
+  }
+}

@@ -1,0 +1,68 @@
+/** Decides who a client is, and what it may do. Owner: the server. Bound: that of `PasswordChecks`. */
+import { type Client, type KnownClients, mayPublish, maySubscribe, mayUseId, PasswordChecks } from "@meshwork/clients";
+import type { Incoming } from "../listeners/incoming.js";
+import { type Connect, PacketError, Reason } from "../packets/packet.js";
+import type { Access } from "./access.js";
+
+const EVERYTHING: Access = { user: "", rights: () => EVERYTHING, mayPublish: () => true, maySubscribe: () => true };
+
+export class Logins {
+  readonly #clients: KnownClients;
+  readonly #isRequired: boolean;
+  readonly #passwords = new PasswordChecks();
+
+  /** With `isRequired`, programs on the hub's own machine have to log in too. */
+  constructor(clients: KnownClients, isRequired: boolean) {
+    this.#clients = clients;
+    this.#isRequired = isRequired;
+  }
+
+  get size(): number {
+    return this.#passwords.size;
+  }
+
+  /** Returns a promise if a password that the operator has chosen must be checked before `accessOf`. */
+  prepare({ username, password }: Connect): Promise<void> | undefined {
+    const user = username === undefined ? undefined : this.#clients.named(username);
+    return user && password && this.#passwords.check(user, password);
+  }
+
+  /** Throws a PacketError if the client may not connect. */
+  accessOf(incoming: Incoming, connect: Connect, clientId: string): Access {
+    const user = incoming.client ?? this.#userOf(incoming, connect);
+    if (user === undefined) return EVERYTHING;
+    if (!mayUseId(user, clientId)) throw new PacketError(Reason.notAuthorized, "its user may not have this client id");
+    // Rights can change while the client is connected.
+    const rights = () => {
+      const now = this.#clients.now(user);
+      return now !== undefined && mayUseId(now, clientId) ? now : undefined;
+    };
+    return {
+      user: user.name,
+      rights,
+      mayPublish: (topic) => mayPublish(rights() ?? {}, topic, clientId),
+      maySubscribe: (filter) => maySubscribe(rights() ?? {}, filter, clientId),
+    };
+  }
+
+  /** Returns undefined for a program of this machine that needs no user. */
+  #userOf({ isLocal, isOpenTo }: Incoming, { username, password }: Connect): Client | undefined {
+    const found = password && this.#withPassword(username, password);
+    // Until there are users, devices may send the user name of another broker. It gives them nothing that they would
+    // not get without one.
+    const needsNoUser = isLocal && !this.#isRequired && (username === undefined || !this.#clients.hasMqttUsers);
+    if (found === undefined && needsNoUser) return undefined;
+    if (found === undefined && username === undefined && password === undefined)
+      throw new PacketError(Reason.badUserOrPassword, "it has sent no user name and no password");
+    if (found === undefined || (username !== undefined && username !== found.name))
+      throw new PacketError(Reason.badUserOrPassword, "the user name or the password is wrong");
+    if (!isOpenTo(found)) throw new PacketError(Reason.notAuthorized, "web pages need the client's --origin");
+    return found;
+  }
+
+  #withPassword(username: string | undefined, password: Uint8Array): Client | undefined {
+    const named = username === undefined ? undefined : this.#clients.named(username);
+    if (named !== undefined && this.#passwords.isRight(named, password)) return named;
+    return this.#clients.withToken(Buffer.from(password).toString());
+  }
+}

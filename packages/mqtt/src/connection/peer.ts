@@ -1,0 +1,23 @@
+import type { Broker } from "../broker/broker.js";
+import type { Fault } from "../limits.js";
+import type { Packet, Version } from "../packets/packet.js";
+import type { Session } from "../sessions/session.js";
+import type { Access } from "./access.js";
+
+/** A client that has logged in, as the parts of its connection know it. */
+export interface Peer {
+  readonly broker: Broker;
+  readonly session: Session;
+  readonly access: Access;
+  readonly version: Version;
+  /** Whether the client is another broker, which must not get back what it sends. */
+  readonly isBridge: boolean;
+  readonly write: (packet: Packet) => void;
+  /** Ends the connection because of an error. */
+  readonly fail: (error: unknown) => void;
+  /** Tells the operator that something was refused. The connection goes on. */
+  readonly onFault: (fault: Fault, about?: string) => void;
+}
+
+/** Shows a topic name or a filter in the log. */
+export const shown = (text: string): string => JSON.stringify(text.slice(0, 80));

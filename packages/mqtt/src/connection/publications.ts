@@ -1,0 +1,169 @@
+/**
+ * Takes what a client publishes to the broker's intake, and confirms it in its order.
+ *
+ * Owner: a connection. Bounds: `MAX_UNSTORED_BYTES`, and the hub's limits of unconfirmed messages and topic aliases.
+ */
+import { LimitError } from "../limits.js";
+import { type Ack, type ClientPacket, PacketError, type Publish, Reason } from "../packets/packet.js";
+import { isReserved } from "../retained/system-topics.js";
+import type { ReceivedMessage } from "../sessions/session.js";
+import { Confirmations } from "./confirmations.js";
+import { type Peer, shown } from "./peer.js";
+
+const MAX_UNSTORED_BYTES = 4 * 2 ** 20;
+/** A message that waits for the disk takes about this much memory besides its payload. */
+const MESSAGE_BYTES = 500;
+/** Before MQTT 5, a client does not know how many unconfirmed messages it may have. */
+const LEAST_UNCONFIRMED = 2_000;
+
+export class Publications {
+  readonly #peer: Peer;
+  readonly #confirmations = new Confirmations((ack) => this.#confirm(ack));
+  readonly #aliases = new Map<number, string>();
+  /** These messages with QoS 2 have arrived on this connection. */
+  readonly #own = new WeakSet<ReceivedMessage>();
+  #unstoredBytes = 0;
+  /** The intake's count after the client's last message. */
+  #lastCount = 0;
+  #wake: (() => void) | undefined;
+
+  constructor(peer: Peer) {
+    this.#peer = peer;
+  }
+
+  /** Returns a promise if the packet has to wait. */
+  waitFor(packet: ClientPacket): Promise<unknown> | undefined {
+    const { broker, session } = this.#peer;
+    if (this.needsRecall(packet)) return broker.received.recall(session);
+    // A new subscription gets the retained messages that the client has just published, and no earlier other ones.
+    if ((packet.type === "subscribe" || packet.type === "unsubscribe") && !broker.intake.isOffered(this.#lastCount))
+      return new Promise<void>((resolve) => broker.intake.afterAll(resolve));
+    if (packet.type !== "publish" || !this.#isBusy(1)) return undefined;
+    return new Promise<void>((resolve) => {
+      this.#wake = resolve;
+    });
+  }
+
+  /** After a crash, the hub first looks up which messages with QoS 2 it has stored. Some clients do not mark a repeat. */
+  needsRecall(packet: ClientPacket): boolean {
+    return (
+      this.#peer.session.mustRecall && (packet.type === "pubrel" || (packet.type === "publish" && packet.qos === 2))
+    );
+  }
+
+  /** Whether the client has used this share of what it may have on its way to the disk. */
+  #isBusy(share: number): boolean {
+    const most = Math.max(LEAST_UNCONFIRMED, 2 * this.#peer.broker.limits.unconfirmedMessages);
+    return this.#unstoredBytes > share * MAX_UNSTORED_BYTES || this.#confirmations.size > share * most;
+  }
+
+  #wakeIfFree(): void {
+    if (this.#wake === undefined || this.#isBusy(0.5)) return;
+    this.#wake();
+    this.#wake = undefined;
+  }
+
+  publish(publish: Publish): void {
+    const { broker, session, access } = this.#peer;
+    const topic = this.#topicOf(publish);
+    const message = topic === publish.topic ? publish : { ...publish, topic };
+    broker.traffic.messagesIn++;
+    if (
+      message.qos === 2 &&
+      session.received.size >= Math.max(LEAST_UNCONFIRMED, 2 * broker.limits.unconfirmedMessages)
+    )
+      throw new LimitError(Reason.receiveMaximumExceeded, "it releases no messages", "unconfirmedMessages");
+    if (message.qos === 2 && this.#answerRepeat(message.packetId!)) return;
+    const { qos, packetId } = message;
+    const confirm = qos === 0 ? undefined : this.#confirmations.begin(qos === 1 ? "puback" : "pubrec", packetId!);
+    try {
+      if (isReserved(topic) || !access.mayPublish(topic))
+        throw new PacketError(Reason.notAuthorized, "the client may not publish there");
+      if (message.isTooLarge) throw tooLarge(broker.limits.packetBytes);
+      this.#store(message, confirm);
+    } catch (error) {
+      if (!(error instanceof PacketError)) throw error;
+      this.#peer.onFault(error, `a message to ${shown(topic)} is left out`);
+      // Before MQTT 5, there is no way to say so. Without an answer, the client would send the message for ever.
+      confirm?.(this.#peer.version === 5 ? error.reason : Reason.success);
+    }
+  }
+
+  /** Returns false if the hub does not know this message with QoS 2 yet. */
+  #answerRepeat(packetId: number): boolean {
+    const known = this.#peer.session.received.get(packetId);
+    if (known?.n !== undefined) this.#confirmations.begin("pubrec", packetId)(Reason.success);
+    // On this connection, the answer to the first message follows anyway.
+    else if (known !== undefined && !this.#own.has(known)) {
+      this.#own.add(known);
+      known.onEnd = this.#confirmations.begin("pubrec", packetId);
+    }
+    return known !== undefined;
+  }
+
+  #store(message: Publish, confirm: ((reason: number) => void) | undefined): void {
+    const { broker, session } = this.#peer;
+    const { qos, packetId = 0, topic } = message;
+    const bytes = MESSAGE_BYTES + message.payload.length;
+    const entry: ReceivedMessage | undefined = qos === 2 ? { n: undefined } : undefined;
+    const onStored = () => {
+      this.#unstoredBytes -= bytes;
+      this.#wakeIfFree();
+    };
+    const onDone = (error: unknown, n: number) => {
+      const reason = error === undefined ? Reason.success : Reason.quotaExceeded;
+      if (entry !== undefined) broker.received.ended(session, packetId, entry, error === undefined ? n : undefined);
+      entry?.onEnd?.(reason);
+      // Clients expect their own copy of a message before its PUBACK.
+      if (qos === 1 && error === undefined) broker.dispatcher.feed.afterOwn(n, () => confirm!(reason));
+      else confirm?.(reason);
+    };
+    if (entry !== undefined) this.#own.add(entry);
+    if (entry !== undefined) session.received.set(packetId, entry);
+    try {
+      broker.intake.publish(session.clientId, message, { onStored, onDone });
+    } catch (error) {
+      if (entry !== undefined) session.received.delete(packetId);
+      throw error;
+    }
+    this.#unstoredBytes += bytes;
+    this.#lastCount = broker.intake.count;
+    session.notePublished(topic);
+  }
+
+  #topicOf({ topic, properties: { topicAlias } }: Publish): string {
+    if (topicAlias === undefined) return topic;
+    if (topicAlias > this.#peer.broker.limits.topicAliases)
+      throw new LimitError(Reason.topicAliasInvalid, "the topic alias is too high", "topicAliases");
+    if (topic !== "") this.#aliases.set(topicAlias, topic);
+    const known = this.#aliases.get(topicAlias);
+    if (known === undefined) throw new PacketError(Reason.protocolError, "the topic alias is not known");
+    return known;
+  }
+
+  /** Before MQTT 5, only the end of the connection can say that a message is not stored. The client then repeats it. */
+  #confirm(ack: Ack): void {
+    const { version, write, fail } = this.#peer;
+    if (ack.reason >= 0x80 && version < 5) fail(new PacketError(ack.reason, "a message cannot be stored"));
+    else write(ack);
+    this.#wakeIfFree();
+  }
+
+  /** Takes a PUBREL. */
+  release({ packetId }: Ack): void {
+    const { broker, session, write, fail } = this.#peer;
+    const known = session.received.get(packetId);
+    session.received.delete(packetId);
+    session.releasedN = Math.max(session.releasedN, known?.n ?? 0);
+    // An unknown id is answered with success too. The client has missed the first answer, and some clients take another
+    // reason for an error of the message.
+    const complete = () => write({ type: "pubcomp", packetId, reason: Reason.success });
+    // Clients expect their own copy of a message before its PUBCOMP.
+    const afterOffer = () => (known?.n ? broker.dispatcher.feed.afterOwn(known.n, complete) : complete());
+    if (session.isLasting && known !== undefined) broker.sessions.saved(session).then(afterOffer, fail);
+    else afterOffer();
+  }
+}
+
+export const tooLarge = (bytes: number): LimitError =>
+  new LimitError(Reason.packetTooLarge, `the packet has more than ${bytes} bytes`, "packetBytes");

@@ -1,0 +1,150 @@
+/**
+ * All MQTT connections of a node. The server ends those that are silent for too long, or have lost their rights.
+ *
+ * Owner: `serveMqtt`, which ends it with `close`. Bound: the places of the listeners.
+ */
+import { randomBytes } from "node:crypto";
+import { type MqttFigures, setNewest } from "@meshwork/protocol";
+import type { Broker } from "../broker/broker.js";
+import { LimitError } from "../limits.js";
+import type { Incoming } from "../listeners/incoming.js";
+import { Reason } from "../packets/packet.js";
+import { type ClientThatLeft, type ConnectedClient, clientThatLeft, figuresOf } from "./client-figures.js";
+import { Connection } from "./connection.js";
+import type { Logins } from "./logins.js";
+import { shown } from "./peer.js";
+import type { RefusalLog } from "./refusal-log.js";
+
+const CHECK_MS = 1_000;
+/** If a check comes this much too late, the hub has stood still, and has not listened. */
+const PAUSE_MS = 500;
+/** The console hears of this many clients that have left. */
+const MAX_LEFT = 100;
+
+export interface ServerOptions {
+  readonly broker: Broker;
+  readonly logins: Logins;
+  readonly refusals: RefusalLog;
+}
+
+interface Known {
+  readonly connection: Connection;
+  readonly address: string;
+  /** The user's rights when its subscriptions were last checked. */
+  rights?: object | undefined;
+}
+
+/** The list is empty until the client has said who it is. */
+function clientOf({ connection: { session, sinceMs }, address }: Known): ConnectedClient[] {
+  return session === undefined ? [] : [{ session, sinceMs, address }];
+}
+
+export class Server {
+  readonly #options: ServerOptions;
+  readonly #connections = new Set<Known>();
+  readonly #byClient = new Map<string, Connection>();
+  readonly #left = new Map<string, ClientThatLeft>();
+  #timer: NodeJS.Timeout | undefined;
+  #checkedAtMs = 0;
+
+  constructor(options: ServerOptions) {
+    this.#options = options;
+  }
+
+  sizes(): Record<string, number> {
+    const { logins, refusals } = this.#options;
+    const mqttClients = this.#byClient.size;
+    return { mqttClients, mqttClientsLeft: this.#left.size, mqttPasswords: logins.size, mqttRefusals: refusals.size };
+  }
+
+  /** What the console shows. */
+  get figures(): MqttFigures {
+    const { store, dispatcher } = this.#options.broker;
+    const connected = [...this.#connections].flatMap(clientOf);
+    const away = store.away([...this.#byClient.keys()]);
+    return figuresOf({ connected, away, left: this.#left, followed: dispatcher.feed.position });
+  }
+
+  accept(incoming: Incoming): void {
+    const { broker, logins, refusals } = this.#options;
+    const { stream, address } = incoming;
+    let clientId: string | undefined;
+    let isNamed = true;
+    let who = "";
+    const connection = new Connection({
+      stream,
+      broker,
+      prepareLogin: (connect) => {
+        who = `${connect.username ?? ""}/${connect.clientId}`;
+        return logins.prepare(connect);
+      },
+      login: (connect, given) => {
+        const access = logins.accessOf(incoming, connect, given);
+        known.rights = access.rights();
+        if (incoming.trust(access.user)) return access;
+        throw new LimitError(Reason.serverBusy, "its user has too many connections", "connections");
+      },
+      onConnected: (id) => {
+        clientId = id;
+        this.#byClient.get(id)?.end(Reason.sessionTakenOver, "another connection has its client id");
+        this.#byClient.set(id, connection);
+        this.#left.delete(id);
+      },
+      onFault: (fault, about) => refusals.add(`MQTT client ${shown(who)} at ${address}`, fault, about),
+      onEnd: () => this.#ended(known, clientId, isNamed),
+      newClientId: () => {
+        isNamed = false;
+        return `mesh-${randomBytes(8).toString("hex")}`;
+      },
+    });
+    const known: Known = { connection, address };
+    this.#connections.add(known);
+    if (this.#timer !== undefined) return;
+    this.#checkedAtMs = performance.now();
+    // Bytes that wait in the sockets are read before the check.
+    this.#timer = setInterval(() => setImmediate(() => this.#check()), CHECK_MS).unref();
+  }
+
+  #ended(known: Known, clientId: string | undefined, isNamed: boolean): void {
+    this.#connections.delete(known);
+    if (clientId !== undefined && this.#byClient.get(clientId) === known.connection) {
+      this.#byClient.delete(clientId);
+      // A client without an id of its own comes back under another one.
+      for (const client of isNamed ? clientOf(known) : [])
+        setNewest(this.#left, clientId, clientThatLeft(client), MAX_LEFT);
+    }
+    if (this.#connections.size > 0) return;
+    clearInterval(this.#timer);
+    this.#timer = undefined;
+  }
+
+  #check(): void {
+    const nowMs = performance.now();
+    const lateMs = nowMs - this.#checkedAtMs - CHECK_MS;
+    // The time in which the hub has stood still does not count as silence. A short pause cannot be told from load.
+    if (lateMs > PAUSE_MS) for (const { connection } of this.#connections) connection.excuse(lateMs);
+    this.#checkedAtMs = nowMs;
+    for (const known of this.#connections) {
+      const { connection } = known;
+      if (connection.isOverdue(nowMs)) connection.end(Reason.keepAliveTimeout, "it was silent for too long");
+      else if (!mayStay(known))
+        connection.end(Reason.administrativeAction, "its user was removed, or has lost a right");
+    }
+  }
+
+  close(): void {
+    clearInterval(this.#timer);
+    for (const { connection } of [...this.#connections]) connection.end(Reason.serverShuttingDown);
+  }
+}
+
+/** Whether the user exists, and still has the rights for all its subscriptions. */
+function mayStay(known: Known): boolean {
+  const { access, session } = known.connection;
+  const rights = access?.rights();
+  if (access === undefined || rights === known.rights) return true;
+  known.rights = rights;
+  return (
+    rights !== undefined && [...session!.subscriptions.values()].every(({ filter }) => access.maySubscribe(filter))
+  );
+}

@@ -1,0 +1,50 @@
+import { expect, onTestFinished, test } from "vitest";
+import { RefusalLog } from "./connection/refusal-log.js";
+import { type HubLimits, LimitError, readLimits, USUAL_LIMITS } from "./limits.js";
+import { type TestClient, TestHub } from "./testing/test-hub.js";
+
+test("limits come from an object or a list, in the spelling of an option or a flag", () => {
+  const wanted = { ...USUAL_LIMITS, packetBytes: 16 * 2 ** 20, subscriptions: 20_000 };
+  expect(readLimits({ packetBytes: "16MiB", subscriptions: 20_000 })).toEqual(wanted);
+  expect(readLimits("packet-bytes = 16MiB, SUBSCRIPTIONS=20000")).toEqual(wanted);
+  expect(() => readLimits("packets=1")).toThrow(/the limits are connections, subscriptions/);
+  expect(() => readLimits("packet-bytes=1GiB")).toThrow(/packet-bytes=1GiB.*must be/);
+});
+
+type Use = (client: TestClient, hub: TestHub) => unknown;
+const retain = (client: TestClient, topic: string, text = "on") => client.publishAndWait(topic, text, { retain: true });
+
+test.each<[string, Partial<HubLimits>, Use]>([
+  ["subscriptions", { subscriptions: 2 }, (client) => client.subscribe(["a", "b", "c"])],
+  ["shared-subscriptions", { sharedSubscriptions: 1 }, (client) => client.subscribe(["$share/a/a", "$share/b/b"])],
+  ["packet-bytes", { packetBytes: 1_024 }, (client) => client.publish("a", "x".repeat(1_024))],
+  ["topic-aliases", { topicAliases: 1 }, (client) => client.publish("a", "", { properties: { topicAlias: 2 } })],
+  ["retained-messages", { retainedMessages: 2 }, (client) => retain(client, "a").then(() => retain(client, "b"))],
+  ["retained-bytes", { retainedBytes: 1_024 }, (client) => retain(client, "a", "x".repeat(1_024))],
+  ["sessions", { sessions: 1 }, (_, hub) => hub.connect({ clientId: "second" })],
+  [
+    "queued-messages",
+    { queuedMessages: 2 },
+    async (client, hub) => {
+      const slow = await hub.connect({ clientId: "slow", confirms: false, properties: { receiveMaximum: 1 } });
+      await slow.subscribe("a");
+      for (const qos of [1, 1, 0, 0] as const) client.publish("a", "", { qos });
+    },
+  ],
+])("a refusal by the limit %s names its option", async (flag, limits, use) => {
+  const hub = await TestHub.start({ limits });
+  onTestFinished(() => hub.close());
+  await use(await hub.connect({ clientId: "first" }), hub);
+  await expect.poll(() => hub.faults.join()).toContain(`--mqtt-limit ${flag}=`);
+});
+
+test("each refusal has a line, a repeated one has none, and each limit causes one warning", () => {
+  const [lines, warnings] = [[] as string[], [] as string[]];
+  const log = new RefusalLog(
+    (line) => lines.push(line),
+    (line) => warnings.push(line),
+  );
+  for (const who of ["lamp", "plug", "lamp"]) log.add(who, new LimitError(0x97, "too many", "sessions"));
+  log.add("lamp", "the password is wrong");
+  expect([lines.length, warnings.length]).toEqual([3, 1]);
+});

@@ -1,0 +1,83 @@
+/**
+ * A retained change of another hub arrives twice: as an event, and as a value of `<topic>.retained`. The event has its
+ * place in the order of all messages, so a value that arrives first waits for it.
+ *
+ * The event may never come, for example because limits have deleted it during a long cut. The value is then due, and
+ * subscribers learn of the change from it.
+ *
+ * Owner: RetainedMessages, which ends it with `close`. Bounds: `MAX_VALUES` and `MAX_BYTES`; beyond them the oldest
+ * value is due.
+ */
+import { writerOfId } from "@meshwork/protocol";
+import type { Value } from "../topics/stored-values.js";
+
+const WAIT_MS = 5_000;
+const CHECK_MS = 1_000;
+const MAX_VALUES = 50_000;
+const MAX_BYTES = 32 * 2 ** 20;
+
+export class EarlyValues {
+  readonly #onDue: (topic: string, value: Value) => void;
+  readonly #values = new Map<string, { readonly value: Value; readonly atMs: number }>();
+  /** Holds when each hub's last event has arrived, and when that hub had written it. */
+  readonly #progress = new Map<string, { readonly atMs: number; readonly writtenMs: number }>();
+  #bytes = 0;
+  #timer: NodeJS.Timeout | undefined;
+
+  constructor(onDue: (topic: string, value: Value) => void) {
+    this.#onDue = onDue;
+  }
+
+  get size(): number {
+    return this.#values.size;
+  }
+
+  get(topic: string): Value | undefined {
+    return this.#values.get(topic)?.value;
+  }
+
+  /** A later value of a topic keeps the time at which the first one began to wait. */
+  set(topic: string, value: Value): void {
+    const known = this.#values.get(topic);
+    this.#bytes += (value.body?.length ?? 0) - (known?.value.body?.length ?? 0);
+    this.#values.set(topic, { value, atMs: known?.atMs ?? performance.now() });
+    this.#timer ??= setInterval(() => this.#check(), CHECK_MS).unref();
+    if (this.#values.size <= MAX_VALUES && this.#bytes <= MAX_BYTES) return;
+    for (const oldest of this.#values.keys()) {
+      if (this.#values.size <= MAX_VALUES / 2 && this.#bytes <= MAX_BYTES / 2) return;
+      this.#due(oldest);
+    }
+  }
+
+  delete(topic: string): void {
+    this.#bytes -= this.get(topic)?.body?.length ?? 0;
+    this.#values.delete(topic);
+  }
+
+  /** Call this with each event of another node. A value goes on waiting while older events of its hub arrive. */
+  eventArrived(node: string, writtenMs: number): void {
+    if (this.#values.size > 0) this.#progress.set(node, { atMs: performance.now(), writtenMs });
+  }
+
+  #check(): void {
+    const sinceMs = performance.now() - WAIT_MS;
+    for (const [topic, { value, atMs }] of this.#values) {
+      const progress = this.#progress.get(writerOfId(value.id));
+      const isComing = progress !== undefined && progress.atMs > sinceMs && progress.writtenMs <= value.changedAtMs;
+      if (atMs <= sinceMs && !isComing) this.#due(topic);
+    }
+    if (this.#values.size === 0) this.close();
+  }
+
+  #due(topic: string): void {
+    const value = this.get(topic)!;
+    this.delete(topic);
+    this.#onDue(topic, value);
+  }
+
+  close(): void {
+    clearInterval(this.#timer);
+    this.#timer = undefined;
+    this.#progress.clear();
+  }
+}

@@ -1,0 +1,193 @@
+/**
+ * The newest retained message of each MQTT topic, the same at all sites.
+ *
+ * 1. The change with the latest time wins.
+ * 2. The state changes only at the moment in which subscribers are offered the change. So a new subscriber gets each
+ *    change either as a retained message or as it comes, and nobody misses one.
+ *
+ * Owner: the dispatcher, which ends it with `close`. Bounds: the hub's limits for retained messages.
+ */
+import { isKeyFilter, isLaterChange, keyMatcher, MAX_TIME_MS, writerOfId } from "@meshwork/protocol";
+import type { HubLimits } from "../limits.js";
+import { userOf } from "../sessions/client-id.js";
+import type { Lifetimes } from "../topics/lifetimes.js";
+import { type KeyedEvent, type Message, messageOf, senderOf } from "../topics/message.js";
+import { StoredValues, type StoredValuesOptions, type Value } from "../topics/stored-values.js";
+import { EarlyValues } from "./early-values.js";
+import { TopicIndex } from "./topic-index.js";
+import { ValueWrites } from "./value-writes.js";
+
+/** A search pauses after this many topics. */
+const PORTION = 5_000;
+const EMPTY = new Uint8Array(0);
+
+export interface RetainedOptions extends Pick<StoredValuesOptions, "topic" | "clock" | "self" | "onError"> {
+  readonly lifetimes: Lifetimes;
+  readonly limits: Pick<HubLimits, "retainedMessages" | "retainedBytes">;
+  /** Whether clients get no events from this time, because the hub did not exist yet. */
+  readonly isHistory: (timeMs: number) => boolean;
+  /** Subscribers have to learn of a change that no event has brought. */
+  readonly announce: (message: Message) => void;
+}
+
+/** Names a user of a hub. */
+function ownerOf({ id, headers }: Pick<Value, "headers" | "id">): string {
+  const { sender = "" } = senderOf(headers);
+  return `${writerOfId(id)}/${userOf(sender)}`;
+}
+
+/** An empty payload deletes the retained message. */
+export const retainedValue = ({ body, headers, expiresAtMs }: KeyedEvent, changedAtMs: number, id: string): Value => ({
+  ...{ body: body.length === 0 ? undefined : body, headers, expiresAtMs },
+  ...{ changedAtMs, id },
+});
+
+export class RetainedMessages {
+  readonly writes: ValueWrites;
+  readonly early = new EarlyValues((topic, value) => this.#announce(topic, value));
+  readonly #options: RetainedOptions;
+  readonly #values: StoredValues;
+  readonly #index = new TopicIndex();
+  /** Holds the time of the last change that this hub has begun for a topic, until that change has ended. */
+  readonly #begun = new Map<string, number>();
+  #visited = 0;
+
+  constructor(options: RetainedOptions) {
+    const { retainedMessages: maxKeys, retainedBytes: maxBytes } = options.limits;
+    this.#options = options;
+    this.#values = new StoredValues({
+      ...{ ...options, ownerOf, maxKeys, maxBytes },
+      onKey: (topic, isPresent) => (isPresent ? this.#index.add(topic) : this.#index.remove(topic)),
+      onChange: (topic, value) => this.#valueArrived(topic, value),
+    });
+    this.writes = new ValueWrites(this.#values, options.onError);
+  }
+
+  start(): Promise<void> {
+    return this.#values.start();
+  }
+
+  get count(): number {
+    return this.#values.count;
+  }
+
+  sizes(): Record<string, number> {
+    const mqttRetainedWaiting = this.early.size + this.writes.size + this.#begun.size;
+    return { mqttRetained: this.#values.size, mqttRetainedBytes: this.#values.bytes, mqttRetainedWaiting };
+  }
+
+  // Changes of this hub's clients
+
+  /** Returns the limit that a new message of a client would exceed. */
+  limitFor(topic: string, value: Value): "retainedMessages" | "retainedBytes" | undefined {
+    const lack = this.#values.lackOfRoom(topic, value, true);
+    return lack && (lack === "keys" ? "retainedMessages" : "retainedBytes");
+  }
+
+  /**
+   * Returns the time of a new change, which wins against all known changes of the topic. Call `ended` afterwards.
+   *
+   * A will passes `heardAtMs`, the last sign of life of its connection. It wins against this hub's changes, but not
+   * against a later change at another hub, to which the device may have moved.
+   */
+  begin(topic: string, heardAtMs?: number): number {
+    const { self, clock } = this.#options;
+    const known = [this.#values.lastOf(topic), this.early.get(topic)];
+    const beaten = known.filter((value) => heardAtMs === undefined || value?.id.startsWith(`${self}/`));
+    const lastMs = Math.max(this.#begun.get(topic) ?? 0, ...beaten.map((value) => value?.changedAtMs ?? 0));
+    const changedAtMs = Math.min(MAX_TIME_MS, Math.max(heardAtMs ?? clock.wallMs(), lastMs + 1));
+    this.#begun.set(topic, changedAtMs);
+    return changedAtMs;
+  }
+
+  /** The change was taken, or has failed. */
+  ended(topic: string, changedAtMs: number): void {
+    if (this.#begun.get(topic) === changedAtMs) this.#begun.delete(topic);
+  }
+
+  /** Takes a change of this hub that a crash has kept from being written. */
+  restore(topic: string, value: Value): void {
+    this.#values.take(topic, value);
+    this.writes.add(topic, value, true);
+  }
+
+  /** The time of the newest change, or 0. */
+  changedAtMs(topic: string): number {
+    return this.#values.lastOf(topic)?.changedAtMs ?? 0;
+  }
+
+  // Changes of all hubs
+
+  /** Returns the message for subscribers. Returns undefined if a client of another site has changed the topic since. */
+  take(message: Message, value: Value): Message | undefined {
+    const { topic } = message;
+    const newest = this.#values.take(topic, value);
+    const early = this.early.get(topic);
+    if (early !== undefined && !isNews(early, value)) this.early.delete(topic);
+    if (newest !== undefined && writerOfId(newest.id) !== writerOfId(value.id)) return undefined;
+    // A message that waits for a slow client shares the copy that is stored here.
+    return newest?.id === value.id && newest.body !== undefined ? { ...message, payload: newest.body } : message;
+  }
+
+  /** Whether another site than `node` has changed the topic after this time. */
+  isReplaced(topic: string, node: string, changedAtMs: number): boolean {
+    const newest = this.#values.lastOf(topic);
+    return newest !== undefined && writerOfId(newest.id) !== node && isNews(newest, { changedAtMs, id: `${node}/` });
+  }
+
+  #valueArrived(topic: string, value: Value): void {
+    if (!isNews(value, this.#values.lastOf(topic)) || !isNews(value, this.early.get(topic))) return;
+    if (this.#options.isHistory(value.changedAtMs)) this.#announce(topic, value);
+    else this.early.set(topic, value);
+  }
+
+  #announce(topic: string, value: Value): void {
+    const hadValue = this.#values.get(topic) !== undefined;
+    if (!isNews(value, this.#values.lastOf(topic)) || this.#values.take(topic, value) === undefined) return;
+    const isDeletion = value.body === undefined;
+    const message = this.#messageOf(topic, isDeletion && hadValue ? value : this.#values.get(topic));
+    if (message !== undefined) this.#options.announce(message);
+  }
+
+  #messageOf(topic: string, value: Value | undefined): Message | undefined {
+    const message = value && messageOf({ ...value, key: topic, body: value.body ?? EMPTY });
+    return message && this.#options.lifetimes.limit(message, value.changedAtMs);
+  }
+
+  // New subscriptions
+
+  /**
+   * Yields the messages that match now, as slowly as the caller likes. It leaves out topics that change after the call.
+   * It yields undefined when the caller should let other work run.
+   */
+  matching(filter: string): Iterable<Message | undefined> {
+    return isKeyFilter(filter) ? this.#matching(filter, this.#values.changes) : [];
+  }
+
+  *#matching(filter: string, changes: number): Generator<Message | undefined> {
+    const isMeant = keyMatcher(filter);
+    // A wildcard at the first level does not match `$SYS` and the like.
+    const isWild = /^[+#]/.test(filter);
+    for (const topic of this.#index.candidates(filter)) {
+      if (++this.#visited % PORTION === 0) yield undefined;
+      if (topic === undefined || !isMeant(topic) || (isWild && topic.startsWith("$"))) continue;
+      const value = this.#values.get(topic);
+      const message = value !== undefined && value.order <= changes ? this.#messageOf(topic, value) : undefined;
+      if (message !== undefined) yield message;
+    }
+  }
+
+  async close(): Promise<void> {
+    await Promise.all([this.writes.close(), this.#values.close()]);
+    this.early.close();
+  }
+}
+
+type Stamp = Pick<Value, "changedAtMs" | "id">;
+
+/** The event and the value of one change have different ids, but the same hub and the same time. */
+function isNews(change: Stamp, known: Stamp | undefined): boolean {
+  if (known === undefined) return true;
+  const isSame = change.changedAtMs === known.changedAtMs && writerOfId(change.id) === writerOfId(known.id);
+  return !isSame && isLaterChange(change, known);
+}

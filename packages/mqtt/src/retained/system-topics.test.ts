@@ -1,0 +1,29 @@
+import { afterEach, expect, test } from "vitest";
+import { Hubs } from "../testing/hubs.js";
+
+const hubs = new Hubs();
+afterEach(() => hubs.close());
+
+test("a hub tells about itself below $SYS, where only a bridge may publish its state", async () => {
+  const hub = await hubs.start();
+  const explorer = await hub.connect({ clientId: "explorer" });
+  await explorer.subscribe(["#", "$SYS/broker/clients/connected", "$SYS/broker/connection/#"]);
+  await explorer.publishAndWait("$SYS/broker/clients/connected", "7");
+  await explorer.publishAndWait("$SYS/broker/connection/old/state", "1");
+  expect(explorer.got).toEqual(["$SYS/broker/clients/connected 1", "$SYS/broker/connection/old/state 1"]);
+});
+
+test("a hub says whether it reaches each other hub, also after its own restart", async () => {
+  let north = await hubs.start();
+  const south = await hubs.start({ seeds: [north.node.seed] });
+  const topic = `$SYS/meshwork/hubs/${south.node.name}/state`;
+  const automation = await north.connect({ clientId: "automation" });
+  await automation.subscribe(topic);
+  await expect.poll(() => automation.got).toEqual([`${topic} online`]);
+  await south.node.close();
+  await expect.poll(() => automation.got).toEqual([`${topic} online`, `${topic} offline`]);
+  north = await hubs.restart(north);
+  const later = await north.connect({ clientId: "later" });
+  await later.subscribe(topic);
+  await expect.poll(() => later.got).toEqual([`${topic} offline`]);
+});

@@ -1,0 +1,125 @@
+/**
+ * The topics below `$SYS`, in which a hub tells about itself and about the hubs that it knows. They are retained
+ * messages of this hub alone, and are never stored.
+ *
+ * Owner: the broker, which ends it with `close`. Bound: a fixed list of topics, and one topic for each known hub.
+ */
+import type { Events } from "@meshwork/events";
+import type { NodeDirectory } from "@meshwork/node";
+import { keyMatcher } from "@meshwork/protocol";
+import { readRecord } from "../sessions/session-record.js";
+import type { Message } from "../topics/message.js";
+import { StoredValues, type StoredValuesOptions, type Value } from "../topics/stored-values.js";
+
+/** Mosquitto updates its topics equally often. */
+const UPDATE_MS = 10_000;
+const DAY_MS = 86_400_000;
+/** Other hubs forget a hub that has not run for this long. */
+const KNOWN_MS = 90 * DAY_MS;
+const MAX_HUBS = 10_000;
+
+/** Clients may not publish to the hub's own topics. A bridge of another broker reports its state there. */
+export const isReserved = (topic: string): boolean =>
+  topic[0] === "$" && /^\$(SYS|share)(\/|$)/.test(topic) && !/^\$SYS\/broker\/connection\/[^/]+\/state$/.test(topic);
+
+export interface SystemTopicsOptions extends Pick<StoredValuesOptions, "self" | "onError"> {
+  readonly clock: Events["clock"];
+  /** Each hub stores its name in this topic. */
+  readonly sessions: StoredValuesOptions["topic"];
+  readonly name: string;
+  readonly directory: Pick<NodeDirectory, "entries" | "onChange">;
+  /** Returns the topics below `$SYS/broker`. */
+  readonly figures: () => Readonly<Record<string, string | number>>;
+  readonly announce: (message: Message) => void;
+}
+
+export class SystemTopics {
+  readonly #options: SystemTopicsOptions;
+  readonly #hubs: StoredValues;
+  #texts = new Map<string, string>();
+  #renewedAtMs = Number.NEGATIVE_INFINITY;
+  #stop = () => {};
+
+  constructor(options: SystemTopicsOptions) {
+    const { sessions: topic, clock, self, onError } = options;
+    const onChange = (key: string, value: Value) => this.#hubs.take(key, value) && this.update();
+    this.#options = options;
+    this.#hubs = new StoredValues({
+      topic,
+      clock,
+      self,
+      onError,
+      filter: "+/hub",
+      maxKeys: MAX_HUBS,
+      waitMs: 0,
+      onChange,
+    });
+  }
+
+  async start(): Promise<void> {
+    await this.#hubs.start();
+    const timer = setInterval(() => this.update(), UPDATE_MS).unref();
+    const stopListening = this.#options.directory.onChange(({ kind }) => kind === "updated" || this.update());
+    this.#stop = () => {
+      clearInterval(timer);
+      stopListening();
+    };
+    this.update();
+  }
+
+  /** Announces each topic whose text has changed. */
+  update(): void {
+    const { name, figures, announce } = this.#options;
+    const before = this.#texts;
+    const ofBroker = Object.entries(figures()).map(([topic, value]) => [`$SYS/broker/${topic}`, `${value}`] as const);
+    this.#renewName();
+    this.#texts = new Map([...ofBroker, ["$SYS/meshwork/name", name], ...this.#statesOfHubs()]);
+    for (const [topic, text] of this.#texts) if (before.get(topic) !== text) announce(messageOf(topic, text));
+    for (const topic of before.keys()) if (!this.#texts.has(topic)) announce(messageOf(topic, ""));
+  }
+
+  #renewName(): void {
+    const { self, name, clock } = this.#options;
+    const expiresAtMs = clock.wallMs() + KNOWN_MS;
+    const known = this.#hubs.get(`${self}/hub`);
+    const isCurrent = nameIn(known?.body) === name && expiresAtMs - (known?.expiresAtMs ?? 0) < DAY_MS;
+    // If the disk is full, a later update tries again.
+    if (isCurrent || performance.now() - this.#renewedAtMs < UPDATE_MS) return;
+    this.#renewedAtMs = performance.now();
+    this.#hubs.set(`${self}/hub`, { body: Buffer.from(JSON.stringify({ version: 1, name })), expiresAtMs }, () => {});
+  }
+
+  *#statesOfHubs(): Generator<readonly [topic: string, text: string]> {
+    const { name: ownName, directory } = this.#options;
+    const alive = new Set(directory.entries().map(({ id }) => id));
+    const topicOf = (name: string) => `$SYS/meshwork/hubs/${name}/state`;
+    for (const [key, { body, id }] of this.#hubs.entries()) {
+      const node = key.slice(0, key.indexOf("/"));
+      const name = nameIn(body);
+      // Any node can append events with any key.
+      if (name !== undefined && id.startsWith(`${node}/`))
+        yield [topicOf(name), alive.has(node) ? "online" : "offline"];
+    }
+    yield [topicOf(ownName), "online"];
+  }
+
+  matching(filter: string): Message[] {
+    const isMeant = keyMatcher(filter);
+    return [...this.#texts].flatMap(([topic, text]) => (isMeant(topic) ? messageOf(topic, text) : []));
+  }
+
+  close(): Promise<void> {
+    this.#stop();
+    return this.#hubs.close();
+  }
+}
+
+function nameIn(body: Uint8Array | undefined): string | undefined {
+  const { name } = readRecord<{ readonly version: 1; readonly name: unknown }>(body) ?? {};
+  return typeof name === "string" && /^[\w.-]{1,200}$/.test(name) ? name : undefined;
+}
+
+function messageOf(topic: string, text: string): Message {
+  const payload = Buffer.from(text);
+  return { topic, payload, qos: 0, retain: true, expiresAtMs: undefined, sender: undefined, properties: {} };
+}

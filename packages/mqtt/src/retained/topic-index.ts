@@ -1,0 +1,63 @@
+/**
+ * Finds the topic names that match a filter, without looking at the topics below other levels.
+ *
+ * Owner: RetainedMessages, which adds and removes the names. A level without names is removed.
+ */
+interface Node {
+  /** Set if a name ends at this level. */
+  topic?: string | undefined;
+  children?: Map<string, Node> | undefined;
+}
+
+/** Deeper levels share one node, so that a name with a thousand slashes takes little memory. */
+const MAX_DEPTH = 8;
+
+function levelsOf(topic: string): string[] {
+  const levels = topic.split("/");
+  return levels.length <= MAX_DEPTH ? levels : [...levels.slice(0, MAX_DEPTH), levels.slice(MAX_DEPTH).join("/")];
+}
+
+export class TopicIndex {
+  readonly #root: Node = {};
+
+  add(topic: string): void {
+    let node = this.#root;
+    for (const level of levelsOf(topic)) {
+      node.children ??= new Map();
+      const child = node.children.get(level) ?? {};
+      node.children.set(level, child);
+      node = child;
+    }
+    node.topic = topic;
+  }
+
+  remove(topic: string): void {
+    removeBelow(this.#root, levelsOf(topic), 0);
+  }
+
+  /**
+   * Yields all names that match, and some deep ones that do not. It yields undefined for each other level that it
+   * visits, so that the caller can pause a long search. Names may be added and removed meanwhile.
+   */
+  candidates(filter: string): Generator<string | undefined> {
+    return candidatesBelow(this.#root, filter.split("/"), 0);
+  }
+}
+
+/** Returns whether the node is empty now. */
+function removeBelow(node: Node, levels: readonly string[], depth: number): boolean {
+  const level = levels[depth];
+  const child = level === undefined ? undefined : node.children?.get(level);
+  if (level === undefined) node.topic = undefined;
+  else if (child !== undefined && removeBelow(child, levels, depth + 1)) node.children!.delete(level);
+  return node.topic === undefined && !node.children?.size;
+}
+
+function* candidatesBelow(node: Node, levels: readonly string[], depth: number): Generator<string | undefined> {
+  const level = depth >= MAX_DEPTH ? "#" : levels[Math.min(depth, levels.length - 1)]!;
+  const isOver = depth >= levels.length && level !== "#";
+  yield isOver || level === "#" ? node.topic : undefined;
+  if (isOver) return;
+  const children = level === "+" || level === "#" ? node.children?.values() : [node.children?.get(level)];
+  for (const child of children ?? []) if (child !== undefined) yield* candidatesBelow(child, levels, depth + 1);
+}

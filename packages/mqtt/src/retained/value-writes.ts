@@ -1,0 +1,71 @@
+/**
+ * Writes the retained messages of this hub's clients to `<topic>.retained`, after their events. If the hub crashes in
+ * between, it finds the changes again among its last events.
+ *
+ * Owner: RetainedMessages, which ends it with `close`. Bound: one change for each retained topic.
+ */
+import type { StoredValues, Value } from "../topics/stored-values.js";
+
+/** A change with QoS 0, or one that the disk has refused, waits this long for further changes. */
+const LAZY_MS = 15_000;
+
+export class ValueWrites {
+  readonly #values: Pick<StoredValues, "write">;
+  readonly #onError: (error: unknown) => void;
+  #unwritten = new Map<string, Value>();
+  readonly #writing = new Set<Promise<unknown>>();
+  #timer: NodeJS.Timeout | undefined;
+  #isDue = false;
+  #isFailing = false;
+  #isClosed = false;
+
+  constructor(values: Pick<StoredValues, "write">, onError: (error: unknown) => void) {
+    this.#values = values;
+    this.#onError = onError;
+  }
+
+  get size(): number {
+    return this.#unwritten.size;
+  }
+
+  add(topic: string, value: Value, isUrgent: boolean): void {
+    if ((this.#unwritten.get(topic)?.changedAtMs ?? 0) <= value.changedAtMs) this.#unwritten.set(topic, value);
+    if (isUrgent) this.hurry();
+    else if (!this.#isClosed) this.#timer ??= setTimeout(() => this.#write(), LAZY_MS).unref();
+  }
+
+  /** Writes all changes at the end of this turn, unless the disk is failing. */
+  hurry(): void {
+    if (this.#isDue || this.#unwritten.size === 0 || (this.#isFailing && this.#timer !== undefined)) return;
+    this.#isDue = true;
+    queueMicrotask(() => this.#write());
+  }
+
+  #write(): void {
+    const changes = [...this.#unwritten];
+    clearTimeout(this.#timer);
+    this.#timer = undefined;
+    this.#isDue = false;
+    this.#unwritten = new Map();
+    const writing = Promise.all(changes.map(([topic, value]) => this.#writeOne(topic, value)));
+    this.#writing.add(writing);
+    void writing.then(() => this.#writing.delete(writing));
+  }
+
+  #writeOne(topic: string, value: Value): Promise<void> {
+    return new Promise((resolve) => {
+      this.#values.write(topic, value, (error) => {
+        if (error !== undefined && !this.#isFailing && !this.#isClosed) this.#onError(error);
+        this.#isFailing = error !== undefined;
+        if (this.#isFailing) this.add(topic, value, false);
+        resolve();
+      });
+    });
+  }
+
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    this.#write();
+    await Promise.all(this.#writing);
+  }
+}

@@ -1,0 +1,183 @@
+/**
+ * Everything that waits to be sent to one client, in one order: messages of every QoS, and the retained messages for
+ * new subscriptions.
+ *
+ * 1. While the client's session reads the log, other items are held. Each is released when the reading has passed all
+ *    events that came before the item.
+ * 2. If the queue is full, it still takes the last retained change of each topic, because the client must not keep an
+ *    old state. Such a change shares its payload with the retained message.
+ *
+ * Owner: an outbox. Bounds: the hub's limits for queues, one run for each filter, and `MAX_LATEST` changes.
+ */
+import { Queue } from "@meshwork/events";
+import type { Position } from "@meshwork/log";
+import type { HubLimits } from "../limits.js";
+import { bytesOf, type Delivery, hasEvent } from "./delivery.js";
+
+/** Events beyond this number wait in the log. Each of them becomes a gap in the stored position of the session. */
+const MAX_EVENTS = 1_000;
+const MAX_LATEST = 50_000;
+const MAX_CANCELLED = 1_000;
+
+/** The retained messages for one filter. They are looked up only when it is their turn. */
+export interface RetainedRun {
+  readonly filter: string;
+  /** False until the client has its SUBACK. */
+  isOpen: boolean;
+  /** Yields undefined when other work should run first. */
+  readonly deliveries: Iterator<Delivery | undefined>;
+}
+
+interface Entry {
+  /** For a run, this is its next delivery once that is known. A cancelled entry has neither a delivery nor a run. */
+  delivery: Delivery | undefined;
+  run: RetainedRun | undefined;
+  /** The size that counts towards the limits, or 0. */
+  readonly bytes: number;
+  /** For a held entry: the events that came before it. */
+  readonly after: Position | undefined;
+}
+
+class Lane {
+  entries = new Queue<Entry>();
+  count = 0;
+  bytes = 0;
+
+  push(entry: Entry): void {
+    this.entries.push(entry);
+    if (entry.bytes > 0) this.count++;
+    this.bytes += entry.bytes;
+  }
+
+  shift(): void {
+    const { bytes } = this.entries.first!;
+    this.entries.shift();
+    if (bytes > 0) this.count--;
+    this.bytes -= bytes;
+  }
+
+  dropCancelled(): void {
+    const { entries } = this;
+    this.entries = new Queue();
+    for (const entry of entries) if (entry.delivery ?? entry.run) this.entries.push(entry);
+  }
+}
+
+export class SendQueue {
+  readonly #limits: Pick<HubLimits, "queuedMessages" | "queuedBytes">;
+  readonly #ready = new Lane();
+  readonly #held = new Lane();
+  readonly #runs = new Map<string, Entry>();
+  readonly #latest = new Map<string, Entry>();
+  #cancelled = 0;
+
+  constructor(limits: Pick<HubLimits, "queuedMessages" | "queuedBytes">) {
+    this.#limits = limits;
+  }
+
+  get size(): number {
+    return this.#ready.count + this.#held.count + this.#runs.size + this.#latest.size;
+  }
+
+  get bytes(): number {
+    return this.#ready.bytes + this.#held.bytes;
+  }
+
+  /** Whether the queue takes an event of the log. With `share` 0.5, it tells whether half of that room is free. */
+  hasRoomForEvents(share = 1): boolean {
+    const { count, bytes } = this.#ready;
+    return count < share * MAX_EVENTS && bytes < share * this.#limits.queuedBytes;
+  }
+
+  /** Whether the queue takes a message that cannot wait in the log. */
+  get hasRoom(): boolean {
+    const { queuedMessages, queuedBytes } = this.#limits;
+    return this.#ready.count + this.#held.count < queuedMessages && this.bytes < queuedBytes;
+  }
+
+  /** With `after`, the item is held until the session has read these events. */
+  add(delivery: Delivery, after?: Position): void {
+    this.#push({ delivery, run: undefined, bytes: bytesOf(delivery), after });
+  }
+
+  /** Takes a retained change for which there is no room. Returns false if too many topics wait. */
+  addLatest(delivery: Delivery, after: Position | undefined): boolean {
+    if (this.#latest.size >= MAX_LATEST) return false;
+    this.#latest.set(delivery.message.topic, this.#push({ delivery, run: undefined, bytes: 0, after }));
+    return true;
+  }
+
+  addRun(run: RetainedRun, after: Position | undefined): void {
+    this.cancelRun(run.filter);
+    this.#runs.set(run.filter, this.#push({ delivery: undefined, run, bytes: 0, after }));
+  }
+
+  #push(entry: Entry): Entry {
+    (entry.after === undefined ? this.#ready : this.#held).push(entry);
+    return entry;
+  }
+
+  /** Call this when a later retained change of the topic is on its way to the client. */
+  cancelLatest(topic: string): void {
+    this.#cancel(this.#latest, topic);
+  }
+
+  cancelRun(filter: string): void {
+    this.#cancel(this.#runs, filter);
+  }
+
+  #cancel(entries: Map<string, Entry>, key: string): void {
+    const entry = entries.get(key);
+    if (entry === undefined) return;
+    entries.delete(key);
+    entry.delivery = undefined;
+    entry.run = undefined;
+    if (++this.#cancelled < Math.max(MAX_CANCELLED, this.size)) return;
+    this.#cancelled = 0;
+    for (const lane of [this.#ready, this.#held]) lane.dropCancelled();
+  }
+
+  /** Releases the held items that came before this event. Without an event, it releases all of them. */
+  release(eventId?: string): void {
+    for (let entry = this.#held.entries.first; entry !== undefined; entry = this.#held.entries.first) {
+      if (eventId !== undefined && hasEvent(entry.after!, eventId)) return;
+      this.#held.shift();
+      this.#ready.push(entry);
+    }
+  }
+
+  /** Returns the next delivery, and leaves it in the queue. Returns "later" if a long search has to pause. */
+  peek(): Delivery | "later" | undefined {
+    for (let entry = this.#ready.entries.first; entry !== undefined; entry = this.#ready.entries.first) {
+      const { delivery, run } = entry;
+      if (delivery !== undefined) return delivery;
+      if (run?.isOpen === false) return undefined;
+      const step = run?.deliveries.next();
+      if (step !== undefined && step.done !== true) {
+        entry.delivery = step.value;
+        return step.value ?? "later";
+      }
+      if (run !== undefined) this.#runs.delete(run.filter);
+      this.#ready.shift();
+    }
+    return undefined;
+  }
+
+  /** Removes the delivery that `peek` has returned. */
+  shift(): void {
+    const entry = this.#ready.entries.first!;
+    if (entry.run === undefined && entry.bytes === 0) this.#latest.delete(entry.delivery!.message.topic);
+    if (entry.run === undefined) this.#ready.shift();
+    else entry.delivery = undefined;
+  }
+
+  /** Returns the waiting deliveries, without those of runs. */
+  deliveries(): Delivery[] {
+    return [...this.#ready.entries, ...this.#held.entries].flatMap(({ delivery, run }) => (!run && delivery) || []);
+  }
+
+  /** The filters whose retained messages the client has not got completely. */
+  get filters(): Iterable<string> {
+    return this.#runs.keys();
+  }
+}

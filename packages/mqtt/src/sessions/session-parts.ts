@@ -1,0 +1,60 @@
+/**
+ * The parts of a session that would make its record too large: further pages of subscriptions, and the messages of
+ * shared subscriptions that stay with the client. Each part is a value of its own, and the record names its parts.
+ */
+import { eventOf, messageOf } from "../topics/message.js";
+import type { Delivery } from "./delivery.js";
+import { areSubscriptions, readRecord, type SessionRecord, type StoredSubscription } from "./session-record.js";
+
+export type Parts = ReadonlyMap<string, Uint8Array>;
+type ReadPart = (name: string) => Uint8Array | undefined;
+
+const pageName = (index: number): string => `page-${index}`;
+const shareName = (packetId: number): string => `share-${packetId}`;
+const bytesOf = (content: object): Uint8Array => Buffer.from(JSON.stringify({ version: 1, ...content }));
+
+export function partNamesOf({ pages = 0, shares = [] }: SessionRecord): string[] {
+  return [...Array.from({ length: pages }, (_, index) => pageName(index + 1)), ...shares.map(shareName)];
+}
+
+export function pagePart(index: number, subscriptions: readonly StoredSubscription[]): [string, Uint8Array] {
+  return [pageName(index), bytesOf({ subscriptions })];
+}
+
+/** Returns all pages, the record's own one first. Returns undefined if a page is lost. */
+export function readPages(record: SessionRecord, read: ReadPart): (readonly StoredSubscription[])[] | undefined {
+  const pages = [record.subscriptions];
+  for (let index = 1; index <= (record.pages ?? 0); index++) {
+    const { subscriptions } = readRecord<{ version: 1; subscriptions: unknown }>(read(pageName(index))) ?? {};
+    if (!areSubscriptions(subscriptions)) return undefined;
+    pages.push(subscriptions);
+  }
+  return pages;
+}
+
+interface StoredShare extends Pick<Delivery, "retain" | "identifiers"> {
+  readonly version: 1;
+  readonly key: string;
+  readonly headers: Readonly<Record<string, string>>;
+  /** The payload, as base64. */
+  readonly body: string;
+  readonly expiresAtMs?: number;
+}
+
+export function sharePart(packetId: number, { message, retain, identifiers }: Delivery): [string, Uint8Array] {
+  const { key, headers, body } = eventOf(message.sender ?? "", { ...message, packetId: undefined });
+  const content = { key, headers, body: Buffer.from(body).toString("base64"), expiresAtMs: message.expiresAtMs };
+  return [shareName(packetId), bytesOf({ ...content, retain, identifiers })];
+}
+
+export function readShares({ shares = [] }: SessionRecord, read: ReadPart): Delivery[] {
+  return shares.flatMap((packetId) => {
+    const stored = readRecord<StoredShare>(read(shareName(packetId)));
+    if (stored === undefined) return [];
+    const { body, expiresAtMs, retain, identifiers } = stored;
+    const message = messageOf({ ...stored, body: Buffer.from(body, "base64"), expiresAtMs });
+    return message === undefined
+      ? []
+      : { message, qos: 2, retain, identifiers, eventId: undefined, share: { packetId } };
+  });
+}

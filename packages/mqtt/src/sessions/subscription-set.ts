@@ -1,0 +1,127 @@
+/**
+ * The subscriptions of one session. They are stored in pages, so a change costs the same among ten subscriptions and
+ * among ten thousand. The first page is part of the session's record. It also holds all shared subscriptions, because
+ * other hubs look for them there.
+ *
+ * Owner: a session. Bounds: the hub's limit of subscriptions, and an average size for their filters.
+ */
+import { type Position, positionFromText, positionToText } from "@meshwork/log";
+import { LimitError } from "../limits.js";
+import { isTopicFilter, parseShared } from "../packets/filters.js";
+import { PacketError, Reason } from "../packets/packet.js";
+import type { StoredSubscription } from "./session-record.js";
+
+const PAGE_SIZE = 32;
+/** A filter may be as long as a topic name. */
+const MAX_FILTER_BYTES = 1_024;
+/** A level takes about as much memory as this many bytes of a filter. */
+const LEVEL_BYTES = 100;
+/** On average, a filter may have 10 levels and 200 bytes. */
+const AVERAGE_BYTES = 10 * LEVEL_BYTES + 200;
+/** Under any limit, a client may have one filter of the greatest size. */
+const LEAST_BYTES = MAX_FILTER_BYTES * (LEVEL_BYTES + 2);
+
+export interface Subscribed extends Omit<StoredSubscription, "after"> {
+  /** The session was behind when the client subscribed. These events came before the subscription. */
+  readonly since: Position | undefined;
+}
+
+export const subscribedOf = ({ after, ...subscription }: StoredSubscription): Subscribed => ({
+  ...subscription,
+  since: after === undefined ? undefined : positionFromText(after),
+});
+
+const weightOf = (filter: string): number => Buffer.byteLength(filter) + LEVEL_BYTES * filter.split("/").length;
+
+export class SubscriptionSet {
+  readonly #all = new Map<string, Subscribed>();
+  readonly #pageOf = new Map<string, number>();
+  readonly #pages: Set<string>[] = [new Set()];
+  /** These pages have changed since `takeChanged`. */
+  readonly #changed = new Set<number>();
+  /** All earlier pages are full. */
+  #firstFree = 0;
+  #weight = 0;
+  #sharedCount = 0;
+
+  get size(): number {
+    return this.#all.size;
+  }
+
+  get hasShared(): boolean {
+    return this.#sharedCount > 0;
+  }
+
+  /** The number of pages besides the first one. */
+  get furtherPages(): number {
+    return this.#pages.length - 1;
+  }
+
+  get(filter: string): Subscribed | undefined {
+    return this.#all.get(filter);
+  }
+
+  values(): IterableIterator<Subscribed> {
+    return this.#all.values();
+  }
+
+  /** Returns the reason if the client may not subscribe to this filter. */
+  refusalOf(filter: string, limit: number): PacketError | undefined {
+    if (!isTopicFilter(filter) || Buffer.byteLength(filter) > MAX_FILTER_BYTES)
+      return new PacketError(Reason.topicFilterInvalid, "it is not a valid filter of at most 1,024 bytes");
+    if (this.#all.has(filter)) return undefined;
+    const fits = this.#weight + weightOf(filter) <= Math.max(LEAST_BYTES, limit * AVERAGE_BYTES);
+    if (this.size < limit && fits) return undefined;
+    const what = `the client has ${this.size} subscriptions${fits ? "" : " with very long filters"}`;
+    return new LimitError(Reason.quotaExceeded, what, "subscriptions");
+  }
+
+  /** Adds a subscription, or replaces the one with the same filter. */
+  set(subscription: Subscribed): void {
+    const { filter } = subscription;
+    while ((this.#pages[this.#firstFree]?.size ?? 0) >= PAGE_SIZE) this.#firstFree++;
+    const page = this.#pageOf.get(filter) ?? (parseShared(filter) === undefined ? this.#firstFree : 0);
+    this.restore(subscription, page);
+    this.#changed.add(page);
+  }
+
+  /** Adds a subscription that is already stored in this page. */
+  restore(subscription: Subscribed, page: number): void {
+    const { filter } = subscription;
+    if (!this.#all.has(filter)) this.#count(filter, 1);
+    while (this.#pages.length <= page) this.#pages.push(new Set());
+    this.#all.set(filter, subscription);
+    this.#pageOf.set(filter, page);
+    this.#pages[page]!.add(filter);
+  }
+
+  delete(filter: string): void {
+    const page = this.#pageOf.get(filter);
+    if (page === undefined) return;
+    this.#all.delete(filter);
+    this.#pageOf.delete(filter);
+    this.#pages[page]!.delete(filter);
+    this.#changed.add(page);
+    this.#firstFree = Math.min(this.#firstFree, page);
+    this.#count(filter, -1);
+  }
+
+  #count(filter: string, change: 1 | -1): void {
+    this.#weight += change * weightOf(filter);
+    if (parseShared(filter) !== undefined) this.#sharedCount += change;
+  }
+
+  page(index: number): StoredSubscription[] {
+    return [...this.#pages[index]!].map((filter) => {
+      const { since, ...subscription } = this.#all.get(filter)!;
+      return since === undefined ? subscription : { ...subscription, after: positionToText(since) };
+    });
+  }
+
+  /** Returns the numbers of the further pages that have changed since the last call. */
+  takeChanged(): number[] {
+    const changed = [...this.#changed].filter((page) => page > 0);
+    this.#changed.clear();
+    return changed;
+  }
+}

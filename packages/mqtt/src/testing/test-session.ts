@@ -1,0 +1,21 @@
+/** For tests: a session without a hub. */
+import { Position } from "@meshwork/log";
+import { USUAL_LIMITS } from "../limits.js";
+import { Session, type SessionClient, type SessionOptions } from "../sessions/session.js";
+
+export function testSession(
+  options: Partial<SessionOptions> = {},
+  publish: SessionClient["publish"] = () => true,
+): Session {
+  const client = { hasRoom: true, heardAtMs: 0, publish, onFault: () => {}, fail: () => {} };
+  const usual = { clientId: "/lamp", expirySeconds: 60, will: undefined, receiveMaximum: 10, record: undefined };
+  const session = new Session({
+    ...usual,
+    client,
+    limits: USUAL_LIMITS,
+    feed: { position: new Position(), ownN: 0 },
+    ...options,
+  });
+  session.outbox.start();
+  return session;
+}

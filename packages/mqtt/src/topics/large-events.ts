@@ -1,0 +1,117 @@
+/**
+ * An event holds at most 1 MiB. A larger message is stored as several parts, and a head that follows them at once.
+ *
+ * The head has the message's headers and no body. Its header `mqtt-parts` holds the number of parts and the message's
+ * key. The keys of parts are not valid topic names of MQTT, so hubs of earlier versions pass nothing on.
+ */
+import type { ReadEvent, Topic } from "@meshwork/events";
+import { type Appended, MAX_EVENT_BYTES, writerOf } from "@meshwork/log";
+import { encodeEvent, type LabelledEvent, MeshError } from "@meshwork/protocol";
+import { HEAD_HEADER, isRetained, type KeyedEvent, PART_HEADER } from "./message.js";
+
+const PART_BYTES = 512 * 1024;
+/** Any program can write a head, so its count is not believed beyond the largest packet. */
+const MAX_PARTS = 65;
+/** In the topic of messages, all parts and heads have this key. */
+export const LARGE_KEY = "+large";
+
+type Appending = Parameters<Topic["append"]>[1];
+type Headers = KeyedEvent["headers"];
+
+export interface PartKeys {
+  readonly head: string;
+  readonly part: (index: number) => string;
+}
+
+const MESSAGE_KEYS: PartKeys = { head: LARGE_KEY, part: () => LARGE_KEY };
+
+/** Returns one event if the content fits, and otherwise the parts and their head. */
+export function encodeInParts(event: LabelledEvent, keys: PartKeys = MESSAGE_KEYS): Uint8Array[] {
+  const { key, body = new Uint8Array(0), headers, expiresAtMs, changedAtMs } = event;
+  const whole = body.length <= MAX_EVENT_BYTES ? encodeEvent(event) : undefined;
+  if (whole !== undefined && whole.length <= MAX_EVENT_BYTES) return [whole];
+  const times = { expiresAtMs, changedAtMs };
+  const parts = Array.from({ length: Math.ceil(body.length / PART_BYTES) }, (_, index) => {
+    const part = body.subarray(index * PART_BYTES, (index + 1) * PART_BYTES);
+    return encodeEvent({ ...times, key: keys.part(index), body: part, headers: { [PART_HEADER]: `${index}` } });
+  });
+  const ofHead = { ...headers, [HEAD_HEADER]: `${parts.length} ${key}` };
+  return [...parts, encodeEvent({ ...times, key: keys.head, body: undefined, headers: ofHead })];
+}
+
+/** `done` reports on the last event. The log does not store that event if it has failed to store an earlier one. */
+export function appendParts(topic: Topic, events: readonly Uint8Array[], how: Appending, done: Appended): void {
+  if (events.length === 1) return void topic.append(events[0]!, how, done);
+  const series: { error: unknown } = { error: undefined };
+  const ofPart = { ...how, copies: 0, hooks: { staysUntilStored: true }, series };
+  for (const part of events.slice(0, -1))
+    topic.append(part, ofPart, (error) => {
+      series.error ??= error;
+    });
+  topic.append(events.at(-1)!, { ...how, series }, done);
+}
+
+/** Returns undefined if these are not the headers of a head. Otherwise `headers` are those of the whole message. */
+export function readHead({ [HEAD_HEADER]: text = "", ...headers }: Headers) {
+  const [, digits, key = ""] = /^(\d+) (.+)$/s.exec(text) ?? [];
+  const count = Number(digits);
+  return count <= MAX_PARTS ? { count, key, headers } : undefined;
+}
+
+type Head = Pick<ReadEvent, "id" | "headers">;
+
+/** Reads the parts of a head from this disk. With `live`, it waits for parts that have not arrived yet. */
+export async function loadLarge(topic: Topic, { id, headers }: Head, signal: AbortSignal, live = false) {
+  const head = readHead(headers);
+  if (head === undefined) return undefined;
+  const [node = "", incarnation = "", last] = id.split("/");
+  const first = Number(last) - head.count;
+  const after = await topic.position();
+  after.remove(writerOf(node), incarnation, first, Number(last) - 1);
+  const parts: Uint8Array[] = [];
+  for await (const events of topic.read({ after, from: "disk", includeExpired: true, live, signal })) {
+    for (const event of events)
+      if (event.id === `${node}/${incarnation}/${first + parts.length}`) parts.push(event.body);
+    if (parts.length >= head.count) return { ...head, body: Buffer.concat(parts.slice(0, head.count)) };
+  }
+  throw new MeshError("MESH_E_DATA_DIR", `the large message ${id} is left out, because its parts are not on this disk`);
+}
+
+export interface EventContentsOptions {
+  readonly topic: Topic;
+  readonly signal: AbortSignal;
+  /** Whether some client has subscribed to this MQTT topic. */
+  readonly isWanted: (topic: string) => boolean;
+  readonly onError: (error: unknown) => void;
+}
+
+/** Gives readers of the log whole messages. Owner: the dispatcher. Bound: the batches that are being handled. */
+export class EventContents {
+  readonly #options: EventContentsOptions;
+  readonly #loaded = new WeakMap<ReadEvent, KeyedEvent>();
+
+  constructor(options: EventContentsOptions) {
+    this.#options = options;
+  }
+
+  /** Loads the large messages of a batch. Returns undefined if the batch has none. */
+  load(events: readonly ReadEvent[]): Promise<void> | undefined {
+    return events.some(({ key }) => key === LARGE_KEY) ? this.#loadAll(events) : undefined;
+  }
+
+  async #loadAll(events: readonly ReadEvent[]): Promise<void> {
+    const { topic, signal, isWanted, onError } = this.#options;
+    for (const event of events) {
+      const head = event.key === LARGE_KEY ? readHead(event.headers) : undefined;
+      if (head === undefined || !(isWanted(head.key) || isRetained(head.headers))) continue;
+      const large = await loadLarge(topic, event, signal).catch((error) => void (signal.aborted || onError(error)));
+      if (large !== undefined) this.#loaded.set(event, { ...large, expiresAtMs: event.labels?.expiresAtMs });
+    }
+  }
+
+  of(event: ReadEvent): KeyedEvent {
+    const { key, body, headers, labels } = event;
+    const large = key === LARGE_KEY ? this.#loaded.get(event) : undefined;
+    return large ?? { key, body, headers, expiresAtMs: labels?.expiresAtMs };
+  }
+}

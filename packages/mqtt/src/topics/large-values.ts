@@ -1,0 +1,55 @@
+/**
+ * Values beyond 1 MiB, as parts and a head (`large-events.ts`). The head has the value's key, and each part a key of
+ * its own, so compaction removes the parts of an earlier value.
+ *
+ * Owner: StoredValues. Bounds: one unfinished value of each writer, and one number for each key with a large value.
+ */
+import { createHash } from "node:crypto";
+import type { ReadEvent } from "@meshwork/events";
+import { encodeEvent, type LabelledEvent } from "@meshwork/protocol";
+import { encodeInParts, readHead } from "./large-events.js";
+import { HEAD_HEADER, PART_HEADER } from "./message.js";
+
+type Content = Pick<LabelledEvent, "body"> & Pick<ReadEvent, "headers">;
+
+export class LargeValues {
+  readonly #prefix: string;
+  /** Holds the parts that each writer has stored since its last head. */
+  readonly #parts = new Map<string, ReadEvent[]>();
+  /** Counts the parts that the log has for each key. */
+  readonly #counts = new Map<string, number>();
+
+  /** The keys of parts begin with `prefix`. */
+  constructor(prefix: string) {
+    this.#prefix = prefix;
+  }
+
+  /** Returns the events that store a value. They also delete the parts that an earlier, larger value would leave. */
+  encode(event: LabelledEvent & { readonly key: string }): Uint8Array[] {
+    const { key, changedAtMs } = event;
+    const part = (index: number) => `${this.#prefix}+part/${createHash("sha256").update(key).digest("hex")}/${index}`;
+    const events = encodeInParts(event, { head: key, part });
+    const deletions: Uint8Array[] = [];
+    for (let index = events.length - 1; index < (this.#counts.get(key) ?? 0); index++)
+      deletions.push(encodeEvent({ key: part(index), body: undefined, changedAtMs, headers: { [PART_HEADER]: "" } }));
+    return [...deletions, ...events];
+  }
+
+  /** Takes each event of the topic. Returns undefined for a part, and for a head whose parts a later value replaced. */
+  decode(event: ReadEvent): Content | undefined {
+    const { key = "", headers, labels, from, changedAtMs } = event;
+    const index = headers[PART_HEADER];
+    if (index === "0") this.#parts.set(from.id, []);
+    const parts = this.#parts.get(from.id);
+    if (index !== undefined) return void (index === `${parts?.length}` && parts?.push(event));
+    const head = headers[HEAD_HEADER] === undefined ? undefined : readHead(headers);
+    if (head === undefined) {
+      this.#counts.delete(key);
+      return { body: labels?.body, headers };
+    }
+    this.#parts.delete(from.id);
+    this.#counts.set(key, head.count);
+    if (parts?.length !== head.count || parts.some((each) => each.changedAtMs !== changedAtMs)) return undefined;
+    return { body: Buffer.concat(parts.map(({ body }) => body)), headers: head.headers };
+  }
+}
