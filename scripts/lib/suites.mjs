@@ -28,6 +28,7 @@
  * | `npm-package-full` | all unit tests on iroh's npm package | |
  * | `fuzz-full` | longer fuzzing | 30 |
  * | `tracing` | traces in a real Jaeger and OpenTelemetry Collector, built with Go | |
+ * | `homes` | a real Home Assistant, a real Node-RED and 300 devices at two hubs, with restarts and a cut link | 1; 2 more to install |
  * | `platforms` | two nodes with musl, on arm64 under qemu, and with glibc 2.28 | |
  * | `chaos`, `chaos-blind` | all faults, and the check that they fail if nodes notice nothing | 5 each |
  * | `swarm` | random faults from 200 seeds in the simulator | |
@@ -208,6 +209,7 @@ export const FULL_SUITES = [
   { name: "native-check", command: npm("run", "native", "--", "--check"), ...COMPUTING },
   { name: "fuzz-full", command: npm("run", "fuzz", "--", "all", "--seconds", "600") },
   { name: "tracing", command: node("scripts/test-tracing.mjs") },
+  { name: "homes", command: node("scripts/test-homes.mjs") },
   { name: "platforms", command: node("scripts/test-platforms.mjs") },
   { name: "chaos", command: mesh("chaos", "run", "--all") },
   { name: "chaos-blind", command: node("scripts/test-chaos-blind.mjs") },

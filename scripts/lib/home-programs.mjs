@@ -1,0 +1,106 @@
+/**
+ * Installs a real Home Assistant from PyPI and a real Node-RED from npm into the shared cache.
+ *
+ * Each program is installed into a temporary directory, which gets its final name only when the installation is complete.
+ */
+import { spawnSync } from "node:child_process";
+import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { CACHE_DIR } from "./cache-dir.mjs";
+
+/** The last release that runs on Python 3.13. */
+const HOME_ASSISTANT = "2026.2.3";
+/** The manifest of the integration `mqtt` names this version. Home Assistant would otherwise download it while it runs. */
+const PAHO = "2.1.0";
+/** The last release that runs on Node 20. */
+const NODE_RED = "4.1.18";
+const IS_SUITABLE_PYTHON = "import sys, ensurepip; sys.exit(sys.version_info < (3, 13, 2))";
+
+/** This machine lacks something that the installation needs. */
+class CannotInstall extends Error {}
+
+/** Returns `{ python, nodeRed, versions }` with the paths of both programs, or `{ reason }` if one cannot be installed. */
+export function homePrograms(log) {
+  try {
+    const versions = { homeAssistant: HOME_ASSISTANT, nodeRed: NODE_RED };
+    return { python: homeAssistant(log), nodeRed: nodeRed(log), versions };
+  } catch (error) {
+    if (error instanceof CannotInstall) return { reason: error.message };
+    throw error;
+  }
+}
+
+/** Returns the Python of a virtual environment that contains Home Assistant. */
+function homeAssistant(log) {
+  const directory = join(CACHE_DIR, `homeassistant-${HOME_ASSISTANT}`);
+  // The environment only links to the Python that created it. If that Python is removed, the environment is created again.
+  if (!existsSync(pythonIn(directory))) {
+    const python = suitablePython(log);
+    log(`installing Home Assistant ${HOME_ASSISTANT} with ${python}`);
+    install(directory, pythonIn, (staging) => {
+      run("create a virtual environment", python, ["-m", "venv", staging]);
+      const packages = [`homeassistant==${HOME_ASSISTANT}`, `paho-mqtt==${PAHO}`];
+      run("install Home Assistant", pythonIn(staging), ["-m", "pip", "install", "--no-compile", ...packages]);
+    });
+  }
+  return pythonIn(directory);
+}
+
+function suitablePython(log) {
+  const directory = join(CACHE_DIR, "conda-python-3.13");
+  const candidates = [process.env.MESH_PYTHON, "python3.13", "python3.14", pythonIn(directory)];
+  const found = candidates.find((python) => python && succeeds(python, ["-c", IS_SUITABLE_PYTHON]));
+  if (found !== undefined) return found;
+  if (!succeeds("micromamba", ["--version"]))
+    throw new CannotInstall(
+      "Home Assistant needs Python 3.13.2 or newer with venv (set MESH_PYTHON, or install micromamba)",
+    );
+  log("installing Python 3.13 from conda-forge");
+  install(directory, pythonIn, (staging) => {
+    const place = ["--prefix", staging, "--relocate-prefix", directory];
+    const channel = ["--override-channels", "--channel", "conda-forge"];
+    run("install Python", "micromamba", ["create", "--yes", ...place, ...channel, "python>=3.13.2,<3.14"]);
+  });
+  return pythonIn(directory);
+}
+
+/** Returns the script that starts Node-RED. */
+function nodeRed(log) {
+  const directory = join(CACHE_DIR, `node-red-${NODE_RED}`);
+  if (!existsSync(nodeRedIn(directory))) {
+    log(`installing Node-RED ${NODE_RED}`);
+    install(directory, nodeRedIn, (staging) => {
+      const options = ["--prefix", staging, "--ignore-scripts", "--no-audit", "--no-fund", "--loglevel=error"];
+      run("install Node-RED", "npm", ["install", ...options, `node-red@${NODE_RED}`]);
+    });
+  }
+  return nodeRedIn(directory);
+}
+
+const pythonIn = (directory) => join(directory, "bin", "python");
+const nodeRedIn = (directory) => join(directory, "node_modules", "node-red", "red.js");
+
+/** Lets `fill` create a temporary directory, and renames it to `directory`. `programIn` returns the program's path in a directory. */
+function install(directory, programIn, fill) {
+  mkdirSync(CACHE_DIR, { recursive: true });
+  const temporary = mkdtempSync(`${directory}-new-`);
+  const staging = join(temporary, "files");
+  try {
+    fill(staging);
+    // Another checkout may have installed the same program meanwhile.
+    if (existsSync(programIn(directory))) return;
+    rmSync(directory, { recursive: true, force: true });
+    renameSync(staging, directory);
+  } finally {
+    rmSync(temporary, { recursive: true, force: true });
+  }
+}
+
+const succeeds = (command, args) => spawnSync(command, args, { stdio: "ignore" }).status === 0;
+
+function run(purpose, command, args) {
+  const { status, stderr, error } = spawnSync(command, args, { encoding: "utf8", stdio: ["ignore", "ignore", "pipe"] });
+  if (status === 0) return;
+  const cause = error?.message ?? stderr.trim().split("\n").slice(-3).join(" ");
+  throw new CannotInstall(`cannot ${purpose}: ${cause}`);
+}

@@ -1,0 +1,20 @@
+/** Starts the programs of a home, and keeps their output in `out/homes/NAME.log`. */
+import { type ChildProcessWithoutNullStreams, spawn } from "node:child_process";
+import { appendFileSync, mkdirSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { killOnExit, temporaryDirectory } from "../kit/leftovers.mjs";
+
+const LOGS = join(import.meta.dirname, "..", "..", "out", "homes");
+/** The logs that this run has begun. A program that restarts continues its log. */
+const begun = new Set<string>();
+
+export function startProgram(name: string, command: string, args: readonly string[]): ChildProcessWithoutNullStreams {
+  const log = join(LOGS, `${name}.log`);
+  mkdirSync(LOGS, { recursive: true });
+  if (!begun.has(log)) rmSync(log, { force: true });
+  begun.add(log);
+  const child = spawn(command, args, { cwd: temporaryDirectory() });
+  killOnExit(child);
+  for (const output of [child.stdout, child.stderr]) output.on("data", (chunk) => appendFileSync(log, chunk));
+  return child;
+}
