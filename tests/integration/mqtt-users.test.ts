@@ -17,7 +17,11 @@ test("one user with its own password serves many devices, each below its own top
   const rights = ["--mqtt-publish", "tele/%c/#", "--mqtt-subscribe", "cmnd/%c/#", "--mqtt-id", "plug-*"];
   await mesh(["client", "add", "DVES_USER", ...rights, "--password-file", file, "--node", node.dataDir]);
   const connect = async (options) => {
-    const client = await mqtt.connectAsync({ port, protocolVersion: 5, reconnectPeriod: 0, ...options });
+    const client = await mqtt.connectAsync(`mqtt://127.0.0.1:${port}`, {
+      protocolVersion: 5,
+      reconnectPeriod: 0,
+      ...options,
+    });
     onTestFinished(() => client.end(true));
     return client;
   };
@@ -33,6 +37,6 @@ test("one user with its own password serves many devices, each below its own top
   await expect(connect({ ...login, password: "rote Tür" })).rejects.toThrow("Bad User Name or Password");
   await expect(connect({})).rejects.toThrow("Bad User Name or Password");
   const { stdout } = await mesh(["client", "list", "--json", "--node", node.dataDir]);
-  expect(JSON.parse(stdout)).toMatchObject([{ name: "DVES_USER", mqttIds: ["plug-*"] }]);
+  expect(JSON.parse(stdout)).toMatchObject([{ name: "dves_user", mqttIds: ["plug-*"] }]);
   expect(stdout).not.toMatch(/scrypt|Tür/);
 });

@@ -56,8 +56,7 @@ const permissionsOf = (listOf: (right: keyof Permissions) => readonly string[]):
 
 const FILE = "clients.json";
 const MAX_CLIENTS = 1_000;
-/** Devices bring user names such as `DVES_USER`. */
-const NAME = /^[A-Za-z0-9][\w.@-]{0,62}$/;
+const NAME = /^[a-z0-9][a-z0-9._@-]{0,62}$/;
 /** How long a change of the file may stay unnoticed. */
 const LOOK_MS = 1_000;
 const PREFIX = "mesh_";
@@ -95,7 +94,7 @@ export function addClient(
   if (!NAME.test(name))
     throw new MeshError(
       "MESH_E_BAD_ARGUMENT",
-      `the name is ${JSON.stringify(name.slice(0, 100))}; use letters, digits, '.', '_', '@' and '-', at most 63 characters`,
+      `the name is ${JSON.stringify(name.slice(0, 100))}; use a-z, 0-9, '.', '_', '@' and '-', at most 63 characters`,
     );
   const clients = readClients(dataDir);
   const known = clients.find((client) => client.name === name);

@@ -23,7 +23,7 @@ export class Logins {
 
   /** Returns a promise if a password that the operator has chosen must be checked before `accessOf`. */
   prepare({ username, password }: Connect): Promise<void> | undefined {
-    const user = username === undefined ? undefined : this.#clients.named(username);
+    const user = this.#named(username);
     return user && password && this.#passwords.check(user, password);
   }
 
@@ -54,14 +54,19 @@ export class Logins {
     if (found === undefined && needsNoUser) return undefined;
     if (found === undefined && username === undefined && password === undefined)
       throw new PacketError(Reason.badUserOrPassword, "it has sent no user name and no password");
-    if (found === undefined || (username !== undefined && username !== found.name))
+    if (found === undefined || (username !== undefined && username.toLowerCase() !== found.name))
       throw new PacketError(Reason.badUserOrPassword, "the user name or the password is wrong");
     if (!isOpenTo(found)) throw new PacketError(Reason.notAuthorized, "web pages need the client's --origin");
     return found;
   }
 
+  /** The names of clients are in lower case. Devices bring user names such as `DVES_USER`. */
+  #named(username: string | undefined): Client | undefined {
+    return username === undefined ? undefined : this.#clients.named(username.toLowerCase());
+  }
+
   #withPassword(username: string | undefined, password: Uint8Array): Client | undefined {
-    const named = username === undefined ? undefined : this.#clients.named(username);
+    const named = this.#named(username);
     if (named !== undefined && this.#passwords.isRight(named, password)) return named;
     return this.#clients.withToken(Buffer.from(password).toString());
   }
