@@ -13,6 +13,9 @@ export const TOPICS = { events: "sales", table: "prices", derived: "toys" } as c
 /** In a healed mesh, a call of a judge ends within this time. */
 const CALL_MS = 120_000;
 
+/** Handlers that block their process can keep a node from a judge for minutes. */
+const JUDGE_ATTEMPTS = 100;
+
 /** A kind of program, with the judges of its promises. */
 export interface Workload {
   /** A process has started, and may begin its programs. */
@@ -138,7 +141,7 @@ export class World {
   /** Runs work of the judges on a node, and repeats it if that node ends or the work fails. */
   async onNode<T>(work: (node: VirtualNode) => Promise<T>, machine?: VirtualMachine): Promise<T> {
     let failure: unknown;
-    for (let attempt = 0; attempt < 20; attempt++) {
+    for (let attempt = 0; attempt < JUDGE_ATTEMPTS; attempt++) {
       const node = machine === undefined ? this.anyNode() : machine.node;
       const working = node !== undefined && isUsable(node) ? work(node).then((value) => ({ value })) : undefined;
       const failing = working?.catch((error) => {
