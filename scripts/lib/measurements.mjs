@@ -210,6 +210,14 @@ const ROWS = {
     ["a message from one MQTT client to another: p50, p99", "% and %2 ms", "arrivalMs.node.p50", "arrivalMs.node.p99"],
     ["1,000 idle MQTT clients: CPU of all, memory (PSS) of each", "% core, %2 kB", "idle.cores", "idle.kBEach"],
   ],
+  card: [
+    [
+      "ten MQTT messages of 200 B a second with QoS 0: writes to an ext4 device for each, plain and retained",
+      "% and %2 B",
+      "bytesEach.plain",
+      "bytesEach.retained",
+    ],
+  ],
   keeper: [
     [
       "a keeper gets 1,000 events a second: CPU of an event, of a signature check",

@@ -44,7 +44,7 @@ const TABLE: Readonly<Record<LimitName, Row>> = {
   retainedBytes: ["bytes", 256 * MIB, 1_024, 16_384 * MIB],
   sessions: ["whole", 1_000, 1, 100_000],
   sessionDays: ["whole", 30, 1, 3_650],
-  batchMs: ["ms", 1_500, 0, 60_000],
+  batchMs: ["ms", 2_000, 0, 60_000],
 };
 
 const NAMES = Object.keys(TABLE) as LimitName[];

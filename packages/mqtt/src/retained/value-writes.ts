@@ -7,7 +7,7 @@
 import type { StoredValues, Value } from "../topics/stored-values.js";
 
 /** A change with QoS 0, or one that the disk has refused, waits this long for further changes. */
-const LAZY_MS = 15_000;
+const LAZY_MS = 30_000;
 
 export class ValueWrites {
   readonly #values: Pick<StoredValues, "write">;

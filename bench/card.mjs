@@ -1,0 +1,53 @@
+/** Measures what an MQTT hub writes to its card while devices send ten messages a second with QoS 0. */
+import { join } from "node:path";
+import mqtt from "mqtt";
+import { freePort } from "../tests/kit/free-port.mjs";
+import { Hosts } from "../tests/kit/node-hosts.mjs";
+import { sleep } from "../tests/kit/wait.mjs";
+import { mountCard } from "./lib/card.mjs";
+
+export const title = "What an MQTT hub writes to its card";
+export const options = { messages: 600 };
+
+const PAYLOAD = Buffer.alloc(200, "x");
+const PAUSE_MS = 100;
+const DEVICES = 300;
+/** A hub that was quiet writes its first messages at once. */
+const WARM_UP = 50;
+const GOAL_BYTES = 2_500;
+
+export async function run({ options: { messages } }) {
+  const card = mountCard();
+  if (card === undefined)
+    return { figures: {}, checks: [], skipped: [{ id: "card", reason: "needs root and a loop device" }] };
+  const hosts = new Hosts();
+  try {
+    const port = await freePort();
+    await hosts.node({ mesh: "bench", type: "hub", mqtt: `${port}`, dataDir: join(card.directory, "hub") });
+    const connect = (more) => mqtt.connectAsync(`mqtt://127.0.0.1:${port}`, more);
+    const [devices, server] = [await connect({}), await connect({ clientId: "server", clean: false })];
+    await server.subscribeAsync("home/#", { qos: 1 });
+    const send = async (count, retain) => {
+      for (let n = 0; n < count; n++) {
+        devices.publish(`home/sensor-${n % DEVICES}/state`, PAYLOAD, { retain });
+        await sleep(PAUSE_MS);
+      }
+    };
+    const bytesEach = {};
+    for (const retain of [false, true]) {
+      await send(WARM_UP, retain);
+      const before = card.writtenBytes();
+      await send(messages, retain);
+      bytesEach[retain ? "retained" : "plain"] = Math.round((card.writtenBytes() - before) / messages);
+    }
+    await Promise.all([devices.endAsync(), server.endAsync()]);
+    const goals = Object.entries(bytesEach).map(([kind, bytes]) => ({
+      id: `a ${kind} message with QoS 0 costs ≤ 2.5 kB of writes`,
+      ok: bytes <= GOAL_BYTES,
+    }));
+    return { figures: { bytesEach }, checks: [], goals };
+  } finally {
+    await hosts.stop();
+    card.unmount();
+  }
+}

@@ -1,0 +1,38 @@
+/** A small disk whose writes can be counted as an SD card would see them: ext4 on a loop device, journal included. */
+import { execFileSync } from "node:child_process";
+import { mkdirSync, readFileSync, truncateSync, writeFileSync } from "node:fs";
+import { basename, join } from "node:path";
+import { temporaryDirectory } from "../../tests/kit/leftovers.mjs";
+
+const CARD_BYTES = 2 ** 30;
+const SECTOR_BYTES = 512;
+/** The field of `/sys/block/NAME/stat` that counts written sectors. */
+const WRITTEN_FIELD = 6;
+
+const run = (program, ...args) => execFileSync(program, args, { encoding: "utf8", stdio: "pipe" }).trim();
+
+/** Returns undefined without root or a loop device. */
+export function mountCard() {
+  const home = temporaryDirectory();
+  const [image, directory] = [join(home, "card.img"), join(home, "card")];
+  writeFileSync(image, "");
+  truncateSync(image, CARD_BYTES);
+  mkdirSync(directory);
+  try {
+    run("mkfs.ext4", "-q", "-b", "4096", "-E", "lazy_itable_init=0,lazy_journal_init=0", image);
+    run("mount", "-o", "loop,noatime", image, directory);
+  } catch {
+    return undefined;
+  }
+  const device = basename(run("findmnt", "-no", "SOURCE", directory));
+  return {
+    directory,
+    writtenBytes() {
+      run("sync", "-f", directory);
+      return (
+        SECTOR_BYTES * Number(readFileSync(`/sys/block/${device}/stat`, "utf8").trim().split(/\s+/)[WRITTEN_FIELD])
+      );
+    },
+    unmount: () => void run("umount", "-l", directory),
+  };
+}
