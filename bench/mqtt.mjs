@@ -2,14 +2,10 @@
  * Measures a node that serves MQTT clients, beside Mosquitto. The node has each message on its disk before it confirms it, Mosquitto only in memory. All clients
  * run in this process.
  */
-import { spawn, spawnSync } from "node:child_process";
-import { writeFileSync } from "node:fs";
-import { connect } from "node:net";
-import { join } from "node:path";
 import { freePort } from "../tests/kit/free-port.mjs";
-import { killOnExit, temporaryDirectory } from "../tests/kit/leftovers.mjs";
+import { startMosquitto } from "../tests/kit/mosquitto.mjs";
 import { Hosts } from "../tests/kit/node-hosts.mjs";
-import { eventually, sleep } from "../tests/kit/wait.mjs";
+import { sleep } from "../tests/kit/wait.mjs";
 import { arrivalTimes, idleClients, publishingRate } from "./lib/mqtt-clients.mjs";
 import { cpuSeconds, memory } from "./lib/proc.mjs";
 import { percentile, round } from "./lib/stats.mjs";
@@ -57,26 +53,6 @@ async function startBroker(hosts) {
   const { host } = await hosts.node({ mesh: "bench", type: "hub", mqtt: `${port}` });
   return { port, pid: host.pid };
 }
-
-/** Debian has it in a directory that not every user searches. */
-async function startMosquitto() {
-  const program = ["mosquitto", "/usr/sbin/mosquitto"].find((name) => spawnSync(name, ["-h"]).error === undefined);
-  if (program === undefined) return undefined;
-  const port = await freePort();
-  const config = join(temporaryDirectory(), "mosquitto.conf");
-  // Without set_tcp_nodelay, Mosquitto holds small packets back.
-  writeFileSync(config, `listener ${port} 127.0.0.1\nallow_anonymous true\npersistence false\nset_tcp_nodelay true\n`);
-  const child = spawn(program, ["-c", config], { stdio: "ignore" });
-  killOnExit(child);
-  await eventually("Mosquitto answers", () => answers(port));
-  return { port, child, version: /version (\S+)/.exec(spawnSync(program, ["-h"]).stdout)?.[1] };
-}
-
-const answers = (port) =>
-  new Promise((resolve) => {
-    const socket = connect(port, "127.0.0.1", () => resolve(true)).once("error", () => resolve(false));
-    socket.once("connect", () => socket.destroy());
-  });
 
 /** Medians by the number of connections. A ratio is that of two turns in a row. */
 async function compareRates(brokers, rounds, seconds) {
