@@ -16,6 +16,7 @@
  * | `native` | the native library itself, and meshes with both libraries | 25; 15 minutes if it must be built |
  * | `npm-package` | the transport on iroh's npm package | 50 |
  * | `fuzz` | hostile requests, telemetry and frames, ten seconds each | 30 |
+ * | `differential` | random MQTT scripts at a hub and at Mosquitto, and at three hubs with cut links | 25 |
  * | `interop` | live Rust peers | 15 minutes if they must be built |
  *
  * | other suite | tests | minutes on two cores |
@@ -27,6 +28,7 @@
  * | `newer-node-full` | all unit and integration tests on the newest Node | |
  * | `npm-package-full` | all unit tests on iroh's npm package | |
  * | `fuzz-full` | longer fuzzing | 30 |
+ * | `differential-full` | 2,000 new MQTT scripts, and 200 at three hubs | |
  * | `tracing` | traces in a real Jaeger and OpenTelemetry Collector, built with Go | |
  * | `homes` | a real Home Assistant, a real Node-RED and 300 devices at two hubs, with restarts and a cut link | 1; 2 more to install |
  * | `platforms` | two nodes with musl, on arm64 under qemu, and with glibc 2.28 | |
@@ -180,6 +182,7 @@ export const CI_SUITES = [
     ...COMPUTING,
   },
   { name: "fuzz", command: npm("run", "fuzz", "--", "all", "--seconds", "10") },
+  { name: "differential", command: node("scripts/test-differential.mjs") },
   { name: "native", command: npm("run", "test:native", ...NATIVE_TESTS), ...COMPUTING },
   {
     name: "npm-package",
@@ -208,6 +211,7 @@ export const FULL_SUITES = [
   { name: "npm-package-full", command: node("scripts/test.mjs", "unit"), env: ON_NPM_PACKAGE },
   { name: "native-check", command: npm("run", "native", "--", "--check"), ...COMPUTING },
   { name: "fuzz-full", command: npm("run", "fuzz", "--", "all", "--seconds", "600") },
+  { name: "differential-full", command: node("scripts/test-differential.mjs"), env: FULL },
   { name: "tracing", command: node("scripts/test-tracing.mjs") },
   { name: "homes", command: node("scripts/test-homes.mjs") },
   { name: "platforms", command: node("scripts/test-platforms.mjs") },

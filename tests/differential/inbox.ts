@@ -1,0 +1,58 @@
+/** What a client has received, in a form that does not depend on the broker's packet ids or on the clock. */
+import { createHash } from "node:crypto";
+import type { IPublishPacket, Packet } from "mqtt-packet";
+import { EXPIRY_UNIT_SECONDS } from "./random-messages.js";
+import { reasonCodesOf } from "./reason-codes.js";
+
+export interface Received {
+  readonly topic: string;
+  /** The message's name, length and hash stand for the payload. An empty payload is an empty string. */
+  readonly payload: string;
+  readonly qos: number;
+  readonly retain: boolean;
+  readonly identifiers: readonly number[];
+  readonly properties: string;
+}
+
+/** Answers and messages are apart, because the standard does not order them. */
+export interface Inbox {
+  readonly messages: Received[];
+  readonly answers: string[];
+}
+
+export function receivedOf({ topic, payload, qos, retain, properties = {} }: IPublishPacket): Received {
+  const { subscriptionIdentifier = [], messageExpiryInterval, correlationData, ...others } = properties;
+  const comparable = Object.entries({
+    ...others,
+    correlationData: correlationData?.toString("hex"),
+    expiry: messageExpiryInterval && Math.ceil(messageExpiryInterval / EXPIRY_UNIT_SECONDS) * EXPIRY_UNIT_SECONDS,
+  }).filter(([, value]) => value !== undefined);
+  return {
+    topic,
+    payload: payload.length === 0 ? "" : digestOf(payload as Buffer),
+    qos,
+    retain,
+    identifiers: [subscriptionIdentifier].flat(),
+    properties: comparable
+      .map(([name, value]) => `${name}=${JSON.stringify(value)}`)
+      .sort()
+      .join(" "),
+  };
+}
+
+function digestOf(payload: Buffer): string {
+  const [name] = payload.toString("latin1", 0, 8).split(".");
+  return `${name}:${payload.length}:${createHash("sha1").update(payload).digest("hex").slice(0, 6)}`;
+}
+
+export function printMessage({ topic, payload, qos, retain, identifiers, properties }: Received): string {
+  const ids = identifiers.length > 0 && `identifiers=${identifiers.toSorted((a, b) => a - b)}`;
+  return [topic, payload || "(empty)", `qos=${qos}`, retain && "retain", ids, properties].filter(Boolean).join(" ");
+}
+
+export function printAnswer(packet: Packet): string {
+  const id = packet.messageId === undefined ? [] : [`#${packet.messageId}`];
+  const codes = reasonCodesOf(packet).map((code) => `0x${code.toString(16)}`);
+  const session = packet.cmd === "connack" && packet.sessionPresent ? ["session present"] : [];
+  return [packet.cmd, ...id, ...codes, ...session].join(" ");
+}

@@ -1,0 +1,152 @@
+/** Takes the steps of one script at a broker, and collects what each client receives. */
+import type { NetConnectOpts } from "node:net";
+import type { IPublishPacket, Packet } from "mqtt-packet";
+import { Connection } from "./connection.js";
+import { type Inbox, receivedOf } from "./inbox.js";
+import { mosquittoMustComplete, stepForMosquitto, TAKEN_OVER } from "./intended-differences.js";
+import { Progress } from "./progress.js";
+import { GROUP_IDENTIFIER, type Message, type Step, type Subscription, WITNESS } from "./script.js";
+
+/** The messages of the shared subscription go to the inbox with this name, whichever member receives them. */
+export const GROUP = "group";
+const SESSION_EXPIRY_SECONDS = 3_600;
+const DISCONNECT_WITH_WILL = 0x04;
+
+export interface Broker {
+  readonly isMosquitto: boolean;
+  addressFor(client: string): NetConnectOpts;
+}
+
+export class Player {
+  readonly progress = new Progress();
+  readonly inboxes = new Map<string, Inbox>();
+  readonly #prefix: string;
+  readonly #broker: Broker;
+  readonly #connections = new Map<string, Connection>();
+  /** These clients have joined the shared subscription at some time. */
+  readonly #members = new Set<string>();
+
+  constructor(prefix: string, broker: Broker) {
+    this.#prefix = prefix;
+    this.#broker = broker;
+  }
+
+  inboxOf(client: string): Inbox {
+    if (!this.inboxes.has(client)) this.inboxes.set(client, { messages: [], answers: [] });
+    return this.inboxes.get(client)!;
+  }
+
+  isSlow(client: string): boolean {
+    return this.#connections.get(client)?.isSlow === true;
+  }
+
+  /** Resolves when the broker has answered the acting client. Messages to other clients may still be on their way. */
+  async take(scripted: Step): Promise<void> {
+    const step = this.#broker.isMosquitto ? stepForMosquitto(scripted) : scripted;
+    if (step === undefined) return;
+    const connection = this.#connections.get(step.client)!;
+    switch (step.do) {
+      case "connect":
+        return this.#connect(step);
+      case "subscribe": {
+        if (step.subscriptions.some(({ isShared }) => isShared)) this.#members.add(step.client);
+        const subscriptions = step.subscriptions.map((each) => ({ ...each, topic: this.#filterOf(each) }));
+        const properties = { subscriptionIdentifier: step.identifier };
+        return connection.request([{ cmd: "subscribe", subscriptions, properties }]);
+      }
+      case "unsubscribe": {
+        const unsubscriptions = step.subscriptions.map((each) => this.#filterOf(each));
+        return connection.request([{ cmd: "unsubscribe", unsubscriptions }]);
+      }
+      case "publish":
+        return this.#publish(connection, step.messages);
+      case "close":
+        return this.#close(connection, step);
+      case "hold acknowledgements":
+        return connection.holdAcknowledgements();
+      case "stop reading":
+        return connection.stopReading();
+      case "resume":
+        return connection.resume();
+      case "ignore messages":
+        connection.ignoresMessages = true;
+        return;
+      case "compare group":
+        return;
+    }
+  }
+
+  /** Pings all prompt clients until a round brings nothing new. Mosquitto has one thread, so it has then sent everything. */
+  async settle(): Promise<void> {
+    const connections = [...this.#connections.values()].filter(({ isSlow }) => !isSlow);
+    const count = () => connections.reduce((sum, { packetCount }) => sum + packetCount, 0);
+    for (let before = -1; before !== count(); ) {
+      before = count();
+      await Promise.all(connections.map((connection) => connection.ping()));
+    }
+  }
+
+  end(): void {
+    for (const connection of this.#connections.values()) connection.destroy();
+  }
+
+  async #connect({ client, version, cleanStart, isLasting, receiveMaximum, will }: Step & { do: "connect" }) {
+    const earlier = this.#connections.get(client);
+    if (earlier !== undefined) earlier.mayClose = true;
+    const { answers } = this.inboxOf(client);
+    const connection = new Connection({
+      address: this.#broker.addressFor(client),
+      progress: this.progress,
+      connect: {
+        cmd: "connect",
+        protocolVersion: version,
+        clientId: `${this.#prefix}-${client}`,
+        clean: cleanStart,
+        keepalive: 0,
+        will: will && this.#packetOf(will),
+        properties: { sessionExpiryInterval: isLasting ? SESSION_EXPIRY_SECONDS : undefined, receiveMaximum },
+      },
+      onAnswer: (answer) => answers.push(answer),
+      onMessage: (packet) => {
+        const message = receivedOf(packet);
+        const isShared = version === 5 ? message.identifiers.includes(GROUP_IDENTIFIER) : this.#members.has(client);
+        this.inboxOf(isShared ? GROUP : client).messages.push(message);
+      },
+    });
+    this.#connections.set(client, connection);
+    await connection.request();
+    await earlier?.closed();
+    if (this.#broker.isMosquitto && earlier?.version === 5 && !answers.includes(TAKEN_OVER)) answers.push(TAKEN_OVER);
+  }
+
+  async #publish(connection: Connection, messages: readonly Message[]): Promise<void> {
+    const packets: Packet[] = [];
+    for (const message of messages) {
+      packets.push(this.#packetOf(message));
+      if (this.#broker.isMosquitto && mosquittoMustComplete(message)) await connection.request(packets.splice(0));
+    }
+    await connection.request(packets);
+    await connection.ping();
+  }
+
+  async #close(connection: Connection, { client, how, messages, awaitedWill }: Step & { do: "close" }): Promise<void> {
+    const packets: Packet[] = messages.map((message) => this.#packetOf(message));
+    if (how !== "drop")
+      packets.push({ cmd: "disconnect", reasonCode: how === "disconnect" ? 0 : DISCONNECT_WITH_WILL });
+    await connection.close(packets);
+    this.#connections.delete(client);
+    if (awaitedWill === undefined) return;
+    const witnessed = this.inboxOf(WITNESS).messages;
+    const hasCome = () => witnessed.some(({ payload }) => payload.startsWith(`${awaitedWill}:`));
+    await this.progress.until(`the will ${awaitedWill} is published`, hasCome);
+  }
+
+  #packetOf({ name, topic, bytes, qos, retain, properties }: Message): IPublishPacket {
+    const payload = Buffer.alloc(bytes, `${name}.`);
+    return { cmd: "publish", topic: `${this.#prefix}/${topic}`, payload, qos, retain, dup: false, properties };
+  }
+
+  #filterOf({ filter, isShared }: Pick<Subscription, "filter" | "isShared">): string {
+    return `${isShared ? `$share/${this.#prefix}/` : ""}${this.#prefix}/${filter}`;
+  }
+}

@@ -1,0 +1,41 @@
+/** Lets a script wait for its connections. Every packet and every fault wakes the script, so it never polls. */
+
+/** No step takes this long unless a packet is missing. A failed script costs this time, so it is below HANG_LIMIT_MS. */
+const STEP_LIMIT_MS = 30_000;
+
+export class Progress {
+  readonly #waiting = new Set<() => void>();
+  #fault: Error | undefined;
+
+  notify(): void {
+    for (const check of this.#waiting) check();
+  }
+
+  /** Makes all waits fail, now and later. */
+  fail(why: string): void {
+    this.#fault ??= new Error(why);
+    this.notify();
+  }
+
+  /** Resolves with false if the condition does not hold in time. */
+  reaches(condition: () => boolean): Promise<boolean> {
+    return new Promise((resolve, reject) => {
+      const end = (isReached: boolean) => {
+        clearTimeout(timer);
+        this.#waiting.delete(check);
+        if (this.#fault === undefined) resolve(isReached);
+        else reject(this.#fault);
+      };
+      const check = () => {
+        if (this.#fault !== undefined || condition()) end(true);
+      };
+      const timer = setTimeout(end, STEP_LIMIT_MS, false);
+      this.#waiting.add(check);
+      check();
+    });
+  }
+
+  async until(what: string, condition: () => boolean): Promise<void> {
+    if (!(await this.reaches(condition))) throw new Error(`${what}: not within ${STEP_LIMIT_MS} ms`);
+  }
+}

@@ -1,0 +1,70 @@
+/** A script is a list of steps that several MQTT clients take. It is plain data, so a failure can print it. */
+import type { IPublishPacket, QoS } from "mqtt-packet";
+
+/** This client subscribes to all topics of its script. A step is complete only when the witness has its messages. */
+export const WITNESS = "witness";
+/** With MQTT 5, this subscription identifier marks the messages of the shared subscription. */
+export const GROUP_IDENTIFIER = 99;
+
+export interface Message {
+  /** The payload repeats this name, which is unique in the script. */
+  readonly name: string;
+  /** The topic is relative to the script's prefix. */
+  readonly topic: string;
+  readonly bytes: number;
+  readonly qos: QoS;
+  readonly retain: boolean;
+  readonly properties?: IPublishPacket["properties"] & { willDelayInterval?: number };
+}
+
+export interface Subscription {
+  /** The filter is relative to the script's prefix. */
+  readonly filter: string;
+  readonly qos: QoS;
+  readonly isShared?: boolean;
+  /** No Local, Retain As Published and Retain Handling have the names that `mqtt-packet` uses. */
+  readonly nl?: boolean;
+  readonly rap?: boolean;
+  readonly rh?: number;
+}
+
+export type Action =
+  /** If the client is already connected, the new connection takes its session over. */
+  | {
+      do: "connect";
+      version: 4 | 5;
+      cleanStart: boolean;
+      isLasting: boolean;
+      receiveMaximum?: number;
+      will?: Message;
+    }
+  | { do: "subscribe"; subscriptions: Subscription[]; identifier?: number }
+  | { do: "unsubscribe"; subscriptions: Pick<Subscription, "filter" | "isShared">[] }
+  | { do: "publish"; messages: Message[] }
+  /** The client writes its last messages and closes at once. `awaitedWill` names a will that follows after a delay. */
+  | { do: "close"; how: "disconnect" | "disconnect with will" | "drop"; messages: Message[]; awaitedWill?: string }
+  /** The client is slow until its step `resume`. */
+  | { do: "hold acknowledgements" | "stop reading" | "resume" }
+  /** The client neither counts nor acknowledges messages until its connection ends, as on a dead link. */
+  | { do: "ignore messages" }
+  /** What the members of the shared subscription have received is compared only at this step. */
+  | { do: "compare group" };
+
+export type Step = Action & { readonly client: string };
+
+export interface Script {
+  readonly seed: number;
+  readonly steps: readonly Step[];
+}
+
+/** Topics, client ids and the group of a script begin with this prefix, so that scripts can share a broker. */
+export const prefixOf = ({ seed }: Script): string => `s${seed}`;
+
+/** Returns one line for each step, up to the step with the index `last`. */
+export function printScript({ steps }: Script, last = steps.length - 1): string {
+  const lines = steps.slice(0, last + 1).map(({ client, do: action, ...details }, index) => {
+    const text = JSON.stringify(details, (_, value) => (value === false ? undefined : (value?.data?.join() ?? value)));
+    return `${String(index).padStart(3)} ${client} ${action} ${text.slice(1, -1).replaceAll('"', "")}`;
+  });
+  return lines.join("\n");
+}

@@ -1,0 +1,15 @@
+/** The seeds of a run. scripts/test-differential.mjs sets the variables from its options. */
+const { MESH_TEST_FULL, MESH_DIFFERENTIAL_SEED, MESH_DIFFERENTIAL_SCRIPTS } = process.env;
+
+/** CI always takes the same seeds, so that it fails only because of a change. The full suite takes new ones. */
+export function seedsOf(counts: { quick: number; full: number }): number[] {
+  const isFull = MESH_TEST_FULL === "1";
+  const first = Number(MESH_DIFFERENTIAL_SEED ?? (isFull ? Date.now() % 1_000_000_000 : 1));
+  const usualCount = isFull ? counts.full : counts.quick;
+  const length = Number(MESH_DIFFERENTIAL_SCRIPTS ?? (MESH_DIFFERENTIAL_SEED === undefined ? usualCount : 1));
+  return Array.from({ length }, (_, index) => first + index);
+}
+
+export function inBatches(seeds: readonly number[], size: number): number[][] {
+  return Array.from({ length: Math.ceil(seeds.length / size) }, (_, at) => seeds.slice(at * size, (at + 1) * size));
+}

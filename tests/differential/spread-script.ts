@@ -1,0 +1,122 @@
+/**
+ * Runs a script with its clients spread over three hubs, and judges the retained state when all is quiet.
+ *
+ * The script's own clients may have missed changes, for example through No Local or Retain Handling. Watchers therefore
+ * join at each hub before each part of the script. They stay connected, and subscribe with Retain As Published.
+ */
+import { Random } from "@meshwork/protocol/testing";
+import { expect } from "vitest";
+import { eventually } from "../kit/wait.mjs";
+import { HUBS, type LinkedHubs } from "./linked-hubs.js";
+import { Player } from "./player.js";
+import { ALL_QOS } from "./random-messages.js";
+import { type Message, prefixOf, printScript, type Script } from "./script.js";
+
+/** Hubs that have exchanged markers may still be exchanging retained messages. */
+const AGREEMENT_LIMIT_MS = 60_000;
+
+export class SpreadScript {
+  readonly #script: Script;
+  readonly #random: Random;
+  readonly #player: Player;
+  readonly #hubOf = new Map<string, number>();
+  readonly #watchers: string[] = [];
+  #markers = 0;
+
+  constructor(script: Script, hubs: LinkedHubs) {
+    this.#script = script;
+    this.#random = new Random(script.seed, "hubs");
+    // Successive clients go to different hubs. A client stays there, because its session belongs to that hub.
+    for (const { client } of script.steps)
+      if (!this.#hubOf.has(client)) this.#hubOf.set(client, (script.seed + this.#hubOf.size) % HUBS.length);
+    const addressFor = (client: string) => hubs.addressOf(this.#hubOf.get(client)!);
+    this.#player = new Player(prefixOf(script), { isMosquitto: false, addressFor });
+  }
+
+  /** Takes one of `count` equal parts of the script. */
+  async playPart(part: number, count: number): Promise<void> {
+    for (const hub of HUBS) this.#watchers.push(await this.#subscriber(`watcher${part}`, hub));
+    const { steps } = this.#script;
+    const [from, to] = [part, part + 1].map((border) => Math.floor((steps.length * border) / count));
+    // The witness cannot await a will from a hub that is cut off.
+    for (const step of steps.slice(from, to))
+      await this.#player.take(step.do === "close" ? { ...step, awaitedWill: undefined } : step);
+  }
+
+  /** Call this after the links are healed. */
+  async judge(): Promise<void> {
+    const markers = await Promise.all(HUBS.map((hub) => this.#mark(`watcher0@${hub}`)));
+    const hasAllMarkers = (watcher: string) => markers.every((marker) => this.#has(watcher, marker));
+    await eventually("each watcher has a marker from each hub", () => this.#watchers.every(hasAllMarkers));
+    await eventually("all agree", () => this.#expectAgreement().then(() => true), AGREEMENT_LIMIT_MS);
+  }
+
+  /** Adds the seed and the script to an error. */
+  explain(error: Error): Error {
+    const hubs = [...this.#hubOf].filter(([client]) => !client.includes("@")).map((pair) => pair.join("@"));
+    const repeat = `Repeat it with: node scripts/test-differential.mjs --seed ${this.#script.seed} three-hubs`;
+    return new Error(`seed ${this.#script.seed}: ${error.message}\n${hubs}\n${printScript(this.#script)}\n${repeat}`);
+  }
+
+  end(): void {
+    this.#player.end();
+  }
+
+  async #expectAgreement(): Promise<void> {
+    const states = await Promise.all(HUBS.map((hub) => this.#retainedAt(hub)));
+    const views = [
+      ...states.map((state, hub) => [`hub ${hub}`, state] as const),
+      ...this.#watchers.map((watcher) => [watcher, this.#lastChangesOf(watcher)] as const),
+    ];
+    for (const [name, view] of views)
+      for (const topic of new Set([...states[0]!.keys(), ...view.keys()]))
+        expect(view.get(topic), `${topic} at ${name}, compared with hub 0`).toBe(states[0]!.get(topic));
+    // Hubs that have all lost a message agree, too.
+    for (const topic of this.#topicsThatStayRetained()) expect([...states[0]!.keys()]).toContain(topic);
+  }
+
+  #topicsThatStayRetained(): string[] {
+    const changes = this.#script.steps
+      .flatMap((step) => ("messages" in step ? step.messages : []))
+      .filter(({ retain }) => retain);
+    const isDeleted = (topic: string) => changes.some((change) => change.topic === topic && change.bytes === 0);
+    return changes.filter(({ topic }) => !isDeleted(topic)).map(({ topic }) => `${prefixOf(this.#script)}/${topic}`);
+  }
+
+  /** A new subscriber gets the retained messages before its own marker. */
+  async #retainedAt(hub: number): Promise<Map<string, string>> {
+    const client = await this.#subscriber("reader", hub);
+    const marker = await this.#mark(client);
+    await this.#player.progress.until(`${client} has its marker`, () => this.#has(client, marker));
+    await this.#player.take({ client, do: "close", how: "disconnect", messages: [] });
+    const state = this.#lastChangesOf(client);
+    this.#player.inboxes.delete(client);
+    return state;
+  }
+
+  #lastChangesOf(client: string): Map<string, string> {
+    const changes = this.#player.inboxOf(client).messages.filter(({ retain }) => retain);
+    const last = new Map(changes.map(({ topic, payload }) => [topic, payload]));
+    return new Map([...last].filter(([, payload]) => payload !== ""));
+  }
+
+  async #subscriber(role: string, hub: number): Promise<string> {
+    const client = `${role}@${hub}`;
+    this.#hubOf.set(client, hub);
+    const [receiveMaximum, qos] = [this.#random.length(20), this.#random.pick(ALL_QOS)];
+    await this.#player.take({ client, do: "connect", version: 5, cleanStart: true, isLasting: false, receiveMaximum });
+    await this.#player.take({ client, do: "subscribe", subscriptions: [{ filter: "#", qos, rap: true }] });
+    return client;
+  }
+
+  /** Publishes a marker, and returns its name. */
+  async #mark(client: string): Promise<string> {
+    const marker: Message = { name: `k${++this.#markers}`, topic: "marker", bytes: 8, qos: 1, retain: false };
+    await this.#player.take({ client, do: "publish", messages: [marker] });
+    return marker.name;
+  }
+
+  #has(client: string, name: string): boolean {
+    return this.#player.inboxOf(client).messages.some(({ payload }) => payload.startsWith(`${name}:`));
+  }
+}

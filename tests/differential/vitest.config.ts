@@ -1,0 +1,19 @@
+import { join } from "node:path";
+import { defineConfig } from "vitest/config";
+import { BUILT_PACKAGES } from "../kit/built-packages.mjs";
+
+/** Random MQTT scripts at hubs and at Mosquitto. scripts/test-differential.mjs runs them. */
+export default defineConfig({
+  root: join(import.meta.dirname, "..", ".."),
+  test: {
+    include: ["tests/differential/*.test.ts"],
+    setupFiles: ["tests/kit/setup.ts"],
+    server: { deps: { external: [BUILT_PACKAGES] } },
+    testTimeout: 600_000,
+    hookTimeout: 120_000,
+    pool: "forks",
+    maxWorkers: 2,
+    // Scripts mostly wait for the hub's disk and for delayed wills.
+    maxConcurrency: 25,
+  },
+});
