@@ -81,3 +81,8 @@ export function mosquittoLosesWill(will: Message, isLasting: boolean, cleanStart
  * A client therefore sets No Local for a fixed choice of filters.
  */
 export const NO_LOCAL_FILTERS: readonly string[] = ["a/#", "+/x", "b"];
+
+/** 9. Section 4.8.2: a new shared subscription gets no retained messages. Mosquitto sends them. */
+export function dropRetainedForGroup(messages: Received[], countBeforeJoining: number): void {
+  messages.length = countBeforeJoining;
+}

@@ -3,7 +3,7 @@ import type { NetConnectOpts } from "node:net";
 import type { IPublishPacket, Packet } from "mqtt-packet";
 import { Connection } from "./connection.js";
 import { type Inbox, receivedOf } from "./inbox.js";
-import { mosquittoMustComplete, stepForMosquitto, TAKEN_OVER } from "./intended-differences.js";
+import { dropRetainedForGroup, mosquittoMustComplete, stepForMosquitto, TAKEN_OVER } from "./intended-differences.js";
 import { Progress } from "./progress.js";
 import { GROUP_IDENTIFIER, type Message, type Step, type Subscription, WITNESS } from "./script.js";
 
@@ -48,12 +48,8 @@ export class Player {
     switch (step.do) {
       case "connect":
         return this.#connect(step);
-      case "subscribe": {
-        if (step.subscriptions.some(({ isShared }) => isShared)) this.#members.add(step.client);
-        const subscriptions = step.subscriptions.map((each) => ({ ...each, topic: this.#filterOf(each) }));
-        const properties = { subscriptionIdentifier: step.identifier };
-        return connection.request([{ cmd: "subscribe", subscriptions, properties }]);
-      }
+      case "subscribe":
+        return this.#subscribe(connection, step);
       case "unsubscribe": {
         const unsubscriptions = step.subscriptions.map((each) => this.#filterOf(each));
         return connection.request([{ cmd: "unsubscribe", unsubscriptions }]);
@@ -92,7 +88,8 @@ export class Player {
 
   async #connect({ client, version, cleanStart, isLasting, receiveMaximum, will }: Step & { do: "connect" }) {
     const earlier = this.#connections.get(client);
-    if (earlier !== undefined) earlier.mayClose = true;
+    // The broker may or may not send the earlier connection its own will before it closes that connection.
+    if (earlier !== undefined) Object.assign(earlier, { mayClose: true, ignoresMessages: true });
     const { answers } = this.inboxOf(client);
     const connection = new Connection({
       address: this.#broker.addressFor(client),
@@ -117,6 +114,20 @@ export class Player {
     await connection.request();
     await earlier?.closed();
     if (this.#broker.isMosquitto && earlier?.version === 5 && !answers.includes(TAKEN_OVER)) answers.push(TAKEN_OVER);
+  }
+
+  async #subscribe(connection: Connection, step: Step & { do: "subscribe" }): Promise<void> {
+    const isJoining = step.subscriptions.some(({ isShared }) => isShared);
+    if (isJoining) this.#members.add(step.client);
+    const subscriptions = step.subscriptions.map((each) => ({ ...each, topic: this.#filterOf(each) }));
+    const { messages } = this.inboxOf(GROUP);
+    const countBefore = messages.length;
+    await connection.request([
+      { cmd: "subscribe", subscriptions, properties: { subscriptionIdentifier: step.identifier } },
+    ]);
+    if (!isJoining || !this.#broker.isMosquitto) return;
+    await this.settle();
+    dropRetainedForGroup(messages, countBefore);
   }
 
   async #publish(connection: Connection, messages: readonly Message[]): Promise<void> {
