@@ -10,7 +10,6 @@ import { MeshError, writerOfId } from "@meshwork/protocol";
 import type { HubLimits } from "../limits.js";
 import { RetainedMessages, retainedValue } from "../retained/retained-messages.js";
 import { type Delivery, deliveryOf } from "../sessions/delivery.js";
-import type { RetainedRun } from "../sessions/send-queue.js";
 import type { Session } from "../sessions/session.js";
 import { Feed } from "../topics/feed.js";
 import { EventContents } from "../topics/large-events.js";
@@ -148,19 +147,17 @@ export class Dispatcher {
   resume(session: Session, { passed, letters, since }: Missed): void {
     if (!includes(passed, this.feed.position)) session.behind = passed;
     for (const { delivery, changedAtMs } of letters)
-      if (!this.isReplaced(delivery.message, delivery.eventId!, changedAtMs))
+      if (changedAtMs === undefined || !this.isReplaced(delivery.message, delivery.eventId!, changedAtMs))
         session.outbox.queue.add(delivery, session.behind && since);
     if (session.behind === undefined) session.caughtUp();
     else this.catchUps.add(session);
   }
 
-  /** Queues the retained messages that match now. They wait until the caller opens the run. */
-  offerRetained(session: Session, filter: string): RetainedRun {
+  /** Queues the retained messages that match now. */
+  offerRetained(session: Session, filter: string): void {
     const own = filter.startsWith("$SYS") ? this.#options.systemTopics(filter) : [];
     const deliveries = this.#deliveriesOf(session, filter, [own, this.retained.matching(filter)]);
-    const run = { filter, isOpen: false, deliveries };
-    session.offerRetained(run);
-    return run;
+    session.offerRetained({ filter, deliveries });
   }
 
   *#deliveriesOf(session: Session, filter: string, sources: readonly Iterable<Message | undefined>[]) {

@@ -1,6 +1,7 @@
 /**
  * Collects in memory what arrives for lasting sessions whose client is away. A battery device that wakes then gets its
- * commands at once, however many messages other clients have exchanged meanwhile.
+ * commands at once, however many messages other clients have exchanged meanwhile. A mailbox begins with the messages
+ * that the client had not confirmed, so they keep their order.
  *
  * A mailbox only spares the session a part of the log. Whatever it lacks, because it is full or the hub has restarted,
  * the session reads from the log.
@@ -21,7 +22,8 @@ const ONE_BOX_BYTES = 256 * 1024;
 
 export interface Letter {
   readonly delivery: Delivery;
-  readonly changedAtMs: number;
+  /** Undefined if the session had already taken the message. */
+  readonly changedAtMs: number | undefined;
 }
 
 interface Mailbox {
@@ -29,6 +31,8 @@ interface Mailbox {
   readonly subscriptions: readonly Subscribed[];
   /** The mailbox has seen the events after this position. */
   readonly since: Position;
+  /** Whether the mailbox also holds all that the client lacked when it left. */
+  readonly hasLeftovers: boolean;
   /** Set when the mailbox is full. It has seen no events after this position. */
   until: Position | undefined;
   readonly letters: Letter[];
@@ -40,6 +44,8 @@ export interface Missed {
   /** The session need not read these events from the log. */
   readonly passed: Position;
   readonly letters: readonly Letter[];
+  /** Whether the letters include all retained messages that the session's record names. */
+  readonly hasLeftovers: boolean;
   /** These events came before all letters. */
   readonly since: Position;
 }
@@ -62,11 +68,24 @@ export class Mailboxes {
     return [...this.#boxes.keys()];
   }
 
-  /** `followed` holds the events that the feed has handed out. */
-  open(clientId: string, all: readonly Subscribed[], followed: Position): void {
+  has(clientId: string): boolean {
+    return this.#boxes.has(clientId);
+  }
+
+  /** `followed` holds the events that the feed has handed out. `leftovers` is all that the client lacks of them. */
+  open(clientId: string, all: readonly Subscribed[], followed: Position, leftovers?: readonly Delivery[]): void {
     const subscriptions = all.filter(letsMessagesWait);
-    if (subscriptions.length === 0 || this.subscriptions.size + subscriptions.length > MAX_SUBSCRIPTIONS) return;
-    const box: Mailbox = { clientId, subscriptions, since: followed, until: undefined, letters: [], bytes: 0 };
+    const bytes = leftovers?.reduce((sum, each) => sum + bytesOf(each), 0) ?? 0;
+    const hasLeftovers = leftovers !== undefined && bytes <= (MAX_BYTES - this.#bytes) / 2;
+    const letters = (hasLeftovers ? leftovers : []).map((each) => letterOf(each, copyOf(each.message), undefined));
+    if (
+      subscriptions.length + letters.length === 0 ||
+      this.subscriptions.size + subscriptions.length > MAX_SUBSCRIPTIONS
+    )
+      return;
+    const content = { letters, hasLeftovers, bytes: hasLeftovers ? bytes : 0 };
+    const box: Mailbox = { clientId, subscriptions, since: followed, until: undefined, ...content };
+    this.#bytes += box.bytes;
     this.#boxes.set(clientId, box);
     for (const subscription of subscriptions) this.subscriptions.add(box, subscription);
   }
@@ -76,9 +95,8 @@ export class Mailboxes {
     this.subscriptions.match(message, origin, (box, delivery) => {
       const bytes = bytesOf(delivery);
       if (box.bytes + bytes > ONE_BOX_BYTES || this.#bytes + bytes > MAX_BYTES) return void this.#seal(box, event);
-      // The event's payload is a view, which would keep a whole part of the log in memory.
-      copy ??= { ...message, payload: new Uint8Array(message.payload) };
-      box.letters.push({ delivery: { ...delivery, message: copy }, changedAtMs: event.changedAtMs });
+      copy ??= copyOf(message);
+      box.letters.push(letterOf(delivery, copy, event.changedAtMs));
       box.bytes += bytes;
       this.#bytes += bytes;
     });
@@ -104,7 +122,15 @@ export class Mailboxes {
     // A stored position names only the last incarnations of each writer.
     const passed = new Position(new Incarnations(followed.incarnations));
     passed.merge(positionFromText(stored));
-    if (box !== undefined) passed.merge((box.until ?? followed).without(box.since));
-    return { passed, letters: box?.letters ?? [], since: box?.since ?? followed };
+    const { letters = [], since = followed, until = followed, hasLeftovers = false } = box ?? {};
+    passed.merge(hasLeftovers ? until : until.without(since));
+    return { passed, letters, since, hasLeftovers };
   }
+}
+
+/** The payload of an event is a view, which would keep a whole part of the log in memory. */
+const copyOf = (message: Message): Message => ({ ...message, payload: new Uint8Array(message.payload) });
+
+function letterOf(delivery: Delivery, message: Message, changedAtMs: Letter["changedAtMs"]): Letter {
+  return { delivery: { ...delivery, message }, changedAtMs };
 }

@@ -122,13 +122,15 @@ export class SessionRegistry {
 
   #resume(session: Session, record: SessionRecord): void {
     const { store, dispatcher } = this.#options;
+    const { mailboxes, feed } = dispatcher;
     const { clientId, position, retained } = record;
     for (const delivery of readShares(record, (name) => store.partOf(clientId, name)))
       session.outbox.queue.add(delivery);
-    if ([...session.subscriptions.values()].some(letsMessagesWait))
-      dispatcher.resume(session, dispatcher.mailboxes.take(clientId, position, dispatcher.feed.position));
-    else session.caughtUp();
-    for (const filter of retained) dispatcher.offerRetained(session, filter).isOpen = true;
+    const hasMissed = mailboxes.has(clientId) || [...session.subscriptions.values()].some(letsMessagesWait);
+    const missed = hasMissed ? mailboxes.take(clientId, position, feed.position) : undefined;
+    if (missed === undefined) session.caughtUp();
+    else dispatcher.resume(session, missed);
+    if (!missed?.hasLeftovers) for (const filter of retained) dispatcher.offerRetained(session, filter);
   }
 
   /** Call this when the client has its CONNACK. */
@@ -191,7 +193,7 @@ export class SessionRegistry {
     if (isLasting) {
       const shares = [...ownShares].map(([packetId, delivery]) => sharePart(packetId, delivery));
       store.save(session.record(store.nowMs), settle, new Map([...changedPages(session), ...shares]));
-      dispatcher.mailboxes.open(clientId, subscriptions, dispatcher.feed.position);
+      dispatcher.mailboxes.open(clientId, subscriptions, dispatcher.feed.position, session.leftovers);
     } else {
       store.forget(clientId);
       settle();
@@ -255,7 +257,7 @@ export class SessionRegistry {
       const record = store.get(clientId);
       if (record === undefined) continue;
       const { passed, letters } = dispatcher.mailboxes.take(clientId, record.position, dispatcher.feed.position);
-      for (const { delivery } of letters) removeEvent(passed, delivery.eventId!);
+      for (const { delivery } of letters) if (delivery.eventId !== undefined) removeEvent(passed, delivery.eventId);
       const position = positionToText(passed);
       if (position !== record.position) store.save({ ...record, position });
     }

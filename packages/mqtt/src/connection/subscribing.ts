@@ -13,7 +13,6 @@ import {
   type Subscription,
   type Unsubscribe,
 } from "../packets/packet.js";
-import type { RetainedRun } from "../sessions/send-queue.js";
 import { type Peer, shown } from "./peer.js";
 
 const MAX_UNANSWERED = 1_000;
@@ -38,9 +37,10 @@ export class Subscribing {
     const { broker, session, write } = this.#peer;
     const [identifier] = properties.subscriptionIdentifiers ?? [];
     const reasons: number[] = [];
-    const runs: RetainedRun[] = [];
     const joining: Promise<unknown>[] = [];
     if (subscriptions.some(({ filter }) => filter.startsWith("$SYS"))) broker.system.update();
+    // Retained messages follow the SUBACK. The SUBACK of a shared subscription can take seconds, and has none.
+    const release = subscriptions.every(({ filter }) => parseShared(filter)) ? undefined : session.holdBack();
     for (const [at, subscription] of subscriptions.entries()) {
       const { filter, qos, retainHandling } = subscription;
       const isNew = session.subscriptions.get(filter) === undefined;
@@ -54,14 +54,14 @@ export class Subscribing {
         reasons[at] = qos;
         if (joined !== undefined) joining.push(joined.catch(refuse));
         else if (retainHandling === 0 || (retainHandling === 1 && isNew))
-          runs.push(broker.dispatcher.offerRetained(session, filter));
+          broker.dispatcher.offerRetained(session, filter);
       } catch (error) {
         refuse(error);
       }
     }
     this.#answer(session.isStored, joining, () => {
       write({ type: "suback", packetId, reasons });
-      for (const run of runs) run.isOpen = true;
+      release?.();
       for (const { filter } of subscriptions) if (parseShared(filter)) broker.shared.begin(session, filter);
       session.pump();
     });

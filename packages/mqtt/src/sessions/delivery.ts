@@ -12,6 +12,8 @@ export interface Delivery {
   readonly identifiers: readonly number[] | undefined;
   /** The id of the message's event, if the client gets the message again from the log when it does not confirm it. */
   readonly eventId: string | undefined;
+  /** Set if an earlier connection has sent the message with this id. */
+  readonly packetId?: number;
   /** Set if a shared subscription has chosen this client. */
   readonly share?: Share;
 }
@@ -19,8 +21,6 @@ export interface Delivery {
 export interface Share {
   /** Called once. If `isDone` is false, another client may get the message. */
   readonly onEnd?: (isDone: boolean) => void;
-  /** Set if an earlier connection has sent the message with this id. */
-  readonly packetId?: number;
 }
 
 /** A delivery takes about this much memory besides its payload and its topic. */

@@ -125,7 +125,7 @@ export class Outbox {
   #send(delivery: Delivery): void {
     const { message, qos, eventId, share } = delivery;
     const { earlier } = this.#options;
-    const known = share?.packetId ?? (eventId === undefined ? undefined : earlier.get(eventId));
+    const known = delivery.packetId ?? (eventId === undefined ? undefined : earlier.get(eventId));
     if (known !== undefined && eventId !== undefined) earlier.delete(eventId);
     const hasExpired = message.expiresAtMs !== undefined && message.expiresAtMs <= Date.now();
     const packetId = qos === 0 || hasExpired ? undefined : (known ?? this.#nextId());

@@ -6,6 +6,8 @@
  *    events that came before the item.
  * 2. If the queue is full, it still takes the last retained change of each topic, because the client must not keep an
  *    old state. Such a change shares its payload with the retained message.
+ * 3. The first retained messages of a subscription are looked up at once, and further ones only when it is their turn.
+ *    A topic that has changed by then is left out, because its change follows in the queue.
  *
  * Owner: an outbox. Bounds: the hub's limits for queues, one run for each filter, and `MAX_LATEST` changes.
  */
@@ -19,11 +21,9 @@ const MAX_EVENTS = 1_000;
 const MAX_LATEST = 50_000;
 const MAX_CANCELLED = 1_000;
 
-/** The retained messages for one filter. They are looked up only when it is their turn. */
+/** The retained messages for one filter. */
 export interface RetainedRun {
   readonly filter: string;
-  /** False until the client has its SUBACK. */
-  isOpen: boolean;
   /** Yields undefined when other work should run first. */
   readonly deliveries: Iterator<Delivery | undefined>;
 }
@@ -32,6 +32,8 @@ interface Entry {
   /** For a run, this is its next delivery once that is known. A cancelled entry has neither a delivery nor a run. */
   delivery: Delivery | undefined;
   run: RetainedRun | undefined;
+  /** While this is true, nothing behind the entry is sent. */
+  isBarrier?: boolean;
   /** The size that counts towards the limits, or 0. */
   readonly bytes: number;
   /** For a held entry: the events that came before it. */
@@ -59,7 +61,7 @@ class Lane {
   dropCancelled(): void {
     const { entries } = this;
     this.entries = new Queue();
-    for (const entry of entries) if (entry.delivery ?? entry.run) this.entries.push(entry);
+    for (const entry of entries) if (entry.delivery ?? entry.run ?? entry.isBarrier) this.entries.push(entry);
   }
 }
 
@@ -109,7 +111,19 @@ export class SendQueue {
 
   addRun(run: RetainedRun, after: Position | undefined): void {
     this.cancelRun(run.filter);
+    while (this.size < MAX_EVENTS / 2 && this.bytes < this.#limits.queuedBytes / 2) {
+      const { done, value } = run.deliveries.next();
+      if (done) return;
+      if (value === undefined) break;
+      this.add(value, after);
+    }
     this.#runs.set(run.filter, this.#push({ delivery: undefined, run, bytes: 0, after }));
+  }
+
+  /** Holds back all later items, until the caller calls the returned function. */
+  addBarrier(after: Position | undefined): () => void {
+    const entry = this.#push({ delivery: undefined, run: undefined, isBarrier: true, bytes: 0, after });
+    return () => this.#clear(entry);
   }
 
   #push(entry: Entry): Entry {
@@ -130,6 +144,11 @@ export class SendQueue {
     const entry = entries.get(key);
     if (entry === undefined) return;
     entries.delete(key);
+    this.#clear(entry);
+  }
+
+  #clear(entry: Entry): void {
+    entry.isBarrier = false;
     entry.delivery = undefined;
     entry.run = undefined;
     if (++this.#cancelled < Math.max(MAX_CANCELLED, this.size)) return;
@@ -151,7 +170,7 @@ export class SendQueue {
     for (let entry = this.#ready.entries.first; entry !== undefined; entry = this.#ready.entries.first) {
       const { delivery, run } = entry;
       if (delivery !== undefined) return delivery;
-      if (run?.isOpen === false) return undefined;
+      if (entry.isBarrier) return undefined;
       const step = run?.deliveries.next();
       if (step !== undefined && step.done !== true) {
         entry.delivery = step.value;

@@ -55,6 +55,6 @@ export function readShares({ shares = [] }: SessionRecord, read: ReadPart): Deli
     const message = messageOf({ ...stored, body: Buffer.from(body, "base64"), expiresAtMs });
     return message === undefined
       ? []
-      : { message, qos: 2, retain, identifiers, eventId: undefined, share: { packetId } };
+      : { message, qos: 2, retain, identifiers, eventId: undefined, packetId, share: {} };
   });
 }

@@ -143,6 +143,11 @@ export class Session {
     this.outbox.queue.addRun(run, this.#heldUntil);
   }
 
+  /** Holds back all later messages, until the caller calls the returned function. */
+  holdBack(): () => void {
+    return this.outbox.queue.addBarrier(this.#heldUntil);
+  }
+
   /** Takes an event that the session has read from the log. */
   offerRead(delivery: Delivery): void {
     this.outbox.queue.release(delivery.eventId);
@@ -186,8 +191,16 @@ export class Session {
    */
   get ownShares(): ReadonlyMap<number, Delivery> {
     const sent = this.outbox.inFlight.filter(([, { share, qos }]) => share !== undefined && qos === 2);
-    const waiting = this.outbox.queue.deliveries().filter(({ share }) => share?.packetId !== undefined);
-    return new Map([...sent, ...waiting.map((delivery) => [delivery.share!.packetId!, delivery] as const)]);
+    const waiting = this.outbox.queue.deliveries().filter(({ share, packetId }) => share && packetId !== undefined);
+    return new Map([...sent, ...waiting.map((delivery) => [delivery.packetId!, delivery] as const)]);
+  }
+
+  /** Returns the messages with QoS 1 and 2 that the client lacks, in their order, if all of them are in memory. */
+  get leftovers(): Delivery[] | undefined {
+    const { inFlight, queue } = this.outbox;
+    if (this.behind !== undefined || [...queue.filters].length > 0) return undefined;
+    const sent = inFlight.map(([packetId, delivery]) => ({ ...delivery, packetId }));
+    return [...sent, ...queue.deliveries()].filter(({ share, qos }) => share === undefined && qos > 0);
   }
 
   /** `endedAtMs` is undefined while the client is connected. */
@@ -195,12 +208,12 @@ export class Session {
     const position = (this.behind ?? this.#feed.position).copy();
     const { unconfirmed, packetIds, unreleased, lastId, queue } = this.outbox;
     const retained = new Set(queue.filters);
-    for (const { eventId, message, share } of unconfirmed) {
+    for (const { eventId, message, share, qos } of unconfirmed) {
       if (eventId !== undefined) removeEvent(position, eventId);
-      else if (message.retain && share === undefined) retained.add(message.topic);
+      else if (message.retain && share === undefined && qos > 0) retained.add(message.topic);
     }
     // Until the connection ends, the group answers for a new share.
-    const shares = [...this.ownShares].filter(([, { share }]) => endedAtMs !== undefined || share!.packetId);
+    const shares = [...this.ownShares].filter(([, { packetId }]) => endedAtMs !== undefined || packetId);
     const pages = this.isLasting ? this.subscriptions.furtherPages : 0;
     return {
       version: 1,
