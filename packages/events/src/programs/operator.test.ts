@@ -160,3 +160,17 @@ test("a leader that stops in order while events fail leaves one dead letter for 
       expect(await textsOf(worker, "sales.fraud.failed")).toHaveLength(100);
     }, seed);
 });
+
+test("commands that discard events at the same time do not undo each other", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", KEEP);
+    const work = await office.work("sales", { group: "fraud", retries: 0 }, failing);
+    await office.appendAll("sales", ["tea", "cake", "coffee"]);
+    await mesh.sleep(2_000);
+    await work.close();
+    const ids = [...(await failedIn(office)).values()];
+    await Promise.all(ids.map((id, n) => settleFailed(mesh.start(`desk${n}`), "discard", { ...FRAUD, copies: 1 }, id)));
+    await office.close();
+    await mesh.sleep(1_000);
+    expect((await failedIn(mesh.start("office"))).size).toBe(0);
+  }));

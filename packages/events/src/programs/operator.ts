@@ -4,7 +4,7 @@ import { FAILED_HEADER, failedTopicOf, groupsTopicOf, isEventId, MeshError } fro
 import type { ReadTopicOptions, TableOptions, TopicEvent, TopicEvents, TopicTable } from "../api/types.js";
 import { GroupPosition } from "../state/group-position.js";
 import { type RecordContent, recordFromJson, recordToJson } from "../state/record-format.js";
-import { type RecordKind, recordKey } from "../state/records.js";
+import { GroupRecords, type RecordKind, recordKey } from "../state/records.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 import { INCLUDE_EXPIRED } from "./read.js";
 
@@ -35,14 +35,19 @@ export function forEachFailed(node: Program, change: GroupChange, onEvent: (even
 export function settleFailed(node: Program, how: "retry" | "discard", change: GroupChange, id?: string) {
   return withRecords(node, change, async (records): Promise<number> => {
     // Compaction keeps only the newest request, so it has to repeat the earlier ones.
-    const { position = new GroupPosition(), again = new Position() } = records.get("again") ?? {};
+    const { position = new GroupPosition(), again = new Position() } = (await records.requests()) ?? {};
     let count = 0;
     await records.forEachFailed((event) => {
       if (id !== undefined && event.headers[FAILED_HEADER.id] !== id) return;
       event.addTo(how === "retry" ? position.rest : again);
       count++;
     });
-    if (count > 0) await records.set("again", { position, again });
+    if (count === 0) return 0;
+    await records.set("again", { position, again });
+    // Of two commands that run at the same time, at least one sees the other's request now, and stores both.
+    const all = await records.requests();
+    if (all !== undefined && !(position.contains(all.position) && again.contains(all.again)))
+      await records.set("again", { position: all.position, again: all.again });
     return count;
   });
 }
@@ -113,6 +118,14 @@ class Records {
     return recordFromJson(this.#table.get(recordKey(kind, this.#change.group)), 0);
   }
 
+  /** Resolves with the sum of all requests to retry or discard. The table holds only the newest one. */
+  async requests(): Promise<RecordContent | undefined> {
+    const { topic, group } = this.#change;
+    const [key, records] = [recordKey("again", group), new GroupRecords()];
+    for await (const event of read(this.#node, groupsTopicOf(topic), this.#change, { key })) records.add(event);
+    return records.get(key);
+  }
+
   set(kind: RecordKind, content: Parameters<typeof recordToJson>[0]): Promise<void> {
     const { group, copies } = this.#change;
     return this.#table.set(recordKey(kind, group), recordToJson(content), { copies });
@@ -126,7 +139,7 @@ class Records {
   async forEachFailed(onEvent: (event: ReadEvent) => void): Promise<void> {
     const { topic, group } = this.#change;
     const settled = new Position();
-    for (const kind of ["group", "again"] as const) settled.merge(this.get(kind)?.again ?? new Position());
+    for (const record of [this.get("group"), await this.requests()]) settled.merge(record?.again ?? new Position());
     const after = positionToText(settled);
     for await (const event of read(this.#node, failedTopicOf(topic, group), this.#change, { after })) onEvent(event);
   }
