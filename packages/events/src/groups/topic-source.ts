@@ -15,6 +15,8 @@ import type { DoneElsewhere, GroupSource, GroupState, LeaderJob } from "./source
 
 /** A new leader waits this long for other keepers, which may know more about the group. */
 const LOAD_MS = 5_000;
+/** If a new group is ready within this time, "now" is what the keepers have then. Otherwise the clocks decide. */
+const PROMPT_MS = 2_000;
 
 export interface TopicSourceOptions {
   readonly topics: Topics;
@@ -30,11 +32,14 @@ export interface TopicSourceOptions {
 export class TopicSource implements GroupSource {
   readonly #options: TopicSourceOptions;
   readonly #store: RecordStore;
+  /** The Unix time at which the first member has reached this keeper. */
+  readonly #askedAtMs: number;
 
   constructor(options: TopicSourceOptions, kind: "group" | "alone" = "group") {
     const { topics, key, group } = options;
     const records = topics.at(groupsTopicOf(key));
     this.#options = options;
+    this.#askedAtMs = topics.host.clock.wallMs();
     this.#store = new RecordStore({ records, key: recordKey(kind, group), clock: topics.host.clock, copies: 0 });
   }
 
@@ -70,9 +75,11 @@ export class TopicSource implements GroupSource {
     const { topics, key, fromNow, fromMs } = this.#options;
     if (!fromNow && fromMs === undefined) return new Position();
     await this.#catchUp(key, signal);
-    if (fromMs === undefined) return this.stored();
+    // A member that has waited for long has already told its program that the group exists.
+    const isPrompt = topics.host.clock.wallMs() - this.#askedAtMs <= PROMPT_MS;
+    if (fromMs === undefined && isPrompt) return this.stored();
     const { replica, release } = await topics.replicas.borrow(key);
-    return replica.log.leftOut({ sinceMs: fromMs }).finally(release);
+    return replica.log.leftOut({ sinceMs: fromMs ?? this.#askedAtMs }).finally(release);
   }
 
   /** Pulls the events that other keepers have, if they answer. */

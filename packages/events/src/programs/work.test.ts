@@ -164,3 +164,18 @@ test("a member that was idle when its keeper restarted has its grace again after
     await mesh.sleep(90_000);
     expect(runs).toBe(1);
   }));
+
+test("a group from now gets what is appended after work has resolved, while its leader waits for a silent keeper", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", KEEP);
+    await mesh.sleep(100);
+    const silent = mesh.start("cloud", KEEP);
+    await office.append("sales", "before", { copies: 1 });
+    await mesh.sleep(5_000);
+    const texts: string[] = [];
+    silent.freeze(7_000);
+    await office.work("sales", { ...FRAUD, from: "now" }, ({ text }) => void texts.push(text()));
+    await office.append("sales", "afterwards");
+    await mesh.sleep(30_000);
+    expect(texts).toEqual(["afterwards"]);
+  }));
