@@ -14,6 +14,7 @@ import type { HubLimits } from "../limits.js";
 import { retainedTopicOf, sessionsTopicOf } from "../options.js";
 import { isReserved, SystemTopics, type SystemTopicsOptions } from "../retained/system-topics.js";
 import { userOf } from "../sessions/client-id.js";
+import { History } from "../sessions/history.js";
 import type { Session } from "../sessions/session.js";
 import { SessionStore } from "../sessions/session-store.js";
 import { Lifetimes } from "../topics/lifetimes.js";
@@ -62,6 +63,7 @@ export class Broker {
     dropped: 0,
   };
   readonly #options: BrokerOptions;
+  readonly #history: History;
   readonly #startedAtMs = performance.now();
 
   private constructor(options: BrokerOptions) {
@@ -70,23 +72,27 @@ export class Broker {
     const topic = events.topic(options.topic);
     const sessionsTopic = events.topic(sessionsTopicOf(topic.name));
     const store = new SessionStore({ clock, self, onError, topic: sessionsTopic }, limits.sessions);
+    const history = new History({ ...options, topic, store });
     const dispatcher = new Dispatcher({
       ...{ topic, clock, self, limits, onError },
       retainedTopic: events.topic(retainedTopicOf(topic.name)),
       lifetimes: new Lifetimes(expire),
-      isHistory: (timeMs) => store.isHistory(timeMs),
+      history,
       systemTopics: (filter) => this.system.matching(filter),
     });
     const shared = new SharedSubscriptions({
       ...{ groups, topic, limit: limits.sharedSubscriptions, signal: dispatcher.signal, onError },
       checked: (message, { id, timeMs }) =>
-        dispatcher.isReplaced(message, id, timeMs) ? undefined : dispatcher.lifetimes.limit(message, timeMs),
+        dispatcher.isReplaced(message, id, message.datedMs ?? timeMs)
+          ? undefined
+          : dispatcher.lifetimes.limit(message, timeMs),
       unwanted: (filter) => this.#unwantedBy(filter),
     });
     const publishWill = (last: LastWill) => this.#publishWill(last);
     this.#options = options;
     this.limits = limits;
     this.store = store;
+    this.#history = history;
     this.dispatcher = dispatcher;
     this.shared = shared;
     this.intake = new Intake({ ...options, topic, dispatcher });
@@ -105,10 +111,13 @@ export class Broker {
     const { store, dispatcher, intake, sessions, system } = broker;
     const topic = options.events.topic(options.topic);
     try {
-      const { count } = await topic.position();
-      await Promise.all([dispatcher.retained.start(), store.start(count > 0)]);
+      const stored = await topic.position();
+      await Promise.all([dispatcher.retained.start(), store.start()]);
+      broker.#history.start(stored);
       await intake.restoreRetained(dispatcher.signal);
-      dispatcher.follow(await topic.position());
+      const position = await topic.position();
+      await dispatcher.recallRetained();
+      dispatcher.follow(position);
       sessions.start();
       await system.start();
     } catch (error) {
@@ -209,6 +218,7 @@ export class Broker {
     this.sessions.stop();
     this.shared.close();
     this.unusedGroups.close();
+    this.#history.close();
     await this.intake.close();
     await Promise.all([this.dispatcher.close(), this.system.close(), this.store.close()]);
   }

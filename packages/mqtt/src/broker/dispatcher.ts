@@ -4,21 +4,25 @@
  *
  * Owner: the broker, which ends it with `close`. Bounds: those of its parts.
  */
-import { type HostClock, Queue, type ReadEvent, type Topic } from "@meshwork/events";
+import { type HostClock, isExpired, Queue, type ReadEvent, type Topic } from "@meshwork/events";
 import type { Position } from "@meshwork/log";
 import { MeshError, writerOfId } from "@meshwork/protocol";
 import type { HubLimits } from "../limits.js";
 import { RetainedMessages, retainedValue } from "../retained/retained-messages.js";
 import { type Delivery, deliveryOf } from "../sessions/delivery.js";
+import type { History } from "../sessions/history.js";
 import type { Session } from "../sessions/session.js";
 import { Feed } from "../topics/feed.js";
 import { EventContents } from "../topics/large-events.js";
 import type { Lifetimes } from "../topics/lifetimes.js";
-import { type Message, messageOf } from "../topics/message.js";
+import { isRetained, type Message, messageOf } from "../topics/message.js";
 import type { Value } from "../topics/stored-values.js";
 import { CatchUps, includes } from "./catch-ups.js";
 import { Mailboxes, type Missed } from "./mailboxes.js";
 import { type Origin, Subscriptions } from "./subscriptions.js";
+
+/** A hub writes the values of its retained changes at least every 2,000 events. */
+const RECALLED_EVENTS = 10_000;
 
 export interface DispatcherOptions {
   readonly topic: Topic;
@@ -27,8 +31,7 @@ export interface DispatcherOptions {
   readonly self: string;
   readonly limits: HubLimits;
   readonly lifetimes: Lifetimes;
-  /** Whether clients get no events from this time, because the hub did not exist yet. */
-  readonly isHistory: (timeMs: number) => boolean;
+  readonly history: Pick<History, "has" | "isBefore">;
   /** Returns the hub's own topics below `$SYS` that match. */
   readonly systemTopics: (filter: string) => readonly Message[];
   readonly onError: (error: unknown) => void;
@@ -49,6 +52,8 @@ export class Dispatcher {
   readonly #contents: EventContents;
   /** Holds the numbers of this node's events that subscribers have already got from the intake. */
   readonly #passedOn = new Queue<number>();
+  /** Holds the topics of which a session has got the replacement. */
+  readonly #replacements = new WeakMap<Session, Set<string>>();
 
   constructor(options: DispatcherOptions) {
     const { topic, retainedTopic, clock, lifetimes, onError } = options;
@@ -57,7 +62,12 @@ export class Dispatcher {
     this.#options = options;
     this.lifetimes = lifetimes;
     this.#contents = new EventContents({ topic, signal, isWanted, onError });
-    this.retained = new RetainedMessages({ ...options, topic: retainedTopic, announce: (each) => this.announce(each) });
+    this.retained = new RetainedMessages({
+      ...options,
+      topic: retainedTopic,
+      isHistory: (timeMs) => options.history.isBefore(timeMs),
+      announce: (message) => this.announce(message),
+    });
     this.catchUps = new CatchUps({
       ...{ topic, clock, signal, onError },
       followed: () => this.feed.position,
@@ -68,6 +78,23 @@ export class Dispatcher {
 
   get signal(): AbortSignal {
     return this.#end.signal;
+  }
+
+  /** Takes the last retained changes again after a restart, because other hubs may not have written their values yet. */
+  async recallRetained(): Promise<void> {
+    const { topic, self } = this.#options;
+    const query = { from: "disk", last: RECALLED_EVENTS, includeExpired: true, signal: this.signal } as const;
+    for await (const events of topic.read(query)) {
+      const isNew = ({ from, key = "", changedAtMs }: ReadEvent) =>
+        from.id !== self && changedAtMs > this.retained.changedAtMs(key);
+      const changes = events.filter((event) => isRetained(event.headers) && isNew(event));
+      await this.#contents.load(changes);
+      for (const event of changes) {
+        const content = this.#contents.of(event);
+        const message = messageOf(content);
+        if (message?.retain) this.retained.take(message, retainedValue(content, event.changedAtMs, event.id));
+      }
+    }
   }
 
   /** Begins to hand out the events that this position lacks. */
@@ -91,13 +118,13 @@ export class Dispatcher {
   readonly #offerEvent = (event: ReadEvent): void => {
     const { from, time, changedAtMs } = event;
     const isOwn = from.id === this.#options.self;
-    if ((isOwn && this.#wasPassedOn(event.n)) || this.#options.isHistory(time)) return;
+    if ((isOwn && this.#wasPassedOn(event.n)) || this.#options.history.has(event)) return;
     if (!isOwn) this.retained.early.eventArrived(from.id, time);
     const content = this.#contents.of(event);
     let message = messageOf(content);
     if (message?.retain) message = this.retained.take(message, retainedValue(content, changedAtMs, event.id));
     message &&= this.lifetimes.limit(message, time);
-    if (message === undefined) return;
+    if (message === undefined || (event.labels !== undefined && isExpired(event.labels, this.#options.clock))) return;
     const origin = { isOwn, event };
     this.#offer(message, origin);
     if (message.qos === 0) return;
@@ -130,12 +157,24 @@ export class Dispatcher {
     const content = this.#contents.of(event);
     // Most events are for other clients, and need not be decoded.
     if (!this.subscriptions.isWanted(content.key ?? "", (session) => readers.has(session))) return;
-    const found = this.#options.isHistory(time) ? undefined : messageOf(content);
-    const message = found && !this.isReplaced(found, event.id, changedAtMs) && this.lifetimes.limit(found, time);
-    if (!message) return;
+    const found = this.#options.history.has(event) ? undefined : messageOf(content);
+    const message = found && this.lifetimes.limit(found, time);
+    if (message === undefined) return;
+    const isReplaced = this.isReplaced(message, event.id, changedAtMs);
     this.subscriptions.match(message, { isOwn: from.id === this.#options.self, event }, (session, delivery) => {
-      if (delivery.qos > 0) offer(session, delivery);
+      if (delivery.qos === 0 || !readers.has(session)) return;
+      if (!isReplaced) offer(session, delivery);
+      else if (!event.isIn(session.behind!)) this.#offerReplacement(session, message.topic);
     });
+  }
+
+  /** A session does not get a replaced message. It would not find a replacement with QoS 0 in the log either. */
+  #offerReplacement(session: Session, topic: string): void {
+    const message = this.retained.latest(topic);
+    const offered = this.#replacements.get(session) ?? new Set();
+    if (message?.qos !== 0 || offered.has(topic)) return;
+    this.#replacements.set(session, offered.add(topic));
+    session.offer(deliveryOf(message, this.subscriptions.of(session, topic), undefined));
   }
 
   /** Whether another site has changed a retained message since. A site that was cut off must not turn a light on again. */
@@ -146,9 +185,13 @@ export class Dispatcher {
   /** Gives a session what it has missed while its client was away. */
   resume(session: Session, { passed, letters, since }: Missed): void {
     if (!includes(passed, this.feed.position)) session.behind = passed;
-    for (const { delivery, changedAtMs } of letters)
-      if (changedAtMs === undefined || !this.isReplaced(delivery.message, delivery.eventId!, changedAtMs))
-        session.outbox.queue.add(delivery, session.behind && since);
+    const replaced: string[] = [];
+    for (const { delivery, changedAtMs } of letters) {
+      const { message, eventId } = delivery;
+      if (changedAtMs !== undefined && this.isReplaced(message, eventId!, changedAtMs)) replaced.push(message.topic);
+      else session.outbox.queue.add(delivery, session.behind && since);
+    }
+    for (const topic of replaced) this.#offerReplacement(session, topic);
     if (session.behind === undefined) session.caughtUp();
     else this.catchUps.add(session);
   }

@@ -10,12 +10,12 @@
  */
 import { Queue, type Topic } from "@meshwork/events";
 import type { Appended } from "@meshwork/log";
-import { decodeEvent } from "@meshwork/protocol";
+import { decodeEvent, encodeEvent } from "@meshwork/protocol";
 import { type HubLimits, LimitError } from "../limits.js";
 import { type Publish, Reason } from "../packets/packet.js";
 import { retainedValue } from "../retained/retained-messages.js";
 import { appendParts, encodeInParts, loadLarge, readHead } from "../topics/large-events.js";
-import { type EventParts, eventOf, isRetained, messageOf } from "../topics/message.js";
+import { type EventParts, eventOf, isRetained, messageOf, withDate } from "../topics/message.js";
 import type { Value } from "../topics/stored-values.js";
 import { CopyWatch } from "./copy-watch.js";
 import type { Dispatcher } from "./dispatcher.js";
@@ -97,10 +97,11 @@ export class Intake {
     if (limit !== undefined)
       throw new LimitError(Reason.quotaExceeded, "its user has too many retained messages", limit);
     const changedAtMs = retained.begin(event.key, heardAtMs);
+    const dated = heardAtMs === undefined ? event : withDate(event, changedAtMs);
     return {
       event,
       value: retainedValue(event, changedAtMs, `${self}/`),
-      bytes: encodeInParts({ ...event, changedAtMs }),
+      bytes: encodeInParts({ ...dated, changedAtMs }),
     };
   }
 
@@ -182,6 +183,13 @@ export class Intake {
 
   #wakeWriters(): void {
     for (const resolve of this.#onWritten.splice(0)) resolve();
+  }
+
+  /** Calls `done` when all of this node's events have their copies. Readers never see the event that it appends. */
+  confirmCopies(done: (error: unknown) => void): void {
+    const { topic, copies } = this.#options;
+    if (copies === 0) done(undefined);
+    else topic.append(encodeEvent({ body: undefined, expiresAtMs: 1 }), { copies, timeoutMs: COPIES_MS }, done);
   }
 
   /** Whether subscribers were offered all messages that had arrived when `count` had this value. */

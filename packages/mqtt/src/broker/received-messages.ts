@@ -10,8 +10,8 @@ import type { SessionStore } from "../sessions/session-store.js";
 import { senderOf } from "../topics/message.js";
 
 const MAX_CLIENTS = 1_000;
-/** After a crash, repeated messages are looked for among so many of this node's events. */
-const OWN_EVENTS = 20_000;
+/** After a crash, repeated messages are looked for among so many of this node's events. MQTT has 65,535 ids. */
+const OWN_EVENTS = 70_000;
 
 export interface ReceivedMessagesOptions {
   readonly topic: Topic;
@@ -76,7 +76,7 @@ export class ReceivedMessages {
     const { clientId, received, releasedN } = session;
     this.#own ??= this.#readOwn();
     for (const [packetId, n] of (await this.#own).get(clientId) ?? [])
-      if (n > releasedN && !received.has(packetId)) received.set(packetId, { n });
+      if (n > releasedN && !received.has(packetId)) received.set(packetId, { n, isRecalled: true });
     session.mustRecall = false;
   }
 

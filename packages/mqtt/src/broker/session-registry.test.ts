@@ -81,3 +81,45 @@ test.each([
   await (await hub.connect({ clientId: "pump", cleanStart })).publishAndWait("pump", "back");
   await expect.poll(() => pager.got).toEqual([...expected, "pump back"]);
 });
+
+test.each([false, true])(
+  "a retained message with QoS 2 comes again with its packet id; restart: %s",
+  async (restarts) => {
+    let hub = await hubs.start();
+    const desk = await hub.connect({ clientId: "desk" });
+    desk.publish("order", "drill", { qos: 2, retain: true });
+    await desk.answer(5);
+    const robot = await hub.connect({ clientId: "robot", confirms: false });
+    await robot.subscribe("order", { qos: 2 });
+    await expect.poll(() => robot.got).toEqual(["order drill"]);
+    await robot.disconnect();
+    if (restarts) hub = await hubs.restart(hub);
+    const back = await hub.connect({ clientId: "robot", confirms: false });
+    await hub.node.append("devices", "end", { key: "order" });
+    await expect.poll(() => back.got).toEqual(["order drill", "order end"]);
+    expect(back.packetIds[0]).toBe(robot.packetIds[0]);
+  },
+);
+
+test.each([false, true])(
+  "a sleeper gets the change of another site that has replaced its message; restart: %s",
+  async (restarts) => {
+    let north = await hubs.start();
+    const south = await hubs.start({ seeds: [north.node.seed] });
+    const [sleeper, watcher] = [
+      await north.connect({ clientId: "sleeper" }),
+      await north.connect({ clientId: "watcher" }),
+    ];
+    for (const client of [sleeper, watcher]) await client.subscribe("lamp");
+    await sleeper.disconnect();
+    await watcher.publishAndWait("lamp", "on", { retain: true });
+    const wall = await south.connect({ clientId: "wall" });
+    await wall.subscribe("lamp");
+    await expect.poll(() => wall.got).toEqual(["lamp on"]);
+    wall.publish("lamp", "off", { qos: 0, retain: true });
+    await expect.poll(() => watcher.got).toEqual(["lamp on", "lamp off"]);
+    if (restarts) north = await hubs.restart(north, { seeds: [south.node.seed] });
+    const back = await north.connect({ clientId: "sleeper" });
+    await expect.poll(() => back.got).toEqual(["lamp off"]);
+  },
+);

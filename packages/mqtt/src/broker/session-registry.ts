@@ -7,11 +7,11 @@ import { SharedWrite } from "@meshwork/events";
 import { positionToText } from "@meshwork/log";
 import type { HubLimits } from "../limits.js";
 import { parseShared } from "../packets/filters.js";
-import { removeEvent } from "../sessions/delivery.js";
+import { type Delivery, removeEvent } from "../sessions/delivery.js";
 import { MAX_IN_FLIGHT } from "../sessions/outbox.js";
 import { Session, type SessionOptions } from "../sessions/session.js";
 import { type Parts, pagePart, readShares, sharePart } from "../sessions/session-parts.js";
-import { type SessionRecord, willIn } from "../sessions/session-record.js";
+import { fromStored, type SessionRecord } from "../sessions/session-record.js";
 import type { SessionStore } from "../sessions/session-store.js";
 import { type Subscribed, subscribedOf } from "../sessions/subscription-set.js";
 import type { Dispatcher } from "./dispatcher.js";
@@ -77,7 +77,7 @@ export class SessionRegistry {
       endedAtMs,
       ...(isCrash && { hasCrashed: true, lastPacketId: lastPacketId + MAX_IN_FLIGHT }),
     };
-    const will = stored && willIn(stored);
+    const will = stored && fromStored(stored);
     const delayMs = will === undefined ? 0 : delayMsOf(will, expirySeconds);
     const waitMs = Math.min(delayMs, Math.max(RETURN_MS, endedAtMs + delayMs - store.nowMs));
     const waits = will !== undefined && this.wills.send({ clientId, will, heardAtMs }, waitMs);
@@ -96,7 +96,7 @@ export class SessionRegistry {
     this.connected.add(session);
     for (const [page, subscriptions] of pages?.entries() ?? [])
       for (const stored of subscriptions) this.#restore(session, subscribedOf(stored), page, maySubscribe);
-    if (record !== undefined) this.#resume(session, record);
+    if (record !== undefined) this.#resume(session, record, maySubscribe);
     dispatcher.mailboxes.remove(clientId);
     if (session.isLasting || session.will !== undefined) this.#save(session);
     else store.forget(clientId);
@@ -120,16 +120,17 @@ export class SessionRegistry {
     }
   }
 
-  #resume(session: Session, record: SessionRecord): void {
+  #resume(session: Session, record: SessionRecord, maySubscribe: Opening["maySubscribe"]): void {
     const { store, dispatcher } = this.#options;
     const { mailboxes, feed } = dispatcher;
     const { clientId, position, retained } = record;
-    for (const delivery of readShares(record, (name) => store.partOf(clientId, name)))
-      session.outbox.queue.add(delivery);
     const hasMissed = mailboxes.has(clientId) || [...session.subscriptions.values()].some(letsMessagesWait);
     const missed = hasMissed ? mailboxes.take(clientId, position, feed.position) : undefined;
+    const mayGet = ({ message }: Delivery) => maySubscribe(message.topic);
+    for (const delivery of readShares(record, (name) => store.partOf(clientId, name)).filter(mayGet))
+      if (delivery.share !== undefined || !missed?.hasLeftovers) session.outbox.queue.add(delivery);
     if (missed === undefined) session.caughtUp();
-    else dispatcher.resume(session, missed);
+    else dispatcher.resume(session, { ...missed, letters: missed.letters.filter(({ delivery }) => mayGet(delivery)) });
     if (!missed?.hasLeftovers) for (const filter of retained) dispatcher.offerRetained(session, filter);
   }
 
@@ -178,20 +179,20 @@ export class SessionRegistry {
 
   close(session: Session, hasWill: boolean): void {
     const { store, dispatcher, onError } = this.#options;
-    const { will, clientId, isLasting, expirySeconds, client, ownShares } = session;
+    const { will, clientId, isLasting, expirySeconds, client, pinned } = session;
     if (!this.connected.delete(session)) return;
     const subscriptions = [...session.subscriptions.values()];
-    const own = new Set(ownShares.values());
+    const own = new Set(pinned.values());
     for (const each of session.outbox.unconfirmed) if (!own.has(each)) each.share?.onEnd?.(false);
     const settle = (error?: unknown) => {
       if (error !== undefined) onError(error);
-      for (const { share } of own) share!.onEnd?.(true);
+      for (const { share } of own) share?.onEnd?.(true);
     };
     const last = hasWill && will !== undefined ? { clientId, will, heardAtMs: client.heardAtMs } : undefined;
     const delayMs = last === undefined ? 0 : delayMsOf(last.will, expirySeconds);
     if (delayMs === 0) session.will = undefined;
     if (isLasting) {
-      const shares = [...ownShares].map(([packetId, delivery]) => sharePart(packetId, delivery));
+      const shares = [...pinned].map(([packetId, delivery]) => sharePart(packetId, delivery));
       store.save(session.record(store.nowMs), settle, new Map([...changedPages(session), ...shares]));
       dispatcher.mailboxes.open(clientId, subscriptions, dispatcher.feed.position, session.leftovers);
     } else {

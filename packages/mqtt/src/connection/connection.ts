@@ -23,6 +23,7 @@ import { PacketSplitter } from "../packets/packet-splitter.js";
 import { isReserved } from "../retained/system-topics.js";
 import { type Delivery, packetOf } from "../sessions/delivery.js";
 import type { Session, SessionClient } from "../sessions/session.js";
+import { eventOf } from "../topics/message.js";
 import type { Access } from "./access.js";
 import { takeAcknowledgement } from "./acknowledgements.js";
 import { Input } from "./input.js";
@@ -157,6 +158,8 @@ export class Connection implements SessionClient {
     const access = login(connect, given);
     if (will !== undefined && (isReserved(will.topic) || !access.mayPublish(will.topic)))
       throw new PacketError(Reason.notAuthorized, `the client may not publish its will to ${shown(will.topic)}`);
+    // A will that no event can hold is refused now, because nobody could be told later.
+    if (will !== undefined) eventOf(given, { ...will, packetId: undefined });
     if (Buffer.byteLength(given) > MAX_CLIENT_ID_BYTES)
       throw new PacketError(Reason.clientIdNotValid, "a client id has at most 1,024 bytes");
     // The same id of another user is another client.
@@ -253,7 +256,7 @@ export class Connection implements SessionClient {
 
   /** Whether the client has been silent for longer than its keep-alive allows. */
   isOverdue(nowMs: number): boolean {
-    return !this.#input.isPaused && nowMs - this.#silentSinceMs > this.#silenceMs;
+    return nowMs - this.#silentSinceMs > this.#silenceMs;
   }
 
   onFault(fault: Fault): void {
@@ -295,12 +298,16 @@ export class Connection implements SessionClient {
     this.#isClosed = true;
     this.#input.stop();
     this.#output.end();
-    if (session !== undefined) {
+    onEnd();
+    if (session === undefined) return;
+    try {
       broker.received.close(session);
       broker.traffic.dropped += session.dropped;
       broker.sessions.close(session, !this.#hasSaidGoodbye);
+    } catch (error) {
+      // An error in one session must not end the hub.
+      this.#options.onFault(error as Error, "its session is not stored");
     }
-    onEnd();
   }
 }
 

@@ -54,11 +54,6 @@ export class Input {
     });
   }
 
-  /** While the input is paused, nobody knows whether the client is silent. */
-  get isPaused(): boolean {
-    return this.#options.stream.isPaused();
-  }
-
   #arrived(chunk: Buffer): void {
     if (this.#isStopped) return;
     const { stream, onBytes } = this.#options;

@@ -62,3 +62,29 @@ test("a topic name that is too long does not stop a client that cannot learn it"
   sensor.publish("t", "2", { packetId: 2 });
   for (const packetId of [1, 2]) expect((await sensor.answer(4)).body.readUInt16BE(0)).toBe(packetId);
 });
+
+test("a burst of 2,500 messages with QoS 2 is confirmed before the client releases any of them", async () => {
+  const hub = await start();
+  const sensor = await hub.connect({ clientId: "sensor", version: 4 });
+  for (let packetId = 1; packetId <= 2_500; packetId++) sensor.publish("t", "", { qos: 2, packetId });
+  await expect.poll(() => sensor.answers.length).toBe(2_500);
+  expect(sensor.isEnded).toBe(false);
+});
+
+test("a message with QoS 2 that is stored while the hub stops is not stored again afterwards", async () => {
+  const first = await TestHub.start();
+  const sensor = await first.connect({ clientId: "sensor" });
+  sensor.publish("t", "1", { qos: 2, packetId: 7 });
+  sensor.send({ type: "disconnect", reason: Reason.success });
+  // The node closes its topics before the hub can add the message to the session's record.
+  await new Promise((resolve) => process.nextTick(resolve));
+  first.isDiskFull = true;
+  await first.close({ keepsFiles: true });
+  const hub = await start(first.dataDir);
+  const back = await hub.connect({ clientId: "sensor" });
+  back.publish("t", "1", { qos: 2, packetId: 7, dup: true });
+  await back.answer(5);
+  const texts = [];
+  for await (const { text } of hub.node.read("devices", { live: false })) texts.push(text());
+  expect(texts).toEqual(["1"]);
+});

@@ -1,7 +1,8 @@
 /**
  * Takes what a client publishes to the broker's intake, and confirms it in its order.
  *
- * Owner: a connection. Bounds: `MAX_UNSTORED_BYTES`, and the hub's limits of unconfirmed messages and topic aliases.
+ * Owner: a connection. Bounds: `MAX_UNSTORED_BYTES`, the hub's limits of unconfirmed messages and topic aliases, and
+ * the 65,535 packet ids of messages with QoS 2 that the client has not released.
  */
 import { LimitError } from "../limits.js";
 import { type Ack, type ClientPacket, PacketError, type Publish, Reason } from "../packets/packet.js";
@@ -64,15 +65,10 @@ export class Publications {
   }
 
   publish(publish: Publish): void {
-    const { broker, session, access } = this.#peer;
+    const { broker, access } = this.#peer;
     const topic = this.#topicOf(publish);
     const message = topic === publish.topic ? publish : { ...publish, topic };
     broker.traffic.messagesIn++;
-    if (
-      message.qos === 2 &&
-      session.received.size >= Math.max(LEAST_UNCONFIRMED, 2 * broker.limits.unconfirmedMessages)
-    )
-      throw new LimitError(Reason.receiveMaximumExceeded, "it releases no messages", "unconfirmedMessages");
     if (message.qos === 2 && this.#answerRepeat(message.packetId!)) return;
     const { qos, packetId } = message;
     const confirm = qos === 0 ? undefined : this.#confirmations.begin(qos === 1 ? "puback" : "pubrec", packetId!);
@@ -92,7 +88,10 @@ export class Publications {
   /** Returns false if the hub does not know this message with QoS 2 yet. */
   #answerRepeat(packetId: number): boolean {
     const known = this.#peer.session.received.get(packetId);
-    if (known?.n !== undefined) this.#confirmations.begin("pubrec", packetId)(Reason.success);
+    const confirm = known?.n === undefined ? undefined : this.#confirmations.begin("pubrec", packetId);
+    if (known?.isRecalled)
+      this.#peer.broker.intake.confirmCopies((error) => confirm!(error ? Reason.quotaExceeded : Reason.success));
+    else if (confirm !== undefined) confirm(Reason.success);
     // On this connection, the answer to the first message follows anyway.
     else if (known !== undefined && !this.#own.has(known)) {
       this.#own.add(known);

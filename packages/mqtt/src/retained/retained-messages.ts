@@ -50,6 +50,8 @@ export class RetainedMessages {
   readonly #index = new TopicIndex();
   /** Holds the time of the last change that this hub has begun for a topic, until that change has ended. */
   readonly #begun = new Map<string, number>();
+  /** Holds those topics of `#begun` that had no retained message before. */
+  readonly #coming = new Set<string>();
   #visited = 0;
 
   constructor(options: RetainedOptions) {
@@ -80,7 +82,8 @@ export class RetainedMessages {
 
   /** Returns the limit that a new message of a client would exceed. */
   limitFor(topic: string, value: Value): "retainedMessages" | "retainedBytes" | undefined {
-    const lack = this.#values.lackOfRoom(topic, value, true);
+    const coming = this.#begun.has(topic) ? 0 : this.#coming.size;
+    const lack = this.#values.lackOfRoom(topic, value, true, coming);
     return lack && (lack === "keys" ? "retainedMessages" : "retainedBytes");
   }
 
@@ -97,11 +100,13 @@ export class RetainedMessages {
     const lastMs = Math.max(this.#begun.get(topic) ?? 0, ...beaten.map((value) => value?.changedAtMs ?? 0));
     const changedAtMs = Math.min(MAX_TIME_MS, Math.max(heardAtMs ?? clock.wallMs(), lastMs + 1));
     this.#begun.set(topic, changedAtMs);
+    if (known[0] === undefined) this.#coming.add(topic);
     return changedAtMs;
   }
 
   /** The change was taken, or has failed. */
   ended(topic: string, changedAtMs: number): void {
+    this.#coming.delete(topic);
     if (this.#begun.get(topic) === changedAtMs) this.#begun.delete(topic);
   }
 
@@ -133,6 +138,11 @@ export class RetainedMessages {
   isReplaced(topic: string, node: string, changedAtMs: number): boolean {
     const newest = this.#values.lastOf(topic);
     return newest !== undefined && writerOfId(newest.id) !== node && isNews(newest, { changedAtMs, id: `${node}/` });
+  }
+
+  /** Returns the retained message of a topic, which is empty after a deletion. */
+  latest(topic: string): Message | undefined {
+    return this.#messageOf(topic, this.#values.lastOf(topic));
   }
 
   #valueArrived(topic: string, value: Value): void {

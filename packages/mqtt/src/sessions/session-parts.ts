@@ -1,10 +1,17 @@
 /**
- * The parts of a session that would make its record too large: further pages of subscriptions, and the messages of
- * shared subscriptions that stay with the client. Each part is a value of its own, and the record names its parts.
+ * The parts of a session that would make its record too large: further pages of subscriptions, and the messages with
+ * QoS 2 that are pinned to the client. Each part is a value of its own, and the record names its parts.
  */
-import { eventOf, messageOf } from "../topics/message.js";
 import type { Delivery } from "./delivery.js";
-import { areSubscriptions, readRecord, type SessionRecord, type StoredSubscription } from "./session-record.js";
+import {
+  areSubscriptions,
+  fromStored,
+  readRecord,
+  type SessionRecord,
+  type Stored,
+  type StoredSubscription,
+  toStored,
+} from "./session-record.js";
 
 export type Parts = ReadonlyMap<string, Uint8Array>;
 type ReadPart = (name: string) => Uint8Array | undefined;
@@ -34,27 +41,23 @@ export function readPages(record: SessionRecord, read: ReadPart): (readonly Stor
 
 interface StoredShare extends Pick<Delivery, "retain" | "identifiers"> {
   readonly version: 1;
-  readonly key: string;
-  readonly headers: Readonly<Record<string, string>>;
-  /** The payload, as base64. */
-  readonly body: string;
-  readonly expiresAtMs?: number;
+  readonly message: Stored<Delivery["message"]>;
+  readonly isShared: boolean;
 }
 
-export function sharePart(packetId: number, { message, retain, identifiers }: Delivery): [string, Uint8Array] {
-  const { key, headers, body } = eventOf(message.sender ?? "", { ...message, packetId: undefined });
-  const content = { key, headers, body: Buffer.from(body).toString("base64"), expiresAtMs: message.expiresAtMs };
-  return [shareName(packetId), bytesOf({ ...content, retain, identifiers })];
+export function sharePart(packetId: number, { message, retain, identifiers, share }: Delivery): [string, Uint8Array] {
+  return [
+    shareName(packetId),
+    bytesOf({ message: toStored(message), retain, identifiers, isShared: share !== undefined }),
+  ];
 }
 
 export function readShares({ shares = [] }: SessionRecord, read: ReadPart): Delivery[] {
   return shares.flatMap((packetId) => {
     const stored = readRecord<StoredShare>(read(shareName(packetId)));
-    if (stored === undefined) return [];
-    const { body, expiresAtMs, retain, identifiers } = stored;
-    const message = messageOf({ ...stored, body: Buffer.from(body, "base64"), expiresAtMs });
-    return message === undefined
-      ? []
-      : { message, qos: 2, retain, identifiers, eventId: undefined, packetId, share: {} };
+    if (typeof stored?.message?.payload !== "string") return [];
+    const { message, retain, identifiers, isShared } = stored;
+    const ofShare = isShared && { share: {} };
+    return { message: fromStored(message), qos: 2, retain, identifiers, eventId: undefined, packetId, ...ofShare };
   });
 }

@@ -28,7 +28,7 @@ export interface SessionRecord {
   readonly pages?: number | undefined;
   /** The number of subscriptions in all pages, if there are further pages. */
   readonly subscriptionCount?: number | undefined;
-  /** The packet ids of messages of shared subscriptions that stay with this client. */
+  /** The packet ids of the messages that are pinned to this client (`session-parts.ts`). */
   readonly shares?: readonly number[] | undefined;
   /** Everything up to here has reached the client, or is not for it. */
   readonly position: string;
@@ -45,25 +45,27 @@ export interface SessionRecord {
   readonly received: readonly (readonly [packetId: number, n: number])[];
   /** The node has crashed while the client was connected, so it may have received more. */
   readonly hasCrashed?: boolean | undefined;
-  readonly will?: StoredWill | undefined;
+  readonly will?: Stored<Will> | undefined;
   /** The Unix time of the client's last sign of life, as far as it was stored. It dates the will. */
   readonly heardAtMs?: number | undefined;
 }
 
-export interface StoredWill extends Omit<Will, "payload"> {
-  /** As base64. */
-  readonly payload: string;
-}
+type Content = Pick<Will, "payload" | "properties">;
 
-export const storedWill = ({ payload, ...will }: Will): StoredWill => ({
-  ...will,
+/** A will or a message as JSON. Its payload is base64. */
+export type Stored<Whole extends Content> = Omit<Whole, "payload"> & { readonly payload: string };
+
+export const toStored = <Whole extends Content>({ payload, ...rest }: Whole): Stored<Whole> => ({
+  ...rest,
   payload: Buffer.from(payload).toString("base64"),
 });
 
-export function willIn({ payload, properties, ...will }: StoredWill): Will {
+export function fromStored<Whole extends Content>(stored: Stored<Whole>): Whole {
+  const { payload, properties } = stored as Stored<Content>;
   // JSON has turned the Buffer into an object, which `Buffer.from` understands.
   const ofData = properties.correlationData && { correlationData: Buffer.from(properties.correlationData) };
-  return { ...will, properties: { ...properties, ...ofData }, payload: Buffer.from(payload, "base64") };
+  const content: Content = { properties: { ...properties, ...ofData }, payload: Buffer.from(payload, "base64") };
+  return { ...stored, ...content } as Whole;
 }
 
 /** How far the sessions of connected clients are, but for the busy ones, whose records say it themselves. */
@@ -75,13 +77,13 @@ export interface Checkpoint {
 
 export const CHECKPOINT = "checkpoint";
 
-type Stored = Pick<Value, "body" | "changedAtMs">;
+type Written = Pick<Value, "body" | "changedAtMs">;
 
 /**
  * How far the client of a stored record is. The checkpoint counts only for clients that were connected when it was written. A client that has come later may
  * still lack what it has missed.
  */
-export function reachedIn(record: SessionRecord, changedAtMs: number, checkpoint: Stored | undefined): Position {
+export function reachedIn(record: SessionRecord, changedAtMs: number, checkpoint: Written | undefined): Position {
   const reached = positionFromText(record.position);
   const noted = readRecord<Checkpoint>(checkpoint?.body);
   if (record.endedAtMs !== undefined || noted === undefined || checkpoint!.changedAtMs < changedAtMs) return reached;
@@ -122,7 +124,7 @@ export function readSession(body: Uint8Array | undefined): SessionRecord | undef
 export const areSubscriptions = (value: unknown): value is readonly StoredSubscription[] =>
   Array.isArray(value) && value.every((subscription) => typeof subscription?.filter === "string");
 
-function isPosition(text: string): boolean {
+export function isPosition(text: string): boolean {
   try {
     positionFromText(text);
     return true;

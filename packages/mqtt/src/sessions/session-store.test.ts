@@ -119,3 +119,18 @@ test("a session does not end because the clock began in 1970", async () => {
     await expect.poll(() => back.got).toEqual(["lamp on"]);
   }
 });
+
+test("a new hub delivers the new messages of a hub whose clock is an hour behind, and none from before", async () => {
+  const correct = shiftClock(-HOUR_MS);
+  const other = await start();
+  await other.node.append("devices", "old", { key: "lamp" });
+  correct();
+  const hub = await start({ seeds: [other.node.seed] });
+  const lamp = await hub.connect({ clientId: "lamp" });
+  await lamp.subscribe("lamp");
+  await expect.poll(() => hub.broker.store.readNote("begun")).toHaveProperty("history");
+  const again = shiftClock(-HOUR_MS);
+  await other.node.append("devices", "new", { key: "lamp" });
+  again();
+  await expect.poll(() => lamp.got).toEqual(["lamp new"]);
+});

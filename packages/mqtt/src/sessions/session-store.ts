@@ -23,9 +23,6 @@ import {
 } from "./session-record.js";
 
 const MAX_SAVING = 100_000;
-const BEGUN = "begun";
-/** Clocks differ. */
-const CLOCKS_MS = 10_000;
 
 /** The keys of records are `<node>/<user>/<hash of the client id>`. The key of a part has one more level. */
 const RECORD_LEVELS = 3;
@@ -40,15 +37,14 @@ interface Saving {
 }
 
 export class SessionStore {
+  /** False on a new disk, and if other nodes have given the records back after a lost disk. */
+  isOfThisDisk = false;
   readonly #options: StoredValuesOptions;
   readonly #values: StoredValues;
   readonly #saving = new Map<string, Saving>();
   readonly #maxOfUser: number;
   readonly #recordKeys = new Set<string>();
   readonly #partKeys = new Set<string>();
-  #begunMs = 0;
-  /** By the monotonic clock. */
-  readonly #startedAtMs = performance.now();
 
   constructor(options: StoredValuesOptions, maxOfUser: number) {
     const onKey = (key: string, isPresent: boolean) => {
@@ -62,35 +58,23 @@ export class SessionStore {
     this.#values = new StoredValues({ ...options, filter: `${options.self}/#`, isPrivate: true, onKey });
   }
 
-  /** `hasEvents`: this disk had messages before any could come from other nodes. */
-  async start(hasEvents: boolean): Promise<void> {
+  async start(): Promise<void> {
     await this.#values.start();
-    const known = readRecord<{ readonly version: 1; readonly begunMs: number }>(
-      this.#values.get(this.#keyOf(BEGUN))?.body,
-    );
-    // After a lost disk, other nodes give the note back, and all messages of before.
-    let isOfThisDisk = this.#values.wasOnDisk;
+    this.isOfThisDisk = this.#values.wasOnDisk;
     // The listener is called at once if that has happened, and is not needed afterwards.
     const stopListening = this.#options.topic.onOwnEventsRestored(() => {
-      isOfThisDisk = false;
+      this.isOfThisDisk = false;
     });
     stopListening();
-    if (hasEvents || (known !== undefined && isOfThisDisk)) this.#begunMs = known?.begunMs ?? 0;
-    else this.#begin(Date.now() - CLOCKS_MS);
   }
 
-  #begin(begunMs: number): void {
-    this.#begunMs = begunMs;
-    this.#values.set(this.#keyOf(BEGUN), { body: Buffer.from(JSON.stringify({ version: 1, begunMs })) }, this.warn);
+  /** Returns a record of the hub itself. */
+  readNote<Note extends { readonly version: 1 }>(name: string): Note | undefined {
+    return readRecord<Note>(this.#bodyOf(this.#keyOf(name)));
   }
 
-  /** Whether a message was sent before the hub began with its disk. */
-  isHistory(sentAtMs: number): boolean {
-    if (sentAtMs >= this.#begunMs) return false;
-    // The clock may have been ahead then. It has certainly begun before this process did.
-    const latestMs = Date.now() - (performance.now() - this.#startedAtMs) - CLOCKS_MS;
-    if (latestMs < this.#begunMs) this.#begin(latestMs);
-    return sentAtMs < this.#begunMs;
+  writeNote(name: string, note: { readonly version: 1 }): void {
+    this.#store(this.#keyOf(name), Buffer.from(JSON.stringify(note)), undefined);
   }
 
   /** Never earlier than what was noted before: without a battery, a clock can begin in 1970, and sessions must not end when it is set. */
@@ -167,11 +151,14 @@ export class SessionStore {
 
   /** Whether another lasting session of this client's user may begin. */
   hasRoomFor(clientId: string): boolean {
-    if (this.#recordKeys.size + this.#saving.size < this.#maxOfUser || this.get(clientId) !== undefined) return true;
+    if (this.#recordKeys.size + this.#saving.size < this.#maxOfUser || this.get(clientId)?.expirySeconds) return true;
     const beginning = this.#keyOfClient(clientId).slice(0, -recordName("").length);
     const isRecord = (key: string) => key.startsWith(beginning) && !key.includes("/", beginning.length);
     const keys = [...new Set([...this.#recordKeys, ...this.#saving.keys()])];
-    return keys.filter((key) => isRecord(key) && this.#bodyOf(key) !== undefined).length < this.#maxOfUser;
+    const own = keys.filter(isRecord);
+    // A session that does not last has a record too, if it has a will.
+    const isLasting = (key: string) => (readSession(this.#bodyOf(key))?.expirySeconds ?? 0) > 0;
+    return own.length < this.#maxOfUser || own.filter(isLasting).length < this.#maxOfUser;
   }
 
   /** Calls `done` when the record is on the disk. The parts that have changed are written before it. */

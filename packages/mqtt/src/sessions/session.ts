@@ -13,7 +13,7 @@ import { Reason, type Will } from "../packets/packet.js";
 import { type Delivery, removeEvent } from "./delivery.js";
 import { Outbox, type Sender } from "./outbox.js";
 import type { RetainedRun } from "./send-queue.js";
-import { type SessionRecord, storedWill } from "./session-record.js";
+import { type SessionRecord, toStored } from "./session-record.js";
 import { SubscriptionSet } from "./subscription-set.js";
 
 /** If the client lacks more retained topics than this, its record says that it lacks all of them. */
@@ -32,6 +32,8 @@ export interface SessionClient extends Sender {
 export interface ReceivedMessage {
   /** The number of this node's event, as soon as it is stored. */
   n: number | undefined;
+  /** Set if the hub has found the message in its log, and does not know whether it has its copies. */
+  readonly isRecalled?: boolean;
   /** Set if the client has sent the message again meanwhile, and waits for its answer. */
   onEnd?: (reason: number) => void;
 }
@@ -186,13 +188,16 @@ export class Session {
   }
 
   /**
-   * Returns the messages of shared subscriptions that stay with this client, by their packet ids. Once a message with
-   * QoS 2 was sent, no other client may get it (MQTT-4.8.2-4 and -5).
+   * Returns the messages with QoS 2 that were sent, and that the session would not find in the log, by their packet
+   * ids. They have to come again with the same id, and no other client may get a shared one (MQTT-4.8.2-4 and -5).
    */
-  get ownShares(): ReadonlyMap<number, Delivery> {
-    const sent = this.outbox.inFlight.filter(([, { share, qos }]) => share !== undefined && qos === 2);
-    const waiting = this.outbox.queue.deliveries().filter(({ share, packetId }) => share && packetId !== undefined);
-    return new Map([...sent, ...waiting.map((delivery) => [delivery.packetId!, delivery] as const)]);
+  get pinned(): ReadonlyMap<number, Delivery> {
+    const waiting = this.outbox.queue
+      .deliveries()
+      .flatMap((each) => (each.packetId ? [[each.packetId, each] as const] : []));
+    return new Map(
+      [...this.outbox.inFlight, ...waiting].filter(([, { eventId, qos }]) => eventId === undefined && qos === 2),
+    );
   }
 
   /** Returns the messages with QoS 1 and 2 that the client lacks, in their order, if all of them are in memory. */
@@ -208,12 +213,14 @@ export class Session {
     const position = (this.behind ?? this.#feed.position).copy();
     const { unconfirmed, packetIds, unreleased, lastId, queue } = this.outbox;
     const retained = new Set(queue.filters);
-    for (const { eventId, message, share, qos } of unconfirmed) {
+    const own = new Set(this.pinned.values());
+    for (const { eventId, message, share, qos } of unconfirmed.filter((each) => !own.has(each))) {
       if (eventId !== undefined) removeEvent(position, eventId);
       else if (message.retain && share === undefined && qos > 0) retained.add(message.topic);
     }
     // Until the connection ends, the group answers for a new share.
-    const shares = [...this.ownShares].filter(([, { packetId }]) => endedAtMs !== undefined || packetId);
+    const shares = [...this.pinned].filter(([, { packetId }]) => endedAtMs !== undefined || packetId);
+    const isStoring = [...this.received.values()].some(({ n }) => n === undefined);
     const pages = this.isLasting ? this.subscriptions.furtherPages : 0;
     return {
       version: 1,
@@ -230,9 +237,12 @@ export class Session {
       ...(shares.length > 0 && { shares: shares.map(([packetId]) => packetId) }),
       released: this.releasedN,
       // The client sends again what was not confirmed.
-      received: [...this.received].flatMap(([packetId, { n }]) => (n === undefined ? [] : [[packetId, n] as const])),
-      ...(this.hasCrashed && { hasCrashed: true }),
-      ...(this.will !== undefined && { will: storedWill(this.will), heardAtMs: this.client.heardAtMs }),
+      received: [...this.received].flatMap(([packetId, { n, isRecalled }]) =>
+        n === undefined || isRecalled ? [] : [[packetId, n] as const],
+      ),
+      // If the hub ends before it can note a message that is on its way to the disk, the log has to tell.
+      ...((this.hasCrashed || (endedAtMs !== undefined && isStoring)) && { hasCrashed: true }),
+      ...(this.will !== undefined && { will: toStored(this.will), heardAtMs: this.client.heardAtMs }),
     };
   }
 

@@ -3,7 +3,7 @@
  *
  * Owner: the dispatcher, which ends it with `close`. Bound: two waiting entries for each unconfirmed message of a client.
  */
-import { follow, type HostClock, isExpired, Queue, type ReadEvent, type Topic } from "@meshwork/events";
+import { follow, type HostClock, Queue, type ReadEvent, type Topic } from "@meshwork/events";
 import { type Position, writerOf } from "@meshwork/log";
 
 export interface FeedOptions {
@@ -14,6 +14,7 @@ export interface FeedOptions {
   readonly signal: AbortSignal;
   /** The feed waits for the result before it hands out any event of the batch. */
   readonly prepare: (events: readonly ReadEvent[]) => Promise<void> | undefined;
+  /** Gets expired events too. */
   readonly onEvent: (event: ReadEvent) => void;
   readonly onError: (error: unknown) => void;
 }
@@ -63,11 +64,11 @@ export class Feed {
   }
 
   #take(events: readonly ReadEvent[]): void {
-    const { self, clock, onEvent, onError } = this.#options;
+    const { self, onEvent, onError } = this.#options;
     for (const event of events) {
       this.#last = event;
       try {
-        if (event.labels === undefined || !isExpired(event.labels, clock)) onEvent(event);
+        onEvent(event);
       } catch (error) {
         // One bad event must not keep clients from the next events.
         onError(error);

@@ -25,9 +25,11 @@ export interface Message {
   /** The client that has sent it, as its node knows it. */
   readonly sender: string | undefined;
   readonly properties: Properties;
+  /** Set for a retained will: the time from which it counts. Jobs of a group do not have that label of the event. */
+  readonly datedMs?: number | undefined;
 }
 
-/** In JSON: sender, expiry for shared subscriptions, QoS, retain, packet id of QoS 2, payload format, user properties, correlation data, response topic. */
+/** In JSON: sender, expiry for shared subscriptions, QoS, retain, packet id of QoS 2, payload format, user properties, correlation data, response topic, date of a will. */
 interface Marks {
   readonly s?: string;
   readonly e?: number;
@@ -38,6 +40,7 @@ interface Marks {
   readonly p?: Properties["userProperties"];
   readonly c?: string;
   readonly t?: string;
+  readonly d?: number;
 }
 
 export interface EventParts {
@@ -106,8 +109,16 @@ export function eventOf(
     values.length >= EVENT_LIMITS.headers ||
     values.some((value) => Buffer.byteLength(value) > EVENT_LIMITS.headerBytes)
   )
-    throw new PacketError(Reason.implementationSpecific, "an event cannot hold these properties");
+    throw new PacketError(
+      Reason.implementationSpecific,
+      "a message has at most 60 user properties, and 8,000 bytes in each property",
+    );
   return { key: topic, body: payload, headers, expiresAtMs };
+}
+
+export function withDate(event: EventParts, datedMs: number): EventParts {
+  const marks: Marks = { ...marksIn(event.headers[MQTT_HEADER]), d: datedMs };
+  return { ...event, headers: { ...event.headers, [MQTT_HEADER]: JSON.stringify(marks) } };
 }
 
 const expiryOf = (lifeMs: number): number | undefined =>
@@ -132,6 +143,7 @@ export function messageOf({ key, body, headers, expiresAtMs }: KeyedEvent): Mess
     expiresAtMs: expiresAtMs ?? marks.e,
     sender: marks.s,
     properties: propertiesOf(marks, headers),
+    datedMs: marks.d,
   };
 }
 
@@ -177,7 +189,7 @@ export function senderOf(headers: Readonly<Record<string, string>> | undefined):
 function marksIn(text: string | undefined): Marks {
   if (text === undefined) return {};
   try {
-    const { s, e, q, r, n, f, p, c, t } = JSON.parse(text) as Record<string, unknown>;
+    const { s, e, q, r, n, f, p, c, t, d } = JSON.parse(text) as Record<string, unknown>;
     // Each message comes here, and to spread parts of an object takes longer than to read the text.
     const marks: { -readonly [Name in keyof Marks]: Marks[Name] } = {};
     if (typeof s === "string") marks.s = s;
@@ -185,6 +197,7 @@ function marksIn(text: string | undefined): Marks {
     if (q === 0 || q === 1 || q === 2) marks.q = q;
     if (r === 1) marks.r = r;
     if (typeof n === "number") marks.n = n;
+    if (typeof d === "number") marks.d = d;
     if (f === 0 || f === 1) marks.f = f;
     if (isPairs(p)) marks.p = p;
     if (typeof c === "string") marks.c = c;

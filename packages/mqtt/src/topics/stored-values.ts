@@ -170,7 +170,9 @@ export class StoredValues {
 
   /** Returns a time with which a change of this key wins. Other keys do not count, because a clock may be years ahead. */
   nextMs(key: string): number {
-    this.#ownMs = Math.max(this.#options.clock.wallMs(), this.#ownMs + 1);
+    const { clock, isPrivate } = this.#options;
+    // The records of a private store are compared by their times, also after the clock was set back.
+    this.#ownMs = Math.max(clock.wallMs(), this.#ownMs + 1, isPrivate ? this.#latestMs + 1 : 0);
     return this.#latest.nextTime(key, this.#ownMs) ?? MAX_TIME_MS;
   }
 
@@ -203,9 +205,10 @@ export class StoredValues {
 
   /**
    * Returns what the store lacks for a value. A new value of this node has to fit into the share of its owner, unless
-   * it is a deletion. Deletions and expired values give way, because an older change rarely arrives that late.
+   * it is a deletion. `coming` counts the keys that are on their way into the store. Deletions and expired values give
+   * way, because an older change rarely arrives that late.
    */
-  lackOfRoom(key: string, value: Value, isNew: boolean): "keys" | "bytes" | undefined {
+  lackOfRoom(key: string, value: Value, isNew: boolean, coming = 0): "keys" | "bytes" | undefined {
     const { maxKeys = MAX_KEYS, maxBytes = MAX_BYTES, ownerOf } = this.#options;
     if (isNew && value.body === undefined) return undefined;
     const owner = isNew ? ownerOf?.(value) : undefined;
@@ -213,7 +216,7 @@ export class StoredValues {
     const more = bytesOf(key, value) - (known === undefined ? 0 : bytesOf(key, known));
     const lack = () => {
       const own = (owner !== undefined && this.#owners.get(owner)) || { keys: 0, bytes: 0 };
-      if (known === undefined && this.size + own.keys >= maxKeys) return "keys";
+      if (known === undefined && this.size + own.keys + 2 * coming >= maxKeys) return "keys";
       return more > 0 && this.bytes + own.bytes + more > maxBytes ? "bytes" : undefined;
     };
     if (lack() === undefined) return undefined;
