@@ -135,7 +135,8 @@ export function runLinkAcceptance(name: string, setup: () => LinkHarness): void 
       // The peer may have accepted the abandoned connection, too.
       for (let reason = ""; reason !== "last"; ) {
         const closed = await must(await b.accept()).closed;
-        expect(closed.by).toBe("peer");
+        // A close during the handshake cannot carry the application's code (RFC 9000, section 10.2.3).
+        expect(`${closed.by}: ${closed.reason}`).toMatch(/^peer: |^lost: .*aborted by peer/);
         reason = closed.reason;
       }
     });
