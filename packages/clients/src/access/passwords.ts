@@ -5,13 +5,15 @@
 import { createHash, randomBytes, scrypt, scryptSync } from "node:crypto";
 import { promisify } from "node:util";
 import { setNewest } from "@meshwork/protocol";
-import type { Client } from "./clients-file.js";
 
 const SALT_BYTES = 16;
 const HASH_BYTES = 32;
 const MAX_WAITING = 200;
 /** A node has at most 1,000 clients. */
 const MAX_KNOWN = 2_000;
+
+/** `password` is the stored hash. */
+type WithPassword = { readonly password?: string };
 
 /** Takes about 50 ms. */
 export function hashPassword(password: string): string {
@@ -37,7 +39,7 @@ export class PasswordChecks {
   }
 
   /** Returns a promise if `isRight` cannot answer yet. */
-  check({ password: stored }: Client, password: Uint8Array): Promise<void> | undefined {
+  check({ password: stored }: WithPassword, password: Uint8Array): Promise<void> | undefined {
     if (stored === undefined || this.#right.has(stored)) return undefined;
     const key = `${stored} ${this.#digestOf(password)}`;
     if (!this.#waiting.has(key) && this.#waiting.size < MAX_WAITING) {
@@ -55,7 +57,7 @@ export class PasswordChecks {
   }
 
   /** Call `check` first. Digests with a secret are compared, so the time that this takes tells nothing. */
-  isRight({ password: stored }: Client, password: Uint8Array): boolean {
+  isRight({ password: stored }: WithPassword, password: Uint8Array): boolean {
     return stored !== undefined && this.#right.get(stored) === this.#digestOf(password);
   }
 
