@@ -20,6 +20,8 @@ import { Queue } from "./queue.js";
 export interface CoreJob {
   /** The id identifies the event, and is the same at every keeper. */
   readonly id: string;
+  /** A retried job has the id of its dead letter here. The attempts that have led to that letter count no more. */
+  readonly letterId?: string;
   readonly key: string | undefined;
   readonly bytes: number;
 }
@@ -192,8 +194,9 @@ export class GroupCore<J extends CoreJob> {
     return [...this.#watched].map((entry) => {
       const { job, crashes, failures, member } = entry;
       const blamed = ifCrashed && member !== undefined ? 1 : 0;
-      if (member?.suspect === entry) return { id: job.id, crashes, failures: failures + blamed };
-      return { id: job.id, crashes: crashes + blamed, failures };
+      const id = job.letterId ?? job.id;
+      if (member?.suspect === entry) return { id, crashes, failures: failures + blamed };
+      return { id, crashes: crashes + blamed, failures };
     });
   }
 
@@ -232,10 +235,11 @@ export class GroupCore<J extends CoreJob> {
   #found(job: J): void {
     if (this.#entries.has(job.id)) return;
     if (this.#finished.delete(job.id)) return void this.#decisions.push({ kind: "done", job });
-    const { failures = 0, crashes = 0 } = this.#earlierAttempts.get(job.id) ?? {};
+    const attemptsId = job.letterId ?? job.id;
+    const { failures = 0, crashes = 0 } = this.#earlierAttempts.get(attemptsId) ?? {};
     const key = this.#isUnordered ? undefined : job.key;
     const entry: Entry<J> = { job, key, failures, crashes, isReady: false, member: undefined };
-    if (this.#earlierAttempts.delete(job.id)) this.#watched.add(entry);
+    if (this.#earlierAttempts.delete(attemptsId)) this.#watched.add(entry);
     this.#entries.set(job.id, entry);
     this.#bytes += job.bytes;
     const isFirst = this.#appendToKeyQueue(entry);

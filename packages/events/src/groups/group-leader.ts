@@ -170,11 +170,7 @@ export class GroupLeader {
     const { again } = this.#state;
     const onDiscarded = () => this.#handle({ kind: "done-elsewhere", isDone: (job) => job.isAgain && job.isIn(again) });
     for await (const job of this.#options.source.readAgain(again, this.#end.signal, onDiscarded)) {
-      const { id } = job;
-      if (job.isIn(again)) continue;
-      if (this.#rerun.has(id)) this.#done(job);
-      else if (this.#core.has(id)) this.#duplicates.set(id, [...(this.#duplicates.get(id) ?? []), job]);
-      else this.#offer(job);
+      this.#offerRetry(job);
       while (!this.isOver && !this.#hasRoom)
         await new Promise<void>((resolve) => {
           this.#wakeRetries = resolve;
@@ -183,14 +179,27 @@ export class GroupLeader {
     }
   }
 
+  #offerRetry(job: LeaderJob): void {
+    const { id } = job;
+    if (job.isIn(this.#state.again)) return;
+    if (this.#rerun.has(id)) this.#done(job);
+    else if (this.#core.has(id)) this.#duplicates.set(id, [...(this.#duplicates.get(id) ?? []), job]);
+    else this.#offer(job);
+  }
+
   /** During a split, the leader on the other side does a part of the work, too. */
   async #listenToOthers(): Promise<void> {
     const { position, skipped, again } = this.#state;
     for await (const other of this.#options.source.others(skipped, this.#end.signal)) {
       position.addAll(other.done);
       again.merge(other.again);
-      this.#handle({ kind: "done-elsewhere", isDone: (job) => job.isIn(job.isAgain ? again : position.of(job.key)) });
+      this.#handle({ kind: "done-elsewhere", isDone: (job) => this.#isSettled(job) });
     }
+  }
+
+  #isSettled(job: LeaderJob): boolean {
+    const { position, again } = this.#state;
+    return job.isIn(job.isAgain ? again : position.of(job.key));
   }
 
   // Members come and go
@@ -287,9 +296,13 @@ export class GroupLeader {
   }
 
   #succeeded(job: LeaderJob): void {
-    // If another leader has settled the retry, the job may have failed there, and then has a new dead letter.
-    if (job.isAgain && !job.isIn(this.#state.again)) setNewest(this.#rerun, job.id, true, MAX_RERUN);
+    const duplicates = this.#duplicates.get(job.id);
+    // If another leader has settled the job, it may have failed there. Its other dead letters then still have to run.
+    const isSettled = (job.isAgain || duplicates !== undefined) && this.#isSettled(job);
+    if (isSettled) this.#duplicates.delete(job.id);
+    else if (job.isAgain) setNewest(this.#rerun, job.id, true, MAX_RERUN);
     this.#done(job);
+    if (isSettled) for (const duplicate of duplicates ?? []) this.#after(0, () => this.#offerRetry(duplicate));
   }
 
   #done(job: LeaderJob): void {

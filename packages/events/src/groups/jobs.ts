@@ -41,6 +41,7 @@ export function failedJobOf(event: ReadEvent): (LeaderJob & { readonly isEmpty: 
   return {
     ...jobOf(event),
     id,
+    letterId: event.id,
     headers: Object.entries(event.headers).filter(([name]) => !OWN.has(name)),
     timeMs: timeIn(time) ?? event.time,
     expiresAtMs: timeIn(expires),

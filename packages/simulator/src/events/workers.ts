@@ -154,7 +154,9 @@ export class Workers implements Workload {
   async finish(): Promise<void> {
     const world = this.#world;
     const { group } = this.#options;
-    await world.mesh.until(() => !this.#isForgetting, 600_000);
+    // A node whose handler computes could not start its worker.
+    const isBlocked = () => world.mesh.machines.some(({ node }) => node?.life.isAlive && node.life.isFrozen);
+    await world.mesh.until(() => !this.#isForgetting && !isBlocked(), 600_000);
     for (const node of world.nodes) this.onStart(node);
     const all = await world.readAll<Sale>(this.#topic);
     const isWanted = ({ json }: TopicEvent<Sale>) =>
