@@ -16,6 +16,7 @@ import { Server } from "./connection/server.js";
 import { openListeners } from "./listeners/listeners.js";
 import { type MqttOptions, mqttSettings } from "./options.js";
 import { tellIfSlow } from "./tell-if-slow.js";
+import { warningOnce } from "./warning-once.js";
 
 export { groupOf, sharedFilters } from "./broker/shared-groups.js";
 export { type MqttOptions, mqttSettings, valueTopicsOf } from "./options.js";
@@ -31,7 +32,7 @@ export async function serveMqtt(node: MeshNode, options: MqttOptions): Promise<n
   const { name, directory } = node;
   const tell = (text: string, detail?: string) =>
     process.emitWarning(`MQTT clients of ${name}: ${text}`, { type: "MeshworkWarning", ...(detail && { detail }) });
-  const warn = (error: unknown) => tell((error as Error).message, String((error as Error).stack));
+  const warn = warningOnce((error) => tell(error.message, String(error.stack)));
   const events = eventsOf(node);
   const clients = new KnownClients(node.dataDir, warn);
   const starting = Broker.start({

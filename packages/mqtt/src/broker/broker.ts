@@ -102,6 +102,8 @@ export class Broker {
     this.system = new SystemTopics({
       ...{ ...options, clock, onError, sessions: sessionsTopic },
       figures: () => this.#systemFigures(),
+      // A new hub leaves out earlier events, so it learns of their retained changes only from the values.
+      onHub: () => dispatcher.retained.writes.hurry(),
       announce: (message) => dispatcher.announce(message),
     });
   }

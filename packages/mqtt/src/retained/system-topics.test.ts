@@ -27,3 +27,15 @@ test("a hub says whether it reaches each other hub, also after its own restart",
   await later.subscribe(topic);
   await expect.poll(() => later.got).toEqual([`${topic} offline`]);
 });
+
+test("a new hub gets a retained change whose value the first hub had not written yet", async () => {
+  const north = await hubs.start();
+  const plug = await north.connect({ clientId: "plug" });
+  await plug.publishAndWait("plug", "offline", { retain: true });
+  plug.publish("plug", "online", { qos: 0, retain: true });
+  await plug.publishAndWait("other", "stored");
+  const south = await hubs.start({ seeds: [north.node.seed] });
+  const dashboard = await south.connect({ clientId: "dashboard" });
+  await dashboard.subscribe("plug");
+  await expect.poll(() => dashboard.got.at(-1), { timeout: 20_000 }).toBe("plug online");
+});

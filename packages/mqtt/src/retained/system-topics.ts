@@ -31,6 +31,8 @@ export interface SystemTopicsOptions extends Pick<StoredValuesOptions, "self" | 
   /** Returns the topics below `$SYS/broker`. */
   readonly figures: () => Readonly<Record<string, string | number>>;
   readonly announce: (message: Message) => void;
+  /** A hub has stored its name, which it does at its first start. */
+  readonly onHub: () => void;
 }
 
 export class SystemTopics {
@@ -42,7 +44,11 @@ export class SystemTopics {
 
   constructor(options: SystemTopicsOptions) {
     const { sessions: topic, clock, self, onError } = options;
-    const onChange = (key: string, value: Value) => this.#hubs.take(key, value) && this.update();
+    const onChange = (key: string, value: Value) => {
+      if (this.#hubs.take(key, value) === undefined) return;
+      this.update();
+      options.onHub();
+    };
     this.#options = options;
     this.#hubs = new StoredValues({
       topic,

@@ -6,8 +6,10 @@
  */
 import type { StoredValues, Value } from "../topics/stored-values.js";
 
-/** A change with QoS 0, or one that the disk has refused, waits this long for further changes. */
+/** A change with QoS 0 waits this long for further changes. */
 const LAZY_MS = 30_000;
+/** A change that the disk has refused is written again after this time. */
+const RETRY_MS = 3_000;
 
 export class ValueWrites {
   readonly #values: Pick<StoredValues, "write">;
@@ -31,7 +33,8 @@ export class ValueWrites {
   add(topic: string, value: Value, isUrgent: boolean): void {
     if ((this.#unwritten.get(topic)?.changedAtMs ?? 0) <= value.changedAtMs) this.#unwritten.set(topic, value);
     if (isUrgent) this.hurry();
-    else if (!this.#isClosed) this.#timer ??= setTimeout(() => this.#write(), LAZY_MS).unref();
+    else if (!this.#isClosed)
+      this.#timer ??= setTimeout(() => this.#write(), this.#isFailing ? RETRY_MS : LAZY_MS).unref();
   }
 
   /** Writes all changes at the end of this turn, unless the disk is failing. */

@@ -1,0 +1,16 @@
+import { setNewest } from "@meshwork/protocol";
+
+const AGAIN_MS = 60_000;
+const MAX_REMEMBERED = 100;
+
+/** Returns a function that passes the same error on once a minute. A full disk refuses each write again. */
+export function warningOnce(warn: (error: Error) => void): (error: unknown) => void {
+  const warnedAtMs = new Map<string, number>();
+  return (error) => {
+    const { message } = error as Error;
+    const nowMs = performance.now();
+    if (nowMs - (warnedAtMs.get(message) ?? Number.NEGATIVE_INFINITY) < AGAIN_MS) return;
+    setNewest(warnedAtMs, message, nowMs, MAX_REMEMBERED);
+    warn(error as Error);
+  };
+}
