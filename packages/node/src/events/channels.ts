@@ -17,11 +17,21 @@ export function channelOf(stream: Duplex): Channel {
 
 const lost = () => new MeshError("MESH_E_PEER_LOST", "the stream has closed");
 
+/** All writes that wait for a stream share one promise. */
+const drains = new WeakMap<Duplex, Promise<void>>();
+
 function write(stream: Duplex, bytes: Uint8Array): Promise<void> | undefined {
   if (stream.destroyed) return Promise.reject(stream.errored ?? lost());
   if ((stream instanceof ByteStream && stream.writeShort(bytes)) || stream.write(bytes)) return undefined;
+  const drained = drains.get(stream) ?? untilDrained(stream);
+  drains.set(stream, drained);
+  return drained;
+}
+
+function untilDrained(stream: Duplex): Promise<void> {
   return new Promise((resolve, reject) => {
     const end = () => {
+      drains.delete(stream);
       stream.off("drain", end);
       stream.off("close", end);
       if (stream.destroyed) reject(stream.errored ?? lost());
