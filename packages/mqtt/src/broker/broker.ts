@@ -118,7 +118,7 @@ export class Broker {
       broker.#history.start(stored);
       await intake.restoreRetained(dispatcher.signal);
       const position = await topic.position();
-      await dispatcher.recallRetained();
+      await dispatcher.recallRetained(position);
       dispatcher.follow(position);
       sessions.start();
       await system.start();

@@ -22,7 +22,7 @@ import { Mailboxes, type Missed } from "./mailboxes.js";
 import { type Origin, Subscriptions } from "./subscriptions.js";
 
 /** A hub writes the values of its retained changes at least every 2,000 events. */
-const RECALLED_EVENTS = 10_000;
+const RECALLED_EVENTS = 4_000;
 
 export interface DispatcherOptions {
   readonly topic: Topic;
@@ -81,12 +81,14 @@ export class Dispatcher {
   }
 
   /** Takes the last retained changes again after a restart, because other hubs may not have written their values yet. */
-  async recallRetained(): Promise<void> {
-    const { topic, self } = this.#options;
-    const query = { from: "disk", last: RECALLED_EVENTS, includeExpired: true, signal: this.signal } as const;
-    for await (const events of topic.read(query)) {
-      const isNew = ({ from, key = "", changedAtMs }: ReadEvent) =>
-        from.id !== self && changedAtMs > this.retained.changedAtMs(key);
+  async recallRetained(stored: Position): Promise<void> {
+    const after = stored.copy();
+    for (const writer of stored.writers)
+      for (const { incarnation, n } of stored.endsOf(writer))
+        after.remove(writer, incarnation, Math.max(1, n - RECALLED_EVENTS + 1), n);
+    const isNew = ({ key = "", changedAtMs }: ReadEvent) => changedAtMs > this.retained.changedAtMs(key);
+    const query = { after, from: "disk", includeExpired: true, signal: this.signal } as const;
+    for await (const events of this.#options.topic.read(query)) {
       const changes = events.filter((event) => isRetained(event.headers) && isNew(event));
       await this.#contents.load(changes);
       for (const event of changes) {
@@ -146,7 +148,9 @@ export class Dispatcher {
   #offer(message: Message, origin: Origin): void {
     this.subscriptions.match(message, origin, (session, delivery) => {
       session.offer(delivery, origin.event);
-      if (session.behind !== undefined) this.catchUps.add(session);
+      if (session.behind === undefined) return;
+      if (message.retain && message.qos === 0) this.#noteReplacement(session, message.topic);
+      this.catchUps.add(session);
     });
   }
 
@@ -171,10 +175,17 @@ export class Dispatcher {
   /** A session does not get a replaced message. It would not find a replacement with QoS 0 in the log either. */
   #offerReplacement(session: Session, topic: string): void {
     const message = this.retained.latest(topic);
+    if (message?.qos !== 0 || !this.#noteReplacement(session, topic)) return;
+    const origin = { isOwn: this.retained.isChangedHere(topic) };
+    this.subscriptions.match(message, origin, (each, delivery) => each === session && session.offer(delivery));
+  }
+
+  /** Returns false if the session has already got a replacement for this topic. */
+  #noteReplacement(session: Session, topic: string): boolean {
     const offered = this.#replacements.get(session) ?? new Set();
-    if (message?.qos !== 0 || offered.has(topic)) return;
+    const isNew = !offered.has(topic);
     this.#replacements.set(session, offered.add(topic));
-    session.offer(deliveryOf(message, this.subscriptions.of(session, topic), undefined));
+    return isNew;
   }
 
   /** Whether another site has changed a retained message since. A site that was cut off must not turn a light on again. */
@@ -190,6 +201,8 @@ export class Dispatcher {
       const { message, eventId } = delivery;
       if (changedAtMs !== undefined && this.isReplaced(message, eventId!, changedAtMs)) replaced.push(message.topic);
       else session.outbox.queue.add(delivery, session.behind && since);
+      // The last connection has left this message. It comes again in any case, because the client may have got it.
+      if (changedAtMs === undefined && message.retain && delivery.qos > 0) replaced.push(message.topic);
     }
     for (const topic of replaced) this.#offerReplacement(session, topic);
     if (session.behind === undefined) session.caughtUp();

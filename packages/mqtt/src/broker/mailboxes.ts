@@ -12,6 +12,7 @@ import type { ReadEvent } from "@meshwork/events";
 import { Incarnations, Position, positionFromText } from "@meshwork/log";
 import { parseShared } from "../packets/filters.js";
 import { bytesOf, type Delivery } from "../sessions/delivery.js";
+import type { StoredSubscription } from "../sessions/session-record.js";
 import type { Subscribed } from "../sessions/subscription-set.js";
 import type { Message } from "../topics/message.js";
 import { type Origin, Subscriptions } from "./subscriptions.js";
@@ -51,8 +52,8 @@ export interface Missed {
 }
 
 /** Messages with QoS 0 do not wait, and those of a shared subscription wait for all its clients. */
-export const letsMessagesWait = ({ qos, filter }: Pick<Subscribed, "qos" | "filter">): boolean =>
-  qos > 0 && parseShared(filter) === undefined;
+export const letsMessagesWait = ({ qos, earlier, filter }: Subscribed | StoredSubscription): boolean =>
+  Math.max(qos, earlier?.qos ?? 0) > 0 && parseShared(filter) === undefined;
 
 export class Mailboxes {
   readonly subscriptions = new Subscriptions<Mailbox>();

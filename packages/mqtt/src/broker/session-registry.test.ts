@@ -123,3 +123,19 @@ test.each([false, true])(
     await expect.poll(() => back.got).toEqual(["lamp off"]);
   },
 );
+
+test("a sleeper that subscribes again with QoS 0 still gets what has waited", async () => {
+  let hub = await hubs.start();
+  const sleeper = await hub.connect({ clientId: "sleeper" });
+  await sleeper.subscribe("lamp");
+  await sleeper.disconnect();
+  const wall = await hub.connect({ clientId: "wall" });
+  for (const text of ["on", "off"]) await wall.publishAndWait("lamp", text);
+  hub = await hubs.restart(hub);
+  const back = await hub.connect({ clientId: "sleeper", confirms: false });
+  await back.subscribe("lamp", { qos: 0 });
+  await back.disconnect();
+  hub = await hubs.restart(hub);
+  const again = await hub.connect({ clientId: "sleeper" });
+  await expect.poll(() => again.got).toEqual(["lamp on", "lamp off"]);
+});

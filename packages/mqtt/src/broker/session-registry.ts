@@ -11,7 +11,7 @@ import { type Delivery, removeEvent } from "../sessions/delivery.js";
 import { MAX_IN_FLIGHT } from "../sessions/outbox.js";
 import { Session, type SessionOptions } from "../sessions/session.js";
 import { type Parts, pagePart, readShares, sharePart } from "../sessions/session-parts.js";
-import { fromStored, type SessionRecord } from "../sessions/session-record.js";
+import { fromStored, type SessionRecord, sentBefore } from "../sessions/session-record.js";
 import type { SessionStore } from "../sessions/session-store.js";
 import { type Subscribed, subscribedOf } from "../sessions/subscription-set.js";
 import type { Dispatcher } from "./dispatcher.js";
@@ -128,7 +128,8 @@ export class SessionRegistry {
     const missed = hasMissed ? mailboxes.take(clientId, position, feed.position) : undefined;
     const mayGet = ({ message }: Delivery) => maySubscribe(message.topic);
     for (const delivery of readShares(record, (name) => store.partOf(clientId, name)).filter(mayGet))
-      if (delivery.share !== undefined || !missed?.hasLeftovers) session.outbox.queue.add(delivery);
+      if (delivery.share !== undefined) session.outbox.queue.add(delivery);
+      else if (!missed?.hasLeftovers) session.outbox.queue.add(delivery, sentBefore(record, delivery.packetId!));
     if (missed === undefined) session.caughtUp();
     else dispatcher.resume(session, { ...missed, letters: missed.letters.filter(({ delivery }) => mayGet(delivery)) });
     if (!missed?.hasLeftovers) for (const filter of retained) dispatcher.offerRetained(session, filter);
@@ -142,12 +143,15 @@ export class SessionRegistry {
   }
 
   /** Replaces a subscription with the same filter. Resolves when a shared one has its place. Throws a LimitError. */
-  subscribe(session: Session, wanted: Omit<Subscribed, "since">): Promise<unknown> | undefined {
+  subscribe(session: Session, wanted: Omit<Subscribed, "since" | "earlier">): Promise<unknown> | undefined {
     const { dispatcher } = this.#options;
     const known = session.subscriptions.get(wanted.filter);
     const since = known === undefined && session.behind !== undefined ? dispatcher.feed.position : known?.since;
     const ofShared = parseShared(wanted.filter) && { sinceMs: known?.sinceMs ?? Date.now() };
-    const subscription = { ...wanted, since, ...ofShared };
+    // A new QoS must neither lose nor repeat the messages that still wait in the log (MQTT-3.8.4-4).
+    const hasOtherQos = known !== undefined && known.qos !== wanted.qos;
+    const change = hasOtherQos ? { qos: known.qos, until: dispatcher.feed.position } : known?.earlier;
+    const subscription = { ...wanted, since, ...ofShared, ...(change && !session.isIdle && { earlier: change }) };
     const joined = this.#attach(session, subscription, known === undefined);
     if (known !== undefined) dispatcher.subscriptions.remove(known);
     session.subscriptions.set(subscription);
@@ -183,6 +187,8 @@ export class SessionRegistry {
     if (!this.connected.delete(session)) return;
     const subscriptions = [...session.subscriptions.values()];
     const own = new Set(pinned.values());
+    // A search that begins anew would repeat the retained messages that the client already has.
+    if (isLasting) session.outbox.queue.unroll((filter) => session.subscriptions.get(filter)?.qos === 2);
     for (const each of session.outbox.unconfirmed) if (!own.has(each)) each.share?.onEnd?.(false);
     const settle = (error?: unknown) => {
       if (error !== undefined) onError(error);

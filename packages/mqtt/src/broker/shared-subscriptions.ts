@@ -7,9 +7,10 @@
  */
 import type { Groups, Joining, Membership, Topic } from "@meshwork/events";
 import type { Position } from "@meshwork/log";
-import { type GroupJob, type GroupResult, keyMatcher, WORK_LIMITS } from "@meshwork/protocol";
+import { type GroupJob, type GroupResult, WORK_LIMITS } from "@meshwork/protocol";
 import { LimitError } from "../limits.js";
 import { Shares } from "../listeners/shares.js";
+import { topicMatcher } from "../packets/filters.js";
 import { Reason } from "../packets/packet.js";
 import { userOf } from "../sessions/client-id.js";
 import { deliveryOf, hasEvent } from "../sessions/delivery.js";
@@ -84,7 +85,7 @@ export class SharedSubscriptions {
     const user = userOf(session.clientId);
     if (!this.#shares.take(user))
       throw new LimitError(Reason.quotaExceeded, "its user has too many shared subscriptions", "sharedSubscriptions");
-    const group: Group = { user, isWanted: keyMatcher(filter), members: new Map(), ready: new Set(), early: [] };
+    const group: Group = { user, isWanted: topicMatcher(filter), members: new Map(), ready: new Set(), early: [] };
     const joining: Joining = {
       ...{ group: groupOf(subscription.filter), parallel: WORK_LIMITS.parallel, retries: RETRIES, isUnordered: true },
       // A keeper that has never heard of the group must not begin it later than the SUBACK has promised.

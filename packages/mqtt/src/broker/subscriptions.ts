@@ -62,8 +62,9 @@ export class Subscriptions<Subscriber extends { readonly clientId: string }> {
   match(message: Message, { isOwn, event }: Origin, offer: (subscriber: Subscriber, delivery: Delivery) => void): void {
     if (this.#tree.size === 0) return;
     const bySubscriber = new Map<Subscriber, Subscribed[]>();
-    this.#tree.match(message.topic, ({ subscriber, subscription }) => {
-      const { noLocal, since } = subscription;
+    this.#tree.match(message.topic, ({ subscriber, subscription: current }) => {
+      const { noLocal, since, earlier } = current;
+      const subscription = earlier && event?.isIn(earlier.until) ? { ...current, qos: earlier.qos } : current;
       if ((noLocal && isOwn && message.sender === subscriber.clientId) || (since && event?.isIn(since))) return;
       const known = bySubscriber.get(subscriber);
       if (known === undefined) bySubscriber.set(subscriber, [subscription]);

@@ -90,7 +90,11 @@ export class Publications {
     const known = this.#peer.session.received.get(packetId);
     const confirm = known?.n === undefined ? undefined : this.#confirmations.begin("pubrec", packetId);
     if (known?.isRecalled)
-      this.#peer.broker.intake.confirmCopies((error) => confirm!(error ? Reason.quotaExceeded : Reason.success));
+      this.#peer.broker.intake.confirmCopies((error) => {
+        // A refusal frees the packet id for another message.
+        if (error !== undefined) this.#peer.session.received.delete(packetId);
+        confirm!(error === undefined ? Reason.success : Reason.quotaExceeded);
+      });
     else if (confirm !== undefined) confirm(Reason.success);
     // On this connection, the answer to the first message follows anyway.
     else if (known !== undefined && !this.#own.has(known)) {

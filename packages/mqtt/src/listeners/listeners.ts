@@ -31,7 +31,7 @@ export async function openListeners(
   const places = new Places(settings.limits.connections, undefined, onRefused);
   const tcp = new TcpListener(settings, places, onIncoming, onError);
   const port = await tcp.listen();
-  acceptWebSockets(node, places, settings.limits.packetBytes, onIncoming);
+  acceptWebSockets(node, places, settings.limits.packetBytes, onIncoming, onRefused);
   return {
     port,
     sizes: () => ({ mqttConnections: places.size }),

@@ -3,8 +3,10 @@ import { Duplex } from "node:stream";
 import { ClientError, serveWebSockets, type Upgrade } from "@meshwork/clients";
 import type { MeshNode } from "@meshwork/node";
 import { type WebSocket, WebSocketServer } from "ws";
+import { LimitError } from "../limits.js";
+import { Reason } from "../packets/packet.js";
 import type { Incoming } from "./incoming.js";
-import type { Places } from "./places.js";
+import type { OnRefused, Places } from "./places.js";
 
 const WEB_SOCKET_PATH = "/mqtt";
 const SUBPROTOCOLS = ["mqtt", "mqttv3.1"];
@@ -17,6 +19,7 @@ export function acceptWebSockets(
   places: Places,
   packetBytes: number,
   onIncoming: (incoming: Incoming) => void,
+  onRefused: OnRefused,
 ): boolean {
   const server = new WebSocketServer({
     noServer: true,
@@ -32,9 +35,14 @@ export function acceptWebSockets(
     const place = places.add(socket);
     if (place === undefined) return;
     server.handleUpgrade(request, socket, head, (webSocket) => {
+      const address = socket.remoteAddress ?? "";
+      webSocket.on("error", ({ code }: NodeJS.ErrnoException) => {
+        if (code === "WS_ERR_UNSUPPORTED_MESSAGE_LENGTH")
+          onRefused(address, new LimitError(Reason.packetTooLarge, "its WebSocket frame is too large", "packetBytes"));
+      });
       onIncoming({
         stream: streamOf(webSocket),
-        address: socket.remoteAddress ?? "",
+        address,
         isLocal: false,
         ...(client !== undefined && { client }),
         isOpenTo,

@@ -1,5 +1,5 @@
 import { expect, test } from "vitest";
-import { FilterTree, isTopicFilter, isTopicName, parseShared } from "./filters.js";
+import { FilterTree, isTopicFilter, isTopicName, parseShared, topicMatcher } from "./filters.js";
 
 const lone = "\ud800";
 
@@ -79,4 +79,8 @@ test("a topic and a filter can have as many levels as they have bytes", () => {
   tree.match("/".repeat(32_767), () => found++);
   tree.remove(filter, 1);
   expect([found, tree.size]).toEqual([1, 0]);
+});
+
+test("a wildcard at the first level of a single filter matches no topic with a dollar sign", () => {
+  expect(["#", "+/a", "$x/#"].map((filter) => topicMatcher(filter)("$x/a"))).toEqual([false, false, true]);
 });

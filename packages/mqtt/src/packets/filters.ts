@@ -1,4 +1,5 @@
 /** Topic names, topic filters, and which of them match (section 4.7 of MQTT 5). */
+import { keyMatcher } from "@meshwork/protocol";
 
 /** The standard lets a server refuse control characters and non-characters in names. */
 const UNWANTED = /[\p{Cc}\p{Cs}\p{Noncharacter_Code_Point}]/u;
@@ -25,6 +26,12 @@ export function isTopicFilter(filter: string): boolean {
 export function parseShared(filter: string): { group: string; filter: string } | undefined {
   const parts = SHARED.exec(filter);
   return parts ? { group: parts[1]!, filter: parts[2]! } : undefined;
+}
+
+/** Unlike a filter for keys, a wildcard at the first level does not match `$SYS` and the like. */
+export function topicMatcher(filter: string): (topic: string | undefined) => boolean {
+  const matches = keyMatcher(filter);
+  return /^[+#]/.test(filter) ? (topic) => topic?.[0] !== "$" && matches(topic) : matches;
 }
 
 interface Node<T> {

@@ -7,8 +7,9 @@
  *
  * Owner: the dispatcher, which ends it with `close`. Bounds: the hub's limits for retained messages.
  */
-import { isKeyFilter, isLaterChange, keyMatcher, MAX_TIME_MS, writerOfId } from "@meshwork/protocol";
+import { isKeyFilter, isLaterChange, MAX_TIME_MS, writerOfId } from "@meshwork/protocol";
 import type { HubLimits } from "../limits.js";
+import { topicMatcher } from "../packets/filters.js";
 import { userOf } from "../sessions/client-id.js";
 import type { Lifetimes } from "../topics/lifetimes.js";
 import { type KeyedEvent, type Message, messageOf, senderOf } from "../topics/message.js";
@@ -140,6 +141,10 @@ export class RetainedMessages {
     return newest !== undefined && writerOfId(newest.id) !== node && isNews(newest, { changedAtMs, id: `${node}/` });
   }
 
+  isChangedHere(topic: string): boolean {
+    return this.#values.lastOf(topic)?.id.startsWith(`${this.#options.self}/`) === true;
+  }
+
   /** Returns the retained message of a topic, which is empty after a deletion. */
   latest(topic: string): Message | undefined {
     return this.#messageOf(topic, this.#values.lastOf(topic));
@@ -175,12 +180,10 @@ export class RetainedMessages {
   }
 
   *#matching(filter: string, changes: number): Generator<Message | undefined> {
-    const isMeant = keyMatcher(filter);
-    // A wildcard at the first level does not match `$SYS` and the like.
-    const isWild = /^[+#]/.test(filter);
+    const isMeant = topicMatcher(filter);
     for (const topic of this.#index.candidates(filter)) {
       if (++this.#visited % PORTION === 0) yield undefined;
-      if (topic === undefined || !isMeant(topic) || (isWild && topic.startsWith("$"))) continue;
+      if (topic === undefined || !isMeant(topic)) continue;
       const value = this.#values.get(topic);
       const message = value !== undefined && value.order <= changes ? this.#messageOf(topic, value) : undefined;
       if (message !== undefined) yield message;

@@ -1,8 +1,7 @@
 /** A message on its way to a client. */
 import { type Position, writerOf } from "@meshwork/log";
-import type { Publish, Qos } from "../packets/packet.js";
+import type { Publish, Qos, Subscription } from "../packets/packet.js";
 import type { Message } from "../topics/message.js";
-import type { Subscribed } from "./subscription-set.js";
 
 export interface Delivery {
   readonly message: Message;
@@ -34,7 +33,7 @@ export const bytesOf = ({ message }: Delivery): number => FIXED_BYTES + message.
 /** `isStored` is true for a retained message that a client gets because it has just subscribed. */
 export function deliveryOf(
   message: Message,
-  subscriptions: readonly Subscribed[],
+  subscriptions: readonly (Subscription & { readonly identifier?: number | undefined })[],
   eventId: string | undefined,
   isStored = false,
 ): Delivery {
@@ -64,6 +63,11 @@ export function packetOf(
     properties = { ...properties, messageExpiryInterval: Math.min(MAX_SECONDS, leftSeconds) };
   }
   return { type: "publish", topic, payload, qos, retain, dup, packetId, properties };
+}
+
+export function addEvent(position: Position, eventId: string): void {
+  const [node = "", incarnation = "", n] = eventId.split("/");
+  position.add(writerOf(node), incarnation, Number(n), Number(n));
 }
 
 export function removeEvent(position: Position, eventId: string): void {

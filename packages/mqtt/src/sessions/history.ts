@@ -2,13 +2,13 @@
  * Tells which messages were sent before this hub first ran with its disk. Its clients do not get them.
  *
  * At first, only the clocks can tell. Another hub's clock may be far behind, and its new messages must not count as
- * old. So when this hub has first pulled everything from the other keepers, it notes which events it has then. No
- * event that arrives later counts as history.
+ * old. So when this hub has first pulled everything from a node, it notes which events of that node it has then. No
+ * event of that node that arrives later counts as history.
  *
- * Owner: the broker, which ends it with `close`. Bound: one position.
+ * Owner: the broker, which ends it with `close`. Bounds: one position, and `MAX_MET` nodes.
  */
 import type { ReadEvent, Topic } from "@meshwork/events";
-import { Incarnations, Position, positionFromText, positionToText } from "@meshwork/log";
+import { Incarnations, Position, positionFromText, positionToText, writerOf } from "@meshwork/log";
 import type { NodeDirectory } from "@meshwork/node";
 import { keepsTopic } from "@meshwork/protocol";
 import { isPosition } from "./session-record.js";
@@ -18,16 +18,19 @@ const BEGUN = "begun";
 /** The clocks of two hubs may differ by this much without any effect. */
 const CLOCKS_MS = 10_000;
 const RETRY_MS = 1_000;
+const MAX_MET = 1_000;
 
 interface Note {
   readonly version: 1;
   readonly begunMs: number;
   readonly history?: string | undefined;
+  /** The ids of the nodes for which `history` counts. */
+  readonly met?: readonly string[];
 }
 
 export interface HistoryOptions {
   readonly topic: Topic;
-  readonly store: Pick<SessionStore, "readNote" | "writeNote" | "isOfThisDisk">;
+  readonly store: Pick<SessionStore, "readNote" | "writeNote" | "isOfThisDisk" | "count">;
   readonly self: string;
   readonly directory: Pick<NodeDirectory, "entries" | "onChange">;
 }
@@ -37,8 +40,8 @@ export class History {
   readonly #end = new AbortController();
   readonly #startedAtMs = performance.now();
   #begunMs = 0;
-  /** Undefined until the hub has met another keeper. */
-  #events: Position | undefined;
+  #events = new Position();
+  #met = new Set<string>();
   #isPulling = false;
   #stopListening = () => {};
   #retry: NodeJS.Timeout | undefined;
@@ -49,14 +52,17 @@ export class History {
 
   /** `stored` holds the events that this disk had before any could come from other nodes. */
   start(stored: Position): void {
-    const { store, directory } = this.#options;
+    const { store, self, directory } = this.#options;
     const note = store.readNote<Note>(BEGUN);
-    const isKnown = stored.count > 0 || (note !== undefined && store.isOfThisDisk);
+    // Without a note, the hub is of an earlier version, or was killed during its first start.
+    const hasServed = note !== undefined || store.count > 0 || stored.endsOf(writerOf(self)).length > 0;
+    const isKnown = hasServed && (stored.count > 0 || (note !== undefined && store.isOfThisDisk));
+    this.#events = new Position(new Incarnations(stored.incarnations));
     if (isKnown) this.#begunMs = note?.begunMs ?? 0;
     else this.#begin(Date.now() - CLOCKS_MS);
     if (isKnown && note?.history !== undefined && isPosition(note.history)) {
-      this.#events = new Position(new Incarnations(stored.incarnations));
       this.#events.merge(positionFromText(note.history));
+      this.#met = new Set(Array.isArray(note.met) ? note.met : []);
     }
     this.#stopListening = directory.onChange(() => void this.#pull());
     void this.#pull();
@@ -64,26 +70,35 @@ export class History {
 
   #begin(begunMs: number): void {
     this.#begunMs = begunMs;
-    const note: Note = { version: 1, begunMs, history: this.#events && positionToText(this.#events) };
+    const note: Note = { version: 1, begunMs, history: positionToText(this.#events), met: [...this.#met] };
     this.#options.store.writeNote(BEGUN, note);
   }
 
   async #pull(): Promise<void> {
     const { topic, self, directory } = this.#options;
     const { signal } = this.#end;
-    if (this.#events !== undefined || this.#isPulling || signal.aborted) return;
-    const others = directory.entries({ mesh: topic.mesh }).filter(({ id }) => id !== self);
+    if (this.#met.size >= MAX_MET || this.#isPulling || signal.aborted) return;
+    const others = directory.entries({ mesh: topic.mesh }).filter(({ id }) => id !== self && !this.#met.has(id));
     if (!others.some(({ record }) => keepsTopic(record.keeps, topic.name))) return;
     this.#isPulling = true;
     try {
       for await (const _ of topic.read({ last: 0, signal }));
-      this.#events = await topic.position();
-      this.#begin(this.#begunMs);
+      this.#meet(others.slice(0, MAX_MET), await topic.position());
     } catch {
       // A keeper does not answer.
-      if (!signal.aborted) this.#retry = setTimeout(() => void this.#pull(), RETRY_MS).unref();
     }
     this.#isPulling = false;
+    // Another keeper may have come meanwhile.
+    if (!signal.aborted) this.#retry = setTimeout(() => void this.#pull(), RETRY_MS).unref();
+  }
+
+  #meet(nodes: readonly { readonly id: string }[], stored: Position): void {
+    this.#events = this.#events.rebasedOn(new Incarnations(stored.incarnations));
+    for (const { id } of nodes) {
+      this.#met.add(id);
+      this.#events.merge(stored.onlyWriter(writerOf(id)));
+    }
+    this.#begin(this.#begunMs);
   }
 
   /** Whether this time is before the hub's first start. */
@@ -91,12 +106,12 @@ export class History {
     if (timeMs >= this.#begunMs) return false;
     // The clock may have been ahead then. The hub has certainly begun before this process did.
     const latestMs = Date.now() - (performance.now() - this.#startedAtMs) - CLOCKS_MS;
-    if (latestMs < this.#begunMs) this.#begin(latestMs);
+    if (latestMs < this.#begunMs - CLOCKS_MS) this.#begin(latestMs);
     return timeMs < this.#begunMs;
   }
 
   has(event: ReadEvent): boolean {
-    return this.isBefore(event.time) && (this.#events === undefined || event.isIn(this.#events));
+    return this.isBefore(event.time) && (!this.#met.has(event.from.id) || event.isIn(this.#events));
   }
 
   close(): void {

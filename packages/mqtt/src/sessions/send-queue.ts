@@ -20,6 +20,7 @@ import { bytesOf, type Delivery, hasEvent } from "./delivery.js";
 const MAX_EVENTS = 1_000;
 const MAX_LATEST = 50_000;
 const MAX_CANCELLED = 1_000;
+const MAX_UNROLLED = 1_000;
 
 /** The retained messages for one filter. */
 export interface RetainedRun {
@@ -118,6 +119,20 @@ export class SendQueue {
       this.add(value, after);
     }
     this.#runs.set(run.filter, this.#push({ delivery: undefined, run, bytes: 0, after }));
+  }
+
+  /** Looks up the rest of these runs now, but no more than `MAX_UNROLLED` messages. Call it only when the session ends. */
+  unroll(isWanted: (filter: string) => boolean): void {
+    let room = MAX_UNROLLED;
+    for (const [filter, { delivery, run }] of this.#runs) {
+      if (!isWanted(filter)) continue;
+      const rest = delivery === undefined ? [] : [delivery];
+      for (let step = run!.deliveries.next(); !step.done; step = run!.deliveries.next())
+        if (step.value !== undefined && rest.push(step.value) > room) return;
+      room -= rest.length;
+      this.cancelRun(filter);
+      for (const each of rest) this.add(each);
+    }
   }
 
   /** Holds back all later items, until the caller calls the returned function. */

@@ -6,11 +6,14 @@ import { createHash } from "node:crypto";
 import { type Position, positionFromText } from "@meshwork/log";
 import type { Subscription, Will } from "../packets/packet.js";
 import type { Value } from "../topics/stored-values.js";
+import { addEvent } from "./delivery.js";
 
 export interface StoredSubscription extends Subscription {
   readonly identifier?: number | undefined;
   /** For a client that has not read everything yet: events up to here came before the subscription. */
   readonly after?: string | undefined;
+  /** The client has changed the QoS before it had read everything. The events up to `until` keep this QoS. */
+  readonly earlier?: { readonly qos: Subscription["qos"]; readonly until: string } | undefined;
   /** For a shared subscription: the Unix time at which the client has subscribed. */
   readonly sinceMs?: number | undefined;
 }
@@ -91,6 +94,14 @@ export function reachedIn(record: SessionRecord, changedAtMs: number, checkpoint
   return reached;
 }
 
+/** Returns the events that the client was sent before the unconfirmed message with this packet id. */
+export function sentBefore({ position, packetIds, lastPacketId = 0 }: SessionRecord, packetId: number): Position {
+  const ageOf = (id: number) => (lastPacketId - id) & 0xffff;
+  const events = positionFromText(position);
+  for (const [eventId, id] of packetIds) if (ageOf(id) > ageOf(packetId)) addEvent(events, eventId);
+  return events;
+}
+
 /** A client id can be longer than a key, and can contain anything. */
 export const recordName = (clientId: string): string => createHash("sha256").update(clientId).digest("hex");
 
@@ -122,7 +133,12 @@ export function readSession(body: Uint8Array | undefined): SessionRecord | undef
 }
 
 export const areSubscriptions = (value: unknown): value is readonly StoredSubscription[] =>
-  Array.isArray(value) && value.every((subscription) => typeof subscription?.filter === "string");
+  Array.isArray(value) && value.every(isSubscription);
+
+function isSubscription(subscription: StoredSubscription | null): boolean {
+  const { filter, after = "", earlier } = subscription ?? {};
+  return typeof filter === "string" && isPosition(after) && (earlier === undefined || isPosition(earlier?.until));
+}
 
 export function isPosition(text: string): boolean {
   try {

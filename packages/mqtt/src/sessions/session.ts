@@ -9,8 +9,9 @@
 import type { ReadEvent, SharedWrite } from "@meshwork/events";
 import { type Position, positionToText } from "@meshwork/log";
 import { type Fault, type HubLimits, LimitError } from "../limits.js";
+import { topicMatcher } from "../packets/filters.js";
 import { Reason, type Will } from "../packets/packet.js";
-import { type Delivery, removeEvent } from "./delivery.js";
+import { bytesOf, type Delivery, removeEvent } from "./delivery.js";
 import { Outbox, type Sender } from "./outbox.js";
 import type { RetainedRun } from "./send-queue.js";
 import { type SessionRecord, toStored } from "./session-record.js";
@@ -18,6 +19,9 @@ import { SubscriptionSet } from "./subscription-set.js";
 
 /** If the client lacks more retained topics than this, its record says that it lacks all of them. */
 const MAX_RETAINED_CHARS = 64 * 1024;
+
+/** A session stores copies of retained messages up to this size. Of further ones, it stores only the topics. */
+const MAX_PINNED_BYTES = 32 * 1024;
 
 /** What a session needs from its connection. */
 export interface SessionClient extends Sender {
@@ -195,9 +199,13 @@ export class Session {
     const waiting = this.outbox.queue
       .deliveries()
       .flatMap((each) => (each.packetId ? [[each.packetId, each] as const] : []));
-    return new Map(
-      [...this.outbox.inFlight, ...waiting].filter(([, { eventId, qos }]) => eventId === undefined && qos === 2),
-    );
+    let room = MAX_PINNED_BYTES;
+    const fits = (delivery: Delivery) => {
+      if (delivery.share === undefined) room -= bytesOf(delivery);
+      return delivery.share !== undefined || room >= 0;
+    };
+    const all = [...this.outbox.inFlight, ...waiting];
+    return new Map(all.filter(([, each]) => each.eventId === undefined && each.qos === 2 && fits(each)));
   }
 
   /** Returns the messages with QoS 1 and 2 that the client lacks, in their order, if all of them are in memory. */
@@ -213,13 +221,15 @@ export class Session {
     const position = (this.behind ?? this.#feed.position).copy();
     const { unconfirmed, packetIds, unreleased, lastId, queue } = this.outbox;
     const retained = new Set(queue.filters);
-    const own = new Set(this.pinned.values());
+    const searches = [...retained].map(topicMatcher);
+    // A message that is new on this connection is stored when the connection ends.
+    const shares = [...this.pinned].filter(([, { packetId }]) => endedAtMs !== undefined || packetId);
+    const own = new Set(shares.map(([, delivery]) => delivery));
     for (const { eventId, message, share, qos } of unconfirmed.filter((each) => !own.has(each))) {
       if (eventId !== undefined) removeEvent(position, eventId);
-      else if (message.retain && share === undefined && qos > 0) retained.add(message.topic);
+      else if (message.retain && share === undefined && qos > 0 && !searches.some((finds) => finds(message.topic)))
+        retained.add(message.topic);
     }
-    // Until the connection ends, the group answers for a new share.
-    const shares = [...this.pinned].filter(([, { packetId }]) => endedAtMs !== undefined || packetId);
     const isStoring = [...this.received.values()].some(({ n }) => n === undefined);
     const pages = this.isLasting ? this.subscriptions.furtherPages : 0;
     return {

@@ -21,14 +21,22 @@ const AVERAGE_BYTES = 10 * LEVEL_BYTES + 200;
 /** Under any limit, a client may have one filter of the greatest size. */
 const LEAST_BYTES = MAX_FILTER_BYTES * (LEVEL_BYTES + 2);
 
-export interface Subscribed extends Omit<StoredSubscription, "after"> {
+export interface Subscribed extends Omit<StoredSubscription, "after" | "earlier"> {
   /** The session was behind when the client subscribed. These events came before the subscription. */
   readonly since: Position | undefined;
+  readonly earlier?: { readonly qos: Subscribed["qos"]; readonly until: Position } | undefined;
 }
 
-export const subscribedOf = ({ after, ...subscription }: StoredSubscription): Subscribed => ({
+export const subscribedOf = ({ after, earlier, ...subscription }: StoredSubscription): Subscribed => ({
   ...subscription,
   since: after === undefined ? undefined : positionFromText(after),
+  ...(earlier && { earlier: { qos: earlier.qos, until: positionFromText(earlier.until) } }),
+});
+
+const storedOf = ({ since, earlier, ...subscription }: Subscribed): StoredSubscription => ({
+  ...subscription,
+  ...(since && { after: positionToText(since) }),
+  ...(earlier && { earlier: { qos: earlier.qos, until: positionToText(earlier.until) } }),
 });
 
 const weightOf = (filter: string): number => Buffer.byteLength(filter) + LEVEL_BYTES * filter.split("/").length;
@@ -112,10 +120,7 @@ export class SubscriptionSet {
   }
 
   page(index: number): StoredSubscription[] {
-    return [...this.#pages[index]!].map((filter) => {
-      const { since, ...subscription } = this.#all.get(filter)!;
-      return since === undefined ? subscription : { ...subscription, after: positionToText(since) };
-    });
+    return [...this.#pages[index]!].map((filter) => storedOf(this.#all.get(filter)!));
   }
 
   /** Returns the numbers of the further pages that have changed since the last call. */
