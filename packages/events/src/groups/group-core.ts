@@ -200,6 +200,11 @@ export class GroupCore<J extends CoreJob> {
     });
   }
 
+  /** A job that is read from now on has no attempts. */
+  forgetEarlierAttempts(): void {
+    this.#earlierAttempts.clear();
+  }
+
   get running(): number {
     let running = 0;
     for (const { running: own } of this.#members.values()) running += own.size;

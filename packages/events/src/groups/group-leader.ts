@@ -48,6 +48,8 @@ const AWAITED_MS = 10_000;
 const LOST_MS = 30_000;
 /** A job may have ended or blocked the previous leader. A leader that takes members over watches this many jobs. */
 const PROBATION_JOBS = 200;
+/** Jobs that have run before are read first. One that comes later than this was requested anew, and has to run. */
+const INHERITED_MS = 30_000;
 /** The leader pauses between two writes of its state. The pause grows with the size of the state. */
 const SAVE_MS = 10;
 const SAVE_MS_PER_BYTE = 1 / 256;
@@ -137,6 +139,7 @@ export class GroupLeader {
       this.#absences.set(member.member, { sinceMs: clock.nowMs(), limitMs: AWAITED_MS });
     }
     this.checkAbsent();
+    this.#after(INHERITED_MS, () => core.forgetEarlierAttempts());
     const onError = (error: unknown) => this.#fail(error);
     const offer = (job: LeaderJob) => this.#offer(job);
     this.#backlog = new Backlog({ source, position, core, signal, offer, onError, hasRoom: () => this.#hasRoom });

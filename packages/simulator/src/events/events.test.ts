@@ -30,6 +30,7 @@ test.each([
   [2318, "a retry meets its own event, which another leader has dead-lettered"],
   [2910, "compaction leaves only a forged record"],
   [3413, "a retry fails at one of two leaders"],
+  [4718, "a split has lost a request, and the next one meets old attempts"],
   [5313, "a keeper can lead again after its disk was full"],
 ])("the promises of the manual hold in schedule %i, in which %s", async (seed) => {
   expect((await runEvents({ seed })).failure).toBeUndefined();
