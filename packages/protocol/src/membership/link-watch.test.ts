@@ -80,6 +80,17 @@ describe("A link", () => {
     expect(watch.size).toBe(0);
   });
 
+  test("is still watched after a stall of this node, although no ping came meanwhile", () => {
+    const { watch, heardAtMs, outputs, silent, runTo } = make();
+    watch.neighborUp(SMALL, 0);
+    // The neighbour has died meanwhile. Its last packets waited in the socket.
+    heardAtMs.set(SMALL, WHILE_MS);
+    watch.look(outputs, WHILE_MS);
+    runTo(WHILE_MS + LOOK_MS);
+    expect(outputs).toEqual([]);
+    expect(silent).toEqual([{ peer: SMALL, atMs: WHILE_MS + LOOK_MS }]);
+  });
+
   test("that the other end pings is fine", () => {
     const { watch, heardAtMs, outputs, runTo } = make();
     watch.neighborUp(SMALL, 0);

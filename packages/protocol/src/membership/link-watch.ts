@@ -8,7 +8,7 @@
  *
  * Owner: Membership. Bound: 64 links, the neighbours and peers that consider this node one.
  */
-import { LOOK_MS, ONE_SIDED_AFTER_MS, PING_EVERY_MS } from "../detection-times.js";
+import { LOOK_MS, ONE_SIDED_AFTER_MS, PING_EVERY_MS, STALL_MS } from "../detection-times.js";
 import type { MembershipOutput } from "./membership-events.js";
 
 const MAX_LINKS = 64;
@@ -71,6 +71,8 @@ export class LinkWatch {
   /** Looks at all links if it is time. Returns the silent neighbours. */
   look(outputs: MembershipOutput[], nowMs: number): string[] {
     if (nowMs < this.nextAtMs) return [];
+    // A node that has stalled could not read pings, so their absence says nothing about the other end.
+    if (nowMs - this.nextAtMs > STALL_MS) for (const link of this.#links.values()) this.#agree(link, nowMs);
     this.nextAtMs = nowMs + LOOK_MS;
     const silent: string[] = [];
     for (const [peer, link] of this.#links) {
