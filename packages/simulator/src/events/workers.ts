@@ -24,6 +24,8 @@ export class Workers implements Workload {
   #judge: GroupJudge;
   #isRepaired = false;
   #isForgetting = false;
+  /** These events were done before the group was perhaps forgotten. */
+  #doneBefore = new Set<string>();
   runs = 0;
 
   constructor(world: World, writers: Writers, topic: string, group: string) {
@@ -145,6 +147,7 @@ export class Workers implements Workload {
   #beginAnew(isCertain: boolean): void {
     const { offered } = this.#writers;
     const { group, from } = this.#options;
+    this.#doneBefore = new Set(isCertain ? [] : [...this.#doneBefore, ...this.#judge.done.keys()]);
     this.#judge = new GroupJudge(this.#world, group, this.#options.graceMs);
     this.#judge.firstSerial = from === "now" ? Number.POSITIVE_INFINITY : isCertain ? 0 : offered.length;
     if (!isCertain) this.#world.history.begin("forged");
@@ -159,8 +162,8 @@ export class Workers implements Workload {
     await world.mesh.until(() => !this.#isForgetting && !isBlocked(), 600_000);
     for (const node of world.nodes) this.onStart(node);
     const all = await world.readAll<Sale>(this.#topic);
-    const isWanted = ({ json }: TopicEvent<Sale>) =>
-      this.#topic !== TOPICS.events || json().serial >= this.#judge.firstSerial;
+    const isWanted = ({ id, json }: TopicEvent<Sale>) =>
+      this.#topic === TOPICS.events ? json().serial >= this.#judge.firstSerial : !this.#doneBefore.has(id);
     const undone = () => all.filter((event) => !this.#judge.done.has(event.id) && isWanted(event));
     let open: readonly TopicEvent<Sale>[] = [];
     await world.settle(async () => {
