@@ -196,6 +196,7 @@ export class Dispatcher {
   /** Gives a session what it has missed while its client was away. */
   resume(session: Session, { passed, letters, since }: Missed): void {
     if (!includes(passed, this.feed.position)) session.behind = passed;
+    else session.outbox.queue.release();
     const replaced: string[] = [];
     for (const { delivery, changedAtMs } of letters) {
       const { message, eventId } = delivery;

@@ -94,6 +94,7 @@ export class Mailboxes {
   offer(message: Message, origin: Origin, event: ReadEvent): void {
     let copy: Message | undefined;
     this.subscriptions.match(message, origin, (box, delivery) => {
+      if (delivery.qos === 0) return;
       const bytes = bytesOf(delivery);
       if (box.bytes + bytes > ONE_BOX_BYTES || this.#bytes + bytes > MAX_BYTES) return void this.#seal(box, event);
       copy ??= copyOf(message);

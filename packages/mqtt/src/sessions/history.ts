@@ -75,11 +75,11 @@ export class History {
   }
 
   async #pull(): Promise<void> {
-    const { topic, self, directory } = this.#options;
+    const { topic } = this.#options;
     const { signal } = this.#end;
     if (this.#met.size >= MAX_MET || this.#isPulling || signal.aborted) return;
-    const others = directory.entries({ mesh: topic.mesh }).filter(({ id }) => id !== self && !this.#met.has(id));
-    if (!others.some(({ record }) => keepsTopic(record.keeps, topic.name))) return;
+    const { others, hasKeeper } = this.#unmet();
+    if (!hasKeeper) return;
     this.#isPulling = true;
     try {
       for await (const _ of topic.read({ last: 0, signal }));
@@ -90,6 +90,21 @@ export class History {
     this.#isPulling = false;
     // Another keeper may have come meanwhile.
     if (!signal.aborted) this.#retry = setTimeout(() => void this.#pull(), RETRY_MS).unref();
+  }
+
+  #unmet() {
+    const { topic, self, directory } = this.#options;
+    const others = directory.entries({ mesh: topic.mesh }).filter(({ id }) => id !== self && !this.#met.has(id));
+    return { others, hasKeeper: others.some(({ record }) => keepsTopic(record.keeps, topic.name)) };
+  }
+
+  /** A program that joins later needs no pull. While no new keeper brings old events, its events are new ones. */
+  #meetIfProgram(id: string): void {
+    if (this.#met.size === 0 || this.#met.size >= MAX_MET) return;
+    const { others, hasKeeper } = this.#unmet();
+    if (hasKeeper || !others.some((other) => other.id === id)) return;
+    this.#met.add(id);
+    this.#begin(this.#begunMs);
   }
 
   #meet(nodes: readonly { readonly id: string }[], stored: Position): void {
@@ -111,7 +126,10 @@ export class History {
   }
 
   has(event: ReadEvent): boolean {
-    return this.isBefore(event.time) && (!this.#met.has(event.from.id) || event.isIn(this.#events));
+    const { id } = event.from;
+    if (!this.isBefore(event.time)) return false;
+    if (!this.#met.has(id)) this.#meetIfProgram(id);
+    return !this.#met.has(id) || event.isIn(this.#events);
   }
 
   close(): void {

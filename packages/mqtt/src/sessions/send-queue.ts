@@ -59,6 +59,12 @@ class Lane {
     this.bytes -= bytes;
   }
 
+  replace(entry: Entry, others: readonly Entry[]): void {
+    const all = [...this.entries].flatMap((each) => (each === entry ? others : [each]));
+    [this.entries, this.count, this.bytes] = [new Queue(), 0, 0];
+    for (const each of all) this.push(each);
+  }
+
   dropCancelled(): void {
     const { entries } = this;
     this.entries = new Queue();
@@ -124,14 +130,16 @@ export class SendQueue {
   /** Looks up the rest of these runs now, but no more than `MAX_UNROLLED` messages. Call it only when the session ends. */
   unroll(isWanted: (filter: string) => boolean): void {
     let room = MAX_UNROLLED;
-    for (const [filter, { delivery, run }] of this.#runs) {
+    for (const [filter, entry] of this.#runs) {
+      const { delivery, run } = entry;
       if (!isWanted(filter)) continue;
       const rest = delivery === undefined ? [] : [delivery];
       for (let step = run!.deliveries.next(); !step.done; step = run!.deliveries.next())
         if (step.value !== undefined && rest.push(step.value) > room) return;
       room -= rest.length;
-      this.cancelRun(filter);
-      for (const each of rest) this.add(each);
+      this.#runs.delete(filter);
+      const entries = rest.map((each) => ({ ...entry, delivery: each, run: undefined, bytes: bytesOf(each) }));
+      for (const lane of [this.#ready, this.#held]) lane.replace(entry, entries);
     }
   }
 
