@@ -35,6 +35,16 @@ export const CLIENT_ERRORS = {
     what: "the body is too large",
     hint: "an event has at most 1 MiB, and a request 8 MiB",
   },
+  MESH_E_REQUEST_TOO_SLOW: {
+    status: 408,
+    what: "the request has not arrived in time",
+    hint: "nothing is stored, so repeat it; on a slow line, send less at once or use gzip",
+  },
+  MESH_E_ENCODING: {
+    status: 415,
+    what: "the node does not know the body's encoding",
+    hint: "send it as it is or with gzip, and text as UTF-8",
+  },
   MESH_E_NO_SUCH_ENDPOINT: {
     status: 404,
     what: "there is no such path",
@@ -119,7 +129,7 @@ const RETRY_AFTER = { "retry-after": "1" } as const;
 export interface ErrorAnswer {
   readonly status: number;
   readonly headers: Readonly<Record<string, string>>;
-  readonly body: { readonly code: string; readonly message: string; readonly hint: string };
+  readonly body: { readonly code: string; readonly message: string; readonly hint: string; readonly stored?: number };
 }
 
 /** Whether the node itself is to blame. */
@@ -133,5 +143,10 @@ export function answerOf(error: unknown): ErrorAnswer {
   const status = own?.status ?? STATUS_OF_NODE_CODE[code] ?? 409;
   const isTemporary = status === 503 || status === 429;
   const headers = { ...(isTemporary && RETRY_AFTER), ...(known instanceof ClientError && known.headers) };
-  return { status, headers, body: { code, message: message.slice(0, 2_000), hint } };
+  const stored = known instanceof MeshError ? known.stored : undefined;
+  return {
+    status,
+    headers,
+    body: { code, message: message.slice(0, 2_000), hint, ...(stored !== undefined && { stored }) },
+  };
 }

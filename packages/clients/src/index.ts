@@ -20,6 +20,7 @@ import { appendRoute } from "./topics/append.js";
 import { Appended } from "./topics/appended.js";
 import { EventStreams } from "./topics/event-streams.js";
 import { readRoutes } from "./topics/read.js";
+import { readerRecords } from "./topics/reader-records.js";
 import { Readers } from "./topics/readers.js";
 import { Repeats } from "./topics/repeats.js";
 
@@ -64,11 +65,12 @@ export async function serveClients(node: MeshNode, options: ClientOptions): Prom
     });
   const clients = new KnownClients(node.dataDir, warn);
   const streams = new EventStreams();
-  const readers = new Readers(
-    node.dataDir,
-    (name) => clients.has(name),
-    (what) => warn(new Error(what)),
-  );
+  const readers = new Readers({
+    dataDir: node.dataDir,
+    isClient: (name) => clients.has(name),
+    loadRecord: readerRecords(eventsOf(node), node.mesh),
+    warn: (what) => warn(new Error(what)),
+  });
   const groups = new ClientGroups({ node, clients, streams });
   const tables = new ClientTables(node);
   const repeats = new Repeats();
@@ -100,6 +102,7 @@ export async function serveClients(node: MeshNode, options: ClientOptions): Prom
       httpRepeatedTopics: repeats.size,
       httpAppended: appended.size,
     }),
+    drain: (drainMs) => streams.drain(drainMs),
     close: async () => {
       streams.close();
       await server.close();
@@ -109,5 +112,6 @@ export async function serveClients(node: MeshNode, options: ClientOptions): Prom
     },
   });
   servers.set(node, server);
+  readers.carryOver().catch(() => {});
   return server.listen();
 }

@@ -11,6 +11,7 @@ const ERROR = {
     code: { type: "string", description: `A stable code, such as ${Object.keys(CLIENT_ERRORS)[0]}.` },
     message: { type: "string" },
     hint: { type: "string", description: "What to do." },
+    stored: { type: "integer", description: "For an append: exactly this many of the first lines are stored." },
   },
 } as const;
 
@@ -57,7 +58,7 @@ function documentOf(routes: readonly Route[]): object {
   };
 }
 
-function operationOf({ path, name, about, query = {}, headers = {}, takes, answers }: Route): object {
+function operationOf({ path, name, about, query = {}, headers = {}, takes, answers, streamsEvents }: Route): object {
   const inPath = [...path.matchAll(/\{(\w+)\}/g)].map(([, param = ""]) => ({
     name: param,
     in: "path",
@@ -76,14 +77,19 @@ function operationOf({ path, name, about, query = {}, headers = {}, takes, answe
     description,
     schema: { type: "string" },
   }));
-  const responses = Object.entries(answers).map(([status, [description, type, schema]]) => [
-    status,
-    { description, ...(type !== undefined && { content: { [type]: { schema: referred(schema) } } }) },
-  ]);
   const failed = {
     description: "What went wrong.",
     content: { [JSON_TYPE]: { schema: { $ref: "#/components/schemas/Error" } } },
   };
+  const asEvents = streamsEvents && { "text/event-stream": { schema: { type: "string" } } };
+  const responses = Object.entries(answers).map(([status, [description, type, schema]]) => [
+    status,
+    {
+      description,
+      ...(type !== undefined && { content: { [type]: { schema: referred(schema) }, ...asEvents } }),
+      ...(Number(status) >= 400 && { content: failed.content }),
+    },
+  ]);
   return {
     operationId: name,
     description: about,

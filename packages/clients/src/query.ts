@@ -32,14 +32,50 @@ export function switchIn(query: URLSearchParams, name: string): boolean | undefi
   throw bad(name, text, "0 or 1");
 }
 
-/** A time span before now such as `10m`, a date, or Unix time in ms. Returns Unix time in ms. */
+const UNIX_SECONDS = /^\d{9,10}(\.\d+)?$/;
+const UNIX_MS = /^\d{12,13}$/;
+/** The plus of a time zone arrives as a space if nobody has encoded it. */
+const ISO_TIME = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?)(Z|[-+ ]\d\d:?\d\d))?$/i;
+const HTTP_DATE = /^\w{3}, \d\d? \w{3} \d{4} \d\d:\d\d:\d\d GMT$/;
+
+/** Returns Unix time in ms. It takes only forms that cannot mean another time. */
 export function timeIn(query: URLSearchParams, name: string, nowMs: number): number | undefined {
   const text = textIn(query, name);
   if (text === undefined) return undefined;
-  if (/^\d{9,}$/.test(text)) return Number(text);
-  const span = readQuantity("time", text);
-  if (typeof span === "number") return nowMs - span;
-  const date = Date.parse(text);
-  if (!Number.isNaN(date)) return date;
-  throw bad(name, text, "a time such as 10m, a date such as 2026-12-24T08:00:00Z, or Unix time in ms");
+  const timeMs = timeOf(text, nowMs);
+  if (!Number.isNaN(timeMs)) return Math.max(0, Math.round(timeMs));
+  throw bad(
+    name,
+    text,
+    "a time such as 10m, 2026-12-24 or 2026-12-24T08:00:00Z with its zone, or Unix time in s or ms",
+  );
+}
+
+function timeOf(text: string, nowMs: number): number {
+  if (UNIX_SECONDS.test(text)) return Number(text) * 1_000;
+  if (UNIX_MS.test(text) || text === "0") return Number(text);
+  if (HTTP_DATE.test(text)) return Date.parse(text);
+  const [, day, time = "00:00", zone = "Z"] = ISO_TIME.exec(text) ?? [];
+  // `Date.parse` takes 31 February for 3 March.
+  if (day !== undefined && new Date(day).toJSON()?.startsWith(day))
+    return Date.parse(`${day}T${time}${zone.replace(" ", "+").toUpperCase()}`);
+  const spanMs = /[a-z]$/i.test(text) ? readQuantity("time", text) : undefined;
+  return typeof spanMs === "number" ? nowMs - spanMs : Number.NaN;
+}
+
+/** A plus that is a whole level, or that begins a number, as in `berlin/+` and `+4930123`. */
+const MEANT_PLUS = /(?<=^|\/)\+(?=$|[/\d])/g;
+
+/**
+ * Libraries write a space as a plus, and people write a plus as it is. In a key, a plus between other characters is a
+ * space. Throws MESH_E_INVALID_INPUT for a plus that could be either.
+ */
+export function parseQuery(text: string): URLSearchParams {
+  if (!text.includes("+")) return new URLSearchParams(text);
+  const withPlus = (_: string, key: string) => {
+    const encoded = key.replace(MEANT_PLUS, "%2B");
+    if (/^\+|\+$/.test(encoded)) throw bad("key", key, "written with %2B for a plus at its beginning or end");
+    return `key=${encoded}`;
+  };
+  return new URLSearchParams(text.replace(/(?<=^|&)key=([^&]*)/g, withPlus));
 }

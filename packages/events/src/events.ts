@@ -4,7 +4,7 @@
  *
  * Owner: the node. It ends events in three steps: `drain`, `endLiveReads` and `close`.
  */
-import type { Appended } from "@meshwork/log";
+import type { Appended, Series } from "@meshwork/log";
 import { TOPIC_OPERATIONS, type TopicFigures } from "@meshwork/protocol";
 import type { AppendHooks } from "@meshwork/replicator";
 import type {
@@ -24,7 +24,7 @@ import type {
 import { DerivedTopics } from "./derived/derived-topics.js";
 import { Groups } from "./groups/groups.js";
 import type { EventsHost, HostClock, PeerHandlers } from "./host.js";
-import { appendValue } from "./programs/append.js";
+import { appendValue, encodeValue } from "./programs/append.js";
 import { appendAll } from "./programs/append-all.js";
 import { readNamed } from "./programs/named-reader.js";
 import { type ReadClient, readTopic } from "./programs/read.js";
@@ -80,8 +80,20 @@ export class Events {
   // For programs (docs/api.md)
 
   /** Throws if an argument is not valid. Every later error goes to `done`. */
-  append(topic: string, value: unknown, options: AppendOptions | undefined, done: Appended, hooks?: AppendHooks): void {
-    appendValue(this.#topics, topic, value, options, done, hooks);
+  append(
+    topic: string,
+    value: unknown,
+    options: AppendOptions | undefined,
+    done: Appended,
+    hooks?: AppendHooks,
+    series?: Series,
+  ): void {
+    appendValue(this.#topics, topic, value, options, done, hooks, series);
+  }
+
+  /** Returns how many bytes `append` would store. Throws if an argument is not valid. */
+  sizeOf(value: unknown, options: AppendOptions): number {
+    return encodeValue(this.#topics.host, value, options).length;
   }
 
   appendAll(topic: string, values: Iterable<unknown> | AsyncIterable<unknown>, options?: AppendAllOptions) {

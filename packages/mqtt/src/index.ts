@@ -58,6 +58,7 @@ export async function serveMqtt(node: MeshNode, options: MqttOptions): Promise<n
   attachTo(node, {
     sizes: () => ({ ...listeners.sizes(), ...broker.sizes(), ...server.sizes() }),
     overflows: () => ({ mqtt: broker.dropped }),
+    drain: (drainMs) => broker.sessions.drain(drainMs),
     close: async () => {
       server.close();
       // The broker appends its last events at once, before the node closes its topics.

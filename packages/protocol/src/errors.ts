@@ -228,6 +228,7 @@ export interface MeshErrorOptions {
   readonly cause?: unknown;
   readonly mayHaveRun?: boolean | undefined;
   readonly handlerCode?: string | undefined;
+  readonly stored?: number | undefined;
 }
 
 /** An error with a code from the table. `detail` says what exactly was wrong, and where. */
@@ -239,11 +240,14 @@ export class MeshError extends Error {
   declare readonly mayHaveRun?: true;
   /** The `code` of the error that the other node's handler threw, such as `ENOENT`. */
   declare readonly handlerCode?: string;
+  /** Set if a call with many events has failed. Exactly this many of its first events are stored. */
+  declare readonly stored?: number;
   constructor(code: MeshErrorCode, detail: string, options: MeshErrorOptions = {}) {
     const { what, hint } = MESH_ERRORS[code];
     super(detail === "" ? what : `${what}: ${detail}`, options.cause === undefined ? undefined : options);
     if (options.mayHaveRun === true) this.mayHaveRun = true;
     if (options.handlerCode !== undefined) this.handlerCode = options.handlerCode;
+    if (options.stored !== undefined) this.stored = options.stored;
     this.name = "MeshError";
     this.code = code;
     this.hint = hint;

@@ -13,6 +13,11 @@ import { mediaTypeOf } from "../http/answer.js";
 import { Bodies } from "../http/body.js";
 
 const MAX_SOCKETS = 64;
+/**
+ * Web servers close idle connections after as little as 2 s, without announcing it. A call that meets such a connection
+ * cannot be repeated, because it may have run. So the node gives a connection up earlier.
+ */
+const IDLE_MS = 500;
 const MAX_SHOWN_CHARS = 500;
 
 export class LocalPrograms {
@@ -21,7 +26,7 @@ export class LocalPrograms {
   readonly #ends: readonly (() => void)[];
 
   constructor(node: Pick<MeshNode, "handle">, programs: ReadonlyMap<string, URL>) {
-    const settings = { keepAlive: true, maxSockets: MAX_SOCKETS };
+    const settings = { keepAlive: true, maxSockets: MAX_SOCKETS, timeout: IDLE_MS };
     const [plain, encrypted] = [new Agent(settings), new TlsAgent(settings)];
     this.#agents = [plain, encrypted];
     this.#ends = [...programs].map(([operation, url]) =>
@@ -63,6 +68,7 @@ export class LocalPrograms {
         ...injectHeaders(),
         "content-type": mediaTypeOf(body),
         "content-length": String(body.length),
+        "accept-encoding": "identity",
         "mesh-operation": operation,
         "mesh-from": from.name ?? from.id,
         "mesh-from-id": from.id,

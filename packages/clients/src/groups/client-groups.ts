@@ -120,7 +120,7 @@ export class ClientGroups {
     this.#begin(client.name, name, response);
     const mayGoOn = () => mayStill(node, clients, client, "work", topic, mesh);
     const events = eventsOf(node);
-    const info = { topic: events.topic(topic, mesh).key, reader: undefined, mayGoOn };
+    const info = { kind: "group" as const, topic: events.topic(topic, mesh).key, reader: undefined, mayGoOn };
     const stream = streams.open(info, response, formatFor(request));
     const ended = new Promise((resolve) => stream.signal.addEventListener("abort", resolve));
     const program = new Program({

@@ -45,6 +45,7 @@ export class Program {
     const { member, joined, leave } = groups.join(topic, {
       ...joining,
       onJob: (job, answer) => this.#take(job, answer),
+      onLeft: () => stream.end(),
     });
     this.joined = joined;
     this.#leave = leave;

@@ -9,6 +9,9 @@ export const COMMON_HEADERS = { "cache-control": "no-store", "x-content-type-opt
 export const JSON_TYPE = "application/json";
 /** Larger bodies are not looked at. */
 const MAX_JSON_BYTES = 256 * 1024;
+/** After a refusal, the node discards the rest of the upload for this long, or until the client is silent. */
+const UPLOAD_MS = 60_000;
+const UPLOAD_SILENCE_MS = 5_000;
 
 export function answer(
   response: ServerResponse,
@@ -17,8 +20,8 @@ export function answer(
   headers: Readonly<Record<string, string>> = { "content-type": JSON_TYPE },
 ): void {
   const length = { "content-length": String(Buffer.byteLength(body)) };
-  // A 204 must not have a length.
-  response.writeHead(status, { ...COMMON_HEADERS, ...headers, ...(status !== 204 && length) });
+  // A 204 must not have a length, and that of a 304 would describe the value.
+  response.writeHead(status, { ...COMMON_HEADERS, ...headers, ...(status !== 204 && status !== 304 && length) });
   response.end(body);
 }
 
@@ -29,19 +32,39 @@ export function answerError(response: ServerResponse, error: unknown): void {
     return;
   }
   const { status, headers, body } = answerOf(error);
-  // The rest of a body that nobody reads would be taken for the next request.
+  const text = `${JSON.stringify(body)}\n`;
   const { complete, headers: given } = response.req;
   const isRead = complete || (given["content-length"] === undefined && given["transfer-encoding"] === undefined);
-  answer(response, status, `${JSON.stringify(body)}\n`, {
-    "content-type": JSON_TYPE,
-    ...headers,
-    ...(!isRead && { connection: "close" }),
+  if (isRead) return void answer(response, status, text, { "content-type": JSON_TYPE, ...headers });
+  const own = { "content-type": JSON_TYPE, "content-length": Buffer.byteLength(text), connection: "close" };
+  response.writeHead(status, { ...COMMON_HEADERS, ...headers, ...own }).write(text);
+  endAfterUpload(response);
+}
+
+/**
+ * Many libraries send their whole body before they read the answer. If the connection closed earlier, they would report
+ * a broken pipe instead of the refusal, and try again for ever (RFC 9112, 9.6).
+ */
+function endAfterUpload(response: ServerResponse): void {
+  const end = () => response.end();
+  const silence = setTimeout(end, UPLOAD_SILENCE_MS).unref();
+  const limit = setTimeout(end, UPLOAD_MS).unref();
+  response.once("close", () => {
+    clearTimeout(silence);
+    clearTimeout(limit);
   });
+  response.req.on("data", () => silence.refresh());
+  response.req.once("end", end).resume();
 }
 
 /** The parser has refused the request, for example because of an umlaut in its path that is not encoded. */
 export function answerMalformed(error: NodeJS.ErrnoException, socket: Duplex): void {
   if (error.code === "ECONNRESET" || !socket.writable) return void socket.destroy();
+  if (error.code === "ERR_HTTP_REQUEST_TIMEOUT") {
+    answerSocket(socket, new ClientError("MESH_E_REQUEST_TOO_SLOW"));
+    // The parser would otherwise go on, and the request would run although it was refused.
+    return void socket.pause().once("finish", () => socket.destroy());
+  }
   const isLarge = error.code === "HPE_HEADER_OVERFLOW";
   const detail = isLarge ? "the headers are too large" : "it is no HTTP; encode other letters than a-z in the address";
   answerSocket(socket, new ClientError("MESH_E_INVALID_INPUT", detail), isLarge ? 431 : 400);

@@ -1,4 +1,5 @@
 /** The certificate of the server. Its files are read again when they have changed, because certificates are renewed every few weeks. Owner: the server. */
+import { createPrivateKey, X509Certificate } from "node:crypto";
 import { readFileSync, statSync } from "node:fs";
 import { createSecureContext, type Server } from "node:tls";
 import { MeshError } from "@meshwork/protocol";
@@ -26,15 +27,28 @@ export class Certificate {
   /** Throws MESH_E_BAD_OPTION. */
   read(): { readonly cert: Buffer; readonly key: Buffer } {
     const { certificate, key } = this.#files;
-    try {
-      const pair = { cert: readFileSync(certificate), key: readFileSync(key) };
+    const about = <T>(files: string, work: () => T): T => {
+      try {
+        return work();
+      } catch (cause) {
+        throw new MeshError("MESH_E_BAD_OPTION", `${files} for ${this.#option}: ${(cause as Error).message}`, {
+          cause,
+        });
+      }
+    };
+    const [ofCertificate, ofKey] = [`the certificate ${certificate}`, `the key ${key}`];
+    const pair = {
+      cert: about(ofCertificate, () => readFileSync(certificate)),
+      key: about(ofKey, () => readFileSync(key)),
+    };
+    const leaf = about(ofCertificate, () => new X509Certificate(pair.cert));
+    const secret = about(ofKey, () => createPrivateKey(pair.key));
+    about(`${ofCertificate} and ${ofKey}`, () => {
+      // OpenSSL notices a wrong key only if it is of the certificate's kind.
+      if (!leaf.checkPrivateKey(secret)) throw new Error("the key belongs to another certificate");
       createSecureContext(pair);
-      return pair;
-    } catch (cause) {
-      throw new MeshError("MESH_E_BAD_OPTION", `the certificate for ${this.#option}: ${(cause as Error).message}`, {
-        cause,
-      });
-    }
+    });
+    return pair;
   }
 
   follow(server: Pick<Server, "setSecureContext">, onFailed: (error: unknown) => void): void {

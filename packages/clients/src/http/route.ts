@@ -31,6 +31,8 @@ export interface Route {
   readonly takes?: string;
   /** By status: what it means, and the media type and schema of the answer's body. */
   readonly answers: Readonly<Record<number, readonly [about: string, type?: string, schema?: object]>>;
+  /** Whether the answer with status 200 can also be server-sent events. */
+  readonly streamsEvents?: boolean;
   readonly run: (exchange: Exchange) => Promise<void>;
 }
 
@@ -61,9 +63,9 @@ export class Router {
     for (const { pattern, names, byMethod } of this.#matchers) {
       const found = pattern.exec(path);
       if (found === null) continue;
-      const route = byMethod.get(method);
+      const route = byMethod.get(method === "HEAD" ? "GET" : method);
       if (route === undefined) {
-        const allow = [...byMethod.keys()].join(", ");
+        const allow = [...byMethod.keys(), ...(byMethod.has("GET") ? ["HEAD"] : [])].join(", ");
         throw new ClientError("MESH_E_METHOD", `${method} ${path}`, { allow });
       }
       const inPath = (name: string, text: string) => (AS_WRITTEN.includes(name) ? text : text.toLowerCase());
@@ -77,7 +79,7 @@ export class Router {
 /** A misspelt `expires` would otherwise keep a command for ever. Throws MESH_E_INVALID_INPUT. */
 export function checkQuery({ query = {} }: Route, given: URLSearchParams): void {
   for (const name of given.keys()) {
-    if (name in query || name === "access_token") continue;
+    if (Object.hasOwn(query, name) || name === "access_token") continue;
     const known = Object.keys(query).join(", ") || "none";
     throw new ClientError(
       "MESH_E_INVALID_INPUT",

@@ -13,8 +13,9 @@ import { continueTrace } from "@meshwork/telemetry";
 import type { Client, KnownClients } from "../access/clients-file.js";
 import { ClientError, isInternal } from "../errors.js";
 import type { HttpAddress } from "../options.js";
+import { parseQuery } from "../query.js";
 import { answer, answerError, answerMalformed, answerSocket } from "./answer.js";
-import { Bodies } from "./body.js";
+import { Bodies, LONGEST_REQUEST_MS } from "./body.js";
 import { Certificate } from "./certificate.js";
 import { Guard, PREFLIGHT_HEADERS } from "./guard.js";
 import { listenAt } from "./listen.js";
@@ -32,7 +33,7 @@ const TOLD_EVERY_MS = 200;
 const MAX_BUCKETS = 1_024;
 /** Longer than the pauses of most programs, because a request that meets a closing connection fails. */
 const KEEP_ALIVE_MS = 75_000;
-const REQUEST_MS = 30_000;
+const HEADERS_MS = 30_000;
 /** A browser that connects again sends the position of its last event, which has about 40 bytes for each writer. */
 const MAX_HEADER_BYTES = 256 * 1024;
 
@@ -64,7 +65,12 @@ export class ClientServer {
     this.#options = options;
     this.#guard = new Guard(address.hosts);
     this.#certificate = address.tls && new Certificate(address.tls, "--http");
-    const settings = { keepAliveTimeout: KEEP_ALIVE_MS, requestTimeout: REQUEST_MS, maxHeaderSize: MAX_HEADER_BYTES };
+    const settings = {
+      keepAliveTimeout: KEEP_ALIVE_MS,
+      headersTimeout: HEADERS_MS,
+      requestTimeout: LONGEST_REQUEST_MS,
+      maxHeaderSize: MAX_HEADER_BYTES,
+    };
     const handle = (request: IncomingMessage, response: ServerResponse) => void this.#handle(request, response);
     this.#server =
       this.#certificate === undefined
@@ -79,6 +85,8 @@ export class ClientServer {
       this.#sockets.set(name, socket);
       socket.once("close", () => this.#sockets.delete(name));
     });
+    // A client that asks first is refused before it sends its body.
+    this.#server.on("checkContinue", handle);
     this.#server.on("clientError", answerMalformed);
   }
 
@@ -107,16 +115,17 @@ export class ClientServer {
       const url = request.url ?? "/";
       const queryAt = url.indexOf("?");
       const path = queryAt < 0 ? url : url.slice(0, queryAt);
-      const query = new URLSearchParams(queryAt < 0 ? "" : url.slice(queryAt + 1));
-      const client = this.#clientOf(request, query);
-      for (const [name, value] of Object.entries(this.#guard.checkOrigin(request, client)))
-        response.setHeader(name, value);
+      const queryText = queryAt < 0 ? "" : url.slice(queryAt + 1);
+      const client = this.#admit(request, response, queryText);
       if (!this.#rates.take(client.name, performance.now()))
         throw new ClientError("MESH_E_RATE_LIMITED", `more than ${REQUESTS_PER_SECOND} requests a second`);
       this.#connections.trust(this.#sockets.get(endOf(request.socket)) ?? request.socket);
       const { route, params } = this.#options.router.find(request.method ?? "", path);
+      const query = parseQuery(queryText);
       checkQuery(route, query);
-      const body = (maxBytes?: number) => this.#bodies.read(request, response, maxBytes);
+      const onAccepted = () => /100-continue/i.test(request.headers.expect ?? "") && response.writeContinue();
+      const body = (maxBytes?: number) =>
+        this.#bodies.read(request, response, { maxBytes, onAccepted, hasTimeLimit: true });
       const run = () => route.run({ request, response, client, params, query, body });
       const { traceparent, tracestate } = request.headers;
       if (typeof traceparent !== "string") await run();
@@ -126,6 +135,24 @@ export class ClientServer {
       if (isInternal(error) && !response.destroyed) this.#options.onInternal(error);
       answerError(response, error);
     }
+  }
+
+  /** Returns who asks, and lets the client's pages read the answer. Throws a ClientError. */
+  #admit(request: IncomingMessage, response: ServerResponse, queryText: string): Client {
+    const allow = (client: Pick<Client, "name" | "origins">) => {
+      for (const [name, value] of Object.entries(this.#guard.checkOrigin(request, client)))
+        response.setHeader(name, value);
+    };
+    let client: Client;
+    try {
+      client = this.#clientOf(request, queryText);
+    } catch (error) {
+      // Otherwise a page could not tell an old token from a node that is away.
+      if (this.#guard.isOpenTo(request, this.#anyClient())) allow(this.#anyClient());
+      throw error;
+    }
+    allow(client);
+    return client;
   }
 
   /** Whether the request asks for a WebSocket that this server has. */
@@ -146,7 +173,7 @@ export class ClientServer {
     try {
       this.#guard.checkHost(request);
       const hasToken = request.headers.authorization !== undefined;
-      const client = hasToken ? this.#clientOf(request, new URLSearchParams()) : undefined;
+      const client = hasToken ? this.#clientOf(request, "") : undefined;
       // Pages send no token here. They log in later.
       this.#guard.checkOrigin(request, client ?? this.#anyClient());
       const isOpenTo = (one: Client) => this.#guard.isOpenTo(request, one);
@@ -172,9 +199,9 @@ export class ClientServer {
   }
 
   /** Throws MESH_E_UNAUTHORIZED or MESH_E_RATE_LIMITED. */
-  #clientOf({ headers, method, socket }: IncomingMessage, query: URLSearchParams): Client {
+  #clientOf({ headers, method, socket }: IncomingMessage, queryText: string): Client {
     // `EventSource` in browsers sends no headers.
-    const inQuery = method === "GET" ? query.get("access_token") : null;
+    const inQuery = method === "GET" || method === "HEAD" ? new URLSearchParams(queryText).get("access_token") : null;
     const token = inQuery ?? /^Bearer +([!-~]{1,512})$/i.exec(headers.authorization?.trim() ?? "")?.[1];
     const client = token && this.#options.clients.withToken(token);
     if (client) return client;

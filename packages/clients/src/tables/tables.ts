@@ -4,7 +4,7 @@
  * Owner: `serveClients`, which ends it with `close`. Bound: `MAX_TABLES`; a table that nobody has used for `IDLE_MS` is closed.
  */
 
-import { storedEntries } from "@meshwork/events";
+import { textsOf } from "@meshwork/events";
 import type { MeshNode, TopicTable } from "@meshwork/node";
 import { eventsOf } from "@meshwork/node/parts";
 import { isKeyFilter, keyMatcher, MeshError, setNewest } from "@meshwork/protocol";
@@ -14,6 +14,7 @@ import { answer, COMMON_HEADERS, JSON_TYPE } from "../http/answer.js";
 import { textOf } from "../http/body.js";
 import type { Exchange, Parameter, Route } from "../http/route.js";
 import { quantityIn, textIn } from "../query.js";
+import { changed, checkIfMatch, isNamed } from "./conditions.js";
 
 const MAX_TABLES = 64;
 const IDLE_MS = 600_000;
@@ -21,6 +22,7 @@ const PORTION_CHARS = 64 * 1024;
 const MAX_VALUE_BYTES = 1024 * 1024;
 const MESH: Parameter = { about: "The mesh of the table. Default: the node's own one." };
 const VALUE = { description: "Any JSON value." };
+const WITHOUT_COPIES = "The change is stored, but too few keepers have answered in time. It still arrives.";
 const STATE =
   "The header Mesh-Current is false if the node has not caught up with a keeper. Mesh-Missed-Events is true if a keeper's limit has deleted events that the table never got.";
 
@@ -66,9 +68,9 @@ export class ClientTables {
       response.writeHead(200, { ...COMMON_HEADERS, "content-type": JSON_TYPE });
       let text = "{";
       let separator = "";
-      for (const [key, value] of storedEntries(table)) {
+      for (const [key, value] of textsOf(table).entries()) {
         if (!isWanted(key)) continue;
-        text += `${separator}${JSON.stringify(key)}:${JSON.stringify(value)}`;
+        text += `${separator}${JSON.stringify(key)}:${value}`;
         separator = ",";
         if (text.length < PORTION_CHARS) continue;
         // A client that is gone takes nothing more, and drains nothing.
@@ -87,16 +89,20 @@ export class ClientTables {
     name: "value",
     about: `The value of a key. ${STATE}`,
     query: { mesh: MESH },
-    answers: { 200: ["The value. Its ETag changes with each change.", JSON_TYPE, VALUE] },
+    headers: { "If-None-Match": "The ETag of the value that the program has." },
+    answers: {
+      200: ["The value. Its ETag changes with each change.", JSON_TYPE, VALUE],
+      304: ["The program has the current value."],
+    },
     run: async (exchange) => {
       const { response, request, params } = exchange;
       const key = params.key!;
       const table = await this.#tableFor(exchange, "read");
       const tag = tagOf(table, key);
       if (tag === undefined) throw new ClientError("MESH_E_NO_SUCH_KEY", key.slice(0, 200));
-      const isKnown = request.headers["if-none-match"]?.split(",").some((each) => each.trim() === tag) === true;
-      if (isKnown) answer(response, 304, "", { etag: tag });
-      else answer(response, 200, `${JSON.stringify(table.get(key))}\n`, { "content-type": JSON_TYPE, etag: tag });
+      checkIfMatch(request.headers, key, tag);
+      if (isNamed(request.headers, tag)) answer(response, 304, "", { etag: tag });
+      else answer(response, 200, `${textsOf(table).get(key)}\n`, { "content-type": JSON_TYPE, etag: tag });
     },
   };
 
@@ -108,6 +114,7 @@ export class ClientTables {
       "Gives the key a value, on every node. With If-Match or If-None-Match, only if this node knows no later one.",
     query: {
       copies: { about: "How many keepers besides this node must have it, from 0 to 3.", type: "integer" },
+      timeout: { about: "How long to wait for the copies, such as 10s." },
       mesh: MESH,
     },
     headers: {
@@ -115,7 +122,7 @@ export class ClientTables {
       "If-None-Match": "* if the key must be new.",
     },
     takes: "The value.",
-    answers: { 204: ["The value is stored."], 412: ["The value has changed since."] },
+    answers: { 202: [WITHOUT_COPIES], 204: ["The value is stored."], 412: ["The value has changed since."] },
     run: async (exchange) => this.#change(exchange, jsonIn(await exchange.body(MAX_VALUE_BYTES))),
   };
 
@@ -126,34 +133,39 @@ export class ClientTables {
     about: "Deletes the key, on every node.",
     query: {
       copies: { about: "How many keepers besides this node must know it, from 0 to 3.", type: "integer" },
+      timeout: { about: "How long to wait for the copies, such as 10s." },
       mesh: MESH,
     },
     headers: { "If-Match": "The ETag of the value to delete." },
-    answers: { 204: ["The key has no value any more."], 412: ["The value has changed since."] },
+    answers: { 202: [WITHOUT_COPIES], 204: ["The key has no value any more."], 412: ["The value has changed since."] },
     run: (exchange) => this.#change(exchange, undefined),
   };
 
-  /** `value`: undefined deletes the key. */
-  async #change(exchange: Exchange, value: unknown): Promise<void> {
+  /** `text` is the value as JSON. Undefined deletes the key. */
+  async #change(exchange: Exchange, text: string | undefined): Promise<void> {
     const { request, response, params, query } = exchange;
-    const { "if-match": match, "if-none-match": noneMatch } = request.headers;
+    const { headers } = request;
     const key = params.key!;
+    const options = {
+      copies: quantityIn(query, "copies", "whole") ?? 0,
+      timeoutMs: quantityIn(query, "timeout", "time"),
+    };
     const table = await this.#tableFor(exchange, "append");
+    let hasCopies = true;
     const apply = async () => {
       const tag = tagOf(table, key);
-      const isExpected = match === undefined || (tag !== undefined && (match.trim() === "*" || match.trim() === tag));
-      if (!isExpected || (noneMatch !== undefined && tag !== undefined))
-        throw new ClientError("MESH_E_CHANGED", key.slice(0, 200), tag === undefined ? {} : { etag: tag });
-      const copies = quantityIn(query, "copies", "whole") ?? 0;
-      const changed = value === undefined ? table.delete(key, { copies }) : table.set(key, value, { copies });
-      await changed.catch((error) => {
-        // Too few keepers have answered. The change is stored, and arrives.
+      checkIfMatch(headers, key, tag);
+      if (isNamed(headers, tag)) throw changed(key, tag);
+      const stored = text === undefined ? table.delete(key, options) : textsOf(table).set(key, text, options);
+      await stored.catch((error) => {
         if (!(error instanceof MeshError && error.code === "MESH_E_TIMEOUT")) throw error;
+        hasCopies = false;
       });
     };
-    await (match === undefined && noneMatch === undefined ? apply() : this.#inTurn(`${params.topic} ${key}`, apply));
+    const isConditional = (headers["if-match"] ?? headers["if-none-match"]) !== undefined;
+    await (isConditional ? this.#inTurn(`${params.topic} ${key}`, apply) : apply());
     const tag = tagOf(table, key);
-    answer(response, 204, "", tag === undefined ? {} : { etag: tag });
+    answer(response, hasCopies ? 204 : 202, "", tag === undefined ? {} : { etag: tag });
   }
 
   async #inTurn(name: string, work: () => Promise<void>): Promise<void> {
@@ -173,7 +185,7 @@ export class ClientTables {
     checkTopic(this.#node, client, right, topic, mesh);
     const { key } = eventsOf(this.#node).topic(topic, mesh);
     const known = this.#open.get(key);
-    const open = known ?? { table: this.#node.table(topic, { mesh }), usedAtMs: 0 };
+    const open = known ?? { table: eventsOf(this.#node).table(topic, { mesh }), usedAtMs: 0 };
     open.usedAtMs = performance.now();
     if (known === undefined) {
       const [[oldest, least] = []] = this.#open;
@@ -223,10 +235,11 @@ function tagOf(table: TopicTable, key: string): string | undefined {
 }
 
 /** Throws MESH_E_INVALID_INPUT. */
-function jsonIn(body: Buffer): unknown {
+function jsonIn(body: Buffer): string {
   const text = textOf(body);
   try {
-    return JSON.parse(text);
+    JSON.parse(text);
+    return text.trim();
   } catch {
     const hint =
       text.trim() === ""

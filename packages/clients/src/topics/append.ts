@@ -1,20 +1,20 @@
 /** `POST /topics/{topic}`: stores events. */
 
 import { checkWritable } from "@meshwork/events";
-import type { EventName } from "@meshwork/log";
-import type { MeshNode } from "@meshwork/node";
+import { type EventName, MAX_EVENT_BYTES } from "@meshwork/log";
+import { type MeshNode, TextLines } from "@meshwork/node";
 import { eventsOf } from "@meshwork/node/parts";
 import { allSettled, MeshError } from "@meshwork/protocol";
 import { checkTopic } from "../access/permissions.js";
 import { ClientError } from "../errors.js";
 import { answer } from "../http/answer.js";
-import { mediaTypeIn, textOf } from "../http/body.js";
+import { mediaTypeIn } from "../http/body.js";
 import type { Exchange, Route } from "../http/route.js";
 import { quantityIn, textIn } from "../query.js";
 import type { Appended } from "./appended.js";
-import { headerOf, NAME_HEADER, Progress, type Repeats, type RequestName } from "./repeats.js";
+import { headerOf, NAME_HEADER, Progress, type Repeats, type RequestName, unquoted } from "./repeats.js";
 
-const LINES = "application/x-ndjson";
+const LINES = /^(application|text)\/(x-)?(nd-?json|jsonl|json-?lines)$/;
 /** Of one request. */
 const MAX_LINES = 100_000;
 /** Lines that are appended at once. Others wait, so that the node can answer somebody else in between. */
@@ -36,43 +36,57 @@ interface Wanted {
 export function appendRoute(node: MeshNode, repeats: Repeats, appended: Appended): Route {
   const events = eventsOf(node);
 
-  /** Returns how many copies are known. */
-  const append = (wanted: Wanted, body: Uint8Array, line: number | undefined): Promise<[EventName, number]> => {
-    const { topic, mesh, key, copies, timeoutMs, expiresMs, name } = wanted;
-    const headers = name === undefined ? wanted.headers : { ...wanted.headers, [NAME_HEADER]: headerOf(name, line) };
+  /** Resolves with the event's name, and with how many copies are known. No line is stored after one has failed. */
+  const append = (wanted: Wanted, body: Uint8Array, line: number | undefined, series: { error: unknown }) => {
+    const { topic, copies, name } = wanted;
     let stored: EventName | undefined;
     const onStored = (event: EventName) => {
       stored = event;
     };
-    const options = { mesh, key, copies, timeoutMs, expiresMs, headers };
-    const hooks = { onStored, staysUntilStored: name !== undefined };
-    return new Promise((resolve, reject) => {
+    // The answer to a failure says what is stored, so nothing else may reach a keeper.
+    const hooks = { onStored, staysUntilStored: name !== undefined || line !== undefined };
+    return new Promise<[EventName, number]>((resolve, reject) => {
       const done = (error: unknown, incarnation: string, n: number) => {
         if (error === undefined) resolve([{ incarnation, n }, copies]);
         // Too few keepers have answered in time. The event still arrives.
         else if (stored !== undefined) resolve([stored, 0]);
-        else reject(error);
+        else {
+          series.error ??= error;
+          reject(error);
+        }
       };
-      events.append(topic, body, options, done, hooks);
+      events.append(topic, body, optionsOf(wanted, line), done, hooks, series);
     });
   };
 
   /** Stores what earlier requests of this name have not. */
   const appendRest = async (wanted: Wanted, lines: readonly Uint8Array[], progress: Progress, areLines: boolean) => {
     const { key, name } = wanted;
+    const series = { error: undefined };
     if (name !== undefined) progress.check(key, lines);
+    if (areLines) checkSizes(wanted, lines, progress.lines);
     while (progress.lines < lines.length) {
       const { lines: done } = progress;
       const portion = lines.slice(done, done + PORTION);
       const outcomes = await allSettled(
-        portion.map((line, at) => append(wanted, line, areLines ? done + at + 1 : undefined)),
+        portion.map((line, at) => append(wanted, line, areLines ? done + at + 1 : undefined, series)),
       );
       for (const [at, outcome] of outcomes.entries()) {
-        if (outcome.status === "rejected") throw explained(outcome.reason, progress.lines, lines.length);
+        if (outcome.status === "rejected")
+          throw areLines ? explained(outcome.reason, progress.lines, lines.length) : outcome.reason;
         progress.add(key, portion[at]!, ...outcome.value);
       }
     }
     return progress;
+  };
+
+  /** A line that can never be stored refuses the whole request, so that the program can mend it and send all again. */
+  const checkSizes = (wanted: Wanted, lines: readonly Uint8Array[], stored: number) => {
+    const labelBytes = events.sizeOf("", optionsOf(wanted, lines.length));
+    const at = lines.findIndex(({ length }) => length + labelBytes > MAX_EVENT_BYTES);
+    if (at < 0) return;
+    const why = `event ${at + 1} has ${lines[at]!.length + labelBytes} bytes, at most ${MAX_EVENT_BYTES}`;
+    throw explained(new MeshError("MESH_E_BODY_TOO_LARGE", why), stored, lines.length);
   };
 
   const idOf = ({ incarnation, n }: EventName) => `${node.id}/${incarnation}/${n}`;
@@ -84,7 +98,7 @@ export function appendRoute(node: MeshNode, repeats: Repeats, appended: Appended
     const topic = events.topic(wanted.topic, wanted.mesh);
     checkWritable(topic);
     const body = await exchange.body();
-    const areLines = mediaTypeIn(request) === LINES;
+    const areLines = LINES.test(mediaTypeIn(request));
     // An event stays for ever, so a forgotten one is not an empty one.
     if (body.length === 0) throw new ClientError("MESH_E_INVALID_INPUT", "the body is empty; it is the event");
     const lines = areLines ? linesOf(body) : [body];
@@ -129,7 +143,7 @@ export function appendRoute(node: MeshNode, repeats: Repeats, appended: Appended
         "application/json",
         STORED,
       ],
-      507: ["The disk or the topic is full. Nothing was stored."],
+      507: ["The disk or the topic is full. With several lines, `stored` says how many are stored."],
     },
     run,
   };
@@ -139,16 +153,21 @@ const STORED = {
   title: "Stored",
   type: "object",
   properties: {
-    n: { type: "integer", description: "Counts the events of this node in the topic." },
+    n: { type: "integer", format: "int64", description: "Counts the events of this node in the topic." },
     id: { type: "string", description: "The event's name, which never repeats." },
     count: { type: "integer", description: "With several lines: how many events are stored." },
     last: { type: "string", description: "With several lines: the id of the last event." },
   },
 } as const;
 
+function optionsOf({ mesh, key, copies, timeoutMs, expiresMs, name, headers }: Wanted, line: number | undefined) {
+  const all = name === undefined ? headers : { ...headers, [NAME_HEADER]: headerOf(name, line) };
+  return { mesh, key, copies, timeoutMs, expiresMs, headers: all };
+}
+
 function wantedBy({ request, client, params, query }: Exchange): Wanted {
   const given = request.headers[NAME_HEADER];
-  const name = typeof given === "string" ? utf8Of(given).trim() : "";
+  const name = typeof given === "string" ? unquoted(utf8Of(given).trim()) : "";
   if (name.length > 256)
     throw new ClientError("MESH_E_INVALID_INPUT", "the Idempotency-Key has more than 256 characters");
   return {
@@ -163,17 +182,21 @@ function wantedBy({ request, client, params, query }: Exchange): Wanted {
   };
 }
 
-/** `Event-Source: till` is the header `source` of the event. */
+/** `Event-Source: till` is the header `source` of the event. A CloudEvent keeps its attributes and its content type. */
 function eventHeaders(headers: Exchange["request"]["headers"]): Readonly<Record<string, string>> | undefined {
   let found: Record<string, string> | undefined;
   for (const name in headers) {
+    if (name.startsWith("ce-")) found = { ...found, [name]: utf8Of(String(headers[name])) };
     if (!name.startsWith(EVENT_HEADER) || name.length === EVENT_HEADER.length) continue;
     const own = name.slice(EVENT_HEADER.length);
     if (own === NAME_HEADER) throw new ClientError("MESH_E_INVALID_INPUT", "send Idempotency-Key without Event-");
     found ??= {};
     found[own] = utf8Of(String(headers[name]));
   }
-  return found;
+  const { "content-type": type, "ce-specversion": version } = headers;
+  if (type === undefined || (version === undefined && !/^application\/cloudevents/i.test(type))) return found;
+  // The body is in UTF-8 by now.
+  return { "content-type": type.replace(/(charset="?)[^";\s]+/i, "$1utf-8"), ...found };
 }
 
 /** Node.js reads headers as Latin-1, and most programs send UTF-8. */
@@ -184,9 +207,13 @@ function utf8Of(text: string): string {
 
 /** Without empty lines, as at the end of a file. Throws MESH_E_INVALID_INPUT. */
 function linesOf(body: Buffer): Buffer[] {
-  const lines = textOf(body)
-    .split(/\r?\n/)
-    .filter((line) => line.trim() !== "");
+  const text = new TextLines("name its charset in the Content-Type");
+  let lines: string[];
+  try {
+    lines = [...text.push(body), ...text.end()];
+  } catch (error) {
+    throw new ClientError("MESH_E_INVALID_INPUT", (error as MeshError).detail);
+  }
   if (lines.length === 0) throw new ClientError("MESH_E_INVALID_INPUT", "the body has no lines");
   if (lines.length > MAX_LINES)
     throw new ClientError("MESH_E_INVALID_INPUT", `${lines.length} lines, at most ${MAX_LINES} in one request`);
@@ -194,7 +221,8 @@ function linesOf(body: Buffer): Buffer[] {
 }
 
 function explained(error: unknown, stored: number, all: number): unknown {
-  if (stored === 0 || !(error instanceof MeshError)) return error;
-  const which = `${stored} of ${all} events are stored; repeat the request only with its Idempotency-Key`;
-  return new MeshError(error.code, `${error.detail}; ${which}`, { cause: error });
+  if (!(error instanceof MeshError)) return error;
+  const advice = stored === 0 ? "" : "; send only the rest, or repeat the request with its Idempotency-Key";
+  const detail = `${error.detail}; ${stored} of ${all} events are stored${advice}`;
+  return new MeshError(error.code, detail, { cause: error, stored });
 }

@@ -7,7 +7,7 @@ export type Format = "lines" | "sse";
 
 export const MEDIA_TYPES: Readonly<Record<Format, string>> = {
   lines: "application/x-ndjson",
-  sse: "text/event-stream",
+  sse: "text/event-stream; charset=utf-8",
 };
 export const formatFor = ({ headers }: IncomingMessage): Format =>
   /text\/event-stream/i.test(headers.accept ?? "") ? "sse" : "lines";
@@ -43,8 +43,12 @@ export function lineOf(
   return `${line}}`;
 }
 
+/** JSON allows these characters in a string, but Python and Java take them for the end of a line. */
+const LINE_BREAKS = /[\u0085\u2028\u2029]/g;
+
 /** As it travels. A browser that connects again sends the last `id` by itself. */
-export function framed(line: string, format: Format, position: string | undefined): string {
+export function framed(json: string, format: Format, position: string | undefined): string {
+  const line = json.replace(LINE_BREAKS, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`);
   if (format === "lines") return `${line}\n`;
   return position === undefined ? `data: ${line}\n\n` : `id: ${position}\ndata: ${line}\n\n`;
 }

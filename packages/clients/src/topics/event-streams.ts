@@ -18,6 +18,8 @@ const STUCK_MS = 120_000;
 const PATIENCE_MS = 2_000;
 
 export interface StreamInfo {
+  /** An export ends with the newest event, and the stream of a group's program when the program has left. */
+  readonly kind: "live" | "export" | "group";
   readonly topic: string;
   /** `<client>/<name>` of the reader that goes on after a restart. */
   readonly reader: string | undefined;
@@ -79,10 +81,12 @@ export class EventStream {
 
   /** Another program reads for the client, or the node closes. */
   end(): void {
-    this.#stop.abort();
+    this.#stop.abort(new MeshError("MESH_E_CLOSED", "the node is closing, or another program reads with this name"));
   }
 
+  /** An export that was stopped breaks its connection, because a proper end would make it look complete. */
   finish(): void {
+    if (this.info.kind === "export") this.signal.throwIfAborted();
     this.begin();
     this.#response.end();
   }
@@ -102,6 +106,8 @@ export class EventStream {
 export class EventStreams {
   readonly #streams = new Set<EventStream>();
   readonly #waiting: (() => void)[] = [];
+  #isDraining = false;
+  #onEmpty = () => {};
   #timer: NodeJS.Timeout | undefined;
 
   get size(): number {
@@ -120,8 +126,9 @@ export class EventStreams {
     if (this.#waiting.length > 0) setImmediate(this.#next);
   };
 
-  /** Throws MESH_E_OVERLOADED. */
+  /** Throws MESH_E_OVERLOADED or MESH_E_CLOSED. */
   open(info: StreamInfo, response: ServerResponse, format: Format): EventStream {
+    if (this.#isDraining) throw new MeshError("MESH_E_CLOSED", "the node is closing");
     if (this.#streams.size >= MAX_STREAMS)
       throw new MeshError("MESH_E_OVERLOADED", `clients of this node already read ${MAX_STREAMS} streams`);
     // Otherwise a program that has lost its connection unnoticed would share its events with its successor.
@@ -132,6 +139,7 @@ export class EventStreams {
     this.#streams.add(stream);
     response.once("close", () => {
       this.#streams.delete(stream);
+      if (this.#isDraining && !this.#hasExports) this.#onEmpty();
       if (this.#streams.size > 0) return;
       clearInterval(this.#timer);
       this.#timer = undefined;
@@ -141,6 +149,23 @@ export class EventStreams {
       for (const each of this.#streams) each.beat(nowMs);
     }, HEARTBEAT_MS).unref();
     return stream;
+  }
+
+  get #hasExports(): boolean {
+    return [...this.#streams].some(({ info }) => info.kind === "export");
+  }
+
+  /** Ends the live streams, and waits for the exports. */
+  async drain(drainMs: number): Promise<void> {
+    this.#isDraining = true;
+    for (const stream of this.#streams) if (stream.info.kind === "live") stream.end();
+    if (!this.#hasExports) return;
+    let timer: NodeJS.Timeout | undefined;
+    await new Promise<void>((resolve) => {
+      this.#onEmpty = resolve;
+      timer = setTimeout(resolve, drainMs);
+    });
+    clearTimeout(timer);
   }
 
   close(): void {

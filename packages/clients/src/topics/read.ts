@@ -5,11 +5,12 @@ import { eventsOf } from "@meshwork/node/parts";
 import type { KnownClients } from "../access/clients-file.js";
 import { checkTopic, mayStill } from "../access/permissions.js";
 import { ClientError } from "../errors.js";
-import { answer } from "../http/answer.js";
+import { answer, COMMON_HEADERS } from "../http/answer.js";
 import type { Exchange, Parameter, Route } from "../http/route.js";
 import { quantityIn, switchIn, textIn, timeIn } from "../query.js";
-import { formatFor, framed, lineOf } from "./event-lines.js";
+import { formatFor, framed, lineOf, MEDIA_TYPES } from "./event-lines.js";
 import type { EventStream, EventStreams } from "./event-streams.js";
+import { beginningOf, firstIdOf } from "./first-id.js";
 import { givenEvent } from "./given-event.js";
 import { keptSoFar } from "./kept-so-far.js";
 import type { ReaderName, Readers } from "./readers.js";
@@ -29,10 +30,14 @@ const EVENT = {
     headers: { type: "object", additionalProperties: { type: "string" } },
     from: { type: "string", nullable: true, description: "The name of the node that appended the event." },
     writer: { type: "string", description: "The id of that node." },
-    n: { type: "integer" },
+    n: { type: "integer", format: "int64" },
     id: { type: "string", description: "The event's name, which never repeats." },
-    time: { type: "integer", description: "Unix time in ms." },
-    missed: { type: "integer", description: "How many earlier events of this writer are lost or late." },
+    time: { type: "integer", format: "int64", description: "Unix time in ms." },
+    missed: {
+      type: "integer",
+      format: "int64",
+      description: "How many earlier events of this writer are lost or late.",
+    },
     text: { type: "string" },
     bytes: { type: "integer", description: "The size of the event." },
     base64: { type: "string", description: "The event itself if it is no text." },
@@ -91,21 +96,27 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
     const sinceMs = timeIn(query, "since", Date.now());
     const last = quantityIn(query, "last", "whole");
     const key = textIn(query, "key");
+    const format = formatFor(request);
+    const timeoutMs = quantityIn(query, "timeout", "time");
     const position = reader === undefined ? after : await begin(exchange, reader);
+    const given = reader === undefined && !goesOn ? { last, since: sinceMs } : {};
+    const needsId = format === "sse" && live && position === undefined;
+    const firstId = needsId ? await firstIdOf(node, topic, { ...given, mesh, key }) : undefined;
     const info = {
+      kind: live ? ("live" as const) : ("export" as const),
       topic: topics.topic(topic, mesh).key,
       reader: reader && `${client.name}/${name}`,
       mayGoOn: () => mayStill(node, clients, client, "read", topic, mesh),
     };
     if (response.destroyed) return;
-    const stream = streams.open(info, response, formatFor(request));
+    const stream = streams.open(info, response, format);
     const options: ReadTopicOptions = {
       mesh,
       live,
       looks: !live,
       signal: stream.signal,
       key,
-      timeoutMs: quantityIn(query, "timeout", "time"),
+      timeoutMs,
     };
     const confirmedBefore = reader && readers.countOf(reader);
     const whom = {
@@ -114,10 +125,11 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
       // What was sent does not count before the program has confirmed it.
       untaken: reader && (() => Math.max(0, stream.events - (readers.countOf(reader) - confirmedBefore!))),
     };
-    const beginning = reader === undefined && !goesOn ? { last, since: sinceMs } : {};
-    let events = topics.read(topic, { ...options, ...beginning, ...afterOf(position) }, whom);
+    const beginning = firstId === undefined ? { ...given, ...afterOf(position) } : beginningOf(firstId);
+    let events = topics.read(topic, { ...options, ...beginning }, whom);
     // Programs wait for the headers. Where the events end, an error can still have a status of its own.
     if (live) stream.begin();
+    if (firstId !== undefined) await stream.write(`id: ${firstId}\n\n`);
     for (;;) {
       const reached = await send(events, stream, reader !== undefined);
       if (reached === undefined) break;
@@ -127,6 +139,12 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
       events = topics.read(topic, { ...options, after: reached }, whom);
     }
     stream.finish();
+  };
+
+  /** A HEAD request must neither join a group nor end the stream of a reader. */
+  const describe = async ({ request, response, client, params, query }: Exchange): Promise<void> => {
+    checkTopic(node, client, query.has("group") ? "work" : "read", params.topic!, textIn(query, "mesh"));
+    response.writeHead(200, { ...COMMON_HEADERS, "content-type": MEDIA_TYPES[formatFor(request)] }).end();
   };
 
   /** Resolves at the end; or with the last event's position if the client takes nothing more for now. */
@@ -155,10 +173,10 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
       about:
         "All events of a topic, one JSON line for each, and then live ones. An empty line each 15 s tells that the connection lives. With `Accept: text/event-stream`, the same as server-sent events.",
       query: {
-        reader: { about: "A name under which the node remembers how far this client has read." },
+        reader: { about: "A name under which the mesh remembers how far this client has read." },
         after: { about: "The `position` of the last event that the program has handled." },
         last: { about: "Begin with so many of the last events.", type: "integer" },
-        since: { about: "Only events since then: 10m, a date, or Unix time in ms." },
+        since: { about: "Only events since then: 10m, 2026-12-24, 2026-12-24T08:00:00Z, or Unix time in s or ms." },
         key: {
           about:
             "Only events with these keys, such as berlin/#: + stands for one level, # at the end for all that follow.",
@@ -169,8 +187,12 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
         mesh: MESH,
       },
       headers: { "Last-Event-ID": "The `id` of the last server-sent event. Browsers send it by themselves." },
-      answers: { 200: ["The events.", "application/x-ndjson", EVENT] },
+      answers: {
+        200: ["The events. If an answer with live=0 is incomplete, its connection breaks.", MEDIA_TYPES.lines, EVENT],
+      },
+      streamsEvents: true,
       run: (exchange) => {
+        if (exchange.request.method === "HEAD") return describe(exchange);
         if (exchange.query.has("group")) return groups.work(exchange);
         for (const name in groups.query)
           if (exchange.query.has(name)) throw new ClientError("MESH_E_INVALID_INPUT", `${name} needs a group`);
@@ -190,7 +212,10 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
         mesh: MESH,
       },
       takes: "The `position` of the last event that the program has handled, or that event.",
-      answers: { 200: ["The events.", "application/x-ndjson", EVENT] },
+      answers: {
+        200: ["The events. If an answer with live=0 is incomplete, its connection breaks.", MEDIA_TYPES.lines, EVENT],
+      },
+      streamsEvents: true,
       run: async (exchange) => read(exchange, positionIn(await exchange.body(), exchange.params.topic!)),
     },
     {
@@ -228,7 +253,7 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
 }
 
 const afterOf = (position: string | undefined) =>
-  position === undefined || position === "" ? {} : { after: position };
+  position === undefined || position === "" ? {} : beginningOf(position);
 
 /** The position in an event's line, or a position alone. Throws MESH_E_INVALID_INPUT. */
 function positionIn(body: Buffer, topic: string): string {

@@ -16,7 +16,8 @@ test.each([
 ])("a second position is refused if the cursor then %s", async (_, first, second) => {
   const directory = mkdtempSync(join(tmpdir(), "meshwork-readers-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
-  const open = () => new Readers(directory, () => true, expect.fail);
+  const open = () =>
+    new Readers({ dataDir: directory, isClient: () => true, warn: expect.fail, loadRecord: async () => undefined });
   const readers = open();
   await readers.confirm(READER, first);
   const stored = await readers.positionOf(READER);

@@ -1,48 +1,53 @@
 /**
- * The named readers of HTTP clients. The node stores each reader's cursor in `readers/` of its data directory, so the
- * client has to store nothing.
+ * The named readers of HTTP clients. Their files are in `readers/` of the node's data directory.
  *
- * Owner: the routes of topics. Bound: `MAX_READERS`.
+ * Owner: `serveClients`, which ends it with `close`. Bound: `MAX_READERS`.
  */
 import { join } from "node:path";
-import { Cursor, CursorFiles, type CursorName, MAX_POSITION_CHARS } from "@meshwork/events";
+import { type Cursor, CursorFiles, type CursorName, MAX_POSITION_CHARS } from "@meshwork/events";
 import { NodeDisk, type Position, positionFromText, positionToText } from "@meshwork/log";
 import { DecodeError, MeshError } from "@meshwork/protocol";
 import { ClientError } from "../errors.js";
+import { Reader, type ReaderOptions } from "./reader.js";
 
 const MAX_READERS = 1_000;
 const MAX_READERS_OF_CLIENT = 100;
 
 export type ReaderName = CursorName;
 
-interface Reader {
-  readonly name: ReaderName;
-  readonly cursor: Cursor;
+export interface ReadersOptions extends Omit<ReaderOptions, "signal"> {
+  readonly dataDir: string;
+  /** Whether a client of this name still exists. */
+  readonly isClient: (name: string) => boolean;
 }
 
 export class Readers {
+  readonly #options: ReadersOptions & ReaderOptions;
   readonly #disk: NodeDisk;
-  readonly #isClient: (name: string) => boolean;
-  readonly #onLost: (what: string) => void;
   readonly #readers = new Map<string, Reader>();
+  readonly #end = new AbortController();
   #loading: Promise<void> | undefined;
 
-  /** `isClient` tells whether a client of this name still exists. */
-  constructor(dataDir: string, isClient: (name: string) => boolean, onLost: (what: string) => void) {
-    this.#onLost = onLost;
-    this.#isClient = isClient;
-    this.#disk = new NodeDisk(join(dataDir, "readers"));
+  constructor(options: ReadersOptions) {
+    this.#options = { ...options, signal: this.#end.signal };
+    this.#disk = new NodeDisk(join(options.dataDir, "readers"));
   }
 
   get size(): number {
     return this.#readers.size;
   }
 
-  /** Resolves with undefined if the reader has confirmed nothing yet. */
-  async positionOf(name: ReaderName): Promise<string | undefined> {
+  /** Gives the mesh the positions of an earlier version. If that fails, each reader's next stream tries again. */
+  async carryOver(): Promise<void> {
     await this.#load();
-    const reader = this.#readers.get(idOf(name));
-    return reader && positionToText(reader.cursor.position);
+    for (const reader of [...this.#readers.values()]) if (reader.isEarlier) await reader.load();
+  }
+
+  /** Resolves with undefined if the reader has confirmed nothing yet. Throws MESH_E_OVERLOADED. */
+  async positionOf(name: ReaderName): Promise<string | undefined> {
+    const reader = await this.#readerOf(name);
+    await reader.load();
+    return reader.hasPosition ? positionToText(reader.cursor.position) : undefined;
   }
 
   /** Counts the events that the reader has confirmed. Returns 0 before the cursors are loaded. */
@@ -52,30 +57,37 @@ export class Readers {
 
   /** Resolves when the confirmation is on the disk. Throws MESH_E_INVALID_INPUT or MESH_E_OVERLOADED. */
   async confirm(name: ReaderName, given: string): Promise<void> {
+    const reader = await this.#readerOf(name);
+    await reader.ready();
+    await reader.confirm(checkedPosition(reader.cursor, given));
+  }
+
+  /** The next stream of this reader begins like that of a new reader, at every node. */
+  async forget(name: ReaderName): Promise<void> {
+    await (await this.#readerOf(name)).forget();
+    this.#readers.delete(idOf(name));
+  }
+
+  async #readerOf(name: ReaderName): Promise<Reader> {
     await this.#load();
     const id = idOf(name);
     if (!this.#readers.has(id)) await this.#makeRoom(name.client);
-    const reader = this.#readers.get(id) ?? { name, cursor: new Cursor(new CursorFiles(this.#disk, name)) };
-    const position = checkedPosition(reader.cursor, given);
+    const reader = this.#readers.get(id) ?? new Reader(this.#options, new CursorFiles(this.#disk, name));
     this.#readers.set(id, reader);
-    await reader.cursor.confirm(position);
+    return reader;
   }
 
   async #makeRoom(client: string): Promise<void> {
     const readers = this.#readers;
-    if (readers.size >= MAX_READERS)
-      for (const { name } of [...readers.values()]) if (!this.#isClient(name.client)) await this.forget(name);
-    const own = [...readers.values()].filter(({ name }) => name.client === client);
-    if (readers.size >= MAX_READERS || own.length >= MAX_READERS_OF_CLIENT)
-      throw new MeshError("MESH_E_OVERLOADED", `${client} has ${own.length} readers, and all clients ${readers.size}`);
-  }
-
-  /** The next stream of this reader begins like that of a new reader. */
-  async forget(name: ReaderName): Promise<void> {
-    await this.#load();
-    const reader = this.#readers.get(idOf(name));
-    this.#readers.delete(idOf(name));
-    await reader?.cursor.reset();
+    const countOwn = () => [...readers.values()].filter(({ files }) => files.name.client === client).length;
+    const isFull = () => readers.size >= MAX_READERS || countOwn() >= MAX_READERS_OF_CLIENT;
+    for (const [id, { files, hasPosition, cursor }] of isFull() ? [...readers] : []) {
+      if (hasPosition && this.#options.isClient(files.name.client)) continue;
+      readers.delete(id);
+      if (hasPosition) await cursor.reset();
+    }
+    if (isFull())
+      throw new MeshError("MESH_E_OVERLOADED", `${client} has ${countOwn()} readers, and all clients ${readers.size}`);
   }
 
   #load(): Promise<void> {
@@ -89,11 +101,12 @@ export class Readers {
   async #read(): Promise<void> {
     const { cursors, lost } = await CursorFiles.loadAll(this.#disk);
     for (const { files, position } of cursors)
-      this.#readers.set(idOf(files.name), { name: files.name, cursor: new Cursor(files, position) });
-    if (lost > 0) this.#onLost(`the positions of ${lost} readers are damaged, so they begin anew`);
+      this.#readers.set(idOf(files.name), new Reader(this.#options, files, position));
+    if (lost > 0) this.#options.warn(`the positions of ${lost} readers are damaged, so only the mesh has them`);
   }
 
   async close(): Promise<void> {
+    this.#end.abort(new MeshError("MESH_E_CLOSED", "the node is closing"));
     await Promise.all([...this.#readers.values()].map(({ cursor }) => cursor.idle()));
   }
 }

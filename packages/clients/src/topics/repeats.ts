@@ -115,7 +115,7 @@ export class Repeats {
       const { key, body = new Uint8Array(0), headers } = decodeEvent(event);
       const [, client, line = "1", own] = /^([^/#]+)(?:#(\d+))?\/(.*)$/s.exec(headers?.[NAME_HEADER] ?? "") ?? [];
       if (client === undefined || own === undefined) continue;
-      const id = headerOf({ client, name: own });
+      const id = headerOf({ client, name: unquoted(own) });
       const request = known.get(id) ?? { progress: new Progress(true), running: Promise.resolve() };
       // The beginning of the first request may be too long ago.
       if (Number(line) !== request.progress.lines + 1) continue;
@@ -129,6 +129,9 @@ export class Repeats {
     return known;
   }
 }
+
+/** The standard writes the name in quotes, and most programs write it bare. Both mean the same request. */
+export const unquoted = (name: string): string => /^"(.+)"$/s.exec(name)?.[1]?.replace(/\\(["\\])/g, "$1") ?? name;
 
 /** What the event carries. `line` counts from 1; undefined without lines. */
 export const headerOf = ({ client, name }: RequestName, line?: number): string =>

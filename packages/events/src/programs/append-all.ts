@@ -36,7 +36,8 @@ export async function appendAll(
   checkWritable(topic);
   const packer = new EventPacker();
   const window = new Window();
-  const how = { ...copies, series: window };
+  // An event that this disk refuses must not reach a keeper, or the count in the error would be wrong.
+  const how = { ...copies, series: window, hooks: { staysUntilStored: true } };
   const send = (part: Uint8Array | PackedEvents, count: number, bytes: number) => {
     if (window.error === undefined) topic.append(part, how, window.add(count, bytes));
   };
@@ -181,9 +182,10 @@ class Window implements Series {
   /** Adds the number of stored events to an error, so that the program knows where to resume. */
   withCount(error: unknown): unknown {
     if (!(error instanceof MeshError)) return error;
-    // The log pushes events to keepers while it writes them.
-    const doubt = error.code === "MESH_E_DATA_DIR" ? ", and some of the next ones may still reach a keeper" : "";
-    const count = `the first ${this.#stored} events are stored${doubt}`;
-    return new MeshError(error.code, `${error.detail}; ${count}`, { cause: error });
+    const stored = this.#stored;
+    return new MeshError(error.code, `${error.detail}; the first ${stored} events are stored`, {
+      cause: error,
+      stored,
+    });
   }
 }

@@ -1,5 +1,5 @@
 /** A program's `append`: checks the arguments, encodes the event, and hands it to the topic. */
-import type { Appended } from "@meshwork/log";
+import type { Appended, Series } from "@meshwork/log";
 import { encodeEvent } from "@meshwork/protocol";
 import type { AppendHooks } from "@meshwork/replicator";
 import type { AppendOptions } from "../api/types.js";
@@ -19,12 +19,17 @@ export function appendValue(
   options: AppendOptions | undefined,
   done: Appended,
   hooks?: AppendHooks,
+  series?: Series,
 ): void {
   if (options !== undefined) reportUnknown(topics.host, "append", options, OPTIONS);
   const copies = options === undefined ? DEFAULT_COPIES : checkedCopies(options);
   const topic = topics.get(name, options?.mesh);
   checkWritable(topic);
-  topic.append(encodeValue(topics.host, value, options), hooks === undefined ? copies : { ...copies, hooks }, done);
+  topic.append(
+    encodeValue(topics.host, value, options),
+    hooks === undefined ? copies : { ...copies, hooks, series },
+    done,
+  );
 }
 
 /** Returns the bytes that a log stores for a program's event. Only an event with labels carries its trace. */

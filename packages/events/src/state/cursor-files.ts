@@ -17,7 +17,14 @@ export interface CursorName {
   readonly name: string;
 }
 
+/** Tells how often an operator has deleted or rewound a reader in the mesh. */
+export interface Epoch {
+  readonly deletedMs: number;
+  readonly rewinds: number;
+}
+
 interface Content extends CursorName {
+  readonly epoch?: Epoch | undefined;
   /** Counts the writes. The file with the higher count is the newer one. */
   readonly turn: number;
   readonly position: string;
@@ -30,10 +37,13 @@ export interface StoredCursor {
 
 export class CursorFiles implements CursorStore {
   readonly name: CursorName;
+  /** Set if the mesh has this cursor, too. The next write stores it. */
+  epoch: Epoch | undefined;
   readonly #disk: Disk;
   #turn: number;
 
-  constructor(disk: Disk, { client, topic, name }: CursorName, turn = 0) {
+  constructor(disk: Disk, { client, topic, name }: CursorName, turn = 0, epoch?: Epoch) {
+    this.epoch = epoch;
     this.name = { client, topic, name };
     this.#disk = disk;
     this.#turn = turn;
@@ -50,7 +60,7 @@ export class CursorFiles implements CursorStore {
       else if (content.turn >= (newest.get(stem)?.turn ?? 0)) newest.set(stem, content);
     }
     const cursors = [...newest.values()].map((content) => ({
-      files: new CursorFiles(disk, content, content.turn),
+      files: new CursorFiles(disk, content, content.turn, content.epoch),
       position: positionFromText(content.position),
     }));
     return { cursors, lost: damaged.filter((stem) => !newest.has(stem)).length };
@@ -58,7 +68,7 @@ export class CursorFiles implements CursorStore {
 
   async save(position: Position): Promise<void> {
     const turn = this.#turn + 1;
-    const content: Content = { ...this.name, turn, position: positionToText(position) };
+    const content: Content = { ...this.name, epoch: this.epoch, turn, position: positionToText(position) };
     const line = Buffer.from(checkedLine(content));
     const name = `${this.#stem}.${turn % 2}`;
     const existing = await this.#disk.open(name).catch(() => undefined);

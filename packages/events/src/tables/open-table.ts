@@ -16,6 +16,7 @@ import { appendTo, type Topic } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";
 import { checkedCopies, checkedLabels, checkedTimeout, checkKey, reportUnknown } from "../values/arguments.js";
 import { CatchUp } from "./catch-up.js";
+import { contentOf, textOf } from "./json-text.js";
 import type { Change } from "./table-file.js";
 import { type TableLimits, TableView } from "./table-view.js";
 
@@ -134,8 +135,8 @@ export class OpenTable {
     for (const event of events) {
       const { key, body, labels, changedAtMs } = event;
       if (key === undefined || isReservedKey(key)) continue;
-      const value = labels?.body === undefined ? undefined : jsonOrText(body);
-      this.view.apply({ key, changedAtMs, id: event.id, value }, body.length);
+      const content = contentOf(labels?.body === undefined ? undefined : body);
+      this.view.apply({ key, changedAtMs, id: event.id, ...content }, body.length);
     }
     if (this.view.error !== undefined) this.#stop.abort(this.view.error);
     this.#stop.signal.throwIfAborted();
@@ -157,9 +158,9 @@ export class OpenTable {
     const copies = checkedCopies(options);
     const labels = checkedLabels(host.clock, { key, headers: options.headers });
     await this.view.change(key, (changedAtMs) => {
-      const value = body && jsonOrText(body);
+      const content = contentOf(body);
       const onStored = ({ incarnation, n }: EventName) => {
-        const change = { key, changedAtMs, id: `${host.self.id}/${incarnation}/${n}`, value };
+        const change = { key, changedAtMs, id: `${host.self.id}/${incarnation}/${n}`, ...content };
         // A closed table must not write its file any more. The next table finds the change in the log.
         if (this.#stop.signal.aborted) this.view.restore(change, body?.length ?? 0);
         else this.view.apply(change, body?.length ?? 0);
@@ -175,14 +176,4 @@ export class OpenTable {
   }
 }
 
-/** Returns the JSON in a body, or its text if a program has appended something else. */
-function jsonOrText(body: Uint8Array): unknown {
-  const text = new TextDecoder().decode(body);
-  try {
-    return JSON.parse(text);
-  } catch {
-    return text;
-  }
-}
-
-const sizeOf = ({ value }: Change): number => (value === undefined ? 0 : JSON.stringify(value).length);
+const sizeOf = (change: Change): number => (change.value === undefined ? 0 : textOf(change).length);

@@ -22,6 +22,8 @@ export interface Change {
   /** The id of the event. */
   readonly id: string;
   readonly value?: unknown;
+  /** Set if the value's JSON would differ from the text that was stored (`json-text.ts`). */
+  readonly text?: string;
 }
 
 interface Progress {
@@ -84,7 +86,7 @@ export class TableFile {
         position = found.position;
         missedAt = found.missedAt;
         wasComplete ||= found.isComplete;
-      } else changes.push(found);
+      } else changes.push(found.text === undefined ? found : { ...found, value: JSON.parse(found.text) });
     }
     this.#bytes = text.length;
     this.#isStale = isDamaged || text === "";

@@ -3,8 +3,22 @@ import { MeshError } from "@meshwork/protocol";
 import type { TableSetOptions, TopicTable } from "../api/types.js";
 import { describe, toBody } from "../values/user-values.js";
 import { copyJson } from "./copy-json.js";
+import { textOf } from "./json-text.js";
 import type { OpenTable } from "./open-table.js";
+import type { Change } from "./table-file.js";
 import type { TableView } from "./table-view.js";
+
+/** A command has its own copy of this module, so the symbol is a shared one. */
+const TEXTS: unique symbol = Symbol.for("meshwork.tableTexts");
+
+/** A table's values as JSON texts, for programs that are not written in JavaScript. */
+export interface TableTexts {
+  get(key: string): string | undefined;
+  /** Lists the table as it is at the call. */
+  entries(): Iterable<[key: string, text: string]>;
+  /** The caller has checked that the text is JSON. */
+  set(key: string, text: string, options?: TableSetOptions): Promise<void>;
+}
 
 export class TableHandle<T> implements TopicTable<T> {
   readonly #view: TableView;
@@ -19,8 +33,16 @@ export class TableHandle<T> implements TopicTable<T> {
     this.#release = release;
   }
 
-  static storedEntries(table: TopicTable): [key: string, value: unknown][] {
-    return #view in table ? Array.from(table.#view.values, ([key, { value }]) => [key, value]) : [...table.entries()];
+  get [TEXTS](): TableTexts {
+    const view = this.#view;
+    return {
+      get: (key) => (view.values.has(key) ? textOf(view.values.get(key)!) : undefined),
+      entries: () => textEntries([...view.values.values()]),
+      set: async (key, text, options) => {
+        this.#checkOpen();
+        await this.#table.set(key, Buffer.from(text), options);
+      },
+    };
   }
 
   get size(): number {
@@ -91,8 +113,19 @@ export class TableHandle<T> implements TopicTable<T> {
   }
 }
 
-/** Lists a table without copying its values, for a caller that only serializes them and never changes them. */
-export const storedEntries: typeof TableHandle.storedEntries = TableHandle.storedEntries;
+/** A command can run in a node of an earlier version, whose tables have only values. */
+export function textsOf(table: TopicTable): TableTexts {
+  const ofValues: TableTexts = {
+    get: (key) => JSON.stringify(table.get(key)),
+    entries: () => Array.from(table, ([key, value]) => [key, JSON.stringify(value)]),
+    set: (key, text, options) => table.set(key, JSON.parse(text), options),
+  };
+  return (table as Partial<TableHandle<unknown>>)[TEXTS] ?? ofValues;
+}
+
+function* textEntries(changes: readonly Change[]): Generator<[key: string, text: string]> {
+  for (const change of changes) yield [change.key, textOf(change)];
+}
 
 /** A value is always stored as JSON, so that a string comes back as a string. */
 function bodyOf(value: unknown): Uint8Array {

@@ -1,10 +1,7 @@
 /** Reads the lines of `mesh append --lines` as they arrive. */
 import { MAX_EVENT_BYTES } from "@meshwork/log";
-import { decoderFor } from "@meshwork/node";
+import { TextLines } from "@meshwork/node";
 import { MeshError } from "@meshwork/protocol";
-
-/** The first two bytes of a text show its encoding. */
-const MARK_BYTES = 2;
 
 /** Owner: one command. Bound: one part of the input, and one line. */
 export class InputLines implements AsyncIterable<string> {
@@ -14,9 +11,11 @@ export class InputLines implements AsyncIterable<string> {
   hasCutLine = false;
   readonly #parts: AsyncIterable<Uint8Array>;
   readonly #interrupted: AbortSignal;
+  readonly #lines: TextLines;
 
   /** The parts have to end, and to close their source, when the signal aborts. */
-  constructor(parts: AsyncIterable<Uint8Array>, interrupted: AbortSignal) {
+  constructor(parts: AsyncIterable<Uint8Array>, interrupted: AbortSignal, charset?: string) {
+    this.#lines = new TextLines("name its encoding, such as --charset windows-1252", charset);
     this.#parts = parts;
     this.#interrupted = interrupted;
   }
@@ -37,34 +36,16 @@ export class InputLines implements AsyncIterable<string> {
     return { next };
   }
 
-  /** Yields the complete lines of each part. Leaves out empty lines, such as the one at the end of a file. */
+  /** Yields the complete lines of each part. */
   async *#batches(): AsyncGenerator<readonly string[]> {
-    let begun = "";
-    for await (const text of textsOf(this.#parts)) {
-      const lines = (begun + text).split(/\r?\n/);
-      begun = lines.pop()!;
-      yield lines.filter((line) => line !== "");
-      // The last character may be the first half of a line break.
-      if (begun.length - 1 > MAX_EVENT_BYTES)
+    const lines = this.#lines;
+    for await (const part of this.#parts) {
+      yield lines.push(part);
+      if (lines.begun.length > MAX_EVENT_BYTES)
         throw new MeshError("MESH_E_BODY_TOO_LARGE", `a line has more than ${MAX_EVENT_BYTES} bytes`);
     }
     this.wasInterrupted = this.#interrupted.aborted;
-    this.hasCutLine = this.wasInterrupted && begun !== "";
-    if (begun !== "" && !this.hasCutLine) yield [begun];
+    this.hasCutLine = this.wasInterrupted && lines.begun !== "";
+    if (!this.wasInterrupted) yield lines.end();
   }
-}
-
-/** Decodes the parts. A character may begin in one part and end in the next part. */
-async function* textsOf(parts: AsyncIterable<Uint8Array>): AsyncGenerator<string> {
-  let decoder: ReturnType<typeof decoderFor> | undefined;
-  let head: Uint8Array = new Uint8Array(0);
-  for await (const part of parts) {
-    const bytes = decoder === undefined ? Buffer.concat([head, part]) : part;
-    if (decoder === undefined && bytes.length < MARK_BYTES) head = bytes;
-    else {
-      decoder ??= decoderFor(bytes);
-      yield decoder.decode(bytes, { stream: true });
-    }
-  }
-  yield decoder?.decode() ?? decoderFor(head).decode(head);
 }

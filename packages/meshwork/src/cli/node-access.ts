@@ -10,7 +10,7 @@ import { findSeeds } from "../authority/find-seeds.js";
 import { asTemporaryNode } from "../authority/temporary-node.js";
 import { ticketOf } from "../authority/ticket-source.js";
 import { connectConsole } from "../console-client/console-client.js";
-import { answeredBy, type CommandContext, collect, jsonOption, nodeOption } from "../terminal/command.js";
+import { answeredBy, type CommandContext, collect, jsonOption, withNodeOptions } from "../terminal/command.js";
 import { undecided } from "../terminal/failure.js";
 import type { Io } from "../terminal/io.js";
 import type { AuthorityFlags } from "./authority-options.js";
@@ -21,9 +21,8 @@ export interface NodeFlags extends AuthorityFlags {
 }
 
 export function withNode(command: Command): Command {
-  return answeredBy(command, "node")
+  return withNodeOptions(answeredBy(command, "node"))
     .option("--mesh <mesh>", "mesh to use (default: MESH_ID, then that of the node)")
-    .addOption(nodeOption())
     .option("--seed <seed>", "without a node here: member to reach the mesh through; repeat it for several", collect)
     .option(
       "--ticket <ticket>",

@@ -358,3 +358,11 @@ test("trace draws a trace that spans two nodes, and lists the newest traces", as
   await mesh(["trace", "--operation", "prod", ...console.flags]);
   expect(console.requests.at(-1)?.path).toBe("/api/traces?limit=20&operation=prod");
 });
+
+test.each(
+  ["append", "read", "table", "topics", "client add", "client list", "console", "cp", "publish", "subscribe", "send"]
+    .concat(["members", "meshes", "netcheck", "seed", "status", "describe", "ping", "invite"])
+    .map((command) => command.split(" ")),
+)("mesh %s takes both --node and --data-dir", async (...command) => {
+  expect((await mesh([...command, "--help"])).out).toMatch(/^(?=.*--node <)(?=.*--data-dir <)/s);
+});

@@ -15,7 +15,13 @@ import {
 } from "@meshwork/console/client";
 import { checkedToken, MeshError } from "@meshwork/protocol";
 import type { Command } from "commander";
-import { answeredBy, type CommandContext, type ConsoleAddress, jsonOption, nodeOption } from "../terminal/command.js";
+import {
+  answeredBy,
+  type CommandContext,
+  type ConsoleAddress,
+  jsonOption,
+  withNodeOptions,
+} from "../terminal/command.js";
 import { ReportedError, usage } from "../terminal/failure.js";
 import type { Io } from "../terminal/io.js";
 import { defined } from "../terminal/optional.js";
@@ -127,7 +133,7 @@ export function connectConsole(io: Io, options: ClientOptions, address = findCon
 
 /** Adds `--url`, `--token`, `--data-dir`, `--node` and `--json`, which every command that calls the console accepts. */
 export function withConsole(command: Command): Command {
-  return withConsoleFlags(command).addOption(nodeOption());
+  return withNodeOptions(withConsoleFlags(command));
 }
 
 /** For a command whose option `--node` has another meaning. Its `--data-dir` also names nodes. */

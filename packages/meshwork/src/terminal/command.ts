@@ -51,13 +51,21 @@ export function answeredBy(command: Command, answerer: Answerer): Command {
 
 const NODE_FLAG = "--node <dir>";
 
-export function nodeOption(): Option {
-  return new Option(NODE_FLAG, "data directory of the node that answers (default: one that runs here)");
+const ALIAS_FLAG = "--data-dir <dir>";
+
+/** Adds `--node`. A command without a `--data-dir` of its own takes that name for it, too. */
+export function withNodeOptions(command: Command): Command {
+  command.option(NODE_FLAG, "data directory of the node that answers (default: one that runs here)");
+  if (command.options.some(({ long }) => long === "--data-dir")) return command;
+  return command.addOption(new Option(ALIAS_FLAG, "the same as --node").conflicts("node"));
 }
 
 /** The option `--node` of `mesh events` has another meaning. */
-export const chosenNode = (command: Command): string | undefined =>
-  command.options.some(({ flags }) => flags === NODE_FLAG) ? command.opts<{ node?: string }>().node : undefined;
+export function chosenNode(command: Command): string | undefined {
+  const { node, dataDir } = command.opts<{ node?: string; dataDir?: string }>();
+  const has = (wanted: string) => command.options.some(({ flags }) => flags === wanted);
+  return (has(NODE_FLAG) ? node : undefined) ?? (has(ALIAS_FLAG) ? dataDir : undefined);
+}
 
 export const answererOf = (command: Command): Answerer | undefined => answerers.get(command);
 

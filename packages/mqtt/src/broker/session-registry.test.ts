@@ -139,3 +139,51 @@ test("a sleeper that subscribes again with QoS 0 still gets what has waited", as
   const again = await hub.connect({ clientId: "sleeper" });
   await expect.poll(() => again.got).toEqual(["lamp on", "lamp off"]);
 });
+
+test("an unconfirmed retained message keeps its place before a later change", async () => {
+  let hub = await hubs.start();
+  let wall = await hub.connect({ clientId: "wall" });
+  wall.publish("lamp", "on", { qos: 2, retain: true });
+  await wall.answer(5);
+  const panel = await hub.connect({ clientId: "panel", confirms: false });
+  await panel.subscribe("lamp", { qos: 2 });
+  await expect.poll(() => panel.got).toEqual(["lamp on"]);
+  await panel.disconnect();
+  hub = await hubs.restart(hub);
+  wall = await hub.connect({ clientId: "other" });
+  await wall.publishAndWait("lamp", "off", { retain: true });
+  const back = await hub.connect({ clientId: "panel" });
+  await expect.poll(() => back.got).toEqual(["lamp on", "lamp off"]);
+});
+
+test("a connection that breaks among many retained messages with QoS 2 gets each once, and in its place", async () => {
+  const hub = await hubs.start();
+  const wall = await hub.connect({ clientId: "wall" });
+  for (let n = 0; n < 600; n++) wall.publish(`lamp/${n}`, "old", { retain: true, qos: 2, packetId: n + 1 });
+  await wall.publishAndWait("other", "stored", { packetId: 601 });
+  const properties = { sessionExpiryInterval: 3_600, receiveMaximum: 10 };
+  const panel = await hub.connect({ clientId: "panel", confirms: false, properties });
+  await panel.subscribe("lamp/#", { qos: 2 });
+  await wall.publishAndWait("lamp/599", "new", { packetId: 602 });
+  await panel.disconnect();
+  const back = await hub.connect({ clientId: "panel", confirms: false });
+  await expect.poll(() => back.got.at(-1)).toBe("lamp/599 new");
+  expect([back.got.length, new Set(back.got).size]).toEqual([601, 601]);
+});
+
+test("a hub that drains waits for confirmations, and sends a lasting session nothing new", async () => {
+  const hub = await hubs.start();
+  const robot = await hub.connect({ clientId: "robot", confirms: false });
+  await robot.subscribe("order");
+  const desk = await hub.connect({ clientId: "desk" });
+  await desk.publishAndWait("order", "drill");
+  await expect.poll(() => robot.got).toEqual(["order drill"]);
+  const drained = hub.broker.sessions.drain(600_000);
+  await desk.publishAndWait("order", "weld");
+  robot.send({ type: "puback", packetId: robot.packetIds[0], reason: 0, properties: {} });
+  await drained;
+  expect(robot.got).toEqual(["order drill"]);
+  await robot.disconnect();
+  const back = await (await hubs.restart(hub)).connect({ clientId: "robot" });
+  await expect.poll(() => back.got).toEqual(["order weld"]);
+});

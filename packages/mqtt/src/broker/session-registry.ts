@@ -3,6 +3,7 @@
  *
  * Owner: the broker, which ends it with `close`. Bound: one session for each connection.
  */
+import { setTimeout as sleep } from "node:timers/promises";
 import { SharedWrite } from "@meshwork/events";
 import { positionToText } from "@meshwork/log";
 import type { HubLimits } from "../limits.js";
@@ -25,6 +26,7 @@ const CHECKPOINT_MS = 5_000;
 const QUIET_CHECKPOINTS = 120;
 /** After the hub's start, a client has this long to come back, even if the delay of its will has passed meanwhile. */
 const RETURN_MS = 60_000;
+const DRAIN_CHECK_MS = 20;
 
 export interface SessionRegistryOptions {
   readonly store: SessionStore;
@@ -135,6 +137,18 @@ export class SessionRegistry {
     if (!missed?.hasLeftovers) for (const filter of retained) dispatcher.offerRetained(session, filter);
   }
 
+  /**
+   * Sends lasting sessions nothing new, and waits until they have confirmed what they were sent, so that nothing comes
+   * twice. The groups of shared subscriptions wait for their messages themselves.
+   */
+  async drain(drainMs: number): Promise<void> {
+    const lasting = [...this.connected].filter(({ isLasting, subscriptions }) => isLasting && !subscriptions.hasShared);
+    const isBusy = ({ isClosed, outbox }: Session) => !isClosed && outbox.inFlight.length > 0;
+    for (const { outbox } of lasting) outbox.close();
+    for (const endMs = performance.now() + drainMs; lasting.some(isBusy) && performance.now() < endMs; )
+      await sleep(DRAIN_CHECK_MS);
+  }
+
   /** Call this when the client has its CONNACK. */
   begin(session: Session): void {
     session.outbox.start();
@@ -150,7 +164,8 @@ export class SessionRegistry {
     const ofShared = parseShared(wanted.filter) && { sinceMs: known?.sinceMs ?? Date.now() };
     // A new QoS must neither lose nor repeat the messages that still wait in the log (MQTT-3.8.4-4).
     const hasOtherQos = known !== undefined && known.qos !== wanted.qos;
-    const change = hasOtherQos ? { qos: known.qos, until: dispatcher.feed.position } : known?.earlier;
+    const qos = known?.earlier !== undefined && known.earlier.qos > known.qos ? known.earlier.qos : known?.qos;
+    const change = hasOtherQos ? { qos: qos!, until: dispatcher.feed.position } : known?.earlier;
     const subscription = { ...wanted, since, ...ofShared, ...(change && !session.isIdle && { earlier: change }) };
     const joined = this.#attach(session, subscription, known === undefined);
     if (known !== undefined) dispatcher.subscriptions.remove(known);

@@ -83,6 +83,8 @@ const LOAD_SAMPLE_INTERVAL_MS = 10_000;
 
 /** Something that lives as long as its node. */
 export interface AttachedPart {
+  /** Hands out nothing new, and waits for what programs still work on, but no longer than this. `close` follows. */
+  drain?(drainMs: number): Promise<void>;
   close(): Promise<void>;
   sizes?(): Readonly<Record<string, number>>;
   /** Messages that met a full queue, by queue. */
@@ -432,12 +434,20 @@ export class NodeRuntime implements MeshNode {
 
   async #close(reason: string, drainMs: number): Promise<void> {
     const { telemetry, transport, identity, spool } = this.#parts;
+    const startedAtMs = performance.now();
+    // Programs beside the node finish their jobs through these parts.
+    if (this.#attached.length > 0)
+      await allSettled([
+        this.events.groups.close(drainMs),
+        ...this.#attached.map(async (part) => part.drain?.(drainMs)),
+      ]);
+    const restMs = Math.max(0, drainMs - (performance.now() - startedAtMs));
     const attachedClosed = allSettled(this.#attached.map((part) => part.close()));
     if (spool.isUsed) await telemetry.flush(MESH_FLUSH_MS);
     await telemetry.withSpan(SPAN.nodeStopping, { attributes: { [ATTR.reason]: reason } }, async () => {
       clearInterval(this.#loadTimer);
       this.#greetings.stop();
-      const leftMs = await this.events.drain(drainMs, HAND_OVER_MS);
+      const leftMs = await this.events.drain(restMs, HAND_OVER_MS);
       await this.#member.leave();
       const drainedAtMs = performance.now() + leftMs;
       // Handlers of requests may use streams, so these end afterwards.

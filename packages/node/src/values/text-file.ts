@@ -11,9 +11,16 @@ export function decodeText(bytes: Uint8Array): string {
   return decoderFor(bytes).decode(bytes);
 }
 
-/** Returns the decoder for a text that begins with these bytes. It needs the first two bytes. */
-export function decoderFor(beginning: Uint8Array): InstanceType<typeof TextDecoder> {
-  return new TextDecoder(encodingOf(beginning));
+/**
+ * Returns the decoder for a text that begins with these bytes. It needs the first two bytes. A byte order mark counts
+ * more than `charset`. Throws a RangeError if the character set is unknown.
+ */
+export function decoderFor(
+  beginning: Uint8Array,
+  { charset, fatal = false }: { readonly charset?: string | undefined; readonly fatal?: boolean } = {},
+): InstanceType<typeof TextDecoder> {
+  const hasMark = /^(fffe|feff|efbb)/.test(Buffer.from(beginning.subarray(0, 2)).toString("hex"));
+  return new TextDecoder(hasMark || charset === undefined ? encodingOf(beginning) : charset, { fatal });
 }
 
 /** Without a mark, a zero beside the first character shows UTF-16, because people write no zeros. */

@@ -12,6 +12,7 @@ import { appendAtKeeper, type EventFlags, hasKeeper } from "../topic-keepers.js"
 
 interface AppendFlags extends NodeFlags, BodyFlags, EventFlags {
   readonly lines?: boolean;
+  readonly charset?: string;
 }
 
 export function addAppend(program: Command, context: CommandContext): void {
@@ -20,6 +21,7 @@ export function addAppend(program: Command, context: CommandContext): void {
     .option("--data <text>", "the event as text")
     .option("--file <path>", "file with the event; - for standard input")
     .option("--lines", "each line of the file is an event; without --file, those of standard input")
+    .option("--charset <name>", "with --lines: the text's encoding (default: UTF-8 or UTF-16)", checkedCharset)
     .option("--key <key>", "what the event is about, such as berlin/till-1", checkedKey)
     .option("--expires <time>", "readers leave the event out when it is so old, such as 10s", quantity("time"))
     .addHelpText(
@@ -33,6 +35,7 @@ export function addAppend(program: Command, context: CommandContext): void {
     )
     .action(async (topic: string, flags: AppendFlags) => {
       checkBodyFlags(flags);
+      if (flags.charset !== undefined && !flags.lines) throw usage("--charset goes with --lines");
       const body = flags.lines ? undefined : await bodyOf(context.io, flags);
       // An event stays for ever, so a forgotten one is not an empty one.
       if (body === undefined && !flags.lines) throw usage("give the event with --data, or with --file");
@@ -67,7 +70,7 @@ async function storeLines(io: Io, target: Target): Promise<Outcome> {
   const canStop = data === undefined && (file !== "-" || io.readInputParts !== undefined);
   const stop = new AbortController();
   if (canStop) io.untilInterrupted().addEventListener("abort", () => stop.abort());
-  const lines = new InputLines(bodyPartsOf(io, target.flags, stop.signal), stop.signal);
+  const lines = new InputLines(bodyPartsOf(io, target.flags, stop.signal), stop.signal, target.flags.charset);
   try {
     const count = await store(target, lines);
     return { count, wasInterrupted: lines.wasInterrupted, hasCutLine: lines.hasCutLine };
@@ -115,6 +118,14 @@ function report(context: CommandContext, { node, mesh, topic, flags }: Target, o
 /** Only if there are any: events without them are stored many times as fast. */
 function labelsOf({ key, expires: expiresMs }: EventFlags): Pick<AppendAllOptions, "labels"> {
   return key === undefined && expiresMs === undefined ? {} : { labels: () => ({ key, expiresMs }) };
+}
+
+function checkedCharset(name: string): string {
+  try {
+    return new TextDecoder(name).encoding;
+  } catch {
+    throw new InvalidArgumentError("It must be a name such as utf-8 or windows-1252.");
+  }
 }
 
 function checkedKey(key: string): string {

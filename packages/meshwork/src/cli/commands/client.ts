@@ -10,8 +10,8 @@ import {
   collect,
   examples,
   jsonOption,
-  nodeOption,
   printJson,
+  withNodeOptions,
 } from "../../terminal/command.js";
 import { undecided, usage } from "../../terminal/failure.js";
 import { table } from "../../terminal/table.js";
@@ -36,7 +36,7 @@ export function addClient(program: Command, context: CommandContext): void {
     .command("client")
     .description("let programs and devices that are no nodes use this one over HTTP or MQTT");
   const addPart = (name: string, description: string) =>
-    answeredBy(client.command(name), "node").description(description).addOption(nodeOption()).addOption(jsonOption());
+    withNodeOptions(answeredBy(client.command(name), "node").description(description)).addOption(jsonOption());
 
   const withRights = (command: Command) =>
     command

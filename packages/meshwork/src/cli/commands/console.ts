@@ -5,7 +5,14 @@ import type { Command } from "commander";
 import { DEFAULT_DATA_DIR } from "../../console-client/console-client.js";
 import { pageAddress } from "../../console-server/listen-address.js";
 import { type ConsoleFlags, resolveOpenOptions } from "../../console-server/open-options.js";
-import { answeredBy, type CommandContext, collect, examples, jsonOption } from "../../terminal/command.js";
+import {
+  answeredBy,
+  type CommandContext,
+  collect,
+  examples,
+  jsonOption,
+  withNodeOptions,
+} from "../../terminal/command.js";
 import { pairs } from "../../terminal/table.js";
 import { jsonReporter } from "../../up/reporter.js";
 import { withServer } from "../server-options.js";
@@ -14,7 +21,7 @@ import { withServer } from "../server-options.js";
 const LONELY_AFTER_MS = 10_000;
 
 export function addConsole(program: Command, context: CommandContext): void {
-  withServer(
+  const command = withServer(
     answeredBy(program.command("console"), "node")
       .description("start a console (page and API) for meshes that already run; Ctrl+C stops only the console")
       .option(
@@ -29,8 +36,8 @@ export function addConsole(program: Command, context: CommandContext): void {
       )
       .option("--bind <ip:port>", "address on which its node listens; required for meshes on other hosts"),
     context.io,
-  )
-    .option("--data-dir <path>", "directory for console.json, and for its identity, port and token", DEFAULT_DATA_DIR)
+  ).option("--data-dir <path>", "directory for console.json, and for its identity, port and token", DEFAULT_DATA_DIR);
+  withNodeOptions(command)
     .option("--token <token>", "token that clients need (default: MESH_CONSOLE_TOKEN, then that of the last start)")
     .option("--token-file <path>", "file that contains the token")
     .addOption(jsonOption())

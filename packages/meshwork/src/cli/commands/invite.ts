@@ -18,6 +18,7 @@ interface InviteFlags {
   readonly for: number;
   readonly observer?: boolean;
   readonly dataDir?: string;
+  readonly node?: string;
   readonly json?: boolean;
 }
 
@@ -31,6 +32,7 @@ export function addInvite(program: Command, context: CommandContext): void {
     .option("--for <time>", "how long it is valid, e.g. 90m, 24h or 7d (default: 24h)", validity, DAY_MS)
     .option("--observer", "admit members of other meshes, which only observe this one and call its nodes")
     .option("--data-dir <path>", "data directory of the node that invites (default: search below ./.mesh)")
+    .option("--node <dir>", "the same as --data-dir")
     .addOption(jsonOption())
     .addHelpText(
       "after",
@@ -45,7 +47,7 @@ ${examples(["mesh invite --type broker", "mesh invite --mesh mesh1 --uses 20 --f
       const type = flags.type?.toLowerCase();
       if (type !== undefined && !isNodeType(type)) throw new MeshError("MESH_E_BAD_TYPE", JSON.stringify(flags.type));
       const mesh = flags.mesh === undefined ? undefined : checkedMesh(flags.mesh);
-      const dataDir = flags.dataDir ?? io.env.MESH_DATA_DIR;
+      const dataDir = flags.node ?? flags.dataDir ?? io.env.MESH_DATA_DIR;
       const role = flags.observer ? "observer" : "member";
       const request = { mesh, dataDir, type, role, uses: flags.uses, forMs: flags.for } as const;
       const { ticket, issuer, ...invited } = inviteNode(io, request, Date.now());

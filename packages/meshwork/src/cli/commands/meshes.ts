@@ -6,8 +6,8 @@ import {
   type CommandContext,
   examples,
   jsonOption,
-  nodeOption,
   printJson,
+  withNodeOptions,
 } from "../../terminal/command.js";
 import { undecided } from "../../terminal/failure.js";
 import { duration, text } from "../../terminal/format.js";
@@ -26,11 +26,12 @@ const COLUMNS: readonly Column<CallableMesh>[] = [
 ];
 
 export function addMeshes(program: Command, context: CommandContext): void {
-  answeredBy(
-    program.command("meshes").description("list the meshes that a node can call, and when it last did"),
-    "node",
+  withNodeOptions(
+    answeredBy(
+      program.command("meshes").description("list the meshes that a node can call, and when it last did"),
+      "node",
+    ),
   )
-    .addOption(nodeOption())
     .addOption(jsonOption())
     .addHelpText(
       "after",

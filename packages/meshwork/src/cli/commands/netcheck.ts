@@ -11,8 +11,8 @@ import {
   collect,
   examples,
   jsonOption,
-  nodeOption,
   printJson,
+  withNodeOptions,
 } from "../../terminal/command.js";
 import { undecided, usage } from "../../terminal/failure.js";
 import { describeNetwork } from "../network-report.js";
@@ -26,12 +26,11 @@ interface NetcheckOptions extends Pick<NodeFlags, "seed" | "ticket" | "json"> {
 }
 
 export function addNetcheck(program: Command, context: CommandContext): void {
-  answeredBy(program.command("netcheck"), "node")
+  withNodeOptions(answeredBy(program.command("netcheck"), "node"))
     .description("show what this machine's network allows: UDP, its public address, and the relays")
     .option("--seed <seed>", "member to ask (default: those that a node here knows); repeat it for several", collect)
     .option("--ticket <ticket>", "ask the members that a ticket names; it stays unused; - reads standard input")
     .option("--relay <url>", "relay to test, besides those that the members name; repeat it for several", collect)
-    .addOption(nodeOption())
     .addOption(jsonOption())
     .addHelpText("after", examples(["mesh netcheck", "mesh netcheck --ticket - < ticket.txt"]))
     .action(async (options: NetcheckOptions) => {

@@ -1,14 +1,16 @@
 /** `mesh table TOPIC`: prints the newest value of each key, or changes one. */
+import { textsOf } from "@meshwork/events";
 import type { MeshNode } from "@meshwork/node";
 import type { Command } from "commander";
-import { type CommandContext, examples, printJson } from "../../terminal/command.js";
+import { type CommandContext, examples } from "../../terminal/command.js";
 import { usage } from "../../terminal/failure.js";
 import { plainText } from "../../terminal/plain-text.js";
 import { type Column, table } from "../../terminal/table.js";
 import { type NodeFlags, useNode, withNode } from "../node-access.js";
 import { hasKeeper, untilKept } from "../topic-keepers.js";
 
-type Row = readonly [key: string, value: unknown];
+/** The text is JSON. */
+type Row = readonly [key: string, text: string];
 
 interface TableFlags extends NodeFlags {
   readonly set?: string;
@@ -33,12 +35,12 @@ export function addTable(program: Command, context: CommandContext): void {
           if (change !== undefined) await change(values);
           if (!values.isCurrent) context.io.err(`${topic} may have old values: ${NOT_CURRENT}\n`);
           if (values.hasMissedEvents) context.io.err(`${topic} may lack keys or have old values: ${missed(topic)}\n`);
-          return [...values].filter(([each]) => key === undefined || each === key).sort(byKey);
+          return [...textsOf(values).entries()].filter(([each]) => key === undefined || each === key).sort(byKey);
         } finally {
           await values.close();
         }
       });
-      if (flags.json) printJson(context, Object.fromEntries(rows));
+      if (flags.json) context.io.out(`{${rows.map(([each, text]) => `${JSON.stringify(each)}:${text}`).join()}}\n`);
       else if (rows.length === 0) context.io.err(`${topic} has no value${key === undefined ? "s" : ` of ${key}`}\n`);
       else context.io.out(table(COLUMNS, rows, context.io.columns));
     });
@@ -73,13 +75,13 @@ function changeIn(
   if (key === undefined) throw usage("name the key to change: mesh table prices tea --set 3.2");
   if (set === undefined) return (values) => values.delete(key);
   if (deletes === true) throw usage("choose --set or --delete");
-  const value = jsonIn(set);
-  return (values) => values.set(key, value);
+  checkJson(set);
+  return (values) => textsOf(values).set(key, set.trim());
 }
 
-function jsonIn(text: string): unknown {
+function checkJson(text: string): void {
   try {
-    return JSON.parse(text);
+    JSON.parse(text);
   } catch {
     throw usage(`--set ${text.slice(0, 100)}: this is no JSON; a text needs quotes: --set '"${text.slice(0, 20)}"'`);
   }
@@ -87,7 +89,7 @@ function jsonIn(text: string): unknown {
 
 const COLUMNS: readonly Column<Row>[] = [
   { title: "key", cell: ([key]) => plainText(key) },
-  { title: "value", cell: ([, value]) => plainText(typeof value === "string" ? value : JSON.stringify(value)) },
+  { title: "value", cell: ([, text]) => plainText(text.startsWith('"') ? JSON.parse(text) : text) },
 ];
 
 const byKey = ([one]: Row, [other]: Row): number => (one < other ? -1 : 1);

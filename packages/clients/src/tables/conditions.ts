@@ -1,0 +1,22 @@
+/** The headers If-Match and If-None-Match (RFC 9110, section 13). */
+import type { IncomingHttpHeaders } from "node:http";
+import { ClientError } from "../errors.js";
+
+const TAG = /(W\/)?"[^"]*"|\*/g;
+
+/** `tag` is undefined if the key has no value. Throws MESH_E_CHANGED. */
+export function checkIfMatch({ "if-match": given }: IncomingHttpHeaders, key: string, tag: string | undefined): void {
+  if (given === undefined) return;
+  const tags: readonly string[] = given.match(TAG) ?? [];
+  if (tag !== undefined && (tags.includes("*") || tags.includes(tag))) return;
+  // A proxy that compresses makes tags weak.
+  throw changed(tags.includes(`W/${tag}`) ? `${key} has not, but If-Match takes no weak tag; leave out W/` : key, tag);
+}
+
+/** Whether If-None-Match names the key's value. */
+export function isNamed({ "if-none-match": given = "" }: IncomingHttpHeaders, tag: string | undefined): boolean {
+  return tag !== undefined && (given.match(TAG) ?? []).some((each) => ["*", tag, `W/${tag}`].includes(each));
+}
+
+export const changed = (detail: string, tag: string | undefined): ClientError =>
+  new ClientError("MESH_E_CHANGED", detail, tag === undefined ? {} : { etag: tag });

@@ -1,0 +1,103 @@
+/**
+ * One named reader of an HTTP client. Its cursor is in files of this node, and in a record of the mesh. The files let
+ * the program go on while no keeper answers, and the record lets it go on at another node.
+ *
+ * Owner: Readers. Bound: one position.
+ */
+import { Cursor, type CursorFiles, type Epoch } from "@meshwork/events";
+import { Position } from "@meshwork/log";
+import type { LoadRecord, ReaderRecord } from "./reader-records.js";
+
+/** A reader waits this long for the keepers. If this node has no position of it, it waits longer. */
+const KNOWN_MS = 2_000;
+const NEW_MS = 5_000;
+
+export interface ReaderOptions {
+  readonly loadRecord: LoadRecord;
+  readonly signal: AbortSignal;
+  readonly warn: (what: string) => void;
+}
+
+export class Reader {
+  readonly files: CursorFiles;
+  readonly cursor: Cursor;
+  /** False until the reader has confirmed something, and after it was forgotten. */
+  hasPosition: boolean;
+  readonly #options: ReaderOptions;
+  #record: ReaderRecord["store"] | undefined;
+  #loading: Promise<void> | undefined;
+  #wasLoaded = false;
+  #isOfThisNode = false;
+
+  constructor(options: ReaderOptions, files: CursorFiles, position?: Position) {
+    this.#options = options;
+    this.files = files;
+    this.hasPosition = position !== undefined;
+    // If the record cannot be written, a later write makes up for it.
+    const save = async (done: Position) => {
+      await Promise.all([files.save(done), this.#record?.save(done).catch(() => {})]);
+    };
+    this.cursor = new Cursor({ save, remove: () => files.remove() }, position);
+  }
+
+  /** Whether an earlier version has stored the position, so that the mesh does not have it yet. */
+  get isEarlier(): boolean {
+    return this.hasPosition && this.files.epoch === undefined;
+  }
+
+  /** Takes what the program has confirmed at other nodes. */
+  load(): Promise<void> {
+    this.#loading ??= this.#load().finally(() => {
+      this.#loading = undefined;
+    });
+    return this.#loading;
+  }
+
+  async #load(): Promise<void> {
+    const { loadRecord, signal, warn } = this.#options;
+    const { name, epoch } = this.files;
+    const record = this.#isOfThisNode
+      ? undefined
+      : await loadRecord(name, this.hasPosition ? KNOWN_MS : NEW_MS, signal);
+    this.#wasLoaded = true;
+    if (record === undefined || (this.isEarlier && !record.isCurrent)) return;
+    // In earlier versions, readers of one name at two nodes were two readers, and each has to get all events.
+    this.#isOfThisNode = this.isEarlier && record.done !== undefined;
+    if (this.#isOfThisNode)
+      return warn(`the reader ${name.name} of ${name.client} stays with this node, because another one has its name`);
+    const hasBegunAnew = epoch !== undefined && isLater(record.epoch, epoch);
+    if (hasBegunAnew) await this.#reset();
+    if (hasBegunAnew || epoch === undefined) this.files.epoch = record.epoch;
+    this.#record = record.store;
+    const { done } = record;
+    const isSame = done !== undefined && this.hasPosition && areSame(done, this.cursor.position);
+    if (!isSame && (done !== undefined || this.hasPosition)) await this.confirm(done ?? new Position());
+  }
+
+  /** Resolves when the mesh was asked at least once. */
+  async ready(): Promise<void> {
+    if (!this.#wasLoaded) await this.load();
+  }
+
+  /** Resolves when the position is on this node's disk. */
+  confirm(position: Position): Promise<void> {
+    this.hasPosition = true;
+    return this.cursor.confirm(position);
+  }
+
+  #reset(): Promise<void> {
+    this.hasPosition = false;
+    return this.cursor.reset();
+  }
+
+  async forget(): Promise<void> {
+    await this.load();
+    await this.#reset();
+    await this.#record?.remove();
+  }
+}
+
+const areSame = (one: Position, other: Position): boolean => one.contains(other) && other.contains(one);
+
+const isLater = (one: Epoch, other: Epoch): boolean =>
+  one.deletedMs > other.deletedMs || (one.deletedMs === other.deletedMs && one.rewinds > other.rewinds);

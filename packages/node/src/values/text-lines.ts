@@ -1,0 +1,67 @@
+/**
+ * Reads text in which each line is an event, for `mesh append --lines` and for HTTP. An event stays for ever, so text
+ * whose letters would be lost is refused.
+ */
+import { MeshError } from "@meshwork/protocol";
+import { decoderFor } from "./text-file.js";
+
+/** The first two bytes of a text show its encoding. */
+const MARK_BYTES = 2;
+const EMPTY = new Uint8Array(0);
+/** Indented JSON begins with such a line. */
+const OPENING = /^\s*(\[|\{|\[\s*\{)\s*$/;
+
+const refusal = (why: string) => new MeshError("MESH_E_BAD_ARGUMENT", why);
+
+/** Owner: one command or request. Bound: the line that has begun. Throws MESH_E_BAD_ARGUMENT. */
+export class TextLines {
+  /** The beginning of a line whose end has not arrived. */
+  begun = "";
+  readonly #charset: string | undefined;
+  readonly #advice: string;
+  #decoder: InstanceType<typeof TextDecoder> | undefined;
+  #head: Uint8Array = EMPTY;
+  #isFirst = true;
+
+  /** `advice` says how the user can name a character set. Without one, the text is UTF-8 or UTF-16. */
+  constructor(advice: string, charset?: string) {
+    this.#advice = advice;
+    this.#charset = charset;
+  }
+
+  /** Returns the lines that this part completes. Blank lines are left out. */
+  push(part: Uint8Array): string[] {
+    const bytes = this.#head.length === 0 ? part : Buffer.concat([this.#head, part]);
+    const isTooShort = this.#decoder === undefined && bytes.length < MARK_BYTES;
+    this.#head = isTooShort ? bytes : EMPTY;
+    if (isTooShort) return [];
+    const lines = (this.begun + this.#decode(bytes, true)).split(/[\r\n]/);
+    this.begun = lines.pop()!;
+    return this.#checked(lines);
+  }
+
+  /** Returns the last line, if it has no line break. */
+  end(): string[] {
+    const rest = this.begun + this.#decode(this.#head, true) + this.#decode(EMPTY, false);
+    return this.#checked(rest.split(/[\r\n]/));
+  }
+
+  #decode(bytes: Uint8Array, stream: boolean): string {
+    this.#decoder ??= decoderFor(bytes, { charset: this.#charset, fatal: true });
+    try {
+      return this.#decoder.decode(bytes, { stream });
+    } catch {
+      throw refusal(`the text is not ${this.#charset ?? "UTF-8 or UTF-16"}; save it as UTF-8, or ${this.#advice}`);
+    }
+  }
+
+  #checked(all: readonly string[]): string[] {
+    const lines = all.filter((line) => line.trim() !== "");
+    if (this.#isFirst && OPENING.test(lines[0] ?? ""))
+      throw refusal(
+        "this is indented JSON, but each line has to be one event; `jq -c '.[]'` turns an array into lines",
+      );
+    this.#isFirst &&= lines.length === 0;
+    return lines;
+  }
+}
