@@ -33,10 +33,11 @@ test("a table gets the changes of another node, and opens after a restart withou
   expect([...(await (await restart()).table("prices", { from: "disk" }))]).toEqual([["milk", 2]]);
 });
 
-test("the error of a table's listener becomes an uncaught exception, and the other listeners still run", async () => {
-  const uncaught: unknown[] = [];
-  process.setUncaughtExceptionCaptureCallback((error) => uncaught.push(error));
-  onTestFinished(() => process.setUncaughtExceptionCaptureCallback(null));
+test("the error of a table's listener causes a warning, and the other listeners still run", async () => {
+  const warnings: string[] = [];
+  const onWarning = ({ message }: Error) => warnings.push(message);
+  process.on("warning", onWarning);
+  onTestFinished(() => void process.off("warning", onWarning));
   const table = await (await nodes.start("office", { keep })).table("prices");
   const error = new Error("no display");
   const keys: string[] = [];
@@ -47,5 +48,5 @@ test("the error of a table's listener becomes an uncaught exception, and the oth
   await table.set("tea", 350);
   await table.set("milk", 2);
   expect(keys).toEqual(["tea", "milk"]);
-  await expect.poll(() => uncaught).toEqual([error, error]);
+  await expect.poll(() => warnings.filter((text) => text.includes("no display"))).toHaveLength(1);
 });
