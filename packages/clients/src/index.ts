@@ -6,6 +6,7 @@
  */
 import type { MeshNode } from "@meshwork/node";
 import { attachTo, eventsOf, log } from "@meshwork/node/parts";
+import { keepsTopic } from "@meshwork/protocol";
 import { KnownClients } from "./access/clients-file.js";
 import { callRoute } from "./calls/call.js";
 import { LocalPrograms } from "./calls/local-programs.js";
@@ -65,10 +66,14 @@ export async function serveClients(node: MeshNode, options: ClientOptions): Prom
     });
   const clients = new KnownClients(node.dataDir, warn);
   const streams = new EventStreams();
+  const isKeeper = (topic: string) =>
+    node.directory
+      .entries({ mesh: node.mesh })
+      .some(({ id, record }) => id === node.id && keepsTopic(record.keeps, topic));
   const readers = new Readers({
     dataDir: node.dataDir,
     isClient: (name) => clients.has(name),
-    loadRecord: readerRecords(eventsOf(node), node.mesh),
+    loadRecord: readerRecords(eventsOf(node), node.mesh, isKeeper),
     warn: (what) => warn(new Error(what)),
   });
   const groups = new ClientGroups({ node, clients, streams });

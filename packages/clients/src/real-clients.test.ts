@@ -196,6 +196,21 @@ test("a reader goes on at another node, obeys a rewind, and works while its keep
   await expect.poll(() => back.texts("sales", "&reader=billing")).toEqual(["c"]);
 });
 
+test("a forgotten reader does not get its position back while its keeper is off", async () => {
+  const office = await start("archive", { keep: ["bills"] });
+  const one = await start("clerk", { seeds: [office.node.seed] });
+  await office.node.appendAll("bills", ["a", "b"]);
+  const [, b] = await one.events("bills", "&reader=billing");
+  await one.ask("PUT", "/topics/bills/readers/billing", JSON.stringify(b));
+  await expect.poll(() => office.texts("bills", "&reader=billing")).toEqual([]);
+  await office.ask("DELETE", "/topics/bills/readers/billing");
+  expect(await one.texts("bills", "&reader=billing")).toEqual(["a", "b"]);
+  await office.node.close();
+  await (await one.ask("GET", "/topics/bills?reader=billing")).body.cancel();
+  await start("archive", { keep: ["bills"] });
+  expect(await one.texts("bills", "&reader=billing")).toEqual(["a", "b"]);
+});
+
 test("positions of an earlier version carry over, and two readers of one name stay apart", async () => {
   await desk.node.appendAll("old", ["a", "b", "c"]);
   const [a, b] = await desk.events("old", "&reader=look");

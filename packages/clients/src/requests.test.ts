@@ -161,7 +161,7 @@ test("server-sent events go on after the last one that a browser has seen", asyn
   await ask("POST", "/topics/sse", "1\n2\n", LINES);
   const accept = { accept: "text/event-stream" };
   const all = await (await ask("GET", "/topics/sse?live=0", undefined, accept)).text();
-  const [, id = ""] = /^id: (.+)$/m.exec(all)!;
+  const [, id = ""] = [...all.matchAll(/^id: (.+)$/gm)].at(-1)!;
   await ask("POST", "/topics/sse", "3");
   // The address still says where the page wanted to begin.
   const again = { ...accept, "last-event-id": id };

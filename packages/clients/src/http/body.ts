@@ -47,6 +47,8 @@ export class Bodies {
     const isGzip = /^(x-)?gzip$/i.test(coding);
     if (Number(length) > maxBytes) throw tooLarge(maxBytes);
     if (!isGzip && !/^(identity|utf-?8)?$/i.test(coding)) throw unknown(coding, { "accept-encoding": "gzip" });
+    const { "transfer-encoding": transfer = "chunked" } = message.headers;
+    if (transfer.toLowerCase() !== "chunked") throw unknown(`Transfer-Encoding: ${transfer}`);
     onAccepted?.();
     const body = await this.#collect(message, user, { maxBytes, isGzip, hasTimeLimit });
     return inUtf8(body, type);
@@ -101,7 +103,8 @@ const unknown = (name: string, headers = {}) => new ClientError("MESH_E_ENCODING
 
 function inUtf8(body: Buffer, type = ""): Buffer {
   const [, charset = "utf-8"] = /;\s*charset="?([^";\s]+)/i.exec(type) ?? [];
-  if (/^(utf-?8|(us-)?ascii|binary)$/i.test(charset)) return body;
+  const isText = /^text\/|json|xml|urlencoded/i.test(type.split(";")[0]!);
+  if (!isText || /^(utf-?8|(us-)?ascii|binary)$/i.test(charset)) return body;
   try {
     // Some versions of Node decode Windows-1252 correctly only as a stream.
     const decoder = decoderFor(body, { charset, fatal: true });

@@ -57,6 +57,8 @@ export class ClientServer {
   readonly #refusals = new TokenBuckets(REFUSED_PER_SECOND * BURST_SECONDS, REFUSED_PER_SECOND, MAX_BUCKETS);
   /** The open sockets by their other end. With TLS, requests have sockets of their own. */
   readonly #sockets = new Map<string, Socket>();
+  /** These requests may change something, so their clients need the answer. */
+  readonly #changing = new Map<IncomingMessage, Promise<void>>();
   #webSockets: WebSocketPath | undefined;
   #toldAtMs = Number.NEGATIVE_INFINITY;
 
@@ -71,7 +73,12 @@ export class ClientServer {
       requestTimeout: LONGEST_REQUEST_MS,
       maxHeaderSize: MAX_HEADER_BYTES,
     };
-    const handle = (request: IncomingMessage, response: ServerResponse) => void this.#handle(request, response);
+    const handle = (request: IncomingMessage, response: ServerResponse) => {
+      const handled = this.#handle(request, response);
+      if (request.method === "GET") return;
+      this.#changing.set(request, handled);
+      void handled.then(() => this.#changing.delete(request));
+    };
     this.#server =
       this.#certificate === undefined
         ? createServer(settings, handle)
@@ -227,6 +234,9 @@ export class ClientServer {
     const closed = new Promise<void>((resolve) => {
       this.#server.close(() => resolve());
     });
+    this.#server.closeIdleConnections();
+    // An append that waits for copies is answered when the node closes its topics.
+    await Promise.all([...this.#changing].flatMap(([{ complete }, handled]) => (complete ? [handled] : [])));
     this.#server.closeIdleConnections();
     // Also WebSockets, which `closeAllConnections` leaves open.
     const timer = setTimeout(() => {

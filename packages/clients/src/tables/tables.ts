@@ -164,7 +164,8 @@ export class ClientTables {
     };
     const isConditional = (headers["if-match"] ?? headers["if-none-match"]) !== undefined;
     await (isConditional ? this.#inTurn(`${params.topic} ${key}`, apply) : apply());
-    const tag = tagOf(table, key);
+    // Another client may have changed the key meanwhile. Its tag would let this client overwrite that change.
+    const tag = isSameJson(textsOf(table).get(key), text) ? tagOf(table, key) : undefined;
     answer(response, hasCopies ? 204 : 202, "", tag === undefined ? {} : { etag: tag });
   }
 
@@ -232,6 +233,12 @@ export class ClientTables {
 function tagOf(table: TopicTable, key: string): string | undefined {
   const id = table.idOf(key);
   return id && `"${id}"`;
+}
+
+function isSameJson(stored: string | undefined, given: string | undefined): boolean {
+  if (stored === given || stored === undefined || given === undefined) return stored === given;
+  const forms = (text: string) => `${text.replace(/\s/g, "")} ${JSON.stringify(JSON.parse(text))}`;
+  return forms(stored) === forms(given);
 }
 
 /** Throws MESH_E_INVALID_INPUT. */

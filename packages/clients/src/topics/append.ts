@@ -68,8 +68,10 @@ export function appendRoute(node: MeshNode, repeats: Repeats, appended: Appended
     while (progress.lines < lines.length) {
       const { lines: done } = progress;
       const portion = lines.slice(done, done + PORTION);
+      // Once the copies have come too late, the rest of the lines do not wait for them.
+      const now = progress.copies < wanted.copies ? { ...wanted, copies: 0 } : wanted;
       const outcomes = await allSettled(
-        portion.map((line, at) => append(wanted, line, areLines ? done + at + 1 : undefined, series)),
+        portion.map((line, at) => append(now, line, areLines ? done + at + 1 : undefined, series)),
       );
       for (const [at, outcome] of outcomes.entries()) {
         if (outcome.status === "rejected")

@@ -128,6 +128,8 @@ export class EventStreams {
 
   /** Throws MESH_E_OVERLOADED or MESH_E_CLOSED. */
   open(info: StreamInfo, response: ServerResponse, format: Format): EventStream {
+    // A browser gives up after an error, but connects again after a break.
+    if (this.#isDraining && format === "sse") response.destroy();
     if (this.#isDraining) throw new MeshError("MESH_E_CLOSED", "the node is closing");
     if (this.#streams.size >= MAX_STREAMS)
       throw new MeshError("MESH_E_OVERLOADED", `clients of this node already read ${MAX_STREAMS} streams`);

@@ -17,6 +17,8 @@ import type { ReaderName, Readers } from "./readers.js";
 
 /** Events travel in portions of about this size. */
 const PORTION_CHARS = 64 * 1024;
+/** Each server-sent event has an id, unless the topic has so many writers that ids would take most of the bytes. */
+const SHORT_ID_CHARS = 500;
 const READER = /^[a-z0-9][a-z0-9._-]{0,62}$/i;
 
 const MESH: Parameter = { about: "The mesh of the topic. Default: the node's own one." };
@@ -150,10 +152,13 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
   /** Resolves at the end; or with the last event's position if the client takes nothing more for now. */
   const send = async (events: AsyncIterable<TopicEvent>, stream: EventStream, hasMarks: boolean) => {
     let text = "";
+    let idChars = 0;
     for await (const event of events) {
       const isLast = !event.more;
       const place = isLast ? "position" : hasMarks ? "mark" : "none";
-      text += framed(lineOf(event, place), stream.format, isLast ? event.position : undefined);
+      const id = stream.format === "sse" && (isLast || idChars <= SHORT_ID_CHARS) ? event.position : undefined;
+      idChars = id?.length ?? idChars;
+      text += framed(lineOf(event, place), stream.format, id);
       stream.events++;
       if (!isLast && text.length < PORTION_CHARS) continue;
       const isTaken = await stream.write(text);

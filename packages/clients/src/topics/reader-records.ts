@@ -2,10 +2,14 @@
 import { createHash } from "node:crypto";
 import { type CursorName, type Epoch, type Events, RecordStore, recordKey } from "@meshwork/events";
 import type { Position } from "@meshwork/log";
-import { groupsTopicOf, hasRoomForGroup, isGroupName } from "@meshwork/protocol";
+import { groupsTopicOf, isGroupName, isOperationName, type MeshError } from "@meshwork/protocol";
 
 const DIGEST_CHARS = 12;
 const STEM_CHARS = 19;
+/** A confirmation waits this long for a keeper, so that the program can go on at another node at once. */
+const COPY_MS = 1_000;
+/** If no keeper has answered, confirmations do not wait for this long. */
+const WITHOUT_COPIES_MS = 30_000;
 
 /**
  * Returns the reader's name in the mesh. It contains the client's name, which the operator has chosen, so a client
@@ -34,20 +38,40 @@ export type LoadRecord = (
   signal: AbortSignal,
 ) => Promise<ReaderRecord | undefined>;
 
-export function readerRecords(events: Pick<Events, "topic" | "clock">, ownMesh: string): LoadRecord {
+export function readerRecords(
+  events: Pick<Events, "topic" | "clock">,
+  ownMesh: string,
+  isKeeper: (topic: string) => boolean,
+): LoadRecord {
   return async (name, timeoutMs, signal) => {
     const [mesh, topic = "", ofLinkedMesh] = name.topic.split("/");
     const inMesh = meshNameOf(name);
-    if (mesh !== ownMesh || ofLinkedMesh !== undefined || !hasRoomForGroup(topic, inMesh)) return undefined;
+    if (mesh !== ownMesh || ofLinkedMesh !== undefined || !isOperationName(groupsTopicOf(topic))) return undefined;
     const records = events.topic(groupsTopicOf(topic));
-    // A confirmation waits for no keeper, so that the program goes on while its site is cut off.
-    const store = new RecordStore({ records, key: recordKey("reader", inMesh), clock: events.clock, copies: 0 });
+    let waitsAfterMs = isKeeper(topic) ? Number.POSITIVE_INFINITY : 0;
+    const store = new RecordStore({
+      ...{ records, key: recordKey("reader", inMesh), clock: events.clock, timeoutMs: COPY_MS },
+      get copies() {
+        return performance.now() >= waitsAfterMs ? 1 : 0;
+      },
+    });
+    // The record is on this disk in any case, and reaches a keeper later.
+    const goOn = (error: unknown) => {
+      if ((error as MeshError).code !== "MESH_E_TIMEOUT") throw error;
+      waitsAfterMs = performance.now() + WITHOUT_COPIES_MS;
+    };
     let isCurrent = true;
     const known = await store.load({ timeoutMs, signal }).catch(() => {
       isCurrent = false;
+      waitsAfterMs = Number.POSITIVE_INFINITY;
       return store.load({ from: "disk", signal });
     });
     signal.throwIfAborted();
-    return { store, done: known?.done, epoch: { deletedMs: store.deletedMs, rewinds: known?.rewinds ?? 0 }, isCurrent };
+    return {
+      store: { save: (done) => store.save(done).catch(goOn), remove: () => store.remove().catch(goOn) },
+      done: known?.done,
+      epoch: { deletedMs: store.deletedMs, rewinds: known?.rewinds ?? 0 },
+      isCurrent,
+    };
   };
 }

@@ -11,6 +11,8 @@ import type { LoadRecord, ReaderRecord } from "./reader-records.js";
 /** A reader waits this long for the keepers. If this node has no position of it, it waits longer. */
 const KNOWN_MS = 2_000;
 const NEW_MS = 5_000;
+/** If no keeper has answered, the reader asks again after this time. */
+const AGAIN_MS = 10_000;
 
 export interface ReaderOptions {
   readonly loadRecord: LoadRecord;
@@ -23,11 +25,17 @@ export class Reader {
   readonly cursor: Cursor;
   /** False until the reader has confirmed something, and after it was forgotten. */
   hasPosition: boolean;
+  /** Counts the requests that use the reader now. */
+  users = 0;
   readonly #options: ReaderOptions;
   #record: ReaderRecord["store"] | undefined;
   #loading: Promise<void> | undefined;
   #wasLoaded = false;
   #isOfThisNode = false;
+  /** Whether the mesh may have a record. */
+  #isInMesh = false;
+  #timer: NodeJS.Timeout | undefined;
+  #isClosed = false;
 
   constructor(options: ReaderOptions, files: CursorFiles, position?: Position) {
     this.#options = options;
@@ -55,23 +63,45 @@ export class Reader {
 
   async #load(): Promise<void> {
     const { loadRecord, signal, warn } = this.#options;
-    const { name, epoch } = this.files;
-    const record = this.#isOfThisNode
-      ? undefined
-      : await loadRecord(name, this.hasPosition ? KNOWN_MS : NEW_MS, signal);
+    const { name } = this.files;
+    const timeoutMs = this.hasPosition ? KNOWN_MS : NEW_MS;
+    const record = this.#isOfThisNode ? undefined : await loadRecord(name, timeoutMs, signal);
     this.#wasLoaded = true;
-    if (record === undefined || (this.isEarlier && !record.isCurrent)) return;
+    if (record === undefined) return;
+    this.#isInMesh = record.done !== undefined || !record.isCurrent;
+    if (!record.isCurrent) this.#loadLater();
+    if (this.isEarlier && !record.isCurrent) return;
     // In earlier versions, readers of one name at two nodes were two readers, and each has to get all events.
     this.#isOfThisNode = this.isEarlier && record.done !== undefined;
-    if (this.#isOfThisNode)
-      return warn(`the reader ${name.name} of ${name.client} stays with this node, because another one has its name`);
-    const hasBegunAnew = epoch !== undefined && isLater(record.epoch, epoch);
-    if (hasBegunAnew) await this.#reset();
-    if (hasBegunAnew || epoch === undefined) this.files.epoch = record.epoch;
-    this.#record = record.store;
-    const { done } = record;
+    if (!this.#isOfThisNode) return this.#take(record);
+    warn(`the reader ${name.name} of ${name.client} stays with this node, because another one has its name`);
+  }
+
+  async #take({ store, done, epoch, isCurrent }: ReaderRecord): Promise<void> {
+    const { files, isEarlier } = this;
+    const known = files.epoch?.isGuess ? undefined : files.epoch;
+    // This disk may have only records from before the last deletion or rewind.
+    const isOutdated = known !== undefined && isLater(known, epoch) && !isCurrent;
+    if (isOutdated || isEarlier) this.#record = undefined;
+    if (isOutdated) return;
+    if (known !== undefined && isLater(epoch, known)) await this.#reset();
+    files.epoch = { ...epoch, ...(known === undefined && !isCurrent && { isGuess: true }) };
+    // The file comes first, or a crash would make the reader take its own record for that of another node.
+    if (isEarlier) await this.confirm(new Position());
+    this.#record = store;
     const isSame = done !== undefined && this.hasPosition && areSame(done, this.cursor.position);
     if (!isSame && (done !== undefined || this.hasPosition)) await this.confirm(done ?? new Position());
+  }
+
+  #loadLater(): void {
+    clearTimeout(this.#timer);
+    if (!this.#isClosed) this.#timer = setTimeout(() => this.load().catch(() => {}), AGAIN_MS).unref();
+  }
+
+  close(): Promise<void> {
+    this.#isClosed = true;
+    clearTimeout(this.#timer);
+    return this.cursor.idle();
   }
 
   /** Resolves when the mesh was asked at least once. */
@@ -92,8 +122,11 @@ export class Reader {
 
   async forget(): Promise<void> {
     await this.load();
+    const { hasPosition, isEarlier } = this;
     await this.#reset();
-    await this.#record?.remove();
+    // A reader that stays with this node keeps its file, which marks it as such.
+    if (isEarlier) await this.confirm(new Position());
+    else if (hasPosition || this.#isInMesh) await this.#record?.remove();
   }
 }
 

@@ -44,10 +44,11 @@ export class Readers {
   }
 
   /** Resolves with undefined if the reader has confirmed nothing yet. Throws MESH_E_OVERLOADED. */
-  async positionOf(name: ReaderName): Promise<string | undefined> {
-    const reader = await this.#readerOf(name);
-    await reader.load();
-    return reader.hasPosition ? positionToText(reader.cursor.position) : undefined;
+  positionOf(name: ReaderName): Promise<string | undefined> {
+    return this.#with(name, async (reader) => {
+      await reader.load();
+      return reader.hasPosition ? positionToText(reader.cursor.position) : undefined;
+    });
   }
 
   /** Counts the events that the reader has confirmed. Returns 0 before the cursors are loaded. */
@@ -56,38 +57,46 @@ export class Readers {
   }
 
   /** Resolves when the confirmation is on the disk. Throws MESH_E_INVALID_INPUT or MESH_E_OVERLOADED. */
-  async confirm(name: ReaderName, given: string): Promise<void> {
-    const reader = await this.#readerOf(name);
-    await reader.ready();
-    await reader.confirm(checkedPosition(reader.cursor, given));
+  confirm(name: ReaderName, given: string): Promise<void> {
+    return this.#with(name, async (reader) => {
+      await reader.ready();
+      await reader.confirm(checkedPosition(reader.cursor, given));
+    });
   }
 
   /** The next stream of this reader begins like that of a new reader, at every node. */
-  async forget(name: ReaderName): Promise<void> {
-    await (await this.#readerOf(name)).forget();
-    this.#readers.delete(idOf(name));
+  forget(name: ReaderName): Promise<void> {
+    return this.#with(name, (reader) => reader.forget());
   }
 
-  async #readerOf(name: ReaderName): Promise<Reader> {
+  async #with<T>(name: ReaderName, work: (reader: Reader) => Promise<T>): Promise<T> {
     await this.#load();
-    const id = idOf(name);
-    if (!this.#readers.has(id)) await this.#makeRoom(name.client);
-    const reader = this.#readers.get(id) ?? new Reader(this.#options, new CursorFiles(this.#disk, name));
-    this.#readers.set(id, reader);
-    return reader;
+    const reader = this.#readers.get(idOf(name)) ?? this.#add(name);
+    reader.users++;
+    try {
+      return await work(reader);
+    } finally {
+      reader.users--;
+    }
   }
 
-  async #makeRoom(client: string): Promise<void> {
+  /** Readers without a position, and those of removed clients, give way. */
+  #add(name: ReaderName): Reader {
+    const { client } = name;
     const readers = this.#readers;
     const countOwn = () => [...readers.values()].filter(({ files }) => files.name.client === client).length;
     const isFull = () => readers.size >= MAX_READERS || countOwn() >= MAX_READERS_OF_CLIENT;
-    for (const [id, { files, hasPosition, cursor }] of isFull() ? [...readers] : []) {
-      if (hasPosition && this.#options.isClient(files.name.client)) continue;
+    for (const [id, other] of isFull() ? [...readers] : []) {
+      if (other.users > 0 || (other.hasPosition && this.#options.isClient(other.files.name.client))) continue;
       readers.delete(id);
-      if (hasPosition) await cursor.reset();
+      void other.close();
+      if (other.hasPosition) other.cursor.reset().catch(() => {});
     }
     if (isFull())
       throw new MeshError("MESH_E_OVERLOADED", `${client} has ${countOwn()} readers, and all clients ${readers.size}`);
+    const reader = new Reader(this.#options, new CursorFiles(this.#disk, name));
+    readers.set(idOf(name), reader);
+    return reader;
   }
 
   #load(): Promise<void> {
@@ -107,7 +116,7 @@ export class Readers {
 
   async close(): Promise<void> {
     this.#end.abort(new MeshError("MESH_E_CLOSED", "the node is closing"));
-    await Promise.all([...this.#readers.values()].map(({ cursor }) => cursor.idle()));
+    await Promise.all([...this.#readers.values()].map((reader) => reader.close()));
   }
 }
 

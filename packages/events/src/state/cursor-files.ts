@@ -21,6 +21,8 @@ export interface CursorName {
 export interface Epoch {
   readonly deletedMs: number;
   readonly rewinds: number;
+  /** No keeper has confirmed these figures yet. */
+  readonly isGuess?: boolean;
 }
 
 interface Content extends CursorName {

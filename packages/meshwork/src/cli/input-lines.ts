@@ -41,7 +41,8 @@ export class InputLines implements AsyncIterable<string> {
     const lines = this.#lines;
     for await (const part of this.#parts) {
       yield lines.push(part);
-      if (lines.begun.length > MAX_EVENT_BYTES)
+      // The last character may be the first half of a line break.
+      if (lines.begun.length - 1 > MAX_EVENT_BYTES)
         throw new MeshError("MESH_E_BODY_TOO_LARGE", `a line has more than ${MAX_EVENT_BYTES} bytes`);
     }
     this.wasInterrupted = this.#interrupted.aborted;

@@ -22,6 +22,7 @@ export class TextLines {
   #decoder: InstanceType<typeof TextDecoder> | undefined;
   #head: Uint8Array = EMPTY;
   #isFirst = true;
+  #hasLineFeed = false;
 
   /** `advice` says how the user can name a character set. Without one, the text is UTF-8 or UTF-16. */
   constructor(advice: string, charset?: string) {
@@ -35,7 +36,7 @@ export class TextLines {
     const isTooShort = this.#decoder === undefined && bytes.length < MARK_BYTES;
     this.#head = isTooShort ? bytes : EMPTY;
     if (isTooShort) return [];
-    const lines = (this.begun + this.#decode(bytes, true)).split(/[\r\n]/);
+    const lines = this.#split(this.begun + this.#decode(bytes, true));
     this.begun = lines.pop()!;
     return this.#checked(lines);
   }
@@ -43,7 +44,13 @@ export class TextLines {
   /** Returns the last line, if it has no line break. */
   end(): string[] {
     const rest = this.begun + this.#decode(this.#head, true) + this.#decode(EMPTY, false);
-    return this.#checked(rest.split(/[\r\n]/));
+    return this.#checked(this.#split(rest.replace(/\r$/, "")));
+  }
+
+  /** CR alone ends a line only in a text without LF. A CR at the end waits, because an LF may follow. */
+  #split(text: string): string[] {
+    this.#hasLineFeed ||= text.includes("\n");
+    return text.split(this.#hasLineFeed ? /\r?\n/ : /\r(?!$)/);
   }
 
   #decode(bytes: Uint8Array, stream: boolean): string {
