@@ -1,12 +1,8 @@
-/**
- * Installs a real Home Assistant from PyPI and a real Node-RED from npm into the shared cache.
- *
- * Each program is installed into a temporary directory, which gets its final name only when the installation is complete.
- */
-import { spawnSync } from "node:child_process";
-import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
+/** Installs a real Home Assistant from PyPI and a real Node-RED from npm into the shared cache. */
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { CACHE_DIR } from "./cache-dir.mjs";
+import { CannotInstall, install, pythonIn, run, succeeds } from "./cached-programs.mjs";
 
 /** The last release that runs on Python 3.13. */
 const HOME_ASSISTANT = "2026.2.3";
@@ -15,9 +11,6 @@ const PAHO = "2.1.0";
 /** The last release that runs on Node 20. */
 const NODE_RED = "4.1.18";
 const IS_SUITABLE_PYTHON = "import sys, ensurepip; sys.exit(sys.version_info < (3, 13, 2))";
-
-/** This machine lacks something that the installation needs. */
-class CannotInstall extends Error {}
 
 /** Returns `{ python, nodeRed, versions }` with the paths of both programs, or `{ reason }` if one cannot be installed. */
 export function homePrograms(log) {
@@ -77,30 +70,4 @@ function nodeRed(log) {
   return nodeRedIn(directory);
 }
 
-const pythonIn = (directory) => join(directory, "bin", "python");
 const nodeRedIn = (directory) => join(directory, "node_modules", "node-red", "red.js");
-
-/** Lets `fill` create a temporary directory, and renames it to `directory`. `programIn` returns the program's path in a directory. */
-function install(directory, programIn, fill) {
-  mkdirSync(CACHE_DIR, { recursive: true });
-  const temporary = mkdtempSync(`${directory}-new-`);
-  const staging = join(temporary, "files");
-  try {
-    fill(staging);
-    // Another checkout may have installed the same program meanwhile.
-    if (existsSync(programIn(directory))) return;
-    rmSync(directory, { recursive: true, force: true });
-    renameSync(staging, directory);
-  } finally {
-    rmSync(temporary, { recursive: true, force: true });
-  }
-}
-
-const succeeds = (command, args) => spawnSync(command, args, { stdio: "ignore" }).status === 0;
-
-function run(purpose, command, args) {
-  const { status, stderr, error } = spawnSync(command, args, { encoding: "utf8", stdio: ["ignore", "ignore", "pipe"] });
-  if (status === 0) return;
-  const cause = error?.message ?? stderr.trim().split("\n").slice(-3).join(" ");
-  throw new CannotInstall(`cannot ${purpose}: ${cause}`);
-}

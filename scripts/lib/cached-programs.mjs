@@ -1,0 +1,39 @@
+/**
+ * Helps suites to install programs into the shared cache.
+ *
+ * Each program is installed into a temporary directory, which gets its final name only when the installation is complete.
+ */
+import { spawnSync } from "node:child_process";
+import { existsSync, mkdirSync, mkdtempSync, renameSync, rmSync } from "node:fs";
+import { join } from "node:path";
+import { CACHE_DIR } from "./cache-dir.mjs";
+
+/** This machine lacks something that the installation needs. */
+export class CannotInstall extends Error {}
+
+export const pythonIn = (directory) => join(directory, "bin", "python");
+
+/** Lets `fill` create a temporary directory, and renames it to `directory`. `programIn` returns the program's path in a directory. */
+export function install(directory, programIn, fill) {
+  mkdirSync(CACHE_DIR, { recursive: true });
+  const temporary = mkdtempSync(`${directory}-new-`);
+  const staging = join(temporary, "files");
+  try {
+    fill(staging);
+    // Another checkout may have installed the same program meanwhile.
+    if (existsSync(programIn(directory))) return;
+    rmSync(directory, { recursive: true, force: true });
+    renameSync(staging, directory);
+  } finally {
+    rmSync(temporary, { recursive: true, force: true });
+  }
+}
+
+export const succeeds = (command, args) => spawnSync(command, args, { stdio: "ignore" }).status === 0;
+
+export function run(purpose, command, args) {
+  const { status, stderr, error } = spawnSync(command, args, { encoding: "utf8", stdio: ["ignore", "ignore", "pipe"] });
+  if (status === 0) return;
+  const cause = error?.message ?? stderr.trim().split("\n").slice(-3).join(" ");
+  throw new CannotInstall(`cannot ${purpose}: ${cause}`);
+}
