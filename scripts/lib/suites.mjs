@@ -32,6 +32,7 @@
  * | `differential-full` | 2,000 new MQTT scripts, and 200 at three hubs | |
  * | `tracing` | traces in a real Jaeger and OpenTelemetry Collector, built with Go | |
  * | `homes` | a real Home Assistant, a real Node-RED and 300 devices at two hubs, with restarts and a cut link | 1; 2 more to install |
+ * | `http-clients` | Python, Go, Java and Chromium at a node that restarts, also behind nginx; Schemathesis against `/openapi.json` | 3; 1 more to install |
  * | `platforms` | two nodes with musl, on arm64 under qemu, and with glibc 2.28 | |
  * | `chaos`, `chaos-blind` | all faults, and the check that they fail if nodes notice nothing | 5 each |
  * | `swarm` | random faults from 200 seeds in the simulator | |
@@ -215,6 +216,7 @@ export const FULL_SUITES = [
   { name: "differential-full", command: node("scripts/test-differential.mjs"), env: FULL },
   { name: "tracing", command: node("scripts/test-tracing.mjs") },
   { name: "homes", command: node("scripts/test-homes.mjs") },
+  { name: "http-clients", command: node("scripts/test-http-clients.mjs") },
   { name: "platforms", command: node("scripts/test-platforms.mjs") },
   { name: "chaos", command: mesh("chaos", "run", "--all") },
   { name: "chaos-blind", command: node("scripts/test-chaos-blind.mjs") },

@@ -41,10 +41,11 @@ export class HttpNode {
     this.seed = JSON.parse(ready).seed;
   }
 
-  async kill() {
+  /** Resolves when the process has ended. @param {NodeJS.Signals} [signal] */
+  async kill(signal = "SIGKILL") {
     const child = /** @type {import("node:child_process").ChildProcess} */ (this.#child);
     if (child.exitCode !== null || child.signalCode !== null) return;
-    child.kill("SIGKILL");
+    child.kill(signal);
     await once(child, "exit");
   }
 
