@@ -58,7 +58,7 @@ function documentOf(routes: readonly Route[]): object {
   };
 }
 
-function operationOf({ path, name, about, query = {}, headers = {}, takes, answers, streamsEvents }: Route): object {
+function operationOf({ path, name, about, query = {}, headers = {}, takes, answers, otherTypes = [] }: Route): object {
   const inPath = [...path.matchAll(/\{(\w+)\}/g)].map(([, param = ""]) => ({
     name: param,
     in: "path",
@@ -81,12 +81,12 @@ function operationOf({ path, name, about, query = {}, headers = {}, takes, answe
     description: "What went wrong.",
     content: { [JSON_TYPE]: { schema: { $ref: "#/components/schemas/Error" } } },
   };
-  const asEvents = streamsEvents && { "text/event-stream": { schema: { type: "string" } } };
+  const others = Object.fromEntries(otherTypes.map((type) => [type, { schema: { type: "string" } }]));
   const responses = Object.entries(answers).map(([status, [description, type, schema]]) => [
     status,
     {
       description,
-      ...(type !== undefined && { content: { [type]: { schema: referred(schema) }, ...asEvents } }),
+      ...(type !== undefined && { content: { [type]: { schema: referred(schema) }, ...others } }),
       ...(Number(status) >= 400 && { content: failed.content }),
     },
   ]);

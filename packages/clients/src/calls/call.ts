@@ -20,6 +20,7 @@ export const callRoute = (node: MeshNode): Route => ({
   },
   takes: "The request. Other media types reach the node as they are, too.",
   answers: { 200: ["The reply.", JSON_TYPE, { description: "Whatever the handler returns." }] },
+  otherTypes: ["text/plain", "application/octet-stream"],
   run: async ({ response, client, params, query, body }) => {
     const { target = "", operation = "" } = params;
     const mesh = textIn(query, "mesh");

@@ -31,8 +31,8 @@ export interface Route {
   readonly takes?: string;
   /** By status: what it means, and the media type and schema of the answer's body. */
   readonly answers: Readonly<Record<number, readonly [about: string, type?: string, schema?: object]>>;
-  /** Whether the answer with status 200 can also be server-sent events. */
-  readonly streamsEvents?: boolean;
+  /** The answer with status 200 can also have these media types. */
+  readonly otherTypes?: readonly string[];
   readonly run: (exchange: Exchange) => Promise<void>;
 }
 

@@ -195,7 +195,7 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
       answers: {
         200: ["The events. If an answer with live=0 is incomplete, its connection breaks.", MEDIA_TYPES.lines, EVENT],
       },
-      streamsEvents: true,
+      otherTypes: ["text/event-stream"],
       run: (exchange) => {
         if (exchange.request.method === "HEAD") return describe(exchange);
         if (exchange.query.has("group")) return groups.work(exchange);
@@ -220,7 +220,7 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
       answers: {
         200: ["The events. If an answer with live=0 is incomplete, its connection breaks.", MEDIA_TYPES.lines, EVENT],
       },
-      streamsEvents: true,
+      otherTypes: ["text/event-stream"],
       run: async (exchange) => read(exchange, positionIn(await exchange.body(), exchange.params.topic!)),
     },
     {
