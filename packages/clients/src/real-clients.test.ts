@@ -159,6 +159,8 @@ test("a closing node takes the confirmation of a running job, and hands out no o
   const job = await firstChunk(stream);
   const closed = shop.node.close({ drainMs: 100_000 });
   expect((await shop.ask("GET", "/topics/jobs?group=mail")).status).toBe(503);
+  const page = await shop.ask("GET", "/topics/jobs", undefined, { accept: "text/event-stream" });
+  expect([page.status, await page.text()]).toEqual([200, ""]);
   expect((await shop.ask("PUT", "/topics/jobs/groups/mail", job)).status).toBe(204);
   expect(await stream.read()).toMatchObject({ done: true });
   await closed;

@@ -101,10 +101,12 @@ export class Bodies {
 const tooLarge = (maxBytes: number) => new ClientError("MESH_E_REQUEST_TOO_LARGE", `at most ${maxBytes} bytes`);
 const unknown = (name: string, headers = {}) => new ClientError("MESH_E_ENCODING", name.slice(0, 50), headers);
 
+/** Whether `Bodies` turns a body with this Content-Type into UTF-8. */
+export const isTextType = (type: string): boolean => /^text\/|json|xml|yaml|urlencoded/i.test(type.split(";")[0]!);
+
 function inUtf8(body: Buffer, type = ""): Buffer {
   const [, charset = "utf-8"] = /;\s*charset="?([^";\s]+)/i.exec(type) ?? [];
-  const isText = /^text\/|json|xml|urlencoded/i.test(type.split(";")[0]!);
-  if (!isText || /^(utf-?8|(us-)?ascii|binary)$/i.test(charset)) return body;
+  if (!isTextType(type) || /^(utf-?8|(us-)?ascii|binary)$/i.test(charset)) return body;
   try {
     // Some versions of Node decode Windows-1252 correctly only as a stream.
     const decoder = decoderFor(body, { charset, fatal: true });

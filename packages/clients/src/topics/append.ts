@@ -8,7 +8,7 @@ import { allSettled, MeshError } from "@meshwork/protocol";
 import { checkTopic } from "../access/permissions.js";
 import { ClientError } from "../errors.js";
 import { answer } from "../http/answer.js";
-import { mediaTypeIn } from "../http/body.js";
+import { isTextType, mediaTypeIn } from "../http/body.js";
 import type { Exchange, Route } from "../http/route.js";
 import { quantityIn, textIn } from "../query.js";
 import type { Appended } from "./appended.js";
@@ -197,8 +197,7 @@ function eventHeaders(headers: Exchange["request"]["headers"]): Readonly<Record<
   }
   const { "content-type": type, "ce-specversion": version } = headers;
   if (type === undefined || (version === undefined && !/^application\/cloudevents/i.test(type))) return found;
-  // The body is in UTF-8 by now.
-  return { "content-type": type.replace(/(charset="?)[^";\s]+/i, "$1utf-8"), ...found };
+  return { "content-type": isTextType(type) ? type.replace(/(charset="?)[^";\s]+/i, "$1utf-8") : type, ...found };
 }
 
 /** Node.js reads headers as Latin-1, and most programs send UTF-8. */

@@ -128,9 +128,9 @@ export class EventStreams {
 
   /** Throws MESH_E_OVERLOADED or MESH_E_CLOSED. */
   open(info: StreamInfo, response: ServerResponse, format: Format): EventStream {
-    // A browser gives up after an error, but connects again after a break.
-    if (this.#isDraining && format === "sse") response.destroy();
-    if (this.#isDraining) throw new MeshError("MESH_E_CLOSED", "the node is closing");
+    // A browser gives up after an error, but connects again after a stream that has ended.
+    if (this.#isDraining && !(format === "sse" && info.kind === "live"))
+      throw new MeshError("MESH_E_CLOSED", "the node is closing");
     if (this.#streams.size >= MAX_STREAMS)
       throw new MeshError("MESH_E_OVERLOADED", `clients of this node already read ${MAX_STREAMS} streams`);
     // Otherwise a program that has lost its connection unnoticed would share its events with its successor.
@@ -139,6 +139,7 @@ export class EventStreams {
         if (stream.info.reader === info.reader && stream.info.topic === info.topic) stream.end();
     const stream = new EventStream(info, response, format);
     this.#streams.add(stream);
+    if (this.#isDraining) stream.end();
     response.once("close", () => {
       this.#streams.delete(stream);
       if (this.#isDraining && !this.#hasExports) this.#onEmpty();

@@ -6,6 +6,7 @@
  */
 import { Cursor, type CursorFiles, type Epoch } from "@meshwork/events";
 import { Position } from "@meshwork/log";
+import { MeshError } from "@meshwork/protocol";
 import type { LoadRecord, ReaderRecord } from "./reader-records.js";
 
 /** A reader waits this long for the keepers. If this node has no position of it, it waits longer. */
@@ -79,13 +80,13 @@ export class Reader {
 
   async #take({ store, done, epoch, isCurrent }: ReaderRecord): Promise<void> {
     const { files, isEarlier } = this;
-    const known = files.epoch?.isGuess ? undefined : files.epoch;
+    const known = files.epoch;
     // This disk may have only records from before the last deletion or rewind.
     const isOutdated = known !== undefined && isLater(known, epoch) && !isCurrent;
     if (isOutdated || isEarlier) this.#record = undefined;
     if (isOutdated) return;
     if (known !== undefined && isLater(epoch, known)) await this.#reset();
-    files.epoch = { ...epoch, ...(known === undefined && !isCurrent && { isGuess: true }) };
+    files.epoch = epoch;
     // The file comes first, or a crash would make the reader take its own record for that of another node.
     if (isEarlier) await this.confirm(new Position());
     this.#record = store;
@@ -122,10 +123,12 @@ export class Reader {
 
   async forget(): Promise<void> {
     await this.load();
-    const { hasPosition, isEarlier } = this;
+    const { hasPosition } = this;
+    if (this.#isInMesh && this.#record === undefined && !this.#isOfThisNode)
+      throw new MeshError("MESH_E_TIMEOUT", "no keeper answers, so the mesh cannot forget the reader now");
     await this.#reset();
     // A reader that stays with this node keeps its file, which marks it as such.
-    if (isEarlier) await this.confirm(new Position());
+    if (this.#isOfThisNode) await this.confirm(new Position());
     else if (hasPosition || this.#isInMesh) await this.#record?.remove();
   }
 }

@@ -37,10 +37,10 @@ export class Readers {
     return this.#readers.size;
   }
 
-  /** Gives the mesh the positions of an earlier version. If that fails, each reader's next stream tries again. */
+  /** Gives the mesh the positions that only this node has. If that fails, each reader's next stream tries again. */
   async carryOver(): Promise<void> {
     await this.#load();
-    for (const reader of [...this.#readers.values()]) if (reader.isEarlier) await reader.load();
+    for (const reader of [...this.#readers.values()]) if (reader.hasPosition) await reader.load();
   }
 
   /** Resolves with undefined if the reader has confirmed nothing yet. Throws MESH_E_OVERLOADED. */

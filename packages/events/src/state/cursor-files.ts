@@ -21,8 +21,6 @@ export interface CursorName {
 export interface Epoch {
   readonly deletedMs: number;
   readonly rewinds: number;
-  /** No keeper has confirmed these figures yet. */
-  readonly isGuess?: boolean;
 }
 
 interface Content extends CursorName {
