@@ -174,3 +174,18 @@ test("commands that discard events at the same time do not undo each other", () 
     await mesh.sleep(1_000);
     expect((await failedIn(mesh.start("office"))).size).toBe(0);
   }));
+
+test("a second rewind counts, although the reader has confirmed an event after the first one", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", KEEP);
+    const read = () => office.read("sales", { reader: "fraud", live: false });
+    await office.append("sales", "tea");
+    await mesh.sleep(1_000);
+    const { value: event } = await read().next();
+    await event.done();
+    await rewindConsumer(office, "reader", FRAUD, office.host.clock.wallMs());
+    await mesh.sleep(1_000);
+    await event.done();
+    await rewindConsumer(office, "reader", FRAUD, 0);
+    expect((await read().next()).value?.text()).toBe("tea");
+  }));

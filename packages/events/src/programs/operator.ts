@@ -71,7 +71,10 @@ export function rewindConsumer(node: Program, kind: "group" | "reader", change: 
     const first = await firstOf({ since: sinceMs });
     const done = (first ?? last)?.reached ?? new Position();
     first?.removeFrom(done);
-    const { begunMs, deletedMs = 0, rewinds = 0, again = new Position() } = records.get(kind) ?? {};
+    // The newest record may be a late confirmation that knows nothing of the last rewind or deletion.
+    const [sum, key] = [await records.sum(kind), recordKey(kind, change.group)];
+    const { begunMs, rewinds = 0, again = new Position() } = sum.get(key) ?? {};
+    const deletedMs = sum.deletedAtMs(key);
     // A failed event that runs again anyway must not run once more with a later `--retry`.
     if (kind === "group")
       await records.forEachFailed((event) => {
@@ -120,10 +123,14 @@ class Records {
 
   /** Resolves with the sum of all requests to retry or discard. The table holds only the newest one. */
   async requests(): Promise<RecordContent | undefined> {
+    return (await this.sum("again")).get(recordKey("again", this.#change.group));
+  }
+
+  async sum(kind: RecordKind): Promise<GroupRecords> {
     const { topic, group } = this.#change;
-    const [key, records] = [recordKey("again", group), new GroupRecords()];
+    const [key, records] = [recordKey(kind, group), new GroupRecords()];
     for await (const event of read(this.#node, groupsTopicOf(topic), this.#change, { key })) records.add(event);
-    return records.get(key);
+    return records;
   }
 
   set(kind: RecordKind, content: Parameters<typeof recordToJson>[0]): Promise<void> {
