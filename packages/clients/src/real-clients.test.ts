@@ -62,6 +62,7 @@ test.each([
 test.each([
   [400, "indented JSON", '[\n  {"a": 1}\n]', LINES],
   [400, "name its charset", Buffer.from("M\xfcller", "latin1"), LINES],
+  [400, "zero byte", Buffer.concat([Buffer.from("ab\n"), Buffer.from("c\n", "utf16le")]), LINES],
   [413, '"stored":0', `a\n${"x".repeat(2 ** 20 + 1)}\nb`, LINES],
   [413, "at most", gzipSync(Buffer.alloc(50_000_000)), { "content-encoding": "gzip" }],
   [415, "br", "x", { "content-encoding": "br" }],

@@ -152,8 +152,11 @@ export class ClientGroups {
     const held = this.#held.get(`${name} ${id}`);
     if (!isBack && error === undefined) {
       // It is done, also if another program has the event by now.
-      if (held !== undefined) held.end({});
-      else await this.#late.done(name, { ...group, isKnown: this.#begun.get(client.name)?.has(name) ?? false }, id);
+      const isHeard = held?.hasLeader() === true;
+      held?.end({});
+      // Without a leader, the result would wait only in memory, and the program would not know that.
+      if (!isHeard)
+        await this.#late.done(name, { ...group, isKnown: this.#begun.get(client.name)?.has(name) ?? false }, id);
     } else if (held?.client === client.name && [undefined, held.attempt].includes(attempt))
       held.end(isBack ? { isBack } : { error: error || "no message" });
     else if (!isBack) throw new ClientError("MESH_E_NOT_HELD", id);

@@ -12,6 +12,8 @@ export interface HeldEvent {
   readonly client: string;
   readonly bytes: number;
   readonly attempt: number;
+  /** Whether its result reaches a keeper now. */
+  readonly hasLeader: () => boolean;
   /** Counts once. Undefined: its program has ended without a word. */
   readonly end: (result: Omit<GroupResult, "id"> | undefined) => void;
 }

@@ -36,6 +36,7 @@ export class Program {
   /** Rejects if the node may not take part. */
   readonly joined: Promise<unknown>;
   #isLeaving = false;
+  #hasLeader = false;
   #text = "";
   #isSending = false;
 
@@ -45,6 +46,12 @@ export class Program {
     const { member, joined, leave } = groups.join(topic, {
       ...joining,
       onJob: (job, answer) => this.#take(job, answer),
+      onJoined: () => {
+        this.#hasLeader = true;
+      },
+      onLost: () => {
+        this.#hasLeader = false;
+      },
       onLeft: () => stream.end(),
     });
     this.joined = joined;
@@ -71,6 +78,7 @@ export class Program {
       client,
       bytes: body.length,
       attempt,
+      hasLeader: () => this.#hasLeader,
       end: (result) => {
         if (!this.#own.delete(event)) return;
         clearTimeout(timer);

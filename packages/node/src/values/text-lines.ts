@@ -68,6 +68,8 @@ export class TextLines {
       throw refusal(
         "this is indented JSON, but each line has to be one event; `jq -c '.[]'` turns an array into lines",
       );
+    if (lines.some((line) => line.includes("\0")))
+      throw refusal("a line has a zero byte, so the text is binary or mixes UTF-8 with UTF-16; save it as UTF-8");
     this.#isFirst &&= lines.length === 0;
     return lines;
   }
