@@ -203,7 +203,8 @@ export class Dispatcher {
       if (changedAtMs !== undefined && this.isReplaced(message, eventId!, changedAtMs)) replaced.push(message.topic);
       else session.outbox.queue.add(delivery, session.behind && since);
       // The last connection has left this message. It comes again in any case, because the client may have got it.
-      if (changedAtMs === undefined && message.retain && delivery.qos > 0) replaced.push(message.topic);
+      const isLeftover = changedAtMs === undefined && message.retain && delivery.qos > 0;
+      if (isLeftover && !this.retained.isChangedHere(message.topic)) replaced.push(message.topic);
     }
     for (const topic of replaced) this.#offerReplacement(session, topic);
     if (session.behind === undefined) session.caughtUp();
