@@ -5,8 +5,8 @@
  * | --- | --- | --- |
  * | `test` | the unit tests, and one integration file for each capability | 480 |
  * | `integration` | all other tests on real nodes, clusters and commands | 340 |
- * | `browser` | the console's page in Chromium, with a real cluster | 160 |
- * | `page` | the same page with a fake console | 110 |
+ * | `browser` | the console's page in Chromium, with a real cluster | 220 |
+ * | `page` | the same page with a fake console | 50 |
  * | `install` | installation from a tarball and a git URL, on four versions of Node | 180 |
  * | `install-tarball` | the same without the git URL, if `install` is left out | 50 |
  * | `newer-node` | HTTP, MQTT and other code that uses Node's own interfaces, on the newest Node | 110 |
