@@ -54,5 +54,7 @@ for await (const { json } of till.read("doubled")) if (seen.derived.push(json())
 
 await eventually("everything has arrived", () => seen.told.length + seen.published.length + seen.worked.length >= 6);
 seen.price = await eventually("the price has arrived", () => prices.get("tea"));
-await Promise.all([till.close(), office.close()]);
+// The keeper closes last, so that it can still confirm the events of the till.
+await till.close();
+await office.close();
 writeFileSync(1, JSON.stringify(seen));
