@@ -131,9 +131,10 @@ test("an event that ends each program that runs it is set aside, and the next on
     isOver = true;
   });
   const done: string[] = [];
-  while (!isOver) {
+  while (!isOver || done.length === 0) {
     const program = await Program.start("crashes?group=g&retries=1");
-    const event = await Promise.race([program.next(), failed]);
+    // The good event may get its turn before the bad one is set aside, or afterwards.
+    const event = await (done.length === 0 ? program.next() : Promise.race([program.next(), failed]));
     if (event !== undefined && "text" in event && event.text === "good") {
       done.push(event.text);
       expect(await finish("crashes/groups/g", event)).toBe(204);
