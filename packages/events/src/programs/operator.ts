@@ -44,7 +44,7 @@ export function settleFailed(node: Program, how: "retry" | "discard", change: Gr
     });
     if (count === 0) return 0;
     await records.set("again", { position, again });
-    // Of two commands that run at the same time, at least one sees the other's request now, and stores both.
+    // Two commands may run at the same time. At least one of them sees the other's request now, and stores both.
     const all = await records.requests();
     if (all !== undefined && !(position.contains(all.position) && again.contains(all.again)))
       await records.set("again", { position: all.position, again: all.again });

@@ -65,17 +65,20 @@ export function packetOf(
   return { type: "publish", topic, payload, qos, retain, dup, packetId, properties };
 }
 
-export function addEvent(position: Position, eventId: string): void {
+/** Returns the range of one event, as the methods of a position take it. */
+function rangeOf(eventId: string): [writer: string, incarnation: string, first: number, last: number] {
   const [node = "", incarnation = "", n] = eventId.split("/");
-  position.add(writerOf(node), incarnation, Number(n), Number(n));
+  return [writerOf(node), incarnation, Number(n), Number(n)];
+}
+
+export function addEvent(position: Position, eventId: string): void {
+  position.add(...rangeOf(eventId));
 }
 
 export function removeEvent(position: Position, eventId: string): void {
-  const [node = "", incarnation = "", n] = eventId.split("/");
-  position.remove(writerOf(node), incarnation, Number(n), Number(n));
+  position.remove(...rangeOf(eventId));
 }
 
 export function hasEvent(position: Position, eventId: string): boolean {
-  const [node = "", incarnation = "", n] = eventId.split("/");
-  return position.missing(writerOf(node), incarnation, Number(n), Number(n)).length === 0;
+  return position.missing(...rangeOf(eventId)).length === 0;
 }
