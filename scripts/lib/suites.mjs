@@ -18,6 +18,7 @@
  * | `npm-package` | the transport on iroh's npm package | 50 |
  * | `fuzz` | hostile requests, telemetry and frames, ten seconds each | 30 |
  * | `differential` | random MQTT scripts at a hub and at Mosquitto, and at three hubs with cut links | 25 |
+ * | `shares` | each entrance of a node has a row of greedy inputs, and the checks find their planted faults | 35 |
  * | `interop` | live Rust peers | 15 minutes if they must be built |
  *
  * | other suite | tests | minutes on two cores |
@@ -33,6 +34,7 @@
  * | `tracing` | traces in a real Jaeger and OpenTelemetry Collector, built with Go | |
  * | `homes` | a real Home Assistant, a real Node-RED and 300 devices at two hubs, with restarts and a cut link | 1; 2 more to install |
  * | `http-clients` | Python, Go, Java and Chromium at a node that restarts, also behind nginx; Schemathesis against `/openapi.json` | 3; 1 more to install |
+ * | `shares-full` | all rows of greedy inputs, and 20 greedy users at a node with 512 MB | 20 |
  * | `platforms` | two nodes with musl, on arm64 under qemu, and with glibc 2.28 | |
  * | `chaos`, `chaos-blind` | all faults, and the check that they fail if nodes notice nothing | 5 each |
  * | `swarm` | random faults from 200 seeds in the simulator | |
@@ -185,6 +187,7 @@ export const CI_SUITES = [
   },
   { name: "fuzz", command: npm("run", "fuzz", "--", "all", "--seconds", "10") },
   { name: "differential", command: node("scripts/test-differential.mjs") },
+  { name: "shares", command: node("scripts/test-shares.mjs") },
   { name: "native", command: npm("run", "test:native", ...NATIVE_TESTS), ...COMPUTING },
   {
     name: "npm-package",
@@ -217,6 +220,7 @@ export const FULL_SUITES = [
   { name: "tracing", command: node("scripts/test-tracing.mjs") },
   { name: "homes", command: node("scripts/test-homes.mjs") },
   { name: "http-clients", command: node("scripts/test-http-clients.mjs") },
+  { name: "shares-full", command: node("scripts/test-shares.mjs"), env: FULL },
   { name: "platforms", command: node("scripts/test-platforms.mjs") },
   { name: "chaos", command: mesh("chaos", "run", "--all") },
   { name: "chaos-blind", command: node("scripts/test-chaos-blind.mjs") },

@@ -28,7 +28,7 @@ export const TESTS_OF_PROMISES: Readonly<Record<string, readonly (readonly [path
       "packages/transport/src/connections/duplicates.test.ts",
       "nodes of a linked mesh take a quarter of the connections, so members find room",
     ],
-    ["packages/protocol/src/slots.test.ts", "a linked mesh of many nodes has a quarter of the slots"],
+    ["packages/protocol/src/shares/shares.test.ts", "one linked mesh gets a quarter of a total"],
     [
       "packages/transport/src/streams/frame-room.test.ts",
       "long frames of a linked mesh with many nodes leave half of the room to members",
@@ -145,6 +145,8 @@ export const TESTS_OF_PROMISES: Readonly<Record<string, readonly (readonly [path
     ["tests/integration/output.test.ts", "a log file does not get the console's token"],
   ],
   floods: [
+    ["tests/shares/every-entrance.test.ts", "has a row, and every row has an entrance"],
+    ["tests/shares/small-node.full.test.ts", "serves an ordinary user"],
     ["packages/protocol/src/peer/fair-share.test.ts", "One peer cannot use up the places"],
     [
       "packages/protocol/src/membership/directory.test.ts",

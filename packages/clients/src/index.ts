@@ -6,7 +6,6 @@
  */
 import type { MeshNode } from "@meshwork/node";
 import { attachTo, eventsOf, log } from "@meshwork/node/parts";
-import { keepsTopic } from "@meshwork/protocol";
 import { KnownClients } from "./access/clients-file.js";
 import { callRoute } from "./calls/call.js";
 import { LocalPrograms } from "./calls/local-programs.js";
@@ -55,7 +54,8 @@ export function serveWebSockets(node: MeshNode, webSockets: WebSocketPath): bool
 /** Serves clients until the node closes. Resolves with the port; undefined without `http`. Throws MESH_E_BAD_OPTION, MESH_E_PORT_TAKEN or MESH_E_BIND. */
 export async function serveClients(node: MeshNode, options: ClientOptions): Promise<number | undefined> {
   const address = httpAddress(options);
-  const programs = new LocalPrograms(node, localPrograms(options));
+  const { shares } = eventsOf(node);
+  const programs = new LocalPrograms(node, localPrograms(options), shares);
   // Its calls may still run while the node closes.
   void node.closed.then(() => programs.close());
   if (address === undefined) return undefined;
@@ -66,19 +66,16 @@ export async function serveClients(node: MeshNode, options: ClientOptions): Prom
     });
   const clients = new KnownClients(node.dataDir, warn);
   const streams = new EventStreams();
-  const isKeeper = (topic: string) =>
-    node.directory
-      .entries({ mesh: node.mesh })
-      .some(({ id, record }) => id === node.id && keepsTopic(record.keeps, topic));
   const readers = new Readers({
     dataDir: node.dataDir,
+    shares,
     isClient: (name) => clients.has(name),
-    loadRecord: readerRecords(eventsOf(node), node.mesh, isKeeper),
+    loadRecord: readerRecords(eventsOf(node), node.mesh),
     warn: (what) => warn(new Error(what)),
   });
   const groups = new ClientGroups({ node, clients, streams });
   const tables = new ClientTables(node);
-  const repeats = new Repeats();
+  const repeats = new Repeats(shares);
   const appended = new Appended();
   const routes = [
     appendRoute(node, repeats, appended),
@@ -92,6 +89,7 @@ export async function serveClients(node: MeshNode, options: ClientOptions): Prom
     address,
     clients,
     router,
+    shares,
     onInternal: warn,
     onRefused: (why) => log("warn", node.name, () => why),
   });

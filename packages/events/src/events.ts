@@ -4,8 +4,9 @@
  *
  * Owner: the node. It ends events in three steps: `drain`, `endLiveReads` and `close`.
  */
+
 import type { Appended, Series } from "@meshwork/log";
-import { TOPIC_OPERATIONS, type TopicFigures } from "@meshwork/protocol";
+import { type Share, type Shares, TOPIC_OPERATIONS, type TopicFigures } from "@meshwork/protocol";
 import type { AppendHooks } from "@meshwork/replicator";
 import type {
   AppendAllOptions,
@@ -23,7 +24,7 @@ import type {
 } from "./api/types.js";
 import { DerivedTopics } from "./derived/derived-topics.js";
 import { Groups } from "./groups/groups.js";
-import type { EventsHost, HostClock, PeerHandlers } from "./host.js";
+import type { EventsHost, HostClock, PeerCall, PeerHandlers } from "./host.js";
 import { appendValue, encodeValue } from "./programs/append.js";
 import { appendAll } from "./programs/append-all.js";
 import { readNamed } from "./programs/named-reader.js";
@@ -31,19 +32,23 @@ import { type ReadClient, readTopic } from "./programs/read.js";
 import { work } from "./programs/work.js";
 import { Tables } from "./tables/tables.js";
 import { TopicPeerHandlers } from "./topics/peer-handlers.js";
+import { withShare } from "./topics/peer-share.js";
 import { Status, type StatusSource } from "./topics/status.js";
 import type { Topic } from "./topics/topic.js";
 import { Topics, type TopicsOptions } from "./topics/topics.js";
 
 export type EventsOptions = TopicsOptions;
 
+const mapValues = <T, U>(record: Readonly<Record<string, T>>, map: (value: T) => U): Record<string, U> =>
+  Object.fromEntries(Object.entries(record).map(([name, value]) => [name, map(value)]));
+
 export class Events {
   readonly clock: HostClock;
+  readonly shares: Shares;
   readonly groups: Groups;
   readonly peerHandlers: PeerHandlers;
   readonly #topics: Topics;
   readonly #status: Status;
-  readonly #topicHandlers: TopicPeerHandlers;
   readonly #tables: Tables;
   readonly #derived: DerivedTopics;
 
@@ -51,17 +56,19 @@ export class Events {
     const topics = new Topics(host, options);
     const groups = new Groups(topics);
     this.clock = host.clock;
+    this.shares = host.shares;
     this.groups = groups;
     this.#topics = topics;
     this.#tables = new Tables(topics);
     this.#derived = new DerivedTopics(topics, groups);
     this.#status = new Status(topics);
     this.#status.add(async (key) => (topics.kept.has(key) ? { groups: await groups.progress.of(key) } : {}));
-    this.#topicHandlers = new TopicPeerHandlers(topics, this.#status);
-    const { requests, streams } = this.#topicHandlers;
+    const { shares } = this;
+    const { requests, streams } = new TopicPeerHandlers(topics, this.#status);
+    const all: typeof streams = { ...streams, [TOPIC_OPERATIONS.work]: (...call) => groups.leaders.serve(...call) };
     this.peerHandlers = {
-      requests,
-      streams: { ...streams, [TOPIC_OPERATIONS.work]: (channel, call) => groups.leaders.serve(channel, call) },
+      requests: mapValues(requests, (answer) => (call: PeerCall) => withShare(shares, call, answer)),
+      streams: mapValues(all, (serve) => (channel, call) => withShare(shares, call, (own) => serve(channel, own))),
     };
   }
 
@@ -106,8 +113,9 @@ export class Events {
     return readTopic(this.#topics, topic, rest, client);
   }
 
-  table<T>(topic: string, options?: TableOptions): Promise<TopicTable<T>> {
-    return this.#tables.open(topic, options);
+  /** With `share`, a table that this call opens counts against that share, and fails if it does not fit. */
+  table<T>(topic: string, options?: TableOptions, share?: Share): Promise<TopicTable<T>> {
+    return this.#tables.open(topic, options, share);
   }
 
   work<T>(topic: string, options: WorkOptions, handler: WorkHandler<T>): Promise<GroupWork> {
@@ -134,7 +142,7 @@ export class Events {
   }
 
   sizes(): Record<string, number> {
-    const parts = [this.#topics, this.#topicHandlers, this.#tables, this.#derived, this.groups];
+    const parts = [this.#topics, this.#tables, this.#derived, this.groups];
     return Object.assign({}, ...parts.map((part) => part.sizes()));
   }
 

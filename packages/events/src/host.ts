@@ -3,7 +3,7 @@
  * simulator passes in virtual ones, so both run the same code.
  */
 import type { Clock, Folder } from "@meshwork/log";
-import type { Admission, DirectoryChange, DirectoryEntry, MeshLinks, Verify } from "@meshwork/protocol";
+import type { Admission, DirectoryChange, DirectoryEntry, MeshLinks, Shares, Verify } from "@meshwork/protocol";
 import type { Channel, Network } from "@meshwork/replicator";
 import type { TopicEvent } from "./api/types.js";
 import type { Notice } from "./notices.js";
@@ -15,6 +15,8 @@ export interface EventsHost {
   /** Returns a folder by its path below the node's data directory. The folder need not exist yet. */
   readonly diskAt: (directory: string) => Folder;
   readonly network: Network;
+  /** The users of the node share its memory and its time through these pools. */
+  readonly shares: Shares;
   readonly members: Members;
   readonly access: TopicAccess;
   readonly tracing: EventTracing;

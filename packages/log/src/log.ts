@@ -31,12 +31,14 @@ import {
 import type { Disk } from "./disk/disk.js";
 import { Arrivals, CommitQueue, type Queued } from "./files/commit-queue.js";
 import { sequenceOf } from "./files/file-names.js";
+import { Intake, type MayGrow } from "./files/intake.js";
 import type { Damage } from "./files/log-file.js";
 import { LogFiles, type LogFilesOptions } from "./files/log-files.js";
 import { type Beginning, type LogSource, leftOut, type ReadOptions, readLog } from "./files/read-log.js";
 import { Turns } from "./files/turns.js";
 import type { End, Position } from "./positions/position.js";
-import { hasRoomForBranch, INCARNATION_BYTES, MAX_NUMBER } from "./positions/position-text.js";
+import { INCARNATION_BYTES, MAX_NUMBER } from "./positions/position-text.js";
+import { gateOf, type PositionGate } from "./positions/position-weight.js";
 import { countOf } from "./positions/ranges.js";
 import { type Clock, REAL_CLOCK } from "./time/clock.js";
 
@@ -47,18 +49,12 @@ const RECENT_MS = 100;
 const GATHER_MS = 10;
 /** The delay before a keeper writes events that nobody waits for and nobody reads live. */
 const LAZY_MS = 100;
-export const MAX_WRITERS = 10_000;
 /**
  * The maximum number of keys in one batch. A reader of some keys gets whole batches, because a signature covers a whole
  * batch. To limit the unwanted events that this reader gets, events with many keys that are appended together are split
  * into many small batches.
  */
 const MAX_KEYS = 12;
-/**
- * The maximum number of gaps in a writer's branch. Without a limit, a writer that skipped every second number would
- * make the log use ever more memory.
- */
-const MAX_GAPS = 1_000;
 
 export interface LogOptions extends Partial<Pick<LogFilesOptions, "keeps" | "maxFileBytes" | "now" | "onDamage">> {
   readonly disk: Disk;
@@ -133,7 +129,11 @@ type Item = OwnItem | CopiedItem;
 /** This process's incarnation, with the last number and the last hash that it has stored. */
 type Run = Pick<BatchHead, "incarnation" | "origin" | "last" | "hash">;
 
-export class Log {
+export class Log implements PositionGate {
+  /** Decodes a position from a request or an event, unless it is much heavier than this log (`position-weight.ts`). */
+  readonly admit = gateOf(this).admit;
+  readonly admits = gateOf(this).admits;
+  readonly #intake = new Intake(() => this.seen);
   readonly #options: Required<LogOptions>;
   readonly #queue: CommitQueue<Item>;
   readonly #files: LogFiles;
@@ -308,18 +308,24 @@ export class Log {
    * A batch that exceeds a limit is skipped, and the promise resolves with the reason. It does not reject, because one
    * writer that exceeds a limit must not block the other writers.
    */
-  take(batches: readonly Batch[] | Batch, isUrgent = true): Promise<MeshError | undefined> {
+  take(batches: readonly Batch[] | Batch, isUrgent = true, mayGrow?: MayGrow): Promise<MeshError | undefined> {
     return new Promise((resolve, reject) => {
       this.#checkOpen();
+      this.#intake.begin();
       let why: MeshError | undefined;
+      const done = (error?: unknown) => {
+        this.#intake.end();
+        if (error === undefined) resolve(why);
+        else reject(error);
+      };
       const accepted = ("bytes" in batches ? [batches] : batches).filter((batch) => {
-        const refusal = this.#refusalOf(batch);
+        const refusal = this.#intake.refusalOf(batch, mayGrow);
         why ??= refusal;
+        if (refusal === undefined) this.#checkNames(batch);
         return refusal === undefined;
       });
-      if (accepted.length === 0) return resolve(why);
+      if (accepted.length === 0) return done();
       const bytes = accepted.reduce((sum, batch) => sum + batch.bytes.length, 0);
-      const done = (error?: unknown) => (error === undefined ? resolve(why) : reject(error));
       this.#queue.add({ batches: accepted, bytes, isUrgent, done });
     });
   }
@@ -329,26 +335,11 @@ export class Log {
     this.#queue.hurry();
   }
 
-  #refusalOf({ id, writer, incarnation, origin, first, last }: Batch): MeshError | undefined {
-    const ends = this.seen.endsOf(writer);
-    if (ends.length === 0 && this.seen.writerCount >= MAX_WRITERS) {
-      return new MeshError("MESH_E_OVERLOADED", `a topic takes the events of ${MAX_WRITERS} nodes`);
-    }
-    this.seen.incarnations.learn(writer, incarnation, origin);
-    const isNewBranch =
-      ends.length > 0 && !ends.some((end) => end.incarnation === incarnation || end.incarnation === origin.previous);
-    if (isNewBranch && !hasRoomForBranch(this.seen, writer, incarnation)) {
-      return new MeshError("MESH_E_OVERLOADED", `the events of ${id} have too many branches`);
-    }
-    const leavesGap = first > 1 && this.seen.missing(writer, incarnation, first - 1, first - 1).length > 0;
-    if (leavesGap && ends.some(({ gaps }) => gaps.length >= MAX_GAPS)) {
-      return new MeshError("MESH_E_OVERLOADED", `too many events of ${id} are missing in between`);
-    }
+  #checkNames({ id, writer, incarnation, first, last }: Batch): void {
     const missing = countOf(this.seen.missing(writer, incarnation, first, last));
     // If the log has only a part of the batch, two processes have used the same names for their events. Readers get the
     // events that arrived first, and from this batch only the events with new names.
     if (missing > 0 && missing <= last - first) this.#options.onCopied(id);
-    return undefined;
   }
 
   async #commit(items: readonly Item[]): Promise<void> {

@@ -1,6 +1,6 @@
 /** The limits of a hub. An operator changes them with `--mqtt-limit`, and each refusal names its limit. */
-import { listItems, MeshError, type Quantity, readQuantity } from "@meshwork/protocol";
-import { PacketError } from "./packets/packet.js";
+import { listItems, MeshError, type PoolName, type Quantity, readQuantity, type Share } from "@meshwork/protocol";
+import { PacketError, Reason } from "./packets/packet.js";
 
 const MIB = 2 ** 20;
 
@@ -82,6 +82,10 @@ export class LimitError extends PacketError {
     this.limit = limit;
   }
 }
+
+/** A client's user has its share of a pool that the operator cannot change, or that depends on the node's memory. */
+export const noRoom = (share: Share, pool: PoolName, amount?: number): PacketError =>
+  new PacketError(Reason.quotaExceeded, share.refusal(pool, amount).detail!);
 
 /** Says why a client or its message was refused. */
 export type Fault = string | Error;

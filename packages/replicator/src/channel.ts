@@ -12,7 +12,7 @@ import {
   Position,
   QUESTION,
 } from "@meshwork/log";
-import { encodeTopicSeen, type TopicSeen, takeTopicSeen } from "@meshwork/protocol";
+import { encodeTopicSeen, type Hold, MeshError, type Share, type TopicSeen, takeTopicSeen } from "@meshwork/protocol";
 import type { KeeperHas } from "./topic-core.js";
 
 export interface Channel {
@@ -142,19 +142,24 @@ export function readHas(channel: Channel, incarnations: Incarnations): Promise<K
  * Adopts what another node knows about the incarnations of writers. Only writers with events in this log count, so that
  * mere names cannot fill this node's memory.
  */
-export function adoptIncarnations(log: Log, theirs: Position): void {
+export function adoptIncarnations(log: Log, theirs: Position, mayLearn?: () => boolean): void {
   for (const writer of theirs.writers)
     if (log.seen.endsOf(writer).length > 0)
       for (const { incarnation } of theirs.endsOf(writer))
-        log.seen.incarnations.adopt(theirs.incarnations, writer, incarnation);
+        log.seen.incarnations.adopt(theirs.incarnations, writer, incarnation, mayLearn);
 }
 
 /** Like `adoptIncarnations`, but for the writers of batches that this log is about to store. */
-export function adoptIncarnationsOf(log: Log, theirs: Position, batches: readonly Batch[]): void {
+export function adoptIncarnationsOf(
+  log: Log,
+  theirs: Position,
+  batches: readonly Batch[],
+  mayLearn?: () => boolean,
+): void {
   const { incarnations } = log.seen;
   for (const { writer, incarnation } of batches)
     if (incarnations.originOf(writer, incarnation) === undefined)
-      incarnations.adopt(theirs.incarnations, writer, incarnation);
+      incarnations.adopt(theirs.incarnations, writer, incarnation, mayLearn);
 }
 
 const MAX_BYTES = 64 * 1024;
@@ -250,9 +255,16 @@ export class Chunks {
   #end: { readonly error?: unknown } | undefined;
   #changed = () => {};
   #taken = () => {};
+  readonly #share: Share | undefined;
+  /** Counts the batches that wait, and those that the program has taken last. */
+  readonly #memory: Hold | undefined;
+  #takenBytes = 0;
 
-  constructor(clock: Clock) {
+  /** With a share, the batches count against its user, whose largest read may then have to give way. */
+  constructor(clock: Clock, share?: Share) {
     this.#clock = clock;
+    this.#share = share;
+    this.#memory = share?.count("memory");
   }
 
   /** Returns a promise if the window is full. The promise resolves when the program has taken the batches. */
@@ -262,6 +274,13 @@ export class Chunks {
       this.#batches.push(batch);
       this.#bytes += batch.bytes.length;
     }
+    this.#memory?.set(this.#takenBytes + this.#bytes);
+    this.#share?.makeRoom();
+    // A stream goes on for a moment after its reader has gone, and nobody would take or count these batches.
+    if (this.#share?.isClosed) {
+      this.#batches = undefined;
+      return void this.fail(new MeshError("MESH_E_CANCELLED", "the reader has gone"));
+    }
     this.#changed();
     if (this.#bytes < WINDOW_BYTES) return undefined;
     return new Promise((resolve) => {
@@ -270,7 +289,7 @@ export class Chunks {
   }
 
   end(): void {
-    this.#end = {};
+    this.#end ??= {};
     this.#changed();
   }
 
@@ -291,7 +310,9 @@ export class Chunks {
     if (this.#bytes >= HISTORY_BYTES && this.#bytes < GATHERED_BYTES && this.#end === undefined) await this.#gather();
     const batches = this.#batches;
     this.#batches = undefined;
+    this.#takenBytes = this.#bytes;
     this.#bytes = 0;
+    this.#memory?.set(this.#takenBytes);
     this.#taken();
     return batches;
   }

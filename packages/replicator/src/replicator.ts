@@ -20,6 +20,7 @@ import {
   encodePosition,
   Incarnations,
   type Log,
+  type MayGrow,
   type PackedEvents,
   Position,
   type Series,
@@ -408,9 +409,9 @@ export class Replicator {
    * Stores events from other nodes. `isUrgent` means that somebody waits for them. If the log leaves out some batches,
    * the promise resolves with the reason.
    */
-  store(batches: readonly Batch[], isUrgent = true): Promise<MeshError | undefined> {
+  store(batches: readonly Batch[], isUrgent = true, mayGrow?: MayGrow): Promise<MeshError | undefined> {
     if (batches.length === 0) return Promise.resolve(undefined);
-    return this.options.log.take(batches, isUrgent).then((refusal) => {
+    return this.options.log.take(batches, isUrgent, mayGrow).then((refusal) => {
       this.options.onStored();
       this.handle({ kind: "changed" });
       return refusal;

@@ -9,6 +9,7 @@
  * could not ask. No single node knows what the mesh has, so every keeper is asked. A node that keeps the topic first
  * pulls the events that it lacks. Any other node reads from each keeper the events that the earlier keepers lacked.
  */
+
 import {
   type Batch,
   type Beginning,
@@ -18,6 +19,7 @@ import {
   Incarnations,
   type Log,
   MAX_WRITERS,
+  type Pacing,
   Position,
   type ReadOffset,
   writerOf,
@@ -25,6 +27,7 @@ import {
 import { encodeTaken, encodeTopicRead, MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { type Channel, Chunks, readAnswer } from "./channel.js";
 import { openedUnlessAborted } from "./opening.js";
+import { countEvents, FEW_EVENTS, inPortions, portionsOf } from "./portions.js";
 import { readerRefusalIn } from "./refusals.js";
 import type { Replicator } from "./replicator.js";
 import { type TopicServer, wantedBy } from "./topic-server.js";
@@ -39,9 +42,8 @@ const NO_KEEPER_MS = 5_000;
  */
 const TRAVEL_MS = 10;
 const MAX_TRAVEL_MS = 5_000;
-const PORTION_BYTES = 384 * 1024;
 
-export interface Reading {
+export interface Reading extends Pacing {
   /** The events that the program already has. The position grows with each event that is read. */
   readonly position: Position;
   /** Where the read begins. `last` applies only until a log has answered. `sinceMs` applies to the whole read. */
@@ -168,18 +170,19 @@ export class TopicReader<T> {
   /** Reads this node's own log. */
   async *readDisk(reading: Reading): AsyncGenerator<readonly T[]> {
     const log = this.#log;
-    const { position, live, signal, seenBefore, offset } = reading;
+    const { position, live, signal, seenBefore, offset, share, pool } = reading;
     const beginning = this.#beginningNow(reading);
     if (beginning !== undefined) {
-      const left = await log.leftOut(beginning);
+      const left = await log.leftOut({ ...beginning, share, signal });
       if (seenBefore !== undefined) left.removeAll(log.seen.without(seenBefore));
       position.merge(left);
     }
     const session = position.rebasedOn(new Incarnations(log.seen.incarnations));
     const clarify = (writer: string) => this.#replicator.clarify(session, writer, signal);
-    for await (const batches of log.read(session, { live, signal, clarify, offset })) {
+    for await (const batches of log.read(session, { live, signal, clarify, offset, share, pool })) {
       learnIncarnations(position, log.seen, batches);
-      yield this.#options.eventsOf(batches, reading);
+      if (share === undefined || countEvents(batches) <= FEW_EVENTS) yield this.#options.eventsOf(batches, reading);
+      else yield* inPortions(batches, reading, (portion) => this.#options.eventsOf(portion, reading));
     }
   }
 
@@ -388,6 +391,12 @@ export class TopicReader<T> {
       if (skipped !== undefined && reading.beginning !== undefined) position.merge(skipped);
       onAnswer(seen);
       let delivered = 0;
+      const eventsOf = (batches: readonly Batch[]) => {
+        const events = this.#options.eventsOf(batches, reading);
+        // The keeper counts every event that it sends, including those in a batch that do not match the key filter.
+        delivered += key === undefined ? events.length : countEvents(batches);
+        return events;
+      };
       if (live) {
         const taken = () => Math.max(0, delivered - (reading.untaken?.() ?? 0));
         if (takenEveryMs === undefined) channel.end();
@@ -397,11 +406,8 @@ export class TopicReader<T> {
       for (let batches = await chunks.next(); batches !== undefined; batches = await chunks.next()) {
         for (const proven of portionsOf(await this.#options.prove(keeper, batches))) {
           learnIncarnations(position, seen, proven);
-          const events = this.#options.eventsOf(proven, reading);
-          // The keeper counts every event that it sends, including those in a batch that do not match the key filter.
-          delivered +=
-            key === undefined ? events.length : proven.reduce((sum, { first, last }) => sum + last - first + 1, 0);
-          yield events;
+          if (reading.share === undefined) yield eventsOf(proven);
+          else yield* inPortions(proven, reading, eventsOf);
         }
       }
     } finally {
@@ -548,8 +554,8 @@ interface KeeperAnswer {
  * Returns the keeper's first message, and a queue that delivers its batches one chunk at a time. Events that the keeper
  * leaves out because of a key filter count as read.
  */
-async function answerOf(channel: Channel, { position, key }: Reading, clock: Clock) {
-  const chunks = new Chunks(clock);
+async function answerOf(channel: Channel, { position, key, share }: Reading, clock: Clock) {
+  const chunks = new Chunks(clock, share);
   let onSeen: (answer: KeeperAnswer) => void = () => {};
   const answered = new Promise<KeeperAnswer>((resolve) => {
     onSeen = resolve;
@@ -574,25 +580,6 @@ async function answerOf(channel: Channel, { position, key }: Reading, clock: Clo
   // If the stream fails or ends before the first message, `ended` rejects.
   const answer = await Promise.race([answered, ended.then(() => answered)]);
   return { ...answer, chunks };
-}
-
-/**
- * Splits batches into the portions that a program gets at once. Portions are small because event objects take more
- * memory than the encoded events, and the garbage collector copies the objects that are in use. There is always at
- * least one portion: an empty portion tells the program's loop that the keeper is still searching for events.
- */
-function portionsOf(batches: readonly Batch[]): readonly (readonly Batch[])[] {
-  const portions: Batch[][] = [[]];
-  let bytes = 0;
-  for (const batch of batches) {
-    if (bytes >= PORTION_BYTES) {
-      portions.push([]);
-      bytes = 0;
-    }
-    portions.at(-1)!.push(batch);
-    bytes += batch.bytes.length;
-  }
-  return portions;
 }
 
 /** Limits a read that is not live to `last` events, even if more events are written meanwhile. */

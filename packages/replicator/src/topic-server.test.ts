@@ -1,8 +1,8 @@
 /** Tests what a keeper accepts from a node that pushes events, and what it sends to a reader with a key filter. */
 
-import { encodeBatch, encodePosition, NO_HASH, Position, QUESTION } from "@meshwork/log";
+import { encodeBatch, NO_HASH, Position, QUESTION } from "@meshwork/log";
 import { openLog, SimulatedDisk } from "@meshwork/log/testing";
-import { encodeEvent, encodeTopicGive, encodeTopicRead, MeshError } from "@meshwork/protocol";
+import { encodeEvent, encodeTopicRead, MeshError } from "@meshwork/protocol";
 import { expect, test } from "vitest";
 import { type Channel, readAnswer } from "./channel.js";
 import type { Replicator } from "./replicator.js";
@@ -33,8 +33,7 @@ async function given(ids: readonly string[], store: Replicator["store"]) {
       if (ids.length === 0) server.readLive();
     },
   };
-  const body = encodeTopicGive({ topic: "sales", starts: encodePosition(new Position()) });
-  await server.acceptPush(channel, body, "cc".repeat(32), (batches, keep) => keep(batches));
+  await server.acceptPush(channel, new Position(), "cc".repeat(32), (batches, keep) => keep(batches));
   return marks;
 }
 

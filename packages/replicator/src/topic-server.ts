@@ -4,15 +4,16 @@
  *
  * Owner: a node that keeps the topic. Bound: the streams that the node accepts.
  */
+
 import {
   type Batch,
   BatchSplitter,
-  decodePosition,
   encodeLeftOut,
   encodePosition,
   eventsOf,
   joined,
   MAX_WRITERS,
+  memoryOf,
   Position,
   QUESTION,
   writerOf,
@@ -24,6 +25,7 @@ import {
   invariant,
   keyMatcher,
   keyOf,
+  type Share,
   TakenReader,
   type TopicRead,
 } from "@meshwork/protocol";
@@ -36,6 +38,7 @@ import {
   NAMED_INCARNATIONS,
   sendSeen,
 } from "./channel.js";
+import { GrowthBudget } from "./growth-budget.js";
 import { digestOf, type Receiver, type Replicator } from "./replicator.js";
 
 /** Writers may gather events for this long while nobody reads live at this keeper. */
@@ -79,12 +82,14 @@ export class TopicServer {
   /** Holds one function for each open push stream. The function tells the writer to send its events at once. */
   readonly #writers = new Set<() => void>();
   readonly #dropsEvents: boolean;
+  readonly #growth: GrowthBudget;
   #liveReaders = 0;
 
   /** `dropsEvents` means that a limit deletes the oldest events, even if they hold the newest value of a key. */
   constructor(replicator: Replicator, { dropsEvents = false } = {}) {
     this.#replicator = replicator;
     this.#dropsEvents = dropsEvents;
+    this.#growth = new GrowthBudget(replicator.options.clock);
   }
 
   /** Counts the events that the position lacks and that a limit has deleted. Returns undefined without such a limit. */
@@ -107,11 +112,12 @@ export class TopicServer {
     };
   }
 
-  async acceptPush(channel: Channel, body: Uint8Array, from: string, receive: Receiver): Promise<void> {
+  /** `theirs` is the position with which the writer has opened the stream, as `Log.admit` has decoded it. */
+  async acceptPush(channel: Channel, theirs: Position, from: string, receive: Receiver): Promise<void> {
     const { log, omit } = this.#replicator.options;
     const writer = writerOf(from);
-    const theirs = decodePosition(decodeTopicGive(body).starts);
-    adoptIncarnations(log, theirs);
+    const mayGrow = this.#growth.forStream(from);
+    adoptIncarnations(log, theirs, () => mayGrow("incarnation"));
     let mayWaitMs = 0;
     const confirm = (incarnations?: number) => {
       const before = mayWaitMs;
@@ -125,7 +131,7 @@ export class TopicServer {
     this.#writers.add(hurry);
     try {
       await confirm(NAMED_INCARNATIONS);
-      const splitter = new BatchSplitter();
+      const splitter = new BatchSplitter({ isFromKeeper: false });
       let refusal: unknown;
       /**
        * Chunks are numbered as they arrive. All chunks up to the number `wanted` are urgent, including those that have
@@ -154,8 +160,8 @@ export class TopicServer {
         if (batches.length > 0) {
           const store = async (admitted: readonly Batch[]) => {
             const storable = admitted.filter((batch) => batch.writer === writer || this.#hasSlotFor(batch));
-            adoptIncarnationsOf(log, theirs, storable);
-            const why = await this.#replicator.store(storable, number <= wanted || this.#liveReaders > 0);
+            adoptIncarnationsOf(log, theirs, storable, () => mayGrow("incarnation"));
+            const why = await this.#replicator.store(storable, number <= wanted || this.#liveReaders > 0, mayGrow);
             refusal ??= why;
           };
           storing = accepted++ === stored ? receive(batches, store) : storing.then(() => receive(batches, store));
@@ -187,7 +193,14 @@ export class TopicServer {
     return seen.writerCount < MAX_WRITERS - OWN_PLACES || seen.endsOf(writer).length > 0;
   }
 
-  async read(channel: Channel, body: Uint8Array, signal: AbortSignal, hooks: ReaderHooks = {}): Promise<void> {
+  /** The read takes its memory and its time from `share`. */
+  async read(
+    channel: Channel,
+    body: Uint8Array,
+    signal: AbortSignal,
+    hooks: ReaderHooks = {},
+    share?: Share,
+  ): Promise<void> {
     const request = decodeTopicRead(body);
     const stopReading = request.live && !request.isKeeper ? this.readLive() : () => {};
     const end = new AbortController();
@@ -205,7 +218,7 @@ export class TopicServer {
     });
     readingReports.then(() => hasReported && stop(), stop);
     try {
-      await this.#read(channel, request, end.signal, hooks);
+      await this.#read(channel, request, end.signal, hooks, share);
       // An aborted read must fail, so that the reader does not mistake it for the end of the topic.
       signal.throwIfAborted();
       channel.end();
@@ -215,16 +228,24 @@ export class TopicServer {
     }
   }
 
-  async #read(channel: Channel, request: TopicRead, signal: AbortSignal, hooks: ReaderHooks): Promise<void> {
+  async #read(
+    channel: Channel,
+    request: TopicRead,
+    signal: AbortSignal,
+    hooks: ReaderHooks,
+    share: Share | undefined,
+  ): Promise<void> {
     const { topic: _, after, live, isKeeper, looks, key, client: __, ...since } = request;
     const isWanted = wantedBy(key);
-    const beginning = { ...since, isWanted, signal };
+    const beginning = { ...since, isWanted, signal, share };
     const { log } = this.#replicator.options;
-    const position = decodePosition(after, log.seen.incarnations);
+    const position = log.admit(after, log.seen.incarnations);
+    share?.hold("overhead", memoryOf(position));
     const dropped = beginning.last === 0 && !live ? this.countDropped(position) : undefined;
     const isPartial = beginning.last !== undefined || beginning.sinceMs !== undefined;
     const skipped = isPartial ? await log.leftOut(beginning) : undefined;
     if (skipped !== undefined) position.merge(skipped);
+    await share?.step();
     const has = isKeeper ? encodeHas(log) : { position: encodePosition(log.seen) };
     await sendSeen(channel, {
       ...has,
@@ -240,18 +261,20 @@ export class TopicServer {
       const isFull = channel.write(joined(parts));
       if (isFull !== undefined) await isFull;
     };
-    for await (const found of log.read(position, { live, signal, clarify, onFile })) {
-      if (isWanted === undefined) {
-        await send(found.map(({ bytes }) => bytes));
-        onSent?.(found);
-        continue;
-      }
+    const sendWanted = async (found: readonly Batch[], isWanted: (event: Uint8Array) => boolean) => {
       for (let at = 0; at < found.length; at += SLICE_BATCHES) {
         const batches = leftOut.without(found.slice(at, at + SLICE_BATCHES), isWanted);
         const parts = batches.map(({ bytes }) => bytes);
         if (leftOut.isDue) parts.unshift(leftOut.take());
         if (parts.length > 0) await send(parts);
         if (batches.length > 0) onSent?.(batches);
+      }
+    };
+    for await (const found of log.read(position, { live, signal, clarify, onFile, share })) {
+      if (isWanted !== undefined) await sendWanted(found, isWanted);
+      else if (found.length > 0) {
+        await send(found.map(({ bytes }) => bytes));
+        onSent?.(found);
       }
     }
     if (leftOut.bytes > 0) await send([leftOut.take()]);
@@ -267,8 +290,9 @@ export class TopicServer {
 
   /** Tells another keeper all incarnations of one writer that this keeper knows. */
   incarnations(body: Uint8Array): Uint8Array {
-    const [writer = ""] = decodePosition(decodeTopicGive(body).starts).writers;
-    return encodePosition(this.#replicator.options.log.seen.onlyWriter(writer), ALL_INCARNATIONS);
+    const { log } = this.#replicator.options;
+    const [writer = ""] = log.admit(decodeTopicGive(body).starts).writers;
+    return encodePosition(log.seen.onlyWriter(writer), ALL_INCARNATIONS);
   }
 }
 

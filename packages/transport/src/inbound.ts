@@ -14,7 +14,7 @@ import type { ProbeStreams, ProbeStreamsOptions } from "./probes/probe-streams.j
 import { runHandler } from "./streams/stream-handler.js";
 import { ALPN_MESHWORK, CloseCode, StreamTag } from "./types.js";
 
-const FIRST_READ_BYTES = 65_536;
+const FIRST_READ_BYTES = 16 * 1024;
 
 export interface InboundOptions extends ProbeStreamsOptions {
   readonly gossip: GossipStreams;
@@ -107,7 +107,13 @@ export class Inbound {
     }
     const stream = this.#options.channels.accepted(connection, recv, send, tag, rest);
     const { peerId, linked } = connection;
-    void runHandler(handler, { peerId, linkedMesh: linked?.mesh, recv: stream.recv, send: stream.send });
+    void runHandler(handler, {
+      peerId,
+      linkedMesh: linked?.mesh,
+      share: stream.share,
+      recv: stream.recv,
+      send: stream.send,
+    });
   }
 
   async #datagramLoop(connection: PeerConnection): Promise<void> {

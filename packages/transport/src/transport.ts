@@ -5,7 +5,7 @@
  * Owner: the node. `close()` takes at most 2 s and leaves no timer or handle behind.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
-import { type Hello, MeshError } from "@meshwork/protocol";
+import { type Hello, MeshError, Shares } from "@meshwork/protocol";
 import { type Gatekeeper, OPEN_GATE } from "./admission/gatekeeper.js";
 import { Guests } from "./admission/guests.js";
 import { refusedPeer } from "./admission/refusals.js";
@@ -47,6 +47,8 @@ export interface TransportOptions {
   readonly gate?: Gatekeeper;
   readonly clock?: Clock;
   readonly limits?: Partial<TransportLimits>;
+  /** The streams of peers draw on these pools. Default: pools of the transport's own. */
+  readonly shares?: Shares;
   /** Whether a peer that is in no directory may connect from this socket address. Default: from all. */
   readonly mayStrangerCall?: (address: string) => boolean;
   /** Finds further addresses of a peer that does not answer at the `known` ones. Never rejects. */
@@ -85,6 +87,7 @@ export class Transport {
   readonly #probes: ProbeStreams;
   /** A program calls this in the context of one of its users. The connection that this call opens also serves everybody else. */
   readonly #inOwnContext = AsyncLocalStorage.snapshot();
+  readonly shares: Shares;
   readonly #listeners = new Set<(event: TransportEvent) => void>();
   readonly #handlers = new Map<number, StreamHandler>();
   #hello: Hello;
@@ -97,13 +100,14 @@ export class Transport {
     this.id = options.endpoint.id;
     this.binding = options.endpoint.binding;
     this.#hello = options.hello;
+    this.shares = options.shares ?? new Shares();
     this.#clock = options.clock ?? systemClock;
     this.#limits = { ...DEFAULT_LIMITS, ...options.limits };
     this.#addresses = new AddressBook(this.#limits.maxKnownPeers, this.#limits.maxAddressesPerPeer);
     this.#prober = new Prober(this.#clock, this.#limits.maxPendingProbes, (peerId, rttMs) =>
       this.#emit({ kind: "pong", peerId, rttMs }),
     );
-    this.#channels = new Channels(this.#clock, this.#limits, this.counters);
+    this.#channels = new Channels(this.#clock, this.#limits, this.counters, this.shares);
     const { totalBufferBytes, longFrameMs } = this.#limits;
     const room = new FrameRoom(this.#clock, totalBufferBytes * LONG_FRAMES_SHARE, longFrameMs);
     this.#buffers = new SharedBuffers(totalBufferBytes, room);
@@ -122,6 +126,7 @@ export class Transport {
       endpoint: this.#endpoint,
       registry: this.#registry,
       buffers: this.#buffers,
+      shares: this.shares,
       hello: () => this.#hello,
       gate: this.#gate,
       guests: this.#guests,
@@ -142,6 +147,7 @@ export class Transport {
     });
     this.#gossip = new GossipStreams({
       ...parts,
+      shares: this.shares,
       current: (peerId) => this.#current(peerId, false),
       dial: (peerId) => this.#reach(peerId),
     });

@@ -2,7 +2,7 @@
  * The public interface of the transport. Callers name a peer by its id and never hold a connection.
  * Dialling, accepting, replacing, capping and closing connections happens behind it (`transport.ts`, `connections/`).
  */
-import type { Hello, Refusal } from "@meshwork/protocol";
+import type { Hello, Refusal, Share } from "@meshwork/protocol";
 import type { LinkedPeer } from "./admission/gatekeeper.js";
 
 export const ALPN_MESHWORK = "/meshwork/1";
@@ -94,6 +94,8 @@ export interface InboundStream {
   readonly peerId: string;
   /** Set if the peer is a node of a linked mesh. */
   readonly linkedMesh?: string | undefined;
+  /** The peer's share for this stream. It closes when both halves have ended. */
+  readonly share: Share;
   readonly recv: FramedReader;
   readonly send: FramedWriter | undefined;
 }

@@ -4,11 +4,10 @@
  */
 import { createHash, randomBytes, scrypt, scryptSync } from "node:crypto";
 import { promisify } from "node:util";
-import { setNewest } from "@meshwork/protocol";
+import { type Share, setNewest } from "@meshwork/protocol";
 
 const SALT_BYTES = 16;
 const HASH_BYTES = 32;
-const MAX_WAITING = 200;
 /** A node has at most 1,000 clients. */
 const MAX_KNOWN = 2_000;
 
@@ -25,7 +24,7 @@ export function hashPassword(password: string): string {
  * Checks passwords without blocking the node. One check runs at a time, because the disk needs the same threads. Once
  * a user's password is known, further logins need no slow check.
  *
- * Owner: the logins of a hub. Bounds: `MAX_WAITING` checks, and `MAX_KNOWN` passwords.
+ * Owner: the logins of a hub. Bounds: the pool `passwordChecks`, and `MAX_KNOWN` passwords.
  */
 export class PasswordChecks {
   /** Holds a quick digest of the right password for each stored hash. */
@@ -33,20 +32,32 @@ export class PasswordChecks {
   readonly #waiting = new Map<string, Promise<void>>();
   readonly #secret = randomBytes(SALT_BYTES);
   #last: Promise<void> = Promise.resolve();
+  /** Holds the last check of each address. Addresses take turns, so that guesses from one do not delay the others. */
+  readonly #lastOf = new Map<string, Promise<void>>();
 
   get size(): number {
     return this.#right.size + this.#waiting.size;
   }
 
-  /** Returns a promise if `isRight` cannot answer yet. */
-  check({ password: stored }: WithPassword, password: Uint8Array): Promise<void> | undefined {
+  /** Returns a promise if `isRight` cannot answer yet. `share` belongs to the address that logs in. */
+  check({ password: stored }: WithPassword, password: Uint8Array, share: Share): Promise<void> | undefined {
     if (stored === undefined || this.#right.has(stored)) return undefined;
     const key = `${stored} ${this.#digestOf(password)}`;
-    if (!this.#waiting.has(key) && this.#waiting.size < MAX_WAITING) {
-      this.#last = this.#last.then(() => this.#verify(stored, password)).finally(() => this.#waiting.delete(key));
-      this.#waiting.set(key, this.#last);
-    }
-    return this.#waiting.get(key);
+    const slot = this.#waiting.has(key) ? undefined : share.account.tryHold("passwordChecks");
+    if (slot === undefined) return this.#waiting.get(key);
+    const address = share.user.name;
+    const inTurn = () => {
+      this.#last = this.#last.then(() => this.#verify(stored, password));
+      return this.#last;
+    };
+    const checked: Promise<void> = (this.#lastOf.get(address)?.then(inTurn) ?? inTurn()).finally(() => {
+      slot.release();
+      this.#waiting.delete(key);
+      if (this.#lastOf.get(address) === checked) this.#lastOf.delete(address);
+    });
+    this.#lastOf.set(address, checked);
+    this.#waiting.set(key, checked);
+    return checked;
   }
 
   async #verify(stored: string, password: Uint8Array): Promise<void> {

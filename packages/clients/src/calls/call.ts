@@ -21,7 +21,7 @@ export const callRoute = (node: MeshNode): Route => ({
   takes: "The request. Other media types reach the node as they are, too.",
   answers: { 200: ["The reply.", JSON_TYPE, { description: "Whatever the handler returns." }] },
   otherTypes: ["text/plain", "application/octet-stream"],
-  run: async ({ response, client, params, query, body }) => {
+  run: async ({ response, client, share, params, query, body }) => {
     const { target = "", operation = "" } = params;
     const mesh = textIn(query, "mesh");
     checkCall(node, client, targetOf(target, mesh), operation);
@@ -29,6 +29,7 @@ export const callRoute = (node: MeshNode): Route => ({
     if (retry !== undefined && retry !== "idempotent")
       throw new ClientError("MESH_E_INVALID_INPUT", "retry can only be idempotent");
     const timeoutMs = quantityIn(query, "timeout", "time");
+    share.hold("httpCalls");
     const gone = new AbortController();
     response.once("close", () => gone.abort());
     const reply = await node.request(targetOf(target, mesh), operation, await body(MAX_CALL_BYTES), {

@@ -7,10 +7,10 @@
 import { Agent, request as httpRequest, type IncomingMessage } from "node:http";
 import { Agent as TlsAgent, request as tlsRequest } from "node:https";
 import type { IncomingRequest, MeshNode } from "@meshwork/node";
-import { MeshError } from "@meshwork/protocol";
+import { MeshError, peerUser, type Shares } from "@meshwork/protocol";
 import { injectHeaders } from "@meshwork/telemetry";
 import { mediaTypeOf } from "../http/answer.js";
-import { Bodies } from "../http/body.js";
+import { readBody } from "../http/body.js";
 
 const MAX_SOCKETS = 64;
 /**
@@ -21,11 +21,12 @@ const IDLE_MS = 500;
 const MAX_SHOWN_CHARS = 500;
 
 export class LocalPrograms {
-  readonly #bodies = new Bodies();
+  readonly #shares: Shares;
   readonly #agents: readonly (Agent | TlsAgent)[];
   readonly #ends: readonly (() => void)[];
 
-  constructor(node: Pick<MeshNode, "handle">, programs: ReadonlyMap<string, URL>) {
+  constructor(node: Pick<MeshNode, "handle">, programs: ReadonlyMap<string, URL>, shares: Shares) {
+    this.#shares = shares;
     const settings = { keepAlive: true, maxSockets: MAX_SOCKETS, timeout: IDLE_MS };
     const [plain, encrypted] = [new Agent(settings), new TlsAgent(settings)];
     this.#agents = [plain, encrypted];
@@ -43,11 +44,14 @@ export class LocalPrograms {
         throw new MeshError("MESH_E_OVERLOADED", `the program for ${operation} does not run`, { cause: error });
       throw new Error(`the program for ${operation} has not answered: ${error.message}`, { cause: error });
     });
-    const reply = await this.#bodies.read(response, response).catch((error) => {
-      // What nobody reads would keep its connection.
-      response.destroy();
-      throw error;
-    });
+    const share = this.#shares.open(peerUser(incoming.from.id, incoming.from.guest?.mesh));
+    const reply = await readBody(response, share)
+      .catch((error) => {
+        // What nobody reads would keep its connection.
+        response.destroy();
+        throw error;
+      })
+      .finally(() => share.close());
     const { statusCode: status = 0 } = response;
     if (status >= 200 && status < 300) return reply;
     const why =

@@ -1,12 +1,11 @@
 /**
  * Shared work: `GET /topics/{topic}?group=fraud` gives a program its part of the events, and `PUT /topics/{topic}/groups/{group}` says what has become of one.
  *
- * Owner: `serveClients`. Bounds: `MAX_GROUPS` and `MAX_PROGRAMS` of each client.
+ * Owner: `serveClients`. Bounds: the pools `httpGroups` and `httpPrograms`.
  */
-import type { ServerResponse } from "node:http";
 import type { MeshNode } from "@meshwork/node";
 import { eventsOf } from "@meshwork/node/parts";
-import { isEventId, isGroupName, MAX_BODY_BYTES, MeshError, setNewest } from "@meshwork/protocol";
+import { isEventId, isGroupName, MAX_BODY_BYTES, type Share } from "@meshwork/protocol";
 import type { KnownClients } from "../access/clients-file.js";
 import { checkTopic, mayStill } from "../access/permissions.js";
 import { ClientError } from "../errors.js";
@@ -20,11 +19,6 @@ import { HeldEvents } from "./held-events.js";
 import { LateResults } from "./late-results.js";
 import { Program } from "./program.js";
 
-/** The mesh remembers a group for ever. */
-const MAX_GROUPS = 100;
-/** All programs of a node together have 1,000 places in groups, also those that use no HTTP. */
-const MAX_PROGRAMS = 250;
-const MAX_CLIENTS = 1_000;
 /** Each event can have 1 MiB. */
 const MAX_PARALLEL = 100;
 const RETRIES = 10;
@@ -57,10 +51,8 @@ export class ClientGroups {
   readonly #options: ClientGroupsOptions;
   readonly #held = new HeldEvents();
   readonly #late: LateResults;
-  /** The groups of each client since the node has started. */
+  /** Holds the groups of each client since the node has started, because the mesh remembers a group for ever. */
   readonly #begun = new Map<string, Set<string>>();
-  /** The client of each program, until its answer ends. */
-  readonly #programs = new Map<ServerResponse, string>();
 
   constructor(options: ClientGroupsOptions) {
     this.#options = options;
@@ -73,7 +65,7 @@ export class ClientGroups {
       httpGroupBytes: this.#held.bytes,
       httpGroupsOfClients: [...this.#begun.values()].reduce((sum, { size }) => sum + size, 0),
       httpLateResults: this.#late.size,
-      httpPrograms: this.#programs.size,
+      httpPrograms: eventsOf(this.#options.node).shares.pool("httpPrograms").taken,
     };
   }
 
@@ -87,22 +79,17 @@ export class ClientGroups {
   }
 
   /** Throws MESH_E_OVERLOADED. */
-  #begin(client: string, name: string, response: ServerResponse): void {
+  #begin(client: string, name: string, share: Share): void {
     const own = this.#begun.get(client) ?? new Set();
-    if (!own.has(name) && own.size >= MAX_GROUPS)
-      throw new MeshError("MESH_E_OVERLOADED", `${client} takes part in ${own.size} groups`);
-    const programs = [...this.#programs.values()].filter((other) => other === client).length;
-    if (programs >= MAX_PROGRAMS)
-      throw new MeshError("MESH_E_OVERLOADED", `${client} has ${programs} programs in groups`);
-    setNewest(this.#begun, client, own.add(name), MAX_CLIENTS);
-    this.#programs.set(response, client);
-    response.once("close", () => this.#programs.delete(response));
+    share.hold("httpPrograms");
+    if (!own.has(name)) share.account.hold("httpGroups");
+    this.#begun.set(client, own.add(name));
   }
 
   /** Gives a program events until its stream ends. */
   readonly work = async (exchange: Exchange): Promise<void> => {
     const { node, clients, streams } = this.#options;
-    const { request, response, client, query } = exchange;
+    const { request, response, client, query, share } = exchange;
     const { topic, mesh, group, name } = this.#groupIn(exchange, query.get("group") ?? "");
     for (const other of query.keys())
       if (!ALLOWED.includes(other)) throw invalid(`${other} is not for groups; known are ${ALLOWED.join(", ")}`);
@@ -112,23 +99,19 @@ export class ClientGroups {
     // A new group begins with the first event, or at the next one.
     const fromNow = quantityIn(query, "last", "whole", 0, 0) === 0;
     if (response.destroyed) return;
-    if (!this.#held.hasRoomFor(MAX_BODY_BYTES))
-      throw new MeshError(
-        "MESH_E_OVERLOADED",
-        "programs of this node have too many large events that they have not finished",
-      );
-    this.#begin(client.name, name, response);
+    if (!share.hasRoom("memory", MAX_BODY_BYTES)) throw share.refusal("memory", MAX_BODY_BYTES);
+    this.#begin(client.name, name, share);
     const mayGoOn = () => mayStill(node, clients, client, "work", topic, mesh);
     const events = eventsOf(node);
     const info = { kind: "group" as const, topic: events.topic(topic, mesh).key, reader: undefined, mayGoOn };
-    const stream = streams.open(info, response, formatFor(request));
+    const stream = streams.open(info, exchange, formatFor(request));
     const ended = new Promise((resolve) => stream.signal.addEventListener("abort", resolve));
     const program = new Program({
       groups: events.groups,
       topic: events.topic(topic, mesh),
-      joining: { group, parallel, retries, fromNow },
+      joining: { group, parallel, retries, fromNow, user: share.user },
       stream,
-      turn: () => streams.turn(),
+      share,
       held: this.#held,
       nameOf: (id) => `${name} ${id}`,
       client: client.name,
@@ -148,7 +131,7 @@ export class ClientGroups {
     const error = query.get("error")?.trim().slice(0, MAX_ERROR_CHARS);
     const isBack = switchIn(query, "back") ?? false;
     if (isBack && error !== undefined) throw invalid("an event has failed, or comes back untried, but not both");
-    const { id, attempt } = givenIn(await exchange.body(), group.topic);
+    const { id, attempt } = await givenIn(exchange);
     const held = this.#held.get(`${name} ${id}`);
     if (!isBack && error === undefined) {
       // It is done, also if another program has the event by now.
@@ -156,7 +139,11 @@ export class ClientGroups {
       held?.end({});
       // Without a leader, the result would wait only in memory, and the program would not know that.
       if (!isHeard)
-        await this.#late.done(name, { ...group, isKnown: this.#begun.get(client.name)?.has(name) ?? false }, id);
+        await this.#late.done(
+          name,
+          { ...group, share: exchange.share.account, isKnown: this.#begun.get(client.name)?.has(name) ?? false },
+          id,
+        );
     } else if (held?.client === client.name && [undefined, held.attempt].includes(attempt))
       held.end(isBack ? { isBack } : { error: error || "no message" });
     else if (!isBack) throw new ClientError("MESH_E_NOT_HELD", id);
@@ -188,8 +175,9 @@ export class ClientGroups {
 const invalid = (detail: string) => new ClientError("MESH_E_INVALID_INPUT", detail);
 
 /** From an event's line, or an id alone. Throws MESH_E_INVALID_INPUT. */
-function givenIn(body: Buffer, topic: string): { readonly id: string; readonly attempt: number | undefined } {
-  const { id, attempt } = givenEvent(body, topic) ?? { id: body.toString().trim().replaceAll('"', "") };
+async function givenIn(exchange: Exchange): Promise<{ readonly id: string; readonly attempt: number | undefined }> {
+  const given = await givenEvent(exchange);
+  const { id, attempt } = typeof given === "string" ? { id: given.replaceAll('"', ""), attempt: undefined } : given;
   if (typeof id === "string" && isEventId(id)) return { id, attempt: Number(attempt) || undefined };
   throw invalid("the body has no id of an event; send the event's line as it came");
 }

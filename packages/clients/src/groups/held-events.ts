@@ -1,11 +1,9 @@
 /**
  * The events that programs beside this node have been given by their groups, and have not answered yet.
  *
- * Owner: ClientGroups. Bound: `MAX_BYTES`, and of each stream `parallel` events. An event leaves with its answer.
+ * Owner: ClientGroups. Bounds: the memory of each client, and of each stream `parallel` events. An event leaves with its answer.
  */
 import type { GroupResult } from "@meshwork/protocol";
-
-const MAX_BYTES = 256 * 1024 * 1024;
 
 export interface HeldEvent {
   /** Its name. */
@@ -28,10 +26,6 @@ export class HeldEvents {
 
   get bytes(): number {
     return this.#bytes;
-  }
-
-  hasRoomFor(bytes: number): boolean {
-    return this.#bytes + bytes <= MAX_BYTES;
   }
 
   /** `name`: of the group and the event. */

@@ -5,7 +5,7 @@
  * Owner: ClientGroups. Bound: the requests that wait for it. Of a group, one message at a time is on its way, and takes all that came meanwhile.
  */
 import { type Events, recordKey } from "@meshwork/events";
-import { groupsTopicOf, MeshError, WORK_LIMITS } from "@meshwork/protocol";
+import { groupsTopicOf, MeshError, type Share, WORK_LIMITS } from "@meshwork/protocol";
 import { ClientError } from "../errors.js";
 
 const ASK_MS = 5_000;
@@ -17,6 +17,8 @@ export interface GroupName {
   readonly group: string;
   /** Programs of this node have worked in it. The keeper may not have stored that yet. */
   readonly isKnown: boolean;
+  /** The account of the client. */
+  readonly share: Share;
 }
 
 interface Line {
@@ -65,16 +67,16 @@ export class LateResults {
         "MESH_E_INVALID_INPUT",
         `the topic ${topic} has no group ${group}; GET /topics/${topic}?group=${group} begins one`,
       );
-    const joining = { group, parallel: 0, retries: 0, finished, onJob: () => {} };
+    const joining = { group, parallel: 0, retries: 0, finished, user: name.share.user, onJob: () => {} };
     const { joined, leave } = this.#events.groups.join(this.#events.topic(topic, mesh), joining);
     const hasHeard = await joined.finally(() => void leave(LEAVE_MS));
     if (!hasHeard) throw new MeshError("MESH_E_TIMEOUT", `no keeper of ${topic} answers; repeat the request`);
   }
 
   /** Without this check, a misspelt name would begin a new group. */
-  async #isStored({ topic, mesh, group }: GroupName): Promise<boolean> {
+  async #isStored({ topic, mesh, group, share }: GroupName): Promise<boolean> {
     const records = this.#events.topic(groupsTopicOf(topic), mesh);
-    for await (const _ of records.read({ key: recordKey("group", group), timeoutMs: ASK_MS })) return true;
+    for await (const _ of records.read({ key: recordKey("group", group), timeoutMs: ASK_MS, share })) return true;
     return false;
   }
 }

@@ -6,21 +6,24 @@
  * Owner: the stream. Bound: `parallel` events.
  */
 import type { Groups, Joining, Topic } from "@meshwork/events";
-import type { GroupJob, GroupResult } from "@meshwork/protocol";
+import type { GroupJob, GroupResult, Share } from "@meshwork/protocol";
 import { framed, lineOf } from "../topics/event-lines.js";
 import type { EventStream } from "../topics/event-streams.js";
 import type { HeldEvent, HeldEvents } from "./held-events.js";
 
 /** After this time, the group knows by itself that the program has gone. */
 const LEAVE_MS = 30_000;
+/** An event that a program has takes about this much memory besides its body. */
+const JOB_BYTES = 2 * 1024;
+const PORTION_CHARS = 64 * 1024;
 
 export interface ProgramOptions {
   readonly groups: Groups;
   readonly topic: Topic;
   readonly joining: Omit<Joining, "onJob">;
   readonly stream: EventStream;
-  /** Resolves when this stream may send its next portion. */
-  readonly turn: () => Promise<void>;
+  /** The program's events count against this share. */
+  readonly share: Share;
   readonly held: HeldEvents;
   /** What an event is called there. */
   readonly nameOf: (id: string) => string;
@@ -37,7 +40,8 @@ export class Program {
   readonly joined: Promise<unknown>;
   #isLeaving = false;
   #hasLeader = false;
-  #text = "";
+  /** A line can have six times the size of its event, so it is written only when the client takes it. */
+  readonly #unsent: GroupJob[] = [];
   #isSending = false;
 
   constructor(options: ProgramOptions) {
@@ -65,10 +69,11 @@ export class Program {
   }
 
   #take(job: GroupJob, answer: (result: Omit<GroupResult, "id">) => void): void {
-    const { groups, topic, stream, held, nameOf, client, limitMs } = this.#options;
+    const { stream, share, held, nameOf, client, limitMs } = this.#options;
     const { id, attempt, body } = job;
     if (stream.signal.aborted) return void answer({ isBack: true });
-    if (!held.hasRoomFor(body.length)) {
+    const memory = share.tryHold("memory", JOB_BYTES + body.length);
+    if (memory === undefined) {
       answer({ isBack: true });
       return void this.#takeNoMore();
     }
@@ -82,6 +87,7 @@ export class Program {
       end: (result) => {
         if (!this.#own.delete(event)) return;
         clearTimeout(timer);
+        memory.release();
         held.delete(name, event);
         if (result !== undefined) answer(result);
         this.#endIfDone();
@@ -94,9 +100,7 @@ export class Program {
         this.#takeNoMore();
         event.end({ error: `not confirmed within ${limitMs / 1_000} s` });
       }, limitMs).unref();
-    const n = Number(id.slice(id.lastIndexOf("/") + 1));
-    const line = lineOf({ ...groups.eventOf(topic, job), n, missed: 0 }, "none");
-    void this.#send(framed(`${line.slice(0, -1)},"attempt":${attempt}}`, stream.format, undefined));
+    void this.#send(job);
   }
 
   #takeNoMore(): void {
@@ -110,19 +114,29 @@ export class Program {
   }
 
   /** Events that come together travel together. */
-  async #send(text: string): Promise<void> {
-    const { stream, turn } = this.#options;
-    this.#text += text;
+  async #send(job: GroupJob): Promise<void> {
+    const { stream, share } = this.#options;
+    this.#unsent.push(job);
     if (this.#isSending) return;
     this.#isSending = true;
-    while (this.#text !== "") {
-      await turn();
-      const portion = this.#text;
-      this.#text = "";
+    while (this.#unsent.length > 0) {
+      await share.step();
       if (stream.signal.aborted) break;
-      await stream.write(portion);
+      await stream.write(this.#nextPortion());
       await stream.taken;
     }
     this.#isSending = false;
+  }
+
+  #nextPortion(): string {
+    const { groups, topic, stream } = this.#options;
+    let text = "";
+    while (this.#unsent.length > 0 && text.length < PORTION_CHARS) {
+      const job = this.#unsent.shift()!;
+      const n = Number(job.id.slice(job.id.lastIndexOf("/") + 1));
+      const line = lineOf({ ...groups.eventOf(topic, job), n, missed: 0 }, "none");
+      text += framed(`${line.slice(0, -1)},"attempt":${job.attempt}}`, stream.format, undefined);
+    }
+    return text;
   }
 }

@@ -1,8 +1,11 @@
 /** Writes whole answers. */
+
 import { isUtf8 } from "node:buffer";
 import { type ServerResponse, STATUS_CODES } from "node:http";
 import type { Duplex } from "node:stream";
+import type { Hold, Share } from "@meshwork/protocol";
 import { answerOf, ClientError } from "../errors.js";
+import { pauseFor } from "./body.js";
 
 /** No cache may keep what a token has opened, and no browser may take it for a page. */
 export const COMMON_HEADERS = { "cache-control": "no-store", "x-content-type-options": "nosniff" } as const;
@@ -25,8 +28,30 @@ export function answer(
   response.end(body);
 }
 
+/**
+ * Counts what the client has not read of an answer. Call it after each write. If the client's memory is used up, its
+ * connection with the most unread bytes is closed.
+ */
+export function unreadOf(response: ServerResponse, share: Share): () => void {
+  let unread: Hold | undefined;
+  const count = () => {
+    // Node holds a string and its bytes.
+    const bytes = 2 * response.writableLength;
+    if (bytes === 0 && unread === undefined) return;
+    if (unread === undefined) {
+      unread = share.count("memory");
+      share.mayGiveWay(() => response.destroy());
+      response.on("drain", count);
+    }
+    unread.set(bytes);
+    if (bytes > 0) share.makeRoom();
+  };
+  // Node passes a write on to the system only at the end of the tick.
+  return () => process.nextTick(count);
+}
+
 /** If the answer has begun, its end would be taken for the end of the events, so the connection breaks. */
-export function answerError(response: ServerResponse, error: unknown): void {
+export function answerError(response: ServerResponse, error: unknown, share: Share): void {
   if (response.headersSent) {
     response.destroy();
     return;
@@ -38,14 +63,14 @@ export function answerError(response: ServerResponse, error: unknown): void {
   if (isRead) return void answer(response, status, text, { "content-type": JSON_TYPE, ...headers });
   const own = { "content-type": JSON_TYPE, "content-length": Buffer.byteLength(text), connection: "close" };
   response.writeHead(status, { ...COMMON_HEADERS, ...headers, ...own }).write(text);
-  endAfterUpload(response);
+  endAfterUpload(response, share);
 }
 
 /**
  * Many libraries send their whole body before they read the answer. If the connection closed earlier, they would report
  * a broken pipe instead of the refusal, and try again for ever (RFC 9112, 9.6).
  */
-function endAfterUpload(response: ServerResponse): void {
+function endAfterUpload(response: ServerResponse, share: Share): void {
   const end = () => response.end();
   const silence = setTimeout(end, UPLOAD_SILENCE_MS).unref();
   const limit = setTimeout(end, UPLOAD_MS).unref();
@@ -53,7 +78,10 @@ function endAfterUpload(response: ServerResponse): void {
     clearTimeout(silence);
     clearTimeout(limit);
   });
-  response.req.on("data", () => silence.refresh());
+  response.req.on("data", () => {
+    silence.refresh();
+    if (!response.req.isPaused()) pauseFor(response.req, share.step());
+  });
   response.req.once("end", end).resume();
 }
 

@@ -1,15 +1,18 @@
 /** Reads the body of a request, or of a local program's answer. It stops as soon as a limit is exceeded. */
+
 import { isUtf8 } from "node:buffer";
-import type { EventEmitter } from "node:events";
 import type { IncomingMessage } from "node:http";
 import type { Readable } from "node:stream";
 import { createGunzip } from "node:zlib";
 import { decoderFor, decodeText } from "@meshwork/node";
+import type { Hold, Share } from "@meshwork/protocol";
 import { ClientError } from "../errors.js";
 
 const MAX_BODY_BYTES = 8 * 1024 * 1024;
-/** All bodies together. */
-const MAX_BYTES = 64 * 1024 * 1024;
+/** A chunk takes about this much memory besides its bytes. A client can send each byte as a chunk. */
+export const CHUNK_OBJECT_BYTES = 300;
+/** The state of zlib takes about this much. */
+const GUNZIP_BYTES = 256 * 1024;
 /** A request's body has this time, and further time for each byte that arrives. */
 const BODY_MS = 30_000;
 const SLOWEST_BYTES_PER_MS = 8;
@@ -29,79 +32,84 @@ interface Collecting {
   readonly hasTimeLimit: boolean;
 }
 
-/** Owner: the server. */
-export class Bodies {
-  #bytes = 0;
-
-  get bytes(): number {
-    return this.#bytes;
-  }
-
-  /**
-   * Resolves with the expanded body, and with text as UTF-8 if the message names another character set. The body counts
-   * until `user` closes: the answer that is made of it. Throws a ClientError.
-   */
-  async read(message: IncomingMessage, user: EventEmitter, options: ReadOptions = {}): Promise<Buffer> {
-    const { maxBytes = MAX_BODY_BYTES, onAccepted, hasTimeLimit = false } = options;
-    const { "content-length": length = "0", "content-encoding": coding = "", "content-type": type } = message.headers;
-    const isGzip = /^(x-)?gzip$/i.test(coding);
-    if (Number(length) > maxBytes) throw tooLarge(maxBytes);
-    if (!isGzip && !/^(identity|utf-?8)?$/i.test(coding)) throw unknown(coding, { "accept-encoding": "gzip" });
-    const { "transfer-encoding": transfer = "chunked" } = message.headers;
-    if (transfer.toLowerCase() !== "chunked") throw unknown(`Transfer-Encoding: ${transfer}`);
-    onAccepted?.();
-    const body = await this.#collect(message, user, { maxBytes, isGzip, hasTimeLimit });
-    return inUtf8(body, type);
-  }
-
-  #collect(message: IncomingMessage, user: EventEmitter, { maxBytes, isGzip, hasTimeLimit }: Collecting) {
-    return new Promise<Buffer>((resolve, reject) => {
-      const gunzip = isGzip ? message.pipe(createGunzip()) : undefined;
-      const source: Readable = gunzip ?? message;
-      const chunks: Buffer[] = [];
-      const startedAtMs = performance.now();
-      let bytes = 0;
-      let timer: NodeJS.Timeout | undefined;
-      const finish = (error?: ClientError) => {
-        clearTimeout(timer);
-        source.removeAllListeners("data").off("end", onEnd);
-        message.off("close", onGone).unpipe();
-        gunzip?.destroy();
-        if (error === undefined) resolve(chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks, bytes));
-        else reject(error);
-      };
-      const onEnd = () => finish();
-      const onGone = () => message.complete || finish(new ClientError("MESH_E_INVALID_INPUT", "the body ended early"));
-      const checkTime = () => {
-        const leftMs = BODY_MS + bytes / SLOWEST_BYTES_PER_MS - (performance.now() - startedAtMs);
-        if (leftMs > 0) timer = setTimeout(checkTime, leftMs).unref();
-        else finish(new ClientError("MESH_E_REQUEST_TOO_SLOW", `${bytes} bytes of its body have come`));
-      };
-      user.once("close", () => {
-        this.#bytes -= bytes;
-        bytes = 0;
-        if (gunzip?.destroyed === false) finish(new ClientError("MESH_E_INVALID_INPUT", "the body ended early"));
-      });
-      source.on("data", (chunk: Buffer) => {
-        bytes += chunk.length;
-        this.#bytes += chunk.length;
-        chunks.push(chunk);
-        if (bytes > maxBytes) finish(tooLarge(maxBytes));
-        else if (this.#bytes > MAX_BYTES)
-          finish(new ClientError("MESH_E_RATE_LIMITED", "too many large bodies at once"));
-      });
-      source.on("end", onEnd);
-      message.on("close", onGone);
-      gunzip?.on("error", ({ message: why }) => finish(new ClientError("MESH_E_INVALID_INPUT", `gzip: ${why}`)));
-      if (hasTimeLimit && !message.complete) checkTime();
-    });
-  }
+/**
+ * Resolves with the expanded body, and with text as UTF-8 if the message names another character set. The body counts
+ * against the share until that closes. Throws a ClientError.
+ */
+export async function readBody(message: IncomingMessage, share: Share, options: ReadOptions = {}): Promise<Buffer> {
+  const { maxBytes = MAX_BODY_BYTES, onAccepted, hasTimeLimit = false } = options;
+  const { "content-length": length = "0", "content-encoding": coding = "", "content-type": type } = message.headers;
+  const isGzip = /^(x-)?gzip$/i.test(coding);
+  if (Number(length) > maxBytes) throw tooLarge(maxBytes);
+  if (!isGzip && !/^(identity|utf-?8)?$/i.test(coding)) throw unknown(coding, { "accept-encoding": "gzip" });
+  const { "transfer-encoding": transfer = "chunked" } = message.headers;
+  if (transfer.toLowerCase() !== "chunked") throw unknown(`Transfer-Encoding: ${transfer}`);
+  const memory = share.count("memory");
+  if (isGzip && !memory.tryResize(GUNZIP_BYTES)) throw noRoom(share);
+  onAccepted?.();
+  const collected = await collect(message, share, memory, { maxBytes, isGzip, hasTimeLimit }).finally(() =>
+    memory.release(),
+  );
+  memory.set(collected.length);
+  await share.step();
+  const body = inUtf8(collected, type);
+  if (!memory.tryResize(body.length)) throw noRoom(share);
+  return body;
 }
 
+function collect(message: IncomingMessage, share: Share, memory: Hold, { maxBytes, isGzip, hasTimeLimit }: Collecting) {
+  return new Promise<Buffer>((resolve, reject) => {
+    const gunzip = isGzip ? message.pipe(createGunzip()) : undefined;
+    const source: Readable = gunzip ?? message;
+    const chunks: Buffer[] = [];
+    const startedAtMs = performance.now();
+    let bytes = 0;
+    let timer: NodeJS.Timeout | undefined;
+    const finish = (error?: ClientError) => {
+      clearTimeout(timer);
+      source.removeAllListeners("data").off("end", onEnd);
+      message.off("close", onGone).unpipe();
+      gunzip?.destroy();
+      const all = chunks.splice(0);
+      if (error === undefined) resolve(all.length === 1 ? all[0]! : Buffer.concat(all, bytes));
+      else reject(error);
+    };
+    const onEnd = () => finish();
+    const onGone = () =>
+      message.readableEnded || finish(new ClientError("MESH_E_INVALID_INPUT", "the body ended early"));
+    const checkTime = () => {
+      const leftMs = BODY_MS + bytes / SLOWEST_BYTES_PER_MS - (performance.now() - startedAtMs);
+      if (leftMs > 0) timer = setTimeout(checkTime, leftMs).unref();
+      else finish(new ClientError("MESH_E_REQUEST_TOO_SLOW", `${bytes} bytes of its body have come`));
+    };
+    if (message.destroyed) return void onGone();
+    source.on("data", (chunk: Buffer) => {
+      bytes += chunk.length;
+      chunks.push(chunk);
+      if (bytes > maxBytes) finish(tooLarge(maxBytes));
+      else if (!memory.tryResize(memory.amount + chunk.length + CHUNK_OBJECT_BYTES)) finish(noRoom(share));
+      else if (chunks.length > 1 && !source.isPaused()) pauseFor(source, share.step());
+    });
+    source.on("end", onEnd);
+    message.on("close", onGone);
+    gunzip?.on("error", ({ message: why }) => finish(new ClientError("MESH_E_INVALID_INPUT", `gzip: ${why}`)));
+    if (hasTimeLimit && !message.complete) checkTime();
+  });
+}
+
+/** Stops reading the stream while its user has to wait for its time. */
+export function pauseFor(stream: Readable, turn: Promise<void> | undefined): void {
+  if (turn === undefined) return;
+  stream.pause();
+  void turn.then(() => stream.resume());
+}
+
+export const noRoom = (share: Share): ClientError =>
+  new ClientError("MESH_E_RATE_LIMITED", share.refusal("memory").detail);
 const tooLarge = (maxBytes: number) => new ClientError("MESH_E_REQUEST_TOO_LARGE", `at most ${maxBytes} bytes`);
 const unknown = (name: string, headers = {}) => new ClientError("MESH_E_ENCODING", name.slice(0, 50), headers);
 
-/** Whether `Bodies` turns a body with this Content-Type into UTF-8. */
+/** Whether `readBody` turns a body with this Content-Type into UTF-8. */
 export const isTextType = (type: string): boolean => /^text\/|json|xml|yaml|urlencoded/i.test(type.split(";")[0]!);
 
 function inUtf8(body: Buffer, type = ""): Buffer {

@@ -1,5 +1,7 @@
 /** What a path of the server does. The description for clients (openapi.ts) comes from the same table. */
+
 import type { IncomingMessage, ServerResponse } from "node:http";
+import type { Share } from "@meshwork/protocol";
 import type { Client } from "../access/clients-file.js";
 import { ClientError } from "../errors.js";
 
@@ -7,9 +9,16 @@ export interface Exchange {
   readonly request: IncomingMessage;
   readonly response: ServerResponse;
   readonly client: Client;
+  /** The client's share for this request. It closes when the answer has left, or when the connection ends. */
+  readonly share: Share;
+  /** Returns a share that closes when the route has returned, for work that goes on after its client has left. */
+  readonly untilDone: () => Share;
+  /** A route that writes its answer in parts calls this after each part, so that unread bytes count. */
+  readonly onWritten: () => void;
   /** From the path. */
   readonly params: Readonly<Record<string, string>>;
   readonly query: URLSearchParams;
+  /** Check the client's rights first. The body counts against the client until the route has returned. */
   readonly body: (maxBytes?: number) => Promise<Buffer>;
 }
 

@@ -3,27 +3,27 @@
  *
  * Owner: `serveClients`, which ends it with `close`.
  */
+
 import { createServer, type IncomingMessage, type Server, type ServerResponse } from "node:http";
 import { createServer as createTlsServer } from "node:https";
 import type { Socket } from "node:net";
 import type { Server as TlsServer } from "node:tls";
-import { clientOfAddress, OpenConnections } from "@meshwork/node/parts";
-import { TokenBuckets } from "@meshwork/protocol";
+import { clientOfAddress } from "@meshwork/node/parts";
+import { type Share, type Shares, TokenBuckets } from "@meshwork/protocol";
 import { continueTrace } from "@meshwork/telemetry";
 import type { Client, KnownClients } from "../access/clients-file.js";
 import { ClientError, isInternal } from "../errors.js";
 import type { HttpAddress } from "../options.js";
 import { parseQuery } from "../query.js";
-import { answer, answerError, answerMalformed, answerSocket } from "./answer.js";
-import { Bodies, LONGEST_REQUEST_MS } from "./body.js";
+import { answer, answerError, answerMalformed, answerSocket, unreadOf } from "./answer.js";
+import { LONGEST_REQUEST_MS, noRoom, readBody } from "./body.js";
 import { Certificate } from "./certificate.js";
+import { Connections, memoryOf } from "./connections.js";
 import { Guard, PREFLIGHT_HEADERS } from "./guard.js";
 import { listenAt } from "./listen.js";
 import { checkQuery, type Router } from "./route.js";
 import { handleAsPlain, isWebSocket, type WebSocketPath } from "./web-sockets.js";
 
-/** Half of them may belong to programs that have shown no token yet. */
-const MAX_CONNECTIONS = 4_096;
 const REQUESTS_PER_SECOND = 5_000;
 /** Of one address that shows wrong tokens. */
 const REFUSED_PER_SECOND = 20;
@@ -34,6 +34,9 @@ const MAX_BUCKETS = 1_024;
 /** Longer than the pauses of most programs, because a request that meets a closing connection fails. */
 const KEEP_ALIVE_MS = 75_000;
 const HEADERS_MS = 30_000;
+const LOOK_MS = 250;
+/** The slot of a connection includes a request of up to this size. */
+const USUAL_REQUEST_BYTES = 8 * 1024;
 /** A browser that connects again sends the position of its last event, which has about 40 bytes for each writer. */
 const MAX_HEADER_BYTES = 256 * 1024;
 
@@ -41,6 +44,7 @@ export interface ClientServerOptions {
   readonly address: HttpAddress;
   readonly clients: KnownClients;
   readonly router: Router;
+  readonly shares: Shares;
   readonly onInternal: (error: unknown) => void;
   /** Browsers do not tell a page why it got no WebSocket. Called at most every `TOLD_EVERY_MS`. */
   readonly onRefused: (why: string) => void;
@@ -51,20 +55,20 @@ export class ClientServer {
   readonly #server: Server;
   readonly #certificate: Certificate | undefined;
   readonly #guard: Guard;
-  readonly #connections = new OpenConnections({ total: MAX_CONNECTIONS, strangers: MAX_CONNECTIONS / 2 });
-  readonly #bodies = new Bodies();
+  readonly #connections: Connections;
   readonly #rates = new TokenBuckets(REQUESTS_PER_SECOND * BURST_SECONDS, REQUESTS_PER_SECOND, MAX_BUCKETS);
   readonly #refusals = new TokenBuckets(REFUSED_PER_SECOND * BURST_SECONDS, REFUSED_PER_SECOND, MAX_BUCKETS);
-  /** The open sockets by their other end. With TLS, requests have sockets of their own. */
-  readonly #sockets = new Map<string, Socket>();
   /** These requests may change something, so their clients need the answer. */
   readonly #changing = new Map<IncomingMessage, Promise<void>>();
   #webSockets: WebSocketPath | undefined;
+  #bodyBytes = 0;
+  #timer: NodeJS.Timeout | undefined;
   #toldAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: ClientServerOptions) {
     const { address } = options;
     this.#options = options;
+    this.#connections = new Connections(options.shares);
     this.#guard = new Guard(address.hosts);
     this.#certificate = address.tls && new Certificate(address.tls, "--http");
     const settings = {
@@ -86,11 +90,8 @@ export class ClientServer {
     // Newer versions of Node ask this function, and serve other offers as plain requests. Older ones need `handleAsPlain`.
     Object.assign(this.#server, { shouldUpgradeCallback: (request: IncomingMessage) => this.#isUpgrade(request) });
     this.#server.prependListener("connection", (socket: Socket) => {
-      const name = endOf(socket);
-      // It comes a second time if it offered another protocol.
-      if (this.#sockets.get(name) === socket || !this.#connections.add(socket)) return;
-      this.#sockets.set(name, socket);
-      socket.once("close", () => this.#sockets.delete(name));
+      this.#connections.add(socket);
+      this.#timer ??= setInterval(() => this.#look(), LOOK_MS).unref();
     });
     // A client that asks first is refused before it sends its body.
     this.#server.on("checkContinue", handle);
@@ -112,10 +113,24 @@ export class ClientServer {
   }
 
   sizes(): Record<string, number> {
-    return { httpConnections: this.#sockets.size, httpBodyBytes: this.#bodies.bytes };
+    return { httpConnections: this.#connections.size, httpBodyBytes: this.#bodyBytes };
+  }
+
+  #look(): void {
+    this.#connections.look();
+    if (this.#connections.size > 0) return;
+    clearInterval(this.#timer);
+    this.#timer = undefined;
   }
 
   async #handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
+    const connection = this.#connections.of(request.socket);
+    const turn = connection && this.#connections.turnOf(connection, request, response);
+    if (turn !== undefined) await turn;
+    if (connection === undefined || connection.socket.destroyed) return;
+    let share: Share | undefined;
+    let ofRoute: Share | undefined;
+    let bodyBytes = 0;
     try {
       this.#guard.checkHost(request);
       if (request.method === "OPTIONS") return this.#answerPreflight(request, response);
@@ -126,21 +141,40 @@ export class ClientServer {
       const client = this.#admit(request, response, queryText);
       if (!this.#rates.take(client.name, performance.now()))
         throw new ClientError("MESH_E_RATE_LIMITED", `more than ${REQUESTS_PER_SECOND} requests a second`);
-      this.#connections.trust(this.#sockets.get(endOf(request.socket)) ?? request.socket);
+      this.#connections.trust(connection, client.name);
+      const own = this.#options.shares.open(connection.share.user);
+      share = own;
+      response.once("close", () => own.close());
+      const headBytes = memoryOf(request);
+      if (headBytes > USUAL_REQUEST_BYTES && own.tryHold("memory", headBytes) === undefined) throw noRoom(own);
       const { route, params } = this.#options.router.find(request.method ?? "", path);
       const query = parseQuery(queryText);
       checkQuery(route, query);
       const onAccepted = () => /100-continue/i.test(request.headers.expect ?? "") && response.writeContinue();
-      const body = (maxBytes?: number) =>
-        this.#bodies.read(request, response, { maxBytes, onAccepted, hasTimeLimit: true });
-      const run = () => route.run({ request, response, client, params, query, body });
+      const untilDone = () => {
+        ofRoute ??= this.#options.shares.open(own.user);
+        return ofRoute;
+      };
+      const body = async (maxBytes?: number) => {
+        untilDone().count("memory", headBytes);
+        const bytes = await readBody(request, untilDone(), { maxBytes, onAccepted, hasTimeLimit: true });
+        bodyBytes = bytes.length;
+        this.#bodyBytes += bodyBytes;
+        return bytes;
+      };
+      const onWritten = unreadOf(response, own);
+      const run = () => route.run({ request, response, client, share: own, untilDone, onWritten, params, query, body });
       const { traceparent, tracestate } = request.headers;
       if (typeof traceparent !== "string") await run();
       else await continueTrace({ traceparent, ...(typeof tracestate === "string" && { tracestate }) }, run);
+      onWritten();
     } catch (error) {
       // A client that leaves gets no answer, and its node has no error.
       if (isInternal(error) && !response.destroyed) this.#options.onInternal(error);
-      answerError(response, error);
+      answerError(response, error, share ?? connection.share);
+    } finally {
+      ofRoute?.close();
+      this.#bodyBytes -= bodyBytes;
     }
   }
 
@@ -184,8 +218,10 @@ export class ClientServer {
       // Pages send no token here. They log in later.
       this.#guard.checkOrigin(request, client ?? this.#anyClient());
       const isOpenTo = (one: Client) => this.#guard.isOpenTo(request, one);
-      const trust = () => this.#connections.trust(this.#sockets.get(endOf(socket)) ?? socket);
-      serve({ request, socket, head, client, isOpenTo, trust });
+      const connection = this.#connections.of(socket);
+      if (connection === undefined) return void socket.destroy();
+      serve({ request, socket, head, client, isOpenTo, trust: () => this.#connections.keep(connection) });
+      this.#connections.handOver(connection);
     } catch (error) {
       if (isInternal(error)) this.#options.onInternal(error);
       else this.#tellRefused(`WebSocket ${path} for ${socket.remoteAddress}: ${(error as ClientError).message}`);
@@ -239,12 +275,9 @@ export class ClientServer {
     await Promise.all([...this.#changing].flatMap(([{ complete }, handled]) => (complete ? [handled] : [])));
     this.#server.closeIdleConnections();
     // Also WebSockets, which `closeAllConnections` leaves open.
-    const timer = setTimeout(() => {
-      for (const socket of this.#sockets.values()) socket.destroy();
-    }, 1_000);
+    const timer = setTimeout(() => this.#connections.destroyAll(), 1_000);
     await closed;
     clearTimeout(timer);
+    clearInterval(this.#timer);
   }
 }
-
-const endOf = ({ remoteAddress, remotePort }: Socket): string => `${remoteAddress} ${remotePort}`;

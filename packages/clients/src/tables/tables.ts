@@ -1,23 +1,27 @@
 /**
  * `/tables/{topic}` and `/tables/{topic}/{key}`: the newest value of each key.
  *
- * Owner: `serveClients`, which ends it with `close`. Bound: `MAX_TABLES`; a table that nobody has used for `IDLE_MS` is closed.
+ * Owner: `serveClients`, which ends it with `close`. Bounds: those of `OpenTables`.
  */
 
-import { textsOf } from "@meshwork/events";
+import type { ServerResponse } from "node:http";
+import { textsOf, withoutSpaces } from "@meshwork/events";
 import type { MeshNode, TopicTable } from "@meshwork/node";
 import { eventsOf } from "@meshwork/node/parts";
-import { isKeyFilter, keyMatcher, MeshError, setNewest } from "@meshwork/protocol";
+import { isKeyFilter, keyMatcher, MeshError } from "@meshwork/protocol";
 import { checkTopic } from "../access/permissions.js";
 import { ClientError } from "../errors.js";
 import { answer, COMMON_HEADERS, JSON_TYPE } from "../http/answer.js";
-import { textOf } from "../http/body.js";
+import { noRoom, textOf } from "../http/body.js";
 import type { Exchange, Parameter, Route } from "../http/route.js";
 import { quantityIn, textIn } from "../query.js";
+import { STUCK_MS } from "../topics/event-streams.js";
 import { changed, checkIfMatch, isNamed } from "./conditions.js";
+import { OpenTables } from "./open-tables.js";
 
-const MAX_TABLES = 64;
-const IDLE_MS = 600_000;
+/** A change on its way takes about this much memory besides its value. */
+const CHANGE_BYTES = 4 * 1024;
+const PORTION_KEYS = 1_000;
 const PORTION_CHARS = 64 * 1024;
 const MAX_VALUE_BYTES = 1024 * 1024;
 const MESH: Parameter = { about: "The mesh of the table. Default: the node's own one." };
@@ -26,21 +30,15 @@ const WITHOUT_COPIES = "The change is stored, but too few keepers have answered 
 const STATE =
   "The header Mesh-Current is false if the node has not caught up with a keeper. Mesh-Missed-Events is true if a keeper's limit has deleted events that the table never got.";
 
-interface OpenTable {
-  readonly table: Promise<TopicTable>;
-  usedAtMs: number;
-}
-
 export class ClientTables {
   readonly #node: MeshNode;
-  readonly #open = new Map<string, OpenTable>();
+  readonly #open: OpenTables;
   /** Conditional changes of a key wait for each other, or two of them could see the same value. */
   readonly #changing = new Map<string, Promise<unknown>>();
-  readonly #timer: NodeJS.Timeout;
 
   constructor(node: MeshNode) {
     this.#node = node;
-    this.#timer = setInterval(() => this.#closeIdle(), IDLE_MS / 10).unref();
+    this.#open = new OpenTables(eventsOf(node));
   }
 
   get size(): number {
@@ -58,29 +56,7 @@ export class ClientTables {
     about: `All values by their keys, as one JSON object. ${STATE}`,
     query: { key: { about: "Only these keys, such as berlin/#." }, mesh: MESH },
     answers: { 200: ["The values.", JSON_TYPE, { type: "object", additionalProperties: VALUE }] },
-    run: async (exchange) => {
-      const { response, query } = exchange;
-      const table = await this.#tableFor(exchange, "read");
-      const filter = textIn(query, "key");
-      if (filter !== undefined && !isKeyFilter(filter))
-        throw new ClientError("MESH_E_INVALID_INPUT", `${JSON.stringify(filter.slice(0, 200))} is no filter for keys`);
-      const isWanted = filter === undefined ? () => true : keyMatcher(filter);
-      response.writeHead(200, { ...COMMON_HEADERS, "content-type": JSON_TYPE });
-      let text = "{";
-      let separator = "";
-      for (const [key, value] of textsOf(table).entries()) {
-        if (!isWanted(key)) continue;
-        text += `${separator}${JSON.stringify(key)}:${value}`;
-        separator = ",";
-        if (text.length < PORTION_CHARS) continue;
-        // A client that is gone takes nothing more, and drains nothing.
-        if (!response.write(text))
-          await new Promise((resolve) => response.once("drain", resolve).once("close", resolve));
-        if (response.destroyed) return;
-        text = "";
-      }
-      response.end(`${text}}\n`);
-    },
+    run: (exchange) => this.#with(exchange, "read", (table) => sendAll(table, exchange)),
   };
 
   readonly #get: Route = {
@@ -94,16 +70,16 @@ export class ClientTables {
       200: ["The value. Its ETag changes with each change.", JSON_TYPE, VALUE],
       304: ["The program has the current value."],
     },
-    run: async (exchange) => {
-      const { response, request, params } = exchange;
-      const key = params.key!;
-      const table = await this.#tableFor(exchange, "read");
-      const tag = tagOf(table, key);
-      if (tag === undefined) throw new ClientError("MESH_E_NO_SUCH_KEY", key.slice(0, 200));
-      checkIfMatch(request.headers, key, tag);
-      if (isNamed(request.headers, tag)) answer(response, 304, "", { etag: tag });
-      else answer(response, 200, `${textsOf(table).get(key)}\n`, { "content-type": JSON_TYPE, etag: tag });
-    },
+    run: (exchange) =>
+      this.#with(exchange, "read", async (table) => {
+        const { response, request, params } = exchange;
+        const key = params.key!;
+        const tag = tagOf(table, key);
+        if (tag === undefined) throw new ClientError("MESH_E_NO_SUCH_KEY", key.slice(0, 200));
+        checkIfMatch(request.headers, key, tag);
+        if (isNamed(request.headers, tag)) answer(response, 304, "", { etag: tag });
+        else answer(response, 200, `${textsOf(table).get(key)}\n`, { "content-type": JSON_TYPE, etag: tag });
+      }),
   };
 
   readonly #set: Route = {
@@ -123,7 +99,11 @@ export class ClientTables {
     },
     takes: "The value.",
     answers: { 202: [WITHOUT_COPIES], 204: ["The value is stored."], 412: ["The value has changed since."] },
-    run: async (exchange) => this.#change(exchange, jsonIn(await exchange.body(MAX_VALUE_BYTES))),
+    run: async (exchange) => {
+      this.#checkRight(exchange, "append");
+      const text = jsonIn(await exchange.body(MAX_VALUE_BYTES));
+      await this.#with(exchange, "append", (table) => this.#change(exchange, table, text));
+    },
   };
 
   readonly #delete: Route = {
@@ -138,11 +118,11 @@ export class ClientTables {
     },
     headers: { "If-Match": "The ETag of the value to delete." },
     answers: { 202: [WITHOUT_COPIES], 204: ["The key has no value any more."], 412: ["The value has changed since."] },
-    run: (exchange) => this.#change(exchange, undefined),
+    run: (exchange) => this.#with(exchange, "append", (table) => this.#change(exchange, table, undefined)),
   };
 
   /** `text` is the value as JSON. Undefined deletes the key. */
-  async #change(exchange: Exchange, text: string | undefined): Promise<void> {
+  async #change(exchange: Exchange, table: TopicTable, text: string | undefined): Promise<void> {
     const { request, response, params, query } = exchange;
     const { headers } = request;
     const key = params.key!;
@@ -150,9 +130,15 @@ export class ClientTables {
       copies: quantityIn(query, "copies", "whole") ?? 0,
       timeoutMs: quantityIn(query, "timeout", "time"),
     };
-    const table = await this.#tableFor(exchange, "append");
+    const share = exchange.untilDone();
+    share.hold("memory", CHANGE_BYTES + 2 * (text?.length ?? 0));
+    await eventsOf(this.#node).topic(params.topic!, textIn(query, "mesh")).claim(share);
     let hasCopies = true;
     const apply = async () => {
+      // A change that waits for copies is on the disk, and must not hold up the client's other events.
+      const queued = await share.queue("diskQueue", CHANGE_BYTES + (text?.length ?? 0));
+      if (options.copies > 0) queued.release();
+      await share.step();
       const tag = tagOf(table, key);
       checkIfMatch(headers, key, tag);
       if (isNamed(headers, tag)) throw changed(key, tag);
@@ -165,7 +151,8 @@ export class ClientTables {
     const isConditional = (headers["if-match"] ?? headers["if-none-match"]) !== undefined;
     await (isConditional ? this.#inTurn(`${params.topic} ${key}`, apply) : apply());
     // Another client may have changed the key meanwhile. Its tag would let this client overwrite that change.
-    const tag = isSameJson(textsOf(table).get(key), text) ? tagOf(table, key) : undefined;
+    await share.step();
+    const tag = textsOf(table).get(key) === (text && withoutSpaces(text)) ? tagOf(table, key) : undefined;
     answer(response, hasCopies ? 204 : 202, "", tag === undefined ? {} : { etag: tag });
   }
 
@@ -180,65 +167,73 @@ export class ClientTables {
     }
   }
 
-  async #tableFor({ client, params, query, response }: Exchange, right: "read" | "append"): Promise<TopicTable> {
-    const topic = params.topic!;
-    const mesh = textIn(query, "mesh");
-    checkTopic(this.#node, client, right, topic, mesh);
-    const { key } = eventsOf(this.#node).topic(topic, mesh);
-    const known = this.#open.get(key);
-    const open = known ?? { table: eventsOf(this.#node).table(topic, { mesh }), usedAtMs: 0 };
-    open.usedAtMs = performance.now();
-    if (known === undefined) {
-      const [[oldest, least] = []] = this.#open;
-      if (this.#open.size >= MAX_TABLES && oldest !== undefined) this.#close(oldest, least!);
-      // Another attempt may find a keeper, or a smaller table.
-      open.table.catch(() => this.#forget(key, open));
-    }
-    setNewest(this.#open, key, open, MAX_TABLES);
-    const table = await open.table;
-    try {
-      // Above its limits, a table fails until it is opened again.
-      void table.size;
-    } catch (error) {
-      this.#close(key, open);
-      throw error;
-    }
-    // These headers also go with an error, because a key may be missing only from an old table.
-    response.setHeader("mesh-current", String(table.isCurrent));
-    response.setHeader("mesh-missed-events", String(table.hasMissedEvents));
-    return table;
+  #checkRight({ client, params, query }: Exchange, right: "read" | "append"): void {
+    checkTopic(this.#node, client, right, params.topic!, textIn(query, "mesh"));
   }
 
-  #forget(key: string, open: OpenTable): void {
-    if (this.#open.get(key) === open) this.#open.delete(key);
-  }
-
-  #close(key: string, open: OpenTable): void {
-    this.#forget(key, open);
-    open.table.then((table) => table.close()).catch(() => {});
-  }
-
-  #closeIdle(): void {
-    const beforeMs = performance.now() - IDLE_MS;
-    for (const [key, open] of [...this.#open]) if (open.usedAtMs < beforeMs) this.#close(key, open);
+  async #with(exchange: Exchange, right: "read" | "append", work: (table: TopicTable) => Promise<void>): Promise<void> {
+    const { params, query, response, share } = exchange;
+    this.#checkRight(exchange, right);
+    await this.#open.use(share.user, params.topic!, textIn(query, "mesh"), async (table) => {
+      await share.step();
+      // These headers also go with an error, because a key may be missing only from an old table.
+      response.setHeader("mesh-current", String(table.isCurrent));
+      response.setHeader("mesh-missed-events", String(table.hasMissedEvents));
+      await work(table);
+    });
   }
 
   close(): void {
-    clearInterval(this.#timer);
-    for (const [key, open] of [...this.#open]) this.#close(key, open);
+    this.#open.close();
   }
+}
+
+/** Writes the values in portions, as fast as the client takes them. */
+async function sendAll(table: TopicTable, { response, query, share, onWritten }: Exchange): Promise<void> {
+  const filter = textIn(query, "key");
+  if (filter !== undefined && !isKeyFilter(filter))
+    throw new ClientError("MESH_E_INVALID_INPUT", `${JSON.stringify(filter.slice(0, 200))} is no filter for keys`);
+  const isWanted = filter === undefined ? () => true : keyMatcher(filter);
+  const entries = textsOf(table).entries(share);
+  if (!share.makeRoom()) throw noRoom(share);
+  response.writeHead(200, { ...COMMON_HEADERS, "content-type": JSON_TYPE });
+  let text = "{";
+  let separator = "";
+  let count = 0;
+  for (const [key, value] of entries) {
+    if (++count % PORTION_KEYS === 0) await share.step();
+    if (!isWanted(key)) continue;
+    text += `${separator}${JSON.stringify(key)}:${value}`;
+    separator = ",";
+    if (text.length < PORTION_CHARS) continue;
+    const hasRoom = response.write(text);
+    text = "";
+    onWritten();
+    if (!hasRoom) await untilTaken(response);
+    await share.step();
+    if (response.destroyed) return;
+  }
+  response.end(`${text}}\n`);
+}
+
+/** A client that takes nothing for `STUCK_MS` loses its connection. */
+function untilTaken(response: ServerResponse): Promise<void> {
+  return new Promise((resolve) => {
+    const timer = setTimeout(() => response.destroy(), STUCK_MS).unref();
+    const end = () => {
+      clearTimeout(timer);
+      response.off("drain", end).off("close", end);
+      resolve();
+    };
+    if (response.destroyed) end();
+    else response.on("drain", end).on("close", end);
+  });
 }
 
 /** Undefined if the key has no value. */
 function tagOf(table: TopicTable, key: string): string | undefined {
   const id = table.idOf(key);
   return id && `"${id}"`;
-}
-
-function isSameJson(stored: string | undefined, given: string | undefined): boolean {
-  if (stored === given || stored === undefined || given === undefined) return stored === given;
-  const forms = (text: string) => `${text.replace(/\s/g, "")} ${JSON.stringify(JSON.parse(text))}`;
-  return forms(stored) === forms(given);
 }
 
 /** Throws MESH_E_INVALID_INPUT. */

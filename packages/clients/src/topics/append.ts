@@ -2,9 +2,9 @@
 
 import { checkWritable } from "@meshwork/events";
 import { type EventName, MAX_EVENT_BYTES } from "@meshwork/log";
-import { type MeshNode, TextLines } from "@meshwork/node";
+import type { MeshNode } from "@meshwork/node";
 import { eventsOf } from "@meshwork/node/parts";
-import { allSettled, MeshError } from "@meshwork/protocol";
+import { allSettled, MeshError, type Share } from "@meshwork/protocol";
 import { checkTopic } from "../access/permissions.js";
 import { ClientError } from "../errors.js";
 import { answer } from "../http/answer.js";
@@ -12,13 +12,17 @@ import { isTextType, mediaTypeIn } from "../http/body.js";
 import type { Exchange, Route } from "../http/route.js";
 import { quantityIn, textIn } from "../query.js";
 import type { Appended } from "./appended.js";
+import { linesOf } from "./body-lines.js";
 import { headerOf, NAME_HEADER, Progress, type Repeats, type RequestName, unquoted } from "./repeats.js";
 
 const LINES = /^(application|text)\/(x-)?(nd-?json|jsonl|json-?lines)$/;
-/** Of one request. */
-const MAX_LINES = 100_000;
-/** Lines that are appended at once. Others wait, so that the node can answer somebody else in between. */
+/** This many lines or bytes are appended at once. Others wait, so that the node can answer somebody else in between. */
 const PORTION = 1_000;
+const PORTION_BYTES = 1024 * 1024;
+/** Each line is stored with the request's key and headers, so a small request could fill a disk. */
+const MAX_STORED_BYTES = 128 * 1024 * 1024;
+/** An event that waits for the disk takes about this much memory besides its bytes. */
+const EVENT_OBJECT_BYTES = 600;
 const EVENT_HEADER = "event-";
 
 interface Wanted {
@@ -31,22 +35,32 @@ interface Wanted {
   readonly headers: Readonly<Record<string, string>> | undefined;
   /** Undefined: a repeated request appends again. */
   readonly name: RequestName | undefined;
+  /** Events are stored also after their client has left, so this share outlives the connection. */
+  readonly account: Share;
 }
 
 export function appendRoute(node: MeshNode, repeats: Repeats, appended: Appended): Route {
   const events = eventsOf(node);
 
   /** Resolves with the event's name, and with how many copies are known. No line is stored after one has failed. */
-  const append = (wanted: Wanted, body: Uint8Array, line: number | undefined, series: { error: unknown }) => {
+  const append = (
+    wanted: Wanted,
+    body: Uint8Array,
+    line: number | undefined,
+    series: { error: unknown },
+    onDisk: () => void,
+  ) => {
     const { topic, copies, name } = wanted;
     let stored: EventName | undefined;
     const onStored = (event: EventName) => {
       stored = event;
+      onDisk();
     };
     // The answer to a failure says what is stored, so nothing else may reach a keeper.
     const hooks = { onStored, staysUntilStored: name !== undefined || line !== undefined };
     return new Promise<[EventName, number]>((resolve, reject) => {
       const done = (error: unknown, incarnation: string, n: number) => {
+        if (stored === undefined) onDisk();
         if (error === undefined) resolve([{ incarnation, n }, copies]);
         // Too few keepers have answered in time. The event still arrives.
         else if (stored !== undefined) resolve([stored, 0]);
@@ -61,18 +75,27 @@ export function appendRoute(node: MeshNode, repeats: Repeats, appended: Appended
 
   /** Stores what earlier requests of this name have not. */
   const appendRest = async (wanted: Wanted, lines: readonly Uint8Array[], progress: Progress, areLines: boolean) => {
-    const { key, name } = wanted;
+    const { key, name, account } = wanted;
     const series = { error: undefined };
-    if (name !== undefined) progress.check(key, lines);
-    if (areLines) checkSizes(wanted, lines, progress.lines);
+    const labelBytes = areLines ? events.sizeOf("", optionsOf(wanted, lines.length)) : 0;
+    if (name !== undefined) await progress.check(key, lines, account);
+    if (areLines) checkSizes(labelBytes, lines, progress.lines);
     while (progress.lines < lines.length) {
       const { lines: done } = progress;
-      const portion = lines.slice(done, done + PORTION);
+      const { portion, bytes } = portionOf(lines, done, labelBytes + EVENT_OBJECT_BYTES);
+      const queued = await account.queue("diskQueue", bytes);
+      const memory = account.count("memory", bytes);
+      await account.step();
+      let unstored = portion.length;
+      const onDisk = () => --unstored === 0 && queued.release();
       // Once the copies have come too late, the rest of the lines do not wait for them.
       const now = progress.copies < wanted.copies ? { ...wanted, copies: 0 } : wanted;
       const outcomes = await allSettled(
-        portion.map((line, at) => append(now, line, areLines ? done + at + 1 : undefined, series)),
+        portion.map((line, at) => append(now, line, areLines ? done + at + 1 : undefined, series, onDisk)),
       );
+      queued.release();
+      memory.release();
+      if (areLines) await account.step();
       for (const [at, outcome] of outcomes.entries()) {
         if (outcome.status === "rejected")
           throw areLines ? explained(outcome.reason, progress.lines, lines.length) : outcome.reason;
@@ -83,8 +106,11 @@ export function appendRoute(node: MeshNode, repeats: Repeats, appended: Appended
   };
 
   /** A line that can never be stored refuses the whole request, so that the program can mend it and send all again. */
-  const checkSizes = (wanted: Wanted, lines: readonly Uint8Array[], stored: number) => {
-    const labelBytes = events.sizeOf("", optionsOf(wanted, lines.length));
+  const checkSizes = (labelBytes: number, lines: readonly Uint8Array[], stored: number) => {
+    if (lines.length * labelBytes > MAX_STORED_BYTES) {
+      const why = `each of ${lines.length} lines would be stored with ${labelBytes} bytes of key and headers; send fewer lines at once`;
+      throw explained(new MeshError("MESH_E_BODY_TOO_LARGE", why), stored, lines.length);
+    }
     const at = lines.findIndex(({ length }) => length + labelBytes > MAX_EVENT_BYTES);
     if (at < 0) return;
     const why = `event ${at + 1} has ${lines[at]!.length + labelBytes} bytes, at most ${MAX_EVENT_BYTES}`;
@@ -103,7 +129,8 @@ export function appendRoute(node: MeshNode, repeats: Repeats, appended: Appended
     const areLines = LINES.test(mediaTypeIn(request));
     // An event stays for ever, so a forgotten one is not an empty one.
     if (body.length === 0) throw new ClientError("MESH_E_INVALID_INPUT", "the body is empty; it is the event");
-    const lines = areLines ? linesOf(body) : [body];
+    const lines = areLines ? await linesOf(body, exchange.untilDone()) : [body];
+    await topic.claim(wanted.account);
     const store = async (progress: Progress) => {
       const before = progress.lines;
       try {
@@ -115,7 +142,7 @@ export function appendRoute(node: MeshNode, repeats: Repeats, appended: Appended
     const { name } = wanted;
     const { last, copies } = await (name === undefined
       ? store(new Progress(false))
-      : repeats.inTurn(topic, name, store));
+      : repeats.inTurn(topic, name, wanted.account, store));
     const { n } = last!;
     const answered = areLines ? { count: lines.length, last: idOf(last!) } : { n, id: idOf(last!) };
     answer(response, copies >= wanted.copies ? 201 : 202, `${JSON.stringify(answered)}\n`);
@@ -167,13 +194,21 @@ function optionsOf({ mesh, key, copies, timeoutMs, expiresMs, name, headers }: W
   return { mesh, key, copies, timeoutMs, expiresMs, headers: all };
 }
 
-function wantedBy({ request, client, params, query }: Exchange): Wanted {
+/** Returns the lines from index `from` on that are appended at once. Each takes `moreBytes` besides its own. */
+function portionOf(lines: readonly Uint8Array[], from: number, moreBytes: number) {
+  let [end, bytes] = [from, 0];
+  while (end < lines.length && end - from < PORTION && bytes < PORTION_BYTES) bytes += lines[end++]!.length + moreBytes;
+  return { portion: lines.slice(from, end), bytes };
+}
+
+function wantedBy({ request, client, share, params, query }: Exchange): Wanted {
   const given = request.headers[NAME_HEADER];
   const name = typeof given === "string" ? unquoted(utf8Of(given).trim()) : "";
   if (name.length > 256)
     throw new ClientError("MESH_E_INVALID_INPUT", "the Idempotency-Key has more than 256 characters");
   return {
     topic: params.topic!,
+    account: share.account,
     mesh: textIn(query, "mesh"),
     key: textIn(query, "key"),
     copies: quantityIn(query, "copies", "whole") ?? 0,
@@ -188,7 +223,7 @@ function wantedBy({ request, client, params, query }: Exchange): Wanted {
 function eventHeaders(headers: Exchange["request"]["headers"]): Readonly<Record<string, string>> | undefined {
   let found: Record<string, string> | undefined;
   for (const name in headers) {
-    if (name.startsWith("ce-")) found = { ...found, [name]: utf8Of(String(headers[name])) };
+    if (name.startsWith("ce-")) found = Object.assign(found ?? {}, { [name]: utf8Of(String(headers[name])) });
     if (!name.startsWith(EVENT_HEADER) || name.length === EVENT_HEADER.length) continue;
     const own = name.slice(EVENT_HEADER.length);
     if (own === NAME_HEADER) throw new ClientError("MESH_E_INVALID_INPUT", "send Idempotency-Key without Event-");
@@ -204,21 +239,6 @@ function eventHeaders(headers: Exchange["request"]["headers"]): Readonly<Record<
 function utf8Of(text: string): string {
   const utf8 = Buffer.from(text, "latin1").toString("utf8");
   return utf8.includes("\ufffd") ? text : utf8;
-}
-
-/** Without empty lines, as at the end of a file. Throws MESH_E_INVALID_INPUT. */
-function linesOf(body: Buffer): Buffer[] {
-  const text = new TextLines("name its charset in the Content-Type");
-  let lines: string[];
-  try {
-    lines = [...text.push(body), ...text.end()];
-  } catch (error) {
-    throw new ClientError("MESH_E_INVALID_INPUT", (error as MeshError).detail);
-  }
-  if (lines.length === 0) throw new ClientError("MESH_E_INVALID_INPUT", "the body has no lines");
-  if (lines.length > MAX_LINES)
-    throw new ClientError("MESH_E_INVALID_INPUT", `${lines.length} lines, at most ${MAX_LINES} in one request`);
-  return lines.map((line) => Buffer.from(line));
 }
 
 function explained(error: unknown, stored: number, all: number): unknown {

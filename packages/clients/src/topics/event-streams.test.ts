@@ -19,7 +19,11 @@ class StuckResponse extends Writable {
 test("a client that hangs is left after two minutes, also when another one reads for it", () => {
   const response = new StuckResponse();
   const info = { topic: "m/sales", reader: "billing/1", mayGoOn: () => true };
-  const stream = new EventStream(info, response as unknown as ServerResponse, "lines");
+  const stream = new EventStream(
+    info,
+    { response: response as unknown as ServerResponse, onWritten: () => {} },
+    "lines",
+  );
   void stream.write("event");
   stream.end();
   stream.finish();

@@ -2,18 +2,19 @@
  * The streams of events that clients read now. One timer tells all of them that they live, and ends those whose client reads nothing any more or may no longer
  * read.
  *
- * Owner: the routes of topics. Bound: `MAX_STREAMS`, and of each no more than the connection takes plus one portion.
+ * Owner: the routes of topics. Bound: the pool `httpStreams`, and of each no more than the connection takes plus one portion.
  */
+
 import { once } from "node:events";
 import type { ServerResponse } from "node:http";
 import { MeshError } from "@meshwork/protocol";
 import { COMMON_HEADERS } from "../http/answer.js";
+import type { Exchange } from "../http/route.js";
 import { type Format, HEARTBEAT, MEDIA_TYPES } from "./event-lines.js";
 
-const MAX_STREAMS = 2_048;
 const HEARTBEAT_MS = 15_000;
 /** A client that reads nothing for so long has gone, or hangs. */
-const STUCK_MS = 120_000;
+export const STUCK_MS = 120_000;
 /** After this time, the node keeps nothing ready for a slow client. */
 const PATIENCE_MS = 2_000;
 
@@ -26,9 +27,12 @@ export interface StreamInfo {
   readonly mayGoOn: () => boolean;
 }
 
+type StreamExchange = Pick<Exchange, "response" | "share" | "onWritten">;
+
 export class EventStream {
   readonly info: StreamInfo;
   readonly #response: ServerResponse;
+  readonly #onWritten: () => void;
   readonly format: Format;
   readonly #stop = new AbortController();
   /** Since when the client has not taken what it was sent. */
@@ -38,7 +42,8 @@ export class EventStream {
   /** Resolves when the client has taken what it was sent, or has gone. */
   taken: Promise<void> = Promise.resolve();
 
-  constructor(info: StreamInfo, response: ServerResponse, format: Format) {
+  constructor(info: StreamInfo, { response, onWritten }: StreamExchange, format: Format) {
+    this.#onWritten = onWritten;
     this.info = info;
     this.#response = response;
     this.format = format;
@@ -64,7 +69,9 @@ export class EventStream {
   async write(text: string): Promise<boolean> {
     this.begin();
     this.#isQuiet = false;
-    if (this.#response.write(text)) return true;
+    const hasRoom = this.#response.write(text);
+    this.#onWritten();
+    if (hasRoom) return true;
     this.#stuckSinceMs = performance.now();
     this.taken = once(this.#response, "drain", { signal: this.signal }).then(
       () => {
@@ -105,7 +112,6 @@ export class EventStream {
 
 export class EventStreams {
   readonly #streams = new Set<EventStream>();
-  readonly #waiting: (() => void)[] = [];
   #isDraining = false;
   #onEmpty = () => {};
   #timer: NodeJS.Timeout | undefined;
@@ -114,30 +120,18 @@ export class EventStreams {
     return this.#streams.size;
   }
 
-  /** Resolves when the stream may send its next portion: one in each round of the event loop, so that calls and others have their turn in between. */
-  turn(): Promise<void> {
-    return new Promise((resolve) => {
-      if (this.#waiting.push(resolve) === 1) setImmediate(this.#next);
-    });
-  }
-
-  readonly #next = (): void => {
-    this.#waiting.shift()?.();
-    if (this.#waiting.length > 0) setImmediate(this.#next);
-  };
-
   /** Throws MESH_E_OVERLOADED or MESH_E_CLOSED. */
-  open(info: StreamInfo, response: ServerResponse, format: Format): EventStream {
+  open(info: StreamInfo, exchange: StreamExchange, format: Format): EventStream {
+    const { response, share } = exchange;
     // A browser gives up after an error, but connects again after a stream that has ended.
     if (this.#isDraining && !(format === "sse" && info.kind === "live"))
       throw new MeshError("MESH_E_CLOSED", "the node is closing");
-    if (this.#streams.size >= MAX_STREAMS)
-      throw new MeshError("MESH_E_OVERLOADED", `clients of this node already read ${MAX_STREAMS} streams`);
+    share.hold("httpStreams");
     // Otherwise a program that has lost its connection unnoticed would share its events with its successor.
     if (info.reader !== undefined)
       for (const stream of this.#streams)
         if (stream.info.reader === info.reader && stream.info.topic === info.topic) stream.end();
-    const stream = new EventStream(info, response, format);
+    const stream = new EventStream(info, exchange, format);
     this.#streams.add(stream);
     if (this.#isDraining) stream.end();
     response.once("close", () => {

@@ -1,10 +1,23 @@
 /** The line of an event, as a client sends it back. */
 import { ClientError } from "../errors.js";
+import type { Exchange } from "../http/route.js";
 
-/** Undefined if the body is no JSON object. Throws MESH_E_INVALID_INPUT, also if the event belongs to another topic. */
-export function givenEvent(body: Buffer, topic: string): Readonly<Record<string, unknown>> | undefined {
-  const text = body.toString().trim();
-  if (!text.startsWith("{")) return undefined;
+/** The line of an event with 64 headers has fewer characters than this outside its strings. */
+const MAX_STRUCTURE_CHARS = 10_000;
+
+/**
+ * Resolves with the body as text if it is no JSON object. Throws MESH_E_INVALID_INPUT, also if the event belongs to
+ * another topic.
+ */
+export async function givenEvent(exchange: Exchange): Promise<Readonly<Record<string, unknown>> | string> {
+  const { topic } = exchange.params;
+  const text = (await exchange.body()).toString().trim();
+  // The text takes as much memory as the body.
+  exchange.untilDone().count("memory", text.length);
+  await exchange.share.step();
+  if (!text.startsWith("{")) return text;
+  if (isTooNested(text)) throw new ClientError("MESH_E_INVALID_INPUT", "the body is not the line of an event");
+  await exchange.share.step();
   let event: Readonly<Record<string, unknown>>;
   try {
     event = JSON.parse(text);
@@ -13,4 +26,14 @@ export function givenEvent(body: Buffer, topic: string): Readonly<Record<string,
   }
   if (event.topic === undefined || event.topic === topic) return event;
   throw new ClientError("MESH_E_INVALID_INPUT", `the event belongs to the topic ${JSON.stringify(event.topic)}`);
+}
+
+/** Parsing a body with millions of values would stop the node for a second. */
+function isTooNested(text: string): boolean {
+  let outside = 0;
+  for (let at = 0; at < text.length && outside <= MAX_STRUCTURE_CHARS; at++) {
+    if (text[at] !== '"') outside++;
+    else for (at++; at < text.length && text[at] !== '"'; at++) if (text[at] === "\\") at++;
+  }
+  return outside > MAX_STRUCTURE_CHARS;
 }

@@ -3,12 +3,14 @@
 import { askForStatus } from "@meshwork/events";
 import { Position } from "@meshwork/log";
 import type { MeshNode } from "@meshwork/node";
-import { keepsTopic, MeshError } from "@meshwork/protocol";
+import { keepsTopic, MeshError, type Share } from "@meshwork/protocol";
 
 /** Throws MESH_E_TIMEOUT if no keeper answers. */
-export async function keptSoFar(node: MeshNode, mesh: string, topic: string): Promise<Position> {
+export async function keptSoFar(node: MeshNode, mesh: string, topic: string, share: Share): Promise<Position> {
   const keepers = node.directory.entries({ mesh }).filter(({ record }) => keepsTopic(record.keeps, topic));
-  const { answers } = await askForStatus(node, keepers, topic);
+  // Keepers see all clients of this node as one peer, so one client must not fill that peer's queue.
+  const slot = await share.queue("topicFigures", 1);
+  const { answers } = await askForStatus(node, keepers, topic).finally(() => slot.release());
   if (answers.length === 0) throw new MeshError("MESH_E_TIMEOUT", `no keeper of ${topic} in ${mesh} answers`);
   const all = new Position();
   for (const { position } of answers) all.merge(position);

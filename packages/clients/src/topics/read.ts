@@ -1,24 +1,23 @@
 /** `GET /topics/{topic}`: events from a position on, and then live ones. `PUT /topics/{topic}/readers/{reader}` confirms those that a program has handled. */
-import { positionToText } from "@meshwork/log";
-import type { MeshNode, ReadTopicOptions, TopicEvent } from "@meshwork/node";
+
+import { KEEPERS_WORD, memoryOf, Position, type PositionGate } from "@meshwork/log";
+import type { MeshNode } from "@meshwork/node";
 import { eventsOf } from "@meshwork/node/parts";
+import { DecodeError, MeshError, type Share } from "@meshwork/protocol";
 import type { KnownClients } from "../access/clients-file.js";
 import { checkTopic, mayStill } from "../access/permissions.js";
 import { ClientError } from "../errors.js";
 import { answer, COMMON_HEADERS } from "../http/answer.js";
 import type { Exchange, Parameter, Route } from "../http/route.js";
 import { quantityIn, switchIn, textIn, timeIn } from "../query.js";
-import { formatFor, framed, lineOf, MEDIA_TYPES } from "./event-lines.js";
-import type { EventStream, EventStreams } from "./event-streams.js";
+import { formatFor, MEDIA_TYPES } from "./event-lines.js";
+import type { EventStreams } from "./event-streams.js";
 import { beginningOf, firstIdOf } from "./first-id.js";
 import { givenEvent } from "./given-event.js";
 import { keptSoFar } from "./kept-so-far.js";
 import type { ReaderName, Readers } from "./readers.js";
+import { sendEvents } from "./send-events.js";
 
-/** Events travel in portions of about this size. */
-const PORTION_CHARS = 64 * 1024;
-/** Each server-sent event has an id, unless the topic has so many writers that ids would take most of the bytes. */
-const SHORT_ID_CHARS = 500;
 const READER = /^[a-z0-9][a-z0-9._-]{0,62}$/i;
 
 const MESH: Parameter = { about: "The mesh of the topic. Default: the node's own one." };
@@ -71,27 +70,27 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
   };
 
   /** Where a named reader goes on. A new one begins with the first event, or with `last=0` at the next one. */
-  const begin = async ({ params, query }: Exchange, reader: ReaderName): Promise<string> => {
+  const begin = async ({ params, query, share }: Exchange, reader: ReaderName) => {
     const known = await readers.positionOf(reader);
-    if (known !== undefined) return known;
-    if (textIn(query, "last") === undefined) return "";
+    if (known !== undefined || textIn(query, "last") === undefined) return known ?? new Position();
     if (quantityIn(query, "last", "whole") !== 0)
       throw new ClientError(
         "MESH_E_INVALID_INPUT",
         "a named reader begins with the first event, or with last=0 at the next one",
       );
     // A program that is killed before its first event must not miss what comes meanwhile.
-    const now = positionToText(await keptSoFar(node, textIn(query, "mesh") ?? node.mesh, params.topic!));
-    await readers.confirm(reader, now);
+    const now = await keptSoFar(node, textIn(query, "mesh") ?? node.mesh, params.topic!, share);
+    await readers.confirm(reader, now, KEEPERS_WORD);
     return now;
   };
 
   /** `goesOn`: a browser connects again, and its address still says where it wanted to begin. */
   const read = async (exchange: Exchange, after: string | undefined, goesOn = false): Promise<void> => {
-    const { request, response, client, params, query } = exchange;
+    const { request, response, client, params, query, share } = exchange;
     const topic = params.topic!;
     const mesh = textIn(query, "mesh");
     checkTopic(node, client, "read", topic, mesh);
+    const handle = topics.topic(topic, mesh);
     const name = textIn(query, "reader");
     const reader = name === undefined ? undefined : readerOf(exchange, name);
     const live = switchIn(query, "live") ?? true;
@@ -100,26 +99,26 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
     const key = textIn(query, "key");
     const format = formatFor(request);
     const timeoutMs = quantityIn(query, "timeout", "time");
-    const position = reader === undefined ? after : await begin(exchange, reader);
     const given = reader === undefined && !goesOn ? { last, since: sinceMs } : {};
-    const needsId = format === "sse" && live && position === undefined;
-    const firstId = needsId ? await firstIdOf(node, topic, { ...given, mesh, key }) : undefined;
+    if (!handle.isKept) share.hold("keeperStreams");
+    const needsId = format === "sse" && live && reader === undefined && after === undefined;
+    const firstId = needsId ? await firstIdOf(node, topic, { ...given, mesh, key }, share) : undefined;
+    const { after: text, ...since } = beginningOf(firstId ?? after ?? "");
+    // The first id is this node's own word.
+    const gate = firstId === undefined && text && reader === undefined ? await handle.gate() : KEEPERS_WORD;
+    const position =
+      reader === undefined
+        ? await admitted(text ?? "", gate, share, "overhead", badAfter)
+        : await begin(exchange, reader);
+    if (reader !== undefined) share.hold("overhead", memoryOf(position));
     const info = {
       kind: live ? ("live" as const) : ("export" as const),
-      topic: topics.topic(topic, mesh).key,
+      topic: handle.key,
       reader: reader && `${client.name}/${name}`,
       mayGoOn: () => mayStill(node, clients, client, "read", topic, mesh),
     };
     if (response.destroyed) return;
-    const stream = streams.open(info, response, format);
-    const options: ReadTopicOptions = {
-      mesh,
-      live,
-      looks: !live,
-      signal: stream.signal,
-      key,
-      timeoutMs,
-    };
+    const stream = streams.open(info, exchange, format);
     const confirmedBefore = reader && readers.countOf(reader);
     const whom = {
       offset: {},
@@ -127,19 +126,22 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
       // What was sent does not count before the program has confirmed it.
       untaken: reader && (() => Math.max(0, stream.events - (readers.countOf(reader) - confirmedBefore!))),
     };
-    const beginning = firstId === undefined ? { ...given, ...afterOf(position) } : beginningOf(firstId);
-    let events = topics.read(topic, { ...options, ...beginning }, whom);
+    const options = { mesh, live, looks: !live, key, timeoutMs };
+    const beginning = { ...(firstId === undefined && given), ...since };
     // Programs wait for the headers. Where the events end, an error can still have a status of its own.
     if (live) stream.begin();
     if (firstId !== undefined) await stream.write(`id: ${firstId}\n\n`);
-    for (;;) {
-      const reached = await send(events, stream, reader !== undefined);
-      if (reached === undefined) break;
-      // The client is slow. What was read ahead for it would fill the memory.
-      await stream.taken;
-      if (stream.signal.aborted) break;
-      events = topics.read(topic, { ...options, after: reached }, whom);
-    }
+    await sendEvents(stream, {
+      hasMarks: reader !== undefined,
+      isRelative: "last" in beginning && beginning.last !== undefined,
+      openShare: () => topics.shares.open(share.user),
+      read: (reached, signal, own) =>
+        topics.read(
+          topic,
+          { ...options, ...(!reached && beginning), signal },
+          { ...whom, share: own, after: reached ?? position },
+        ),
+    });
     stream.finish();
   };
 
@@ -147,27 +149,6 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
   const describe = async ({ request, response, client, params, query }: Exchange): Promise<void> => {
     checkTopic(node, client, query.has("group") ? "work" : "read", params.topic!, textIn(query, "mesh"));
     response.writeHead(200, { ...COMMON_HEADERS, "content-type": MEDIA_TYPES[formatFor(request)] }).end();
-  };
-
-  /** Resolves at the end; or with the last event's position if the client takes nothing more for now. */
-  const send = async (events: AsyncIterable<TopicEvent>, stream: EventStream, hasMarks: boolean) => {
-    let text = "";
-    let idChars = 0;
-    for await (const event of events) {
-      const isLast = !event.more;
-      const place = isLast ? "position" : hasMarks ? "mark" : "none";
-      const id = stream.format === "sse" && (isLast || idChars <= SHORT_ID_CHARS) ? event.position : undefined;
-      idChars = id?.length ?? idChars;
-      text += framed(lineOf(event, place), stream.format, id);
-      stream.events++;
-      if (!isLast && text.length < PORTION_CHARS) continue;
-      const isTaken = await stream.write(text);
-      if (!isTaken) return event.position;
-      text = "";
-      if (!isLast) await streams.turn();
-    }
-    if (text !== "") await stream.write(text);
-    return undefined;
   };
 
   return [
@@ -221,7 +202,10 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
         200: ["The events. If an answer with live=0 is incomplete, its connection breaks.", MEDIA_TYPES.lines, EVENT],
       },
       otherTypes: ["text/event-stream"],
-      run: async (exchange) => read(exchange, positionIn(await exchange.body(), exchange.params.topic!)),
+      run: async (exchange) => {
+        checkTopic(node, exchange.client, "read", exchange.params.topic!, textIn(exchange.query, "mesh"));
+        await read(exchange, await positionIn(exchange));
+      },
     },
     {
       method: "PUT",
@@ -235,8 +219,9 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
         const { client, params, query, response } = exchange;
         checkTopic(node, client, "read", params.topic!, textIn(query, "mesh"));
         const reader = readerOf(exchange, params.reader!);
-        const position = positionIn(await exchange.body(), params.topic!);
-        await readers.confirm(reader, position);
+        const text = await positionIn(exchange);
+        const gate = await topics.topic(params.topic!, textIn(query, "mesh")).gate();
+        await readers.confirm(reader, await admitted(text, gate, exchange.untilDone(), "memory", badBody), gate);
         answer(response, 204);
       },
     },
@@ -257,13 +242,37 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
   ];
 }
 
-const afterOf = (position: string | undefined) =>
-  position === undefined || position === "" ? {} : beginningOf(position);
+const badBody = () => new ClientError("MESH_E_INVALID_INPUT", "the body holds no position of this topic");
+const badAfter = (text: string) =>
+  new MeshError(
+    "MESH_E_BAD_OPTION",
+    `after is ${JSON.stringify(text.slice(0, 60))}; it must be the \`position\` of an event`,
+  );
+
+/** The position counts in the pool until the share closes. Throws MESH_E_OVERLOADED, or what `invalid` returns. */
+async function admitted(
+  text: string,
+  gate: PositionGate,
+  share: Share,
+  pool: "memory" | "overhead",
+  invalid: (text: string) => Error,
+): Promise<Position> {
+  await share.step();
+  if (share.isClosed) throw new MeshError("MESH_E_CANCELLED", "the client has gone");
+  try {
+    const position = gate.admit(text);
+    share.hold(pool, memoryOf(position));
+    return position;
+  } catch (error) {
+    if (!(error instanceof DecodeError)) throw error;
+    throw invalid(text);
+  }
+}
 
 /** The position in an event's line, or a position alone. Throws MESH_E_INVALID_INPUT. */
-function positionIn(body: Buffer, topic: string): string {
-  const event = givenEvent(body, topic);
-  if (event === undefined) return body.toString().trim().replaceAll('"', "");
+async function positionIn(exchange: Exchange): Promise<string> {
+  const event = await givenEvent(exchange);
+  if (typeof event === "string") return event.replaceAll('"', "");
   const position = event.position ?? event.mark;
   if (typeof position === "string") return position;
   throw new ClientError(

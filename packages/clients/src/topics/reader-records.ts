@@ -2,7 +2,7 @@
 import { createHash } from "node:crypto";
 import { type CursorName, type Epoch, type Events, RecordStore, recordKey } from "@meshwork/events";
 import type { Position } from "@meshwork/log";
-import { groupsTopicOf, isGroupName, isOperationName, type MeshError } from "@meshwork/protocol";
+import { groupsTopicOf, isGroupName, isOperationName, type MeshError, type Share } from "@meshwork/protocol";
 
 const DIGEST_CHARS = 12;
 const STEM_CHARS = 19;
@@ -36,21 +36,24 @@ export type LoadRecord = (
   name: CursorName,
   timeoutMs: number,
   signal: AbortSignal,
+  share: Share,
 ) => Promise<ReaderRecord | undefined>;
 
-export function readerRecords(
-  events: Pick<Events, "topic" | "clock">,
-  ownMesh: string,
-  isKeeper: (topic: string) => boolean,
-): LoadRecord {
-  return async (name, timeoutMs, signal) => {
+export function readerRecords(events: Pick<Events, "topic" | "clock">, ownMesh: string): LoadRecord {
+  return async (name, timeoutMs, signal, share) => {
     const [mesh, topic = "", ofLinkedMesh] = name.topic.split("/");
     const inMesh = meshNameOf(name);
     if (mesh !== ownMesh || ofLinkedMesh !== undefined || !isOperationName(groupsTopicOf(topic))) return undefined;
     const records = events.topic(groupsTopicOf(topic));
-    let waitsAfterMs = isKeeper(topic) ? Number.POSITIVE_INFINITY : 0;
+    let waitsAfterMs = events.topic(topic).isKept ? Number.POSITIVE_INFINITY : 0;
     const store = new RecordStore({
-      ...{ records, key: recordKey("reader", inMesh), clock: events.clock, timeoutMs: COPY_MS },
+      ...{
+        records,
+        topic: events.topic(topic),
+        key: recordKey("reader", inMesh),
+        clock: events.clock,
+        timeoutMs: COPY_MS,
+      },
       get copies() {
         return performance.now() >= waitsAfterMs ? 1 : 0;
       },
@@ -61,14 +64,18 @@ export function readerRecords(
       waitsAfterMs = performance.now() + WITHOUT_COPIES_MS;
     };
     let isCurrent = true;
-    const known = await store.load({ timeoutMs, signal }).catch(() => {
+    const known = await store.load({ timeoutMs, signal, share }).catch(() => {
       isCurrent = false;
       waitsAfterMs = Number.POSITIVE_INFINITY;
-      return store.load({ from: "disk", signal });
+      return store.load({ from: "disk", signal, share });
     });
     signal.throwIfAborted();
+    const save = async (done: Position) => {
+      await records.claim(share);
+      await store.save(done).catch(goOn);
+    };
     return {
-      store: { save: (done) => store.save(done).catch(goOn), remove: () => store.remove().catch(goOn) },
+      store: { save, remove: () => store.remove().catch(goOn) },
       done: known?.done,
       epoch: { deletedMs: store.deletedMs, rewinds: known?.rewinds ?? 0 },
       isCurrent,

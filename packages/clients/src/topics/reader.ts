@@ -5,8 +5,8 @@
  * Owner: Readers. Bound: one position.
  */
 import { Cursor, type CursorFiles, type Epoch } from "@meshwork/events";
-import { Position } from "@meshwork/log";
-import { MeshError } from "@meshwork/protocol";
+import { memoryOf, Position } from "@meshwork/log";
+import { type Hold, MeshError, type Share } from "@meshwork/protocol";
 import type { LoadRecord, ReaderRecord } from "./reader-records.js";
 
 /** A reader waits this long for the keepers. If this node has no position of it, it waits longer. */
@@ -24,6 +24,9 @@ export interface ReaderOptions {
 export class Reader {
   readonly files: CursorFiles;
   readonly cursor: Cursor;
+  readonly share: Share;
+  /** Counts the cursor's position against the reader's client. */
+  readonly memory: Hold;
   /** False until the reader has confirmed something, and after it was forgotten. */
   hasPosition: boolean;
   /** Counts the requests that use the reader now. */
@@ -38,7 +41,10 @@ export class Reader {
   #timer: NodeJS.Timeout | undefined;
   #isClosed = false;
 
-  constructor(options: ReaderOptions, files: CursorFiles, position?: Position) {
+  /** The reader closes `share` when it ends. */
+  constructor(options: ReaderOptions, share: Share, files: CursorFiles, position?: Position) {
+    this.share = share;
+    this.memory = share.count("stored", position && memoryOf(position));
     this.#options = options;
     this.files = files;
     this.hasPosition = position !== undefined;
@@ -66,7 +72,7 @@ export class Reader {
     const { loadRecord, signal, warn } = this.#options;
     const { name } = this.files;
     const timeoutMs = this.hasPosition ? KNOWN_MS : NEW_MS;
-    const record = this.#isOfThisNode ? undefined : await loadRecord(name, timeoutMs, signal);
+    const record = this.#isOfThisNode ? undefined : await loadRecord(name, timeoutMs, signal, this.share);
     this.#wasLoaded = true;
     if (record === undefined) return;
     this.#isInMesh = record.done !== undefined || !record.isCurrent;
@@ -101,6 +107,7 @@ export class Reader {
 
   close(): Promise<void> {
     this.#isClosed = true;
+    this.share.close();
     clearTimeout(this.#timer);
     return this.cursor.idle();
   }
@@ -118,6 +125,7 @@ export class Reader {
 
   #reset(): Promise<void> {
     this.hasPosition = false;
+    this.memory.release();
     return this.cursor.reset();
   }
 

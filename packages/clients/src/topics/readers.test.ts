@@ -1,6 +1,8 @@
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { KEEPERS_WORD, positionFromText, positionToText } from "@meshwork/log";
+import { Shares } from "@meshwork/protocol";
 import { expect, onTestFinished, test } from "vitest";
 import { Readers } from "./readers.js";
 
@@ -17,10 +19,18 @@ test.each([
   const directory = mkdtempSync(join(tmpdir(), "meshwork-readers-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const open = () =>
-    new Readers({ dataDir: directory, isClient: () => true, warn: expect.fail, loadRecord: async () => undefined });
+    new Readers({
+      dataDir: directory,
+      shares: new Shares(),
+      isClient: () => true,
+      warn: expect.fail,
+      loadRecord: async () => undefined,
+    });
   const readers = open();
-  await readers.confirm(READER, first);
-  const stored = await readers.positionOf(READER);
-  await expect(readers.confirm(READER, second)).rejects.toMatchObject({ code: "MESH_E_INVALID_INPUT" });
-  expect(await open().positionOf(READER)).toBe(stored);
+  await readers.confirm(READER, positionFromText(first), KEEPERS_WORD);
+  const stored = positionToText(await readers.positionOf(READER));
+  await expect(readers.confirm(READER, positionFromText(second), KEEPERS_WORD)).rejects.toMatchObject({
+    code: "MESH_E_INVALID_INPUT",
+  });
+  expect(positionToText(await open().positionOf(READER))).toBe(stored);
 });

@@ -1,22 +1,20 @@
 /**
  * The named readers of HTTP clients. Their files are in `readers/` of the node's data directory.
  *
- * Owner: `serveClients`, which ends it with `close`. Bound: `MAX_READERS`.
+ * Owner: `serveClients`, which ends it with `close`. Bounds: the pools `httpReaders` and `stored`.
  */
 import { join } from "node:path";
 import { type Cursor, CursorFiles, type CursorName, MAX_POSITION_CHARS } from "@meshwork/events";
-import { NodeDisk, type Position, positionFromText, positionToText } from "@meshwork/log";
-import { DecodeError, MeshError } from "@meshwork/protocol";
+import { memoryOf, NodeDisk, type Position, type PositionGate, positionToText } from "@meshwork/log";
+import { clientUser, DecodeError, MeshError, type Shares } from "@meshwork/protocol";
 import { ClientError } from "../errors.js";
 import { Reader, type ReaderOptions } from "./reader.js";
-
-const MAX_READERS = 1_000;
-const MAX_READERS_OF_CLIENT = 100;
 
 export type ReaderName = CursorName;
 
 export interface ReadersOptions extends Omit<ReaderOptions, "signal"> {
   readonly dataDir: string;
+  readonly shares: Shares;
   /** Whether a client of this name still exists. */
   readonly isClient: (name: string) => boolean;
 }
@@ -44,10 +42,10 @@ export class Readers {
   }
 
   /** Resolves with undefined if the reader has confirmed nothing yet. Throws MESH_E_OVERLOADED. */
-  positionOf(name: ReaderName): Promise<string | undefined> {
+  positionOf(name: ReaderName): Promise<Position | undefined> {
     return this.#with(name, async (reader) => {
       await reader.load();
-      return reader.hasPosition ? positionToText(reader.cursor.position) : undefined;
+      return reader.hasPosition ? reader.cursor.position : undefined;
     });
   }
 
@@ -57,10 +55,14 @@ export class Readers {
   }
 
   /** Resolves when the confirmation is on the disk. Throws MESH_E_INVALID_INPUT or MESH_E_OVERLOADED. */
-  confirm(name: ReaderName, given: string): Promise<void> {
+  confirm(name: ReaderName, position: Position, gate: PositionGate): Promise<void> {
     return this.#with(name, async (reader) => {
       await reader.ready();
-      await reader.confirm(checkedPosition(reader.cursor, given));
+      await reader.share.step();
+      const next = checkedSum(reader.cursor, position, gate);
+      reader.memory.resize(memoryOf(next));
+      await reader.share.step();
+      await reader.confirm(position);
     });
   }
 
@@ -82,20 +84,16 @@ export class Readers {
 
   /** Readers without a position, and those of removed clients, give way. */
   #add(name: ReaderName): Reader {
-    const { client } = name;
-    const readers = this.#readers;
-    const countOwn = () => [...readers.values()].filter(({ files }) => files.name.client === client).length;
-    const isFull = () => readers.size >= MAX_READERS || countOwn() >= MAX_READERS_OF_CLIENT;
-    for (const [id, other] of isFull() ? [...readers] : []) {
+    const share = this.#options.shares.open(clientUser(name.client));
+    for (const [id, other] of share.hasRoom("httpReaders") ? [] : [...this.#readers]) {
       if (other.users > 0 || (other.hasPosition && this.#options.isClient(other.files.name.client))) continue;
-      readers.delete(id);
+      this.#readers.delete(id);
       void other.close();
       if (other.hasPosition) other.cursor.reset().catch(() => {});
     }
-    if (isFull())
-      throw new MeshError("MESH_E_OVERLOADED", `${client} has ${countOwn()} readers, and all clients ${readers.size}`);
-    const reader = new Reader(this.#options, new CursorFiles(this.#disk, name));
-    readers.set(idOf(name), reader);
+    share.hold("httpReaders");
+    const reader = new Reader(this.#options, share, new CursorFiles(this.#disk, name));
+    this.#readers.set(idOf(name), reader);
     return reader;
   }
 
@@ -109,8 +107,11 @@ export class Readers {
 
   async #read(): Promise<void> {
     const { cursors, lost } = await CursorFiles.loadAll(this.#disk);
-    for (const { files, position } of cursors)
-      this.#readers.set(idOf(files.name), new Reader(this.#options, files, position));
+    for (const { files, position } of cursors) {
+      const share = this.#options.shares.open(clientUser(files.name.client));
+      share.count("httpReaders", 1);
+      this.#readers.set(idOf(files.name), new Reader(this.#options, share, files, position));
+    }
     if (lost > 0) this.#options.warn(`the positions of ${lost} readers are damaged, so only the mesh has them`);
   }
 
@@ -124,14 +125,14 @@ const idOf = ({ client, topic, name }: ReaderName): string => `${client} ${topic
 
 const invalid = (detail: string) => new ClientError("MESH_E_INVALID_INPUT", detail);
 
-/** The cursor's next position has to fit into its file, and has to be readable after a restart. */
-function checkedPosition(cursor: Cursor, given: string): Position {
+/** Returns the cursor's next position. It has to fit into its file, and the gate has to admit it again later. */
+function checkedSum(cursor: Cursor, position: Position, gate: PositionGate): Position {
   try {
-    const position = positionFromText(given.slice(0, MAX_POSITION_CHARS));
-    const next = positionToText(cursor.including(position));
-    if (next.length > MAX_POSITION_CHARS) throw invalid("the position is too long");
-    positionFromText(next);
-    return position;
+    const next = cursor.including(position);
+    const text = positionToText(next);
+    if (text.length > MAX_POSITION_CHARS) throw invalid("the position is too long");
+    gate.admit(text);
+    return next;
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
     throw invalid("the body holds no position of this topic");

@@ -1,4 +1,4 @@
-import { encodeEvent } from "@meshwork/protocol";
+import { encodeEvent, Shares } from "@meshwork/protocol";
 import { expect, test } from "vitest";
 import { headerOf, type Progress, Repeats } from "./repeats.js";
 
@@ -7,7 +7,8 @@ const body = Buffer.from("tea");
 
 test("the names of events that come back after a restored backup are known again", async () => {
   let [onRestored, events] = [() => {}, [] as Uint8Array[]];
-  const repeats = new Repeats();
+  const shares = new Shares();
+  const repeats = new Repeats(shares);
   const topic = {
     key: "m/sales",
     onOwnEventsRestored: (listener: () => void) => {
@@ -18,9 +19,23 @@ test("the names of events that come back after a restored backup are known again
       for (const [n, event] of events.entries()) yield { name: { incarnation: "a", n: n + 1 }, event };
     },
   };
-  const linesOf = () => repeats.inTurn(topic, name, async ({ lines }: Progress) => lines);
+  const linesOf = () => repeats.inTurn(topic, name, shares.own, async ({ lines }: Progress) => lines);
   expect(await linesOf()).toBe(0);
   events = [encodeEvent({ headers: { "idempotency-key": headerOf(name) }, body })];
   onRestored();
   expect(await linesOf()).toBe(1);
+});
+
+test("one client's names do not push out those of another, in the same topic or by using many topics", async () => {
+  const shares = new Shares();
+  const repeats = new Repeats(shares);
+  const topic = (key: string) => ({ key, onOwnEventsRestored: () => () => {}, async *ownEvents() {} });
+  const progressOf = (key: string, request = name) => repeats.inTurn(topic(key), request, shares.own, async (it) => it);
+  const first = await progressOf("m/sales");
+  for (let n = 0; n < 10_100; n++) await progressOf("m/sales", { client: "greedy", name: `${n}` });
+  for (let n = 0; n < 100; n++) await progressOf(`m/other${n}`, { client: "greedy", name: "x" });
+  expect(await progressOf("m/sales")).toBe(first);
+  expect(repeats.size).toBe(65);
+  repeats.close();
+  await expect.poll(() => shares.sizes()["pool.stored"]).toBe(0);
 });

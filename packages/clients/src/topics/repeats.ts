@@ -2,17 +2,22 @@
  * Lets clients repeat a request without storing its events twice. The client names each request (`Idempotency-Key`), and each event carries that name in a
  * header. So the node's own log tells how far each request has got, also after a crash between any two bytes.
  *
- * Owner: the routes of topics, which end it with `close`. Bound: the last `MAX_REQUESTS` of each of the last `MAX_TOPICS` topics that were used so.
+ * Owner: the routes of topics, which end it with `close`. Bounds: for each client, its last `MAX_REQUESTS` in each of its
+ * last `MAX_TOPICS` topics, as far as its share of `stored` allows. So no client pushes out the names of another one.
  */
 import { createHash } from "node:crypto";
 import type { Topic } from "@meshwork/events";
 import type { EventName } from "@meshwork/log";
-import { decodeEvent, isLabelled, setNewest } from "@meshwork/protocol";
+import { clientUser, decodeEvent, type Hold, isLabelled, type Share, type Shares } from "@meshwork/protocol";
 import { ClientError } from "../errors.js";
 
 export const NAME_HEADER = "idempotency-key";
 const MAX_REQUESTS = 10_000;
 const MAX_TOPICS = 64;
+/** A client whose share is used up still keeps this many names in each topic. */
+const LEAST_REQUESTS = 100;
+/** A remembered request takes about this much memory besides its name. */
+const REQUEST_BYTES = 450;
 /** After a start, the node looks at so many of its own events. */
 const OWN_EVENTS = 200_000;
 
@@ -36,8 +41,13 @@ export class Progress {
   }
 
   /** Throws MESH_E_OTHER_REQUEST if another request had this name. */
-  check(key: string | undefined, lines: readonly Uint8Array[]): void {
-    const digest = lines.slice(0, this.lines).reduce((before, line) => digestOf(before, key, line), "");
+  async check(key: string | undefined, lines: readonly Uint8Array[], share: Share): Promise<void> {
+    let digest = "";
+    for (const line of lines.slice(0, this.lines)) {
+      const turn = share.step();
+      if (turn !== undefined) await turn;
+      digest = digestOf(digest, key, line);
+    }
     if (lines.length < this.lines || digest !== this.#digest) throw new ClientError("MESH_E_OTHER_REQUEST");
   }
 
@@ -54,45 +64,120 @@ interface Request {
   running: Promise<unknown>;
 }
 
+/** The last requests of one client in one topic. */
+class ClientRequests {
+  readonly #requests = new Map<string, Request>();
+  readonly #share: Share;
+  readonly #memory: Hold;
+
+  constructor(share: Share) {
+    this.#share = share;
+    this.#memory = share.count("stored");
+  }
+
+  get(name: string): Request | undefined {
+    return this.#requests.get(name);
+  }
+
+  entries(): Iterable<[string, Request]> {
+    return this.#requests;
+  }
+
+  /** Makes the request the newest one. The oldest ones go if there is no room. */
+  set(name: string, request: Request): void {
+    const requests = this.#requests;
+    let bytes = this.#memory.amount + (requests.delete(name) ? 0 : sizeOf(name));
+    const fits = () => bytes <= this.#memory.amount || this.#share.hasRoom("stored", bytes - this.#memory.amount);
+    requests.set(name, request);
+    while (requests.size > MAX_REQUESTS || (requests.size > LEAST_REQUESTS && !fits())) {
+      const oldest = requests.keys().next().value!;
+      requests.delete(oldest);
+      bytes -= sizeOf(oldest);
+    }
+    this.#memory.set(bytes);
+  }
+
+  release(): void {
+    this.#memory.release();
+  }
+}
+
+const sizeOf = (name: string): number => REQUEST_BYTES + 2 * name.length;
+const newRequest = (): Request => ({ progress: new Progress(true), running: Promise.resolve() });
+
+/** Holds the requests of a topic by their clients. */
+type TopicRequests = Map<string, ClientRequests>;
+
 interface KnownTopic {
-  requests: Promise<Map<string, Request>> | undefined;
+  requests: Promise<TopicRequests> | undefined;
   /** Whether `requests` may lack some of the requests in the log. */
   isStale: boolean;
   readonly stopWatching: () => void;
+  /** The topic is forgotten when it is not among the last topics of any client. */
+  readonly clients: Set<string>;
 }
 
 export class Repeats {
+  readonly #shares: Shares;
   readonly #known = new Map<string, KnownTopic>();
+  /** Holds the keys of each client's last topics, the newest one last. */
+  readonly #topicsOf = new Map<string, Set<string>>();
+
+  constructor(shares: Shares) {
+    this.#shares = shares;
+  }
 
   get size(): number {
     return this.#known.size;
   }
 
   /** Requests of the same name wait for each other, and each goes on where the one before has ended. */
-  async inTurn<T>(topic: Topic, name: RequestName, work: (progress: Progress) => Promise<T>): Promise<T> {
-    const known = await this.#of(topic);
-    const id = headerOf(name);
-    const request = known.get(id) ?? { progress: new Progress(true), running: Promise.resolve() };
-    setNewest(known, id, request, MAX_REQUESTS);
+  async inTurn<T>(
+    topic: Topic,
+    { client, name }: RequestName,
+    share: Share,
+    work: (progress: Progress) => Promise<T>,
+  ): Promise<T> {
+    const own = this.#requestsOf(await this.#of(topic, client, share), client);
+    const request = own.get(name) ?? newRequest();
+    own.set(name, request);
     const done = request.running.then(() => work(request.progress));
-    request.running = done.catch(() => {});
+    request.running = done.then(ignore, ignore);
     return done;
   }
 
-  #of(topic: Topic): Promise<Map<string, Request>> {
+  #requestsOf(all: TopicRequests, client: string): ClientRequests {
+    const own = all.get(client) ?? new ClientRequests(this.#shares.open(clientUser(client)));
+    all.set(client, own);
+    return own;
+  }
+
+  #of(topic: Topic, client: string, share: Share): Promise<TopicRequests> {
     const known = this.#known.get(topic.key) ?? this.#watch(topic);
-    setNewest(this.#known, topic.key, known, MAX_TOPICS);
+    this.#known.set(topic.key, known);
+    known.clients.add(client);
+    this.#noteUse(client, topic.key);
     if (known.requests !== undefined && !known.isStale) return known.requests;
     known.isStale = false;
-    known.requests = Promise.resolve(known.requests).then((before) => this.#read(topic, before));
+    known.requests = Promise.resolve(known.requests).then((before) => this.#read(topic, share, before));
     known.requests.catch(() => this.#forget(topic.key));
     return known.requests;
   }
 
+  #noteUse(client: string, key: string): void {
+    const keys = this.#topicsOf.get(client) ?? new Set();
+    keys.delete(key);
+    this.#topicsOf.set(client, keys.add(key));
+    if (keys.size <= MAX_TOPICS) return;
+    const oldest = keys.values().next().value!;
+    const { clients } = this.#known.get(oldest) ?? {};
+    keys.delete(oldest);
+    if (clients?.delete(client) && clients.size === 0) this.#forget(oldest);
+  }
+
   /** After a restored backup, this node's later events come back from the keepers, with the names of their requests. */
   #watch(topic: Topic): KnownTopic {
-    if (this.#known.size >= MAX_TOPICS) this.#forget(this.#known.keys().next().value!);
-    const state = { requests: undefined, isStale: false };
+    const state = { requests: undefined, isStale: false, clients: new Set<string>() };
     const stopWatching = topic.onOwnEventsRestored(() => {
       state.isStale = true;
     });
@@ -100,7 +185,9 @@ export class Repeats {
   }
 
   #forget(key: string): void {
-    this.#known.get(key)?.stopWatching();
+    const known = this.#known.get(key);
+    known?.stopWatching();
+    known?.requests?.then(release, ignore);
     this.#known.delete(key);
   }
 
@@ -108,26 +195,47 @@ export class Repeats {
     for (const key of [...this.#known.keys()]) this.#forget(key);
   }
 
-  async #read(topic: Topic, before: ReadonlyMap<string, Request> = new Map()): Promise<Map<string, Request>> {
-    const known = new Map<string, Request>();
-    for await (const { name, event } of topic.ownEvents(OWN_EVENTS)) {
-      if (!isLabelled(event)) continue;
-      const { key, body = new Uint8Array(0), headers } = decodeEvent(event);
-      const [, client, line = "1", own] = /^([^/#]+)(?:#(\d+))?\/(.*)$/s.exec(headers?.[NAME_HEADER] ?? "") ?? [];
-      if (client === undefined || own === undefined) continue;
-      const id = headerOf({ client, name: unquoted(own) });
-      const request = known.get(id) ?? { progress: new Progress(true), running: Promise.resolve() };
-      // The beginning of the first request may be too long ago.
-      if (Number(line) !== request.progress.lines + 1) continue;
-      // Nobody knows any more whether it was copied.
-      request.progress.add(key, body, name, 0);
-      setNewest(known, id, request, MAX_REQUESTS);
+  async #read(topic: Topic, share: Share, before: TopicRequests = new Map()): Promise<TopicRequests> {
+    const known: TopicRequests = new Map();
+    release(before);
+    try {
+      for await (const { name, event } of topic.ownEvents(OWN_EVENTS, share)) {
+        if (!isLabelled(event)) continue;
+        const turn = share.step();
+        if (turn !== undefined) await turn;
+        this.#recall(known, name, event);
+      }
+    } catch (error) {
+      release(known);
+      throw error;
     }
     // Those that run go on.
-    for (const [id, request] of before)
-      if (request.progress.lines >= (known.get(id)?.progress.lines ?? 0)) setNewest(known, id, request, MAX_REQUESTS);
+    for (const [client, requests] of before) {
+      const own = this.#requestsOf(known, client);
+      for (const [name, request] of requests.entries())
+        if (request.progress.lines >= (own.get(name)?.progress.lines ?? 0)) own.set(name, request);
+    }
     return known;
   }
+
+  #recall(known: TopicRequests, name: EventName, event: Uint8Array): void {
+    const { key, body = new Uint8Array(0), headers } = decodeEvent(event);
+    const [, client, line = "1", given] = /^([^/#]+)(?:#(\d+))?\/(.*)$/s.exec(headers?.[NAME_HEADER] ?? "") ?? [];
+    if (client === undefined || given === undefined) return;
+    const own = this.#requestsOf(known, client);
+    const request = own.get(unquoted(given)) ?? newRequest();
+    // The beginning of the first request may be too long ago.
+    if (Number(line) !== request.progress.lines + 1) return;
+    // Nobody knows any more whether it was copied.
+    request.progress.add(key, body, name, 0);
+    own.set(unquoted(given), request);
+  }
+}
+
+const ignore = () => {};
+
+function release(all: TopicRequests): void {
+  for (const requests of all.values()) requests.release();
 }
 
 /** The standard writes the name in quotes, and most programs write it bare. Both mean the same request. */

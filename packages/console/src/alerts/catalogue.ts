@@ -178,7 +178,7 @@ export const ALERT_RULES = {
     title: "Full queue",
     severity: "warn",
     meaning:
-      "A queue of the node was full within the last minutes, so the node refused requests, or slow listeners and MQTT clients lost messages.",
+      "A queue of the node was full, or a user had used up its share of a pool, within the last minutes, so the node refused requests, or slow listeners and MQTT clients lost messages.",
     advice:
       "Look for slow handlers and listeners in the Traces tab, and for MQTT clients with lost messages in the Topics tab. Start more nodes of this type if they have too much to do.",
     unit: "messages",

@@ -11,7 +11,7 @@
  * Keepers remember the events that they have deleted, but not those that they have lost, so lost results are made
  * again. All results are made again if retention has deleted the named result, and all keepers are then replaced.
  */
-import { decodePosition, type EventName, encodePosition, Incarnations, Position, writerOf } from "@meshwork/log";
+import { type EventName, encodePosition, Incarnations, Position, type PositionGate, writerOf } from "@meshwork/log";
 import {
   type EventSource,
   encodeEvent,
@@ -57,14 +57,15 @@ export class Progress {
 
   /** Resolves with the position after the last event. */
   async #readResults(query: ReadQuery): Promise<Position> {
+    const [gate, coverGate] = await this.#gates();
     let reached = new Position();
     for await (const events of this.#to.read({ ...query, after: this.covered, includeExpired: true })) {
       for (const { labels } of events) {
         const { source, changedAtMs = 0 } = labels ?? {};
         if (source?.topic !== this.#from.key) continue;
-        this.settled.merge(decodePosition(source.settles));
+        addRecorded(this.settled, source.settles, gate);
         if (source.covers === undefined) continue;
-        this.covered.merge(decodePosition(source.covers));
+        addRecorded(this.covered, source.covers, coverGate);
         this.#settledAtMs = Math.max(this.#settledAtMs, changedAtMs);
       }
       reached = events.at(-1)!.reached;
@@ -74,6 +75,7 @@ export class Progress {
 
   async #readCheckpoints(signal: AbortSignal): Promise<void> {
     const query = { includeExpired: true, signal };
+    const [gate, coverGate] = await this.#gates();
     let seen = new Position();
     for await (const events of this.#to.read({ ...query, last: 1 })) seen = events.at(-1)!.reached;
     for await (const events of this.checkpoints.read({ ...query, key: settlingKeyOf(this.#from.key) })) {
@@ -81,9 +83,15 @@ export class Progress {
         const { source, changedAtMs = 0 } = labels ?? {};
         if (source?.topic !== this.#from.key || source.covers === undefined) continue;
         this.#settledAtMs = Math.max(this.#settledAtMs, changedAtMs);
-        if (seen.contains(decodePosition(source.covers))) this.settled.merge(decodePosition(source.settles));
+        const covers = recorded(source.covers, coverGate);
+        if (covers !== undefined && seen.contains(covers)) addRecorded(this.settled, source.settles, gate);
       }
     }
+  }
+
+  /** Resolves with the gates for positions in the source, and for positions in the derived topic. */
+  #gates(): Promise<[PositionGate, PositionGate]> {
+    return Promise.all([this.#from.gateOfRecords(), this.#to.gateOfRecords()]);
   }
 
   /** The topic that holds the checkpoints. */
@@ -107,4 +115,18 @@ export class Progress {
     const source: EventSource = { topic, settles: encodePosition(settled), covers: encodePosition(covered) };
     return encodeEvent({ body: undefined, key: settlingKeyOf(topic), expiresAtMs: EXPIRED_MS, changedAtMs, source });
   }
+}
+
+/** Any writer of the topic can label an event. Returns undefined if its position is too heavy, or is not a position. */
+function recorded(bytes: Uint8Array, gate: PositionGate): Position | undefined {
+  try {
+    return gate.admit(bytes);
+  } catch {
+    return undefined;
+  }
+}
+
+function addRecorded(position: Position, bytes: Uint8Array, gate: PositionGate): void {
+  const found = recorded(bytes, gate);
+  if (found !== undefined) position.merge(found);
 }

@@ -1,9 +1,9 @@
 import { Position } from "@meshwork/log";
+import { peerUser, Shares } from "@meshwork/protocol";
 import { expect, test } from "vitest";
 import { GroupPosition } from "../state/group-position.js";
 import { VirtualMesh } from "../testing/index.js";
 import { GroupLeader } from "./group-leader.js";
-import { GroupMemory } from "./group-memory.js";
 import type { GroupSource, GroupState, LeaderJob } from "./source.js";
 
 async function* nothing() {}
@@ -17,10 +17,10 @@ const empty: GroupSource = {
   deadLetter: async () => {},
   fateOf: () => "unknown",
 };
-const lead = (mesh: VirtualMesh, source: Partial<GroupSource>, memory = new GroupMemory()) =>
+const lead = (mesh: VirtualMesh, source: Partial<GroupSource>, share = new Shares().own) =>
   new GroupLeader({
     clock: (mesh.machine("office").node ?? mesh.start("office")).host.clock,
-    memory,
+    share,
     source: { ...empty, ...source },
     onFailed: (error) => expect.fail(String(error)),
   });
@@ -48,12 +48,16 @@ test("groups with slow members share a limited memory, and a new group still get
       const event = { key: undefined, bytes: MIB, body, headers: [], timeMs: 0, isAgain: false };
       for (let n = 0; ; n++) yield { ...event, id: String(n), addTo: () => {}, isIn: () => false };
     }
-    const memory = new GroupMemory();
-    const leaders = Array.from({ length: 20 }, () => lead(mesh, { read: endless }, memory));
-    await mesh.until(() => memory.bytes >= 256 * MIB);
-    const late = lead(mesh, { read: endless }, memory);
+    const shares = new Shares();
+    // A group reads ahead only while it has a member.
+    const load = async () => ({ ...fresh(), members: [{ member: "slow", node: "worker" }] });
+    const begin = () => lead(mesh, { read: endless, load }, shares.open(peerUser("worker")));
+    const memory = shares.pool("groupJobs");
+    const leaders = Array.from({ length: 20 }, begin);
+    await mesh.until(() => memory.taken >= 32 * MIB);
+    const late = begin();
     await mesh.until(() => late.size === 1);
-    expect(memory.bytes).toBeLessThan(280 * MIB);
+    expect(memory.taken).toBeLessThan(64 * MIB);
     await Promise.all([...leaders, late].map((leader) => leader.stop()));
-    expect(memory.bytes).toBe(0);
+    expect(memory.taken).toBe(0);
   }));

@@ -16,6 +16,7 @@ import {
   type GroupJob,
   type JoinGroup,
   MeshError,
+  type Share,
   setNewest,
   WORK_LIMITS,
 } from "@meshwork/protocol";
@@ -26,14 +27,14 @@ import { SharedWrite } from "../state/shared-write.js";
 import { sleep } from "../timers.js";
 import { Backlog } from "./backlog.js";
 import { GroupCore, type GroupDecision, type GroupEvent } from "./group-core.js";
-import type { GroupMemory } from "./group-memory.js";
+import { GroupMemory } from "./group-memory.js";
 import type { GroupSource, GroupState, LeaderJob } from "./source.js";
 
 export interface GroupLeaderOptions {
   readonly clock: HostClock;
   readonly source: GroupSource;
-  /** All groups of the keeper share this memory. */
-  readonly memory: GroupMemory;
+  /** The group's jobs count against the user who has begun it. The leader closes this share when it ends. */
+  readonly share: Share;
   /** Whether jobs with the same key may run at the same time. */
   readonly isUnordered?: boolean | undefined;
   /** The leader has ended by itself. */
@@ -94,8 +95,7 @@ export class GroupLeader {
   #core = new GroupCore<LeaderJob>();
   #backlog: Backlog | undefined;
   #state!: GroupState;
-  /** This group's part of the keeper's memory. */
-  #bytes = 0;
+  readonly #memory: GroupMemory;
   #hasChanged = false;
   /** The number of running jobs that the stored state names. */
   #runningStored = 0;
@@ -106,6 +106,7 @@ export class GroupLeader {
 
   constructor(options: GroupLeaderOptions) {
     this.#options = options;
+    this.#memory = new GroupMemory(options.share);
     this.#tickAtMs = options.clock.nowMs();
     this.#ready = this.#begin();
     this.#ready.catch((error) => this.#fail(error));
@@ -142,7 +143,7 @@ export class GroupLeader {
     this.#after(INHERITED_MS, () => core.forgetEarlierAttempts());
     const onError = (error: unknown) => this.#fail(error);
     const offer = (job: LeaderJob) => this.#offer(job);
-    this.#backlog = new Backlog({ source, position, core, signal, offer, onError, hasRoom: () => this.#hasRoom });
+    this.#backlog = new Backlog({ source, position, core, signal, offer, onError, hasRoom: () => this.#wantsEvents });
     this.#readRetries().catch(onError);
     this.#listenToOthers().catch(onError);
   }
@@ -150,14 +151,12 @@ export class GroupLeader {
   // Jobs come in
 
   get #hasRoom(): boolean {
-    this.#setBytes(this.#core.bytes);
-    return this.#options.memory.hasRoomFor(this.#core);
+    return this.#memory.hasRoomFor(this.#core);
   }
 
-  #setBytes(bytes: number): void {
-    const held = this.isOver ? 0 : bytes;
-    this.#options.memory.change(held - this.#bytes);
-    this.#bytes = held;
+  /** A group without members reads no further, so that it costs nothing while it waits for them. */
+  get #wantsEvents(): boolean {
+    return this.#hasRoom && (this.#members.size > 0 || this.#core.size === 0);
   }
 
   #offer(job: LeaderJob): void {
@@ -207,12 +206,13 @@ export class GroupLeader {
 
   // Members come and go
 
-  /** Serves a member until it leaves. Rejects if its stream fails. */
-  async accept(channel: Channel, join: JoinGroup, node: string): Promise<void> {
+  /** Serves a member until it leaves. Rejects if its stream fails, or if its share has no room for a message. */
+  async accept(channel: Channel, join: JoinGroup, node: string, share: Share): Promise<void> {
     const { member, parallel, retries, running, finished } = join;
     const graceMs = Math.min(join.graceMs ?? 0, WORK_LIMITS.graceMs);
     const { signal } = this.#end;
     await this.#ready;
+    await share.step();
     // The next leader has to know of every member that may be running jobs, and of where a new group has begun.
     if (this.#members.get(member)?.graceMs !== graceMs) {
       this.#members.set(member, { member, node, graceMs });
@@ -227,11 +227,14 @@ export class GroupLeader {
     this.#absences.delete(member);
     this.#handle({ kind: "joined", member: { id: member, parallel, retries }, running, finished });
     const splitter = new FrameSplitter();
+    const unfinished = share.count("memory");
     try {
       // An empty message tells the member that it belongs to the group.
       await channel.write(encodeJobs([]));
       await channel.read((chunk) => {
-        for (const frame of splitter.push(chunk)) this.#takeResults(member, frame);
+        const frames = splitter.push(chunk);
+        unfinished.resize(splitter.bufferedBytes);
+        for (const frame of frames) this.#takeResults(member, frame);
         return undefined;
       });
       if (this.#sessions.get(member) === session) this.#gone(member);
@@ -439,7 +442,7 @@ export class GroupLeader {
     this.#end.abort(new MeshError("MESH_E_CLOSED", "this keeper hands out the group's work no more"));
     for (const cancel of this.#timers) cancel();
     this.#timers.clear();
-    this.#setBytes(0);
+    this.#options.share.close();
     this.#wakeRetries();
   }
 

@@ -2,21 +2,22 @@
  * The groups that this keeper leads. A leader begins with the group's first member. It ends a while after the last
  * member has left, or when another keeper takes over.
  *
- * Owner: Groups. Bounds: `MAX_GROUPS`, and `MAX_MEMBERS` in each group.
+ * Owner: Groups. Bounds: the pools `groups` and `groupMembers`, and `MAX_IDLE` groups without members of each user.
  */
-import { type DirectoryChange, decodeJoinGroup, type JoinGroup, MeshError } from "@meshwork/protocol";
+import { type DirectoryChange, decodeJoinGroup, type JoinGroup, MeshError, type Share } from "@meshwork/protocol";
 import type { Channel } from "@meshwork/replicator";
-import type { PeerCall } from "../host.js";
+import type { SharedCall } from "../topics/peer-share.js";
 import type { Topics } from "../topics/topics.js";
 import { leaderOf } from "./election.js";
 import { GroupLeader } from "./group-leader.js";
-import { GroupMemory } from "./group-memory.js";
 import { LeaseSource } from "./lease-source.js";
 import { TopicSource } from "./topic-source.js";
 
-const MAX_GROUPS = 1_000;
-const MAX_MEMBERS = 1_000;
+/** The id of a job that a member names takes about this much memory. */
+const ID_BYTES = 150;
 const IDLE_MS = 60_000;
+/** If a user leaves more groups than this within `IDLE_MS`, the oldest of them end at once. */
+const MAX_IDLE = 8;
 /** A keeper leads no group for this long after its start, so that keepers that start together first find each other. */
 const SETTLE_MS = 1_000;
 /** A keeper that cannot store the state of a group leaves all groups to other keepers for this long. */
@@ -27,6 +28,10 @@ interface Led {
   /** The key of the topic. */
   readonly key: string;
   readonly leader: GroupLeader;
+  /** Names the user who has begun the group. */
+  readonly user: string;
+  /** Counts the members that are served, and those that are joining. */
+  members: number;
   /** Undefined while the group has members. */
   cancelIdleEnd: (() => void) | undefined;
 }
@@ -34,7 +39,6 @@ interface Led {
 export class GroupLeaders {
   readonly #topics: Topics;
   readonly #led = new Map<string, Led>();
-  readonly #memory = new GroupMemory();
   readonly #stopWatching: () => void;
   readonly #startedAtMs: number;
   #cancelReturn = () => {};
@@ -49,11 +53,11 @@ export class GroupLeaders {
   sizes(): Record<string, number> {
     const leaders = [...this.#led.values()].map(({ leader }) => leader);
     const groupEvents = leaders.reduce((sum, { size }) => sum + size, 0);
-    return { groupsLed: leaders.length, groupEvents, groupBytes: this.#memory.bytes };
+    return { groupsLed: leaders.length, groupEvents, groupBytes: this.#topics.host.shares.pool("groupJobs").taken };
   }
 
   /** Serves a member on another node. */
-  async serve(channel: Channel, { body, from, signal }: PeerCall): Promise<void> {
+  async serve(channel: Channel, { body, from, signal, share }: SharedCall): Promise<void> {
     const { realms, rights } = this.#topics;
     if (from.guest !== undefined) throw new MeshError("MESH_E_REFUSED", "groups are for members of the mesh");
     const join = decodeJoinGroup(body);
@@ -62,26 +66,32 @@ export class GroupLeaders {
     const stop = () => channel.destroy();
     signal.addEventListener("abort", stop);
     try {
-      await this.accept(channel, join, from.id);
+      await this.accept(channel, join, from.id, share);
     } finally {
       signal.removeEventListener("abort", stop);
     }
   }
 
   /** Serves a member until it leaves. */
-  async accept(channel: Channel, join: JoinGroup, node: string): Promise<void> {
-    const { host, realms } = this.#topics;
-    const led = this.#ledFor(realms.keyOf(join.topic), join);
-    if (led.leader.members >= MAX_MEMBERS)
-      throw new MeshError("MESH_E_OVERLOADED", `the group ${join.group} has ${MAX_MEMBERS} members`);
+  async accept(channel: Channel, join: JoinGroup, node: string, share: Share): Promise<void> {
+    const { running, finished } = join;
+    share.hold("groupMembers");
+    share.hold("overhead", ID_BYTES * (running.length + finished.length));
+    const led = this.#ledFor(this.#topics.realms.keyOf(join.topic), join, share);
     led.cancelIdleEnd?.();
     led.cancelIdleEnd = undefined;
+    led.members++;
     try {
-      await led.leader.accept(channel, join, node);
+      await led.leader.accept(channel, join, node, share);
     } finally {
-      if (led.leader.members === 0 && !led.leader.isOver)
-        led.cancelIdleEnd ??= host.clock.inBackground(IDLE_MS, () => void this.#end(led));
+      if (--led.members === 0 && !led.leader.isOver) this.#becomeIdle(led);
     }
+  }
+
+  #becomeIdle(led: Led): void {
+    const idle = [...this.#led.values()].filter(({ user, members }) => user === led.user && members === 0);
+    led.cancelIdleEnd = this.#topics.host.clock.inBackground(IDLE_MS, () => void this.#end(led));
+    if (idle.length > MAX_IDLE) void this.#end(idle[0]!);
   }
 
   /** Whether this keeper serves a member of the group, or is about to. */
@@ -94,7 +104,11 @@ export class GroupLeaders {
     return leaderOf(this.#topics, key) === this.#topics.host.self.id;
   }
 
-  #ledFor(key: string, { group, isAlone = false, fromNow = false, fromMs, isUnordered }: JoinGroup): Led {
+  #ledFor(
+    key: string,
+    { group, isAlone = false, fromNow = false, fromMs, isUnordered }: JoinGroup,
+    { user }: Share,
+  ): Led {
     const topics = this.#topics;
     const { clock } = topics.host;
     if (this.#isClosing || !this.#leads(key))
@@ -104,15 +118,15 @@ export class GroupLeaders {
     const name = `${key} ${isAlone ? "alone " : ""}${group}`;
     const known = this.#led.get(name);
     if (known !== undefined) return known;
-    if (this.#led.size >= MAX_GROUPS)
-      throw new MeshError("MESH_E_OVERLOADED", `this keeper hands out the work of ${MAX_GROUPS} groups`);
-    const source = new (isAlone ? LeaseSource : TopicSource)({ topics, key, group, fromNow, fromMs });
+    const share = topics.host.shares.open(user);
+    share.hold("groups");
+    const source = new (isAlone ? LeaseSource : TopicSource)({ topics, key, group, share, fromNow, fromMs });
     const onFailed = (error: unknown) => {
       void this.#end(led);
       this.#leaderFailed(key, group, error);
     };
-    const leader = new GroupLeader({ clock, memory: this.#memory, source, isUnordered, onFailed });
-    const led: Led = { key, leader, cancelIdleEnd: undefined };
+    const leader = new GroupLeader({ clock, share, source, isUnordered, onFailed });
+    const led: Led = { key, leader, user: user.name, members: 0, cancelIdleEnd: undefined };
     this.#led.set(name, led);
     return led;
   }

@@ -1,30 +1,30 @@
 /**
- * GroupMemory counts the bytes of the jobs that all group leaders on a keeper have read and not yet finished. A group
- * without a free member fills its whole allowance, so a hundred such groups would take 3 GB without a shared limit.
+ * Counts the jobs that a group's leader has read and not yet finished, against the user who has begun the group. A
+ * group without a free member fills all that it is allowed.
  *
- * Owner: The owner of the leaders also owns their GroupMemory.
- * Bound: Each group may read up to `GROUP_BYTES.perGroup` until all groups together hold `GROUP_BYTES.total`. Beyond
- * that total, each group may still read up to `GROUP_BYTES.least`, so that no group is starved by other groups.
+ * Owner: a GroupLeader. Bound: a group reads up to `GROUP_BYTES.perGroup` while its user has plenty of room, then up to
+ * `GROUP_BYTES.least`. It may always hold one job, so that no group is starved by the user's other groups.
  */
+import type { Hold, Share } from "@meshwork/protocol";
+
 const MAX_JOBS_PER_GROUP = 10_000;
 const MIB = 1024 * 1024;
-export const GROUP_BYTES = { perGroup: 32 * MIB, total: 256 * MIB, least: MIB / 4 } as const;
+export const GROUP_BYTES = { perGroup: 32 * MIB, least: MIB / 4 } as const;
 
 export class GroupMemory {
-  #bytes = 0;
+  readonly #share: Share;
+  readonly #hold: Hold;
 
-  get bytes(): number {
-    return this.#bytes;
+  constructor(share: Share) {
+    this.#share = share;
+    this.#hold = share.count("groupJobs");
   }
 
-  /** Records that a group holds this many more bytes. A negative number releases bytes. */
-  change(bytes: number): void {
-    this.#bytes += bytes;
-  }
-
-  /** Returns whether a group that already holds `size` jobs, with `bytes` in total, may read another event. */
+  /** Records that the group holds `size` jobs with `bytes` in total. Returns whether it may read another event. */
   hasRoomFor({ size, bytes }: { readonly size: number; readonly bytes: number }): boolean {
-    const { perGroup, total, least } = GROUP_BYTES;
-    return size < MAX_JOBS_PER_GROUP && bytes < (this.#bytes < total ? perGroup : least);
+    this.#hold.set(bytes);
+    if (size === 0) return true;
+    if (size >= MAX_JOBS_PER_GROUP || bytes >= GROUP_BYTES.perGroup) return false;
+    return bytes < GROUP_BYTES.least ? this.#share.hasRoom("groupJobs") : !this.#share.isTight("groupJobs");
   }
 }

@@ -52,8 +52,9 @@ export class GroupProgress {
   async #knownOf(key: string): Promise<Known | undefined> {
     const groups = groupsTopicOf(key);
     if ((await this.#logOf(groups)) === undefined) return undefined;
+    const gate = await this.#topics.at(key).gateOfRecords();
     const known = this.#known.get(key) ?? {
-      records: new GroupRecords(),
+      records: new GroupRecords(gate),
       oldest: new OldestEvents(),
       after: undefined,
       offset: {},

@@ -2,7 +2,7 @@
  * Shared work (docs/how-to/share-work.md). Programs of this node join groups as members, and this node leads the groups
  * of the topics that it keeps.
  *
- * Owner: Events, which ends it with `close`. Bound: `MAX_MEMBERS`.
+ * Owner: Events, which ends it with `close`. Bound: the pool `memberships`.
  */
 import {
   decodeJoinGroup,
@@ -12,6 +12,7 @@ import {
   hasRoomForGroup,
   MeshError,
   TOPIC_OPERATIONS,
+  type User,
   writerOfId,
 } from "@meshwork/protocol";
 import { type Channel, refusalIn } from "@meshwork/replicator";
@@ -26,12 +27,13 @@ import { GroupMember } from "./group-member.js";
 import { GroupProgress } from "./group-progress.js";
 import { LocalChannel } from "./local-channel.js";
 
-const MAX_MEMBERS = 1_000;
 /** `joined` resolves after this time, even if no leader has answered. */
 const JOINING_MS = 5_000;
 const LONGEST_TIMER_MS = 2 ** 31 - 1;
 
 export interface Joining {
+  /** The membership counts against this user. Default: the node's own programs. */
+  readonly user?: User;
   readonly group: string;
   readonly parallel: number;
   readonly retries: number;
@@ -106,13 +108,13 @@ export class Groups {
     return { topic, key, headers: Object.fromEntries(pairs), isDeletion, from, id, time, attempt, body, text, json };
   }
 
-  join(topic: Topic, { onJob, onJoined, onLost, onLeft, finished, ...join }: Joining): Membership {
+  join(topic: Topic, { onJob, onJoined, onLost, onLeft, finished, user, ...join }: Joining): Membership {
     const { host } = this.#topics;
     const { clock } = host;
     checkGroupOf(this.#topics, topic, join.group);
     if (this.#isClosing) throw new MeshError("MESH_E_CLOSED", "the node is closing");
-    if (this.#memberships.size >= MAX_MEMBERS)
-      throw new MeshError("MESH_E_OVERLOADED", `the programs of this node take part in ${MAX_MEMBERS} groups`);
+    const share = host.shares.open(user ?? host.shares.own.user);
+    share.hold("memberships");
     let [settle, reject] = [(_: boolean) => {}, (_: unknown) => {}];
     const joined = new Promise<boolean>((...settlers) => {
       [settle, reject] = settlers;
@@ -132,7 +134,7 @@ export class Groups {
       soon: clock.soon,
       join: () => ({ ...join, fromMs, topic: topic.name, member: name }),
       finished,
-      open: (body) => this.#openToLeader(topic.key, body),
+      open: (body) => this.#openToLeader(topic.key, body, share.user),
       onJob,
       onJoined: () => {
         leaderlessSinceMs = undefined;
@@ -153,6 +155,7 @@ export class Groups {
     const leave = async (timeoutMs: number) => {
       await member.close(Math.min(timeoutMs, LONGEST_TIMER_MS));
       this.#memberships.delete(membership);
+      share.close();
       stopWaiting();
       resolve(false);
       onLeft?.();
@@ -163,13 +166,15 @@ export class Groups {
     return membership;
   }
 
-  async #openToLeader(key: string, join: Uint8Array): Promise<Channel> {
-    const { self, network } = this.#topics.host;
+  async #openToLeader(key: string, join: Uint8Array, user: User): Promise<Channel> {
+    const { self, network, shares } = this.#topics.host;
     const leader = leaderOf(this.#topics, key);
     if (leader === undefined) throw new MeshError("MESH_E_NO_CANDIDATE", `no node keeps ${key} and hands out work`);
     if (leader !== self.id) return network.open(leader, TOPIC_OPERATIONS.work, join);
     const [near, far] = LocalChannel.pair();
-    this.leaders.accept(far, decodeJoinGroup(join), self.id).catch((error) => far.reset(error));
+    const share = shares.open(user);
+    const served = this.leaders.accept(far, decodeJoinGroup(join), self.id, share);
+    void served.catch((error) => far.reset(error)).then(() => share.close());
     return near;
   }
 

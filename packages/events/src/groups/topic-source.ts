@@ -1,6 +1,6 @@
 /** Reads the jobs of a group from this node's topics, and stores the group's state and its failed events. */
 import { Incarnations, Position, type ReadOffset, writerOf } from "@meshwork/log";
-import { failedTopicOf, groupsTopicOf, MeshError } from "@meshwork/protocol";
+import { failedTopicOf, groupsTopicOf, MeshError, type Share } from "@meshwork/protocol";
 import { GroupPosition } from "../state/group-position.js";
 import type { MemberRef } from "../state/record-format.js";
 import { RecordStore } from "../state/record-store.js";
@@ -23,6 +23,8 @@ export interface TopicSourceOptions {
   /** The key of the topic. */
   readonly key: string;
   readonly group: string;
+  /** The group's reads and new topics count against the user of this share. */
+  readonly share: Share;
   /** Whether a new group begins with the next event instead of the first one. */
   readonly fromNow: boolean;
   /** A new group begins with the events from this Unix time on. This field wins against `fromNow`. */
@@ -40,17 +42,24 @@ export class TopicSource implements GroupSource {
     const records = topics.at(groupsTopicOf(key));
     this.#options = options;
     this.#askedAtMs = topics.host.clock.wallMs();
-    this.#store = new RecordStore({ records, key: recordKey(kind, group), clock: topics.host.clock, copies: 0 });
+    this.#store = new RecordStore({
+      records,
+      topic: topics.at(key),
+      key: recordKey(kind, group),
+      clock: topics.host.clock,
+      copies: 0,
+    });
   }
 
   async load(signal: AbortSignal): Promise<GroupState> {
-    const known = await this.#store.load({ timeoutMs: LOAD_MS, signal }).catch((error: MeshError) => {
+    const { topics, key, group, share } = this.#options;
+    await topics.at(groupsTopicOf(key)).claim(share);
+    const known = await this.#store.load({ timeoutMs: LOAD_MS, signal, share }).catch((error: MeshError) => {
       signal.throwIfAborted();
       if (error.code === "MESH_E_DATA_DIR") throw error;
       // The other keepers do not answer. The members will report what they have done.
-      return this.#store.load({ from: "disk", signal });
+      return this.#store.load({ from: "disk", signal, share });
     });
-    const { topics, key, group } = this.#options;
     if (known !== undefined) return this.#withLineages(known);
     const [done, again] = [new Position(), new Position()];
     done.merge(await this.#beginning(signal));
@@ -72,14 +81,14 @@ export class TopicSource implements GroupSource {
 
   /** Resolves with the events that a new group leaves out. */
   async #beginning(signal: AbortSignal): Promise<Position> {
-    const { topics, key, fromNow, fromMs } = this.#options;
+    const { topics, key, fromNow, fromMs, share } = this.#options;
     if (!fromNow && fromMs === undefined) return new Position();
     await this.#catchUp(key, signal);
     // A member that has waited for long has already told its program that the group exists.
     const isPrompt = topics.host.clock.wallMs() - this.#askedAtMs <= PROMPT_MS;
     if (fromMs === undefined && isPrompt) return this.stored();
     const { replica, release } = await topics.replicas.borrow(key);
-    return replica.log.leftOut({ sinceMs: fromMs ?? this.#askedAtMs }).finally(release);
+    return replica.log.leftOut({ sinceMs: fromMs ?? this.#askedAtMs, share, signal }).finally(release);
   }
 
   /** Pulls the events that other keepers have, if they answer. */
@@ -112,8 +121,8 @@ export class TopicSource implements GroupSource {
   }
 
   async *readAgain(again: Position, signal: AbortSignal, onDiscarded: () => void): AsyncGenerator<LeaderJob> {
-    const { key, group } = this.#options;
-    const requests = new GroupRecords();
+    const { topics, key, group } = this.#options;
+    const requests = new GroupRecords(await topics.at(failedTopicOf(key, group)).gateOfRecords());
     const query = { key: recordKey("again", group), live: true, includeExpired: true, signal };
     for await (const event of this.#events(groupsTopicOf(key), query)) {
       requests.add(event);
@@ -164,12 +173,14 @@ export class TopicSource implements GroupSource {
   }
 
   #events(key: string, query: ReadQuery): AsyncIterable<ReadEvent> {
-    return this.#options.topics.readings.events(key, query);
+    const { topics, share } = this.#options;
+    return topics.readings.events(key, { ...query, share, pool: "groupJobs" });
   }
 
   async deadLetter(job: LeaderJob, error: string, attempts: number): Promise<void> {
     const { topics, key, group } = this.#options;
     const failed = topics.at(failedTopicOf(key, group));
+    await failed.claim(this.#options.share);
     try {
       await appendTo(failed, encodeFailed(job, { error, attempts }));
     } catch (failure) {

@@ -110,6 +110,7 @@ async function openCursor(read: NamedRead): Promise<Cursor> {
   const timeoutMs = query.live ? undefined : query.timeoutMs;
   const store = new RecordStore({
     records: topics.at(groupsTopicOf(topic.key)),
+    topic,
     key: recordKey("reader", reader),
     clock: topics.host.clock,
     // A confirmation has to reach a keeper. If this node is a keeper, its own disk is enough.

@@ -1,5 +1,7 @@
 /** A program's `read`: turns its options into a query. */
-import type { ReadOffset } from "@meshwork/log";
+
+import type { Position, ReadOffset } from "@meshwork/log";
+import type { Share } from "@meshwork/protocol";
 import type { ReadTopicOptions } from "../api/types.js";
 import type { EventsHost } from "../host.js";
 import { BatchIterator } from "../topics/reading/batch-iterator.js";
@@ -18,6 +20,10 @@ export const INCLUDE_EXPIRED: unique symbol = Symbol("includeExpired");
 export interface ReadClient extends Tracking {
   /** The client passes the same object each time that it resumes, so that the log finds its offset at once. */
   readonly offset?: ReadOffset | undefined;
+  /** The read takes its memory and its time from this share. */
+  readonly share?: Share | undefined;
+  /** The client's position, as the topic's gate has admitted it. It replaces the option `after`. */
+  readonly after?: Position | undefined;
 }
 
 /** A wrong argument fails the first step of the loop, where programs handle all errors of a read. */
@@ -25,12 +31,18 @@ export function readTopic(
   topics: Topics,
   name: string,
   options: ReadTopicOptions,
-  { offset, ...tracking }: ReadClient = {},
+  { offset, share, after, ...tracking }: ReadClient = {},
 ): BatchIterator<ReadEvent> {
   try {
     const { key } = topics.get(name, options.mesh);
     const query = checkedQuery(topics.host, options);
-    return topics.readings.events(key, { ...query, offset, tracking: options.looks ? undefined : tracking });
+    return topics.readings.events(key, {
+      ...query,
+      ...(after && { after }),
+      offset,
+      share,
+      tracking: options.looks ? undefined : tracking,
+    });
   } catch (error) {
     return new BatchIterator(failing(error));
   }

@@ -1,14 +1,18 @@
 /** The files of tables and cursors consist of lines with a checksum and JSON, so that damage cannot go unnoticed. */
 import { crc32 } from "node:zlib";
 
-export function checkedLine(content: object): string {
-  const json = JSON.stringify(content);
-  return `${crc32(json).toString(16)} ${json}\n`;
-}
+export const checkedJson = (json: string): string => `${crc32(json).toString(16)} ${json}\n`;
+export const checkedLine = (content: object): string => checkedJson(JSON.stringify(content));
 
 /** Takes a line without its line break. Returns undefined if the line is damaged or incomplete. */
-export function parseCheckedLine<T>(line: string): T | undefined {
+export function jsonOfLine(line: string): string | undefined {
   const at = line.indexOf(" ");
   const json = line.slice(at + 1);
-  return at > 0 && crc32(json).toString(16) === line.slice(0, at) ? JSON.parse(json) : undefined;
+  return at > 0 && crc32(json).toString(16) === line.slice(0, at) ? json : undefined;
+}
+
+/** Like `jsonOfLine`, but it parses the JSON. */
+export function parseCheckedLine<T>(line: string): T | undefined {
+  const json = jsonOfLine(line);
+  return json === undefined ? undefined : JSON.parse(json);
 }

@@ -53,6 +53,11 @@ export class LatestValues<Change extends ChangeStamp> {
     return [...this.#values, ...this.#tombstones];
   }
 
+  /** Like `changes`, without the keys. */
+  winners(): Change[] {
+    return [...this.#values.values(), ...this.#tombstones.values()];
+  }
+
   /** Returns a time for a change that has to win. Returns undefined if the key's last change has the highest time. */
   nextTime(key: string, nowMs: number): number | undefined {
     return nextChangeTime(nowMs, this.lastOf(key)?.changedAtMs ?? 0);

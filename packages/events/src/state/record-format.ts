@@ -2,7 +2,7 @@
  * The JSON of a group's or reader's record. Any reader of a topic can append such JSON, so the decoder checks each
  * field. Earlier versions read only `begun`, `done`, `again`, `running` and the first two elements of each member.
  */
-import { type Position, positionFromText, positionToText } from "@meshwork/log";
+import { KEEPERS_WORD, type Position, type PositionGate, positionToText } from "@meshwork/log";
 import { MAX_TIME_MS } from "@meshwork/protocol";
 import { GroupPosition } from "./group-position.js";
 
@@ -72,8 +72,16 @@ export function recordToJson(content: Partial<RecordContent> & Pick<RecordConten
 
 const memberToJson = ({ member, node, graceMs }: MemberRef) => (graceMs ? [member, node, graceMs] : [member, node]);
 
-/** Returns undefined if the JSON is not a record. The requests of `--retry` have no `begun`, and get `changedAtMs`. */
-export function recordFromJson(json: unknown, changedAtMs: number): RecordContent | undefined {
+/**
+ * Returns undefined if the JSON is not a record, or if the gate refuses one of its positions. The requests of `--retry`
+ * have no `begun`, and get `changedAtMs`.
+ */
+export function recordFromJson(
+  json: unknown,
+  changedAtMs: number,
+  gate: PositionGate = KEEPERS_WORD,
+): RecordContent | undefined {
+  const positionIn = (value: unknown) => gate.admit(stringIn(value));
   try {
     const {
       begun = changedAtMs,
@@ -120,7 +128,6 @@ function checked<T>(value: unknown, isValid: boolean): T {
 }
 
 const stringIn = (value: unknown) => checked<string>(value, typeof value === "string");
-const positionIn = (value: unknown) => positionFromText(stringIn(value));
 const countIn = (value: unknown) =>
   checked<number>(value, Number.isInteger(value) && (value as number) >= 0 && (value as number) <= MAX_TIME_MS);
 const rowsIn = (value: unknown = []) =>

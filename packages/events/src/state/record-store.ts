@@ -15,6 +15,8 @@ import { type GroupRecord, GroupRecords } from "./records.js";
 export interface RecordStoreOptions {
   /** The topic that holds the records, such as `mesh.groups.sales`. */
   readonly records: Topic;
+  /** The topic that the group or reader reads. Without it, the store takes the records of the keepers as they are. */
+  readonly topic?: Pick<Topic, "gateOfRecords">;
   readonly key: string;
   readonly clock: HostClock;
   /** A write waits for this many copies at other nodes. */
@@ -40,9 +42,9 @@ export class RecordStore implements CursorStore {
   }
 
   /** Resolves with undefined if the group or reader is new. Call it before the first `save`. */
-  async load(query: Pick<ReadQuery, "from" | "timeoutMs" | "signal"> = {}): Promise<GroupRecord | undefined> {
-    const { records, key } = this.#options;
-    const found = new GroupRecords();
+  async load(query: Pick<ReadQuery, "from" | "timeoutMs" | "signal" | "share"> = {}): Promise<GroupRecord | undefined> {
+    const { records, key, topic } = this.#options;
+    const found = new GroupRecords(await topic?.gateOfRecords());
     this.#found = found;
     for await (const events of records.read({ ...query, key })) {
       for (const event of events) found.add(event);

@@ -11,7 +11,7 @@
  *
  * An event without a body deletes the group or reader.
  */
-import type { Position } from "@meshwork/log";
+import { KEEPERS_WORD, type Position, type PositionGate } from "@meshwork/log";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 import { type RecordContent, recordFromJson } from "./record-format.js";
 
@@ -37,6 +37,12 @@ export class GroupRecords {
   readonly #unreadableAtMs = new Map<string, number>();
   /** The time of the latest record. */
   latestMs = 0;
+  readonly #gate: PositionGate;
+
+  /** A record with a position that the gate refuses counts as unreadable. */
+  constructor(gate: PositionGate = KEEPERS_WORD) {
+    this.#gate = gate;
+  }
 
   get(key: string): GroupRecord | undefined {
     return this.#records.get(key);
@@ -70,7 +76,7 @@ export class GroupRecords {
     if (key === undefined) return;
     this.latestMs = Math.max(this.latestMs, changedAtMs);
     if (event.labels?.body === undefined) return void this.#delete(key, changedAtMs);
-    const found = recordFromJson(jsonIn(event), changedAtMs);
+    const found = recordFromJson(jsonIn(event), changedAtMs, this.#gate);
     if (found === undefined)
       return void this.#unreadableAtMs.set(key, Math.max(changedAtMs, this.#unreadableAtMs.get(key) ?? 0));
     if (found.begunMs <= Math.max(found.deletedMs, this.deletedAtMs(key))) return;
@@ -80,6 +86,8 @@ export class GroupRecords {
     const earlier = known?.rewinds === found.rewinds ? known : undefined;
     const atMs = earlier === undefined || showsProgress(found, earlier) ? event.time : earlier.atMs;
     if (earlier !== undefined) addUp(found, earlier);
+    // Many light records can add up to a heavy one.
+    if (![found.position.rest, found.again].every(this.#gate.admits)) return;
     // A keeper that was away can bring an old record late. Its members are not the group's members any more.
     const newest = earlier !== undefined && earlier.changedAtMs > changedAtMs ? earlier : { ...found, changedAtMs };
     const { position, skipped, again } = found;

@@ -1,25 +1,28 @@
 /**
- * Reads the value of a table's key. JavaScript rounds long numbers, and turns `1.0` into `1`. Programs in other
- * languages must get back what they have stored, so such a value keeps its text.
+ * A table holds each value as its JSON text. Parsed values can take 25 times as much memory. JavaScript also rounds long
+ * numbers and turns `1.0` into `1`, and programs in other languages must get back what they have stored.
  */
-import type { Change } from "./table-file.js";
 
 const STRING_OR_SPACE = /("[^"\\]*(?:\\.[^"\\]*)*")|\s+/g;
+const decoder = new TextDecoder();
 
-/** If a program has appended something else than JSON, the value is its text. */
-export function contentOf(body: Uint8Array | undefined): Pick<Change, "value" | "text"> {
-  if (body === undefined) return { value: undefined };
-  const given = new TextDecoder().decode(body);
-  let value: unknown;
+/** Returns the value as JSON in one line. If a program has appended something else than JSON, the value is its text. */
+export function jsonTextOf(body: Uint8Array): string {
+  const given = decoder.decode(body);
   try {
-    value = JSON.parse(given);
+    JSON.parse(given);
   } catch {
-    return { value: given };
+    return JSON.stringify(given);
   }
-  const usual = JSON.stringify(value);
-  const text = given === usual ? usual : given.replace(STRING_OR_SPACE, "$1");
-  return text === usual ? { value } : { value, text };
+  return withoutSpaces(given);
 }
 
-/** Returns the value as JSON in one line. */
-export const textOf = ({ value, text }: Pick<Change, "value" | "text">): string => text ?? JSON.stringify(value);
+/** Takes valid JSON, and removes the white space outside its strings. */
+export const withoutSpaces = (json: string): string => (/\s/.test(json) ? json.replace(STRING_OR_SPACE, "$1") : json);
+
+/** Each call returns a new copy, so that a program cannot change the table's value. */
+export const parsed = <T>(text: string | undefined): T | undefined =>
+  text === undefined ? undefined : JSON.parse(text);
+
+/** A string takes two bytes for each character as soon as one of them is beyond Latin-1. */
+export const memoryOfText = (text: string): number => (/[^\0-\xff]/.test(text) ? 2 : 1) * text.length;

@@ -5,7 +5,7 @@
  * Owner: Tables, which ends it with `close` when its last handle closes.
  */
 import { type EventName, Position, positionFromText, positionToText } from "@meshwork/log";
-import { encodeEvent, isReservedKey, MeshError } from "@meshwork/protocol";
+import { encodeEvent, isReservedKey, MeshError, type Share } from "@meshwork/protocol";
 import type { TableOptions, TableSetOptions } from "../api/types.js";
 import type { EventsHost } from "../host.js";
 import { follow } from "../state/follow.js";
@@ -16,8 +16,7 @@ import { appendTo, type Topic } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";
 import { checkedCopies, checkedLabels, checkedTimeout, checkKey, reportUnknown } from "../values/arguments.js";
 import { CatchUp } from "./catch-up.js";
-import { contentOf, textOf } from "./json-text.js";
-import type { Change } from "./table-file.js";
+import { jsonTextOf } from "./json-text.js";
 import { type TableLimits, TableView } from "./table-view.js";
 
 type Opening = Pick<TableOptions, "from" | "timeoutMs">;
@@ -28,6 +27,7 @@ export class OpenTable {
   readonly ready: Promise<void>;
   readonly #host: EventsHost;
   readonly #topic: Topic;
+  readonly #share: Share | undefined;
   readonly #stop = new AbortController();
   readonly #catchUp: CatchUp;
   /** The view has all changes up to this position. */
@@ -39,6 +39,7 @@ export class OpenTable {
   constructor(topics: Topics, topic: Topic, limits: TableLimits, opening: Opening, fileIsFree?: Promise<void>) {
     this.#host = topics.host;
     this.#topic = topic;
+    this.#share = limits.share;
     this.view = new TableView(topics.host, topic.key, limits);
     this.#catchUp = new CatchUp({
       ...{ topics, topic: topic.key, signal: this.#stop.signal },
@@ -79,7 +80,11 @@ export class OpenTable {
   /** A table that has once caught up is filled from this disk. Any other table also needs the keepers. */
   async #fill({ from, timeoutMs }: Opening): Promise<void> {
     const { changes, position, wasComplete, missedAt } = await this.view.file.read();
-    for (const change of changes) this.view.restore(change, sizeOf(change));
+    for (const change of changes) {
+      const turn = this.#share?.step();
+      if (turn !== undefined) await turn;
+      this.view.restore(change, change.text?.length ?? 0);
+    }
     this.#position = positionFromText(position ?? "");
     this.#isComplete = wasComplete && position !== undefined;
     this.#catchUp.missedAt = missedAt;
@@ -107,7 +112,7 @@ export class OpenTable {
   }
 
   get #query() {
-    return { after: this.#position, includeExpired: true, signal: this.#stop.signal };
+    return { after: this.#position, includeExpired: true, signal: this.#stop.signal, share: this.#share };
   }
 
   async #read(query: Pick<ReadQuery, "from" | "timeoutMs">, onProgress?: () => void): Promise<void> {
@@ -135,8 +140,8 @@ export class OpenTable {
     for (const event of events) {
       const { key, body, labels, changedAtMs } = event;
       if (key === undefined || isReservedKey(key)) continue;
-      const content = contentOf(labels?.body === undefined ? undefined : body);
-      this.view.apply({ key, changedAtMs, id: event.id, ...content }, body.length);
+      const text = labels?.body === undefined ? undefined : jsonTextOf(body);
+      this.view.apply({ key, changedAtMs, id: event.id, text }, body.length);
     }
     if (this.view.error !== undefined) this.#stop.abort(this.view.error);
     this.#stop.signal.throwIfAborted();
@@ -157,10 +162,12 @@ export class OpenTable {
     reportUnknown(host, "set", options, ["copies", "timeoutMs", "headers"]);
     const copies = checkedCopies(options);
     const labels = checkedLabels(host.clock, { key, headers: options.headers });
+    const text = body && jsonTextOf(body);
+    // A client must not break a table for all its readers. A program may have another limit than other nodes.
+    if (body !== undefined && this.#share !== undefined) this.view.checkRoom(key, body.length);
     await this.view.change(key, (changedAtMs) => {
-      const content = contentOf(body);
       const onStored = ({ incarnation, n }: EventName) => {
-        const change = { key, changedAtMs, id: `${host.self.id}/${incarnation}/${n}`, ...content };
+        const change = { key, changedAtMs, id: `${host.self.id}/${incarnation}/${n}`, text };
         // A closed table must not write its file any more. The next table finds the change in the log.
         if (this.#stop.signal.aborted) this.view.restore(change, body?.length ?? 0);
         else this.view.apply(change, body?.length ?? 0);
@@ -175,5 +182,3 @@ export class OpenTable {
     await this.view.file.close();
   }
 }
-
-const sizeOf = (change: Change): number => (change.value === undefined ? 0 : textOf(change).length);

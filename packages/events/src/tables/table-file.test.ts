@@ -11,7 +11,7 @@ test("a table is read from its file, and loses its position if any line is damag
     const till = mesh.start("till");
     const first = viewOf(till);
     for (let n = 0; n < 5; n++) {
-      const change = { key: `k${n}`, changedAtMs: n, id: "a", value: { n } };
+      const change = { key: `k${n}`, changedAtMs: n, id: "a", text: `{"n":${n}}` };
       first.apply(change, 1);
     }
     first.file.setProgress({ position: "here", isComplete: true });
@@ -26,7 +26,7 @@ test("a table is read from its file, and loses its position if any line is damag
       filesOf(mesh).set(FILE, bytes.toString());
       const { changes, position } = await viewOf(till).file.read();
       expect(position).toBeUndefined();
-      for (const { key, value } of changes) expect(key).toBe(`k${(value as { n: number }).n}`);
+      for (const { key, text } of changes) expect(key).toBe(`k${JSON.parse(text!).n}`);
     }
   }));
 
@@ -36,7 +36,7 @@ test("the file of a table that changes often stays small", () =>
     const view = viewOf(till);
     for (let round = 0; round < 40; round++) {
       for (let n = 0; n < 1_000; n++) {
-        const change = { key: "tea", changedAtMs: round * 1_000 + n, id: "a", value: n };
+        const change = { key: "tea", changedAtMs: round * 1_000 + n, id: "a", text: `${n}` };
         view.apply(change, 1);
       }
       view.file.setProgress({ position: `${round}`, isComplete: true });
@@ -44,7 +44,7 @@ test("the file of a table that changes often stays small", () =>
     }
     expect(filesOf(mesh).get(FILE)!.length).toBeLessThan(1.1 * 1024 * 1024);
     const { changes, position } = await viewOf(till).file.read();
-    expect([changes.at(-1)?.value, position]).toEqual([999, "39"]);
+    expect([changes.at(-1)?.text, position]).toEqual(["999", "39"]);
   }));
 
 test("the next write restores the changes that a failed write has lost", () =>
@@ -52,7 +52,7 @@ test("the next write restores the changes that a failed write has lost", () =>
     const till = mesh.start("till");
     const view = viewOf(till);
     const set = (key: string, changedAtMs: number) => {
-      const change = { key, changedAtMs, id: "a/a/1", value: changedAtMs };
+      const change = { key, changedAtMs, id: "a/a/1", text: `${changedAtMs}` };
       view.apply(change, 1);
       view.file.setProgress({ position: `${changedAtMs}`, isComplete: true });
       return view.file.close();
@@ -63,5 +63,5 @@ test("the next write restores the changes that a failed write has lost", () =>
     mesh.machine("till").drive.setFull(false);
     await set("milk", 3);
     const { changes, position } = await viewOf(till).file.read();
-    expect([position, ...changes.map(({ value }) => value)]).toEqual(["3", 2, 3]);
+    expect([position, ...changes.map(({ text }) => text)]).toEqual(["3", "2", "3"]);
   }));

@@ -8,23 +8,27 @@
  */
 import type { Folder } from "@meshwork/log";
 import type { HostClock } from "../host.js";
-import { checkedLine, parseCheckedLine } from "../state/checked-line.js";
+import { checkedJson, checkedLine, jsonOfLine } from "../state/checked-line.js";
 
 const FLUSH_MS = 100;
 /** The position is written only at this interval, because it is long if the topic has many writers. */
 const POSITION_MS = 5_000;
 const SPARE_BYTES = 1024 * 1024;
 
-/** A change without `value` deletes its key. */
 export interface Change {
   readonly key: string;
   readonly changedAtMs: number;
   /** The id of the event. */
   readonly id: string;
-  readonly value?: unknown;
-  /** Set if the value's JSON would differ from the text that was stored (`json-text.ts`). */
-  readonly text?: string;
+  /** The value as JSON. Undefined deletes the key. */
+  readonly text: string | undefined;
 }
+
+/** Earlier versions have written the parsed value, and also its text if JSON would change it. */
+type EarlierChange = Omit<Change, "text"> & { readonly value?: unknown; readonly text?: string };
+
+/** The text of a value stands last in its line, after this mark. So it is read and written without being parsed. */
+const TEXT_MARK = ',"isText":true,"value":';
 
 interface Progress {
   readonly position: string;
@@ -47,6 +51,8 @@ export interface TableFileOptions {
   readonly folder: Folder;
   readonly name: string;
   readonly clock: HostClock;
+  /** Called before each line. It returns a promise if other work comes first. */
+  readonly step?: () => Promise<void> | undefined;
   /** Returns about how large a file with only the winning changes would be. */
   readonly bytes: () => number;
   /** Returns the winning change of each key. */
@@ -71,22 +77,26 @@ export class TableFile {
 
   /** Resolves with an empty table if there is no file. */
   async read(): Promise<StoredTable> {
-    const { folder, name } = this.#options;
+    const { folder, name, step } = this.#options;
     const text = await folder.readText(name).catch(() => "");
     const changes: Change[] = [];
     let position: string | undefined;
     let wasComplete = false;
     let missedAt: string | undefined;
     let isDamaged = false;
-    for (const line of text.split("\n")) {
-      if (line === "") continue;
-      const found = parseCheckedLine<Change | Progress>(line);
+    for (let at = 0, end = 0; at < text.length; at = end + 1) {
+      const turn = step?.();
+      if (turn !== undefined) await turn;
+      end = text.indexOf("\n", at);
+      if (end < 0) end = text.length;
+      if (end === at) continue;
+      const found = contentOf(text.slice(at, end));
       if (found === undefined) isDamaged = true;
       else if ("position" in found) {
         position = found.position;
         missedAt = found.missedAt;
         wasComplete ||= found.isComplete;
-      } else changes.push(found.text === undefined ? found : { ...found, value: JSON.parse(found.text) });
+      } else changes.push(found);
     }
     this.#bytes = text.length;
     this.#isStale = isDamaged || text === "";
@@ -139,19 +149,53 @@ export class TableFile {
     if (this.#isStale || this.#bytes > 1.5 * table.bytes() + SPARE_BYTES) {
       // A new file needs a position, so the rewrite waits for the next one.
       if (progress === undefined) return;
-      const text = [...table.changes(), progress].map(checkedLine).join("");
+      const text = await this.#textOf(table.changes(), progress);
       await folder.replaceText(name, text);
       this.#bytes = text.length;
       this.#isStale = false;
       return;
     }
-    const text = [...changes, ...(progress === undefined ? [] : [progress])].map(checkedLine).join("");
+    const text = await this.#textOf(changes, progress);
     await folder.appendText(name, text);
     this.#bytes += text.length;
+  }
+
+  async #textOf(changes: readonly Change[], progress: Progress | undefined): Promise<string> {
+    const lines: string[] = [];
+    for (const change of changes) {
+      const turn = this.#options.step?.();
+      if (turn !== undefined) await turn;
+      lines.push(lineOf(change));
+    }
+    if (progress !== undefined) lines.push(checkedLine(progress));
+    return lines.join("");
   }
 
   async close(): Promise<void> {
     this.#flush(true);
     await this.#writing;
   }
+}
+
+function lineOf({ key, changedAtMs, id, text }: Change): string {
+  const head = JSON.stringify({ key, changedAtMs, id });
+  return checkedJson(text === undefined ? head : `${head.slice(0, -1)}${TEXT_MARK}${text}}`);
+}
+
+/** Returns undefined if the line is damaged. */
+function contentOf(line: string): Change | Progress | undefined {
+  const json = jsonOfLine(line);
+  if (json === undefined) return undefined;
+  // No key or id has the mark, because its quotes would be escaped there. The value of an earlier line can have it.
+  const at = json.indexOf(TEXT_MARK);
+  if (at >= 0 && json.indexOf('"value":') === at + TEXT_MARK.indexOf('"value":'))
+    // A slice of a string would keep the whole file in memory.
+    return {
+      ...JSON.parse(`${json.slice(0, at)}}`),
+      text: Buffer.from(json.slice(at + TEXT_MARK.length, -1)).toString(),
+    };
+  const found: EarlierChange | Progress = JSON.parse(json);
+  if ("position" in found) return found;
+  const { key, changedAtMs, id, value, text = JSON.stringify(value) } = found;
+  return { key, changedAtMs, id, text };
 }

@@ -1,9 +1,8 @@
 /** The object that a program gets from `table`. All handles of a topic share one OpenTable. */
-import { MeshError } from "@meshwork/protocol";
+import { MeshError, type Share } from "@meshwork/protocol";
 import type { TableSetOptions, TopicTable } from "../api/types.js";
 import { describe, toBody } from "../values/user-values.js";
-import { copyJson } from "./copy-json.js";
-import { textOf } from "./json-text.js";
+import { parsed } from "./json-text.js";
 import type { OpenTable } from "./open-table.js";
 import type { Change } from "./table-file.js";
 import type { TableView } from "./table-view.js";
@@ -11,11 +10,13 @@ import type { TableView } from "./table-view.js";
 /** A command has its own copy of this module, so the symbol is a shared one. */
 const TEXTS: unique symbol = Symbol.for("meshwork.tableTexts");
 
+const REFERENCE_BYTES = 8;
+
 /** A table's values as JSON texts, for programs that are not written in JavaScript. */
 export interface TableTexts {
   get(key: string): string | undefined;
-  /** Lists the table as it is at the call. */
-  entries(): Iterable<[key: string, text: string]>;
+  /** Lists the table as it is at the call. The list counts against `share`. */
+  entries(share?: Share): Iterable<[key: string, text: string]>;
   /** The caller has checked that the text is JSON. */
   set(key: string, text: string, options?: TableSetOptions): Promise<void>;
 }
@@ -36,8 +37,12 @@ export class TableHandle<T> implements TopicTable<T> {
   get [TEXTS](): TableTexts {
     const view = this.#view;
     return {
-      get: (key) => (view.values.has(key) ? textOf(view.values.get(key)!) : undefined),
-      entries: () => textEntries([...view.values.values()]),
+      get: (key) => view.values.get(key)?.text,
+      entries: (share) => {
+        const list = view.list();
+        share?.countOnce(list, REFERENCE_BYTES * list.length);
+        return textEntries(list);
+      },
       set: async (key, text, options) => {
         this.#checkOpen();
         await this.#table.set(key, Buffer.from(text), options);
@@ -58,7 +63,7 @@ export class TableHandle<T> implements TopicTable<T> {
   }
 
   get(key: string): T | undefined {
-    return copyJson(this.#view.values.get(key)?.value as T | undefined);
+    return parsed(this.#view.values.get(key)?.text);
   }
 
   has(key: string): boolean {
@@ -74,11 +79,11 @@ export class TableHandle<T> implements TopicTable<T> {
   }
 
   *values(): IterableIterator<T> {
-    for (const { value } of this.#view.values.values()) yield copyJson(value as T);
+    for (const { text } of this.#view.values.values()) yield parsed(text) as T;
   }
 
   *entries(): IterableIterator<[string, T]> {
-    for (const [key, { value }] of this.#view.values) yield [key, copyJson(value as T)];
+    for (const [key, { text }] of this.#view.values) yield [key, parsed(text) as T];
   }
 
   [Symbol.iterator](): IterableIterator<[string, T]> {
@@ -97,7 +102,7 @@ export class TableHandle<T> implements TopicTable<T> {
 
   onChange(listener: (key: string, value: T | undefined) => void): () => void {
     this.#checkOpen();
-    const remove = this.#view.listen((key, value) => listener(key, copyJson(value as T | undefined)));
+    const remove = this.#view.listen((key, text) => listener(key, parsed(text)));
     this.#removeListeners.push(remove);
     return remove;
   }
@@ -124,7 +129,7 @@ export function textsOf(table: TopicTable): TableTexts {
 }
 
 function* textEntries(changes: readonly Change[]): Generator<[key: string, text: string]> {
-  for (const change of changes) yield [change.key, textOf(change)];
+  for (const change of changes) yield [change.key, change.text!];
 }
 
 /** A value is always stored as JSON, so that a string comes back as a string. */

@@ -13,7 +13,7 @@ const LIMITS = { maxKeys: 1_000, maxBytes: 1e6 };
 const { host } = new VirtualMesh().start("till");
 const newView = (wallMs = host.clock.wallMs, limits = LIMITS) =>
   new TableView({ ...host, clock: { ...host.clock, wallMs } }, "shop/prices", limits);
-const contentOf = (view: TableView) => [...view.values].map(([key, { value }]) => [key, value]).sort();
+const contentOf = (view: TableView) => [...view.values].map(([key, { text }]) => [key, text]).sort();
 
 test("every node has the same values in the end, and a change that knew of another one wins", async () => {
   for (let seed = 1; seed <= 200; seed++) {
@@ -38,7 +38,7 @@ test("every node has the same values in the end, and a change that knew of anoth
       if (random.chance(0.5)) {
         const key = random.pick(KEYS);
         await views[node]!.change(key, async (changedAtMs) => {
-          const change = { key, changedAtMs, id: `${node}/${step}`, value: random.chance(0.2) ? undefined : step };
+          const change = { key, changedAtMs, id: `${node}/${step}`, text: random.chance(0.2) ? undefined : `${step}` };
           known.set(change.id, new Set(seen[node]!.get(key)));
           changes.push(change);
           take(node, change);
@@ -55,8 +55,8 @@ test("every node has the same values in the end, and a change that knew of anoth
     for (const key of KEYS) {
       const all = changes.filter((change) => change.key === key);
       const overruled = new Set(all.flatMap(({ id }) => [...known.get(id)!]));
-      const last = all.filter(({ id }) => !overruled.has(id)).map(({ value }) => value);
-      if (all.length > 0) expect(last, `seed ${seed}, ${key}`).toContain(views[0]!.values.get(key)?.value);
+      const last = all.filter(({ id }) => !overruled.has(id)).map(({ text }) => text);
+      if (all.length > 0) expect(last, `seed ${seed}, ${key}`).toContain(views[0]!.values.get(key)?.text);
     }
   }
 });
@@ -68,10 +68,10 @@ test("the later call wins if a node changes a key twice at the same time", async
     view.change("tea", async (changedAtMs) => {
       await undefined;
       times.push(changedAtMs);
-      view.apply({ key: "tea", changedAtMs, id: `a/${n}`, value: n }, 1);
+      view.apply({ key: "tea", changedAtMs, id: `a/${n}`, text: `${n}` }, 1);
     });
   await Promise.all([change(9), change(10)]);
-  expect(view.values.get("tea")?.value).toBe(10);
+  expect(view.values.get("tea")?.text).toBe("10");
   expect(new Set(times).size).toBe(2);
 });
 
@@ -81,18 +81,18 @@ test("of two events of one writer with the same time, the one with the higher nu
     [10, 9],
   ]) {
     const view = newView();
-    for (const n of order) view.apply({ key: "tea", changedAtMs: 1, id: `a/b/${n}`, value: n }, 1);
-    expect(view.values.get("tea")?.value).toBe(10);
+    for (const n of order) view.apply({ key: "tea", changedAtMs: 1, id: `a/b/${n}`, text: `${n}` }, 1);
+    expect(view.values.get("tea")?.text).toBe("10");
   }
 });
 
 test("a table above a limit fails instead of lacking values, and old deletions are forgotten", () => {
   const view = newView(undefined, { maxKeys: 2, maxBytes: 100 });
-  for (let n = 0; n < 9; n++) view.apply({ key: `k${n}`, changedAtMs: 1, id: "a", value: undefined }, 0);
+  for (let n = 0; n < 9; n++) view.apply({ key: `k${n}`, changedAtMs: 1, id: "a", text: undefined }, 0);
   expect(view.size).toBe(2);
-  for (const key of ["a", "b"]) view.apply({ key, changedAtMs: 1, id: "a", value: 1 }, 40);
+  for (const key of ["a", "b"]) view.apply({ key, changedAtMs: 1, id: "a", text: "1" }, 40);
   expect(view.values.size).toBe(2);
-  view.apply({ key: "c", changedAtMs: 1, id: "a", value: 1 }, 1);
+  view.apply({ key: "c", changedAtMs: 1, id: "a", text: "1" }, 1);
   for (const use of [() => view.values, () => view.check()]) expect(use).toThrow("more than 2 keys");
-  expect([view.size, view.restore({ key: "a", changedAtMs: 9, id: "a", value: 1 }, 1)]).toEqual([0, false]);
+  expect([view.size, view.restore({ key: "a", changedAtMs: 9, id: "a", text: "1" }, 1)]).toEqual([0, false]);
 });

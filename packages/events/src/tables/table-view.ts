@@ -4,21 +4,28 @@
  *
  * Owner: an OpenTable. Bounds: `maxKeys` and `maxBytes`, and as many tombstones as `maxKeys`.
  */
-import { isThenable, MeshError } from "@meshwork/protocol";
+
+import { type Hold, isThenable, MeshError, type Share } from "@meshwork/protocol";
 import type { EventsHost } from "../host.js";
 import { LatestValues } from "../state/latest-values.js";
 import { realmOf } from "../topics/keys.js";
+import { memoryOfText } from "./json-text.js";
 import { type Change, TableFile } from "./table-file.js";
 
 export interface TableLimits {
   readonly maxKeys: number;
   readonly maxBytes: number;
+  /** The table takes its memory and its time from this share, if a client has opened it. */
+  readonly share?: Share | undefined;
 }
 
 /** A line of the file has about this many bytes besides its value. */
 const LINE_BYTES = 200;
 
-type Listener = (key: string, value: unknown) => void;
+/** An entry takes about this much memory besides its key and its value. */
+const ENTRY_BYTES = 330;
+
+type Listener = (key: string, text: string | undefined) => void;
 
 interface Entry extends Change {
   /** The size of the value. */
@@ -34,6 +41,9 @@ export class TableView {
   /** Holds the time of the last change of each key that is being stored. */
   readonly #pending = new Map<string, number>();
   readonly #listeners = new Set<Listener>();
+  readonly #memory: Hold | undefined;
+  #memoryBytes = 0;
+  #list: readonly Change[] | undefined;
   #error: MeshError | undefined;
 
   /** `topic` is the key of the table's topic. */
@@ -42,17 +52,23 @@ export class TableView {
     this.#host = host;
     this.#topic = topic;
     this.#limits = limits;
+    this.#memory = limits.share?.count("stored");
     this.#latest = new LatestValues({
-      isDeletion: ({ value }) => value === undefined,
+      isDeletion: ({ text }) => text === undefined,
       bytesOf: (_, { bytes }) => bytes,
       maxTombstones: limits.maxKeys,
+      onCount: (count, { key, text = "" }) => {
+        this.#list = undefined;
+        if (this.#memory !== undefined) this.#memoryBytes += count * memoryOf(key, text);
+      },
     });
     this.file = new TableFile({
       folder: host.diskAt(`tables/${realm}`),
       name: `${topic.slice(realm.length + 1)}.table`,
       clock: host.clock,
+      step: () => limits.share?.step(),
       bytes: () => this.#latest.bytes + LINE_BYTES * this.size,
-      changes: () => this.#latest.changes().map(([, { bytes: _, ...change }]) => change),
+      changes: () => this.#latest.winners(),
     });
   }
 
@@ -60,6 +76,12 @@ export class TableView {
   get values(): ReadonlyMap<string, Change> {
     this.check();
     return this.#latest.values;
+  }
+
+  /** Returns the values as they are now. Callers share one list until the next change. Throws if the table has failed. */
+  list(): readonly Change[] {
+    this.#list ??= [...this.values.values()];
+    return this.#list;
   }
 
   /** Throws if the table has failed. */
@@ -87,6 +109,7 @@ export class TableView {
     const { maxKeys, maxBytes } = this.#limits;
     if (this.#latest.values.size > maxKeys) this.#exceeds(`${maxKeys} keys`);
     if (this.#latest.bytes > maxBytes) this.#exceeds(`${maxBytes} bytes`);
+    if (this.#memory?.tryResize(this.#memoryBytes) === false) this.fail(this.#limits.share!.refusal("stored"));
     return !this.hasFailed;
   }
 
@@ -97,12 +120,25 @@ export class TableView {
     for (const listener of [...this.#listeners]) {
       const onError = (error: unknown) => this.#host.report({ kind: "listener-threw", error });
       try {
-        const result: unknown = listener(change.key, change.value);
+        const result: unknown = listener(change.key, change.text);
         if (isThenable(result)) result.then(undefined, onError);
       } catch (error) {
         onError(error);
       }
     }
+  }
+
+  /** Throws MESH_E_OVERLOADED if this value would make the table fail, for every node that has the same limits. */
+  checkRoom(key: string, bytes: number): void {
+    const { maxKeys, maxBytes, share } = this.#limits;
+    const known = this.#latest.values.get(key);
+    const more = bytes - (known?.bytes ?? 0);
+    const full = (limit: string) =>
+      new MeshError("MESH_E_OVERLOADED", `the table ${this.#topic} has ${limit}, its limit`);
+    if (known === undefined && this.#latest.values.size >= maxKeys) throw full(`${maxKeys} keys`);
+    if (this.#latest.bytes + more > maxBytes) throw full(`${maxBytes} bytes`);
+    const memory = 2 * more + (known === undefined ? memoryOf(key, "") : 0);
+    if (memory > 0 && share?.hasRoom("stored", memory) === false) throw share.refusal("stored");
   }
 
   #exceeds(limit: string): void {
@@ -113,12 +149,13 @@ export class TableView {
   fail(error: MeshError): void {
     this.#error ??= error;
     this.#latest.dropIf(() => true);
+    this.#memory?.release();
     this.file.discard();
   }
 
   /** Returns a function that removes the listener. The same listener can be added several times. */
   listen(listener: Listener): () => void {
-    const own: Listener = (key, value) => listener(key, value);
+    const own: Listener = (key, text) => listener(key, text);
     this.#listeners.add(own);
     return () => this.#listeners.delete(own);
   }
@@ -138,3 +175,5 @@ export class TableView {
     }
   }
 }
+
+const memoryOf = (key: string, text: string): number => ENTRY_BYTES + memoryOfText(key) + memoryOfText(text);

@@ -3,7 +3,7 @@
  *
  * Owner: Events, which ends it with `close`. Bound: the tables that programs open.
  */
-import { MeshError } from "@meshwork/protocol";
+import { MeshError, type Share } from "@meshwork/protocol";
 import type { TableOptions, TopicTable } from "../api/types.js";
 import { checkWritable } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";
@@ -36,14 +36,20 @@ export class Tables {
   }
 
   /** The options of the call that opens a table first also hold for later handles. */
-  async open<T>(name: string, options: TableOptions = {}): Promise<TopicTable<T>> {
+  async open<T>(name: string, options: TableOptions = {}, share?: Share): Promise<TopicTable<T>> {
     const { host } = this.#topics;
     reportUnknown(host, "table", options, ["mesh", "timeoutMs", "from", "maxKeys", "maxBytes"]);
     const topic = this.#topics.get(name, options.mesh);
     checkWritable(topic);
     const known = this.#open.get(topic.key);
     const shared = known ?? {
-      table: new OpenTable(this.#topics, topic, checkedLimits(options), options, this.#closing.get(topic.key)),
+      table: new OpenTable(
+        this.#topics,
+        topic,
+        { ...checkedLimits(options), share },
+        options,
+        this.#closing.get(topic.key),
+      ),
       handles: 0,
     };
     this.#open.set(topic.key, shared);

@@ -47,7 +47,9 @@ export const PLANTED_FAULTS = {
     replace(
       GroupLeader,
       "accept",
-      (accept) => (channel, join, node) => accept(channel, { ...join, finished: [] }, node),
+      (accept) =>
+        (channel, join, ...member) =>
+          accept(channel, { ...join, finished: [] }, ...member),
     ),
   "wait-for-lost-member": () => replace(TopicSource, "fateOf", () => () => "restarted"),
   "read-ahead": () => replace(GroupMemory, "hasRoomFor", () => (group) => group.size < 2),

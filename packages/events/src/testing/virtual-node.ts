@@ -3,7 +3,7 @@
  * program.
  */
 import { testSign, testVerify, type VirtualClock } from "@meshwork/log/testing";
-import { type DirectoryEntry, MeshError, type NodeRecord } from "@meshwork/protocol";
+import { type DirectoryEntry, MeshError, type NodeRecord, Shares } from "@meshwork/protocol";
 import type { Random } from "@meshwork/protocol/testing";
 import type { AppendOptions, Content } from "../api/types.js";
 import { Events, type EventsOptions } from "../events.js";
@@ -89,6 +89,7 @@ export class VirtualNode {
       random: { next: random.next, bytes: (length) => random.bytes(length) },
       diskAt: (directory) => drive.folderAt(directory, life),
       network: this.network,
+      shares: new Shares(),
       members: this.members,
       access: OPEN_MESH,
       tracing: { headers: () => ({}), begin: () => () => {} },

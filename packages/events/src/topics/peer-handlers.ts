@@ -4,7 +4,7 @@
  *
  * Owner: Events. The host ends the streams.
  */
-import { decodePosition, writerOf } from "@meshwork/log";
+import { memoryOf, writerOf } from "@meshwork/log";
 import {
   decodeTopicCompare,
   decodeTopicGive,
@@ -14,11 +14,12 @@ import {
   TOPIC_OPERATIONS,
 } from "@meshwork/protocol";
 import type { Channel, Receiver } from "@meshwork/replicator";
-import type { Peer, PeerCall, PeerHandlers } from "../host.js";
+import type { Peer } from "../host.js";
 import { every } from "../timers.js";
 import { TopicRefusal } from "./access/refusal.js";
-import { HeldBytes } from "./held-bytes.js";
 import { tenantOf } from "./keys.js";
+import { pacedPush } from "./paced-push.js";
+import type { SharedCall } from "./peer-share.js";
 import type { Status } from "./status.js";
 import type { Replica } from "./storage/replica.js";
 import { appendTo } from "./topic.js";
@@ -27,22 +28,21 @@ import type { Topics } from "./topics.js";
 /** A guest's read ends at most this long after its link has stopped offering the topic. */
 const CHECK_OFFER_MS = 1_000;
 
-export class TopicPeerHandlers implements PeerHandlers {
+export class TopicPeerHandlers {
   readonly #topics: Topics;
   readonly #status: Status;
-  readonly #held = new HeldBytes();
 
-  readonly streams: PeerHandlers["streams"] = {
+  readonly streams: Readonly<Record<string, (channel: Channel, call: SharedCall) => Promise<void>>> = {
     [TOPIC_OPERATIONS.give]: (channel, call) => this.#acceptPush(channel, call),
     [TOPIC_OPERATIONS.read]: (channel, call) => this.#serveRead(channel, call),
   };
 
-  readonly requests: PeerHandlers["requests"] = {
+  readonly requests: Readonly<Record<string, (call: SharedCall) => Promise<Uint8Array>>> = {
     [TOPIC_OPERATIONS.compare]: (call) => this.#compare(call),
     [TOPIC_OPERATIONS.starts]: (call) => this.#incarnations(call),
     [TOPIC_OPERATIONS.append]: (call) => this.#appendFor(call),
-    [TOPIC_OPERATIONS.status]: async ({ body }) => asJson(await this.#status.of(this.#keyIn(body))),
-    [TOPIC_OPERATIONS.figures]: async () => asJson(await this.#status.figures()),
+    [TOPIC_OPERATIONS.status]: (call) => inTurn(call, () => this.#status.of(this.#keyIn(call.body))),
+    [TOPIC_OPERATIONS.figures]: (call) => inTurn(call, () => this.#status.figures()),
     [TOPIC_OPERATIONS.activity]: async ({ body }) =>
       this.#serve(this.#keyIn(body), ({ activity }) => asJson(activity?.figures)),
     [TOPIC_OPERATIONS.pass]: (call) => this.#passOfWriter(call),
@@ -51,10 +51,6 @@ export class TopicPeerHandlers implements PeerHandlers {
   constructor(topics: Topics, status: Status) {
     this.#topics = topics;
     this.#status = status;
-  }
-
-  sizes(): Record<string, number> {
-    return { topicHeldBytes: this.#held.size, topicClaims: this.#topics.claims.size };
   }
 
   #keyIn(body: Uint8Array): string {
@@ -74,35 +70,36 @@ export class TopicPeerHandlers implements PeerHandlers {
     }
   }
 
-  async #acceptPush(stream: Channel, call: PeerCall): Promise<void> {
+  async #acceptPush(stream: Channel, call: SharedCall): Promise<void> {
     const { realms, rights, passes, receivers, claims } = this.#topics;
-    const { body, from, signal } = call;
+    const { body, from, signal, share } = call;
     const { topic: name, starts: offered, source } = decodeTopicGive(body);
     const key = realms.keyFor(from, name, "write");
-    // A keeper that closes also pushes events of other writers. Their rights are checked for each batch.
-    const isOnlyOwn = [...decodePosition(offered).writers].every((writer) => writer === writerOf(from.id));
-    if (isOnlyOwn || source !== undefined) rights.check(key, from, "writers");
     await this.#serve(key, async (replica) => {
+      await share.step();
+      const theirs = replica.log.admit(offered);
+      // A keeper that closes also pushes events of other writers. Their rights are checked for each batch.
+      const isOnlyOwn = [...theirs.writers].every((writer) => writer === writerOf(from.id));
+      if (isOnlyOwn || source !== undefined) rights.check(key, from, "writers");
+      share.hold("overhead", memoryOf(theirs));
       // The pass of a new writer is stored with its first event instead.
       if (replica.hasEventsOf(from.id)) passes.remember(key, from.id);
-      const held = this.#held.forStream(from);
-      const [channel, receive] = held.ofWriter(stream, receivers.forWriter(key, call));
+      const [channel, receive] = pacedPush(stream, receivers.forWriter(key, call), share);
       const claim = source === undefined ? undefined : claims.take(key, source, channel.reset);
       const receiveClaimed: Receiver | undefined =
         claim && ((batches, store) => receive(batches, (admitted) => claim.write(() => store(admitted))));
       signal.addEventListener("abort", channel.destroy);
       try {
         if (claim !== undefined) await claim.ready();
-        await replica.server.acceptPush(channel, body, from.id, receiveClaimed ?? receive);
+        await replica.server.acceptPush(channel, theirs, from.id, receiveClaimed ?? receive);
       } finally {
         claim?.release();
         signal.removeEventListener("abort", channel.destroy);
-        held.end();
       }
     });
   }
 
-  async #serveRead(channel: Channel, { body, from, signal }: PeerCall): Promise<void> {
+  async #serveRead(channel: Channel, { body, from, signal, share }: SharedCall): Promise<void> {
     const { realms, rights, keepers, reserve } = this.#topics;
     const { topic: name, live, client } = decodeTopicRead(body);
     const key = realms.keyFor(from, name, "read");
@@ -114,15 +111,14 @@ export class TopicPeerHandlers implements PeerHandlers {
         if (live && keepers.of(key).length > 0)
           channel.reset(new MeshError("MESH_E_OVERLOADED", "this keeper takes no events now, others do"));
       });
-      const held = this.#held.forStream(from);
+      await share.step();
       const tracker = replica.activity?.track({ id: from.id, name: from.name, client, isLive: live });
       try {
-        await replica.server.read(held.ofReader(channel), body, signal, tracker);
+        await replica.server.read(channel, body, signal, tracker, share);
       } finally {
         stopCheckingOffer?.();
         stopRedirecting();
         tracker?.onEnd();
-        held.end();
       }
     });
   }
@@ -140,7 +136,7 @@ export class TopicPeerHandlers implements PeerHandlers {
   }
 
   /** A guest gets only the passes of nodes that have written to a topic that it may read. */
-  async #passOfWriter({ body, from }: PeerCall): Promise<Uint8Array> {
+  async #passOfWriter({ body, from }: SharedCall): Promise<Uint8Array> {
     const { realms, passes } = this.#topics;
     const { topic: name, starts: id } = decodeTopicGive(body);
     const key = realms.keyFor(from, name, "read");
@@ -152,7 +148,7 @@ export class TopicPeerHandlers implements PeerHandlers {
   }
 
   /** Another keeper compares its events with this node's, or tells this writer that it has lost some. */
-  async #compare({ body, from }: PeerCall): Promise<Uint8Array> {
+  async #compare({ body, from, share }: SharedCall): Promise<Uint8Array> {
     const { realms, rights, kept, replicas } = this.#topics;
     const { topic: name, digest } = decodeTopicCompare(body);
     const key = realms.keyOf(name);
@@ -163,22 +159,26 @@ export class TopicPeerHandlers implements PeerHandlers {
     }
     rights.check(key, from, "readers");
     return this.#serve(key, async ({ server }) => {
+      await share.step();
       const own = server.compare(body, from.id);
       // The replica has to stay open, so that it can pull what it lacks.
-      if (Buffer.compare(own, digest) !== 0) await replicas.open(key);
+      if (Buffer.compare(own, digest) !== 0) await replicas.open(key, share);
       return own;
     });
   }
 
-  async #incarnations({ body, from }: PeerCall): Promise<Uint8Array> {
+  async #incarnations({ body, from, share }: SharedCall): Promise<Uint8Array> {
     const { realms, rights } = this.#topics;
     const key = realms.keyFor(from, decodeTopicGive(body).topic, "read");
     rights.check(key, from, "readers");
-    return this.#serve(key, ({ server }) => server.incarnations(body));
+    return this.#serve(key, async ({ server }) => {
+      await share.step();
+      return server.incarnations(body);
+    });
   }
 
   /** This keeper appends for a member without a disk. Otherwise each run of that member would be a new writer. */
-  async #appendFor({ body, from }: PeerCall): Promise<Uint8Array> {
+  async #appendFor({ body, from, share }: SharedCall): Promise<Uint8Array> {
     const { realms, rights, kept, reserve } = this.#topics;
     const { topic: name, starts: event } = decodeTopicGive(body);
     const key = realms.keyOf(name);
@@ -187,8 +187,19 @@ export class TopicPeerHandlers implements PeerHandlers {
     const refusal = rights.refusalOf(key, from, "writers");
     if (refusal !== undefined) throw new NotOffered(refusal);
     await reserve.check();
-    return asJson((await appendTo(this.#topics.at(key), new Uint8Array(event))).n);
+    const topic = this.#topics.at(key);
+    await topic.claim(share);
+    const hold = await share.account.queue("diskQueue", event.length);
+    return asJson((await appendTo(topic, new Uint8Array(event)).finally(() => hold.release())).n);
   }
+}
+
+/** Figures take long to collect, so a peer gets one answer after the other. */
+async function inTurn({ share, signal }: SharedCall, collect: () => Promise<unknown>): Promise<Uint8Array> {
+  await share.queue("topicFigures", 1);
+  await share.step();
+  signal.throwIfAborted();
+  return asJson(await collect());
 }
 
 const asJson = (value: unknown): Uint8Array => Buffer.from(JSON.stringify(value));

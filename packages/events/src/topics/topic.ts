@@ -1,7 +1,18 @@
 /** One topic, as tables, groups, HTTP and MQTT use it: they append to it and read it. */
-import { type Appended, type EventName, eventsOf, type PackedEvents, type Position, writerOf } from "@meshwork/log";
-import { MeshError, parseTopicKey } from "@meshwork/protocol";
+
+import {
+  type Appended,
+  type EventName,
+  eventsOf,
+  KEEPERS_WORD,
+  type PackedEvents,
+  type Position,
+  type PositionGate,
+  writerOf,
+} from "@meshwork/log";
+import { MeshError, parseTopicKey, type Share } from "@meshwork/protocol";
 import type { Appending } from "@meshwork/replicator";
+import type { KeptSet } from "./kept-set.js";
 import { tenantOf } from "./keys.js";
 import type { ReadQuery } from "./reading/query.js";
 import type { ReadEvent } from "./reading/read-event.js";
@@ -17,17 +28,25 @@ export interface Topic {
   readonly mesh: string;
   /** The rest of the key: `sales`, or `@acme/orders` for the topic of a linked mesh. */
   readonly name: string;
+  /** Whether this node is a keeper of the topic. */
+  readonly isKept: boolean;
   /**
    * Stores an event that `encodeEvent` has written, and calls `done` with the name of the event. Promises would take
    * most of the time of a program that appends very many events. Other callers use `appendTo`.
    */
   append(event: Uint8Array | PackedEvents, how: Appending, done: Appended): void;
+  /** Call this before an append for a user. A new topic counts against that user. Rejects if it has too many. */
+  claim(share: Share): Promise<void> | undefined;
+  /** Resolves with the gate for the positions that clients send. */
+  gate(): Promise<PositionGate>;
+  /** Like `gate`, for positions in stored events. Only a keeper has a log that it can compare them with. */
+  gateOfRecords(): Promise<PositionGate>;
   /** Returns the events in batches. No batch is empty. */
   read(query: ReadQuery): AsyncIterable<readonly ReadEvent[]>;
   /** Resolves with all events that this node has or had. */
   position(): Promise<Position>;
   /** Returns the last events that this node has appended and still has on its disk. */
-  ownEvents(last: number): AsyncIterable<OwnEvent>;
+  ownEvents(last: number, share?: Share): AsyncIterable<OwnEvent>;
   /**
    * Calls the listener whenever events of this node come back from other nodes, for example after a restored backup.
    * If that has already happened in this process, it calls the listener at once.
@@ -64,6 +83,7 @@ export interface TopicParts {
   readonly appends: Appends;
   readonly readings: Readings;
   readonly replicas: Replicas;
+  readonly kept: KeptSet;
 }
 
 export class TopicHandle implements Topic {
@@ -84,6 +104,24 @@ export class TopicHandle implements Topic {
     this.#parts.appends.add(this.key, event, how, done);
   }
 
+  get isKept(): boolean {
+    return this.#parts.kept.has(this.key);
+  }
+
+  claim(share: Share): Promise<void> | undefined {
+    return this.#parts.replicas.claim(this.key, share);
+  }
+
+  async gate(): Promise<PositionGate> {
+    const { replica, release } = await this.#parts.replicas.borrow(this.key);
+    release();
+    return replica.log;
+  }
+
+  async gateOfRecords(): Promise<PositionGate> {
+    return this.isKept ? this.gate() : KEEPERS_WORD;
+  }
+
   read(query: ReadQuery): AsyncIterable<readonly ReadEvent[]> {
     return this.#parts.readings.events(this.key, query).batches();
   }
@@ -94,7 +132,7 @@ export class TopicHandle implements Topic {
     return replica.log.seen.copy();
   }
 
-  async *ownEvents(last: number): AsyncGenerator<OwnEvent> {
+  async *ownEvents(last: number, share?: Share): AsyncGenerator<OwnEvent> {
     const { log } = await this.#parts.replicas.open(this.key);
     const writer = writerOf(this.#parts.self);
     const all = log.seen.copy();
@@ -102,7 +140,7 @@ export class TopicHandle implements Topic {
     for (const { incarnation, n } of log.seen.endsOf(writer))
       position.remove(writer, incarnation, Math.max(1, n - last + 1), n);
     if (position.contains(all)) return;
-    for await (const batches of log.read(position)) {
+    for await (const batches of log.read(position, { share })) {
       for (const batch of batches) {
         if (batch.writer !== writer) continue;
         let { first: n } = batch;

@@ -78,7 +78,12 @@ export class Topics {
     const linked = new LinkedTopics({ host, realms, folders });
     const reserve = new DiskReserve(host);
     const share = new TenantShare(host, (realm) => replicas.bytesIn(realm));
-    const replicas: Replicas = new Replicas({ folders, realms, create: (key) => Replica.open(key, context) });
+    const replicas: Replicas = new Replicas({
+      folders,
+      realms,
+      shares: host.shares,
+      create: (key) => Replica.open(key, context),
+    });
     const receivers = new Receivers({ host, kept, realms, passes, tenants, reserve, share, replicas });
     const keepers = new Keepers(host, rights, (name) => void this.#keepersChanged(name));
     const context: ReplicaContext = {
@@ -88,7 +93,7 @@ export class Topics {
       onOwnEventsRestored: (key) => replicas.ownEventsRestored(key),
     };
     const readings = new Readings({ host, kept, tenants, linked, replicas });
-    this.#parts = { self: host.self.id, appends: new Appends(replicas, linked), readings, replicas };
+    this.#parts = { self: host.self.id, appends: new Appends(replicas, linked), readings, replicas, kept };
     this.host = host;
     this.kept = kept;
     this.realms = realms;
@@ -125,8 +130,9 @@ export class Topics {
     if (mistake !== undefined) this.#cannotKeep(mistake);
     // Large logs take seconds to open. Calls wait for them, and after a failure the next call tries again.
     for (const key of this.kept.named) this.replicas.open(key).catch((error) => this.#cannotKeep(error));
-    for (const key of await this.folders.keys())
-      if (this.realms.isRemote(key) || this.keepers.of(key).length > 0) this.#openToPush(key);
+    const keys = await this.folders.keys();
+    this.replicas.inherit(keys);
+    for (const key of keys) if (this.realms.isRemote(key) || this.keepers.of(key).length > 0) this.#openToPush(key);
   }
 
   /** A linked mesh has become reachable, so topics that have found no keeper there search again. */
@@ -169,6 +175,8 @@ export class Topics {
     const { opened } = this.replicas;
     return {
       topicLogs: opened.length,
+      topicClaims: this.claims.size,
+      topicHeldBytes: this.host.shares.pool("memory").taken,
       topicReadings: this.readings.size,
       topicTenants: this.tenants.size,
       topicNamesElsewhere: this.#linked.size,

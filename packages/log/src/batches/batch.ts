@@ -71,6 +71,8 @@ export interface BatchHead {
 
 export interface Batch extends BatchHead {
   readonly bytes: Buffer;
+  /** Set in a part of a batch: so many events in `bytes` come before `first`. A part can only be read. */
+  readonly skipped?: number;
 }
 
 /** Many events in the format of a batch: each event is prefixed with its length. */
@@ -199,12 +201,12 @@ const BufferView = (Buffer as unknown as { readonly [Symbol.species]: BufferView
 type BufferViewConstructor = new (memory: ArrayBufferLike, from: number, length: number) => Buffer;
 
 /** Returns the events of a batch. The batch must be valid, as `decodeBatch` guarantees. */
-export function eventsOf({ bytes }: Batch): Buffer[] {
+export function eventsOf({ bytes, first, last, skipped = 0 }: Batch): Buffer[] {
   const { buffer, byteOffset } = bytes;
   const events: Buffer[] = [];
-  for (let at = HEAD_BYTES; at < bytes.length; ) {
+  for (let at = HEAD_BYTES, n = first - skipped; n <= last; n++) {
     const length = bytes.readUInt32BE(at);
-    events.push(new BufferView(buffer, byteOffset + at + LENGTH_BYTES, length));
+    if (n >= first) events.push(new BufferView(buffer, byteOffset + at + LENGTH_BYTES, length));
     at += LENGTH_BYTES + length;
   }
   return events;
@@ -287,6 +289,12 @@ export class BatchSplitter {
   #size = 0;
   /** When `#size` reaches this value, either the batch is complete or its length can be read. */
   #wantedSize = 0;
+  readonly #isFromKeeper: boolean;
+
+  /** Only a keeper's answer may say which events it has left out. */
+  constructor({ isFromKeeper = true } = {}) {
+    this.#isFromKeeper = isFromKeeper;
+  }
 
   /**
    * Returns the batches that this chunk completes. Throws `DecodeError` if the stream is damaged; do not use the
@@ -327,7 +335,7 @@ export class BatchSplitter {
   #lengthOf(bytes: Buffer): number {
     const code = codeOf(bytes);
     if (code === QUESTION_CODE) return QUESTION.length;
-    const length = code === LEFT_OUT_CODE ? leftOutLength(bytes) : batchLength(bytes);
+    const length = code === LEFT_OUT_CODE && this.#isFromKeeper ? leftOutLength(bytes) : batchLength(bytes);
     return length ?? (code === undefined ? QUESTION.length : CODE_AND_LENGTH_BYTES);
   }
 

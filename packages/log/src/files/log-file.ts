@@ -44,6 +44,14 @@ export interface LogDisk extends Pick<Disk, "open"> {
   readonly resign?: ((batch: Batch) => Batch | undefined) | undefined;
 }
 
+/** Lets a long read wait before and after each chunk. */
+export interface ChunkPace {
+  beforeChunk(bytes: number): Promise<void>;
+  /** Called before bytes are decoded. */
+  step(): Promise<void> | undefined;
+  afterChunk(batches: readonly Batch[]): Promise<void> | undefined;
+}
+
 export class OpenLogFile {
   readonly #disk: LogDisk;
   readonly #name: string;
@@ -75,7 +83,7 @@ export class OpenLogFile {
   }
 
   /** Reads some batches, beginning at the offset `at`. Reads nothing at or after the offset `end`. */
-  async read(at: number, end: number): Promise<ReadBatches> {
+  async read(at: number, end: number, pace?: ChunkPace): Promise<ReadBatches> {
     this.#sums ??= SignatureSums.read(this.#disk, this.#name);
     const sums = await this.#sums;
     // The hash of a batch does not cover its signature.
@@ -83,19 +91,21 @@ export class OpenLogFile {
       sums?.isDamaged(offset, batch) === true && this.#disk.isSigned?.(batch) !== true
         ? this.#disk.resign?.(batch)
         : batch;
-    return readBatches(this.#file, at, end, validate);
+    return readBatches(this.#file, at, end, validate, pace);
   }
 
   /**
    * Calls `take` for each intact batch. Returns the damage between the batches, and the offset where the last whole
    * batch ends.
    */
-  async readAll(size: number, take: (batch: Batch, at: number) => void, from = this.firstBatchAt) {
+  async readAll(size: number, take: (batch: Batch, at: number) => void, from = this.firstBatchAt, pace?: ChunkPace) {
     const damage: Omit<Damage, "file">[] = [];
     let at = from;
     let end = from;
     while (at < size) {
-      const { batches, next, damagedBytes, isWhole = false } = await this.read(at, size);
+      await pace?.beforeChunk(size - at);
+      const { batches, next, damagedBytes, isWhole = false } = await this.read(at, size, pace);
+      await pace?.afterChunk(batches);
       let offset = at;
       for (const batch of batches) {
         take(batch, offset);
@@ -241,7 +251,7 @@ function hashOf(bytes: Uint8Array): Buffer {
  * One read holds exactly four batches of the size that `appendAll` produces. If the fourth batch did not fit
  * completely, it would be read twice.
  */
-const CHUNK_BYTES = 4 * (BATCH_BYTES + HEAD_BYTES);
+export const CHUNK_BYTES = 4 * (BATCH_BYTES + HEAD_BYTES);
 const SEARCH_BYTES = 4 * 1024 * 1024;
 /**
  * Events can contain the batch marker. Each false marker makes the search for an intact batch decode many bytes in
@@ -249,7 +259,7 @@ const SEARCH_BYTES = 4 * 1024 * 1024;
  */
 const MAX_TRIED_BYTES = 512 * 1024 * 1024;
 
-interface ReadBatches {
+export interface ReadBatches {
   readonly batches: readonly Batch[];
   /** The offset at which the next read begins. */
   readonly next: number;
@@ -274,8 +284,10 @@ async function readBatches(
   at: number,
   end: number,
   validate: Validate = (_, batch) => batch,
+  pace?: ChunkPace,
 ): Promise<ReadBatches> {
   const chunk = await file.read(at, Math.min(CHUNK_BYTES, end - at));
+  await pace?.step();
   const batches: Batch[] = [];
   let used = 0;
   for (;;) {
@@ -286,7 +298,7 @@ async function readBatches(
     used += batch.bytes.length;
   }
   if (used > 0) return { batches, next: at + used, damagedBytes: 0 };
-  const large = await batchAt(file, at, end);
+  const large = await batchAt(file, at, end, pace);
   if (large !== undefined) {
     const next = at + large.bytes.length;
     const batch = validate(at, large);
@@ -308,8 +320,10 @@ function wholeBatch(bytes: Buffer): Batch | undefined {
   }
 }
 
-async function batchAt(file: DiskFile, at: number, end: number): Promise<Batch | undefined> {
-  return wholeBatch(await file.read(at, Math.min(MAX_BATCH_BYTES, end - at)));
+async function batchAt(file: DiskFile, at: number, end: number, pace?: ChunkPace): Promise<Batch | undefined> {
+  const bytes = await file.read(at, Math.min(MAX_BATCH_BYTES, end - at));
+  await pace?.step();
+  return wholeBatch(bytes);
 }
 
 /** Returns the offset of the next intact batch after a damaged batch, or `end` if the search finds none. */

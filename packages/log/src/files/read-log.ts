@@ -1,14 +1,23 @@
 /** Reads a log from a position, in the order in which its events arrived. */
+
 import { type Batch, eventsOf } from "../batches/batch.js";
 import type { Position } from "../positions/position.js";
 import { sequenceOf } from "./file-names.js";
-import { type Damage, type LogDisk, type LogFile, OpenLogFile, withLogFile } from "./log-file.js";
+import {
+  type ChunkPace,
+  type Damage,
+  type LogDisk,
+  type LogFile,
+  OpenLogFile,
+  type ReadBatches,
+  withLogFile,
+} from "./log-file.js";
+import { type Pacing, ReadPace } from "./read-pace.js";
 import { beforeOldest } from "./recovery.js";
 
-export interface ReadOptions {
+export interface ReadOptions extends Pacing {
   /** If true, the read waits for further events instead of ending. */
   readonly live?: boolean;
-  readonly signal?: AbortSignal;
   /** If true, the read includes events that this disk may still lose. Use this only to copy events to other disks. */
   readonly unsynced?: boolean;
   /**
@@ -82,7 +91,10 @@ class Changes {
   }
 }
 
-/** Yields each batch that has an event that the position lacks, and adds the batch's events to the position. */
+/**
+ * Yields each batch that has an event that the position lacks, and adds the batch's events to the position. A user's
+ * live read also yields an empty list when it has caught up, because each loop holds on to the last list that it got.
+ */
 export async function* readLog(source: LogSource, position: Position, options: ReadOptions): AsyncGenerator<Batch[]> {
   const { live = false, signal, unsynced = false, offset = {} } = options;
   const clarified = new Set<string>();
@@ -99,7 +111,23 @@ export async function* readLog(source: LogSource, position: Position, options: R
     position.add(writer, incarnation, first, last);
     return true;
   };
-  let entry = source.files().find((file) => file.name === offset.file) ?? (await firstUnread(source, position));
+  const pace = new ReadPace(options);
+  const newIn = async (read: ReadBatches, name: string, at: number) => {
+    const turn = pace.afterChunk(read.batches);
+    if (turn !== undefined) await turn;
+    if (read.damagedBytes > 0) source.report({ file: name, at, bytes: read.damagedBytes });
+    offset.file = name;
+    offset.at = at;
+    const batches: Batch[] = [];
+    for (const batch of read.batches) {
+      const { writer } = batch;
+      if (!clarified.has(writer)) await clarify(writer);
+      if (isNew(batch)) batches.push(batch);
+    }
+    return { batches, next: read.next };
+  };
+  let entry =
+    source.files().find((file) => file.name === offset.file) ?? (await firstUnread(source, position, options));
   let gone: LogFile | undefined;
   const changes = new Changes(source, signal);
   try {
@@ -124,26 +152,24 @@ export async function* readLog(source: LogSource, position: Position, options: R
       }
       try {
         let at = (offset.file === name && offset.at) || file.firstBatchAt;
+        let batches: Batch[];
         while (!isOver()) {
           const { newest, size } = entry;
           const isInMemory = newest?.at === at && (unsynced || newest.read.next <= size);
           if (!isInMemory && at >= size) {
             if (source.files().at(-1) !== entry) break;
             if (!live) return;
-            await changes.next();
+            const wasLarge = pace.isLarge;
+            batches = [];
+            pace.release();
+            if (wasLarge) yield batches;
+            else await changes.next();
             continue;
           }
-          const read = isInMemory ? newest.read : await file.read(at, size);
-          if (read.damagedBytes > 0) source.report({ file: name, at, bytes: read.damagedBytes });
-          offset.file = name;
-          offset.at = at;
-          at = read.next;
-          const batches: Batch[] = [];
-          for (const batch of read.batches) {
-            const { writer } = batch;
-            if (!clarified.has(writer)) await clarify(writer);
-            if (isNew(batch)) batches.push(batch);
-          }
+          if (isInMemory) pace.release();
+          else if (options.share !== undefined) await pace.beforeChunk(size - at);
+          if (isOver()) return;
+          ({ batches, next: at } = await newIn(isInMemory ? newest.read : await file.read(at, size, pace), name, at));
           if (batches.length > 0) yield batches;
         }
       } finally {
@@ -153,6 +179,7 @@ export async function* readLog(source: LogSource, position: Position, options: R
       }
     }
   } finally {
+    pace.release();
     changes.close();
   }
 }
@@ -161,7 +188,7 @@ export async function* readLog(source: LogSource, position: Position, options: R
  * Returns the file in which a reader begins: the last file such that the reader has all earlier events that this log
  * still holds. Uses binary search, because a keeper can have thousands of files.
  */
-async function firstUnread(source: LogSource, position: Position): Promise<LogFile | undefined> {
+async function firstUnread(source: LogSource, position: Position, { share }: Pacing): Promise<LogFile | undefined> {
   const candidates = [...source.files()];
   if (candidates.length < 2) return candidates[0];
   const held = source.held();
@@ -172,6 +199,7 @@ async function firstUnread(source: LogSource, position: Position): Promise<LogFi
   while (low < high) {
     const middle = Math.ceil((low + high) / 2);
     const before = await headOf(source, candidates[middle]!.name);
+    await share?.step();
     if (before !== undefined && hasRead(before)) low = middle;
     else high = middle - 1;
   }
@@ -183,7 +211,7 @@ function headOf(source: LogSource, name: string): Promise<Position | undefined> 
   return withLogFile(source.disk(), name, async ({ head }) => head?.before).catch(() => undefined);
 }
 
-export interface Beginning {
+export interface Beginning extends Pacing {
   /** The reader begins with the last events, and this is how many it wants. */
   readonly last?: number | undefined;
   /** The reader wants only events since this time, by their writers' clocks. The value is a Unix time in ms. */
@@ -211,17 +239,17 @@ const MAX_AHEAD_MS = 3_600_000;
 export async function leftOut(
   disk: LogDisk,
   files: readonly LogFile[],
-  { last = Number.POSITIVE_INFINITY, sinceMs = 0, isWanted, signal }: Beginning,
+  beginning: Beginning,
   seen: Position,
 ): Promise<Position> {
+  const { last = Number.POSITIVE_INFINITY, sinceMs = 0, isWanted } = beginning;
   const isNew = ({ timeMs }: Batch) => timeMs >= sinceMs;
   const countOf = (batch: Batch) => (isWanted ? wantedIndexesOf(batch, isWanted).length : sizeOf(batch));
   let wanted = 0;
   let first = files.length;
   for (let index = files.length - 1; index >= 0 && wanted < last; index--) {
     let found = 0;
-    signal?.throwIfAborted();
-    const { modifiedMs } = await readFile(disk, files[index]!, (batch) => {
+    const { modifiedMs } = await readFile(disk, files[index]!, beginning, (batch) => {
       if (isNew(batch)) found += countOf(batch);
     });
     wanted += found;
@@ -232,8 +260,7 @@ export async function leftOut(
   let surplus = Math.max(0, wanted - last);
   const position = (await beforeOldest(disk, files.slice(first))).rebasedOn(seen.incarnations);
   for (const file of files.slice(first)) {
-    signal?.throwIfAborted();
-    await readFile(disk, file, (batch) => {
+    await readFile(disk, file, beginning, (batch) => {
       const { writer, incarnation } = batch;
       let count = sizeOf(batch);
       if (isNew(batch)) {
@@ -258,9 +285,17 @@ const sizeOf = ({ first, last }: Batch): number => last - first + 1;
 const wantedIndexesOf = (batch: Batch, isWanted: (event: Uint8Array) => boolean): number[] =>
   eventsOf(batch).flatMap((event, index) => (isWanted(event) ? [index] : []));
 
-function readFile(disk: LogDisk, { name, size }: LogFile, take: (batch: Batch) => void) {
+/** Throws as soon as the signal of the read has aborted. */
+function readFile(disk: LogDisk, { name, size }: LogFile, pacing: Pacing, take: (batch: Batch) => void) {
+  const pace = new ReadPace(pacing);
+  const untilAborted: ChunkPace = {
+    beforeChunk: (bytes) => pace.beforeChunk(bytes).then(() => pacing.signal?.throwIfAborted()),
+    step: () => pace.step(),
+    afterChunk: (batches) => pace.afterChunk(batches),
+  };
+  pacing.signal?.throwIfAborted();
   return withLogFile(disk, name, async (file) => {
-    await file.readAll(size, take);
+    await file.readAll(size, take, file.firstBatchAt, untilAborted).finally(() => pace.release());
     return { before: file.head?.before, modifiedMs: await file.modifiedMs() };
   });
 }

@@ -41,6 +41,13 @@ export class Incarnations {
     this.#known = known;
   }
 
+  /** Counts the incarnations that are stored here, and not in `known`. */
+  get ownCount(): number {
+    let count = 0;
+    for (const origins of this.#origins.values()) count += origins.size;
+    return count;
+  }
+
   originOf(writer: string, incarnation: string): Origin | undefined {
     return this.#known?.originOf(writer, incarnation) ?? this.#origins.get(writer)?.get(incarnation);
   }
@@ -58,12 +65,17 @@ export class Incarnations {
     origins.set(incarnation, origin);
   }
 
-  /** Copies the lineage of an incarnation from what another node reports. Never replaces a known origin. */
-  adopt(others: Incarnations, writer: string, incarnation: string): void {
+  /**
+   * Copies the lineage of an incarnation from what another node reports. Never replaces a known origin, and
+   * stops when `mayLearn` refuses a new one.
+   */
+  adopt(others: Incarnations, writer: string, incarnation: string, mayLearn?: () => boolean): void {
     if (others === this || others === this.#known) return;
     for (const [each, origin] of others.line(writer, incarnation)) {
       if ((this.#origins.get(writer)?.size ?? 0) >= MAX_ADOPTED) return;
-      if (this.originOf(writer, each) === undefined) this.learn(writer, each, origin);
+      if (this.originOf(writer, each) !== undefined) continue;
+      if (mayLearn?.() === false) return;
+      this.learn(writer, each, origin);
     }
   }
 

@@ -47,9 +47,15 @@ export function positionToText(position: Position): string {
 
 /** Throws only `DecodeError`. `known` holds the incarnations of the log that the position is used with. */
 export function positionFromText(text: string, known?: Incarnations): Position {
-  if (text === "") return new Position(new Incarnations(known));
-  if (text.length > MAX_TEXT_LENGTH || !TEXT.test(text)) throw new DecodeError("not a position");
-  return decodePosition(Buffer.from(text, "base64url"), known);
+  return decodePosition(bytesOfPosition(text), known);
+}
+
+/** Takes a position as bytes or as a string. Throws only `DecodeError`. */
+export function bytesOfPosition(given: Uint8Array | string): Uint8Array {
+  if (typeof given !== "string") return given;
+  if (given === "") return Uint8Array.of(VERSION, 0);
+  if (given.length > MAX_TEXT_LENGTH || !TEXT.test(given)) throw new DecodeError("not a position");
+  return Buffer.from(given, "base64url");
 }
 
 /** `namedIncarnations` is the maximum number of incarnations that are listed for each branch. */
@@ -99,8 +105,23 @@ function lineageOf(incarnations: Incarnations, writer: string, incarnation: stri
   return { names, froms, hasEarlier: true };
 }
 
-/** Throws only `DecodeError`. `isOwn` means that the bytes come from this disk, so `POSITION_LIMITS` do not apply. */
-export function decodePosition(bytes: Uint8Array, known?: Incarnations, isOwn = false): Position {
+/** Describes an end before its gaps and incarnations are decoded. `branches` counts its writer's ends up to this one. */
+export interface EndShape {
+  readonly branches: number;
+  readonly gaps: number;
+  readonly incarnations: number;
+}
+
+/**
+ * Throws a `DecodeError`, or what `onEnd` throws. `isOwn` means that the bytes come from this disk, so `POSITION_LIMITS`
+ * do not apply. Positions from requests and events go through `Log.admit` instead.
+ */
+export function decodePosition(
+  bytes: Uint8Array,
+  known?: Incarnations,
+  isOwn = false,
+  onEnd?: (shape: EndShape) => void,
+): Position {
   const reader = new Reader(bytes);
   if (reader.byte() !== VERSION) throw new DecodeError("a position of an unknown version", 0);
   const incarnations = new Incarnations(known);
@@ -111,7 +132,10 @@ export function decodePosition(bytes: Uint8Array, known?: Incarnations, isOwn = 
     const writer = reader.hex(WRITER_BYTES);
     const n = reader.positive();
     const shape = reader.number();
-    const gaps = shape % 2 === 1 ? Gaps.of(readGaps(reader, n)) : Gaps.NONE;
+    const gapCount = shape % 2 === 1 ? reader.positive() : 0;
+    const branches = ends.get(writer) ?? new Map<string, End>();
+    onEnd?.({ branches: branches.size + 1, gaps: gapCount, incarnations: Math.floor(shape / 4) });
+    const gaps = Gaps.of(readGaps(reader, gapCount, n));
     const incarnation = readLineage(
       reader,
       incarnations,
@@ -119,7 +143,6 @@ export function decodePosition(bytes: Uint8Array, known?: Incarnations, isOwn = 
       Math.floor(shape / 4),
       Math.floor(shape / 2) % 2 === 1,
     );
-    const branches = ends.get(writer) ?? new Map<string, End>();
     if (branches.has(incarnation)) throw new DecodeError("an end occurs twice", reader.at);
     if (branches.size >= POSITION_LIMITS.branches && !isOwn)
       throw new DecodeError("a writer with too many branches", reader.at);
@@ -136,13 +159,18 @@ export function decodePosition(bytes: Uint8Array, known?: Incarnations, isOwn = 
 }
 
 /**
- * Whether other nodes could still decode the position if this writer got a further branch. To leave a margin for more
+ * Whether other nodes could still decode the position if this writer, whose ends are `own`, got a further branch. To leave a margin for more
  * branches, the position may use only half of each limit.
  */
-export function hasRoomForBranch(position: Position, writer: string, incarnation: string): boolean {
+export function hasRoomForBranch(
+  position: Position,
+  writer: string,
+  incarnation: string,
+  own: readonly End[],
+): boolean {
   let ends = 0;
   for (const each of position.writers) ends += position.endsOf(each).length;
-  const branches = position.endsOf(writer).map((end) => end.incarnation);
+  const branches = own.map((end) => end.incarnation);
   if (ends >= POSITION_LIMITS.ends / 2 || branches.length >= POSITION_LIMITS.branches / 2) return false;
   return countSteps(position.incarnations, writer, [incarnation, ...branches]) <= POSITION_LIMITS.incarnations / 2;
 }
@@ -158,10 +186,10 @@ function countSteps(incarnations: Incarnations, writer: string, branches: Iterab
   return steps;
 }
 
-function readGaps(reader: Reader, n: number): Range[] {
+function readGaps(reader: Reader, count: number, n: number): Range[] {
   const gaps: Range[] = [];
   let after = 0;
-  for (let left = reader.positive(); left > 0; left--) {
+  for (let left = count; left > 0; left--) {
     const first = after + reader.positive();
     after = first + reader.number();
     if (after > n) throw new DecodeError("a gap after the end", reader.at);

@@ -7,9 +7,11 @@
  *
  * Owner: `serveMqtt`, which ends it with `end`. Bounds: those of its parts.
  */
+
 import type { Events } from "@meshwork/events";
 import type { Position } from "@meshwork/log";
 import { VERSION } from "@meshwork/node";
+import type { Share, Shares } from "@meshwork/protocol";
 import type { HubLimits } from "../limits.js";
 import { retainedTopicOf, sessionsTopicOf } from "../options.js";
 import { isReserved, SystemTopics, type SystemTopicsOptions } from "../retained/system-topics.js";
@@ -28,7 +30,7 @@ import { UnusedGroups } from "./unused-groups.js";
 import type { LastWill } from "./wills.js";
 
 export interface BrokerOptions extends Pick<SystemTopicsOptions, "name" | "directory"> {
-  readonly events: Pick<Events, "clock" | "groups" | "topic">;
+  readonly events: Pick<Events, "clock" | "groups" | "shares" | "topic">;
   readonly topic: string;
   /** The id of this node. */
   readonly self: string;
@@ -44,6 +46,7 @@ export interface BrokerOptions extends Pick<SystemTopicsOptions, "name" | "direc
 
 export class Broker {
   readonly limits: HubLimits;
+  readonly shares: Shares;
   readonly store: SessionStore;
   readonly dispatcher: Dispatcher;
   readonly intake: Intake;
@@ -68,29 +71,34 @@ export class Broker {
 
   private constructor(options: BrokerOptions) {
     const { events, self, limits, expire, warn: onError } = options;
-    const { clock, groups } = events;
+    const { clock, groups, shares } = events;
+    shares.configure("mqttSharedSubscriptions", { total: limits.sharedSubscriptions });
+    shares.configure("mqttSessions", { perUser: limits.sessions });
+    shares.configure("mqttRetained", { total: limits.retainedMessages });
+    shares.configure("mqttRetainedBytes", { total: limits.retainedBytes });
     const topic = events.topic(options.topic);
     const sessionsTopic = events.topic(sessionsTopicOf(topic.name));
-    const store = new SessionStore({ clock, self, onError, topic: sessionsTopic }, limits.sessions);
+    const store = new SessionStore({ clock, self, onError, topic: sessionsTopic }, shares);
     const history = new History({ ...options, topic, store });
     const dispatcher = new Dispatcher({
-      ...{ topic, clock, self, limits, onError },
+      ...{ topic, clock, self, limits, shares, onError },
       retainedTopic: events.topic(retainedTopicOf(topic.name)),
       lifetimes: new Lifetimes(expire),
       history,
       systemTopics: (filter) => this.system.matching(filter),
     });
     const shared = new SharedSubscriptions({
-      ...{ groups, topic, limit: limits.sharedSubscriptions, signal: dispatcher.signal, onError },
+      ...{ groups, topic, signal: dispatcher.signal, onError },
       checked: (message, { id, timeMs }) =>
         dispatcher.isReplaced(message, id, message.datedMs ?? timeMs)
           ? undefined
           : dispatcher.lifetimes.limit(message, timeMs),
-      unwanted: (filter) => this.#unwantedBy(filter),
+      unwanted: (filter, share) => this.#unwantedBy(filter, share),
     });
     const publishWill = (last: LastWill) => this.#publishWill(last);
     this.#options = options;
     this.limits = limits;
+    this.shares = shares;
     this.store = store;
     this.#history = history;
     this.dispatcher = dispatcher;
@@ -184,7 +192,7 @@ export class Broker {
     };
   }
 
-  async #unwantedBy(filter: string): Promise<Position | undefined> {
+  async #unwantedBy(filter: string, share: Share): Promise<Position | undefined> {
     const { events, topic, self } = this.#options;
     const isOwn = this.store.hasSubscription(filter);
     await this.intake.flush();
@@ -192,6 +200,7 @@ export class Broker {
     const elsewhere = await sharedFilters(events, topic, {
       from: "disk",
       except: self,
+      share,
       signal: this.dispatcher.signal,
     });
     return isOwn || elsewhere.has(groupOf(filter)) ? undefined : before;

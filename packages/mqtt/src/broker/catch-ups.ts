@@ -7,10 +7,12 @@
  * Owner: the dispatcher, whose signal ends it. Bound: the sessions of connected clients. A session whose client takes
  * nothing more leaves the reading, and joins a later one.
  */
+
 import { backOff, type HostClock, type ReadEvent, type Topic } from "@meshwork/events";
 import { Incarnations, type Position, type ReadOffset } from "@meshwork/log";
 import type { Delivery } from "../sessions/delivery.js";
 import type { Session } from "../sessions/session.js";
+import { inSlices } from "../topics/in-slices.js";
 
 /** A client that is far behind must not hold up others that come back. */
 const MAX_READINGS = 4;
@@ -94,12 +96,16 @@ export class CatchUps {
     for await (const events of topic.read({ after: sharedBy(readers), from: "disk", offset, signal })) {
       await prepare(events);
       const limit = followed();
-      const isAhead = !events.at(-1)!.isIn(limit);
-      for (const event of isAhead ? events.filter((each) => each.isIn(limit)) : events)
-        match(event, readers, (session, delivery) => offer(session, delivery, event));
-      const reached = isAhead ? limit : events.at(-1)!.reached;
-      for (const session of readers) session.behind!.merge(reached);
-      if (!this.#letJoin(readers)) return;
+      const handle = (event: ReadEvent) => {
+        if (event.isIn(limit)) match(event, readers, (session, delivery) => offer(session, delivery, event));
+      };
+      // A session can end between two slices, and its position then has to name all that it was offered.
+      await inSlices(events, handle, (last) => {
+        const reached = last.isIn(limit) ? last.reached : limit;
+        for (const session of readers) session.behind!.merge(reached);
+        return this.#letJoin(readers);
+      });
+      if (readers.size === 0) return;
     }
     // Limits may have deleted some of the events, and others have expired.
     for (const session of readers) session.behind!.merge(atStart);

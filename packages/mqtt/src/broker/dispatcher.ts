@@ -6,7 +6,7 @@
  */
 import { type HostClock, isExpired, Queue, type ReadEvent, type Topic } from "@meshwork/events";
 import type { Position } from "@meshwork/log";
-import { MeshError, writerOfId } from "@meshwork/protocol";
+import { MeshError, type Shares, writerOfId } from "@meshwork/protocol";
 import type { HubLimits } from "../limits.js";
 import { RetainedMessages, retainedValue } from "../retained/retained-messages.js";
 import { type Delivery, deliveryOf } from "../sessions/delivery.js";
@@ -30,6 +30,7 @@ export interface DispatcherOptions {
   readonly clock: HostClock;
   readonly self: string;
   readonly limits: HubLimits;
+  readonly shares: Shares;
   readonly lifetimes: Lifetimes;
   readonly history: Pick<History, "has" | "isBefore">;
   /** Returns the hub's own topics below `$SYS` that match. */
@@ -39,7 +40,7 @@ export interface DispatcherOptions {
 
 export class Dispatcher {
   readonly subscriptions = new Subscriptions<Session>();
-  readonly mailboxes = new Mailboxes();
+  readonly mailboxes: Mailboxes;
   readonly retained: RetainedMessages;
   readonly lifetimes: Lifetimes;
   readonly catchUps: CatchUps;
@@ -61,6 +62,7 @@ export class Dispatcher {
     const isWanted = (name: string) => this.subscriptions.isWanted(name) || this.mailboxes.subscriptions.isWanted(name);
     this.#options = options;
     this.lifetimes = lifetimes;
+    this.mailboxes = new Mailboxes(options.shares);
     this.#contents = new EventContents({ topic, signal, isWanted, onError });
     this.retained = new RetainedMessages({
       ...options,
@@ -106,6 +108,12 @@ export class Dispatcher {
   }
 
   // New messages
+
+  /** Counts the subscriptions that a message will be offered to. Returns 0 if the hub has no more than `few` in all. */
+  deliveriesFor(topic: string, few: number): number {
+    const [connected, away] = [this.subscriptions, this.mailboxes.subscriptions];
+    return connected.size + away.size <= few ? 0 : connected.count(topic) + away.count(topic);
+  }
 
   /** The feed leaves out this node's event with this number. The log reports a number before readers see its event. */
   leaveOut(n: number): void {

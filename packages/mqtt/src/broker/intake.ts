@@ -11,8 +11,8 @@
 import { Queue, type Topic } from "@meshwork/events";
 import type { Appended } from "@meshwork/log";
 import { decodeEvent, encodeEvent } from "@meshwork/protocol";
-import { type HubLimits, LimitError } from "../limits.js";
-import { type Publish, Reason } from "../packets/packet.js";
+import type { HubLimits } from "../limits.js";
+import type { Publish } from "../packets/packet.js";
 import { retainedValue } from "../retained/retained-messages.js";
 import { appendParts, encodeInParts, loadLarge, readHead } from "../topics/large-events.js";
 import { type EventParts, eventOf, isRetained, messageOf, withDate } from "../topics/message.js";
@@ -93,9 +93,7 @@ export class Intake {
     const { retained, lifetimes } = dispatcher;
     const event = eventOf(clientId, message, lifetimes.msOf(message.topic));
     if (!message.retain) return { event, value: undefined, bytes: encodeInParts(event) };
-    const limit = retained.limitFor(event.key, retainedValue(event, 0, `${self}/`));
-    if (limit !== undefined)
-      throw new LimitError(Reason.quotaExceeded, "its user has too many retained messages", limit);
+    retained.reserve(event.key, retainedValue(event, 0, `${self}/`));
     const changedAtMs = retained.begin(event.key, heardAtMs);
     const dated = heardAtMs === undefined ? event : withDate(event, changedAtMs);
     return {

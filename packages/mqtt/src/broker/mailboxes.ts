@@ -6,19 +6,22 @@
  * A mailbox only spares the session a part of the log. Whatever it lacks, because it is full or the hub has restarted,
  * the session reads from the log.
  *
- * Owner: the dispatcher. Bounds: `MAX_SUBSCRIPTIONS` and `MAX_BYTES` for all mailboxes, and `ONE_BOX_BYTES` for each.
+ * Owner: the dispatcher. Bounds: the pool `mqttMailboxes`, and `ONE_BOX_BYTES` of new messages for each mailbox.
  */
+
 import type { ReadEvent } from "@meshwork/events";
 import { Incarnations, Position, positionFromText } from "@meshwork/log";
+import { clientUser, type Hold, type Shares } from "@meshwork/protocol";
 import { parseShared } from "../packets/filters.js";
+import { userOf } from "../sessions/client-id.js";
 import { bytesOf, type Delivery } from "../sessions/delivery.js";
 import type { StoredSubscription } from "../sessions/session-record.js";
-import type { Subscribed } from "../sessions/subscription-set.js";
+import { memoryOfFilter, type Subscribed } from "../sessions/subscription-set.js";
 import type { Message } from "../topics/message.js";
 import { type Origin, Subscriptions } from "./subscriptions.js";
 
-const MAX_SUBSCRIPTIONS = 100_000;
-const MAX_BYTES = 32 * 2 ** 20;
+/** A letter takes about this much more memory than its limit counts. */
+const LETTER_BYTES = 400;
 const ONE_BOX_BYTES = 256 * 1024;
 
 export interface Letter {
@@ -38,6 +41,7 @@ interface Mailbox {
   until: Position | undefined;
   readonly letters: Letter[];
   bytes: number;
+  readonly memory: Hold;
 }
 
 /** What a session has missed. */
@@ -58,7 +62,12 @@ export const letsMessagesWait = ({ qos, earlier, filter }: Subscribed | StoredSu
 export class Mailboxes {
   readonly subscriptions = new Subscriptions<Mailbox>();
   readonly #boxes = new Map<string, Mailbox>();
+  readonly #shares: Shares;
   #bytes = 0;
+
+  constructor(shares: Shares) {
+    this.#shares = shares;
+  }
 
   sizes(): Record<string, number> {
     const mqttMailboxSubscriptions = this.subscriptions.size;
@@ -77,14 +86,14 @@ export class Mailboxes {
   open(clientId: string, all: readonly Subscribed[], followed: Position, leftovers?: readonly Delivery[]): void {
     const subscriptions = all.filter(letsMessagesWait);
     const bytes = leftovers?.reduce((sum, each) => sum + bytesOf(each), 0) ?? 0;
-    const hasLeftovers = leftovers !== undefined && bytes <= (MAX_BYTES - this.#bytes) / 2;
+    const ofFilters = subscriptions.reduce((sum, { filter }) => sum + memoryOfFilter(filter), 0);
+    const memory = this.#shares.open(clientUser(userOf(clientId))).tryHold("mqttMailboxes", ofFilters);
+    if (memory === undefined) return;
+    const hasLeftovers =
+      leftovers !== undefined && memory.tryResize(ofFilters + bytes + LETTER_BYTES * leftovers.length);
     const letters = (hasLeftovers ? leftovers : []).map((each) => letterOf(each, copyOf(each.message), undefined));
-    if (
-      subscriptions.length + letters.length === 0 ||
-      this.subscriptions.size + subscriptions.length > MAX_SUBSCRIPTIONS
-    )
-      return;
-    const content = { letters, hasLeftovers, bytes: hasLeftovers ? bytes : 0 };
+    if (subscriptions.length + letters.length === 0) return;
+    const content = { letters, hasLeftovers, memory, bytes: hasLeftovers ? bytes : 0 };
     const box: Mailbox = { clientId, subscriptions, since: followed, until: undefined, ...content };
     this.#bytes += box.bytes;
     this.#boxes.set(clientId, box);
@@ -96,7 +105,8 @@ export class Mailboxes {
     this.subscriptions.match(message, origin, (box, delivery) => {
       if (delivery.qos === 0) return;
       const bytes = bytesOf(delivery);
-      if (box.bytes + bytes > ONE_BOX_BYTES || this.#bytes + bytes > MAX_BYTES) return void this.#seal(box, event);
+      const fits = box.bytes + bytes <= ONE_BOX_BYTES && box.memory.tryResize(box.memory.amount + bytes + LETTER_BYTES);
+      if (!fits) return void this.#seal(box, event);
       copy ??= copyOf(message);
       box.letters.push(letterOf(delivery, copy, event.changedAtMs));
       box.bytes += bytes;
@@ -114,6 +124,7 @@ export class Mailboxes {
     const box = this.#boxes.get(clientId);
     this.#boxes.delete(clientId);
     this.#bytes -= box?.bytes ?? 0;
+    box?.memory.release();
     for (const subscription of box?.subscriptions ?? []) this.subscriptions.remove(subscription);
   }
 

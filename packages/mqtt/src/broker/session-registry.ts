@@ -6,7 +6,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import { SharedWrite } from "@meshwork/events";
 import { positionToText } from "@meshwork/log";
-import type { HubLimits } from "../limits.js";
+import { type HubLimits, noRoom } from "../limits.js";
 import { parseShared } from "../packets/filters.js";
 import { type Delivery, removeEvent } from "../sessions/delivery.js";
 import { MAX_IN_FLIGHT } from "../sessions/outbox.js";
@@ -14,7 +14,7 @@ import { Session, type SessionOptions } from "../sessions/session.js";
 import { type Parts, pagePart, readShares, sharePart } from "../sessions/session-parts.js";
 import { fromStored, type SessionRecord, sentBefore } from "../sessions/session-record.js";
 import type { SessionStore } from "../sessions/session-store.js";
-import { type Subscribed, subscribedOf } from "../sessions/subscription-set.js";
+import { memoryOfFilter, type Subscribed, subscribedOf } from "../sessions/subscription-set.js";
 import type { Dispatcher } from "./dispatcher.js";
 import { letsMessagesWait } from "./mailboxes.js";
 import type { SharedSubscriptions } from "./shared-subscriptions.js";
@@ -86,13 +86,15 @@ export class SessionRegistry {
     store.save(waits ? { ...ended, will: stored, heardAtMs } : ended);
   }
 
-  /** The session sends nothing until `begin`. */
+  /** The session sends nothing until `begin`. Throws a PacketError if its subscriptions do not fit into memory. */
   open({ cleanStart, maySubscribe, ...options }: Opening): { readonly session: Session; readonly isPresent: boolean } {
     const { store, dispatcher, limits } = this.#options;
     const { clientId } = options;
     const known = cleanStart ? undefined : store.get(clientId);
     const pages = known !== undefined && store.isResumable(known) ? store.pagesOf(known) : undefined;
     const record = pages && known;
+    const bytes = pages?.flat().reduce((sum, { filter }) => sum + memoryOfFilter(filter), 0) ?? 0;
+    if (bytes > 0 && !options.share.hasRoom("overhead", bytes)) throw noRoom(options.share, "overhead", bytes);
     this.wills.returned(clientId, record !== undefined);
     const session = new Session({ ...options, limits, record, feed: dispatcher.feed });
     this.connected.add(session);

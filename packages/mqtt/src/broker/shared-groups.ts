@@ -17,7 +17,7 @@ export const groupOf = (filter: string): string =>
 
 export const isSharedGroup = (group: string): boolean => /^mqtt-[0-9a-f]{24}$/.test(group);
 
-interface SessionsQuery extends Pick<ReadQuery, "from" | "timeoutMs" | "signal"> {
+interface SessionsQuery extends Pick<ReadQuery, "from" | "timeoutMs" | "signal" | "share"> {
   readonly mesh?: string;
   /** The sessions of the hub with this id do not count. */
   readonly except?: string;

@@ -5,18 +5,17 @@
  *
  * Owner: the broker. Bound: the hub's limit of shared subscriptions. The hub leaves a group that has no client here.
  */
+import { setTimeout as sleep } from "node:timers/promises";
 import type { Groups, Joining, Membership, Topic } from "@meshwork/events";
 import type { Position } from "@meshwork/log";
-import { type GroupJob, type GroupResult, WORK_LIMITS } from "@meshwork/protocol";
+import { type GroupJob, type GroupResult, type Hold, type Share, WORK_LIMITS } from "@meshwork/protocol";
 import { LimitError } from "../limits.js";
-import { Shares } from "../listeners/shares.js";
 import { topicMatcher } from "../packets/filters.js";
 import { Reason } from "../packets/packet.js";
-import { userOf } from "../sessions/client-id.js";
 import { deliveryOf, hasEvent } from "../sessions/delivery.js";
 import type { Session } from "../sessions/session.js";
 import type { Subscribed } from "../sessions/subscription-set.js";
-import { LARGE_KEY, loadLarge, readHead } from "../topics/large-events.js";
+import { LARGE_KEY, loadLarge, PART_BYTES, readHead } from "../topics/large-events.js";
 import { type KeyedEvent, type Message, messageOf } from "../topics/message.js";
 import { groupOf } from "./shared-groups.js";
 
@@ -26,24 +25,26 @@ const RETRIES = 1_000;
 const LEAVING_MS = 1_000;
 /** A job can arrive before the parts of its large message. */
 const PARTS_MS = 60_000;
+/** While the queues of all members are full, a large message stays on the disk, and the hub looks again after this time. */
+const FULL_QUEUES_MS = 100;
 
 type Answer = (result: Omit<GroupResult, "id">) => void;
 
 export interface SharedSubscriptionsOptions {
   readonly groups: Groups;
   readonly topic: Topic;
-  readonly limit: number;
   readonly signal: AbortSignal;
   /** Returns the message as clients get it, or undefined if it is too old or was replaced. */
   readonly checked: (message: Message, job: GroupJob) => Message | undefined;
   /** Resolves with all events so far if no other session has this subscription, because it then begins anew. */
-  readonly unwanted: (filter: string) => Promise<Position | undefined>;
+  readonly unwanted: (filter: string, share: Share) => Promise<Position | undefined>;
   readonly onError: (error: unknown) => void;
 }
 
 interface Group {
-  /** The user of the first member. */
-  readonly user: string;
+  /** The group counts against the account of its first member. */
+  readonly account: Share;
+  readonly slot: Hold;
   readonly isWanted: (topic: string | undefined) => boolean;
   readonly members: Map<Session, Subscribed>;
   /** These members have their SUBACK. The first one gets the next message. */
@@ -59,11 +60,9 @@ interface Group {
 export class SharedSubscriptions {
   readonly #options: SharedSubscriptionsOptions;
   readonly #joined = new Map<string, Group>();
-  readonly #shares: Shares;
 
   constructor(options: SharedSubscriptionsOptions) {
     this.#options = options;
-    this.#shares = new Shares(options.limit);
   }
 
   get size(): number {
@@ -82,20 +81,32 @@ export class SharedSubscriptions {
 
   #join(session: Session, subscription: Subscribed, filter: string, isNew: boolean): Group {
     const { groups, topic, unwanted } = this.#options;
-    const user = userOf(session.clientId);
-    if (!this.#shares.take(user))
+    const { account } = session.share;
+    const slot = account.tryHold("mqttSharedSubscriptions");
+    if (slot === undefined)
       throw new LimitError(Reason.quotaExceeded, "its user has too many shared subscriptions", "sharedSubscriptions");
-    const group: Group = { user, isWanted: topicMatcher(filter), members: new Map(), ready: new Set(), early: [] };
+    const group: Group = {
+      account,
+      slot,
+      isWanted: topicMatcher(filter),
+      members: new Map(),
+      ready: new Set(),
+      early: [],
+    };
     const joining: Joining = {
       ...{ group: groupOf(subscription.filter), parallel: WORK_LIMITS.parallel, retries: RETRIES, isUnordered: true },
       // A keeper that has never heard of the group must not begin it later than the SUBACK has promised.
       ...{ fromNow: true, fromMs: isNew ? undefined : subscription.sinceMs },
+      user: account.user,
       onJob: (job, answer) => this.#run(group, job, answer),
     };
     this.#joined.set(subscription.filter, group);
     const begin = async () => {
       group.membership = groups.join(topic, joining);
-      const [, found] = await Promise.all([group.membership.joined, isNew ? unwanted(subscription.filter) : undefined]);
+      const [, found] = await Promise.all([
+        group.membership.joined,
+        isNew ? unwanted(subscription.filter, account) : undefined,
+      ]);
       group.unwanted = found;
     };
     group.begun = begin();
@@ -103,20 +114,33 @@ export class SharedSubscriptions {
   }
 
   #run(group: Group, job: GroupJob, answer: Answer): void {
-    const { topic, signal, onError } = this.#options;
+    const { signal, onError } = this.#options;
     const headers = Object.fromEntries(job.headers);
     const head = job.key === LARGE_KEY ? readHead(headers) : undefined;
     const offer = (content: Omit<KeyedEvent, "expiresAtMs">) => this.#offer(group, job, content, answer);
     if (!group.isWanted(head?.key ?? job.key)) answer({});
     else if (head === undefined) offer({ key: job.key, body: job.body, headers });
     else
-      loadLarge(topic, { id: job.id, headers }, AbortSignal.any([signal, AbortSignal.timeout(PARTS_MS)]), true).then(
+      this.#loadLarge(group, job.id, headers, head.count).then(
         (large) => offer(large!),
         (error) => {
           if (!signal.aborted) onError(error);
           answer({ isBack: signal.aborted });
         },
       );
+  }
+
+  /** A group hands out 1,000 jobs at once, and each can stand for megabytes. So it waits until its user has room. */
+  async #loadLarge({ account, members }: Group, id: string, headers: Record<string, string>, parts: number) {
+    const { topic, signal } = this.#options;
+    const room = await account.queue("readAhead", 2 * parts * PART_BYTES, signal);
+    try {
+      while (members.size > 0 && !signal.aborted && [...members.keys()].every(({ outbox }) => !outbox.queue.hasRoom))
+        await sleep(FULL_QUEUES_MS, undefined, { ref: false });
+      return await loadLarge(topic, { id, headers }, AbortSignal.any([signal, AbortSignal.timeout(PARTS_MS)]), true);
+    } finally {
+      room.release();
+    }
   }
 
   #offer(group: Group, job: GroupJob, content: Omit<KeyedEvent, "expiresAtMs">, answer: Answer): void {
@@ -147,7 +171,7 @@ export class SharedSubscriptions {
     group.ready.delete(session);
     if (group.members.size > 0) return;
     this.#joined.delete(filter);
-    this.#shares.giveBack(group.user);
+    group.slot.release();
     for (const run of group.early.splice(0)) run();
     void group.membership?.leave(LEAVING_MS);
   }

@@ -42,6 +42,11 @@ export class Subscriptions<Subscriber extends { readonly clientId: string }> {
     if (target !== undefined) this.#tree.remove(subscription.filter, target);
   }
 
+  /** Counts the subscriptions that match. */
+  count(topic: string): number {
+    return this.#tree.size === 0 ? 0 : this.#tree.count(topic);
+  }
+
   #targetsOf(topic: string): Target<Subscriber>[] {
     const found: Target<Subscriber>[] = [];
     if (this.#tree.size > 0) this.#tree.match(topic, (target) => found.push(target));
@@ -49,8 +54,10 @@ export class Subscriptions<Subscriber extends { readonly clientId: string }> {
   }
 
   /** Whether any subscriber that passes the test has a matching subscription. */
-  isWanted(topic: string, test: (subscriber: Subscriber) => boolean = () => true): boolean {
-    return this.#targetsOf(topic).some(({ subscriber }) => test(subscriber));
+  isWanted(topic: string, test?: (subscriber: Subscriber) => boolean): boolean {
+    return test === undefined
+      ? this.count(topic) > 0
+      : this.#targetsOf(topic).some(({ subscriber }) => test(subscriber));
   }
 
   /** Returns the subscriptions of one subscriber that match. */

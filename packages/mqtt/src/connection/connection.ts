@@ -2,13 +2,16 @@
  * The connection of one client. It logs the client in, passes its packets to the parts that handle them, and encodes
  * what the client gets.
  *
- * Owner: the server, until the connection ends. Bounds: those of `Input` and `Output`.
+ * Owner: the server, until the connection ends. Bounds: those of `Input` and `Output`, and its user's memory.
  */
+
 import type { Duplex } from "node:stream";
+import { clientUser, type Share, type User } from "@meshwork/protocol";
 import type { Broker } from "../broker/broker.js";
-import { type Fault, LimitError } from "../limits.js";
+import type { Fault } from "../limits.js";
+import type { Framing } from "../listeners/incoming.js";
 import { unanswered } from "../packets/decode.js";
-import { encodePacket } from "../packets/encode.js";
+import { encodeHead, encodePacket } from "../packets/encode.js";
 import {
   type ClientPacket,
   type Connect,
@@ -26,6 +29,7 @@ import type { Session, SessionClient } from "../sessions/session.js";
 import { eventOf } from "../topics/message.js";
 import type { Access } from "./access.js";
 import { takeAcknowledgement } from "./acknowledgements.js";
+import { ClientMemory } from "./client-memory.js";
 import { Input } from "./input.js";
 import { Output } from "./output.js";
 import { type Peer, shown } from "./peer.js";
@@ -34,12 +38,17 @@ import { Subscribing } from "./subscribing.js";
 
 const DEFAULT_RECEIVE_MAXIMUM = 65_535;
 const MAX_CLIENT_ID_BYTES = 1_024;
+/** A payload of this size is written as it is, so that all its receivers share one copy. */
+const UNCOPIED_BYTES = 16 * 1024;
 
 export interface ConnectionOptions {
   readonly stream: Duplex;
+  readonly framing?: Framing | undefined;
   readonly broker: Broker;
+  /** The connection counts against this user until its client has logged in. */
+  readonly stranger: User;
   /** Returns a promise if the hub needs time to check the password. */
-  readonly prepareLogin?: (connect: Connect) => Promise<unknown> | undefined;
+  readonly prepareLogin?: (connect: Connect, share: Share) => Promise<unknown> | undefined;
   /** Throws a PacketError if the client may not connect. `clientId` is the client's own id, or a new one. */
   readonly login: (connect: Connect, clientId: string) => Access;
   /** The client has said who it is. An earlier connection of the same client has to end now. */
@@ -62,6 +71,8 @@ export class Connection implements SessionClient {
   readonly #splitter: PacketSplitter;
   readonly #input: Input;
   readonly #output: Output;
+  #share: Share;
+  #memory: ClientMemory;
   #parts: Parts | undefined;
   #maximumPacketSize = Number.POSITIVE_INFINITY;
   #silenceMs = Number.POSITIVE_INFINITY;
@@ -73,11 +84,24 @@ export class Connection implements SessionClient {
   constructor(options: ConnectionOptions) {
     const { stream, broker } = options;
     this.#options = options;
-    this.#splitter = new PacketSplitter(broker.limits.packetBytes);
-    this.#output = new Output(stream, () => this.session?.pump());
+    this.#splitter = new PacketSplitter(broker.limits.packetBytes, broker.limits.subscriptions);
+    this.#share = broker.shares.accept(options.stranger);
+    this.#memory = this.#countAgainst(this.#share);
+    this.#output = new Output(stream, {
+      isTight: () => this.isTight,
+      onChange: () => this.#memory.changed(),
+      onRoom: () => this.#pumpInTurn(),
+    });
+    options.framing?.onRead(() => {
+      this.#memory.changed();
+      return this.step();
+    });
     this.#input = new Input({
       stream,
       splitter: this.#splitter,
+      step: () => this.step(),
+      isTight: () => this.isTight,
+      onChange: () => this.#memory.changed(),
       waitFor: (packet) => this.#waitFor(packet),
       handle: (packet) => this.#handle(packet),
       onBytes: (bytes) => {
@@ -109,6 +133,51 @@ export class Connection implements SessionClient {
     return this.#splitter.version ?? 4;
   }
 
+  // What the connection costs
+
+  step(): Promise<void> | undefined {
+    return this.#share.step();
+  }
+
+  get isTight(): boolean {
+    return this.#memory.isTight;
+  }
+
+  onQueued(): void {
+    this.#memory.changed();
+  }
+
+  checkMemory(): void {
+    this.#memory.check();
+  }
+
+  #pumpInTurn(): void {
+    const turn = this.step();
+    if (turn === undefined) this.session?.pump();
+    else void turn.then(() => this.session?.pump());
+  }
+
+  #countAgainst(share: Share): ClientMemory {
+    const { stream, framing } = this.#options;
+    const source = {
+      ownBytes: () =>
+        this.#input.bytes +
+        this.#output.copiedBytes +
+        (framing?.bufferedBytes() ?? 0) +
+        (this.#parts?.publications.bytes ?? 0),
+      messageBytes: () => (this.session?.outbox.memoryBytes ?? 0) + this.#output.uncopiedBytes,
+      messages: () => (this.session?.outbox.size ?? 0) + this.#output.uncopied.size,
+      payloads: () => [...(this.session?.outbox.payloads() ?? []), ...this.#output.uncopied],
+    };
+    return new ClientMemory(share, source, ({ message }) => {
+      this.fail(
+        new PacketError(Reason.quotaExceeded, `it holds the most memory of its user's connections; ${message}`),
+      );
+      // A client that reads nothing would keep its bytes for another second.
+      if (stream.writableLength > stream.writableHighWaterMark) stream.destroy();
+    });
+  }
+
   // What the client sends
 
   #waitFor(packet: ClientPacket): Promise<unknown> | undefined {
@@ -117,7 +186,7 @@ export class Connection implements SessionClient {
       return parts.subscribing.waitFor(packet) ?? parts.publications.waitFor(packet) ?? this.#output.untilTaken();
     if (packet.type !== "connect" || this.#isLoginPrepared) return undefined;
     this.#isLoginPrepared = true;
-    return this.#options.prepareLogin?.(packet);
+    return this.#options.prepareLogin?.(packet, this.#share);
   }
 
   #handle(packet: ClientPacket): void {
@@ -167,14 +236,17 @@ export class Connection implements SessionClient {
     const wantedSeconds =
       version === 5 ? (properties.sessionExpiryInterval ?? 0) : cleanStart ? 0 : this.#longestSeconds;
     const expirySeconds = Math.min(wantedSeconds, this.#longestSeconds);
-    if (expirySeconds > 0 && !broker.store.hasRoomFor(clientId))
-      throw new LimitError(Reason.quotaExceeded, "its user has too many lasting sessions", "sessions");
+    const share = broker.shares.open(clientUser(access.user));
+    broker.store.checkRoom(share, clientId, expirySeconds > 0, will);
     onConnected(clientId);
+    this.#memory.close();
+    this.#share = share;
+    this.#memory = this.#countAgainst(share);
     const { receiveMaximum = DEFAULT_RECEIVE_MAXIMUM, maximumPacketSize = Number.POSITIVE_INFINITY } = properties;
     const opening = { clientId, cleanStart, expirySeconds, will, receiveMaximum, maySubscribe: access.maySubscribe };
-    const { session, isPresent } = broker.sessions.open({ ...opening, client: this });
+    const { session, isPresent } = broker.sessions.open({ ...opening, share, client: this });
     broker.received.open(session, isPresent);
-    this.#parts = this.#partsOf({ broker, session, access, version, isBridge });
+    this.#parts = this.#partsOf({ broker, session, access, share, version, isBridge });
     this.#maximumPacketSize = maximumPacketSize;
     if (keepAliveSeconds > 0) this.#silenceMs = keepAliveSeconds * 1_500;
     this.#write({
@@ -207,9 +279,12 @@ export class Connection implements SessionClient {
 
   publish(delivery: Delivery, packetId: number | undefined, dup: boolean): boolean {
     try {
-      const bytes = encodePacket(packetOf(delivery, packetId, dup), this.#version);
-      if (bytes.length > this.#maximumPacketSize) throw new Error("it is larger than the client accepts");
-      this.#send(bytes);
+      const packet = packetOf(delivery, packetId, dup);
+      const payload = packet.payload.length >= UNCOPIED_BYTES ? packet.payload : undefined;
+      const bytes = (payload === undefined ? encodePacket : encodeHead)(packet, this.#version);
+      if (bytes.length + (payload?.length ?? 0) > this.#maximumPacketSize)
+        throw new Error("it is larger than the client accepts");
+      this.#send(bytes, payload);
       this.#options.broker.traffic.messagesOut++;
       return true;
     } catch (error) {
@@ -225,11 +300,11 @@ export class Connection implements SessionClient {
     else if (bytes.length > 0) this.#send(bytes);
   }
 
-  #send(bytes: Buffer): void {
+  #send(bytes: Buffer, payload?: Uint8Array): void {
     const { traffic } = this.#options.broker;
     traffic.packetsOut++;
-    traffic.bytesOut += bytes.length;
-    this.#output.send(bytes);
+    traffic.bytesOut += bytes.length + (payload?.length ?? 0);
+    this.#output.send(bytes, payload);
   }
 
   // The end
@@ -298,6 +373,7 @@ export class Connection implements SessionClient {
     this.#isClosed = true;
     this.#input.stop();
     this.#output.end();
+    this.#memory.close();
     onEnd();
     if (session === undefined) return;
     try {

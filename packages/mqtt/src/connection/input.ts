@@ -11,10 +11,18 @@ import type { ClientPacket } from "../packets/packet.js";
 import type { PacketSplitter } from "../packets/packet-splitter.js";
 
 const MAX_AHEAD_BYTES = 256 * 1024;
+/** A chunk takes about this much memory besides its bytes. */
+const CHUNK_OBJECT_BYTES = 200;
 
 export interface InputOptions {
   readonly stream: Duplex;
   readonly splitter: PacketSplitter;
+  /** Returns a promise if the client's user has to wait for its time. */
+  readonly step: () => Promise<void> | undefined;
+  /** While the user is short of memory, nothing is read behind a packet that waits. */
+  readonly isTight: () => boolean;
+  /** Called when `bytes` may have changed. */
+  readonly onChange: () => void;
   /** Returns a promise if the packet cannot be handled yet. The input asks again when the promise has resolved. */
   readonly waitFor: (packet: ClientPacket) => Promise<unknown> | undefined;
   readonly handle: (packet: ClientPacket) => void;
@@ -30,6 +38,8 @@ export class Input {
   readonly #options: InputOptions;
   readonly #chunks: Buffer[] = [];
   #bytes = 0;
+  /** The size of the chunk whose packets are being handled, and of a packet that it has completed. */
+  #currentBytes = 0;
   #packets: Generator<ClientPacket> | undefined;
   /** The packet that waits. */
   #next: ClientPacket | undefined;
@@ -54,15 +64,22 @@ export class Input {
     });
   }
 
+  /** The memory of all that has arrived and is not handled. */
+  get bytes(): number {
+    const { splitter, stream } = this.#options;
+    return this.#bytes + this.#currentBytes + splitter.bufferedBytes + stream.readableLength;
+  }
+
   #arrived(chunk: Buffer): void {
     if (this.#isStopped) return;
-    const { stream, onBytes } = this.#options;
+    const { stream, onBytes, isTight, onChange } = this.#options;
     this.heardMs = performance.now();
     this.#chunks.push(chunk);
-    this.#bytes += chunk.length;
+    this.#bytes += chunk.length + CHUNK_OBJECT_BYTES;
     onBytes(chunk.length);
-    if (!this.#isWaiting) this.#run();
-    else if (this.#bytes > MAX_AHEAD_BYTES || this.#next?.type === "connect") stream.pause();
+    if (!this.#isWaiting) return void this.#run();
+    if (this.#bytes > MAX_AHEAD_BYTES || isTight() || this.#next?.type === "connect") stream.pause();
+    onChange();
   }
 
   #take(): ClientPacket | undefined {
@@ -70,16 +87,19 @@ export class Input {
       const step = this.#packets?.next();
       if (step !== undefined && step.done !== true) return step.value;
       const chunk = this.#chunks.shift();
+      this.#currentBytes = chunk === undefined ? 0 : chunk.length + this.#options.splitter.bufferedBytes;
       this.#packets = chunk && this.#options.splitter.push(chunk);
       if (chunk === undefined) return undefined;
-      this.#bytes -= chunk.length;
+      this.#bytes -= chunk.length + CHUNK_OBJECT_BYTES;
     }
   }
 
   #run(): void {
-    const { stream, waitFor, handle, onError, onEnd } = this.#options;
+    const { stream, step, waitFor, handle, onChange, onError, onEnd } = this.#options;
     try {
       while (!this.#isStopped) {
+        const turn = step();
+        if (turn !== undefined) return void this.#wait(turn);
         const packet = this.#next ?? this.#take();
         if (packet === undefined) break;
         const waiting = waitFor(packet);
@@ -89,6 +109,8 @@ export class Input {
       }
     } catch (error) {
       onError(error);
+    } finally {
+      onChange();
     }
     if (this.#hasEnded) onEnd();
     else if (stream.isPaused()) this.#resume();
@@ -117,6 +139,8 @@ export class Input {
   stop(): void {
     this.#isStopped = true;
     this.#next = undefined;
+    this.#packets = undefined;
     this.#chunks.length = 0;
+    this.#options.splitter.discard();
   }
 }

@@ -1,5 +1,7 @@
 /** Decides who a client is, and what it may do. Owner: the server. Bound: that of `PasswordChecks`. */
+
 import { type Client, type KnownClients, mayPublish, maySubscribe, mayUseId, PasswordChecks } from "@meshwork/clients";
+import type { Share } from "@meshwork/protocol";
 import type { Incoming } from "../listeners/incoming.js";
 import { type Connect, PacketError, Reason } from "../packets/packet.js";
 import type { Access } from "./access.js";
@@ -22,9 +24,9 @@ export class Logins {
   }
 
   /** Returns a promise if a password that the operator has chosen must be checked before `accessOf`. */
-  prepare({ username, password }: Connect): Promise<void> | undefined {
+  prepare({ username, password }: Connect, share: Share): Promise<void> | undefined {
     const user = this.#named(username);
-    return user && password && this.#passwords.check(user, password);
+    return user && password && this.#passwords.check(user, password, share);
   }
 
   /** Throws a PacketError if the client may not connect. */

@@ -9,26 +9,52 @@ import type { Duplex } from "node:stream";
 const MAX_UNSENT_BYTES = 1024 * 1024;
 /** A client that takes nothing holds an ended connection no longer than this. */
 const ENDING_MS = 1_000;
+/** A write that waits takes about this much memory besides its bytes. */
+const WRITE_OBJECT_BYTES = 300;
+
+export interface OutputOptions {
+  /** While the client's user is short of memory, only little may wait here. */
+  readonly isTight: () => boolean;
+  /** Called when the waiting bytes have changed. */
+  readonly onChange: () => void;
+  /** Called when `hasRoom` may have become true again. */
+  readonly onRoom: () => void;
+}
 
 export class Output {
+  /** These payloads wait in the stream without having been copied. */
+  readonly uncopied = new Set<Uint8Array>();
+  uncopiedBytes = 0;
   readonly #stream: Duplex;
-  readonly #onRoom: () => void;
+  readonly #options: OutputOptions;
   /** Holds what this turn has for the client. */
   #unsent: Buffer[] = [];
   #unsentBytes = 0;
   /** Counts the answers that were sent although there was no room. */
   #answerBytes = 0;
+  /** Counts the writes that the stream has not finished. */
+  #writes = 0;
   #onTaken = () => {};
 
-  /** `onRoom` is called when `hasRoom` may have become true again. */
-  constructor(stream: Duplex, onRoom: () => void) {
+  constructor(stream: Duplex, options: OutputOptions) {
     this.#stream = stream;
-    this.#onRoom = onRoom;
+    this.#options = options;
     stream.on("drain", this.#drained).on("close", this.#drained);
   }
 
   get hasRoom(): boolean {
-    return this.#isOpen && this.#stream.writableLength + this.#unsentBytes < MAX_UNSENT_BYTES;
+    return this.#isOpen && this.#stream.writableLength + this.#unsentBytes < this.#maxBytes;
+  }
+
+  /** Below the stream's own mark, it would emit no `drain`. */
+  get #maxBytes(): number {
+    return this.#options.isTight() ? this.#stream.writableHighWaterMark : MAX_UNSENT_BYTES;
+  }
+
+  /** The memory of the waiting bytes that belong to this client alone. */
+  get copiedBytes(): number {
+    const waiting = this.#stream.writableLength;
+    return waiting && Math.max(0, waiting - this.uncopiedBytes) + WRITE_OBJECT_BYTES * this.#writes;
   }
 
   get #isOpen(): boolean {
@@ -36,33 +62,61 @@ export class Output {
   }
 
   /** The bytes of one turn travel together, because one write takes less time than many small ones. */
-  send(bytes: Buffer): void {
+  send(bytes: Buffer, payload?: Uint8Array): void {
     if (!this.#isOpen) return;
     if (!this.hasRoom) this.#answerBytes += bytes.length;
     if (this.#unsent.length === 0) process.nextTick(() => this.#flush());
     this.#unsent.push(bytes);
     this.#unsentBytes += bytes.length;
+    if (payload !== undefined) this.#sendUncopied(payload);
   }
+
+  #sendUncopied(shared: Uint8Array): void {
+    // The same message can wait here twice, so each write has a view of its own.
+    const payload = shared.subarray();
+    this.#stream.cork();
+    this.#flush();
+    this.uncopied.add(payload);
+    this.uncopiedBytes += payload.length;
+    this.#write(payload, () => {
+      this.uncopied.delete(payload);
+      this.uncopiedBytes -= payload.length;
+      this.#written();
+    });
+    this.#stream.uncork();
+  }
+
+  #write(bytes: Uint8Array, done = this.#written): boolean {
+    const hasRoom = this.#stream.write(bytes, done);
+    this.#writes++;
+    this.#options.onChange();
+    return hasRoom;
+  }
+
+  readonly #written = (): void => {
+    this.#writes--;
+    this.#options.onChange();
+  };
 
   #flush(): void {
     if (this.#unsent.length === 0) return;
     const wasFull = !this.hasRoom;
-    const bytes = this.#unsent.length === 1 ? this.#unsent[0] : Buffer.concat(this.#unsent, this.#unsentBytes);
+    const bytes = this.#unsent.length === 1 ? this.#unsent[0]! : Buffer.concat(this.#unsent, this.#unsentBytes);
     this.#unsent = [];
     this.#unsentBytes = 0;
     // If the system takes all bytes at once, the stream emits no `drain`.
-    if (this.#isOpen && this.#stream.write(bytes) && wasFull) setImmediate(this.#drained);
+    if (this.#isOpen && this.#write(bytes) && wasFull) setImmediate(this.#drained);
   }
 
   readonly #drained = (): void => {
     this.#answerBytes = 0;
     this.#onTaken();
-    this.#onRoom();
+    this.#options.onRoom();
   };
 
   /** Returns a promise if the client has to read its answers before it gets further ones. */
   untilTaken(): Promise<void> | undefined {
-    if (this.#answerBytes < MAX_UNSENT_BYTES) return undefined;
+    if (this.#answerBytes < this.#maxBytes) return undefined;
     return new Promise((resolve) => {
       this.#onTaken = resolve;
     });

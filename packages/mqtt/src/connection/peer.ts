@@ -1,3 +1,4 @@
+import type { Share } from "@meshwork/protocol";
 import type { Broker } from "../broker/broker.js";
 import type { Fault } from "../limits.js";
 import type { Packet, Version } from "../packets/packet.js";
@@ -9,6 +10,8 @@ export interface Peer {
   readonly broker: Broker;
   readonly session: Session;
   readonly access: Access;
+  /** The user's share for this connection. */
+  readonly share: Share;
   readonly version: Version;
   /** Whether the client is another broker, which must not get back what it sends. */
   readonly isBridge: boolean;

@@ -4,18 +4,26 @@
  * Owner: a connection. Bounds: `MAX_UNSTORED_BYTES`, the hub's limits of unconfirmed messages and topic aliases, and
  * the 65,535 packet ids of messages with QoS 2 that the client has not released.
  */
-import { LimitError } from "../limits.js";
+
+import { LimitError, noRoom } from "../limits.js";
 import { type Ack, type ClientPacket, PacketError, type Publish, Reason } from "../packets/packet.js";
+import { propertiesSize } from "../packets/properties.js";
 import { isReserved } from "../retained/system-topics.js";
 import type { ReceivedMessage } from "../sessions/session.js";
 import { Confirmations } from "./confirmations.js";
 import { type Peer, shown } from "./peer.js";
+import { PublishPace } from "./publish-pace.js";
 
 const MAX_UNSTORED_BYTES = 4 * 2 ** 20;
 /** A message that waits for the disk takes about this much memory besides its payload. */
 const MESSAGE_BYTES = 500;
 /** Before MQTT 5, a client does not know how many unconfirmed messages it may have. */
 const LEAST_UNCONFIRMED = 2_000;
+/** A message that is not confirmed or released takes about this much memory. */
+const OPEN_BYTES = 200;
+
+const sizeOf = ({ topic, payload, properties }: Publish): number =>
+  MESSAGE_BYTES + topic.length + payload.length + 2 * propertiesSize(properties);
 
 export class Publications {
   readonly #peer: Peer;
@@ -23,13 +31,21 @@ export class Publications {
   readonly #aliases = new Map<number, string>();
   /** These messages with QoS 2 have arrived on this connection. */
   readonly #own = new WeakSet<ReceivedMessage>();
-  #unstoredBytes = 0;
+  readonly #pace: PublishPace;
+  #aliasBytes = 0;
   /** The intake's count after the client's last message. */
   #lastCount = 0;
   #wake: (() => void) | undefined;
 
   constructor(peer: Peer) {
     this.#peer = peer;
+    this.#pace = new PublishPace(peer.share, peer.broker);
+  }
+
+  /** The memory of the client's messages that are not stored, confirmed or released yet, and of its topic aliases. */
+  get bytes(): number {
+    const open = this.#confirmations.size + this.#peer.session.received.size;
+    return 2 * this.#pace.unstoredBytes + OPEN_BYTES * open + this.#aliasBytes;
   }
 
   /** Returns a promise if the packet has to wait. */
@@ -39,7 +55,12 @@ export class Publications {
     // A new subscription gets the retained messages that the client has just published, and no earlier other ones.
     if ((packet.type === "subscribe" || packet.type === "unsubscribe") && !broker.intake.isOffered(this.#lastCount))
       return new Promise<void>((resolve) => broker.intake.afterAll(resolve));
-    if (packet.type !== "publish" || !this.#isBusy(1)) return undefined;
+    if (packet.type !== "publish") return undefined;
+    if (!this.#isBusy(1))
+      return this.#pace.waitFor(
+        packet.topic || (this.#aliases.get(packet.properties.topicAlias!) ?? ""),
+        sizeOf(packet),
+      );
     return new Promise<void>((resolve) => {
       this.#wake = resolve;
     });
@@ -55,7 +76,7 @@ export class Publications {
   /** Whether the client has used this share of what it may have on its way to the disk. */
   #isBusy(share: number): boolean {
     const most = Math.max(LEAST_UNCONFIRMED, 2 * this.#peer.broker.limits.unconfirmedMessages);
-    return this.#unstoredBytes > share * MAX_UNSTORED_BYTES || this.#confirmations.size > share * most;
+    return this.#pace.unstoredBytes > share * MAX_UNSTORED_BYTES || this.#confirmations.size > share * most;
   }
 
   #wakeIfFree(): void {
@@ -65,6 +86,11 @@ export class Publications {
   }
 
   publish(publish: Publish): void {
+    this.#publish(publish);
+    this.#pace.afterMessage();
+  }
+
+  #publish(publish: Publish): void {
     const { broker, access } = this.#peer;
     const topic = this.#topicOf(publish);
     const message = topic === publish.topic ? publish : { ...publish, topic };
@@ -76,6 +102,7 @@ export class Publications {
       if (isReserved(topic) || !access.mayPublish(topic))
         throw new PacketError(Reason.notAuthorized, "the client may not publish there");
       if (message.isTooLarge) throw tooLarge(broker.limits.packetBytes);
+      if (qos === 2) this.#checkUnreleased();
       this.#store(message, confirm);
     } catch (error) {
       if (!(error instanceof PacketError)) throw error;
@@ -83,6 +110,17 @@ export class Publications {
       // Before MQTT 5, there is no way to say so. Without an answer, the client would send the message for ever.
       confirm?.(this.#peer.version === 5 ? error.reason : Reason.success);
     }
+  }
+
+  /** The ids of messages that the client does not release are stored with its session. */
+  #checkUnreleased(): void {
+    const { session, share } = this.#peer;
+    if (
+      session.isLasting &&
+      session.received.size > LEAST_UNCONFIRMED / 10 &&
+      !share.hasRoom("mqttSessionBytes", OPEN_BYTES)
+    )
+      throw noRoom(share, "mqttSessionBytes");
   }
 
   /** Returns false if the hub does not know this message with QoS 2 yet. */
@@ -107,10 +145,11 @@ export class Publications {
   #store(message: Publish, confirm: ((reason: number) => void) | undefined): void {
     const { broker, session } = this.#peer;
     const { qos, packetId = 0, topic } = message;
-    const bytes = MESSAGE_BYTES + message.payload.length;
+    const bytes = sizeOf(message);
     const entry: ReceivedMessage | undefined = qos === 2 ? { n: undefined } : undefined;
     const onStored = () => {
-      this.#unstoredBytes -= bytes;
+      this.#pace.count(-bytes);
+      session.client.onQueued();
       this.#wakeIfFree();
     };
     const onDone = (error: unknown, n: number) => {
@@ -129,7 +168,7 @@ export class Publications {
       if (entry !== undefined) session.received.delete(packetId);
       throw error;
     }
-    this.#unstoredBytes += bytes;
+    this.#pace.count(bytes);
     this.#lastCount = broker.intake.count;
     session.notePublished(topic);
   }
@@ -138,7 +177,10 @@ export class Publications {
     if (topicAlias === undefined) return topic;
     if (topicAlias > this.#peer.broker.limits.topicAliases)
       throw new LimitError(Reason.topicAliasInvalid, "the topic alias is too high", "topicAliases");
-    if (topic !== "") this.#aliases.set(topicAlias, topic);
+    if (topic !== "") {
+      this.#aliasBytes += 2 * (topic.length - (this.#aliases.get(topicAlias)?.length ?? 0));
+      this.#aliases.set(topicAlias, topic);
+    }
     const known = this.#aliases.get(topicAlias);
     if (known === undefined) throw new PacketError(Reason.protocolError, "the topic alias is not known");
     return known;

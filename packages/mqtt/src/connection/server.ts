@@ -3,8 +3,10 @@
  *
  * Owner: `serveMqtt`, which ends it with `close`. Bound: the places of the listeners.
  */
+
 import { randomBytes } from "node:crypto";
-import { type MqttFigures, setNewest } from "@meshwork/protocol";
+import { clientOfAddress } from "@meshwork/node/parts";
+import { addressUser, type MqttFigures, setNewest } from "@meshwork/protocol";
 import type { Broker } from "../broker/broker.js";
 import { LimitError } from "../limits.js";
 import type { Incoming } from "../listeners/incoming.js";
@@ -67,16 +69,18 @@ export class Server {
 
   accept(incoming: Incoming): void {
     const { broker, logins, refusals } = this.#options;
-    const { stream, address } = incoming;
+    const { stream, address, framing } = incoming;
     let clientId: string | undefined;
     let isNamed = true;
     let who = "";
     const connection = new Connection({
       stream,
+      framing,
       broker,
-      prepareLogin: (connect) => {
+      stranger: addressUser(clientOfAddress(address)),
+      prepareLogin: (connect, share) => {
         who = `${connect.username ?? ""}/${connect.clientId}`;
-        return logins.prepare(connect);
+        return logins.prepare(connect, share);
       },
       login: (connect, given) => {
         const access = logins.accessOf(incoming, connect, given);
@@ -129,6 +133,7 @@ export class Server {
       if (connection.isOverdue(nowMs)) connection.end(Reason.keepAliveTimeout, "it was silent for too long");
       else if (!mayStay(known))
         connection.end(Reason.administrativeAction, "its user was removed, or has lost a right");
+      else connection.checkMemory();
     }
   }
 

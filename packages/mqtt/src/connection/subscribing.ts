@@ -4,6 +4,8 @@
  *
  * Owner: a connection. Bound: `MAX_UNANSWERED` packets.
  */
+
+import { noRoom } from "../limits.js";
 import { parseShared } from "../packets/filters.js";
 import {
   type ClientPacket,
@@ -13,6 +15,7 @@ import {
   type Subscription,
   type Unsubscribe,
 } from "../packets/packet.js";
+import { memoryOfFilter } from "../sessions/subscription-set.js";
 import { type Peer, shown } from "./peer.js";
 
 const MAX_UNANSWERED = 1_000;
@@ -23,6 +26,9 @@ export class Subscribing {
   /** Resolves when all packets so far are answered. */
   #answered: Promise<void> = Promise.resolve();
 
+  /** Resolves when a packet with many filters has taken effect. Undefined while no packet waits for its time. */
+  #working: Promise<void> | undefined;
+
   constructor(peer: Peer) {
     this.#peer = peer;
   }
@@ -30,7 +36,26 @@ export class Subscribing {
   /** Returns a promise if the packet has to wait. */
   waitFor({ type }: ClientPacket): Promise<void> | undefined {
     const most = type === "subscribe" || type === "unsubscribe" ? MAX_UNANSWERED : 1;
-    return this.#unanswered >= most ? this.#answered : undefined;
+    return this.#working ?? (this.#unanswered >= most ? this.#answered : undefined);
+  }
+
+  /** Handles the filters of a packet in their order, as the user's time allows, and then calls `done`. */
+  #forEach<T>(items: readonly T[], handle: (item: T, at: number) => void, done: () => void, from = 0): void {
+    const { share, session, fail } = this.#peer;
+    for (let at = from; at < items.length; at++) {
+      if (session.isClosed) return;
+      const turn = at > from ? share.step() : undefined;
+      if (turn !== undefined) {
+        const goOn = () => {
+          this.#working = undefined;
+          this.#forEach(items, handle, done, at);
+        };
+        this.#working = turn.then(goOn).catch(fail);
+        return;
+      }
+      handle(items[at]!, at);
+    }
+    done();
   }
 
   subscribe({ packetId, subscriptions, properties }: Subscribe): void {
@@ -41,7 +66,7 @@ export class Subscribing {
     if (subscriptions.some(({ filter }) => filter.startsWith("$SYS"))) broker.system.update();
     // Retained messages follow the SUBACK. The SUBACK of a shared subscription can take seconds, and has none.
     const release = subscriptions.every(({ filter }) => parseShared(filter)) ? undefined : session.holdBack();
-    for (const [at, subscription] of subscriptions.entries()) {
+    const subscribeTo = (subscription: Subscription, at: number) => {
       const { filter, qos, retainHandling } = subscription;
       const isNew = session.subscriptions.get(filter) === undefined;
       const refuse = (error: unknown) => {
@@ -58,22 +83,27 @@ export class Subscribing {
       } catch (error) {
         refuse(error);
       }
-    }
-    this.#answer(session.isStored, joining, () => {
+    };
+    const send = () => {
       write({ type: "suback", packetId, reasons });
       release?.();
       for (const { filter } of subscriptions) if (parseShared(filter)) broker.shared.begin(session, filter);
       session.pump();
-    });
+    };
+    this.#forEach(subscriptions, subscribeTo, () => this.#answer(session.isStored, joining, send));
   }
 
   /** Throws a PacketError. Returns a promise only for a shared subscription. */
   #add(subscription: Subscription, identifier: number | undefined): Promise<unknown> | undefined {
-    const { broker, session, access, isBridge } = this.#peer;
+    const { broker, session, access, share, isBridge } = this.#peer;
     const refusal = session.subscriptions.refusalOf(subscription.filter, broker.limits.subscriptions);
     if (refusal !== undefined) throw refusal;
     if (!access.maySubscribe(subscription.filter))
       throw new PacketError(Reason.notAuthorized, "the user lacks the right");
+    const bytes = session.subscriptions.get(subscription.filter) ? 0 : memoryOfFilter(subscription.filter);
+    if (bytes > 0 && !share.hasRoom("overhead", bytes)) throw noRoom(share, "overhead", bytes);
+    if (bytes > 0 && session.isLasting && !share.hasRoom("mqttSessionBytes", bytes))
+      throw noRoom(share, "mqttSessionBytes", bytes);
     const forBridge = isBridge && { noLocal: true, retainAsPublished: true };
     return broker.sessions.subscribe(session, { ...subscription, ...forBridge, identifier });
   }
@@ -81,13 +111,14 @@ export class Subscribing {
   unsubscribe({ packetId, filters }: Unsubscribe): void {
     const { broker, session, write } = this.#peer;
     const { isStored } = session;
-    const reasons = filters.map((filter) =>
-      broker.sessions.unsubscribe(session, filter) ? Reason.success : Reason.noSubscriptionExisted,
-    );
-    this.#answer(isStored, [], () => {
+    const reasons: number[] = [];
+    const remove = (filter: string) =>
+      reasons.push(broker.sessions.unsubscribe(session, filter) ? Reason.success : Reason.noSubscriptionExisted);
+    const send = () => {
       write({ type: "unsuback", packetId, reasons });
       session.pump();
-    });
+    };
+    this.#forEach(filters, remove, () => this.#answer(isStored, [], send));
   }
 
   #answer(mustStore: boolean, joining: readonly Promise<unknown>[], send: () => void): void {

@@ -1,5 +1,7 @@
 /** All ways to a node's broker. Owner: `serveMqtt`, which ends them with `close`. */
+
 import type { MeshNode } from "@meshwork/node";
+import { eventsOf } from "@meshwork/node/parts";
 import type { MqttSettings } from "../options.js";
 import type { Incoming } from "./incoming.js";
 import { type OnRefused, Places } from "./places.js";
@@ -28,7 +30,7 @@ export async function openListeners(
   settings: MqttSettings,
   { onIncoming, onRefused, onError }: ListenersOptions,
 ): Promise<Listeners> {
-  const places = new Places(settings.limits.connections, undefined, onRefused);
+  const places = new Places(eventsOf(node).shares, settings.limits.connections, undefined, onRefused);
   const tcp = new TcpListener(settings, places, onIncoming, onError);
   const port = await tcp.listen();
   acceptWebSockets(node, places, settings.limits.packetBytes, onIncoming, onRefused);

@@ -1,5 +1,6 @@
 import { once } from "node:events";
 import { type AddressInfo, connect, createServer, type Socket } from "node:net";
+import { Shares } from "@meshwork/protocol";
 import { expect, onTestFinished, test } from "vitest";
 import { Places } from "./places.js";
 
@@ -20,7 +21,7 @@ async function open(places: Places) {
 }
 
 test("strangers take places only from each other", async () => {
-  const places = new Places(4);
+  const places = new Places(new Shares(), 4);
   const add = await open(places);
   const known = [await add(), await add()];
   for (const [at, { place }] of known.entries()) place?.trust(`${at}`);
@@ -36,7 +37,7 @@ test("strangers take places only from each other", async () => {
 });
 
 test("whoever does not log in in time loses its place", async () => {
-  const places = new Places(4, 50);
+  const places = new Places(new Shares(), 4, 50);
   const add = await open(places);
   const known = await add();
   known.place?.trust("a");
@@ -47,7 +48,7 @@ test("whoever does not log in in time loses its place", async () => {
 });
 
 test("one user cannot take all places", async () => {
-  const places = new Places(8);
+  const places = new Places(new Shares(), 8);
   const add = await open(places);
   const has = [];
   for (const user of ["lamp", "lamp", "lamp", "lamp", "lamp", "heater", "heater", "heater", ""])

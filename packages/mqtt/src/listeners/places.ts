@@ -3,12 +3,13 @@
  *
  * Owner: the listeners. A connection leaves when its socket closes.
  */
+
 import type { Socket } from "node:net";
 import type { Duplex } from "node:stream";
 import { OpenConnections } from "@meshwork/node/parts";
+import { clientUser, type Shares } from "@meshwork/protocol";
 import { type Fault, LimitError } from "../limits.js";
 import { Reason } from "../packets/packet.js";
-import { Shares } from "./shares.js";
 
 /** That have not logged in. */
 const MAX_STRANGERS = 500;
@@ -33,11 +34,12 @@ export class Places {
   readonly #sockets = new Set<Socket>();
   #isClosed = false;
 
-  constructor(maxConnections: number, loginMs: number = LOGIN_MS, onRefused: OnRefused = () => {}) {
+  constructor(shares: Shares, maxConnections: number, loginMs: number = LOGIN_MS, onRefused: OnRefused = () => {}) {
     this.#onRefused = onRefused;
     const strangers = Math.min(maxConnections / 2, MAX_STRANGERS);
     this.#connections = new OpenConnections({ total: maxConnections, strangers });
-    this.#shares = new Shares(maxConnections);
+    this.#shares = shares;
+    shares.configure("mqttConnections", { total: maxConnections });
     this.#loginMs = loginMs;
   }
 
@@ -75,8 +77,9 @@ export class Places {
       trust: (user) => {
         // A sensor may be gone by the time that its password is checked. Its packets still count.
         if (socket.destroyed) return true;
-        if (!this.#shares.take(user)) return false;
-        socket.once("close", () => this.#shares.giveBack(user));
+        const slot = this.#shares.open(clientUser(user)).tryHold("mqttConnections");
+        if (slot === undefined) return false;
+        socket.once("close", () => slot.release());
         isTrusted = true;
         clearTimeout(deadline);
         this.#connections.trust(socket);

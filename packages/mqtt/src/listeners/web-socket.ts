@@ -1,17 +1,21 @@
 /** MQTT over WebSocket, at the node's HTTP port. Browsers can use nothing else. */
+import type { Socket } from "node:net";
 import { Duplex } from "node:stream";
 import { ClientError, serveWebSockets, type Upgrade } from "@meshwork/clients";
 import type { MeshNode } from "@meshwork/node";
 import { type WebSocket, WebSocketServer } from "ws";
 import { LimitError } from "../limits.js";
 import { Reason } from "../packets/packet.js";
-import type { Incoming } from "./incoming.js";
+import type { Framing, Incoming } from "./incoming.js";
 import type { OnRefused, Places } from "./places.js";
 
 const WEB_SOCKET_PATH = "/mqtt";
 const SUBPROTOCOLS = ["mqtt", "mqttv3.1"];
 /** Some clients put several packets into a frame. A packet that is too large should reach the check that says so. */
 const PACKETS_OF_FRAME = 2;
+const FRAME_HEAD_BYTES = 6;
+/** The answer to a ping takes about this much memory while the client does not read it. */
+const PONG_BYTES = 600;
 
 /** Returns false if the node has no HTTP port. */
 export function acceptWebSockets(
@@ -40,8 +44,10 @@ export function acceptWebSockets(
         if (code === "WS_ERR_UNSUPPORTED_MESSAGE_LENGTH")
           onRefused(address, new LimitError(Reason.packetTooLarge, "its WebSocket frame is too large", "packetBytes"));
       });
+      const stream = streamOf(webSocket);
       onIncoming({
-        stream: streamOf(webSocket),
+        stream,
+        framing: framingOf(webSocket, socket, stream),
         address,
         isLocal: false,
         ...(client !== undefined && { client }),
@@ -56,6 +62,32 @@ export function acceptWebSockets(
     });
   };
   return serveWebSockets(node, { path: WEB_SOCKET_PATH, serve });
+}
+
+function framingOf(webSocket: WebSocket, socket: Socket, stream: Duplex): Framing {
+  let completeBytes = socket.bytesRead;
+  let controlFrames = 0;
+  webSocket.on("message", () => {
+    completeBytes = socket.bytesRead;
+  });
+  const onControl = ({ length }: Buffer) => {
+    completeBytes += FRAME_HEAD_BYTES + length;
+    controlFrames = webSocket.bufferedAmount > 0 ? controlFrames + 1 : 0;
+  };
+  webSocket.on("ping", onControl).on("pong", onControl);
+  return {
+    bufferedBytes: () => {
+      const unsent = webSocket.bufferedAmount && PONG_BYTES * controlFrames;
+      return Math.max(0, socket.bytesRead - completeBytes) + unsent + stream.readableLength;
+    },
+    onRead: (listener) =>
+      socket.prependListener("data", () => {
+        const turn = listener();
+        if (turn === undefined || webSocket.isPaused) return;
+        webSocket.pause();
+        void turn.then(() => stream.readableLength < stream.readableHighWaterMark && webSocket.resume());
+      }),
+  };
 }
 
 /** Packets may begin and end anywhere in a frame. */

@@ -26,6 +26,9 @@ import { noProperties, readProperties } from "./properties.js";
  */
 export const unanswered: number = Reason.unspecified;
 
+/** A packet of 4 MiB could name a million filters, which no client may have. */
+export const MAX_FILTERS = 10_000;
+
 const answersToPublish: readonly number[] = [0x00, 0x10, 0x80, 0x83, 0x87, 0x90, 0x91, 0x97, 0x99];
 const answersToAnswers: readonly number[] = [Reason.success, Reason.packetIdNotFound];
 /** AUTH from a client: "continue authentication" and "re-authenticate". */
@@ -44,13 +47,13 @@ export function versionOf(connect: Buffer): Version {
 }
 
 /** `first` is the first byte of the packet, `body` what follows the remaining length. */
-export function decodePacket(first: number, body: Buffer, version: Version): ClientPacket {
+export function decodePacket(first: number, body: Buffer, version: Version, maxFilters = MAX_FILTERS): ClientPacket {
   const type = first >> 4;
   const reader = new FieldReader(body);
   if (type === PacketType.publish) return decodePublish(first, reader, version);
   // MQTT 3.1 does not reserve the flags.
   if (version > 3 && (first & 15) !== flagsOf(type)) throw new PacketError(wrongFlags(type), "the flags are reserved");
-  const packet = decodeBody(type, reader, version);
+  const packet = decodeBody(type, reader, version, maxFilters);
   reader.end();
   return packet;
 }
@@ -62,7 +65,7 @@ function wrongFlags(type: number): number {
   return isProtocolError ? Reason.protocolError : Reason.malformedPacket;
 }
 
-function decodeBody(type: number, reader: FieldReader, version: Version): ClientPacket {
+function decodeBody(type: number, reader: FieldReader, version: Version, maxFilters: number): ClientPacket {
   switch (type) {
     case PacketType.connect:
       return decodeConnect(reader, version);
@@ -75,9 +78,9 @@ function decodeBody(type: number, reader: FieldReader, version: Version): Client
     case PacketType.pubcomp:
       return decodeAck("pubcomp", answersToAnswers, reader, version);
     case PacketType.subscribe:
-      return decodeSubscribe(reader, version);
+      return decodeSubscribe(reader, version, maxFilters);
     case PacketType.unsubscribe:
-      return decodeUnsubscribe(reader, version);
+      return decodeUnsubscribe(reader, version, maxFilters);
     case PacketType.pingreq:
       return { type: "pingreq" } satisfies Ping;
     case PacketType.disconnect:
@@ -161,12 +164,12 @@ function decodeAck(type: Ack["type"], reasons: readonly number[], reader: FieldR
   return { type, packetId, reason, properties: reader.left > 0 ? readProperties(reader, type) : noProperties };
 }
 
-function decodeSubscribe(reader: FieldReader, version: Version): Subscribe {
+function decodeSubscribe(reader: FieldReader, version: Version, maxFilters: number): Subscribe {
   const packetId = readPacketId(reader, Reason.malformedPacket);
   const properties = version === 5 ? readProperties(reader, "subscribe") : noProperties;
   const subscriptions: Subscription[] = [];
   do {
-    const filter = readFilter(reader);
+    const filter = readFilter(reader, maxFilters - subscriptions.length);
     const options = reader.byte();
     const qos = options & 3;
     const retainHandling = (options >> 4) & 3;
@@ -188,11 +191,11 @@ function decodeSubscribe(reader: FieldReader, version: Version): Subscribe {
   return { type: "subscribe", packetId, subscriptions, properties };
 }
 
-function decodeUnsubscribe(reader: FieldReader, version: Version): Unsubscribe {
+function decodeUnsubscribe(reader: FieldReader, version: Version, maxFilters: number): Unsubscribe {
   const packetId = readPacketId(reader, Reason.malformedPacket);
   const properties = version === 5 ? readProperties(reader, "unsubscribe") : noProperties;
   const filters: string[] = [];
-  do filters.push(readFilter(reader));
+  do filters.push(readFilter(reader, maxFilters - filters.length));
   while (reader.left > 0);
   return { type: "unsubscribe", packetId, filters, properties };
 }
@@ -222,7 +225,9 @@ function readPacketId(reader: FieldReader, failure: number): number {
   return packetId;
 }
 
-function readFilter(reader: FieldReader): string {
+/** `room` says how many further filters the packet may have. */
+function readFilter(reader: FieldReader, room: number): string {
+  if (room <= 0) throw new PacketError(Reason.quotaExceeded, "the packet has more filters than a client may have");
   const filter = reader.text();
   if (!isTopicFilter(filter)) throw new PacketError(Reason.malformedPacket, "a topic filter is not valid");
   return filter;

@@ -103,19 +103,22 @@ function encodeSuccess({ type, packetId }: Ack): Buffer {
   return buffer;
 }
 
+/** Returns a PUBLISH without its payload, which has to follow. */
+export const encodeHead = (packet: Publish, version: Version): Buffer => encodePublish(packet, version, false);
+
 /** One allocation, because a message to many clients is encoded for each of them. */
-function encodePublish(packet: Publish, version: Version): Buffer {
+function encodePublish(packet: Publish, version: Version, hasPayload = true): Buffer {
   const { topic, payload, qos, packetId, properties } = packet;
   const propertyBytes = version === 5 ? propertiesSize(properties) : 0;
   let length = textSize(topic) + payload.length;
   if (qos > 0) length += 2;
   if (version === 5) length += variableSize(propertyBytes) + propertyBytes;
-  const buffer = Buffer.allocUnsafe(1 + variableSize(length) + length);
+  const buffer = Buffer.allocUnsafe(1 + variableSize(length) + length - (hasPayload ? 0 : payload.length));
   buffer[0] = (PacketType.publish << 4) | (packet.dup ? 8 : 0) | (qos << 1) | (packet.retain ? 1 : 0);
   let at = writeText(buffer, writeVariable(buffer, 1, length), topic);
   if (qos > 0) at = buffer.writeUInt16BE(packetId!, at);
   if (version === 5) at = writeProperties(buffer, at, properties, propertyBytes);
-  buffer.set(payload, at);
+  if (hasPayload) buffer.set(payload, at);
   return buffer;
 }
 

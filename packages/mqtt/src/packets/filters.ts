@@ -86,8 +86,24 @@ export class FilterTree<T> {
     }
   }
 
+  /** Returns how often `match` would call back, without visiting the values. */
+  count(topic: string): number {
+    let count = 0;
+    this.#visit(topic, ({ size }) => {
+      count += size;
+    });
+    return count;
+  }
+
   /** Calls `found` once for each matching filter of a value. Wildcards at the first level do not match `$SYS` and the like. */
   match(topic: string, found: (value: T) => void): void {
+    this.#visit(topic, (values) => {
+      for (const value of values) found(value);
+    });
+  }
+
+  #visit(topic: string, take: (values: ReadonlySet<T>) => void): void {
+    const found = (node: Node<T> | undefined) => node?.values && take(node.values);
     // Level by level instead of recursively: a topic can have 65,535 levels.
     let nodes = [this.#root];
     let hasWildcards = !topic.startsWith("$");
@@ -99,15 +115,15 @@ export class FilterTree<T> {
         if (!hasWildcards) continue;
         const any = children?.get("+");
         if (any) next.push(any);
-        for (const value of children?.get("#")?.values ?? []) found(value);
+        found(children?.get("#"));
       }
       if (next.length === 0) return;
       nodes = next;
       hasWildcards = true;
     }
-    for (const { children, values } of nodes) {
-      for (const value of values ?? []) found(value);
-      for (const value of children?.get("#")?.values ?? []) found(value);
+    for (const node of nodes) {
+      found(node);
+      found(node.children?.get("#"));
     }
   }
 }

@@ -1,4 +1,4 @@
-import { decodePacket, unanswered, versionOf } from "./decode.js";
+import { decodePacket, MAX_FILTERS, unanswered, versionOf } from "./decode.js";
 import { type ClientPacket, PacketError, Reason, type Version } from "./packet.js";
 import { PacketType } from "./packet-types.js";
 
@@ -20,6 +20,7 @@ export class PacketSplitter {
   /** Known from CONNECT on. Until then, only a CONNECT is accepted. */
   version: Version | undefined;
   readonly #maxBytes: number;
+  readonly #maxFilters: number;
   #state: "ready" | "reading" | "ended" = "ready";
   /** The header of the packet that arrives. */
   #first: number | undefined;
@@ -33,14 +34,21 @@ export class PacketSplitter {
   /** The rest of a packet that is too large. */
   #bytesToSkip = 0;
 
-  /** The limit includes the header of a packet. */
-  constructor(maxBytes: number) {
+  /** `maxBytes` includes the header of a packet. A packet may name `maxFilters` filters, and at least 10,000. */
+  constructor(maxBytes: number, maxFilters = 0) {
+    this.#maxFilters = Math.max(MAX_FILTERS, maxFilters);
     this.#maxBytes = maxBytes;
   }
 
   /** The memory that an incomplete packet takes. */
   get bufferedBytes(): number {
     return this.#body.length;
+  }
+
+  /** Frees an unfinished packet. The splitter takes no further bytes. */
+  discard(): void {
+    this.#body = nothing;
+    this.#state = "ended";
   }
 
   /**
@@ -87,7 +95,7 @@ export class PacketSplitter {
       const [first, isTooLarge] = [this.#first!, this.#isTooLarge];
       this.#reset();
       this.version ??= versionOf(body);
-      const packet = decodePacket(first, body, this.version);
+      const packet = decodePacket(first, body, this.version, this.#maxFilters);
       yield isTooLarge && packet.type === "publish" ? { ...packet, isTooLarge } : packet;
     }
   }

@@ -72,6 +72,9 @@ const PROPERTIES: readonly Property[] = [
   { id: 0x29, name: "subscriptionIdentifierAvailable", kind: "flag", places: ["connack"] },
   { id: 0x2a, name: "sharedSubscriptionAvailable", kind: "flag", places: ["connack"] },
 ];
+/** An event has no room for this many user properties, and a packet of 4 MiB could have 800,000. */
+const MAX_PAIRS = 2_000;
+
 const byId = new Map(PROPERTIES.map((property) => [property.id, property]));
 const byName = new Map<string, Property>(PROPERTIES.map((property) => [property.name, property]));
 
@@ -93,6 +96,7 @@ export function readProperties(reader: FieldReader, place: Place): Properties {
     const value = readValue(section, kind);
     if (!places.includes(place)) throw new PacketError(misplaced(place), `${name} does not belong to ${place}`);
     if (!isInRange(kind, value)) throw new PacketError(Reason.protocolError, `${name} is out of range`);
+    if (pairs.length >= MAX_PAIRS) throw new PacketError(Reason.implementationSpecific, "too many user properties");
     if (kind === "pair") pairs.push(value);
     else if (found[name] !== undefined) throw new PacketError(Reason.protocolError, `${name} occurs twice`);
     else found[name] = name === "subscriptionIdentifiers" ? [value] : value;

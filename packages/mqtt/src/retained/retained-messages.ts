@@ -7,9 +7,20 @@
  *
  * Owner: the dispatcher, which ends it with `close`. Bounds: the hub's limits for retained messages.
  */
-import { isKeyFilter, isLaterChange, MAX_TIME_MS, writerOfId } from "@meshwork/protocol";
-import type { HubLimits } from "../limits.js";
+
+import {
+  clientUser,
+  type Hold,
+  isKeyFilter,
+  isLaterChange,
+  MAX_TIME_MS,
+  type Shares,
+  type User,
+  writerOfId,
+} from "@meshwork/protocol";
+import { type HubLimits, LimitError, noRoom } from "../limits.js";
 import { topicMatcher } from "../packets/filters.js";
+import { Reason } from "../packets/packet.js";
 import { userOf } from "../sessions/client-id.js";
 import type { Lifetimes } from "../topics/lifetimes.js";
 import { type KeyedEvent, type Message, messageOf, senderOf } from "../topics/message.js";
@@ -19,11 +30,12 @@ import { TopicIndex } from "./topic-index.js";
 import { ValueWrites } from "./value-writes.js";
 
 /** A search pauses after this many topics. */
-const PORTION = 5_000;
+const PORTION = 500;
 const EMPTY = new Uint8Array(0);
 
 export interface RetainedOptions extends Pick<StoredValuesOptions, "topic" | "clock" | "self" | "onError"> {
   readonly lifetimes: Lifetimes;
+  readonly shares: Shares;
   readonly limits: Pick<HubLimits, "retainedMessages" | "retainedBytes">;
   /** Whether clients get no events from this time, because the hub did not exist yet. */
   readonly isHistory: (timeMs: number) => boolean;
@@ -31,10 +43,11 @@ export interface RetainedOptions extends Pick<StoredValuesOptions, "topic" | "cl
   readonly announce: (message: Message) => void;
 }
 
-/** Names a user of a hub. */
-function ownerOf({ id, headers }: Pick<Value, "headers" | "id">): string {
+/** Returns the user who has sent a message, at this hub or at another one. */
+function ownerOf(self: string, { id, headers }: Pick<Value, "headers" | "id">): User {
   const { sender = "" } = senderOf(headers);
-  return `${writerOfId(id)}/${userOf(sender)}`;
+  const user = clientUser(userOf(sender));
+  return writerOfId(id) === self ? user : { name: `${user.name} at ${writerOfId(id)}` };
 }
 
 /** An empty payload deletes the retained message. */
@@ -51,15 +64,21 @@ export class RetainedMessages {
   readonly #index = new TopicIndex();
   /** Holds the time of the last change that this hub has begun for a topic, until that change has ended. */
   readonly #begun = new Map<string, number>();
-  /** Holds those topics of `#begun` that had no retained message before. */
-  readonly #coming = new Set<string>();
+  /** Holds the room that the changes of `#begun` will take, so that many changes at once do not exceed a share. */
+  readonly #coming = new Map<string, readonly Hold[]>();
   #visited = 0;
 
   constructor(options: RetainedOptions) {
     const { retainedMessages: maxKeys, retainedBytes: maxBytes } = options.limits;
+    const { self, shares } = options;
     this.#options = options;
     this.#values = new StoredValues({
-      ...{ ...options, ownerOf, maxKeys, maxBytes },
+      ...{ ...options, maxKeys, maxBytes },
+      owners: {
+        of: (_, value) => ownerOf(self, value),
+        keys: shares.pool("mqttRetained"),
+        bytes: shares.pool("mqttRetainedBytes"),
+      },
       onKey: (topic, isPresent) => (isPresent ? this.#index.add(topic) : this.#index.remove(topic)),
       onChange: (topic, value) => this.#valueArrived(topic, value),
     });
@@ -81,11 +100,28 @@ export class RetainedMessages {
 
   // Changes of this hub's clients
 
-  /** Returns the limit that a new message of a client would exceed. */
-  limitFor(topic: string, value: Value): "retainedMessages" | "retainedBytes" | undefined {
-    const coming = this.#begun.has(topic) ? 0 : this.#coming.size;
-    const lack = this.#values.lackOfRoom(topic, value, true, coming);
-    return lack && (lack === "keys" ? "retainedMessages" : "retainedBytes");
+  /** Takes the room for a new message of a client, until `ended`. Throws a PacketError if its user has no room. */
+  reserve(topic: string, value: Value): void {
+    if (value.body === undefined) return;
+    const { self, shares } = this.#options;
+    const share = shares.open(ownerOf(self, value));
+    const growth = this.#values.growthBy(topic, value);
+    const [keys, bytes] = [this.#coming.has(topic) ? 0 : growth.keys, Math.max(0, growth.bytes)];
+    const lacks = (pool: "mqttRetained" | "mqttRetainedBytes", amount: number) =>
+      amount > 0 && !share.hasRoom(pool, amount);
+    if (lacks("mqttRetained", keys) || lacks("mqttRetainedBytes", bytes)) this.#values.sweep(topic);
+    for (const [pool, amount, limit] of [
+      ["mqttRetained", keys, "retainedMessages"],
+      ["mqttRetainedBytes", bytes, "retainedBytes"],
+    ] as const) {
+      if (!lacks(pool, amount)) continue;
+      if (shares.pool(pool).fits(share.user, amount)) throw noRoom(share, pool, amount);
+      throw new LimitError(Reason.quotaExceeded, "its user has too many retained messages", limit);
+    }
+    const [ofKey = share.count("mqttRetained", keys), ofBytes = share.count("mqttRetainedBytes")] =
+      this.#coming.get(topic) ?? [];
+    ofBytes.set(Math.max(ofBytes.amount, bytes));
+    this.#coming.set(topic, [ofKey, ofBytes]);
   }
 
   /**
@@ -101,14 +137,15 @@ export class RetainedMessages {
     const lastMs = Math.max(this.#begun.get(topic) ?? 0, ...beaten.map((value) => value?.changedAtMs ?? 0));
     const changedAtMs = Math.min(MAX_TIME_MS, Math.max(heardAtMs ?? clock.wallMs(), lastMs + 1));
     this.#begun.set(topic, changedAtMs);
-    if (known[0] === undefined) this.#coming.add(topic);
     return changedAtMs;
   }
 
   /** The change was taken, or has failed. */
   ended(topic: string, changedAtMs: number): void {
+    if (this.#begun.get(topic) !== changedAtMs) return;
+    this.#begun.delete(topic);
+    for (const hold of this.#coming.get(topic) ?? []) hold.release();
     this.#coming.delete(topic);
-    if (this.#begun.get(topic) === changedAtMs) this.#begun.delete(topic);
   }
 
   /** Takes a change of this hub that a crash has kept from being written. */

@@ -1,6 +1,8 @@
 /** A message on its way to a client. */
+
 import { type Position, writerOf } from "@meshwork/log";
 import type { Publish, Qos, Subscription } from "../packets/packet.js";
+import { propertiesSize } from "../packets/properties.js";
 import type { Message } from "../topics/message.js";
 
 export interface Delivery {
@@ -28,7 +30,8 @@ const FIXED_BYTES = 200;
 /** An expiry in MQTT has 32 bits. */
 const MAX_SECONDS = 2 ** 32 - 1;
 
-export const bytesOf = ({ message }: Delivery): number => FIXED_BYTES + message.payload.length + message.topic.length;
+export const bytesOf = ({ message }: Delivery): number =>
+  FIXED_BYTES + message.payload.length + message.topic.length + propertiesSize(message.properties);
 
 /** `isStored` is true for a retained message that a client gets because it has just subscribed. */
 export function deliveryOf(

@@ -10,11 +10,21 @@ import { SendQueue } from "./send-queue.js";
 
 export const MAX_IN_FLIGHT = 1_000;
 const PACKET_IDS = 65_535;
+/** A waiting message takes about this much more memory than its limits count. */
+const OBJECT_BYTES = 250;
+/** While its user is short of memory, a client gets further messages only below this many unconfirmed bytes. */
+const TIGHT_BYTES = 64 * 1024;
 
 /** Sends packets to the client. */
 export interface Sender {
   /** False while the client takes nothing. The sender calls `pump` when that has changed. */
   readonly hasRoom: boolean;
+  /** Whether the client's user is short of memory. */
+  readonly isTight: boolean;
+  /** Returns a promise if the client's user has to wait for its time. */
+  step(): Promise<void> | undefined;
+  /** The messages that wait for the client have changed. */
+  onQueued(): void;
   /** Returns false if the client does not accept such a message, and never will. */
   publish(delivery: Delivery, packetId: number | undefined, dup: boolean): boolean;
 }
@@ -46,11 +56,12 @@ export class Outbox {
   readonly #sent = new Map<number, Sent>();
   #sentBytes = 0;
   #lastId: number;
-  #pause: NodeJS.Immediate | undefined;
+  #isPaused = false;
+  #hadMessages = false;
   #isStarted = false;
 
   constructor(sender: Sender, options: OutboxOptions) {
-    this.queue = new SendQueue(options.limits);
+    this.queue = new SendQueue(options.limits, () => sender.isTight);
     this.#sender = sender;
     this.#options = options;
     this.#window = Math.min(options.receiveMaximum, MAX_IN_FLIGHT);
@@ -67,6 +78,16 @@ export class Outbox {
 
   get bytes(): number {
     return this.#sentBytes + this.queue.bytes;
+  }
+
+  /** Like `bytes`, with all that does not count towards the limits. */
+  get memoryBytes(): number {
+    return this.bytes + this.queue.otherBytes + OBJECT_BYTES * this.size;
+  }
+
+  /** Returns the payloads that count in `bytes`. */
+  payloads(): Uint8Array[] {
+    return this.unconfirmed.map(({ message }) => message.payload);
   }
 
   /** The messages that were sent and may not have arrived, by their packet ids. */
@@ -100,8 +121,14 @@ export class Outbox {
 
   /** Sends as much as the client takes. */
   pump(): void {
+    this.#sendAll();
+    if (this.size > 0 || this.#hadMessages) this.#sender.onQueued();
+    this.#hadMessages = this.size > 0;
+  }
+
+  #sendAll(): void {
     const { queue } = this;
-    while (this.#isStarted && this.#pause === undefined && this.#sender.hasRoom) {
+    while (this.#isStarted && !this.#isPaused && this.#sender.hasRoom) {
       const next = queue.peek();
       if (next === "later") return void this.#pumpLater();
       if (next === undefined || (next.qos > 0 && this.#isWindowFull)) return;
@@ -110,16 +137,19 @@ export class Outbox {
     }
   }
 
+  /** A long search for retained messages goes on when the client's user has time. */
   #pumpLater(): void {
-    this.#pause = setImmediate(() => {
-      this.#pause = undefined;
+    this.#isPaused = true;
+    void Promise.resolve(this.#sender.step()).then(() => {
+      this.#isPaused = false;
       this.pump();
     });
   }
 
   get #isWindowFull(): boolean {
     const { unreleased, limits } = this.#options;
-    return this.#sent.size + unreleased.size >= this.#window || this.#sentBytes >= limits.queuedBytes;
+    const maxBytes = this.#sender.isTight ? Math.min(TIGHT_BYTES, limits.queuedBytes) : limits.queuedBytes;
+    return this.#sent.size + unreleased.size >= this.#window || this.#sentBytes >= maxBytes;
   }
 
   #send(delivery: Delivery): void {
@@ -188,7 +218,6 @@ export class Outbox {
   }
 
   close(): void {
-    clearImmediate(this.#pause);
     this.#isStarted = false;
   }
 }

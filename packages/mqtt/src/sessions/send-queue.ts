@@ -21,6 +21,12 @@ const MAX_EVENTS = 1_000;
 const MAX_LATEST = 50_000;
 const MAX_CANCELLED = 1_000;
 const MAX_UNROLLED = 1_000;
+/** When a session ends, its searches for retained messages go on for this many of their pauses. */
+const MAX_UNROLL_PAUSES = 40;
+const TIGHT_BYTES = 64 * 1024;
+/** A search that waits, and a retained change that shares its payload, take about this much memory. */
+const RUN_BYTES = 3_000;
+const LATEST_BYTES = 600;
 
 /** The retained messages for one filter. */
 export interface RetainedRun {
@@ -59,8 +65,8 @@ class Lane {
     this.bytes -= bytes;
   }
 
-  replace(entry: Entry, others: readonly Entry[]): void {
-    const all = [...this.entries].flatMap((each) => (each === entry ? others : [each]));
+  replace(replacements: ReadonlyMap<Entry, readonly Entry[]>): void {
+    const all = [...this.entries].flatMap((each) => replacements.get(each) ?? [each]);
     [this.entries, this.count, this.bytes] = [new Queue(), 0, 0];
     for (const each of all) this.push(each);
   }
@@ -78,9 +84,12 @@ export class SendQueue {
   readonly #held = new Lane();
   readonly #runs = new Map<string, Entry>();
   readonly #latest = new Map<string, Entry>();
+  readonly #isTight: () => boolean;
   #cancelled = 0;
 
-  constructor(limits: Pick<HubLimits, "queuedMessages" | "queuedBytes">) {
+  /** `isTight` tells whether the client's user is short of memory. The queue then takes only `TIGHT_BYTES`. */
+  constructor(limits: Pick<HubLimits, "queuedMessages" | "queuedBytes">, isTight = () => false) {
+    this.#isTight = isTight;
     this.#limits = limits;
   }
 
@@ -92,16 +101,24 @@ export class SendQueue {
     return this.#ready.bytes + this.#held.bytes;
   }
 
+  /** The memory of the entries that do not count towards the queue's limits. */
+  get otherBytes(): number {
+    return RUN_BYTES * this.#runs.size + LATEST_BYTES * this.#latest.size;
+  }
+
+  get #maxBytes(): number {
+    return this.#isTight() ? Math.min(TIGHT_BYTES, this.#limits.queuedBytes) : this.#limits.queuedBytes;
+  }
+
   /** Whether the queue takes an event of the log. With `share` 0.5, it tells whether half of that room is free. */
   hasRoomForEvents(share = 1): boolean {
     const { count, bytes } = this.#ready;
-    return count < share * MAX_EVENTS && bytes < share * this.#limits.queuedBytes;
+    return count < share * MAX_EVENTS && bytes < share * this.#maxBytes;
   }
 
   /** Whether the queue takes a message that cannot wait in the log. */
   get hasRoom(): boolean {
-    const { queuedMessages, queuedBytes } = this.#limits;
-    return this.#ready.count + this.#held.count < queuedMessages && this.bytes < queuedBytes;
+    return this.#ready.count + this.#held.count < this.#limits.queuedMessages && this.bytes < this.#maxBytes;
   }
 
   /** With `after`, the item is held until the session has read these events. */
@@ -118,7 +135,7 @@ export class SendQueue {
 
   addRun(run: RetainedRun, after: Position | undefined): void {
     this.cancelRun(run.filter);
-    while (this.size < MAX_EVENTS / 2 && this.bytes < this.#limits.queuedBytes / 2) {
+    while (this.size < MAX_EVENTS / 2 && this.bytes < this.#maxBytes / 2) {
       const { done, value } = run.deliveries.next();
       if (done) return;
       if (value === undefined) break;
@@ -129,18 +146,26 @@ export class SendQueue {
 
   /** Looks up the rest of these runs now, but no more than `MAX_UNROLLED` messages. Call it only when the session ends. */
   unroll(isWanted: (filter: string) => boolean): void {
+    const unrolled = this.#lookUp(isWanted);
+    if (unrolled.size > 0) for (const lane of [this.#ready, this.#held]) lane.replace(unrolled);
+  }
+
+  #lookUp(isWanted: (filter: string) => boolean): ReadonlyMap<Entry, readonly Entry[]> {
+    const unrolled = new Map<Entry, readonly Entry[]>();
     let room = MAX_UNROLLED;
+    let pauses = MAX_UNROLL_PAUSES;
     for (const [filter, entry] of this.#runs) {
       const { delivery, run } = entry;
       if (!isWanted(filter)) continue;
       const rest = delivery === undefined ? [] : [delivery];
       for (let step = run!.deliveries.next(); !step.done; step = run!.deliveries.next())
-        if (step.value !== undefined && rest.push(step.value) > room) return;
+        if (step.value === undefined ? --pauses < 0 : rest.push(step.value) > room) return unrolled;
       room -= rest.length;
       this.#runs.delete(filter);
       const entries = rest.map((each) => ({ ...entry, delivery: each, run: undefined, bytes: bytesOf(each) }));
-      for (const lane of [this.#ready, this.#held]) lane.replace(entry, entries);
+      unrolled.set(entry, entries);
     }
+    return unrolled;
   }
 
   /** Holds back all later items, until the caller calls the returned function. */

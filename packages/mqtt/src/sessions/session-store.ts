@@ -1,14 +1,17 @@
 /**
  * What a node remembers of clients that may come back, as values of the topic `<topic>.sessions`.
  *
- * Owner: the broker, which ends it with `close`. Bounds: the hub's limit of sessions for each user, `MAX_SAVING` changes that are not on the disk, and those of
- * `StoredValues`.
+ * Owner: the broker, which ends it with `close`. Bounds: the pools `mqttSessions` and `mqttSessionBytes`.
  */
+
 import { type Position, positionToText } from "@meshwork/log";
-import { type MeshError, setNewest } from "@meshwork/protocol";
+import { clientUser, type MeshError, type Share, type Shares, type User } from "@meshwork/protocol";
+import { LimitError, noRoom } from "../limits.js";
+import { Reason, type Will } from "../packets/packet.js";
 import { StoredValues, type StoredValuesOptions } from "../topics/stored-values.js";
 import { userOf } from "./client-id.js";
 import type { Session } from "./session.js";
+import { SessionIndex } from "./session-index.js";
 import { type Parts, partNamesOf, readPages } from "./session-parts.js";
 import {
   CHECKPOINT,
@@ -19,13 +22,21 @@ import {
   recordName,
   type SessionRecord,
   type StoredSubscription,
+  toStored,
   writeRecord,
 } from "./session-record.js";
 
-const MAX_SAVING = 100_000;
+/** The record of a new session has about this size. */
+const RECORD_BYTES = 1_024;
 
 /** The keys of records are `<node>/<user>/<hash of the client id>`. The key of a part has one more level. */
 const RECORD_LEVELS = 3;
+
+/** Returns undefined for a record of the hub itself. */
+function ownerOf(key: string): User | undefined {
+  const levels = key.split("/");
+  return levels.length >= RECORD_LEVELS ? clientUser(levels[1]!) : undefined;
+}
 
 /** A record or a part, until it is stored. */
 interface Saving {
@@ -42,20 +53,31 @@ export class SessionStore {
   readonly #options: StoredValuesOptions;
   readonly #values: StoredValues;
   readonly #saving = new Map<string, Saving>();
-  readonly #maxOfUser: number;
+  readonly #shares: Shares;
+  readonly #index: SessionIndex;
   readonly #recordKeys = new Set<string>();
   readonly #partKeys = new Set<string>();
 
-  constructor(options: StoredValuesOptions, maxOfUser: number) {
+  constructor(options: StoredValuesOptions, shares: Shares) {
     const onKey = (key: string, isPresent: boolean) => {
       const levels = key.split("/").length;
       const keys = levels === RECORD_LEVELS ? this.#recordKeys : levels > RECORD_LEVELS ? this.#partKeys : undefined;
       if (isPresent) keys?.add(key);
       else keys?.delete(key);
+      if (levels === RECORD_LEVELS && !this.#saving.has(key)) this.#indexStored(key);
     };
     this.#options = options;
-    this.#maxOfUser = maxOfUser;
-    this.#values = new StoredValues({ ...options, filter: `${options.self}/#`, isPrivate: true, onKey });
+    this.#shares = shares;
+    this.#index = new SessionIndex(shares);
+    const owners = { of: ownerOf, bytes: shares.pool("mqttSessionBytes") };
+    this.#values = new StoredValues({ ...options, filter: `${options.self}/#`, isPrivate: true, owners, onKey });
+  }
+
+  /** Indexes a record that has not come through `save`: at the start, or from another node after a lost disk. */
+  #indexStored(key: string): void {
+    const record = readSession(this.#bodyOf(key));
+    if (record === undefined) this.#index.delete(key);
+    else this.#index.set(key, record);
   }
 
   async start(): Promise<void> {
@@ -88,7 +110,9 @@ export class SessionStore {
 
   /** Counts the stored sessions. */
   get count(): number {
-    return this.#ofClients().length;
+    let count = 0;
+    for (const key of this.#recordKeys) if (this.#values.get(key) !== undefined) count++;
+    return count;
   }
 
   #ofClients() {
@@ -106,7 +130,7 @@ export class SessionStore {
 
   /** Whether any session has this shared subscription. */
   hasSubscription(filter: string): boolean {
-    return this.records().some(({ subscriptions }) => subscriptions.some((each) => each.filter === filter));
+    return [...this.#index.keysSharing(filter)].some((key) => this.#bodyOf(key) !== undefined);
   }
 
   /** A record can outlast its session, because its will has not been sent yet. */
@@ -149,16 +173,20 @@ export class SessionStore {
     return (this.#saving.get(key) ?? this.#values.get(key))?.body;
   }
 
-  /** Whether another lasting session of this client's user may begin. */
-  hasRoomFor(clientId: string): boolean {
-    if (this.#recordKeys.size + this.#saving.size < this.#maxOfUser || this.get(clientId)?.expirySeconds) return true;
-    const beginning = this.#keyOfClient(clientId).slice(0, -recordName("").length);
-    const isRecord = (key: string) => key.startsWith(beginning) && !key.includes("/", beginning.length);
-    const keys = [...new Set([...this.#recordKeys, ...this.#saving.keys()])];
-    const own = keys.filter(isRecord);
-    // A session that does not last has a record too, if it has a will.
-    const isLasting = (key: string) => (readSession(this.#bodyOf(key))?.expirySeconds ?? 0) > 0;
-    return own.length < this.#maxOfUser || own.filter(isLasting).length < this.#maxOfUser;
+  /** Throws a PacketError if the user of `share` has no room for the record of a session that is about to begin. */
+  checkRoom(share: Share, clientId: string, isLasting: boolean, will: Will | undefined): void {
+    if (!isLasting && will === undefined) return;
+    const key = this.#keyOfClient(clientId);
+    const willBytes = will === undefined ? 0 : Buffer.byteLength(JSON.stringify(toStored(will)));
+    const known = this.#bodyOf(key)?.length;
+    const bytes = known === undefined ? RECORD_BYTES + willBytes : willBytes - known;
+    const lacksSlot = () => isLasting && !this.#index.isLasting(key) && !share.hasRoom("mqttSessions");
+    const lacksBytes = () => bytes > 0 && !share.hasRoom("mqttSessionBytes", bytes);
+    if (!lacksSlot() && !lacksBytes()) return;
+    // Expired sessions count until somebody needs their room.
+    this.#values.sweep();
+    if (lacksBytes()) throw noRoom(share, "mqttSessionBytes", bytes);
+    if (lacksSlot()) throw new LimitError(Reason.quotaExceeded, "its user has too many lasting sessions", "sessions");
   }
 
   /** Calls `done` when the record is on the disk. The parts that have changed are written before it. */
@@ -167,11 +195,17 @@ export class SessionStore {
     const key = this.#keyOfClient(clientId);
     const expiresAtMs = endedAtMs === undefined || will !== undefined ? undefined : endedAtMs + expirySeconds * 1_000;
     for (const [name, body] of parts) this.#store(`${key}/${name}`, body, undefined);
+    this.#index.set(key, record);
     this.#store(key, writeRecord(record), expiresAtMs, done);
   }
 
   forget(clientId: string): void {
-    if (this.get(clientId) !== undefined) this.#store(this.#keyOfClient(clientId), undefined, undefined);
+    const record = this.get(clientId);
+    if (record === undefined) return;
+    const key = this.#keyOfClient(clientId);
+    this.#index.delete(key);
+    this.#store(key, undefined, undefined);
+    for (const name of partNamesOf(record)) this.#store(`${key}/${name}`, undefined, undefined);
   }
 
   /** Deletes the parts that no record names any more. */
@@ -187,8 +221,17 @@ export class SessionStore {
 
   #store(key: string, body: Saving["body"], expiresAtMs: Saving["expiresAtMs"], done = this.warn): void {
     const saving = { body, expiresAtMs, hasFailed: false };
-    setNewest(this.#saving, key, saving, MAX_SAVING);
+    this.#setSaving(key, saving);
     this.#write(key, saving, done);
+  }
+
+  /** What is on its way to the disk counts against its user too, so that many sessions at once do not exceed a share. */
+  #setSaving(key: string, saving: Saving | undefined): void {
+    const owner = ownerOf(key);
+    const bytes = (saving?.body?.length ?? 0) - (this.#saving.get(key)?.body?.length ?? 0);
+    if (owner !== undefined) this.#shares.pool("mqttSessionBytes").add(owner, bytes);
+    if (saving === undefined) this.#saving.delete(key);
+    else this.#saving.set(key, saving);
   }
 
   #write(key: string, saving: Saving, done: (error?: unknown) => void): void {
@@ -196,7 +239,7 @@ export class SessionStore {
     saving.hasFailed = false;
     this.#values.set(key, { body, expiresAtMs }, (error) => {
       if (error !== undefined) saving.hasFailed = true;
-      else if (this.#saving.get(key) === saving) this.#saving.delete(key);
+      else if (this.#saving.get(key) === saving) this.#setSaving(key, undefined);
       done(error);
     });
   }

@@ -6,10 +6,12 @@
  *
  * Owner: the registry, until the connection ends. Bounds: those of its subscriptions and its outbox.
  */
+
 import type { ReadEvent, SharedWrite } from "@meshwork/events";
 import { type Position, positionToText } from "@meshwork/log";
+import type { Share } from "@meshwork/protocol";
 import { type Fault, type HubLimits, LimitError } from "../limits.js";
-import { topicMatcher } from "../packets/filters.js";
+import { FilterTree } from "../packets/filters.js";
 import { Reason, type Will } from "../packets/packet.js";
 import { bytesOf, type Delivery, removeEvent } from "./delivery.js";
 import { Outbox, type Sender } from "./outbox.js";
@@ -48,6 +50,8 @@ export interface SessionOptions {
   readonly will: Will | undefined;
   readonly receiveMaximum: number;
   readonly client: SessionClient;
+  /** The user's share for the connection. */
+  readonly share: Share;
   readonly limits: HubLimits;
   /** The record of an earlier connection. */
   readonly record: SessionRecord | undefined;
@@ -58,7 +62,8 @@ export class Session {
   readonly clientId: string;
   readonly client: SessionClient;
   readonly outbox: Outbox;
-  readonly subscriptions = new SubscriptionSet();
+  readonly share: Share;
+  readonly subscriptions: SubscriptionSet;
   expirySeconds: number;
   will: Will | undefined;
   /** While the session reads the log on its own, this holds the events that it has passed. */
@@ -80,9 +85,11 @@ export class Session {
   readonly #feed: SessionOptions["feed"];
   #onRoom: (() => void) | undefined;
 
-  constructor({ clientId, expirySeconds, will, receiveMaximum, client, limits, record, feed }: SessionOptions) {
+  constructor({ clientId, expirySeconds, will, receiveMaximum, client, share, limits, record, feed }: SessionOptions) {
     this.clientId = clientId;
     this.client = client;
+    this.share = share;
+    this.subscriptions = new SubscriptionSet(share.count("overhead"));
     this.expirySeconds = expirySeconds;
     this.will = will;
     this.#feed = feed;
@@ -200,9 +207,15 @@ export class Session {
       .deliveries()
       .flatMap((each) => (each.packetId ? [[each.packetId, each] as const] : []));
     let room = MAX_PINNED_BYTES;
+    let sharedBytes = 0;
     const fits = (delivery: Delivery) => {
-      if (delivery.share === undefined) room -= bytesOf(delivery);
-      return delivery.share !== undefined || room >= 0;
+      if (delivery.share === undefined) {
+        room -= bytesOf(delivery);
+        return room >= 0;
+      }
+      // Beyond its user's share, the message goes back to its group, and another client may get it too.
+      sharedBytes += 2 * bytesOf(delivery);
+      return this.share.hasRoom("mqttSessionBytes", sharedBytes);
     };
     const all = [...this.outbox.inFlight, ...waiting];
     return new Map(all.filter(([, each]) => each.eventId === undefined && each.qos === 2 && fits(each)));
@@ -221,13 +234,14 @@ export class Session {
     const position = (this.behind ?? this.#feed.position).copy();
     const { unconfirmed, packetIds, unreleased, lastId, queue } = this.outbox;
     const retained = new Set(queue.filters);
-    const searches = [...retained].map(topicMatcher);
+    const searches = new FilterTree<string>();
+    for (const filter of retained) searches.add(filter, filter);
     // A message that is new on this connection is stored when the connection ends.
     const shares = [...this.pinned].filter(([, { packetId }]) => endedAtMs !== undefined || packetId);
     const own = new Set(shares.map(([, delivery]) => delivery));
     for (const { eventId, message, share, qos } of unconfirmed.filter((each) => !own.has(each))) {
       if (eventId !== undefined) removeEvent(position, eventId);
-      else if (message.retain && share === undefined && qos > 0 && !searches.some((finds) => finds(message.topic)))
+      else if (message.retain && share === undefined && qos > 0 && searches.count(message.topic) === 0)
         retained.add(message.topic);
     }
     const isStoring = [...this.received.values()].some(({ n }) => n === undefined);

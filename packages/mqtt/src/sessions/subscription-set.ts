@@ -5,7 +5,9 @@
  *
  * Owner: a session. Bounds: the hub's limit of subscriptions, and an average size for their filters.
  */
+
 import { type Position, positionFromText, positionToText } from "@meshwork/log";
+import type { Hold } from "@meshwork/protocol";
 import { LimitError } from "../limits.js";
 import { isTopicFilter, parseShared } from "../packets/filters.js";
 import { PacketError, Reason } from "../packets/packet.js";
@@ -41,7 +43,11 @@ const storedOf = ({ since, earlier, ...subscription }: Subscribed): StoredSubscr
 
 const weightOf = (filter: string): number => Buffer.byteLength(filter) + LEVEL_BYTES * filter.split("/").length;
 
+/** Returns about how much memory a subscription takes, with its levels in the hub's tree of filters. */
+export const memoryOfFilter = (filter: string): number => 700 + 2 * filter.length + 250 * filter.split("/").length;
+
 export class SubscriptionSet {
+  readonly #memory: Hold;
   readonly #all = new Map<string, Subscribed>();
   readonly #pageOf = new Map<string, number>();
   readonly #pages: Set<string>[] = [new Set()];
@@ -51,6 +57,10 @@ export class SubscriptionSet {
   #firstFree = 0;
   #weight = 0;
   #sharedCount = 0;
+
+  constructor(memory: Hold) {
+    this.#memory = memory;
+  }
 
   get size(): number {
     return this.#all.size;
@@ -116,6 +126,7 @@ export class SubscriptionSet {
 
   #count(filter: string, change: 1 | -1): void {
     this.#weight += change * weightOf(filter);
+    this.#memory.set(this.#memory.amount + change * memoryOfFilter(filter));
     if (parseShared(filter) !== undefined) this.#sharedCount += change;
   }
 

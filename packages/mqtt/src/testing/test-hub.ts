@@ -6,7 +6,7 @@ import { duplexPair } from "node:stream";
 import { appendTo, type Events, type Topic } from "@meshwork/events";
 import { type MeshNode, type NodeOptions, startNode } from "@meshwork/node";
 import { eventsOf } from "@meshwork/node/parts";
-import { encodeEvent, type LabelledEvent } from "@meshwork/protocol";
+import { addressUser, encodeEvent, type LabelledEvent } from "@meshwork/protocol";
 import { Broker, type BrokerOptions } from "../broker/broker.js";
 import type { Access } from "../connection/access.js";
 import { Connection } from "../connection/connection.js";
@@ -85,11 +85,15 @@ export class TestHub {
         append,
         read: (query) => real.read(query),
         position: () => real.position(),
+        isKept: real.isKept,
+        claim: (share) => real.claim(share),
+        gate: () => real.gate(),
+        gateOfRecords: () => real.gateOfRecords(),
         ownEvents: (last) => real.ownEvents(last),
         onOwnEventsRestored: (listener) => real.onOwnEventsRestored(listener),
       };
     };
-    return { clock: events.clock, groups: events.groups, topic };
+    return { clock: events.clock, groups: events.groups, shares: events.shares, topic };
   }
 
   /** An event as a hub writes it, with labels that programs cannot choose. */
@@ -154,6 +158,7 @@ export class TestClient {
     new Connection({
       stream: far,
       broker,
+      stranger: addressUser("127.0.0.1"),
       login: () => ({ ...EVERYTHING, ...access }),
       onConnected: () => {},
       onFault: (fault) => faults.push(String(fault)),

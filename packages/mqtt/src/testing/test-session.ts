@@ -1,5 +1,7 @@
 /** For tests: a session without a hub. */
+
 import { Position } from "@meshwork/log";
+import { Shares } from "@meshwork/protocol";
 import { USUAL_LIMITS } from "../limits.js";
 import { Session, type SessionClient, type SessionOptions } from "../sessions/session.js";
 
@@ -7,11 +9,13 @@ export function testSession(
   options: Partial<SessionOptions> = {},
   publish: SessionClient["publish"] = () => true,
 ): Session {
-  const client = { hasRoom: true, heardAtMs: 0, publish, onFault: () => {}, fail: () => {} };
+  const ofShare = { isTight: false, step: () => undefined, onQueued: () => {} };
+  const client = { ...ofShare, hasRoom: true, heardAtMs: 0, publish, onFault: () => {}, fail: () => {} };
   const usual = { clientId: "/lamp", expirySeconds: 60, will: undefined, receiveMaximum: 10, record: undefined };
   const session = new Session({
     ...usual,
     client,
+    share: new Shares().own,
     limits: USUAL_LIMITS,
     feed: { position: new Position(), ownN: 0 },
     ...options,

@@ -3,8 +3,10 @@
  *
  * Owner: the dispatcher, which ends it with `close`. Bound: two waiting entries for each unconfirmed message of a client.
  */
+
 import { follow, type HostClock, Queue, type ReadEvent, type Topic } from "@meshwork/events";
 import { type Position, writerOf } from "@meshwork/log";
+import { inSlices } from "./in-slices.js";
 
 export interface FeedOptions {
   readonly topic: Topic;
@@ -35,8 +37,8 @@ export class Feed {
     this.#options = options;
     this.#position = position;
     this.#ownN = Math.max(0, ...position.endsOf(writerOf(options.self)).map(({ n }) => n));
-    const onBatch = (events: readonly ReadEvent[]) =>
-      prepare(events)?.then(() => this.#take(events)) ?? this.#take(events);
+    const takeAll = (events: readonly ReadEvent[]) => inSlices(events, this.#take, () => !signal.aborted);
+    const onBatch = (events: readonly ReadEvent[]) => prepare(events)?.then(() => takeAll(events)) ?? takeAll(events);
     const query = { after: position, includeExpired: true, signal };
     this.ended = follow(topic, query, onBatch, { clock, onError, retriesRefusals: true });
   }
@@ -63,19 +65,17 @@ export class Feed {
     else this.#waiting.push({ n, run });
   }
 
-  #take(events: readonly ReadEvent[]): void {
+  readonly #take = (event: ReadEvent): void => {
     const { self, onEvent, onError } = this.#options;
-    for (const event of events) {
-      this.#last = event;
-      try {
-        onEvent(event);
-      } catch (error) {
-        // One bad event must not keep clients from the next events.
-        onError(error);
-      }
-      if (event.from.id === self) this.#passed(event.n);
+    this.#last = event;
+    try {
+      onEvent(event);
+    } catch (error) {
+      // One bad event must not keep clients from the next events.
+      onError(error);
     }
-  }
+    if (event.from.id === self) this.#passed(event.n);
+  };
 
   #passed(n: number): void {
     this.#ownN = n;

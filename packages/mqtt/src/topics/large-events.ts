@@ -9,7 +9,7 @@ import { type Appended, MAX_EVENT_BYTES, writerOf } from "@meshwork/log";
 import { encodeEvent, type LabelledEvent, MeshError } from "@meshwork/protocol";
 import { HEAD_HEADER, isRetained, type KeyedEvent, PART_HEADER } from "./message.js";
 
-const PART_BYTES = 512 * 1024;
+export const PART_BYTES = 512 * 1024;
 /** Any program can write a head, so its count is not believed beyond the largest packet. */
 const MAX_PARTS = 65;
 /** In the topic of messages, all parts and heads have this key. */

@@ -1,4 +1,5 @@
 import { VirtualMesh, type VirtualNode } from "@meshwork/events/testing";
+import { clientUser, Shares } from "@meshwork/protocol";
 import { expect, test } from "vitest";
 import { StoredValues, type StoredValuesOptions } from "./stored-values.js";
 
@@ -38,14 +39,14 @@ test("an older value that arrives after a split does not bring back a key that w
     await Promise.all([one.close(), other.close()]);
   }));
 
-test("one user cannot take all slots", () =>
+test("each value counts against the user who has set it", () =>
   VirtualMesh.test(async (mesh) => {
-    const values = await valuesAt(mesh.start("a", { keep }), { maxKeys: 8, ownerOf: ({ headers }) => headers.user! });
-    const refused: string[] = [];
-    for (const user of ["lamp", "heater"])
-      for (let number = 0; number < 5; number++)
-        if (await set(values, `${user}/${number}`, { body: Buffer.from("on"), headers: { user } }))
-          refused.push(`${user} ${number}`);
-    expect(refused).toEqual(["lamp 4", "heater 2", "heater 3", "heater 4"]);
+    const shares = new Shares();
+    const [keys, bytes] = [shares.pool("mqttRetained"), shares.pool("mqttRetainedBytes")];
+    const owners = { of: (key: string) => clientUser(key.split("/")[0]!), keys, bytes };
+    const values = await valuesAt(mesh.start("a", { keep }), { owners });
+    for (const key of ["lamp/1", "lamp/2", "lamp/1", "heater/1"]) await set(values, key, { body: Buffer.from("on") });
+    expect(["lamp", "heater"].map((user) => keys.takenBy(clientUser(user)))).toEqual([2, 1]);
+    expect(bytes.taken).toBe(values.bytes);
     await values.close();
   }));

@@ -16,7 +16,7 @@ import {
   WITHOUT_COPIES,
 } from "@meshwork/events";
 import type { Appended, Position } from "@meshwork/log";
-import { MAX_TIME_MS, MeshError } from "@meshwork/protocol";
+import { MAX_TIME_MS, MeshError, type Pool, type User } from "@meshwork/protocol";
 import { appendParts } from "./large-events.js";
 import { LargeValues } from "./large-values.js";
 
@@ -25,6 +25,9 @@ const MAX_BYTES = 256 * 2 ** 20;
 /** An entry takes this many bytes besides its key, body and headers. */
 const ENTRY_BYTES = 200;
 const RETURN_MS = 5_000;
+/** With more than `FEW_VALUES`, a sweep rests this many times as long as it has taken. */
+const SWEEP_REST = 50;
+const FEW_VALUES = 1_000;
 
 export interface Value {
   /** Undefined if the key was deleted. */
@@ -39,6 +42,13 @@ export interface Value {
 /** `order` counts the changes that the store had taken with this one. */
 type TakenValue = Value & { readonly order: number };
 
+export interface Owners {
+  /** Returns undefined for a value that belongs to the hub itself. */
+  readonly of: (key: string, value: Pick<Value, "headers" | "id">) => User | undefined;
+  readonly keys?: Pool;
+  readonly bytes: Pool;
+}
+
 export interface StoredValuesOptions {
   readonly topic: Topic;
   readonly clock: HostClock;
@@ -48,8 +58,8 @@ export interface StoredValuesOptions {
   readonly filter?: string;
   /** If true, only the changes that this node has made with `set` count. Other nodes can append events with any key. */
   readonly isPrivate?: boolean;
-  /** Names who has set a value, so that nobody takes all the room. Each owner gets half of what the others leave. */
-  readonly ownerOf?: (value: Pick<Value, "headers" | "id">) => string;
+  /** Counts each value against the user who has set it. */
+  readonly owners?: Owners;
   readonly maxKeys?: number;
   readonly maxBytes?: number;
   /** A node with an empty disk waits this long for the values of other keepers. Default 5,000. */
@@ -72,8 +82,7 @@ export class StoredValues {
   readonly #latest: LatestValues<TakenValue>;
   readonly #large: LargeValues;
   readonly #end = new AbortController();
-  /** Holds what the values of each owner take. */
-  readonly #owners = new Map<string, { readonly keys: number; readonly bytes: number }>();
+  #nextSweepMs = 0;
   #latestMs = 0;
   /** The time of this node's last change. */
   #ownMs = 0;
@@ -87,7 +96,9 @@ export class StoredValues {
       bytesOf,
       maxTombstones: MAX_KEYS,
       onCount: (count, value, bytes, key) => {
-        this.#countForOwner(value, count, count * bytes);
+        const owner = options.owners?.of(key, value);
+        if (owner !== undefined) options.owners!.keys?.add(owner, count);
+        if (owner !== undefined) options.owners!.bytes.add(owner, count * bytes);
         if (value.body !== undefined) options.onKey?.(key, this.#latest.values.has(key));
       },
     });
@@ -181,7 +192,7 @@ export class StoredValues {
     const { topic, self } = this.#options;
     const { body, headers = {}, expiresAtMs, changedAtMs = this.nextMs(key) } = change;
     const value = { body, headers, expiresAtMs, changedAtMs, id: `${self}/` };
-    if (this.lackOfRoom(key, value, true) !== undefined)
+    if (body !== undefined && !this.#hasRoom(key, value))
       return void done(new MeshError("MESH_E_OVERLOADED", `${topic.name} has ${this.size} values`));
     this.write(key, value, (error, incarnation, n) => {
       if (error === undefined) this.take(key, { ...value, id: `${self}/${incarnation}/${n}` });
@@ -199,37 +210,36 @@ export class StoredValues {
   take(key: string, value: Value): Value | undefined {
     if (value.changedAtMs <= MAX_TIME_MS) this.#latestMs = Math.max(this.#latestMs, value.changedAtMs);
     const taken = { ...value, body: value.body && unshared(value.body), order: ++this.changes };
-    const outcome = this.#latest.apply(key, taken, () => this.lackOfRoom(key, value, false) === undefined);
+    const outcome = this.#latest.apply(key, taken, () => this.#hasRoom(key, value));
     return outcome === "no-room" ? undefined : this.lastOf(key);
   }
 
-  /**
-   * Returns what the store lacks for a value. A new value of this node has to fit into the share of its owner, unless
-   * it is a deletion. `coming` counts the keys that are on their way into the store. Deletions and expired values give
-   * way, because an older change rarely arrives that late.
-   */
-  lackOfRoom(key: string, value: Value, isNew: boolean, coming = 0): "keys" | "bytes" | undefined {
-    const { maxKeys = MAX_KEYS, maxBytes = MAX_BYTES, ownerOf } = this.#options;
-    if (isNew && value.body === undefined) return undefined;
-    const owner = isNew ? ownerOf?.(value) : undefined;
+  /** Returns by how many keys and bytes the store would grow with this value. */
+  growthBy(key: string, value: Value): { readonly keys: number; readonly bytes: number } {
     const known = this.lastOf(key);
-    const more = bytesOf(key, value) - (known === undefined ? 0 : bytesOf(key, known));
-    const lack = () => {
-      const own = (owner !== undefined && this.#owners.get(owner)) || { keys: 0, bytes: 0 };
-      if (known === undefined && this.size + own.keys + 2 * coming >= maxKeys) return "keys";
-      return more > 0 && this.bytes + own.bytes + more > maxBytes ? "bytes" : undefined;
+    return {
+      keys: known === undefined ? 1 : 0,
+      bytes: bytesOf(key, value) - (known === undefined ? 0 : bytesOf(key, known)),
     };
-    if (lack() === undefined) return undefined;
-    this.#latest.dropIf((other, last) => other !== key && this.#isGone(last));
-    return lack();
   }
 
-  #countForOwner(value: Value, keys: number, bytes: number): void {
-    const owner = this.#options.ownerOf?.(value);
-    if (owner === undefined) return;
-    const own = this.#owners.get(owner) ?? { keys: 0, bytes: 0 };
-    if (own.keys + keys === 0) this.#owners.delete(owner);
-    else this.#owners.set(owner, { keys: own.keys + keys, bytes: own.bytes + bytes });
+  #hasRoom(key: string, value: Value): boolean {
+    const { maxKeys = MAX_KEYS, maxBytes = MAX_BYTES } = this.#options;
+    const { keys, bytes } = this.growthBy(key, value);
+    const fits = () => (keys === 0 || this.size < maxKeys) && (bytes <= 0 || this.bytes + bytes <= maxBytes);
+    return fits() || (this.sweep(key) && fits());
+  }
+
+  /**
+   * Makes room by forgetting deletions and expired values, because an older change rarely arrives that late. A sweep
+   * visits all values, so it rests in between. Returns false while it rests.
+   */
+  sweep(except?: string): boolean {
+    const startMs = performance.now();
+    if (startMs < this.#nextSweepMs && this.size > FEW_VALUES) return false;
+    this.#latest.dropIf((other, last) => other !== except && this.#isGone(last));
+    this.#nextSweepMs = startMs + SWEEP_REST * (performance.now() - startMs);
+    return true;
   }
 
   #isGone(value: Value): boolean {

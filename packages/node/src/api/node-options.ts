@@ -88,7 +88,10 @@ export interface NodeOptions {
   readonly maxMembers?: number;
   /** CPU that counts as full load. Default MESH_CPU_BUDGET, then the cores of the machine or container. */
   readonly cpuBudgetCores?: number;
-  /** Memory that counts as full load. Default MESH_RAM_BUDGET, then the memory of the machine or container. */
+  /**
+   * Memory that counts as full load. The limits for peers and clients grow with it. Default MESH_RAM_BUDGET, then the memory of the machine or
+   * container.
+   */
   readonly ramBudgetBytes?: number;
   /** Up to 16 short pairs by which other nodes can select this one, such as `{ gpu: "yes" }`. Default MESH_TAGS. */
   readonly tags?: Readonly<Record<string, string>>;

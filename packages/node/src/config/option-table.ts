@@ -234,7 +234,7 @@ export const OPTIONS = {
     min: 2 ** 20,
     max: 2 ** 50,
     default: "the memory of the machine or container",
-    text: "Memory that counts as full load.",
+    text: "Memory that counts as full load. The limits for peers and clients grow with it.",
   },
   tags: {
     kind: "other",

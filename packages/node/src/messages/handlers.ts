@@ -16,6 +16,10 @@ export class Handlers<H> {
     return this.#handlers.size;
   }
 
+  get operations(): readonly string[] {
+    return [...this.#handlers.keys()];
+  }
+
   /** Names that start with `mesh.` are reserved for the node itself, so programs register without `mayBeReserved`. */
   register(operation: string, handler: H, mayBeReserved = true): () => void {
     checkOperation(operation);

@@ -11,7 +11,7 @@ beforeAll(async () => {
 });
 afterAll(() => nodes.close());
 
-test("of many requests of 1 MiB, 64 run at a time, and all are answered", async () => {
+test("of many requests of 1 MiB, 32 run at a time, and all are answered", async () => {
   let [running, most] = [0, 0];
   const waiting: (() => void)[] = [];
   server.handle("store", async () => {
@@ -20,7 +20,7 @@ test("of many requests of 1 MiB, 64 run at a time, and all are answered", async 
     running--;
   });
   const requests = Array.from({ length: 100 }, () => caller.request(server.id, "store", BODY, { timeoutMs: 100_000 }));
-  await expect.poll(() => running).toBe(64);
+  await expect.poll(() => running).toBe(32);
   // Short requests find their way past the long ones.
   server.handle("ping", () => "pong");
   expect((await caller.request(server.id, "ping")).text()).toBe("pong");
@@ -35,17 +35,17 @@ test("of many requests of 1 MiB, 64 run at a time, and all are answered", async 
       return isAnswered;
     })
     .toBe(true);
-  expect(most).toBe(64);
+  expect(most).toBe(32);
 });
 
 test("a long request that is given up before its turn lets the others pass", async () => {
   const waiting: (() => void)[] = [];
   server.handle("hold", () => new Promise<void>((resolve) => waiting.push(resolve)));
-  const first = Array.from({ length: 64 }, () => caller.request(server.id, "hold", BODY, { timeoutMs: 100_000 }));
+  const first = Array.from({ length: 32 }, () => caller.request(server.id, "hold", BODY, { timeoutMs: 100_000 }));
   const abort = new AbortController();
   const given = caller.request(server.id, "hold", BODY, { timeoutMs: 100_000, signal: abort.signal });
   const last = caller.request(server.id, "hold", BODY, { timeoutMs: 100_000 });
-  await expect.poll(() => waiting.length).toBe(64);
+  await expect.poll(() => waiting.length).toBe(32);
   abort.abort();
   await expect(given).rejects.toMatchObject({ code: "MESH_E_CANCELLED" });
   for (const end of waiting.splice(0)) end();

@@ -3,6 +3,3 @@
  * number alone, so they cost no further work. `npm run bench -- request` measures the length above which a shared stream costs more than it saves.
  */
 export const SHARED_STREAM_MAX_BODY_BYTES = 16 * 1024;
-
-/** Bytes of long bodies whose handlers run: from one peer, and in total. */
-export const LONG_BODIES = { perPeer: 64 * 2 ** 20, total: 256 * 2 ** 20 };

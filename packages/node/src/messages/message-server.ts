@@ -4,27 +4,24 @@
  * Owner: the node. If a peer has too many handlers running, its next message waits. QUIC's flow control then slows the peer down, and
  * nothing is lost.
  */
-import { decodeOneWay, Slots } from "@meshwork/protocol";
+import { decodeOneWay } from "@meshwork/protocol";
 import type { InboundStream } from "@meshwork/transport";
 import type { HandlerRunner } from "./handler-runner.js";
 import { RunningHandlers } from "./running-handlers.js";
 
 /** What `remainingMs()` starts from. Handlers use it as the timeout of their own requests. */
 const NOMINAL_DEADLINE_MS = 5_000;
-/** Each holds a message that waits for its place. Nodes send all messages to a peer on one stream. */
-export const MESSAGE_STREAMS = { perPeer: 64, total: 4_096 };
 
 export class MessageServer {
   readonly #runner: HandlerRunner;
-  readonly #running = new RunningHandlers();
-  readonly #streams = new Slots(MESSAGE_STREAMS);
+  readonly #running = new RunningHandlers("messages");
 
   constructor(runner: HandlerRunner) {
     this.#runner = runner;
   }
 
   sizes(): Record<string, number> {
-    return { messagesRunning: this.#running.size, messagePeers: this.#running.peers };
+    return { messagesRunning: this.#running.size };
   }
 
   drain(timeoutMs: number): Promise<void> {
@@ -32,15 +29,15 @@ export class MessageServer {
   }
 
   async accept(stream: InboundStream): Promise<void> {
-    const { peerId, recv } = stream;
-    const leave = this.#streams.take(stream);
-    if (leave === undefined) return recv.stop(0);
+    const { peerId, recv, share } = stream;
+    // Each stream holds a message that waits for its slot. Nodes send all messages to a peer on one stream.
+    if (share.tryHold("messageStreams") === undefined) return recv.stop(0);
     try {
       for (let frame = await recv.next(); frame !== null; frame = await recv.next()) {
         const message = decodeOneWay(frame);
         const bodyBytes = message.body.byteLength;
-        const cameMs = this.#running.hasPlace(stream, bodyBytes) ? undefined : performance.now();
-        const run = await this.#running.startLater(stream, undefined, bodyBytes);
+        const cameMs = this.#running.hasPlace(share, bodyBytes) ? undefined : performance.now();
+        const run = await this.#running.startLater(share, undefined, bodyBytes);
         if (run === undefined) break;
         const nowMs = performance.now();
         const queued = cameMs === undefined ? {} : { queuedMs: Math.round(nowMs - cameMs) };
@@ -49,8 +46,6 @@ export class MessageServer {
       }
     } catch {
       // The stream is lost or malformed. The transport counts the violation.
-    } finally {
-      leave();
     }
     recv.stop(0);
   }

@@ -14,15 +14,19 @@ import {
   encodeCancel,
   encodeRequest,
   MeshError,
+  POOLS,
   type ReplyFrame,
   type RequestFrame,
+  shareOf,
 } from "@meshwork/protocol";
 import { type BiChannel, StreamTag, type Transport } from "@meshwork/transport";
 import { cancelled, type Deadline, deadlineOf, NO_REPLY, promiseWithin, within } from "../timers/shared-timer.js";
-import { LONG_BODIES, SHARED_STREAM_MAX_BODY_BYTES } from "./long-bodies.js";
+import { SHARED_STREAM_MAX_BODY_BYTES } from "./long-bodies.js";
 import { ShortLived } from "./short-lived.js";
 
 const MAX_PENDING_PER_PEER = 4_096;
+/** Further long bodies wait here. This is half of this node's share at a peer, which also needs room for the replies. */
+const MAX_UPLOAD_BYTES = shareOf(POOLS.memory) / 2;
 /** Longer requests keep their connection, on which nothing may move until the reply. The transport closes unused ones after 5 minutes. */
 export const HELD_FROM_MS = 60_000;
 
@@ -265,7 +269,7 @@ class Uploads {
 /** In the order in which they came. */
 function startNext(peer: Peer): void {
   for (const upload of peer.waiting) {
-    if (peer.bytes + upload.bytes > LONG_BODIES.perPeer) return;
+    if (peer.bytes + upload.bytes > MAX_UPLOAD_BYTES) return;
     peer.waiting.delete(upload);
     peer.started.add(upload);
     peer.bytes += upload.bytes;

@@ -1,4 +1,4 @@
-import { encodeRequest } from "@meshwork/protocol";
+import { encodeRequest, peerUser, Shares } from "@meshwork/protocol";
 import type { InboundStream } from "@meshwork/transport";
 import { expect, test } from "vitest";
 import type { HandlerRunner } from "./handler-runner.js";
@@ -11,6 +11,7 @@ test("a peer that reads no replies leaves room for those of the others", () => {
     run: (_, onOutcome) => onOutcome?.({ outcome: "ok", body: new Uint8Array(MIB) }),
   } as Pick<HandlerRunner, "run"> as HandlerRunner;
   const server = new RequestServer(runner);
+  const shares = new Shares();
   /** Sends requests, and reads nothing. */
   const ask = (peerId: string, count: number) => {
     const send = { tryWrite: () => false, drained: () => new Promise(() => {}), ended: false };
@@ -19,7 +20,7 @@ test("a peer that reads no replies leaves room for those of the others", () => {
         onFrame(encodeRequest({ requestId, operation: "load", deadlineMs: 60_000, body: new Uint8Array(0) }));
       await new Promise(() => {});
     };
-    server.accept({ peerId, send, recv: { each } } as unknown as InboundStream);
+    server.accept({ peerId, share: shares.open(peerUser(peerId)), send, recv: { each } } as unknown as InboundStream);
     return Math.floor((server.sizes().replyBytes ?? 0) / MIB);
   };
   expect(ask("greedy", 100)).toBe(63);

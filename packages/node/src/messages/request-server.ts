@@ -5,28 +5,21 @@
  *
  * Owner: the node. A request above a limit of `RunningHandlers` is answered with `overloaded` at once.
  */
-import {
-  decodeRequestOrCancel,
-  encodeReply,
-  MeshError,
-  type RequestFrame,
-  type SlotHolder,
-  Slots,
-} from "@meshwork/protocol";
+
+import { decodeRequestOrCancel, encodeReply, MeshError, type RequestFrame } from "@meshwork/protocol";
 import type { FramedWriter, InboundStream } from "@meshwork/transport";
 import type { HandlerRunner, ReplyOutcome } from "./handler-runner.js";
+import { SHARED_STREAM_MAX_BODY_BYTES } from "./long-bodies.js";
 import { type HandlerRun, RunningHandlers } from "./running-handlers.js";
 import { ShortLived } from "./short-lived.js";
 
 const MAX_DEADLINE_MS = 3_600_000;
 /** If a stream has 256 running requests, each further one waits for a moment, in which short ones end. A burst of short requests is then no overload. */
 const STARTED_AT_ONCE = 256;
-/** Bytes of replies that wait until their caller reads. Beyond this, callers get an error instead of their reply. */
-export const WAITING_REPLIES = { perPeer: 64 * 2 ** 20, total: 256 * 2 ** 20 };
 
 /** A stream of requests. */
 interface Served {
-  readonly peer: SlotHolder;
+  readonly peer: InboundStream;
   readonly send: FramedWriter;
   /** The handlers that run, by the number of their request. */
   readonly runs: ShortLived<HandlerRun>;
@@ -36,8 +29,8 @@ interface Served {
 
 export class RequestServer {
   readonly #runner: HandlerRunner;
-  readonly #running = new RunningHandlers();
-  readonly #waitingReplies = new Slots(WAITING_REPLIES);
+  readonly #running = new RunningHandlers("requests");
+  #replyBytes = 0;
   /** Requests that found no place, and replies that found no room. */
   readonly overflows = { requests: 0, replies: 0 };
 
@@ -48,8 +41,7 @@ export class RequestServer {
   sizes(): Record<string, number> {
     return {
       requestsRunning: this.#running.size,
-      requestPeers: this.#running.peers,
-      replyBytes: this.#waitingReplies.taken,
+      replyBytes: this.#replyBytes,
     };
   }
 
@@ -75,6 +67,8 @@ export class RequestServer {
         const incoming = decodeRequestOrCancel(frame);
         if (incoming.kind === "request") {
           this.#answer(served, incoming.request);
+          // A peer that has no memory left has to read its replies before it is heard again.
+          if (send.queuedBytes > 0 && !peer.share.hasRoom("memory")) return send.drained();
           return served.runs.size < STARTED_AT_ONCE ? undefined : Promise.resolve();
         }
         const cancelled = new MeshError("MESH_E_CANCELLED", "the caller cancelled the request");
@@ -94,7 +88,7 @@ export class RequestServer {
 
   #answer(served: Served, message: RequestFrame): void {
     const { peer, send, runs } = served;
-    const { peerId } = peer;
+    const { peerId, share } = peer;
     const { requestId } = message;
     const reply = (outcome: ReplyOutcome) => send.tryWrite(encodeReply({ requestId, ...outcome }));
     if (this.#running.closing) {
@@ -102,15 +96,15 @@ export class RequestServer {
       return;
     }
     const bodyBytes = message.body.byteLength;
-    if (!this.#running.hasPlace(peer, bodyBytes) || runs.get(requestId) !== undefined) {
+    const lacking = this.#running.lackingPool(share, bodyBytes);
+    if (lacking !== undefined || runs.get(requestId) !== undefined) {
       this.overflows.requests += 1;
-      const running = this.#running.placesOf(peerId);
-      const message = `${running} requests of this peer are running`;
+      const message = lacking === undefined ? "a request with this id is running" : share.refusal(lacking).detail!;
       reply({ outcome: "overloaded", message, notStarted: true });
       return;
     }
     const deadlineMs = Math.min(message.deadlineMs, MAX_DEADLINE_MS);
-    const run = this.#running.start(peer, deadlineMs, bodyBytes);
+    const run = this.#running.start(share, deadlineMs, bodyBytes);
     runs.add(requestId, run);
     const deadlineAtMs = performance.now() + deadlineMs;
     const done = () => {
@@ -119,25 +113,31 @@ export class RequestServer {
     };
     this.#runner.run({ peerId, message, run, deadlineAtMs, expectsReply: true }, (outcome) => {
       const frame = run.abortReason === undefined ? encodeReply({ requestId, ...outcome }) : undefined;
-      if (frame === undefined || send.tryWrite(frame)) done();
-      else void this.#replyLater(served, frame, reply).then(done);
+      // The body of the request is given back in a moment, so the reply may take its room.
+      const isLong = frame !== undefined && frame.length - bodyBytes > SHARED_STREAM_MAX_BODY_BYTES;
+      if (frame === undefined || (!isLong && send.tryWrite(frame))) done();
+      else void this.#replyLater(served, frame, bodyBytes, reply).then(done);
     });
   }
 
-  /** The stream's queue is full. `instead` answers with an error if too many replies wait already. */
+  /** The reply is long, or the stream's queue is full. `instead` answers with an error if the peer has no room. */
   async #replyLater(
-    { peer, send }: Served,
+    { peer: { share }, send }: Served,
     frame: Uint8Array,
+    bodyBytes: number,
     instead: (outcome: ReplyOutcome) => unknown,
   ): Promise<void> {
-    const leave = this.#waitingReplies.take(peer, frame.length);
-    if (leave === undefined) {
+    if (!share.hasRoom("memory", Math.max(0, frame.length - bodyBytes))) {
       this.overflows.replies += 1;
-      instead({ outcome: "overloaded", message: "too many replies wait for their callers" });
+      instead({ outcome: "overloaded", message: `too many replies wait: ${share.refusal("memory").detail}` });
       return;
     }
+    if (send.tryWrite(frame)) return;
+    const waiting = share.count("memory", frame.length);
+    this.#replyBytes += frame.length;
     while (!send.ended && !send.tryWrite(frame)) await send.drained();
-    leave();
+    this.#replyBytes -= frame.length;
+    waiting.release();
   }
 }
 

@@ -10,66 +10,73 @@
  * Owner: the node, which ends all runs with `drain`.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
-import { isThenable, MeshError, type SlotHolder, Slots } from "@meshwork/protocol";
+import { isThenable, MeshError, POOLS, type Share } from "@meshwork/protocol";
 import { type Linked, LinkedList } from "../limits/linked-list.js";
 import { type Limit, SharedTimer } from "../timers/shared-timer.js";
-import { LONG_BODIES, SHARED_STREAM_MAX_BODY_BYTES } from "./long-bodies.js";
+import { SHARED_STREAM_MAX_BODY_BYTES } from "./long-bodies.js";
 
-export const HANDLER_PLACES = { perPeer: 1_024, total: 8_192 };
 /** Includes handlers that have lost their place but still run. Beyond this, the oldest is abandoned. */
-const MAX_RUNS = 2 * HANDLER_PLACES.total;
+const MAX_RUNS = 2 * POOLS.requests.total;
 const LINGER_MS = 60_000;
+const RETRY_MS = 100;
 
 export class RunningHandlers {
-  readonly #slots = new Slots(HANDLER_PLACES);
+  readonly #pool: "requests" | "messages";
   readonly #runs = new LinkedList<HandlerRun>();
   readonly #limits = new SharedTimer();
   /** The call that closes the node aborts the signals. Their listeners do not belong to it. */
   readonly #inOwnContext = AsyncLocalStorage.snapshot();
   readonly #waiting = new Set<() => void>();
-  readonly #longBodies = new Slots(LONG_BODIES);
+  #retry: NodeJS.Timeout | undefined;
   #idle: () => void = () => {};
   #closing = false;
 
-  get size(): number {
-    return this.#runs.size;
+  constructor(pool: "requests" | "messages") {
+    this.#pool = pool;
   }
 
-  get peers(): number {
-    return this.#slots.peers;
+  get size(): number {
+    return this.#runs.size;
   }
 
   get closing(): boolean {
     return this.#closing;
   }
 
-  hasPlace(peer: SlotHolder, bodyBytes = 0): boolean {
-    if (bodyBytes > SHARED_STREAM_MAX_BODY_BYTES && !this.#longBodies.hasRoom(peer, bodyBytes)) return false;
-    return !this.#closing && this.#slots.hasRoom(peer);
+  hasPlace(share: Share, bodyBytes = 0): boolean {
+    return !this.#closing && this.lackingPool(share, bodyBytes) === undefined;
   }
 
-  placesOf(peerId: string): number {
-    return this.#slots.takenBy(peerId);
+  /** Returns the pool in which the peer has no room for a further handler. */
+  lackingPool(share: Share, bodyBytes: number): "memory" | "requests" | "messages" | undefined {
+    if (bodyBytes > SHARED_STREAM_MAX_BODY_BYTES && !share.hasRoom("memory", bodyBytes)) return "memory";
+    return share.hasRoom(this.#pool) ? undefined : this.#pool;
   }
 
   /** Starts as soon as there is a place. Resolves with undefined if the node closes first. */
-  async startLater(peer: SlotHolder, deadlineMs: number | undefined, bodyBytes = 0): Promise<HandlerRun | undefined> {
+  async startLater(peer: Share, deadlineMs: number | undefined, bodyBytes = 0): Promise<HandlerRun | undefined> {
     while (!this.#closing && !this.hasPlace(peer, bodyBytes)) {
-      await new Promise<void>((resolve) => this.#waiting.add(resolve));
+      await new Promise<void>((resolve) => {
+        this.#waiting.add(resolve);
+        // Other parts of the node free memory too, and do not tell.
+        this.#retry ??= setTimeout(() => this.#wake(), RETRY_MS).unref();
+      });
     }
     // At once, because others have waited for the same place.
     return this.#closing ? undefined : this.start(peer, deadlineMs, bodyBytes);
   }
 
   /** To be called only if the peer has a place. `deadlineMs` is how long the caller waits; undefined if it does not wait. */
-  start(peer: SlotHolder, deadlineMs: number | undefined, bodyBytes = 0): HandlerRun {
-    const release = bodyBytes > SHARED_STREAM_MAX_BODY_BYTES ? this.#longBodies.take(peer, bodyBytes) : undefined;
-    const leave = this.#slots.take(peer);
+  start(peer: Share, deadlineMs: number | undefined, bodyBytes = 0): HandlerRun {
+    // A handler can outlive its stream, so the peer's account holds its slot.
+    const { account } = peer;
+    const body = bodyBytes > SHARED_STREAM_MAX_BODY_BYTES ? account.count("memory", bodyBytes) : undefined;
+    const slot = account.count(this.#pool, 1);
     const run: HandlerRun = new HandlerRun(deadlineMs, {
       limits: this.#limits,
       leave: () => {
-        release?.();
-        leave?.();
+        body?.release();
+        slot.release();
         this.#wake();
       },
       end: () => {
@@ -84,6 +91,8 @@ export class RunningHandlers {
 
   #wake(): void {
     if (this.#waiting.size === 0) return;
+    clearTimeout(this.#retry);
+    this.#retry = undefined;
     const waiting = [...this.#waiting];
     this.#waiting.clear();
     for (const resume of waiting) resume();

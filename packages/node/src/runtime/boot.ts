@@ -2,9 +2,10 @@
  * Boots a node in five steps, each timed by a span below the root span `mesh.node.ready`.
  * A step that is still running after 5 s ends as `stalled` and is exported together with the root, so that the trace shows how far the node got.
  */
+
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
-import { type Hello, nodeName, PROTOCOL_VERSION } from "@meshwork/protocol";
+import { type Hello, nodeName, PROTOCOL_VERSION, Shares } from "@meshwork/protocol";
 import { ATTR, BootTrace, createTelemetry, SPAN } from "@meshwork/telemetry";
 import {
   ALPN_GOSSIP,
@@ -35,6 +36,7 @@ import { type Identity, loadIdentity } from "../identity/identity.js";
 import { isReadable } from "../identity/is-readable.js";
 import type { StoredMesh } from "../identity/stored-membership.js";
 import { Verifier } from "../identity/verifier.js";
+import { EVENT_LOOP } from "../limits/share-clock.js";
 import { PeerLiveness } from "../mesh/peer-liveness.js";
 import { lastSockets, rememberSockets } from "../network/last-sockets.js";
 import { mayStrangerCall } from "../network/opened-port.js";
@@ -195,6 +197,7 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
           endpoint,
           hello,
           gate: admissions,
+          shares: new Shares({ clock: EVENT_LOOP, memoryBytes: resolved.ramBudgetBytes }),
           accepting: false,
           lookUp: (id, known) => discovery.lookUp(id, known),
           mayStrangerCall: (address) => mayStrangerCall(address, endpoint.binding, resolved, isClosed),

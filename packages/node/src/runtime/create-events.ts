@@ -57,6 +57,7 @@ function hostOf(parts: NodeParts, links: EventsLinks): EventsHost {
     random: { next: Math.random, bytes: randomBytes },
     diskAt: (directory) => new NodeFolder(join(dataDir, directory)),
     network: networkOf(links),
+    shares: parts.transport.shares,
     members: membersOf(links),
     access: accessOf(parts, links),
     tracing: tracingOf(parts),

@@ -258,6 +258,11 @@ export class NodeRuntime implements MeshNode {
     this.#attached.push(part);
   }
 
+  /** Names all that other nodes can call here, with requests and with streams. */
+  get operations(): readonly string[] {
+    return [...this.#handlers.operations, ...this.#streams.handlers.operations];
+  }
+
   get addresses(): readonly string[] {
     return this.#member.network.addresses;
   }
@@ -525,12 +530,14 @@ export class NodeRuntime implements MeshNode {
       directorySize: this.directory.size,
       overflows: {
         calls: this.#calls.refused,
+        ...transport.shares.overflows(),
         ...this.#requestServer.overflows,
         topics: this.#topics.missed,
         ...Object.assign({}, ...this.#attached.map((part) => part.overflows?.())),
       },
       sizes: {
         ...transport.sizes(),
+        ...transport.shares.sizes(),
         ...this.#member.sizes(),
         ...this.#calls.sizes(),
         ...this.#requestServer.sizes(),

@@ -1,15 +1,22 @@
 /** Subscribers of a node's figures. The streams arrive at once, as they do on one connection. */
+import { peerUser, Shares } from "@meshwork/protocol";
 import type { InboundStream } from "@meshwork/transport";
 import { expect, test } from "vitest";
 import type { NodeStats } from "../api/types.js";
 import { encodeSubscription } from "./stats-frames.js";
 import { StatsServer } from "./stats-server.js";
 
+const shares = new Shares();
+
 /** Subscribes, and stays until `leave`. */
 function subscriber(server: StatsServer, peerId: string) {
+  const share = shares.open(peerUser(peerId));
   let leave = () => {};
   const left = new Promise<null>((resolve) => {
-    leave = () => resolve(null);
+    leave = () => {
+      share.close();
+      resolve(null);
+    };
   });
   const frames = [encodeSubscription({ intervalMs: 60_000, patches: false })];
   const state = { isRefused: false, leave };
@@ -20,7 +27,7 @@ function subscriber(server: StatsServer, peerId: string) {
       state.isRefused = true;
     },
   };
-  server.accept({ peerId, send, recv } as unknown as InboundStream);
+  server.accept({ peerId, share, send, recv } as unknown as InboundStream);
   return state;
 }
 
@@ -34,8 +41,8 @@ test("one peer leaves room for the others, and its places are free again when it
   expect(accepted.length).toBe(16);
   const others = Array.from({ length: 48 }, (_, peer) => subscriber(server, `peer ${peer}`));
   expect(others.filter(({ isRefused }) => isRefused)).toEqual([]);
-  expect(subscriber(server, "one too many").isRefused).toBe(true);
+  expect(subscriber(server, "greedy").isRefused).toBe(true);
   accepted[0]?.leave();
-  await expect.poll(() => subscriber(server, "late").isRefused).toBe(false);
+  await expect.poll(() => subscriber(server, "greedy").isRefused).toBe(false);
   server.stop();
 });

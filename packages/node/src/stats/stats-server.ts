@@ -3,12 +3,10 @@
  * Nothing is measured or sent without subscribers. A slow subscriber skips figures and then gets the newest.
  */
 
-import { Slots } from "@meshwork/protocol";
 import type { FramedWriter, InboundStream } from "@meshwork/transport";
 import type { NodeStats } from "../api/types.js";
 import { decodeSubscription, StatsEncoder } from "./stats-frames.js";
 
-export const STATS_SUBSCRIBERS = { perPeer: 16, total: 64 };
 /** For the subscription to arrive. */
 const OPENING_MS = 10_000;
 /** A subscriber with more unsent bytes than this gets no new figures until it has read. */
@@ -19,7 +17,6 @@ const encoder = new TextEncoder();
 export class StatsServer {
   readonly #stats: (peerId: string) => NodeStats;
   readonly #onWatched: (watched: boolean) => void;
-  readonly #slots = new Slots(STATS_SUBSCRIBERS);
   readonly #subscribers = new Set<NodeJS.Timeout>();
 
   /** `stats` returns what this peer may read. */
@@ -34,13 +31,12 @@ export class StatsServer {
 
   accept(stream: InboundStream): void {
     const { send } = stream;
-    const leave = send && this.#slots.take(stream);
-    if (send === undefined || leave === undefined) {
+    if (send === undefined || stream.share.tryHold("statsStreams") === undefined) {
       stream.recv.stop(0);
       send?.reset(0);
       return;
     }
-    void this.#serve(stream, send).finally(leave);
+    void this.#serve(stream, send);
   }
 
   stop(): void {

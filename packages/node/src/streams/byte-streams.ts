@@ -15,7 +15,7 @@ import {
   isThenable,
   MeshError,
   type RequestFrame,
-  Slots,
+  type Share,
 } from "@meshwork/protocol";
 import { ATTR, SPAN } from "@meshwork/telemetry";
 import { type FramedWriter, type InboundStream, StreamTag } from "@meshwork/transport";
@@ -25,7 +25,6 @@ import { warnOnce } from "../logging/warn.js";
 import type { Callee } from "../messages/calls.js";
 import type { HandlerRunner, HandlerRunnerOptions, ReplyOutcome } from "../messages/handler-runner.js";
 import { Handlers } from "../messages/handlers.js";
-import { LONG_BODIES, SHARED_STREAM_MAX_BODY_BYTES } from "../messages/long-bodies.js";
 import { asMeshError } from "../messages/request-client.js";
 import { deadlineOf, within } from "../timers/shared-timer.js";
 import type { CallLimits } from "../values/arguments.js";
@@ -34,12 +33,10 @@ import { BUFFER_BYTES, ByteStream, isRefusal } from "./byte-stream.js";
 import { OpenStreams } from "./open-streams.js";
 
 const OPENING_ID = 1;
-export const INBOUND_STREAMS = { perPeer: 256, total: 1_024 };
-/** A node that keeps topics has a stream of each writer and reader. */
-export const TOPIC_STREAMS = { perPeer: 1_024, total: 8_192 };
-/** Bytes for the buffers of streams that peers open. Further streams get small ones, so they are slower. */
-export const STREAM_BUFFERS = { perPeer: 64 * 2 ** 20, total: 256 * 2 ** 20 };
+/** A stream gets buffers of this size if its peer has no room for large ones, so it is slower. */
 const SMALL_BUFFER_BYTES = 32 * 1024;
+/** The slot of a stream includes a body of up to this size. */
+const SHORT_BODY_BYTES = 1024;
 const OPENING_MS = 10_000;
 /** How long an endless stream may keep a connection that another one has replaced. */
 const MOVE_MS = 10_000;
@@ -50,12 +47,6 @@ export class ByteStreams {
   readonly #onOpened: (peerId: string) => void;
   readonly handlers = new Handlers<StreamHandler>("stream handlers");
   readonly #open = new OpenStreams();
-  /** For streams that peers open. */
-  readonly #slots = new Slots(INBOUND_STREAMS);
-  readonly #slotsOfMesh = new Slots(TOPIC_STREAMS);
-  readonly #buffers = new Slots(STREAM_BUFFERS);
-  /** What came with the opening stays in memory as long as the stream. */
-  readonly #longBodies = new Slots(LONG_BODIES);
   /** The call that closes the node aborts the signals. Their listeners do not belong to it. */
   readonly #inOwnContext = AsyncLocalStorage.snapshot();
   #closing = false;
@@ -143,46 +134,39 @@ export class ByteStreams {
   }
 
   accept(stream: InboundStream): void {
-    const leave = this.#slots.take(stream);
-    this.#accept(stream, leave).catch(() => {
-      leave?.();
+    // What has arrived can wait for the handler after QUIC's stream has ended, so the byte stream has its own share.
+    const share = this.#options.transport.shares.open(stream.share.user);
+    this.#accept(stream, share).catch(() => {
+      share.close();
       // The stream is lost or malformed.
       stream.recv.stop(0);
       stream.send?.reset(0);
     });
   }
 
-  async #accept(stream: InboundStream, leave: (() => void) | undefined): Promise<void> {
-    const opened = await this.#opened(stream, leave !== undefined);
-    if (opened === undefined || leave === undefined) return leave?.();
+  async #accept(stream: InboundStream, share: Share): Promise<void> {
+    const opened = await this.#opened(stream);
+    // A refused stream ends in both directions, or its peer could keep it for nothing.
+    if (opened === undefined) return stream.recv.stop(0);
     const { handler, request, send } = opened;
-    // The mesh's own streams leave their places to those of programs.
-    const ofMesh = isReservedOperation(request.operation);
-    const place = ofMesh ? this.#slotsOfMesh.take(stream) : leave;
-    if (ofMesh) leave();
-    const { byteLength } = request.body;
-    const room = byteLength > SHARED_STREAM_MAX_BODY_BYTES ? this.#longBodies.take(stream, byteLength) : () => {};
-    const leaveLater = () => {
-      place?.();
-      room?.();
-    };
-    if (place === undefined || room === undefined) {
-      leaveLater();
-      const message =
-        place === undefined ? "too many streams of the mesh are open" : "the bodies of its streams are too long";
-      return this.#refuse(send, { outcome: "overloaded", message });
-    }
+    const { operation, body } = request;
     try {
-      await send.write(encodeReply({ requestId: OPENING_ID, outcome: "ok" }));
+      // The mesh's own streams leave their slots to those of programs.
+      share.hold(isReservedOperation(operation) ? "topicStreams" : "byteStreams");
+      // What came with the opening stays in memory as long as the stream.
+      if (body.byteLength > SHORT_BODY_BYTES) share.hold("memory", body.byteLength);
     } catch (error) {
-      leaveLater();
-      throw error;
+      share.close();
+      await this.#refuse(send, { outcome: "overloaded", message: (error as MeshError).detail! });
+      return stream.recv.stop(0);
     }
-    await this.#serve(handler, stream, request, send, leaveLater);
+    await send.write(encodeReply({ requestId: OPENING_ID, outcome: "ok" }));
+    await share.step();
+    await this.#serve(handler, stream, request, send, share);
   }
 
   /** Reads what the peer wants. Refuses the stream and returns undefined if it is not to be served. */
-  async #opened({ peerId, recv, send }: InboundStream, hasPlace: boolean) {
+  async #opened({ peerId, recv, send }: InboundStream) {
     if (send === undefined) return void recv.stop(0);
     const giveUp = setTimeout(() => recv.stop(0), OPENING_MS).unref();
     const first = await recv.next().finally(() => clearTimeout(giveUp));
@@ -195,8 +179,6 @@ export class ByteStreams {
     const handler = this.handlers.get(operation);
     if (this.#closing) return this.#refuse(send, { outcome: "refused", message: "the node is closing" });
     if (handler === undefined) return this.#refuse(send, { outcome: "no_such_operation", message: operation });
-    const message = `${this.#slots.takenBy(peerId)} streams of this peer are open`;
-    if (!hasPlace) return this.#refuse(send, { outcome: "overloaded", message });
     return { handler, request, send };
   }
 
@@ -210,7 +192,7 @@ export class ByteStreams {
     inbound: InboundStream,
     request: RequestFrame,
     send: FramedWriter,
-    leave: () => void,
+    share: Share,
   ): Promise<void> {
     const { peerId, recv } = inbound;
     const { telemetry, onFailed } = this.#options;
@@ -221,7 +203,7 @@ export class ByteStreams {
     const name = isReservedOperation(operation) ? SPAN.systemReceived : SPAN.messageReceived;
     const span = telemetry.startSpan(name, { kind: SpanKind.SERVER, attributes }, parent);
     const traced = trace.setSpan(parent, span);
-    const leaveBuffers = this.#buffers.take(inbound, 2 * BUFFER_BYTES);
+    const buffers = share.tryHold("streamBuffers", 2 * BUFFER_BYTES);
     // The stream emits its events in the context in which it was created.
     const stream = context.with(
       traced,
@@ -233,7 +215,7 @@ export class ByteStreams {
           operation,
           isCaller: false,
           isLinked: from.guest !== undefined,
-          bufferBytes: leaveBuffers === undefined ? SMALL_BUFFER_BYTES : BUFFER_BYTES,
+          bufferBytes: buffers === undefined ? SMALL_BUFFER_BYTES : BUFFER_BYTES,
           onSourceFailed: (error) => fail(error),
         }),
     );
@@ -245,10 +227,7 @@ export class ByteStreams {
       if (!stream.destroyed && !isRefusal(error)) onFailed(operation, from, error);
       stream.destroy(asError(error));
     };
-    this.#track(stream, peerId, operation, "inbound", span, () => {
-      leave();
-      leaveBuffers?.();
-    });
+    this.#track(stream, peerId, operation, "inbound", span, () => share.close());
     try {
       const { body } = request;
       const incoming = {

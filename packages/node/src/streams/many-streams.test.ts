@@ -17,7 +17,8 @@ test("of a thousand streams that a peer opens at once, 256 are accepted, and the
   const outcomes = await Promise.allSettled(opening);
   const opened = outcomes.flatMap((outcome) => (outcome.status === "fulfilled" ? [outcome.value] : []));
   const codes = outcomes.flatMap((outcome) => (outcome.status === "rejected" ? [outcome.reason.code] : []));
-  expect([opened.length, running, new Set(codes)]).toEqual([256, 256, new Set(["MESH_E_OVERLOADED"])]);
+  await expect.poll(() => running).toBe(256);
+  expect([opened.length, new Set(codes)]).toEqual([256, new Set(["MESH_E_OVERLOADED"])]);
   for (const stream of opened) stream.destroy();
   await expect.poll(() => running).toBe(0);
   const again: Duplex = await caller.openStream(server.id, "hold");

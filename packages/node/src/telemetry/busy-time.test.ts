@@ -1,7 +1,7 @@
 import { setTimeout as delay } from "node:timers/promises";
+import { POOLS } from "@meshwork/protocol";
 import { INVALID_SPAN_CONTEXT, type Span, type SpanOptions, trace } from "@opentelemetry/api";
 import { afterAll, expect, test } from "vitest";
-import { HANDLER_PLACES } from "../messages/running-handlers.js";
 import { MemoryNodes } from "../testing/memory-nodes.js";
 
 /** The attributes of all spans that have them, by the span's name and operation. */
@@ -56,12 +56,12 @@ test("the span of a message says how long it waited for a place among the handle
     running += 1;
     return finished;
   });
-  const sent = Array.from({ length: HANDLER_PLACES.perPeer + 1 }, () => shop.send(shop.id, "pack", ""));
+  const sent = Array.from({ length: POOLS.messages.perUser! + 1 }, () => shop.send(shop.id, "pack", ""));
   await Promise.all(sent);
-  await expect.poll(() => running).toBe(HANDLER_PLACES.perPeer);
+  await expect.poll(() => running).toBe(POOLS.messages.perUser!);
   expect(noted.get("mesh.queued_ms")).toBeUndefined();
   await delay(50);
   finish();
-  await expect.poll(() => running).toBe(HANDLER_PLACES.perPeer + 1);
+  await expect.poll(() => running).toBe(POOLS.messages.perUser! + 1);
   expect(noted.get("mesh.queued_ms")?.get("mesh.message.received pack")).toBeGreaterThanOrEqual(49);
 });

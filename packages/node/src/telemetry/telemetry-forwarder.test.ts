@@ -1,5 +1,11 @@
 /** Delivers batches over real transports on an in-process network: directly to the console, through another node, and from strangers. */
-import { decodeTelemetryAnswer, encodeTelemetryBatch, type TelemetryAnswer } from "@meshwork/protocol";
+import {
+  decodeTelemetryAnswer,
+  encodeTelemetryBatch,
+  peerUser,
+  Shares,
+  type TelemetryAnswer,
+} from "@meshwork/protocol";
 import { idOf } from "@meshwork/protocol/testing";
 import { createMemoryTransport, type InboundStream, MemoryNetwork, type Transport } from "@meshwork/transport";
 import { SteadyClock } from "@meshwork/transport/testing";
@@ -100,7 +106,9 @@ test("a peer that may not use all meshes of a node gets no telemetry from it, no
 
 test("a peer that opens many streams keeps no place from the others", async () => {
   let accept: (stream: InboundStream) => unknown = () => {};
+  const shares = new Shares();
   const transport = {
+    shares,
     handleStreams: (_: number, handler: typeof accept) => {
       accept = handler;
     },
@@ -122,7 +130,12 @@ test("a peer that opens many streams keeps no place from the others", async () =
         if (!reads) await new Promise(() => {});
       };
       const recv = { next: async () => encodeTelemetryBatch({ kind: "traces", hops: 0, body: BATCH }), stop: () => {} };
-      accept({ peerId, recv, send: { write, finish: async () => {}, reset: () => {} } } as unknown as InboundStream);
+      accept({
+        peerId,
+        share: shares.open(peerUser(peerId)),
+        recv,
+        send: { write, finish: async () => {}, reset: () => {} },
+      } as unknown as InboundStream);
     });
   const greedy = await Promise.all(Array.from({ length: 50 }, () => send("greedy", false)));
   expect(greedy.filter((answer) => answer === "taken")).toHaveLength(2);

@@ -17,7 +17,6 @@ import {
   encodeTelemetryBatch,
   MAX_TELEMETRY_HOPS,
   parseName,
-  Slots,
   type TelemetryAnswer,
   type TelemetryBatch,
   type TelemetryKind,
@@ -30,7 +29,6 @@ import type { PeerViews } from "../directory/peer-view.js";
 
 const INTAKE_TYPE = "console";
 const EXCHANGE_TIMEOUT_MS = 5_000;
-export const TELEMETRY_BATCHES = { perPeer: 2, total: 16 };
 /** Number of connected peers to ask per attempt, after the known consoles. */
 const MAX_ASKED = 3;
 
@@ -42,7 +40,6 @@ export class TelemetryForwarder {
   readonly #directories: Directories;
   readonly #views: PeerViews;
   readonly #topics: ReadonlySet<string>;
-  readonly #slots = new Slots(TELEMETRY_BATCHES);
   #store: StoreTelemetry | undefined;
   /** The peer that accepted the last batch. */
   #lastAcceptedBy: string | undefined;
@@ -74,7 +71,11 @@ export class TelemetryForwarder {
   }
 
   sizes(): Record<string, number> {
-    return { telemetryStreams: this.#slots.taken, telemetryRefused: this.#refused, telemetryPassedOn: this.#passedOn };
+    return {
+      telemetryStreams: this.#transport.shares.pool("telemetryBatches").taken,
+      telemetryRefused: this.#refused,
+      telemetryPassedOn: this.#passedOn,
+    };
   }
 
   /** Returns `later` if no peer accepted the batch. */
@@ -147,16 +148,16 @@ export class TelemetryForwarder {
       send.reset(0);
     }, 2 * EXCHANGE_TIMEOUT_MS);
     deadline.unref();
-    const leave = this.#slots.take(stream);
+    const slot = stream.share.account.tryHold("telemetryBatches");
     try {
-      const answer = await this.#answer(peerId, leave !== undefined, () => recv.next());
+      const answer = await this.#answer(peerId, slot !== undefined, () => recv.next());
       if (answer === "refused") this.#refused++;
       await send.write(encodeTelemetryAnswer(answer));
       await send.finish();
       recv.stop(0);
     } finally {
       clearTimeout(deadline);
-      leave?.();
+      slot?.release();
     }
   }
 

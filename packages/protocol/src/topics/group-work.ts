@@ -156,26 +156,47 @@ function framed(content: Uint8Array): Uint8Array {
 
 /** Takes whole messages out of the chunks of a stream. Holds at most one that is not complete. */
 export class FrameSplitter {
-  #rest: Uint8Array = new Uint8Array(0);
+  /** Holds the beginning of the next message. The parts are joined only once, when the message is complete. */
+  #parts: Uint8Array[] = [];
+  #size = 0;
+  #wantedSize = LENGTH_BYTES;
+
+  /** The size of the message that is not complete yet. */
+  get bufferedBytes(): number {
+    return this.#size;
+  }
 
   /** Throws only `DecodeError`. The messages refer to the chunk. */
   push(chunk: Uint8Array): readonly Uint8Array[] {
-    let bytes = chunk;
-    if (this.#rest.length > 0) {
-      bytes = new Uint8Array(this.#rest.length + chunk.length);
-      bytes.set(this.#rest);
-      bytes.set(chunk, this.#rest.length);
-    }
+    this.#parts.push(chunk);
+    this.#size += chunk.length;
+    if (this.#size < this.#wantedSize) return [];
+    let bytes = this.#parts.length === 1 ? chunk : concatenated(this.#parts, this.#size);
+    this.#wantedSize = LENGTH_BYTES;
     const frames: Uint8Array[] = [];
     while (bytes.length >= LENGTH_BYTES) {
       const length = new DataView(bytes.buffer, bytes.byteOffset).getUint32(0);
       if (length > WORK_LIMITS.messageBytes) throw new DecodeError(`a message of ${length} bytes`, 0);
       const end = LENGTH_BYTES + length;
-      if (bytes.length < end) break;
+      if (bytes.length < end) {
+        this.#wantedSize = end;
+        break;
+      }
       frames.push(bytes.subarray(LENGTH_BYTES, end));
       bytes = bytes.subarray(end);
     }
-    this.#rest = bytes;
+    this.#parts = bytes.length === 0 ? [] : [new Uint8Array(bytes)];
+    this.#size = bytes.length;
     return frames;
   }
+}
+
+function concatenated(parts: readonly Uint8Array[], size: number): Uint8Array {
+  const bytes = new Uint8Array(size);
+  let at = 0;
+  for (const part of parts) {
+    bytes.set(part, at);
+    at += part.length;
+  }
+  return bytes;
 }

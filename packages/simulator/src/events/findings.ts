@@ -21,8 +21,8 @@ export const JUDGES = {
   counts: ["lost", "duplicated", "refused-but-stored", "held-back", "keeper-lacks", "wrong-status"],
   /** Each promise settles, no error ends a process, and no timer, stream or file outlives `close`. */
   ends: ["unsettled", "uncaught", "left-open"],
-  /** No single step costs more than a fixed amount of work. */
-  bounded: ["long-step"],
+  /** No single step costs more than a fixed amount of work, and no position comes near to being refused. */
+  bounded: ["long-step", "heavy-position"],
 } as const;
 
 export type Judge = keyof typeof JUDGES;

@@ -3,7 +3,7 @@
  * calls. After the faults, the mesh heals and the judges of `findings.ts` speak. Then all nodes close.
  */
 import { PLANTED_FAULTS, type PlantedFault } from "@meshwork/events/testing";
-import { rangeWork } from "@meshwork/log";
+import { rangeWork, WEIGHT_MARGIN, weighed } from "@meshwork/log";
 import { failedTopicOf, groupsTopicOf } from "@meshwork/protocol";
 import { Derivers } from "./derivers.js";
 import { Faults } from "./faults.js";
@@ -22,6 +22,8 @@ const STEPS = 40;
 const MAX_RUN_MS = 4 * 3_600_000;
 /** One step may walk this many ranges of positions, which takes about 20 ms. */
 const MAX_RANGES_OF_STEP = 2_000_000;
+/** Logs refuse positions that are ten times as heavy. */
+const MAX_WEIGHT = WEIGHT_MARGIN / 10;
 
 export interface EventsOptions {
   readonly seed: number;
@@ -53,6 +55,7 @@ export async function runEvents({ seed, omit, traced, plan }: EventsOptions): Pr
     rangeWork.steps = 0;
   };
   rangeWork.steps = 0;
+  weighed.heaviest = 0;
   const onUncaught = (error: unknown) => world.find("ends/uncaught", stackOf(error));
   const restore = omit && PLANTED_FAULTS[omit]();
   await catchingRejections(onUncaught, () =>
@@ -61,6 +64,7 @@ export async function runEvents({ seed, omit, traced, plan }: EventsOptions): Pr
       .catch((error) => world.find("ends/unsettled", `the schedule has not ended: ${stackOf(error)}`)),
   );
   restore?.();
+  if (weighed.heaviest > MAX_WEIGHT) world.find("bounded/heavy-position", `a position weighs ${weighed.heaviest}`);
   for (const { error } of uncaught) onUncaught(error);
   const { findings, trace } = world;
   const unknown = findings.find((finding) => !isKnown(finding, world.plan));

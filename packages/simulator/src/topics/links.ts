@@ -1,7 +1,7 @@
 /** The network between the machines: links with a latency, which can be cut. Each process gets it as the `Network` of its replicators. */
 
 import { forever, type Life } from "@meshwork/log/testing";
-import { MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import { decodeTopicGive, MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import type { Network } from "@meshwork/replicator";
 import { ChannelEnd, type Link, SILENCE_MS } from "@meshwork/replicator/testing";
 import type { Surroundings, TopicMachine } from "./topic-machine.js";
@@ -89,7 +89,12 @@ export class Links {
         const serving =
           operation === TOPIC_OPERATIONS.read
             ? running.server.read(far, body, new AbortController().signal)
-            : running.server.acceptPush(far, body, machine.options.id, target.receiverOf(topic, from, around));
+            : running.server.acceptPush(
+                far,
+                running.log.admit(decodeTopicGive(body).starts),
+                machine.options.id,
+                target.receiverOf(topic, from, around),
+              );
         serving.catch(() => far.destroy());
         return near;
       },

@@ -2,7 +2,7 @@
  * Opens and accepts framed streams other than gossip. Counts the open streams of each connection, so that a connection in
  * use is not closed as idle or drained too early.
  */
-import { MeshError } from "@meshwork/protocol";
+import { MeshError, peerUser, type Share, type Shares } from "@meshwork/protocol";
 import { type Clock, withTimeout } from "../clock.js";
 import { kindOfTag, type TransportCounters } from "../counters.js";
 import type { TransportLimits } from "../limits.js";
@@ -36,8 +36,10 @@ export class Channels {
   readonly #clock: Clock;
   readonly #limits: TransportLimits;
   readonly #counters: TransportCounters;
+  readonly #shares: Shares;
 
-  constructor(clock: Clock, limits: TransportLimits, counters: TransportCounters) {
+  constructor(clock: Clock, limits: TransportLimits, counters: TransportCounters, shares: Shares) {
+    this.#shares = shares;
     this.#clock = clock;
     this.#limits = limits;
     this.#counters = counters;
@@ -104,11 +106,14 @@ export class Channels {
     tag: number,
     initial: Uint8Array | undefined,
     options: StreamOptions = this.#defaults,
-  ): OpenStream {
+  ): OpenStream & { readonly share: Share } {
     const ended = this.#track(connection, send === undefined ? 1 : 2, options);
+    const share = this.#shares.open(peerUser(connection.peerId, connection.linked?.mesh));
+    ended.whenEnded(() => share.close());
     return {
-      recv: this.#reader(connection, recv, tag, initial, options, ended),
-      send: send === undefined ? undefined : this.#writer(connection, send, tag, undefined, options, ended),
+      share,
+      recv: this.#reader(connection, recv, tag, initial, options, ended, share),
+      send: send === undefined ? undefined : this.#writer(connection, send, tag, undefined, options, ended, share),
       whenEnded: (listener) => ended.whenEnded(listener),
     };
   }
@@ -120,6 +125,7 @@ export class Channels {
     prefix: Uint8Array | undefined,
     options: StreamOptions,
     ended: StreamEnd,
+    share?: Share,
   ): StreamWriter {
     const kind = kindOfTag(tag);
     return new StreamWriter(stream, {
@@ -127,6 +133,7 @@ export class Channels {
       maxQueuedBytes: this.#limits.streamQueueBytes,
       maxBurstBytes: (prefix === undefined ? 1 : 16) * this.#limits.streamQueueBytes,
       prefix,
+      memory: share?.count("memory"),
       onSent: (frames, bytes) => {
         this.#counters.count("sent", kind, frames, bytes);
         if (options.countsAsUse) connection.used();
@@ -142,6 +149,7 @@ export class Channels {
     initial: Uint8Array | undefined,
     options: StreamOptions,
     ended: StreamEnd,
+    share?: Share,
   ): StreamReader {
     const kind = kindOfTag(tag);
     return new StreamReader(stream, {
@@ -150,6 +158,8 @@ export class Channels {
       budget: connection.budget,
       turns: tag === StreamTag.request ? connection.turns : undefined,
       initial,
+      // The answer to a probe decides whether this node counts as alive, so it must not wait behind the peer's work.
+      share: tag === StreamTag.probe ? undefined : share,
       onBytes: () => connection.heard(),
       onReceived: (frames, bytes) => {
         this.#counters.count("received", kind, frames, bytes);

@@ -4,7 +4,7 @@
  *
  * Owner: the transport. The number of hellos in progress is bounded, and each has a time limit.
  */
-import { type Hello, invariant, MeshError } from "@meshwork/protocol";
+import { type Hello, invariant, MeshError, peerUser, type Shares } from "@meshwork/protocol";
 import type { Gatekeeper, Judgement } from "../admission/gatekeeper.js";
 import { type Guests, refuse } from "../admission/guests.js";
 import { exchangeHello, type Greeting } from "../admission/hello.js";
@@ -27,6 +27,7 @@ export interface PeerSetupOptions {
   readonly registry: Registry;
   /** Limits the bytes buffered for all connections together. */
   readonly buffers: SharedBuffers;
+  readonly shares: Shares;
   readonly hello: () => Hello;
   readonly gate: Gatekeeper;
   readonly guests: Guests;
@@ -113,6 +114,7 @@ export class PeerSetup {
     }
     invariant(judgement.refused === undefined, "a peer that was refused gets in");
     const connection = new PeerConnection(link, hello, clock, limits, buffers, judgement);
+    link.countAgainst?.(this.#options.shares.open(peerUser(link.remoteId, judgement.linked?.mesh)));
     const outcome = registry.add(connection);
     if (outcome === "refused") {
       throw new MeshError("MESH_E_OVERLOADED", `all ${limits.maxConnections} connections are in use`);

@@ -6,7 +6,7 @@
  * Owner: the transport. Frames for a peer without a connection wait for the dial, and their number is bounded. Send streams are
  * removed when they end or with their connection.
  */
-import { bytesToHex, DecodeError, decodeTopicHeader, hexToBytes } from "@meshwork/protocol";
+import { bytesToHex, DecodeError, decodeTopicHeader, hexToBytes, type Shares } from "@meshwork/protocol";
 import { withTimeout } from "../clock.js";
 import type { PeerConnection } from "../connections/peer-connection.js";
 import { LinkError, type LinkRecvStream } from "../link/link.js";
@@ -16,6 +16,7 @@ import { CloseCode } from "../types.js";
 import { GossipSendStream, type GossipSendStreamHooks } from "./gossip-send-stream.js";
 
 export interface GossipStreamsOptions extends TransportParts {
+  readonly shares: Shares;
   readonly current: (peerId: string) => PeerConnection | undefined;
   /** Starts or joins a dial. Settles when the dial does. */
   readonly dial: (peerId: string) => Promise<unknown>;
@@ -177,6 +178,8 @@ export class GossipStreams {
       budget: connection.budget,
       onBytes: () => connection.heard(),
       initial,
+      // Gossip has its own account of time, so that news of members does not wait behind a busy peer's events.
+      share: this.#options.shares.open({ name: `the gossip of ${connection.peerId}` }),
     });
     try {
       await this.#read(connection, reader);

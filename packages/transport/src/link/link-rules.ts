@@ -92,6 +92,13 @@ export class ArrivedBytes {
     if (hadChunks && this.#end !== undefined) this.#onRead();
   }
 
+  /** Drops the bytes that are left. The reader gets the error, also if the stream has had a clean end. */
+  fail(error: LinkError): void {
+    this.drop();
+    this.end(error);
+    this.#end = error;
+  }
+
   #serve(): void {
     const first = this.#chunks[0];
     const reader = this.#reader;

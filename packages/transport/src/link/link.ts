@@ -10,6 +10,7 @@
  * - Writes on one stream keep their order. Each must be awaited before the next, and a stream has one reader.
  * - Connections and streams stay alive until they are closed, even if nothing refers to them.
  */
+import type { Share } from "@meshwork/protocol";
 
 /** How and why a connection ended, as seen from the local end. */
 export interface LinkCloseReason {
@@ -66,6 +67,8 @@ export interface LinkConnection {
   /** The next stream that the peer opened; `null` once the connection is closed. A stream becomes visible with its first byte. */
   acceptUni(): Promise<LinkRecvStream | null>;
   acceptBi(): Promise<LinkBiStream | null>;
+  /** Counts what the link reads ahead against this share, and closes it at the end. Absent if nothing is read ahead. */
+  countAgainst?(share: Share): void;
   /** Never blocks, and the datagram may be lost. Returns false if it is too large or the connection is closed. */
   sendDatagram(bytes: Uint8Array): boolean;
   /**

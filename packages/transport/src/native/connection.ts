@@ -3,7 +3,7 @@
  *
  * Owner: the caller of `connect` or `accept`, which is the registry in a transport. Either end may close it.
  */
-import { bytesToHex } from "@meshwork/protocol";
+import { bytesToHex, type Share } from "@meshwork/protocol";
 import { Deferred } from "../clock.js";
 import { retained } from "../iroh/retained.js";
 import {
@@ -18,6 +18,7 @@ import { AsyncQueue, checkClose, MAX_CONCURRENT_STREAMS } from "../link/link-rul
 import { type NativeEvents, numberOf, type Receiver, textOf } from "./events.js";
 import { Kind, type NativeStats } from "./interface.js";
 import { NativeStream } from "./streams.js";
+import { UnreadBytes } from "./unread-bytes.js";
 
 const ID_BYTES = 32;
 /** Beyond this, datagrams that nobody reads are lost. */
@@ -36,6 +37,7 @@ export class NativeConnection implements LinkConnection, Receiver {
   readonly #bi = new AsyncQueue<LinkBiStream>(MAX_CONCURRENT_STREAMS);
   readonly #uni = new AsyncQueue<LinkRecvStream>(MAX_CONCURRENT_STREAMS);
   readonly #datagrams = new AsyncQueue<Uint8Array>(MAX_WAITING_DATAGRAMS);
+  readonly #unread = new UnreadBytes();
   #local: { code: number; reason: string } | undefined;
   #final: NativeStats | null | undefined;
 
@@ -51,10 +53,19 @@ export class NativeConnection implements LinkConnection, Receiver {
   }
 
   onEvent(kind: number, aux: number, payload: Uint8Array): void {
-    if (kind === Kind.biStream) this.#bi.push(new NativeStream(this.#events, aux, this.#streams, "both").both());
-    else if (kind === Kind.uniStream) this.#uni.push(new NativeStream(this.#events, aux, this.#streams, "recv").recv);
+    if (kind === Kind.biStream) this.#bi.push(this.#accepted(aux, "both").both());
+    else if (kind === Kind.uniStream) this.#uni.push(this.#accepted(aux, "recv").recv);
     else if (kind === Kind.datagram) this.#datagrams.push(payload.slice());
     else if (kind === Kind.connectionClosed) this.#onClosed(aux, payload);
+  }
+
+  #accepted(handle: number, halves: "both" | "recv"): NativeStream {
+    return new NativeStream(this.#events, handle, this.#streams, halves, true, this.#unread);
+  }
+
+  countAgainst(share: Share): void {
+    this.#unread.countAgainst(share);
+    void this.closed.then(() => share.close());
   }
 
   #onClosed(by: number, payload: Uint8Array): void {

@@ -4,12 +4,15 @@
  * A stream is released when both halves have ended: the sending one is finished, reset or stopped, the receiving one is read to its end or
  * stopped. The end of the connection releases all its streams.
  */
+import type { Hold } from "@meshwork/protocol";
 import { Deferred } from "../clock.js";
 import { retained } from "../iroh/retained.js";
 import { type LinkBiStream, LinkError, type LinkRecvStream, type LinkSendStream } from "../link/link.js";
 import { ArrivedBytes, checkStreamCode, refuse } from "../link/link-rules.js";
+import { CloseCode } from "../types.js";
 import { type NativeEvents, numberOf, type Receiver } from "./events.js";
 import { Kind, WriteAnswer } from "./interface.js";
+import type { UnreadBytes, UnreadStream } from "./unread-bytes.js";
 
 /** The library reads 256 KiB of a stream ahead. It learns in steps of this size what has been taken. */
 const CONSUMED_STEP_BYTES = 64 * 1024;
@@ -32,19 +35,20 @@ export class NativeStream implements Receiver {
   readonly #streams: Set<NativeStream>;
   readonly #opening: Deferred | undefined;
 
-  /** `halves`: those that the stream has. `isOpen`: whether the peer allows it already. */
+  /** `halves`: those that the stream has. `isOpen`: whether the peer allows it already. `unread` is given for a stream that the peer has opened. */
   constructor(
     events: NativeEvents,
     handle: number,
     streams: Set<NativeStream>,
     halves: "both" | "send" | "recv",
     isOpen = true,
+    unread?: UnreadBytes,
   ) {
     this.#events = events;
     this.#handle = handle;
     this.#streams = streams;
     this.send = new NativeSendStream(events, handle, () => this.#release(this.send));
-    this.recv = new NativeRecvStream(events, handle, () => this.#release(this.recv));
+    this.recv = new NativeRecvStream(events, handle, () => this.#release(this.recv), unread);
     if (halves !== "recv") retained.streams.add(this.send);
     if (halves !== "send") retained.streams.add(this.recv);
     this.#opening = isOpen ? undefined : new Deferred();
@@ -177,7 +181,7 @@ class NativeSendStream implements LinkSendStream {
   }
 }
 
-class NativeRecvStream implements LinkRecvStream {
+class NativeRecvStream implements LinkRecvStream, UnreadStream {
   /** Data arrives in chunks of up to this size. A frame that lies within one chunk needs no copy. */
   readonly readBytes = 256 * 1024;
   readonly #events: NativeEvents;
@@ -186,8 +190,13 @@ class NativeRecvStream implements LinkRecvStream {
   /** Bytes that the library counts as read ahead, and those of them that have been taken since it last heard of it. */
   #ahead = 0;
   #taken = 0;
+  unreadBytes = 0;
+  readonly #unread: UnreadBytes | undefined;
+  /** Set while the connection's window is wider because of this stream. */
+  #window: Hold | undefined;
 
-  constructor(events: NativeEvents, handle: number, onEnded: () => void) {
+  constructor(events: NativeEvents, handle: number, onEnded: () => void, unread: UnreadBytes | undefined) {
+    this.#unread = unread;
     this.#events = events;
     this.#handle = handle;
     this.#arrived = new ArrivedBytes((bytes) => this.#onTaken(bytes), onEnded);
@@ -204,9 +213,24 @@ class NativeRecvStream implements LinkRecvStream {
   stop(code: number): void {
     checkStreamCode(code);
     this.#arrived.drop();
+    this.#count(-this.unreadBytes);
     if (this.#arrived.hasEnded) return;
     this.#events.native.stop(this.#handle, code);
     this.onEnd(new LinkError("closed", "reading was stopped"));
+  }
+
+  giveUp(): void {
+    if (!this.#arrived.hasEnded) this.#events.native.stop(this.#handle, CloseCode.stalled);
+    this.#count(-this.unreadBytes);
+    this.#arrived.fail(new LinkError("closed", "the peer has sent more than its share of unread bytes"));
+  }
+
+  #count(bytes: number): void {
+    this.unreadBytes += bytes;
+    this.#unread?.changed(this, bytes);
+    if (this.unreadBytes > 0) return;
+    this.#window?.release();
+    this.#window = undefined;
   }
 
   onData(chunk: Uint8Array): void {
@@ -214,6 +238,7 @@ class NativeRecvStream implements LinkRecvStream {
     this.#ahead += chunk.length;
     // The reader has its turn first.
     if (this.#ahead >= READ_AHEAD_BYTES) setImmediate(() => this.#reportUnread());
+    this.#count(chunk.length);
     this.#arrived.push(chunk);
   }
 
@@ -222,11 +247,14 @@ class NativeRecvStream implements LinkRecvStream {
   }
 
   #reportUnread(): void {
-    if (this.#ahead >= READ_AHEAD_BYTES && !this.#arrived.hasEnded) this.#events.native.unread(this.#handle);
+    if (this.#ahead < READ_AHEAD_BYTES || this.#arrived.hasEnded) return;
+    this.#window ??= this.#unread?.widen();
+    if (this.#unread === undefined || this.#window !== undefined) this.#events.native.unread(this.#handle);
   }
 
   #onTaken(bytes: number): void {
     this.#taken += bytes;
+    this.#count(-bytes);
     if (this.#taken < CONSUMED_STEP_BYTES || this.#arrived.hasEnded) return;
     this.#events.native.consumed(this.#handle, this.#taken);
     this.#ahead -= this.#taken;

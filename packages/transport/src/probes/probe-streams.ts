@@ -9,7 +9,7 @@
  * MAX_PROBE_FRAME_BYTES per stream and direction. A stream leaves when both halves have ended, with its connection, or after
  * `probeStreamMs`.
  */
-import { DecodeError, MAX_PROBE_FRAME_BYTES } from "@meshwork/protocol";
+import { DecodeError, MAX_PROBE_FRAME_BYTES, type Share } from "@meshwork/protocol";
 import { type Clock, type TimerHandle, withTimeout } from "../clock.js";
 import type { Channels, OpenStream, StreamOptions } from "../connections/channels.js";
 import type { PeerConnection } from "../connections/peer-connection.js";
@@ -135,7 +135,7 @@ export class ProbeStreams {
   }
 
   /** Passes the stream to the node's handler, which reads its first frame again. */
-  #passToHandler(connection: PeerConnection, stream: OpenStream, first: Uint8Array): void {
+  #passToHandler(connection: PeerConnection, stream: OpenStream & { share: Share }, first: Uint8Array): void {
     const handler = this.#options.handlerOf(StreamTag.probe);
     if (handler === undefined) {
       this.#options.counters.unknownTags += 1;
@@ -144,7 +144,7 @@ export class ProbeStreams {
     }
     connection.used();
     stream.recv.putBack(first);
-    void runHandler(handler, { peerId: connection.peerId, recv: stream.recv, send: stream.send });
+    void runHandler(handler, { peerId: connection.peerId, share: stream.share, recv: stream.recv, send: stream.send });
   }
 
   #watch(connection: PeerConnection, stream: OpenStream): void {

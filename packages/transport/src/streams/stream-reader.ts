@@ -6,13 +6,15 @@
  *
  * Owner: the code that opened or accepted the stream. The reader ends with the stream, on a failure, or by `stop`.
  */
-import { DecodeError, FrameDecoder, LINKED_MESH_SHARES } from "@meshwork/protocol";
+import { DecodeError, FrameDecoder, type Hold, LINKED_MESH_SHARES, type Share } from "@meshwork/protocol";
 import { LinkError, type LinkRecvStream } from "../link/link.js";
 import { CloseCode, type FramedReader, type OnFrame } from "../types.js";
 import type { FrameRoom } from "./frame-room.js";
 import type { Turns } from "./turns.js";
 
 const READ_BYTES = 65_536;
+/** A stream reads this much at once if its peer has no room for a larger chunk. */
+const SMALL_READ_BYTES = 16 * 1024;
 /** Longer frames wait for their turn. Requests that share a stream are shorter, and must not wait behind an upload. */
 const LONG_FRAME_BYTES = 20 * 1024;
 
@@ -21,6 +23,8 @@ export interface StreamReaderOptions {
   /** More frames than this are a violation. Unlimited if absent. */
   readonly maxFrames?: number | undefined;
   readonly budget?: BufferBudget;
+  /** The time for each frame is charged to this share. While its user has to wait, the stream is not read. */
+  readonly share?: Share | undefined;
   /** Without it, unfinished frames beyond the budget are a violation. */
   readonly turns?: Turns | undefined;
   /** Bytes of the stream that were already read, after the tag. */
@@ -40,6 +44,8 @@ export class StreamReader implements FramedReader {
   #frames: Uint8Array[] = [];
   #at = 0;
   #initial: Uint8Array | undefined;
+  /** Counts the last chunk, while it or its frames wait. */
+  #chunk: Hold | undefined;
   #bufferedBytes = 0;
   #framesLeft: number;
   #busy = false;
@@ -64,7 +70,7 @@ export class StreamReader implements FramedReader {
   }
 
   next(): Promise<Uint8Array | null> {
-    const frame = this.#take();
+    const frame = this.#options.share === undefined ? this.#take() : undefined;
     return frame === undefined ? this.#read() : Promise.resolve(frame);
   }
 
@@ -97,21 +103,36 @@ export class StreamReader implements FramedReader {
     if (this.#busy) throw new LinkError("invalid-argument", "another read on this stream is still pending");
     this.#busy = true;
     try {
+      let chunk: Uint8Array | null = null;
       while (!this.#stopped) {
         for (let frame = this.#take(); frame !== undefined; frame = this.#take()) {
+          // A frame that has just been completed counts nowhere, so it must not wait. Its chunk has waited already.
+          const turn = chunk === null ? this.#options.share?.step() : undefined;
+          chunk = null;
+          if (turn !== undefined) await turn;
+          if (this.#stopped) return null;
           if (onFrame === undefined) return frame;
           const pause = onFrame(frame);
           if (pause !== undefined) await pause;
         }
-        const chunk = this.#initial ?? (await this.#recv.read(this.#recv.readBytes ?? READ_BYTES));
+        chunk = null;
+        this.#chunk?.release();
+        chunk = this.#initial ?? (await this.#recv.read(this.#readBytes));
         this.#initial = undefined;
         if (this.#stopped) return null;
+        if (chunk !== null && chunk.length > SMALL_READ_BYTES) {
+          this.#chunk ??= this.#options.share?.count("readBuffers");
+          this.#chunk?.set(chunk.length);
+        }
         if (chunk === null) {
           if (this.#decoder.end() === "truncated") throw new DecodeError("the stream ended inside a frame");
           this.#end(undefined);
           return null;
         }
         this.#options.onBytes?.();
+        const turn = this.#options.share?.step();
+        if (turn !== undefined) await turn;
+        if (this.#stopped) return null;
         const longFrameBytes = this.#options.turns === undefined ? 0 : this.#startOfLongFrame(chunk);
         if (longFrameBytes > 0) {
           this.#endTurn = await this.#options.turns?.begin(longFrameBytes, () => this.stop(CloseCode.stalled));
@@ -131,6 +152,14 @@ export class StreamReader implements FramedReader {
     } finally {
       this.#busy = false;
     }
+  }
+
+  get #readBytes(): number {
+    const bytes = this.#recv.readBytes ?? READ_BYTES;
+    const { share } = this.#options;
+    // The first chunk may have to wait for its turn, and a peer can open a thousand streams at once.
+    const isFirst = this.#decoder.completed === 0 && this.#bufferedBytes === 0;
+    return share !== undefined && (isFirst || !share.hasRoom("readBuffers", bytes)) ? SMALL_READ_BYTES : bytes;
   }
 
   /** The length of the frame with which the chunk begins, if it is a long one that the chunk does not complete. Otherwise 0. */
@@ -168,6 +197,7 @@ export class StreamReader implements FramedReader {
   #end(error: Error | undefined): void {
     if (this.#result !== undefined) return;
     this.#result = { error };
+    this.#chunk?.release();
     this.#leaveTurn();
     this.#options.budget?.add(-this.#bufferedBytes);
     this.#bufferedBytes = 0;

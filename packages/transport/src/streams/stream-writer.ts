@@ -7,7 +7,7 @@
  *
  * Owner: the code that opened or accepted the stream. The writer ends by `finish`, `reset`, a failed write, or with its connection.
  */
-import { isThenable, MeshError } from "@meshwork/protocol";
+import { type Hold, isThenable, MeshError } from "@meshwork/protocol";
 import { Deferred } from "../clock.js";
 import { MAX_WRITE_BYTES } from "../link/bytes.js";
 import { LinkError, type LinkSendStream } from "../link/link.js";
@@ -23,8 +23,15 @@ const BURST_MS = 1_000;
 /** For all streams that copy the bytes, so that no buffer has to be collected after each write. */
 const SHARED_BATCH = new Uint8Array(MAX_WRITE_BYTES);
 
+/** A frame in the queue takes about this much memory besides its bytes. */
+const FRAME_OBJECT_BYTES = 250;
+/** The queue is counted in steps of this size, so that a short reply costs no further work. */
+const COUNTED_STEP_BYTES = 4 * 1024;
+
 export interface StreamWriterOptions {
   readonly maxQueuedBytes: number;
+  /** Counts the queue against the peer that has opened the stream. */
+  readonly memory?: Hold | undefined;
   /** How many bytes the queue may hold for a moment. */
   readonly maxBurstBytes?: number;
   /** Bytes per write; at most, and by default, 64 KiB. With a smaller value, progress on a slow path becomes visible sooner. */
@@ -144,6 +151,7 @@ export class StreamWriter implements FramedWriter {
     this.#queue.push(waiting);
     this.#queuedBytes += LENGTH_BYTES + waiting.frame.length;
     this.#unsentFrames += 1;
+    this.#count();
     const isMuch = this.#queuedBytes - this.#writingBytes >= EAGER_BYTES && this.#stream?.isReady === true;
     if (isMuch || (!this.#writing && !this.#isBusy)) this.#pump();
     else if (!this.#writing) this.#pumpAfterTurn();
@@ -218,6 +226,7 @@ export class StreamWriter implements FramedWriter {
     this.#isBusy = done.length >= BUSY_FRAMES;
     this.#queuedBytes -= bytes;
     this.#unsentFrames -= done.length;
+    this.#count();
     if (done.length > 0) this.#options.onSent?.(done.length, doneBytes);
     if (this.#failure === undefined && !this.#writing) this.#goOn();
     for (const waiting of done) waiting.resolve?.();
@@ -243,6 +252,12 @@ export class StreamWriter implements FramedWriter {
     this.#finishing?.reject(error);
     this.#end();
     this.#unsentFrames = 0;
+    this.#count();
+  }
+
+  #count(): void {
+    const bytes = this.#queuedBytes + FRAME_OBJECT_BYTES * this.#unsentFrames;
+    this.#options.memory?.set(bytes - (bytes % COUNTED_STEP_BYTES));
   }
 
   #end(): void {

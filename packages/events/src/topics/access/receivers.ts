@@ -2,12 +2,14 @@
  * Decides which events a keeper takes from other nodes. The disk must have space, a tenant must keep to its rate, and
  * each writer must have signed its events and had a pass.
  */
+
 import { areSigned, type Batch } from "@meshwork/log";
-import { MeshError } from "@meshwork/protocol";
+import { MeshError, peerUser, type Share } from "@meshwork/protocol";
 import type { Receiver } from "@meshwork/replicator";
-import type { EventsHost, KeeperRef, PeerCall } from "../../host.js";
+import type { EventsHost, KeeperRef } from "../../host.js";
 import type { KeptSet } from "../kept-set.js";
 import { realmOf, tenantOf } from "../keys.js";
+import type { SharedCall } from "../peer-share.js";
 import type { DiskReserve, TenantShare } from "../storage/disk-space.js";
 import type { Replicas } from "../storage/replicas.js";
 import type { TopicRealms } from "./realms.js";
@@ -34,16 +36,17 @@ export class Receivers {
 
   /** Returns the receiver for events that this node pulls from another keeper. */
   forKeeper(key: string, keeper: KeeperRef): Receiver {
+    const share = this.#options.host.shares.open(peerUser(keeper.id));
     return async (batches, store) => {
       await this.#spaceCheckOf(key)();
       const admitted = await this.#options.passes.storable(key, keeper, batches);
-      if (admitted.length > 0) await this.#prepare(key);
+      if (admitted.length > 0) await this.#prepare(key, share);
       await store(admitted);
     };
   }
 
   /** Returns the receiver for events that a peer pushes: its own, and those of a topic that it has stopped keeping. */
-  forWriter(key: string, { from, signal }: PeerCall): Receiver {
+  forWriter(key: string, { from, signal, share }: SharedCall): Receiver {
     const { host, realms, passes, tenants, kept, replicas } = this.#options;
     const sender = { id: from.id, name: from.name ?? from.id };
     const topic = realms.signedNameOf(key);
@@ -63,7 +66,7 @@ export class Receivers {
     };
     const proveAndStore: Receiver = async (batches, store) => {
       const admitted = batches.every(isProven) ? batches : await prove(batches);
-      if (admitted.length > 0) await this.#prepare(key);
+      if (admitted.length > 0) await this.#prepare(key, share);
       await store(admitted);
     };
     // Fast path: there is nearly always nothing to wait for, and each promise takes a microsecond or two.
@@ -80,11 +83,11 @@ export class Receivers {
   }
 
   /** Gives the topic a folder before its first event. Rejects if the node or the tenant has too many topics. */
-  async #prepare(key: string): Promise<void> {
+  async #prepare(key: string, share: Share): Promise<void> {
     const { replicas, tenants, kept } = this.#options;
     if (replicas.ready(key) !== undefined) return;
     await tenants.add(key, kept.limitsOf(key) ?? {});
-    await replicas.open(key);
+    await replicas.open(key, share);
   }
 
   /** The returned check rejects if the disk has no space. It returns undefined if the disk is known to have space. */

@@ -1,7 +1,7 @@
-import type { Position, ReadOffset } from "@meshwork/log";
+import type { Pacing, Position, ReadOffset } from "@meshwork/log";
 
 /** Says which events of a topic to read. An empty query reads all events that the mesh has now, and ends. */
-export interface ReadQuery {
+export interface ReadQuery extends Pacing {
   /** The read leaves out these events. It does not change this position. */
   readonly after?: Position | undefined;
   /** The read begins with this many of the last events. */
@@ -17,7 +17,6 @@ export interface ReadQuery {
   readonly from?: "disk" | undefined;
   /** A read that is not live fails if a keeper that may have more events stays silent for this long. */
   readonly timeoutMs?: number | undefined;
-  readonly signal?: AbortSignal | undefined;
   /** With this field, keepers count the read among the topic's readers, and show how far it has got. */
   readonly tracking?: Tracking | undefined;
   /** A caller that reads on later passes the same object again, so that the log finds its offset at once. */

@@ -140,6 +140,8 @@ export class Readings {
         key: query.key,
         includeExpired: query.includeExpired,
         offset: query.offset,
+        share: query.share,
+        pool: query.pool,
         looks: tracking === undefined,
         client: tracking?.client,
       };

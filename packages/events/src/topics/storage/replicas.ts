@@ -2,20 +2,17 @@
  * The replicas that a node has open. A topic without events leaves no trace on the disk, and its replica closes when
  * its last user releases it.
  *
- * Owner: Topics, which ends it with `close`. Bounds: 1,000 stored topics of the node's meshes, 1,000 of linked meshes,
- * and one more replica for each open stream.
+ * Owner: Topics, which ends it with `close`. Bounds: the pool `topics`, and one more replica for each open stream.
  */
-import { allSettled, MeshError } from "@meshwork/protocol";
+import { allSettled, MeshError, type Share, type Shares } from "@meshwork/protocol";
 import type { TopicRealms } from "../access/realms.js";
-import { tenantOf } from "../keys.js";
 import type { Replica } from "./replica.js";
 import type { TopicFolders } from "./topic-folders.js";
-
-const MAX_TOPICS = 1_000;
 
 export interface ReplicasOptions {
   readonly folders: TopicFolders;
   readonly realms: TopicRealms;
+  readonly shares: Shares;
   readonly create: (key: string) => Promise<Replica>;
 }
 
@@ -26,6 +23,8 @@ export class Replicas {
   readonly #opened = new Map<string, Replica>();
   /** Each of these topics has a folder, or will have one when its promise resolves. */
   readonly #stored = new Map<string, Promise<void>>();
+  /** Each of these topics counts against the user who has begun it. */
+  readonly #claimed = new Set<string>();
   readonly #withFolder = new Set<string>();
   readonly #borrowers = new Map<string, number>();
   /** Events of this node have come back to these topics from other nodes. */
@@ -48,10 +47,13 @@ export class Replicas {
     return replica?.log.topic === key ? replica : undefined;
   }
 
-  /** Opens a topic that has events here, or is about to get some. Its replica stays open until the node closes. */
-  async open(key: string): Promise<Replica> {
+  /**
+   * Opens a topic that has events here, or is about to get some. Its replica stays open until the node closes. A new
+   * topic counts against the user of `share`.
+   */
+  async open(key: string, share: Share = this.#options.shares.own): Promise<Replica> {
     // Every caller takes the same number of steps, so that the first events of a topic stay in order.
-    await (this.#stored.get(key) ?? this.#prepare(key));
+    await (this.#stored.get(key) ?? this.#prepare(key, share));
     const replica = await this.#get(key);
     if (replica.log.topic === this.#options.realms.signedNameOf(key)) return replica;
     // The link now leads to another mesh, whose events need a folder of their own.
@@ -60,12 +62,27 @@ export class Replicas {
     return this.#get(key);
   }
 
-  #prepare(key: string): Promise<void> {
-    const isOfGuests = tenantOf(key) !== undefined;
-    const others = [...this.#stored.keys()].filter((other) => (tenantOf(other) !== undefined) === isOfGuests);
-    if (others.length >= MAX_TOPICS)
-      return Promise.reject(new MeshError("MESH_E_OVERLOADED", `a node stores the events of ${MAX_TOPICS} topics`));
-    const prepared = this.#options.folders.prepare(key);
+  /** Counts a topic against a user, unless it is counted already. Rejects with MESH_E_OVERLOADED. */
+  claim(key: string, share: Share): Promise<void> | undefined {
+    if (this.#claimed.has(key)) return undefined;
+    return this.#options.folders.has(key).then((isOnDisk) => {
+      if (isOnDisk || this.#claimed.has(key)) return this.inherit([key]);
+      share.account.hold("topics");
+      this.#claimed.add(key);
+    });
+  }
+
+  /** Counts topics that an earlier run has left on this disk. */
+  inherit(keys: readonly string[]): void {
+    for (const key of keys) {
+      if (!this.#claimed.has(key)) this.#options.shares.inherited.count("topics", 1);
+      this.#claimed.add(key);
+    }
+  }
+
+  #prepare(key: string, share: Share): Promise<void> {
+    const prepare = () => this.#options.folders.prepare(key);
+    const prepared = this.claim(key, share)?.then(prepare) ?? prepare();
     this.#stored.set(key, prepared);
     prepared.then(
       () => this.#withFolder.add(key),

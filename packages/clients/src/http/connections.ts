@@ -1,0 +1,225 @@
+/**
+ * The connections of the HTTP server, each with its share. A connection runs one request at a time, and is not read
+ * while its user has to wait for its time.
+ *
+ * Owner: the server. Bound: the pool `httpConnections`. Connections without a token give way to new ones.
+ */
+import type { IncomingMessage, ServerResponse } from "node:http";
+import type { Socket } from "node:net";
+import { clientOfAddress, OpenConnections } from "@meshwork/node/parts";
+import { addressUser, clientUser, type Hold, type Share, type Shares } from "@meshwork/protocol";
+import { CHUNK_OBJECT_BYTES } from "./body.js";
+
+/** This many connections may be open without having shown a token. */
+export const MAX_STRANGERS = 2_048;
+/** The objects of a request and its answer take about this much memory. */
+const REQUEST_BYTES = 4 * 1024;
+/** A connection is not read while more of its requests wait. */
+const FEW_WAITING = 16;
+
+export class Connection {
+  /** With TLS, requests have another socket than this one. */
+  readonly socket: Socket;
+  /** The user is the address until a request has shown a token, and then the client of the last such request. */
+  share: Share;
+  /** The requests that wait for the answer to an earlier one, each with the function that lets it go on. */
+  readonly waiting = new Set<() => void>();
+  /** Whether none of the waiting requests has gone on since the last look. */
+  isStalled = false;
+  /** Counts the bytes that have arrived of the next request. */
+  unfinished: Hold;
+  /** What the socket had read when its last request was complete. */
+  parsedBytes = 0;
+  request: IncomingMessage | undefined;
+  readonly #pausedFor = new Set<"time" | "waiting">();
+  #paused: Socket | undefined;
+
+  constructor(socket: Socket, share: Share) {
+    this.socket = socket;
+    this.share = share;
+    this.unfinished = share.count("memory");
+  }
+
+  /** Node's parser handles all that a socket has read, so the socket must not be read in the first place. */
+  pause(reason: "time" | "waiting"): void {
+    const socket = this.request?.socket ?? this.socket;
+    this.#pausedFor.add(reason);
+    // The parser resumes its socket after each request.
+    if (this.#paused === undefined && !socket.isPaused()) this.#paused = socket.on("resume", pauseAgain).pause();
+  }
+
+  resume(reason: "time" | "waiting"): void {
+    if (!this.#pausedFor.delete(reason) || this.#pausedFor.size > 0) return;
+    this.#paused?.off("resume", pauseAgain).resume();
+    this.#paused = undefined;
+  }
+}
+
+export class Connections {
+  readonly #shares: Shares;
+  readonly #slots = new OpenConnections({ total: Number.POSITIVE_INFINITY, strangers: MAX_STRANGERS });
+  /** Holds the open connections by their other end. */
+  readonly #byEnd = new Map<string, Connection>();
+  readonly #byUser = new Map<string, Set<Connection>>();
+  /** The connections of these users are not read now. */
+  readonly #paused = new Set<string>();
+
+  constructor(shares: Shares) {
+    this.#shares = shares;
+  }
+
+  get size(): number {
+    return this.#byEnd.size;
+  }
+
+  add(socket: Socket): void {
+    const end = endOf(socket);
+    // A socket comes a second time if it has offered another protocol.
+    if (this.#byEnd.get(end)?.socket === socket || !this.#slots.add(socket)) return;
+    const connection = new Connection(socket, this.#shares.accept(addressUser(clientOfAddress(socket.remoteAddress))));
+    this.#byEnd.set(end, connection);
+    this.#list(connection);
+    socket.once("close", () => {
+      this.#byEnd.delete(end);
+      this.#unlist(connection);
+      for (const goOn of connection.waiting) goOn();
+    });
+  }
+
+  /** Returns undefined if the connection has closed. */
+  of(socket: Socket): Connection | undefined {
+    return this.#byEnd.get(endOf(socket));
+  }
+
+  #list(connection: Connection): void {
+    const { name } = connection.share.user;
+    this.#byUser.set(name, (this.#byUser.get(name) ?? new Set()).add(connection));
+  }
+
+  #unlist(connection: Connection): void {
+    const { name } = connection.share.user;
+    const own = this.#byUser.get(name);
+    if (own?.delete(connection) && own.size === 0) this.#byUser.delete(name);
+    connection.share.close();
+  }
+
+  /** The connection belongs to this client from now on. Throws MESH_E_OVERLOADED if the client has too many. */
+  trust(connection: Connection, client: string): void {
+    const user = clientUser(client);
+    if (connection.share.user.name === user.name) return;
+    const share = this.#shares.open(user);
+    share.hold("httpConnections");
+    this.#unlist(connection);
+    connection.share = share;
+    connection.unfinished = share.count("memory");
+    this.#list(connection);
+    this.#slots.trust(connection.socket);
+  }
+
+  /** Another protocol has taken the connection over, and counts it from now on. */
+  handOver(connection: Connection): void {
+    this.#unlist(connection);
+  }
+
+  /** A connection that was handed over has logged in, so it does not give way to strangers. */
+  keep({ socket }: Connection): void {
+    this.#slots.trust(socket);
+  }
+
+  /**
+   * Call this first for each request. Returns a promise if the request has to wait for the answer to an earlier one,
+   * or for its user's time. A connection whose waiting requests do not fit into its share is closed.
+   */
+  turnOf(connection: Connection, request: IncomingMessage, response: ServerResponse): Promise<void> | undefined {
+    const { share, socket } = connection;
+    if (socket.destroyed) return undefined;
+    connection.request = request;
+    connection.parsedBytes = socket.bytesRead;
+    connection.unfinished.release();
+    const isBehind = response.socket === null;
+    const time = isBehind && this.#paused.has(share.user.name) ? undefined : share.step();
+    if (time !== undefined) this.#pause(share.user.name, time);
+    if (!isBehind && time === undefined) return undefined;
+    // A request also waits for its user's time if its connection has closed.
+    const hold = share.account.tryHold("memory", memoryOf(request));
+    const turn = hold && (isBehind ? behindOthers(connection, response) : time);
+    if (turn === undefined) socket.destroy();
+    if (hold === undefined) return undefined;
+    return countingBody(request, hold, socket, async () => {
+      await turn;
+      if (!socket.destroyed) await connection.share.step();
+    });
+  }
+
+  #pause(user: string, until: Promise<void>): void {
+    if (this.#paused.has(user)) return;
+    this.#paused.add(user);
+    const connections = [...(this.#byUser.get(user) ?? [])];
+    for (const connection of connections) connection.pause("time");
+    void until.then(() => {
+      this.#paused.delete(user);
+      for (const connection of connections) connection.resume("time");
+    });
+  }
+
+  /** Call this a few times a second. */
+  look(): void {
+    for (const [, connections] of this.#byUser) {
+      for (const connection of connections) {
+        const { socket, request, unfinished } = connection;
+        // Node's parser holds the heads of requests that have not arrived completely, and tells nobody.
+        if (request?.complete === false) connection.parsedBytes = socket.bytesRead;
+        if (!unfinished.tryResize(socket.bytesRead - connection.parsedBytes)) socket.destroy();
+        // Only a socket that is read tells that its client has left.
+        if (connection.isStalled) connection.resume("waiting");
+        connection.isStalled = true;
+      }
+    }
+  }
+
+  destroyAll(): void {
+    for (const { socket } of this.#byEnd.values()) socket.destroy();
+  }
+}
+
+/** Counts what Node's parser hands to a request that waits. That can be one object for each byte. */
+async function countingBody(request: IncomingMessage, hold: Hold, socket: Socket, wait: () => Promise<void>) {
+  const { push } = request;
+  request.push = (chunk: Buffer | null) => {
+    if (chunk !== null && !hold.tryResize(hold.amount + chunk.length + CHUNK_OBJECT_BYTES)) socket.destroy();
+    return !socket.destroyed && push.call(request, chunk);
+  };
+  await wait();
+  request.push = push;
+  hold.release();
+}
+
+/** Resolves when all earlier requests are answered. Returns undefined if too many requests of the user wait. */
+function behindOthers(connection: Connection, response: ServerResponse): Promise<void> | undefined {
+  const { waiting, share } = connection;
+  const slot = share.tryHold("httpWaiting");
+  if (slot === undefined) return undefined;
+  if (waiting.size >= FEW_WAITING) connection.pause("waiting");
+  return new Promise((resolve) => {
+    const goOn = () => {
+      waiting.delete(goOn);
+      slot.release();
+      connection.isStalled = false;
+      if (waiting.size < FEW_WAITING) connection.resume("waiting");
+      resolve();
+    };
+    waiting.add(goOn);
+    response.once("socket", goOn);
+  });
+}
+
+/** Returns about how much memory a request takes without its body. */
+export function memoryOf({ url = "", rawHeaders }: IncomingMessage): number {
+  return rawHeaders.reduce((sum, text) => sum + text.length + 50, REQUEST_BYTES + 2 * url.length);
+}
+
+function pauseAgain(this: Socket): void {
+  this.pause();
+}
+
+const endOf = ({ remoteAddress, remotePort }: Socket): string => `${remoteAddress} ${remotePort}`;

@@ -1,0 +1,95 @@
+/**
+ * The tables that are open for HTTP clients. A table counts against the client who has opened it. A client that needs
+ * room loses its own least recently used table, and never that of another client.
+ *
+ * Owner: ClientTables, which ends it with `close`. Bounds: the pools `httpTables` and `stored`. A table that nobody has
+ * used for `IDLE_MS` is closed.
+ */
+import type { Events } from "@meshwork/events";
+import type { TopicTable } from "@meshwork/node";
+import type { MeshError, Share, User } from "@meshwork/protocol";
+
+const IDLE_MS = 600_000;
+
+interface OpenTable {
+  readonly key: string;
+  readonly table: Promise<TopicTable>;
+  readonly share: Share;
+  usedAtMs: number;
+  /** Counts the requests that use the table now. */
+  users: number;
+}
+
+export class OpenTables {
+  readonly #events: Events;
+  /** The table that was used last comes last. */
+  readonly #open = new Map<string, OpenTable>();
+  readonly #timer: NodeJS.Timeout;
+
+  constructor(events: Events) {
+    this.#events = events;
+    this.#timer = setInterval(() => this.#closeIdle(), IDLE_MS / 10).unref();
+  }
+
+  get size(): number {
+    return this.#open.size;
+  }
+
+  /** Lends the table to `work`. Throws MESH_E_OVERLOADED if the table does not fit into the user's share. */
+  async use(
+    user: User,
+    topic: string,
+    mesh: string | undefined,
+    work: (table: TopicTable) => Promise<void>,
+  ): Promise<void> {
+    const { key } = this.#events.topic(topic, mesh);
+    const open = this.#open.get(key) ?? this.#begin(user, key, topic, mesh);
+    this.#open.delete(key);
+    this.#open.set(key, open);
+    open.usedAtMs = performance.now();
+    open.users++;
+    let table: TopicTable;
+    try {
+      table = await open.table;
+      // Above its limits, a table fails until it is opened again.
+      void table.size;
+    } catch (error) {
+      // Another attempt may find a keeper, or a smaller table.
+      await this.#close(open);
+      const isOwn = open.share.user.name === user.name;
+      if ((error as MeshError).code !== "MESH_E_OVERLOADED" || (isOwn && !this.#closeOldestOf(user))) throw error;
+      return this.use(user, topic, mesh, work);
+    }
+    await work(table).finally(() => open.users--);
+  }
+
+  #begin(user: User, key: string, topic: string, mesh: string | undefined): OpenTable {
+    const share = this.#events.shares.open(user);
+    if (!share.hasRoom("httpTables")) this.#closeOldestOf(user);
+    share.hold("httpTables");
+    return { key, table: this.#events.table(topic, { mesh }, share), share, usedAtMs: 0, users: 0 };
+  }
+
+  /** Returns false if the user has no table that nobody uses now. */
+  #closeOldestOf({ name }: User): boolean {
+    const oldest = [...this.#open.values()].find(({ share, users }) => share.user.name === name && users === 0);
+    if (oldest !== undefined) void this.#close(oldest);
+    return oldest !== undefined;
+  }
+
+  async #close(open: OpenTable): Promise<void> {
+    if (this.#open.get(open.key) === open) this.#open.delete(open.key);
+    open.share.close();
+    await open.table.then((table) => table.close()).catch(() => {});
+  }
+
+  #closeIdle(): void {
+    const beforeMs = performance.now() - IDLE_MS;
+    for (const open of [...this.#open.values()]) if (open.usedAtMs < beforeMs) void this.#close(open);
+  }
+
+  close(): void {
+    clearInterval(this.#timer);
+    for (const open of [...this.#open.values()]) void this.#close(open);
+  }
+}

@@ -1,0 +1,48 @@
+/** Splits the body of a request into its events, a part at a time, so that other users get their turn in between. */
+
+import { MAX_EVENT_BYTES } from "@meshwork/log";
+import { TextLines } from "@meshwork/node";
+import { MeshError, type Share } from "@meshwork/protocol";
+import { ClientError } from "../errors.js";
+import { noRoom } from "../http/body.js";
+
+const MAX_LINES = 100_000;
+const PART_BYTES = 64 * 1024;
+/** A line takes about this much memory besides its bytes. */
+const LINE_OBJECT_BYTES = 120;
+
+/** Leaves out empty lines, as at the end of a file. Throws MESH_E_INVALID_INPUT, or an error for a limit. */
+export async function linesOf(body: Buffer, share: Share): Promise<Buffer[]> {
+  const text = new TextLines("name its charset in the Content-Type");
+  const memory = share.count("memory");
+  const lines: Buffer[] = [];
+  const take = (split: () => readonly string[]) => {
+    let bytes = memory.amount;
+    for (const line of checked(split)) {
+      lines.push(Buffer.from(line));
+      bytes += LINE_OBJECT_BYTES + lines.at(-1)!.length;
+    }
+    if (lines.length > MAX_LINES) throw invalid(`more than ${MAX_LINES} lines, at most ${MAX_LINES} in one request`);
+    if (!memory.tryResize(bytes)) throw noRoom(share);
+  };
+  for (let at = 0; at < body.length; at += PART_BYTES) {
+    await share.step();
+    take(() => text.push(body.subarray(at, at + PART_BYTES)));
+    if (text.begun.length <= MAX_EVENT_BYTES + 1) continue;
+    const why = `event ${lines.length + 1} has more than ${MAX_EVENT_BYTES} bytes; no event is stored`;
+    throw new MeshError("MESH_E_BODY_TOO_LARGE", why, { stored: 0 });
+  }
+  take(() => text.end());
+  if (lines.length === 0) throw invalid("the body has no lines");
+  return lines;
+}
+
+function checked(split: () => readonly string[]): readonly string[] {
+  try {
+    return split();
+  } catch (error) {
+    throw invalid((error as MeshError).detail);
+  }
+}
+
+const invalid = (detail: string | undefined) => new ClientError("MESH_E_INVALID_INPUT", detail);

@@ -1,0 +1,97 @@
+/** Writes the events of a read to a client's stream, as fast as the client takes them. */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { ReadEvent } from "@meshwork/events";
+import type { Position } from "@meshwork/log";
+import type { TopicEvent } from "@meshwork/node";
+import type { Share } from "@meshwork/protocol";
+import { framed, lineOf } from "./event-lines.js";
+import type { EventStream } from "./event-streams.js";
+
+/** Events travel in portions of about this size. */
+const PORTION_CHARS = 64 * 1024;
+/** Each server-sent event has an id, unless the topic has so many writers that ids would take most of the bytes. */
+const SHORT_ID_CHARS = 500;
+/** A read that had to give up its memory begins again after this time, and up to twice as much. */
+const PAUSE_MS = 500;
+
+export interface Sending {
+  /** Whether each event has its mark, so that a named reader can confirm it. */
+  readonly hasMarks: boolean;
+  /** Whether the first read begins at a point that moves, such as the last events. It cannot be repeated then. */
+  readonly isRelative: boolean;
+  readonly openShare: () => Share;
+  /** Begins a read. `reached` is undefined until the client has got an event. */
+  readonly read: (reached: Position | undefined, signal: AbortSignal, share: Share) => AsyncIterable<TopicEvent>;
+}
+
+/**
+ * What was read ahead for a slow client would fill the memory. So the read ends whenever the client takes nothing for
+ * a while, or its user needs the memory. Another read then goes on after the last event that was sent.
+ */
+export async function sendEvents(
+  stream: EventStream,
+  { hasMarks, isRelative, openShare, read }: Sending,
+): Promise<void> {
+  let reached: Position | undefined;
+  while (!stream.signal.aborted) {
+    const share = openShare();
+    const end = new AbortController();
+    const stop = () => end.abort(stream.signal.reason);
+    const sent = { reached };
+    stream.signal.addEventListener("abort", stop);
+    share.mayGiveWay((why) => end.abort(why));
+    try {
+      const isComplete = await sendUntilSlow(read(reached, end.signal, share), stream, hasMarks, share, sent);
+      if (isComplete && !end.signal.aborted) return;
+    } catch (error) {
+      if (stream.signal.aborted || !end.signal.aborted) throw error;
+    } finally {
+      stream.signal.removeEventListener("abort", stop);
+      share.close();
+    }
+    reached = sent.reached;
+    if (reached === undefined && isRelative && !stream.signal.aborted) end.signal.throwIfAborted();
+    if (end.signal.aborted && !stream.signal.aborted)
+      await sleep(PAUSE_MS * (1 + Math.random()), undefined, { ref: false });
+    await stream.taken;
+  }
+}
+
+/** Resolves with true at the end of the events, and with false if the client takes nothing more for now. */
+async function sendUntilSlow(
+  events: AsyncIterable<TopicEvent>,
+  stream: EventStream,
+  hasMarks: boolean,
+  share: Share,
+  sent: { reached: Position | undefined },
+): Promise<boolean> {
+  const iterator = events[Symbol.asyncIterator]();
+  let idChars = 0;
+  /** This is a function of its own, so that no variable holds an old event while the next one is awaited. */
+  const nextPortion = async () => {
+    let text = "";
+    let last: TopicEvent | undefined;
+    while (last?.more !== false && text.length < PORTION_CHARS) {
+      const { done, value: event } = await iterator.next();
+      if (done) break;
+      const place = !event.more ? "position" : hasMarks ? "mark" : "none";
+      const id = stream.format === "sse" && (!event.more || idChars <= SHORT_ID_CHARS) ? event.position : undefined;
+      idChars = id?.length ?? idChars;
+      text += framed(lineOf(event, place), stream.format, id);
+      stream.events++;
+      last = event;
+    }
+    if (last === undefined) return undefined;
+    sent.reached = (last as ReadEvent).reached;
+    return { isTaken: stream.write(text) };
+  };
+  try {
+    for (let portion = await nextPortion(); portion !== undefined; portion = await nextPortion()) {
+      if (!(await portion.isTaken)) return false;
+      await share.step();
+    }
+    return true;
+  } finally {
+    await iterator.return?.();
+  }
+}

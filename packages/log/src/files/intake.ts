@@ -1,0 +1,81 @@
+/**
+ * Decides which batches of other nodes a log takes. The limits also count the batches that still wait for the disk, so
+ * that many batches at once get no further than one after the other.
+ *
+ * Owner: a log. Bound: the ends of the writers whose batches wait.
+ */
+import { MeshError } from "@meshwork/protocol";
+import type { Batch } from "../batches/batch.js";
+import { Incarnations } from "../positions/incarnations.js";
+import { Position } from "../positions/position.js";
+import { hasRoomForBranch } from "../positions/position-text.js";
+
+export const MAX_WRITERS = 10_000;
+/**
+ * The maximum number of gaps in a writer's branch. Without a limit, a writer that skipped every second number would
+ * make the log use ever more memory.
+ */
+const MAX_GAPS = 1_000;
+
+/** Says whether the sender may make the log's positions grow by a new incarnation, or by a new branch. */
+export type MayGrow = (by: "incarnation" | "branch") => boolean;
+
+export class Intake {
+  readonly #seen: () => Position;
+  /** Holds the ends of each writer as they will be when its waiting batches are stored. */
+  readonly #coming = new Map<string, Position>();
+  #newWriters = 0;
+  #waiting = 0;
+
+  constructor(seen: () => Position) {
+    this.#seen = seen;
+  }
+
+  /** Call this before the batches of a call are checked, and `end` when they are stored or have failed. */
+  begin(): void {
+    this.#waiting++;
+  }
+
+  end(): void {
+    if (--this.#waiting > 0) return;
+    this.#coming.clear();
+    this.#newWriters = 0;
+  }
+
+  /** Returns undefined if the log takes the batch. */
+  refusalOf(batch: Batch, mayGrow: MayGrow = () => true): MeshError | undefined {
+    const { id, writer, incarnation, origin, first, last } = batch;
+    const seen = this.#seen();
+    const coming = this.#coming.get(writer) ?? seen.onlyWriter(writer);
+    const ends = coming.endsOf(writer);
+    if (ends.length === 0 && seen.writerCount + this.#newWriters >= MAX_WRITERS)
+      return overloaded(`a topic takes the events of ${MAX_WRITERS} nodes`);
+    if (ends.length > 0 && !ends.some((end) => end.incarnation === incarnation)) {
+      const isKnown = seen.incarnations.originOf(writer, incarnation) !== undefined;
+      if (!isKnown && !mayGrow("incarnation")) return overloaded(`the events of ${id} name too many restarts`);
+      if (forks(coming, batch) && !(hasRoomForBranch(seen, writer, incarnation, ends) && mayGrow("branch")))
+        return overloaded(`the events of ${id} have too many branches`);
+    }
+    seen.incarnations.learn(writer, incarnation, origin);
+    const isFull = ends.some(({ gaps }) => gaps.length >= MAX_GAPS);
+    if (isFull && first > 1 && coming.missing(writer, incarnation, first - 1, first - 1).length > 0)
+      return overloaded(`too many events of ${id} are missing in between`);
+    if (ends.length === 0) this.#newWriters++;
+    coming.add(writer, incarnation, first, last);
+    this.#coming.set(writer, coming);
+    return undefined;
+  }
+}
+
+/** Whether the batch would give its writer a further end. */
+function forks(coming: Position, { writer, incarnation, origin, first, last }: Batch): boolean {
+  const ends = coming.endsOf(writer);
+  if (ends.some((end) => end.incarnation === origin.previous && end.n < origin.from)) return false;
+  // The trial has its own incarnations, so that the log does not learn the origin of a batch that it refuses.
+  const trial = new Position(new Incarnations(coming.incarnations), [[writer, ends]]);
+  trial.incarnations.learn(writer, incarnation, origin);
+  trial.add(writer, incarnation, first, last);
+  return trial.endsOf(writer).length > ends.length;
+}
+
+const overloaded = (why: string) => new MeshError("MESH_E_OVERLOADED", why);

@@ -1,0 +1,108 @@
+/**
+ * A position from outside may be only a little more complicated than the log that it is for. Its weight stands for the
+ * time that comparing and merging it takes.
+ *
+ * A heavy position is refused as a whole, and never cut down to the log. A reader may be ahead of this log, and would
+ * silently get events twice.
+ */
+import { MeshError } from "@meshwork/protocol";
+import type { Incarnations } from "./incarnations.js";
+import type { Position } from "./position.js";
+import { bytesOfPosition, decodePosition, type EndShape } from "./position-text.js";
+
+/** A position may exceed the weight of its log by this much: 100 branches of a writer, 10,000 writers or 100,000 gaps. */
+export const WEIGHT_MARGIN = 10_000;
+/**
+ * A gap costs little, and honest readers collect many. A table that is switched off each night gets up to 250 gaps of
+ * each writer from each compaction that it has missed.
+ */
+const GAP_WEIGHT = 1 / 10;
+/** Positions of programs name three incarnations of each branch. A writer names more when it opens a stream. */
+const FREE_INCARNATIONS = 3;
+const INCARNATION_WEIGHT = 1 / 4;
+/** Comparing two branches walks their lineages. Up to this length, that costs no more than the comparison itself. */
+const SHORT_LINEAGE = 10;
+
+/** The heaviest position that a log was given. The simulator checks that honest programs stay far below the margin. */
+export const weighed = { heaviest: 0 };
+
+/** Decodes positions that come from requests and events. */
+export interface PositionGate {
+  /**
+   * Takes bytes or a string. `known` holds incarnations that the position may use. Throws a `DecodeError`, or
+   * MESH_E_OVERLOADED if the position is too heavy.
+   */
+  admit(given: Uint8Array | string, known?: Incarnations): Position;
+  /** Whether a position that was merged from admitted ones is still light enough. */
+  admits(position: Position): boolean;
+}
+
+/** A node that does not keep a topic has no log to compare with. It takes the word of the keepers. */
+export const KEEPERS_WORD: PositionGate = {
+  admit: (given, known) => decodePosition(bytesOfPosition(given), known),
+  admits: () => true,
+};
+
+/** Each branch is compared with each other branch, along their lineages and their gaps. */
+const weightOfWriter = (branches: number, gaps: number, lineage: number): number =>
+  1 + (branches - 1) ** 2 * Math.max(1, lineage / SHORT_LINEAGE) + branches * gaps * GAP_WEIGHT;
+
+/** `logged` holds the incarnations of the log, because a lineage goes on there after those that a position names. */
+export function weightOf(position: Position, logged: Incarnations = position.incarnations): number {
+  let weight = 0;
+  for (const writer of position.writers) {
+    const ends = position.endsOf(writer);
+    let steps = 0;
+    for (const { incarnation } of ends.length > 1 ? ends : []) {
+      let oldest: string | undefined = incarnation;
+      for (const [, { previous }] of position.incarnations.line(writer, incarnation)) {
+        oldest = previous;
+        steps++;
+      }
+      for (const _ of oldest === undefined ? [] : logged.line(writer, oldest)) steps++;
+    }
+    const gaps = ends.reduce((sum, end) => sum + end.gaps.length, 0);
+    weight += weightOfWriter(ends.length, gaps, steps / ends.length);
+  }
+  return weight;
+}
+
+/** `log` has the events that it has seen, and those that it has deleted. */
+export function gateOf(log: { readonly seen: Position; readonly deleted: Position }): PositionGate {
+  /** Nearly all positions are lighter than the margin, so the log is weighed only when it matters, and only once. */
+  const scale = () => {
+    let most: number | undefined;
+    return (weight: number) => {
+      weighed.heaviest = Math.max(weighed.heaviest, weight);
+      if (weight <= WEIGHT_MARGIN) return true;
+      most ??= WEIGHT_MARGIN + weightOf(log.seen) + weightOf(log.deleted);
+      return weight <= most;
+    };
+  };
+  return {
+    admit: (given, known) => {
+      const fits = scale();
+      let weight = 0;
+      const onEnd = ({ branches, gaps, incarnations }: EndShape) => {
+        weight += branches === 1 ? 1 : 2 * branches - 3;
+        weight += gaps * GAP_WEIGHT + Math.max(0, incarnations - FREE_INCARNATIONS) * INCARNATION_WEIGHT;
+        if (!fits(weight)) throw tooHeavy();
+      };
+      const position = decodePosition(bytesOfPosition(given), known, false, onEnd);
+      if (!fits(weightOf(position, log.seen.incarnations))) throw tooHeavy();
+      return position;
+    },
+    admits: (position) => scale()(weightOf(position, log.seen.incarnations)),
+  };
+}
+
+const tooHeavy = (): MeshError =>
+  new MeshError("MESH_E_OVERLOADED", "the position has far more writers, branches or gaps than this node's log");
+
+/** Returns about how much memory a position takes that shares nothing with another one. */
+export function memoryOf(position: Position): number {
+  let bytes = 200 * position.incarnations.ownCount;
+  for (const writer of position.writers)
+    for (const { gaps } of position.endsOf(writer)) bytes += 800 + 100 * gaps.length;
+  return bytes;
+}

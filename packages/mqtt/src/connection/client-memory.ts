@@ -1,0 +1,96 @@
+/**
+ * Counts what the hub holds for one connection against the connection's user. If the user's memory is used up, its
+ * connection that holds most is ended.
+ *
+ * A message to many clients lies in memory only once, and a small message can keep a large part of the log there. So
+ * each large buffer counts once for a user, however many of its connections refer to it. Finding these buffers takes a
+ * walk through all waiting messages. Between two walks, the sizes of new messages are simply added.
+ *
+ * Owner: a connection, which ends it with `close`.
+ */
+import type { Hold, Share } from "@meshwork/protocol";
+
+/** Smaller buffers come from Node's pool, or belong to one message. */
+const SHARED_FROM_BYTES = 16 * 1024;
+/** The slot of a connection includes this much. */
+const FREE_BYTES = 2 * 1024;
+/** A walk is due when the messages have grown by this much, and by `WALK_BYTES_EACH` for each message that it visits. */
+const WALK_BYTES = 64 * 1024;
+const WALK_BYTES_EACH = 256;
+
+export interface MemorySource {
+  /** The bytes that belong to this connection alone: unfinished packets, and encoded ones that wait to be sent. */
+  readonly ownBytes: () => number;
+  /** The size and the number of the messages that wait for the client, or for its confirmation. */
+  readonly messageBytes: () => number;
+  readonly messages: () => number;
+  readonly payloads: () => Iterable<Uint8Array>;
+}
+
+export class ClientMemory {
+  /** Whether the user has used half of its memory. The connection then keeps only what it needs to go on. */
+  isTight = false;
+  readonly #share: Share;
+  readonly #source: MemorySource;
+  readonly #hold: Hold;
+  /** `messageBytes` at the last walk, and the part of it that the shared buffers stand for. */
+  #walkedBytes = 0;
+  #sharedBytes = 0;
+  #isDue = false;
+  #hasChanged = false;
+  #isClosed = false;
+
+  constructor(share: Share, source: MemorySource, giveWay: (why: Error) => void) {
+    this.#share = share;
+    this.#source = source;
+    this.#hold = share.count("memory");
+    share.mayGiveWay(giveWay);
+  }
+
+  /** Call this whenever one of the source's sizes may have changed. */
+  changed(): void {
+    if (this.#isDue) return;
+    this.#isDue = true;
+    process.nextTick(this.#count);
+  }
+
+  /** Call this every second. It corrects what the sums have missed since the last walk. */
+  check(): void {
+    if (this.#hasChanged && this.#source.messages() > 0) this.#walk();
+    if (this.#hasChanged || this.isTight) this.#count();
+    this.#hasChanged = false;
+  }
+
+  readonly #count = (): void => {
+    this.#isDue = false;
+    this.#hasChanged = true;
+    if (this.#isClosed) return;
+    const source = this.#source;
+    const messageBytes = source.messageBytes();
+    const hasGrown = messageBytes - this.#walkedBytes > Math.max(WALK_BYTES, WALK_BYTES_EACH * source.messages());
+    if (hasGrown || messageBytes < this.#walkedBytes / 2) this.#walk();
+    const bytes = source.ownBytes() + Math.max(0, messageBytes - this.#sharedBytes);
+    this.#hold.set(bytes > FREE_BYTES ? bytes : 0);
+    if (this.#share.memoryBytes === 0 && !this.isTight) return;
+    this.isTight = this.#share.isTight("memory");
+    if (this.isTight) this.#share.makeRoom();
+  };
+
+  #walk(): void {
+    const buffers = new Set<object>();
+    this.#walkedBytes = this.#source.messageBytes();
+    this.#sharedBytes = 0;
+    for (const { buffer, length } of this.#source.payloads()) {
+      if (buffer.byteLength < SHARED_FROM_BYTES) continue;
+      buffers.add(buffer);
+      this.#share.countOnce(buffer, buffer.byteLength);
+      this.#sharedBytes += length;
+    }
+    this.#share.forgetObjects((buffer) => buffers.has(buffer));
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#share.close();
+  }
+}

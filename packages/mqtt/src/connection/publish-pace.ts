@@ -1,0 +1,62 @@
+/**
+ * Makes a client wait while its user has too much on the way: bytes that wait for the disk, or deliveries that the hub
+ * has still to make. All clients get their messages in one order, so this limits how long one user delays the others.
+ *
+ * Owner: a connection's publications. Messages outlive their connection, so the user's account holds them.
+ */
+import { type Hold, isThenable, type Share } from "@meshwork/protocol";
+import type { Broker } from "../broker/broker.js";
+
+/** The bytes are counted in steps of this size, so that a small message costs no further work. */
+const STEP_BYTES = 8 * 1024;
+/** A message with up to this many subscriptions counts only by its bytes. */
+const FEW_DELIVERIES = 8;
+
+export class PublishPace {
+  unstoredBytes = 0;
+  readonly #share: Share;
+  readonly #broker: Broker;
+  readonly #unstored: Hold;
+  /** The room that the next message has got. The connection's share holds it until the message is taken. */
+  #forBytes: Hold | undefined;
+  #forDeliveries: Hold | undefined;
+
+  constructor(share: Share, broker: Broker) {
+    this.#share = share;
+    this.#broker = broker;
+    this.#unstored = share.account.count("diskQueue");
+  }
+
+  /** Returns a promise if the next message has to wait. Call it again when the promise has resolved. */
+  waitFor(topic: string, bytes: number): Promise<unknown> | undefined {
+    const more = this.unstoredBytes + bytes - this.#unstored.amount;
+    if (more >= STEP_BYTES && this.#forBytes === undefined) {
+      const room = this.#share.queue("diskQueue", more);
+      if (isThenable(room)) return room.then((hold) => (this.#forBytes = hold));
+      this.#forBytes = room;
+    }
+    const deliveries =
+      this.#forDeliveries === undefined ? this.#broker.dispatcher.deliveriesFor(topic, FEW_DELIVERIES) : 0;
+    if (deliveries <= FEW_DELIVERIES) return undefined;
+    const room = this.#share.queue("mqttDeliveries", deliveries);
+    if (isThenable(room)) return room.then((hold) => (this.#forDeliveries = hold));
+    this.#forDeliveries = room;
+    return undefined;
+  }
+
+  /** A message has begun to wait for the disk. With negative bytes, it has been stored. */
+  count(bytes: number): void {
+    this.unstoredBytes += bytes;
+    this.#unstored.set(this.unstoredBytes - (this.unstoredBytes % STEP_BYTES));
+  }
+
+  /** Call this after each message, also if the hub has refused it. */
+  afterMessage(): void {
+    const deliveries = this.#forDeliveries && this.#share.account.count("mqttDeliveries", this.#forDeliveries.amount);
+    this.#forBytes?.release();
+    this.#forDeliveries?.release();
+    this.#forBytes = undefined;
+    this.#forDeliveries = undefined;
+    if (deliveries !== undefined) this.#broker.intake.afterAll(() => deliveries.release());
+  }
+}

@@ -1,0 +1,22 @@
+import { setImmediate } from "node:timers/promises";
+import { SLICE_MS } from "@meshwork/protocol";
+
+/**
+ * Handles items in their order, and lets other work run after each `SLICE_MS`. `afterSlice` gets the last item of each
+ * slice, and returns false to stop. Returns a promise only if the items take more than one slice.
+ *
+ * The hub's work for all its users together runs like this. It must not wait behind a user that is in debt.
+ */
+export function inSlices<T>(
+  items: readonly T[],
+  handle: (item: T) => void,
+  afterSlice: (last: T) => boolean = () => true,
+  from = 0,
+): Promise<void> | undefined {
+  const untilMs = performance.now() + SLICE_MS;
+  let at = from;
+  do handle(items[at++]!);
+  while (at < items.length && performance.now() < untilMs);
+  if (!afterSlice(items[at - 1]!) || at === items.length) return undefined;
+  return setImmediate().then(() => inSlices(items, handle, afterSlice, at));
+}

@@ -1,0 +1,56 @@
+/**
+ * Work that waits for room in a pool. The work of one user keeps its order, and users take turns.
+ *
+ * A user that holds nothing of the pool never waits. So every user makes progress, even with work that is larger than
+ * its share.
+ *
+ * Owner: Shares. Bound: each connection or stream has at most one piece of work here.
+ */
+import type { Pool, User } from "./pool.js";
+
+export interface Waiter {
+  readonly user: User;
+  readonly amount: number;
+  /** Has to take the amount before it returns. */
+  readonly begin: () => void;
+}
+
+export class PoolQueue {
+  readonly #pool: Pool;
+  readonly #byUser = new Map<string, Set<Waiter>>();
+
+  constructor(pool: Pool) {
+    this.#pool = pool;
+    pool.onRelease = () => this.#admit();
+  }
+
+  /** Whether the work may begin without waiting. */
+  isFree(user: User, amount: number): boolean {
+    return !this.#byUser.has(user.name) && this.#fits(user, amount);
+  }
+
+  #fits(user: User, amount: number): boolean {
+    return this.#pool.fits(user, amount) || this.#pool.takenBy(user) === 0;
+  }
+
+  add(waiter: Waiter): void {
+    const { name } = waiter.user;
+    this.#byUser.set(name, (this.#byUser.get(name) ?? new Set()).add(waiter));
+  }
+
+  remove(waiter: Waiter): void {
+    const { name } = waiter.user;
+    const own = this.#byUser.get(name);
+    if (own?.delete(waiter) && own.size === 0) this.#byUser.delete(name);
+  }
+
+  #admit(): void {
+    for (const waiters of this.#byUser.values()) {
+      for (const waiter of waiters) {
+        if (!this.#fits(waiter.user, waiter.amount)) break;
+        this.remove(waiter);
+        waiter.begin();
+      }
+    }
+  }
+}

@@ -1,0 +1,97 @@
+/** All that the users of a node can hold there. The table of limits in docs/security.md is generated from this one. */
+
+const KIB = 2 ** 10;
+const MIB = 2 ** 20;
+const GIB = 2 ** 30;
+
+export interface PoolLimits {
+  /** Names what the pool counts, in refusals and in the manual. */
+  readonly what: string;
+  readonly isBytes?: boolean;
+  readonly total: number;
+  /** On a small machine, the total is only this part of the node's memory. */
+  readonly partOfMemory?: number;
+  /** One user holds at most this much, even if more is free. */
+  readonly perUser?: number;
+  /** A user has to leave this much free for each unit that it holds. Default: 1. */
+  readonly leaves?: number;
+  /** A user gets this much even if others have taken the total, from a reserve of another half of the total. */
+  readonly least?: number;
+  /** Without room in this pool, work is only slower. That does not count as a refusal. */
+  readonly isOptional?: boolean;
+  /** Each unit also takes `bytes` of another pool. */
+  readonly within?: { readonly pool: "memory" | "overhead" | "stored"; readonly bytes: number };
+}
+
+/** The test of all entrances fails if an object takes much more than these bytes. */
+const each = (bytes: number) => ({ within: { pool: "overhead", bytes } }) as const;
+const IN_MEMORY = { isBytes: true, within: { pool: "memory", bytes: 1 } } as const;
+const STORED = { isBytes: true, within: { pool: "stored", bytes: 1 } } as const;
+
+// biome-ignore format: a table
+const TABLE = {
+  memory: { what: "bytes on their way: bodies, unfinished messages and unread answers", isBytes: true, perUser: 64 * MIB, total: 512 * MIB, partOfMemory: 1 / 8, least: 2 * MIB },
+  readAhead: { what: "bytes that were read from the disk for readers", perUser: 24 * MIB, total: 192 * MIB, partOfMemory: 1 / 32, ...IN_MEMORY },
+  readEvents: { what: "memory of events that were decoded for readers", perUser: 16 * MIB, total: 128 * MIB, partOfMemory: 1 / 32, ...IN_MEMORY },
+  diskQueue: { what: "bytes of events that wait for the disk", isBytes: true, perUser: 8 * MIB, total: 48 * MIB, partOfMemory: 1 / 32 },
+  overhead: { what: "memory of connections, streams, subscriptions and open topics", isBytes: true, total: GIB, partOfMemory: 1 / 8, least: MIB },
+  stored: { what: "memory of tables, sessions, retained messages, readers and idempotency keys", isBytes: true, total: 4 * GIB, partOfMemory: 1 / 4, least: MIB },
+
+  topics: { what: "topics with events on this disk", perUser: 1_000, total: 2_000 },
+  topicFigures: { what: "questions for the figures of topics that are being answered (further ones wait)", perUser: 2, total: 64 },
+  groups: { what: "groups that this keeper leads", perUser: 1_000, total: 2_000, ...each(64 * KIB) },
+  groupMembers: { what: "members of the groups that this keeper leads", perUser: 2_000, total: 16_384 },
+  groupJobs: { what: "bytes of jobs that this keeper holds ready for groups", isBytes: true, perUser: 64 * MIB, total: 512 * MIB, partOfMemory: 1 / 16, least: MIB },
+  memberships: { what: "programs of this node that work in groups", perUser: 1_000, total: 2_000 },
+
+  requests: { what: "running requests", perUser: 1_024, total: 16_384 },
+  messages: { what: "running one-way messages", perUser: 1_024, total: 16_384 },
+  messageStreams: { what: "streams of one-way messages", perUser: 64, total: 8_192 },
+  byteStreams: { what: "byte streams", perUser: 256, total: 2_048 },
+  topicStreams: { what: "streams for the events and groups of kept topics", perUser: 1_024, total: 16_384, ...each(32 * KIB) },
+  streamBuffers: { what: "large buffers of streams (further streams get small buffers)", isBytes: true, isOptional: true, perUser: 64 * MIB, total: 512 * MIB, partOfMemory: 1 / 32 },
+  unread: { what: "bytes that have arrived on a node's streams and wait to be read (beyond them, its newest streams end)", isBytes: true, total: GIB, partOfMemory: 1 / 8, least: 2 * MIB },
+  unreadWindows: { what: "room that QUIC keeps for unread streams (further ones hold their connection back)", isBytes: true, isOptional: true, perUser: 64 * MIB, total: GIB, partOfMemory: 1 / 16 },
+  readBuffers: { what: "large chunks that were read from streams (further reads are small)", isBytes: true, isOptional: true, perUser: 16 * MIB, total: 256 * MIB, partOfMemory: 1 / 32 },
+  statsStreams: { what: "subscriptions to statistics", perUser: 16, total: 128 },
+  telemetryBatches: { what: "batches of telemetry", perUser: 2, total: 32 },
+
+  httpConnections: { what: "HTTP connections", total: 8_192, ...each(6 * KIB) },
+  httpWaiting: { what: "HTTP requests that wait behind others on their connection", perUser: 2_000, total: 16_000 },
+  httpStreams: { what: "HTTP streams of events", total: 4_096, ...each(20 * KIB) },
+  // A connection to a keeper has 1,024 streams, and the node needs some of them for itself.
+  keeperStreams: { what: "HTTP streams of topics that this node does not keep", total: 1_000, leaves: 1 / 4, ...each(16 * KIB) },
+  // Another node runs 1,024 requests of this node, and the node's own programs need some of them.
+  httpCalls: { what: "running calls of HTTP clients", total: 1_000, leaves: 1 / 4 },
+  httpReaders: { what: "named readers of HTTP clients", perUser: 100, total: 2_000 },
+  httpGroups: { what: "groups that HTTP clients have joined since the node's start", perUser: 100, total: 100_000 },
+  httpPrograms: { what: "HTTP programs that work in groups", perUser: 250, total: 2_000 },
+  httpTables: { what: "tables that are open for HTTP clients", total: 128 },
+
+  passwordChecks: { what: "MQTT logins that wait for the check of a password", total: 400 },
+  mqttConnections: { what: "MQTT connections", total: 2_000, ...each(16 * KIB) },
+  mqttDeliveries: { what: "deliveries of MQTT messages that the hub has taken and not yet passed on", perUser: 20_000, total: 160_000 },
+  mqttSharedSubscriptions: { what: "shared subscriptions", total: 200 },
+  mqttSessions: { what: "lasting MQTT sessions", perUser: 1_000, total: 200_000, within: { pool: "stored", bytes: 2 * KIB } },
+  mqttSessionBytes: { what: "bytes of stored MQTT sessions", total: 256 * MIB, ...STORED },
+  mqttRetained: { what: "retained messages", total: 200_000, within: { pool: "stored", bytes: 900 } },
+  mqttRetainedBytes: { what: "bytes of retained messages", total: 256 * MIB, ...STORED },
+  mqttMailboxes: { what: "memory that spares absent MQTT clients a read of the log", isBytes: true, isOptional: true, total: 192 * MIB, partOfMemory: 1 / 32 },
+} as const satisfies Record<string, PoolLimits>;
+
+export type PoolName = keyof typeof TABLE;
+export const POOLS: Readonly<Record<PoolName, PoolLimits>> = TABLE;
+
+/** Totals do not shrink further on a machine with less memory than this. */
+export const SMALL_MACHINE_BYTES = 512 * MIB;
+
+/** Returns the limits of a pool on a node that has this much memory. */
+export function limitsFor(limits: PoolLimits, memoryBytes: number): PoolLimits {
+  const part = Math.max(SMALL_MACHINE_BYTES, memoryBytes) * (limits.partOfMemory ?? Number.POSITIVE_INFINITY);
+  return { ...limits, total: Math.min(limits.total, Math.floor(part)) };
+}
+
+/** Returns how much a user can hold while no other user holds anything. */
+export function shareOf({ total, leaves = 1, perUser = total }: PoolLimits): number {
+  return Math.min(perUser, Math.floor(total / (1 + leaves)));
+}

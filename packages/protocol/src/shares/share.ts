@@ -1,0 +1,243 @@
+/**
+ * What one connection, stream or request holds of a node. All shares of a user draw on the same account.
+ *
+ * 1. Whatever is kept for a user is held through a share. Take it before the first `await` of the work, or everything
+ *    that arrives meanwhile finds the same room.
+ * 2. `close` gives back all that the share holds, whatever its handler does. What outlives the connection is held
+ *    through `account`.
+ * 3. If a user's memory is used up, its largest share that can give way is ended. So one slow connection does not
+ *    stop the user's other connections.
+ *
+ * Owner: the connection, stream or request, which ends it with `close`.
+ */
+import type { MeshError } from "../errors.js";
+import { Hold, type HoldOwner } from "./hold.js";
+import type { Pool, User } from "./pool.js";
+import type { PoolQueue } from "./pool-queue.js";
+import type { PoolName } from "./pools.js";
+import type { TimeSlices } from "./time-slices.js";
+
+/** What all shares of a node have in common. */
+export interface SharedParts {
+  readonly pools: Readonly<Record<PoolName, Pool>>;
+  readonly queueOf: (pool: PoolName) => PoolQueue;
+  readonly time: TimeSlices;
+  /** Holds the shares that can give way, by the names of their users. */
+  readonly yielding: Map<string, Set<Share>>;
+  /** Holds, for each object that several shares can refer to, what each user holds of it. */
+  readonly common: WeakMap<object, Map<string, { shares: number; readonly hold: Hold }>>;
+  readonly onRefused: (pool: Pool) => void;
+}
+
+/** What a wait needs of an `AbortSignal`. */
+interface WaitSignal {
+  readonly aborted: boolean;
+  addEventListener(event: "abort", listener: () => void): void;
+  removeEventListener(event: "abort", listener: () => void): void;
+}
+
+interface Holding extends HoldOwner {
+  amount: number;
+}
+
+export class Share {
+  readonly user: User;
+  readonly #parts: SharedParts;
+  readonly #holdings = new Map<PoolName, Holding>();
+  /** Each of these functions ends a wait for room. */
+  #waits: Set<() => void> | undefined;
+  /** The last work that had to wait for its time. */
+  #waiter: (() => void) | undefined;
+  #giveWay: ((why: Error) => void) | undefined;
+  /** Holds the size of each object of `countOnce`. */
+  #objects: Map<object, number> | undefined;
+  #objectBytes = 0;
+  #account: Share | undefined;
+  #isClosed = false;
+
+  constructor(parts: SharedParts, user: User) {
+    this.#parts = parts;
+    this.user = user;
+  }
+
+  /** A share of the same user that never closes. Each of its holds has to be released. */
+  get account(): Share {
+    this.#account ??= new Share(this.#parts, this.user);
+    return this.#account;
+  }
+
+  get isClosed(): boolean {
+    return this.#isClosed;
+  }
+
+  /** Returns how much the user holds with all its shares. */
+  takenOf(pool: PoolName): number {
+    return this.#parts.pools[pool].takenBy(this.user);
+  }
+
+  hasRoom(pool: PoolName, amount = 1): boolean {
+    return this.#parts.pools[pool].lacking(this.user, amount) === undefined;
+  }
+
+  /** Whether the user holds more than half of what it may. It should then keep nothing that it can do without. */
+  isTight(pool: PoolName): boolean {
+    const { pools } = this.#parts;
+    const { perUser = Number.POSITIVE_INFINITY } = pools[pool].limits;
+    const taken = this.takenOf(pool);
+    return 2 * taken > perUser || !pools[pool].fits(this.user, taken);
+  }
+
+  /** Throws MESH_E_OVERLOADED, which names the user and the pool. */
+  hold(pool: PoolName, amount = 1): Hold {
+    const hold = new Hold(this.#holdingOf(pool));
+    hold.resize(amount);
+    return hold;
+  }
+
+  /** Returns undefined if the user has no room. */
+  tryHold(pool: PoolName, amount = 1): Hold | undefined {
+    const hold = new Hold(this.#holdingOf(pool));
+    return hold.tryResize(amount) ? hold : undefined;
+  }
+
+  /** Counts what already exists, even beyond the user's share. */
+  count(pool: PoolName, amount = 0): Hold {
+    const hold = new Hold(this.#holdingOf(pool));
+    hold.set(amount);
+    return hold;
+  }
+
+  /** Counts the memory of an object once for the user, however many of its shares refer to it. */
+  countOnce(object: object, bytes: number): void {
+    if (this.#isClosed || this.#objects?.has(object)) return;
+    const users = this.#parts.common.get(object) ?? new Map();
+    const own = users.get(this.user.name) ?? { shares: 0, hold: this.account.count("memory", bytes) };
+    own.shares++;
+    this.#parts.common.set(object, users.set(this.user.name, own));
+    this.#objects ??= new Map();
+    this.#objects.set(object, bytes);
+    this.#objectBytes += bytes;
+  }
+
+  /** This share refers to none of the objects of `countOnce` any more, but for those that `isKept` names. */
+  forgetObjects(isKept: (object: object) => boolean = () => false): void {
+    for (const [object, bytes] of this.#objects ?? []) {
+      if (isKept(object)) continue;
+      const users = this.#parts.common.get(object)!;
+      const own = users.get(this.user.name)!;
+      this.#objects!.delete(object);
+      this.#objectBytes -= bytes;
+      if (--own.shares > 0) continue;
+      users.delete(this.user.name);
+      own.hold.release();
+    }
+  }
+
+  /** The memory that this share holds, alone or with others. */
+  get memoryBytes(): number {
+    return (this.#holdings.get("memory")?.amount ?? 0) + this.#objectBytes;
+  }
+
+  /** Returns a promise if the user has to wait for room. The wait also ends with the share, or with the signal. */
+  queue(pool: PoolName, amount: number, signal?: WaitSignal): Hold | Promise<Hold> {
+    const queue = this.#parts.queueOf(pool);
+    if (this.#isClosed || signal?.aborted || queue.isFree(this.user, amount)) return this.count(pool, amount);
+    return new Promise((resolve) => {
+      const end = (taken: number) => {
+        this.#waits!.delete(giveUp);
+        signal?.removeEventListener("abort", giveUp);
+        queue.remove(waiter);
+        resolve(this.count(pool, taken));
+      };
+      const giveUp = () => end(0);
+      const waiter = { user: this.user, amount, begin: () => end(amount) };
+      this.#waits ??= new Set();
+      this.#waits.add(giveUp);
+      signal?.addEventListener("abort", giveUp);
+      queue.add(waiter);
+    });
+  }
+
+  /** Explains why the user gets no further amount of the pool. */
+  refusal(pool: PoolName, amount = 1): MeshError {
+    const wanted = this.#parts.pools[pool];
+    return (wanted.lacking(this.user, amount) ?? wanted).refusal(this.user);
+  }
+
+  /** Call this before each piece of work for the user. Returns a promise if other users come first. */
+  step(): Promise<void> | undefined {
+    return this.#parts.time.step(this.user.name, this.#onWait);
+  }
+
+  readonly #onWait = (waiter: () => void): void => {
+    this.#waiter = waiter;
+    if (this.#isClosed) this.#hasten();
+  };
+
+  /** What waits for time after its share has closed counts nowhere, so it should end soon. */
+  #hasten(): void {
+    if (this.#waiter !== undefined) this.#parts.time.hasten(this.user.name, this.#waiter);
+    this.#waiter = undefined;
+  }
+
+  /** Lets this share give way. `end` has to free its memory. */
+  mayGiveWay(end: (why: Error) => void): void {
+    if (this.#isClosed) return;
+    const { yielding } = this.#parts;
+    this.#giveWay = end;
+    yielding.set(this.user.name, (yielding.get(this.user.name) ?? new Set()).add(this));
+  }
+
+  /** Ends the user's largest shares until it has room for this much memory. Returns false if that has not helped. */
+  makeRoom(bytes = 0): boolean {
+    while (!this.#isClosed && !this.hasRoom("memory", bytes)) {
+      let largest: Share | undefined;
+      for (const each of this.#parts.yielding.get(this.user.name) ?? [])
+        if (each.memoryBytes >= (largest === undefined ? this.memoryBytes + bytes || 1 : largest.memoryBytes))
+          largest = each;
+      if (largest === undefined) return false;
+      const [end, why] = [largest.#giveWay!, this.refusal("memory")];
+      this.#parts.onRefused(this.#parts.pools.memory);
+      largest.close();
+      end(why);
+    }
+    return !this.#isClosed;
+  }
+
+  #holdingOf(name: PoolName): Holding {
+    const known = this.#holdings.get(name);
+    if (known !== undefined) return known;
+    const { pools, onRefused } = this.#parts;
+    const pool = pools[name];
+    const holding: Holding = {
+      amount: 0,
+      hasRoom: (amount) => {
+        const lacking = pool.lacking(this.user, amount);
+        if (lacking === undefined || (name === "memory" && this.makeRoom(amount))) return true;
+        if (!pool.limits.isOptional) onRefused(lacking);
+        return false;
+      },
+      add: (amount) => {
+        if (this.#isClosed) return;
+        holding.amount += amount;
+        pool.add(this.user, amount);
+      },
+      refusal: (amount) => this.refusal(name, amount),
+    };
+    this.#holdings.set(name, holding);
+    return holding;
+  }
+
+  /** Later holds of this share count nothing. */
+  close(): void {
+    if (this.#isClosed) return;
+    const { pools, yielding } = this.#parts;
+    this.#isClosed = true;
+    const others = this.#giveWay && yielding.get(this.user.name);
+    if (others?.delete(this) && others.size === 0) yielding.delete(this.user.name);
+    this.forgetObjects();
+    this.#hasten();
+    for (const giveUp of this.#waits ?? []) giveUp();
+    for (const [name, { amount }] of this.#holdings) if (amount > 0) pools[name].add(this.user, -amount);
+  }
+}

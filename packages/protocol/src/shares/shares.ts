@@ -1,0 +1,86 @@
+/**
+ * The pools and the time of one node, which its peers, guests, HTTP clients and MQTT users share (docs/security.md).
+ *
+ * Owner: the node. Bounds: `POOLS`.
+ */
+import { Pool, type User } from "./pool.js";
+import { PoolQueue } from "./pool-queue.js";
+import { limitsFor, POOLS, type PoolLimits, type PoolName } from "./pools.js";
+import { Share, type SharedParts } from "./share.js";
+import { NO_TIME, type ShareClock, TimeSlices } from "./time-slices.js";
+
+export const peerUser = (id: string, linkedMesh?: string): User => ({ name: `the node ${id}`, linkedMesh });
+/** An HTTP client and the MQTT user of the same name are one user. The name is empty for programs without a login. */
+export const clientUser = (name: string): User => ({ name: name === "" ? "the local user" : `the client ${name}` });
+export const addressUser = (address: string): User => ({ name: `the address ${address}` });
+
+export interface SharesOptions {
+  /** Default: work takes no time. */
+  readonly clock?: ShareClock;
+  /** Default: the machine is large enough for all totals. */
+  readonly memoryBytes?: number;
+}
+
+export class Shares {
+  /** The node's own programs hold through this share. */
+  readonly own: Share;
+  /** This share holds what was on the disk at the start, because nobody knows any more who has brought it. */
+  readonly inherited: Share;
+  readonly #parts: SharedParts;
+  readonly #queues = new Map<PoolName, PoolQueue>();
+  readonly #refused = new Map<Pool, number>();
+
+  constructor({ clock = NO_TIME, memoryBytes = Number.POSITIVE_INFINITY }: SharesOptions = {}) {
+    const pools = {} as Record<PoolName, Pool>;
+    for (const [name, limits] of Object.entries(POOLS))
+      pools[name as PoolName] = new Pool(
+        name,
+        limitsFor(limits, memoryBytes),
+        limits.within && pools[limits.within.pool],
+      );
+    this.#parts = {
+      pools,
+      queueOf: (name) => this.#queues.get(name) ?? this.#queues.set(name, new PoolQueue(pools[name])).get(name)!,
+      time: new TimeSlices(clock),
+      yielding: new Map(),
+      common: new WeakMap(),
+      onRefused: (pool) => this.#refused.set(pool, (this.#refused.get(pool) ?? 0) + 1),
+    };
+    this.own = this.open({ name: "this node" });
+    this.inherited = this.open({ name: "an earlier run" });
+  }
+
+  open(user: User): Share {
+    return new Share(this.#parts, user);
+  }
+
+  /** Returns the share of a TCP connection that was just accepted. */
+  accept(user: User): Share {
+    this.#parts.time.hurry();
+    return this.open(user);
+  }
+
+  /** Only code that counts by itself, such as a store of values, needs the pool. All other code holds through a share. */
+  pool(name: PoolName): Pool {
+    return this.#parts.pools[name];
+  }
+
+  /** Applies an operator's limits. */
+  configure(name: PoolName, limits: Partial<Pick<PoolLimits, "total" | "perUser">>): void {
+    this.pool(name).limits = { ...this.pool(name).limits, ...limits };
+  }
+
+  /** Returns what is taken of each pool, with names such as `pool.memory`. */
+  sizes(): Record<string, number> {
+    const taken = Object.entries(this.#parts.pools).map(([name, pool]) => [`pool.${name}`, pool.taken]);
+    const { pools, time } = this.#parts;
+    const peers = { requestPeers: pools.requests.users, messagePeers: pools.messages.users };
+    return { ...Object.fromEntries(taken), ...peers, "pool.time": time.waiting, timeAccounts: time.size };
+  }
+
+  /** Counts the refusals of each pool that has refused something. */
+  overflows(): Record<string, number> {
+    const counts = Object.entries(this.#parts.pools).map(([name, pool]) => [`pool.${name}`, this.#refused.get(pool)]);
+    return Object.fromEntries(counts.filter(([, count]) => count));
+  }
+}

@@ -1,0 +1,86 @@
+import { expect, test } from "vitest";
+import { clientUser, Shares } from "./shares.js";
+import { SLICE_MS } from "./time-slices.js";
+
+/** An event loop whose time passes only while a user works. */
+class Loop {
+  nowMs = 0;
+  readonly #turns: (() => void)[] = [];
+  readonly #ends: (() => void)[] = [];
+  readonly shares = new Shares({
+    clock: {
+      nowMs: () => this.nowMs,
+      nextTurn: (run) => this.#turns.push(run),
+      afterWork: (run) => this.#ends.push(run),
+    },
+  });
+
+  /** Works for a user in pieces of 1 ms. The returned object counts them. */
+  work(name: string, pieces: number, share = this.shares.open(clientUser(name))) {
+    const progress = { done: 0 };
+    void (async () => {
+      for (; progress.done < pieces; progress.done++, this.nowMs++) {
+        const turn = share.step();
+        if (turn !== undefined) await turn;
+      }
+    })();
+    return progress;
+  }
+
+  /** Runs one turn, and resolves with its length. */
+  async turn(): Promise<number> {
+    for (const run of this.#ends.splice(0)) run();
+    await undefined;
+    const fromMs = this.nowMs;
+    for (const run of this.#turns.splice(0)) run();
+    do {
+      await undefined;
+      for (const run of this.#ends.splice(0)) run();
+    } while (this.#ends.length > 0);
+    return this.nowMs - fromMs;
+  }
+}
+
+test("a busy user that is alone gets a full slice in every turn", async () => {
+  const loop = new Loop();
+  loop.work("a", 1_000);
+  for (let n = 0; n < 20; n++) expect([SLICE_MS, SLICE_MS + 1]).toContain(await loop.turn());
+});
+
+test("busy users get equal time, however many connections they have, and no turn grows with them", async () => {
+  const loop = new Loop();
+  const many = Array.from({ length: 200 }, () => loop.work("many", 1_000));
+  const one = loop.work("one", 1_000);
+  for (let n = 0; n < 100; n++) expect(await loop.turn()).toBeLessThan(1.5 * SLICE_MS);
+  const ofMany = many.reduce((sum, { done }) => sum + done, 0);
+  expect(Math.abs(one.done - ofMany)).toBeLessThan(3 * SLICE_MS);
+});
+
+test("an ordinary request does not wait for busy users", async () => {
+  const loop = new Loop();
+  for (let n = 0; n < 20; n++) loop.work(`busy ${n}`, 1_000);
+  await loop.turn();
+  expect(loop.work("ordinary", 1).done).toBe(1);
+});
+
+test("while connections arrive, turns have no slice for as long as a slice takes", async () => {
+  const loop = new Loop();
+  loop.work("busy", 1_000);
+  const lengths: number[] = [];
+  for (let n = 0; n < 4; n++) {
+    loop.shares.accept(clientUser("new"));
+    lengths.push(await loop.turn());
+    loop.nowMs += 4;
+  }
+  expect(lengths.map((ms) => ms >= SLICE_MS)).toEqual([false, false, false, true]);
+});
+
+test("the work of a closed connection goes before that of the user's other connections", async () => {
+  const loop = new Loop();
+  for (let n = 0; n < 500; n++) loop.work("a", 1_000);
+  const share = loop.shares.open(clientUser("a"));
+  const last = loop.work("a", 1, share);
+  share.close();
+  await loop.turn();
+  expect(last.done).toBe(1);
+});

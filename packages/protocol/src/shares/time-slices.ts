@@ -1,0 +1,170 @@
+/**
+ * Divides the time of a node's event loop among its users. Work for a user begins with `step`, and is charged to that
+ * user until the next `step`, or until the running callback and its promises have ended.
+ *
+ * 1. Each user has a token bucket of time. A user with time in its bucket runs at once.
+ * 2. All users in debt together get one slice in each turn of the event loop. A user that is alone gets every slice.
+ * 3. The waiting user with the least debt gets the next slice.
+ * 4. Node accepts only one connection in each turn. So after each slice, new connections get turns without a slice,
+ *    for up to the time of a slice.
+ *
+ * Owner: Shares. Bound: an account goes when its bucket is full and nothing waits, once there are `SWEEP_FROM` accounts.
+ */
+
+export interface ShareClock {
+  readonly nowMs: () => number;
+  /** Calls back in the next turn of the event loop, after sockets and timers had their turn. */
+  readonly nextTurn: (run: () => void) => void;
+  /** Calls back when the running callback has ended, and all promises that it has resolved. */
+  readonly afterWork: (run: () => void) => void;
+}
+
+/** With this clock, work takes no time, so nobody waits. The simulator uses it. */
+export const NO_TIME: ShareClock = { nowMs: () => 0, nextTurn: () => {}, afterWork: () => {} };
+
+export const SLICE_MS = 10;
+/** An ordinary request takes less than this. */
+const BURST_MS = 2;
+/** Buckets refill at this part of the time, so that fifty busy users together still leave the slices some time. */
+const REFILL = 1 / 100;
+/** A user that stops is out of debt within five seconds. */
+const MAX_DEBT_MS = 50;
+const SWEEP_FROM = 4_096;
+
+interface Account {
+  /** The time in the bucket at `atMs`. It is negative for a user in debt. */
+  leftMs: number;
+  atMs: number;
+  readonly waiting: Set<() => void>;
+  /** This work goes first. It is in `waiting`, too. */
+  readonly urgent: (() => void)[];
+}
+
+const leftAt = ({ leftMs, atMs }: Account, nowMs: number) => Math.min(BURST_MS, leftMs + (nowMs - atMs) * REFILL);
+
+export class TimeSlices {
+  readonly #clock: ShareClock;
+  readonly #accounts = new Map<string, Account>();
+  /** These accounts have work that waits. */
+  readonly #queued = new Set<Account>();
+  #running: Account | undefined;
+  #sinceMs = 0;
+  /** This account may use the slice of the current turn. */
+  #holder: Account | undefined;
+  #usedMs = 0;
+  #isTurnAwaited = false;
+  #isEndAwaited = false;
+  #hasNewConnection = false;
+  /** Since when turns have had no slice. */
+  #hurriedSinceMs: number | undefined;
+
+  constructor(clock: ShareClock) {
+    this.#clock = clock;
+  }
+
+  get size(): number {
+    return this.#accounts.size;
+  }
+
+  /** Counts the pieces of work that wait for a slice. */
+  get waiting(): number {
+    return [...this.#queued].reduce((sum, { waiting }) => sum + waiting.size, 0);
+  }
+
+  /** Returns a promise if the user has to wait for its slice. `onWait` gets what `hasten` needs. */
+  step(user: string, onWait?: (waiter: () => void) => void): Promise<void> | undefined {
+    const nowMs = this.#clock.nowMs();
+    this.#charge(nowMs);
+    const account = this.#accounts.get(user) ?? this.#open(user, nowMs);
+    if (leftAt(account, nowMs) > 0) return void this.#begin(account, nowMs);
+    this.#awaitTurn();
+    if (this.#queued.size === 0) this.#holder = account;
+    if (this.#holder === account && this.#usedMs < SLICE_MS) return void this.#begin(account, nowMs);
+    this.#queued.add(account);
+    return new Promise((resolve) => {
+      account.waiting.add(resolve);
+      onWait?.(resolve);
+    });
+  }
+
+  /** Lets this work go before the user's other work, if it still waits. */
+  hasten(user: string, waiter: () => void): void {
+    const account = this.#accounts.get(user);
+    if (account?.waiting.has(waiter)) account.urgent.push(waiter);
+  }
+
+  /** Call this for each accepted connection, because further ones may wait behind it. */
+  hurry(): void {
+    this.#hasNewConnection = true;
+  }
+
+  #open(user: string, nowMs: number): Account {
+    if (this.#accounts.size >= SWEEP_FROM)
+      for (const [name, each] of this.#accounts)
+        if (each.waiting.size === 0 && leftAt(each, nowMs) >= BURST_MS) this.#accounts.delete(name);
+    const account = { leftMs: BURST_MS, atMs: nowMs, waiting: new Set<() => void>(), urgent: [] };
+    this.#accounts.set(user, account);
+    return account;
+  }
+
+  #begin(account: Account, nowMs: number): void {
+    this.#running = account;
+    this.#sinceMs = nowMs;
+    if (this.#isEndAwaited) return;
+    this.#isEndAwaited = true;
+    this.#clock.afterWork(this.#onEnd);
+  }
+
+  #charge(nowMs: number): void {
+    const account = this.#running;
+    if (account === undefined) return;
+    const spentMs = nowMs - this.#sinceMs;
+    this.#running = undefined;
+    account.leftMs = Math.max(-MAX_DEBT_MS, leftAt(account, nowMs) - spentMs);
+    account.atMs = nowMs;
+    if (account === this.#holder) this.#usedMs += spentMs;
+  }
+
+  readonly #onEnd = (): void => {
+    this.#isEndAwaited = false;
+    this.#charge(this.#clock.nowMs());
+    this.#resumeNext();
+  };
+
+  #awaitTurn(): void {
+    if (this.#isTurnAwaited) return;
+    this.#isTurnAwaited = true;
+    this.#clock.nextTurn(this.#onTurn);
+  }
+
+  readonly #onTurn = (): void => {
+    this.#isTurnAwaited = false;
+    this.#holder = undefined;
+    const nowMs = this.#clock.nowMs();
+    const isHurried = this.#hasNewConnection && nowMs - (this.#hurriedSinceMs ?? nowMs) < SLICE_MS;
+    this.#hasNewConnection = false;
+    this.#hurriedSinceMs = isHurried ? (this.#hurriedSinceMs ?? nowMs) : undefined;
+    this.#usedMs = isHurried ? SLICE_MS : 0;
+    if (this.#queued.size > 0) this.#awaitTurn();
+    this.#resumeNext();
+  };
+
+  /** Resumes one piece of work, so that its time is known before the next piece begins. */
+  #resumeNext(): void {
+    if (this.#queued.size === 0 || this.#usedMs >= SLICE_MS) return;
+    const nowMs = this.#clock.nowMs();
+    const account = this.#holder?.waiting.size ? this.#holder : this.#leastInDebt(nowMs);
+    this.#holder = account;
+    const waiter = account.urgent.shift() ?? account.waiting.values().next().value!;
+    account.waiting.delete(waiter);
+    waiter();
+    if (account.waiting.size === 0) this.#queued.delete(account);
+    this.#begin(account, nowMs);
+  }
+
+  #leastInDebt(nowMs: number): Account {
+    let best: Account | undefined;
+    for (const each of this.#queued) if (best === undefined || leftAt(each, nowMs) > leftAt(best, nowMs)) best = each;
+    return best!;
+  }
+}

@@ -1,0 +1,36 @@
+/**
+ * Limits how fast a peer can make a log's positions grow. Each branch of a writer stays in the position of every
+ * reader, and each incarnation stays in the keeper's memory. A writer whose events are refused sends them again later.
+ *
+ * Owner: a TopicServer. Bound: one bucket for each of the last peers that have brought a branch or an incarnation.
+ */
+import type { Clock, MayGrow } from "@meshwork/log";
+import { TokenBuckets } from "@meshwork/protocol";
+
+export const GROWTH = {
+  /** A writer gets a branch for each restored backup, so one stream rarely brings more than one. */
+  branchesOfStream: 4,
+  branchesAtOnce: 100,
+  branchesPerHour: 60,
+  /** A writer that has restarted this often can fill a new keeper without waiting. */
+  incarnationsAtOnce: 20_000,
+  incarnationsPerHour: 3_600,
+} as const;
+
+export class GrowthBudget {
+  readonly #clock: Clock;
+  readonly #branches = new TokenBuckets(GROWTH.branchesAtOnce, GROWTH.branchesPerHour / 3_600);
+  readonly #incarnations = new TokenBuckets(GROWTH.incarnationsAtOnce, GROWTH.incarnationsPerHour / 3_600);
+
+  constructor(clock: Clock) {
+    this.#clock = clock;
+  }
+
+  forStream(peer: string): MayGrow {
+    let branches = 0;
+    return (by) =>
+      by === "incarnation"
+        ? this.#incarnations.take(peer, this.#clock.nowMs())
+        : ++branches <= GROWTH.branchesOfStream && this.#branches.take(peer, this.#clock.nowMs());
+  }
+}

@@ -1,0 +1,85 @@
+/** Writes the table of limits in docs/security.md: all pools, and the limits that apply before a user has a share. */
+import { limitsFor, POOLS, type PoolLimits, SMALL_MACHINE_BYTES, shareOf } from "@meshwork/protocol";
+import { MAX_STRANGERS } from "../../packages/clients/src/http/connections.js";
+import { MAX_CONNECTIONS } from "../../packages/console/src/http/server.js";
+import { GROUP_BYTES } from "../../packages/events/src/groups/group-memory.js";
+import { MAX_WRITERS } from "../../packages/log/src/files/intake.js";
+import { POSITION_LIMITS } from "../../packages/log/src/positions/position-text.js";
+import { INBOX_FILES } from "../../packages/meshwork/src/inbox/stored-files.js";
+import { MAX_CONNECTIONS as MAX_PROBES } from "../../packages/meshwork/src/process/health-server.js";
+import { DEFAULT_RELAY_LIMITS as RELAY } from "../../packages/node/src/relay/relay-limits.js";
+import { NEWCOMER_BURST, NEWCOMERS_PER_SECOND } from "../../packages/protocol/src/membership/directory.js";
+import { MAX_EXAMINATIONS } from "../../packages/protocol/src/membership/examinations.js";
+import { MAX_INBOUND } from "../../packages/protocol/src/peer/probe-lanes.js";
+import { MAX_SESSIONS } from "../../packages/protocol/src/peer/sync-lanes.js";
+import { GROWTH } from "../../packages/replicator/src/growth-budget.js";
+import { OWN_PLACES } from "../../packages/replicator/src/topic-server.js";
+import { MAX_PER_PEER } from "../../packages/transport/src/connections/peer-setup.js";
+import { DEFAULT_LIMITS as TRANSPORT } from "../../packages/transport/src/limits.js";
+import { MAX_CONCURRENT_STREAMS } from "../../packages/transport/src/link/link-rules.js";
+
+type Row = readonly [resource: string, forEachUser: string | number, inTotal: string | number];
+
+const number = (value: number) => value.toLocaleString("en");
+const size = (bytes: number) => (bytes >= 2 ** 20 ? `${number(bytes / 2 ** 20)} MiB` : `${bytes / 2 ** 10} KiB`);
+const newest = (count: number) => `the newest ${number(count)}`;
+const FAIR = "all, until another needs some";
+
+function rowOf([name, limits]: [string, PoolLimits]): Row {
+  const format = limits.isBytes ? size : number;
+  const small = limitsFor(limits, SMALL_MACHINE_BYTES);
+  const both = (of: (limits: PoolLimits) => number) =>
+    of(small) === of(limits) ? format(of(limits)) : `${format(of(limits))} (${format(of(small))})`;
+  const { within } = limits;
+  const each =
+    within?.bytes === 1
+      ? "part"
+      : `each ${within?.bytes && (within.bytes < 1_024 ? `${within.bytes} bytes` : size(within.bytes))}`;
+  const outer = within === undefined ? "" : `; ${each} of \`${within.pool}\``;
+  return [`${limits.what} (\`${name}\`${outer})`, both(shareOf), both(({ total }) => total)];
+}
+
+const OTHERS: readonly Row[] = [
+  ["HTTP connections that have not shown a token", FAIR, MAX_STRANGERS],
+  ["connections of nodes", TRANSPORT.maxConnectionsPerPeer, TRANSPORT.maxConnections],
+  ["connections of nodes before the greeting", MAX_PER_PEER, TRANSPORT.maxPendingHellos],
+  ["connections that redeem a ticket", "", newest(TRANSPORT.maxGuests)],
+  ["connections to `--health`", "", newest(MAX_PROBES)],
+  ["connections to the console without its token", FAIR, MAX_CONNECTIONS],
+  ["connections of members to a relay", RELAY.maxPerId, RELAY.maxMembers],
+  [
+    `connections of strangers to a relay, each with ${size(RELAY.strangerBytesPerSecond)} a second and ${size(RELAY.strangerBurstBytes)} at once`,
+    RELAY.maxPerId,
+    newest(RELAY.maxStrangers),
+  ],
+  ["connections to a relay without a proven id", FAIR, RELAY.maxUnproven],
+  ["streams of one connection, in each direction", MAX_CONCURRENT_STREAMS, ""],
+  ["unfinished frames", size(TRANSPORT.peerBufferBytes), size(2 * TRANSPORT.totalBufferBytes)],
+  ["new members", `${NEWCOMERS_PER_SECOND} a second, ${number(NEWCOMER_BURST)} at once`, ""],
+  ["syncs of a mesh", FAIR, MAX_SESSIONS],
+  ["questions about a suspected member", FAIR, MAX_INBOUND],
+  ["examinations because of an obituary", "", MAX_EXAMINATIONS],
+  ["writers of one topic", "", `${number(MAX_WRITERS)}, of which others bring ${number(MAX_WRITERS - OWN_PLACES)}`],
+  ["new branches of writers in one topic", `${GROWTH.branchesPerHour} an hour, ${GROWTH.branchesAtOnce} at once`, ""],
+  [
+    "restarts of writers in one topic",
+    `${number(GROWTH.incarnationsPerHour)} an hour, ${number(GROWTH.incarnationsAtOnce)} at once`,
+    "",
+  ],
+  ["branches in one position", `${number(POSITION_LIMITS.branches)} of one writer`, POSITION_LIMITS.ends],
+  ["incarnations in one position", "", POSITION_LIMITS.incarnations],
+  [
+    `jobs that are ready for one group (${size(GROUP_BYTES.least)} if its user is short of \`groupJobs\`)`,
+    "",
+    size(GROUP_BYTES.perGroup),
+  ],
+  ["files in an inbox", `${INBOX_FILES.perPeer} times the largest`, `${INBOX_FILES.total} times the largest`],
+];
+
+export function limitsTable(): string {
+  const rows = [...Object.entries(POOLS).map(rowOf), ...OTHERS];
+  const lines = rows.map(
+    (row) => `| ${row.map((cell) => (typeof cell === "number" ? number(cell) : cell)).join(" | ")} |`,
+  );
+  return ["| resource | for each user | in total |", "|---|---|---|", ...lines, ""].join("\n");
+}

@@ -1,0 +1,142 @@
+/**
+ * Sends the inputs of a row to a node in every way, and reports which of the four checks fail:
+ *
+ * 1. `time`: one turn of the event loop takes over 50 ms of processor time.
+ * 2. `memory`: heap and buffers grow by more than the user's share and a tenth.
+ * 3. `others`: another user's ordinary request is refused, or not answered.
+ * 4. `leftovers`: after the user has gone, the node's sizes or its memory have not returned to their start.
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+import { limitsFor, POOLS, type PoolName, SMALL_MACHINE_BYTES, shareOf } from "@meshwork/protocol";
+import { type Effort, FLOODS, type Input } from "./floods.js";
+import type { GreedyClient, GreedyPeer, Measurement, Stand } from "./stand.js";
+
+const MIB = 2 ** 20;
+const MAX_TURN_MS = 50;
+const ONLY = new RegExp(process.env.SHARES_ONLY ?? "");
+const EFFORT: Effort = { ms: 350, bytes: 128 * MIB, connections: 600 };
+/** The node goes on working for a moment after the last byte. */
+const WORK_MS = 60;
+const RETURN_MS = 10_000;
+/** Compiled code, and the caches of Node and of the node, may grow by this much. */
+const CACHES_BYTES = 10 * MIB;
+
+/** Besides `memory`, a user has shares of these pools of bytes. It may use only as much as the node counts there. */
+const OTHER_BYTES: readonly PoolName[] = [
+  "overhead",
+  "stored",
+  "readBuffers",
+  "unread",
+  "groupJobs",
+  "streamBuffers",
+  "mqttMailboxes",
+];
+/** A node remembers who was there, with up to this many entries in a collection. Pools have to return exactly. */
+const REMEMBERED = 3;
+/** These sizes count refusals, or the last broadcasts, clients and groups, each up to a cap. */
+const COUNTS =
+  /^(telemetryRefused|broadcastsRejected|mqttRefusals|mqttClientsLeft|groupsKnown|receivedIds|cached(Bytes|Messages))$/;
+
+interface RowBasis {
+  /** Such as `stream sync`, `broadcast obituary`, `mesh.ping`, `GET /tables/{topic}` or `MQTT subscribe`. */
+  readonly entrance: string;
+  readonly needs?: readonly Parameters<Stand["prepare"]>[0][];
+  /** Matches the sizes that may stay higher after the user has gone, because the user has stored something. */
+  readonly lasts?: RegExp;
+}
+
+/** `right` is the weakest right that gets in. A stranger has none. */
+export type Row = RowBasis &
+  (
+    | { readonly right: "member" | "guest"; readonly inputs: (peer: GreedyPeer, stand: Stand) => readonly Input[] }
+    | {
+        readonly right: "stranger" | "read" | "append" | "work" | "call" | "mqtt";
+        readonly inputs: (client: GreedyClient, stand: Stand) => readonly Input[];
+      }
+  );
+
+export interface Failure {
+  readonly check: "time" | "memory" | "others" | "leftovers";
+  readonly what: string;
+}
+
+const mib = (bytes: number) => `${(bytes / MIB).toFixed(1)} MiB`;
+const smallShareOf = (pool: PoolName) => shareOf(limitsFor(POOLS[pool], SMALL_MACHINE_BYTES));
+
+/** Returns the bytes that the node has counted besides `memory` since the start, as far as they fit into the shares. */
+function otherBytes({ sizes }: Measurement, start: Measurement): number {
+  const grown = (pool: PoolName) => Math.max(0, sizes[`pool.${pool}`]! - start.sizes[`pool.${pool}`]!);
+  return OTHER_BYTES.reduce((sum, pool) => sum + Math.min(grown(pool), smallShareOf(pool)), 0);
+}
+
+async function greedyFor(row: Row, stand: Stand) {
+  for (const data of row.needs ?? []) await stand.prepare(data);
+  if (row.right !== "member" && row.right !== "guest")
+    return { inputs: row.inputs(stand.client() as never, stand), leave: async () => {} };
+  const peer = await stand.peer(row.right === "guest");
+  return { inputs: row.inputs(peer, stand), leave: peer.close };
+}
+
+export async function failuresOf(row: Row, stand: Stand): Promise<Failure[]> {
+  for (const data of row.needs ?? []) await stand.prepare(data);
+  await stand.ordinary.refusals();
+  const start = await stand.measure();
+  const { inputs, leave } = await greedyFor(row, stand);
+  const failures: Failure[] = [];
+  for (const input of inputs) {
+    for (const way of Object.keys(FLOODS)) {
+      if (!ONLY.test(`${input.name}, ${way}`)) continue;
+      let found = await failuresOfFlood(stand, start, input, way);
+      // Code that runs for the first time is slow, and so is a turn in which the system has to find new memory.
+      if (found.length > 0 && found.every(({ check }) => check === "time"))
+        found = await failuresOfFlood(stand, start, input, way);
+      failures.push(...found);
+    }
+  }
+  await leave();
+  return [...failures, ...(await leftovers(stand, start, row.lasts))];
+}
+
+async function failuresOfFlood(stand: Stand, start: Measurement, input: Input, way: string): Promise<Failure[]> {
+  const failures: Failure[] = [];
+  const fail = (check: Failure["check"], what: string) =>
+    failures.push({ check, what: `${input.name}, ${way}: ${what}` });
+  const wires = await FLOODS[way]!(input, EFFORT);
+  await sleep(WORK_MS);
+  const askedAtMs = performance.now();
+  for (const refusal of await stand.ordinary.refusals()) fail("others", refusal);
+  const servedMs = Math.round(performance.now() - askedAtMs);
+  const held = await stand.measure();
+  for (const wire of wires) wire.close();
+  const { longestTurnMs } = held;
+  const allowed = 1.1 * (smallShareOf("memory") + otherBytes(held, start));
+  if (process.env.SHARES_TRACE)
+    console.log(
+      `${input.name}, ${way}: ${wires.length} wires, ${Math.round(longestTurnMs)} ms, ${mib(held.bytes - start.bytes)}, counted ${mib(held.sizes["pool.memory"]!)} + ${mib(otherBytes(held, start))}, others served in ${servedMs}`,
+    );
+  if (longestTurnMs > MAX_TURN_MS * stand.node.slowness) fail("time", `a turn takes ${Math.round(longestTurnMs)} ms`);
+  if (held.bytes - start.bytes > allowed) fail("memory", `${mib(held.bytes - start.bytes)} instead of ${mib(allowed)}`);
+  return failures;
+}
+
+async function leftovers(stand: Stand, start: Measurement, lasts: RegExp | undefined): Promise<Failure[]> {
+  const grownIn = (sizes: Measurement["sizes"]) =>
+    Object.entries(sizes).filter(
+      ([name, size]) =>
+        size > (start.sizes[name] ?? 0) + (name.startsWith("pool.") ? 0 : REMEMBERED) &&
+        !COUNTS.test(name) &&
+        !lasts?.test(name),
+    );
+  const endMs = performance.now() + RETURN_MS;
+  while (grownIn(await stand.call("sizes")).length > 0 && performance.now() < endMs) await sleep(50);
+  const end = await stand.measure();
+  const found: string[] = grownIn(end.sizes).map(
+    ([name, size]) => `${name} is ${size} instead of ${start.sizes[name]}`,
+  );
+  const allowed = CACHES_BYTES + 1.1 * otherBytes(end, start);
+  if (end.bytes - start.bytes > allowed) found.push(`${mib(end.bytes - start.bytes)} stay instead of ${mib(allowed)}`);
+  const failures: Failure[] = found.map((what) => ({ check: "leftovers", what }));
+  if (end.longestTurnMs > MAX_TURN_MS * stand.node.slowness)
+    failures.push({ check: "time", what: `after the user has gone, a turn takes ${Math.round(end.longestTurnMs)} ms` });
+  return failures;
+}

@@ -1,0 +1,108 @@
+/** The ways in which a greedy user sends an input. Each leaves its connections open, and returns them. */
+import { setImmediate, setTimeout } from "node:timers/promises";
+import type { Open, Wire } from "./wires.js";
+
+export interface Input {
+  readonly name: string;
+  readonly open: Open;
+  /** Returns what a connection begins with, such as a login. Connections are numbered from 0. */
+  readonly opening?: (connection: number) => Uint8Array;
+  /** Returns the input itself. Inputs are numbered from 0, over all connections. */
+  readonly unit: (n: number) => Uint8Array;
+  /** Whether a connection takes only one such input. */
+  readonly isSingle?: boolean;
+}
+
+/** A flood ends with the first of these limits that it reaches. */
+export interface Effort {
+  readonly ms: number;
+  readonly bytes: number;
+  readonly connections: number;
+}
+
+/** Small inputs are written together, so that the node and not the test is the bottleneck. */
+const WRITE_BYTES = 64 * 1024;
+
+class Flood {
+  readonly wires: Wire[] = [];
+  readonly #input: Input;
+  readonly #effort: Effort;
+  readonly #end: Promise<undefined>;
+  readonly #counts: { connections: number; units: number };
+  #bytes = 0;
+  #isOver = false;
+
+  constructor(input: Input, effort: Effort) {
+    this.#input = input;
+    this.#effort = effort;
+    this.#counts = counts.get(input) ?? { connections: 0, units: 0 };
+    counts.set(input, this.#counts);
+    this.#end = setTimeout(effort.ms).then(() => {
+      this.#isOver = true;
+      return undefined;
+    });
+  }
+
+  get #goesOn(): boolean {
+    return !this.#isOver && this.#bytes < this.#effort.bytes;
+  }
+
+  /** Opens connections, `parallel` at a time, and lets `use` send on each. */
+  async run(parallel: number, most: number, isRead: boolean, use: (wire: Wire) => Promise<void>): Promise<Wire[]> {
+    const { open, opening } = this.#input;
+    let left = most;
+    const work = async () => {
+      while (this.#goesOn && left-- > 0) {
+        const opened = open(isRead);
+        const wire = await Promise.race([opened, this.#end]);
+        if (wire === undefined) return void opened.then((late) => late?.close());
+        this.wires.push(wire);
+        if (opening !== undefined) await this.write(wire, opening(this.#counts.connections++));
+        await use(wire);
+      }
+    };
+    await Promise.all(Array.from({ length: parallel }, work));
+    return this.wires;
+  }
+
+  async write(wire: Wire, bytes: Uint8Array): Promise<void> {
+    this.#bytes += bytes.length;
+    await Promise.race([wire.write(bytes), this.#end]);
+  }
+
+  next(): Uint8Array {
+    return this.#input.unit(this.#counts.units++);
+  }
+
+  /** Sends inputs until the connection ends, or has got this many. */
+  async repeat(wire: Wire, most: number): Promise<void> {
+    for (let left = this.#input.isSingle ? 1 : most; left > 0 && this.#goesOn && !wire.isClosed; ) {
+      const units: Uint8Array[] = [];
+      for (let bytes = 0; bytes < WRITE_BYTES && left > 0; left--) bytes += units[units.push(this.next()) - 1]!.length;
+      await this.write(wire, units.length === 1 ? units[0]! : Buffer.concat(units));
+      await setImmediate();
+    }
+  }
+}
+
+/** The numbers go on from one flood of an input to the next, so that names do not repeat. */
+const counts = new WeakMap<Input, { connections: number; units: number }>();
+
+export const FLOODS: Readonly<Record<string, (input: Input, effort: Effort) => Promise<Wire[]>>> = {
+  once(input, effort) {
+    const flood = new Flood(input, effort);
+    return flood.run(1, 1, true, (wire) => flood.repeat(wire, 1));
+  },
+  repeatedly(input, effort) {
+    const flood = new Flood(input, effort);
+    return flood.run(8, effort.connections, true, (wire) => flood.repeat(wire, Number.POSITIVE_INFINITY));
+  },
+  unfinished(input, effort) {
+    const flood = new Flood(input, effort);
+    return flood.run(32, effort.connections, true, (wire) => flood.write(wire, flood.next().subarray(0, -1)));
+  },
+  "without reading"(input, effort) {
+    const flood = new Flood(input, effort);
+    return flood.run(32, effort.connections, false, (wire) => flood.repeat(wire, 20));
+  },
+};

@@ -1,0 +1,226 @@
+/** The entrances for HTTP clients: the routes of `/openapi.json`, and what the server does before it finds a route. */
+import { gzipSync } from "node:zlib";
+import type { Row } from "./checks.js";
+import type { Input } from "./floods.js";
+import { either, GROUPS, TOPICS } from "./peer-rows.js";
+import { branchesOf, HEAVY_POSITIONS } from "./positions.js";
+import type { GreedyClient, Stand } from "./stand.js";
+import { overTcp } from "./wires.js";
+
+const MIB = 2 ** 20;
+const LINES = { "content-type": "application/x-ndjson" };
+const TABLES = /^(httpTables|topicTables|topicTableKeys|topicReadings|topicReaders|pool\.(httpTables|stored))$/;
+const READERS = /^(httpReaders|topicReaders|pool\.(httpReaders|stored))$/;
+const NAMES = /^(httpRepeatedTopics|pool\.stored)$/;
+const OWN_GROUPS = /^(httpGroupsOfClients|pool\.httpGroups)$/;
+
+type Request = readonly [methodAndPath: string, body?: Uint8Array | string, headers?: Record<string, string>];
+/** Each name stands for one request, or for a function that makes the request with this number. */
+type Requests = Record<string, Request | ((n: number) => Request)>;
+
+function bytesOf(token: string | undefined, [target, body, headers = {}]: Request): Uint8Array {
+  const length = body !== undefined &&
+    !("transfer-encoding" in headers) && { "content-length": Buffer.byteLength(body) };
+  const all = { host: "127.0.0.1", ...(token && { authorization: `Bearer ${token}` }), ...length, ...headers };
+  const lines = Object.entries(all).map(([name, value]) => `${name}: ${value}\r\n`);
+  return Buffer.concat([Buffer.from(`${target} HTTP/1.1\r\n${lines.join("")}\r\n`), Buffer.from(body ?? "")]);
+}
+
+/** `isSingle`: the answer does not end, so further requests would only wait behind it. */
+function inputsOf(
+  { token, address }: Partial<GreedyClient>,
+  { ports }: Stand,
+  requests: Requests,
+  isSingle = false,
+): Input[] {
+  return Object.entries(requests).map(([name, request]) => {
+    const fixed = typeof request === "function" ? undefined : bytesOf(token, request);
+    const unit = (n: number) => fixed ?? bytesOf(token, (request as (n: number) => Request)(n));
+    return { name, open: overTcp(ports.http, address!), unit, isSingle };
+  });
+}
+
+const route = (
+  entrance: string,
+  right: "read" | "append" | "work" | "call",
+  requests: (name: string, node: string) => Requests,
+  more: Partial<Row> = {},
+) =>
+  ({
+    entrance,
+    right,
+    inputs: (client: GreedyClient, stand: Stand) => inputsOf(client, stand, requests(client.name, stand.node.id)),
+    ...more,
+  }) as Row;
+
+const headersOf = (count: number, chars: number, prefix = "x") =>
+  Object.fromEntries(Array.from({ length: count }, (_, n) => [`${prefix}-${n}`, "v".repeat(chars)]));
+const textOf = (position: Uint8Array) => Buffer.from(position).toString("base64url");
+const withPositions = (target: string | ((n: number) => string)): Requests =>
+  Object.fromEntries(
+    Object.entries(HEAVY_POSITIONS).map(([name, bytes]) => {
+      const text = textOf(bytes);
+      return [name, (n: number) => [typeof target === "string" ? target : target(n), text]];
+    }),
+  );
+const EVENT_ID = `${"ab".repeat(32)}/${"cd".repeat(6)}`;
+const MANY_VALUES = `{"position":[${"{},".repeat(2_700_000)}{}]}`;
+
+export const HTTP_ROWS: readonly Row[] = [
+  {
+    entrance: "HTTP without a token",
+    right: "stranger",
+    inputs: ({ address }, stand) =>
+      inputsOf({ address }, stand, {
+        "short requests": ["GET /"],
+        "the longest head": ["GET /", undefined, headersOf(30, 8_000)],
+        "the most headers": ["OPTIONS /topics/history", undefined, headersOf(15_000, 1)],
+        "a body that is refused": ["POST /topics/history", Buffer.alloc(8 * MIB)],
+      }),
+  },
+  route("GET /openapi.json", "read", () => ({ "the description": ["GET /openapi.json"] })),
+  {
+    entrance: "GET /topics/{topic}",
+    right: "read",
+    needs: ["history", "elsewhere"],
+    lasts: either(READERS, TOPICS),
+    inputs: (client, stand) => [
+      ...inputsOf(client, stand, { "requests behind a stream": ["GET /topics/greedy.quiet"] }),
+      ...inputsOf(
+        client,
+        stand,
+        {
+          "the whole history": ["GET /topics/history"],
+          "server-sent events from the last one": [
+            "GET /topics/history?last=1",
+            undefined,
+            { accept: "text/event-stream" },
+          ],
+          "a search for a key": ["GET /topics/history?key=none/%23&last=1"],
+          "a topic of another keeper": ["GET /topics/elsewhere"],
+          "topics without events": (n) => [`GET /topics/greedy.t${n}`],
+          "new readers": (n) => [`GET /topics/history?reader=r${n}&last=0`],
+        },
+        true,
+      ),
+    ],
+  },
+  {
+    entrance: "GET /topics/{topic}",
+    right: "work",
+    needs: ["history"],
+    lasts: either(TOPICS, GROUPS, OWN_GROUPS),
+    inputs: (client, stand) =>
+      inputsOf(client, stand, { "new groups": (n) => [`GET /topics/history?group=g${n % 120}&parallel=100`] }, true),
+  },
+  {
+    entrance: "POST /topics/{topic}/read",
+    right: "read",
+    needs: ["history"],
+    lasts: /^topicReaders$/,
+    inputs: (client, stand) =>
+      inputsOf(
+        client,
+        stand,
+        {
+          "a padded body": ["POST /topics/history/read", Buffer.alloc(8 * MIB, " ")],
+          "a body with the most values": ["POST /topics/history/read", MANY_VALUES],
+          ...withPositions("POST /topics/history/read"),
+        },
+        true,
+      ),
+  },
+  route(
+    "PUT /topics/{topic}/readers/{reader}",
+    "read",
+    () => ({
+      ...withPositions((n) => `PUT /topics/history/readers/r${n % 120}`),
+      "positions that add up": (n) => ["PUT /topics/history/readers/r0", textOf(branchesOf(n))],
+    }),
+    { needs: ["history"], lasts: either(READERS, TOPICS) },
+  ),
+  route(
+    "DELETE /topics/{topic}/readers/{reader}",
+    "read",
+    () => ({ "unknown readers": (n) => [`DELETE /topics/greedy.t${n}/readers/r${n}`] }),
+    { lasts: READERS },
+  ),
+  route(
+    "PUT /topics/{topic}/groups/{group}",
+    "work",
+    () => ({
+      "unknown groups": (n) => [`PUT /topics/history/groups/g${n}`, `${EVENT_ID}/${n + 1}`],
+      "the longest text": [
+        "PUT /topics/history/groups/g",
+        JSON.stringify({ id: `${EVENT_ID}/1`, text: "\u0001".repeat(MIB) }),
+      ],
+    }),
+    { needs: ["history"] },
+  ),
+  route(
+    "POST /topics/{topic}",
+    "append",
+    (name) => {
+      const post = `POST /topics/greedy.${name}`;
+      const chunks = `${"1\r\nx\r\n".repeat(100_000)}0\r\n\r\n`;
+      return {
+        "the largest events": [post, Buffer.alloc(MIB - 100, 1)],
+        "the most lines": [post, "1\n".repeat(100_000), { ...LINES, "idempotency-key": "same" }],
+        "far too many lines": [post, gzipSync("1\n".repeat(4 * MIB)), { ...LINES, "content-encoding": "gzip" }],
+        "empty lines": [post, "\n".repeat(8 * MIB), LINES],
+        "headers times lines": [post, "1\n".repeat(500), { ...LINES, ...headersOf(30, 8_000, "event") }],
+        "a chunk for each byte": [post, chunks, { "transfer-encoding": "chunked" }],
+        "another character set": [
+          post,
+          Buffer.alloc(8 * MIB, 0xe4),
+          { "content-type": "text/plain; charset=windows-1252" },
+        ],
+        "new names of requests": (n) => [post, "1", { "idempotency-key": `${n}`.padStart(256, "k") }],
+        "copies that never come": [`${post}?copies=3&timeout=2s`, Buffer.alloc(100_000, 1)],
+        "new topics": (n) => [`${post}-${n}`, "1", { "idempotency-key": "first" }],
+      };
+    },
+    { lasts: either(TOPICS, NAMES) },
+  ),
+  route(
+    "GET /tables/{topic}",
+    "read",
+    () => ({
+      "100,000 keys": ["GET /tables/prices"],
+      "a filter that finds nothing": ["GET /tables/prices?key=%2B/none"],
+      "new tables": (n) => [`GET /tables/greedy.t${n}`],
+    }),
+    { needs: ["prices"], lasts: either(TABLES, TOPICS) },
+  ),
+  route(
+    "GET /tables/{topic}/{key}",
+    "read",
+    () => ({ "a table of tiny events": (n) => [`GET /tables/history/${n}`] }),
+    { needs: ["history"], lasts: TABLES },
+  ),
+  route(
+    "PUT /tables/{topic}/{key}",
+    "append",
+    (name) => {
+      const put = (n: number) => `PUT /tables/greedy.${name}/${n}`;
+      const [deep, wide] = ["[".repeat(500_000) + "]".repeat(500_000), `[${"{},".repeat(333_000)}{}]`];
+      return {
+        "new keys": (n) => [`${put(n)}${"k".repeat(1_000)}`, "1"],
+        "the deepest value": (n) => [put(n), deep],
+        "the most objects": (n) => [put(n), wide, { "if-none-match": "*" }],
+      };
+    },
+    { lasts: either(TABLES, TOPICS) },
+  ),
+  route(
+    "DELETE /tables/{topic}/{key}",
+    "append",
+    (name) => ({ "new keys": (n) => [`DELETE /tables/greedy.${name}/${n}${"k".repeat(1_000)}`] }),
+    { lasts: either(TABLES, TOPICS) },
+  ),
+  route("POST /call/{target}/{operation}", "call", (_, node) => ({
+    "slow handlers": [`POST /call/${node}/slow`, "{}"],
+    "the largest bodies": [`POST /call/${node}/slow`, Buffer.alloc(MIB)],
+    "the largest replies": [`POST /call/${node}/large`, "{}"],
+  })),
+];

@@ -1,0 +1,357 @@
+/** The entrances for other nodes: the tags of streams, the kinds of broadcasts, and the operations of the mesh. */
+import { randomBytes } from "node:crypto";
+import {
+  decodePosition,
+  encodeBatch,
+  encodePosition,
+  NO_HASH,
+  Position,
+  positionToText,
+  QUESTION,
+} from "@meshwork/log";
+import * as wire from "@meshwork/protocol";
+import { StreamTag } from "@meshwork/transport";
+import { testRecord } from "../../packages/protocol/src/membership/testing/records.js";
+import type { Row } from "./checks.js";
+import type { Input } from "./floods.js";
+import { branchesOf, HEAVY_POSITIONS } from "./positions.js";
+import { type GreedyPeer, hash, type Stand, SWARM } from "./stand.js";
+import { overQuic } from "./wires.js";
+
+const MIB = 2 ** 20;
+const { encodeFrame, encodeTopicGive, encodeTopicRead, TOPIC_OPERATIONS: TOPIC } = wire;
+const NOTHING = encodePosition(new Position());
+const LARGEST_BODY = Buffer.alloc(MIB, "x");
+const hexOf = (bytes: number) => randomBytes(bytes).toString("hex");
+
+/** What stays of a topic that a peer has begun. */
+export const TOPICS = /^(topicLogs|topicTenants|pool\.topics|pool\.overhead|topicReaders|topicHandOvers)$/;
+/** A keeper leads a few groups for a minute after their last member has left, and remembers all of them. */
+export const GROUPS = /^(groups(Led|Known)|group(Events|Bytes)|pool\.(groups|groupJobs)|topicReadings)$/;
+export const either = (...patterns: RegExp[]) => new RegExp(patterns.map(({ source }) => source).join("|"));
+/** The membership remembers the messages of the last minute, and the members that it has heard of. */
+const GOSSIP =
+  /^(gossip|plumtree|received|cache|lazy|missing|directory|passive|tombstones|seen|sync|obituar|audit|witness|examin|member|testimon|heal|topicMessages|verified|callers|remote|departed)/i;
+
+const requestOf = (operation: string, body: Uint8Array | string, n: number) =>
+  encodeFrame(
+    wire.encodeRequest({ requestId: (n % 2 ** 30) + 1, operation, deadlineMs: 60_000, body: Buffer.from(body) }),
+  );
+
+type Body = Uint8Array | string | ((n: number) => Uint8Array | string);
+const bodyOf = (body: Body, n: number) => (typeof body === "function" ? body(n) : body);
+
+export const request = ({ link }: GreedyPeer, name: string, operation: string, body: Body): Input => ({
+  name,
+  open: overQuic(link, StreamTag.request),
+  unit: (n) => requestOf(operation, bodyOf(body, n), n),
+});
+
+/** Opens a byte stream. With `unit`, the input is what follows on the stream. */
+export function stream({ link }: GreedyPeer, name: string, operation: string, body: Body, unit?: Input["unit"]): Input {
+  const [open, opening] = [overQuic(link, StreamTag.stream), (n: number) => requestOf(operation, bodyOf(body, n), 0)];
+  return unit === undefined
+    ? { name, open, unit: opening, isSingle: true }
+    : { name, open, opening, unit: (n) => encodeFrame(unit(n)) };
+}
+
+const operation = (
+  entrance: string,
+  right: "member" | "guest",
+  bodies: (peer: GreedyPeer, stand: Stand) => Record<string, Body>,
+  more: Partial<Row> = {},
+) =>
+  ({
+    entrance,
+    right,
+    inputs: (peer, stand) =>
+      Object.entries(bodies(peer, stand)).map(([name, body]) => request(peer, name, entrance, body)),
+    ...more,
+  }) as Row;
+
+function gossip({ link }: GreedyPeer, name: string, message: (n: number) => wire.TopicMessage): Input {
+  const join = wire.encodeTopicMessage({ kind: "join", data: undefined });
+  return {
+    name,
+    open: overQuic(link, StreamTag.gossip, true),
+    opening: () => Buffer.concat([wire.encodeTopicHeader(SWARM), join].map(encodeFrame)),
+    unit: (n) => encodeFrame(wire.encodeTopicMessage(message(n))),
+  };
+}
+
+const broadcast = (kind: string, content: (peer: GreedyPeer, stand: Stand, n: number) => Uint8Array): Row => ({
+  entrance: `broadcast ${kind}`,
+  right: "member",
+  lasts: GOSSIP,
+  inputs: (peer, stand) => [
+    gossip(peer, "new messages", (n) => {
+      const bytes = content(peer, stand, n);
+      return { kind: "gossip", id: wire.bytesToHex(hash(bytes)), content: bytes, scope: { kind: "swarm", round: 1 } };
+    }),
+  ],
+});
+
+/** Changes the end of a document's signature, so that the node has to verify each copy. */
+const forged = (document: Uint8Array, n: number) => {
+  const copy = Buffer.from(document);
+  copy.writeUInt32BE(n, copy.length - 40);
+  return copy;
+};
+
+const recordOf = ({ id, pass, sign }: GreedyPeer, n: number) =>
+  wire.signRecord(
+    testRecord({ id, mesh: "m", type: "greedy", sequence: n + 1, credential: pass, addresses: ["127.0.0.1:9"] }),
+    sign,
+  ).bytes;
+const accusationOf = (n: number) => ({ mesh: "m", accused: hexOf(32), generation: 1, sequence: n + 1 });
+
+/** Returns a function that signs the peer's next batch. `shape` can give each batch an incarnation of its own. */
+function batches(
+  peer: GreedyPeer,
+  topic: string,
+  events: readonly Uint8Array[],
+  shape: "line" | "branches" | "restarts" = "line",
+) {
+  let [incarnation, first] = [hexOf(6), 1];
+  let origin: { from: number; previous: string | undefined } = { from: 1, previous: undefined };
+  return () => {
+    if (shape === "branches") [incarnation, first] = [hexOf(6), 1];
+    if (shape === "restarts" && first > 1) [origin, incarnation] = [{ from: first, previous: incarnation }, hexOf(6)];
+    const head = { id: peer.id, incarnation, origin, first, timeMs: Date.now(), before: NO_HASH };
+    first += events.length;
+    return encodeBatch(topic, { ...head, events }, peer.sign).bytes;
+  };
+}
+
+const give = (topic: string, starts = NOTHING) => encodeTopicGive({ topic, starts });
+const readOf = (topic: string, more: Partial<wire.TopicRead> = {}) =>
+  encodeTopicRead({ topic, after: NOTHING, live: true, isKeeper: false, ...more });
+const joinOf = (n: number, more: Partial<wire.JoinGroup> = {}) =>
+  wire.encodeJoinGroup({
+    topic: "history",
+    group: "one",
+    member: `1-${n}`,
+    parallel: 1_000,
+    retries: 0,
+    running: [],
+    finished: [],
+    ...more,
+  });
+const eventIds = (count: number) =>
+  Array.from({ length: count }, (_, n) => `${"ab".repeat(32)}/${"cd".repeat(6)}/${n + 1}`);
+const positionsAs = <T>(make: (name: string, position: Uint8Array) => T) =>
+  Object.entries(HEAVY_POSITIONS).map(([name, position]) => make(name, position));
+
+export const PEER_ROWS: readonly Row[] = [
+  {
+    entrance: "stream gossip",
+    right: "member",
+    lasts: GOSSIP,
+    inputs: (peer) => [
+      gossip(peer, "announcements", () => ({
+        kind: "ihave",
+        messages: Array.from({ length: 110 }, () => ({ id: hexOf(32), round: 1 })),
+      })),
+      gossip(peer, "requests for messages", () => ({ kind: "graft", id: hexOf(32), round: 1 })),
+    ],
+  },
+  {
+    entrance: "stream probe",
+    right: "member",
+    lasts: GOSSIP,
+    inputs: ({ link }) => [
+      {
+        name: "questions about members",
+        open: overQuic(link, StreamTag.probe),
+        unit: (n) =>
+          encodeFrame(wire.encodeProbeFrame({ kind: "indirect-request", accusation: accusationOf(n), budgetMs: 200 })),
+        isSingle: true,
+      },
+    ],
+  },
+  {
+    entrance: "stream sync",
+    right: "member",
+    lasts: GOSSIP,
+    inputs: ({ link }) => [
+      {
+        name: "roots that differ",
+        open: overQuic(link, StreamTag.sync),
+        unit: () =>
+          encodeFrame(wire.encodeSyncFrame({ kind: "root", mesh: "m", live: 20_000, digest: randomBytes(8) })),
+        isSingle: true,
+      },
+    ],
+  },
+  {
+    entrance: "stream stats",
+    right: "member",
+    inputs: ({ link }) => [
+      {
+        name: "the shortest interval",
+        open: overQuic(link, StreamTag.stats),
+        unit: () => encodeFrame(Buffer.from('{"intervalMs":1}')),
+        isSingle: true,
+      },
+    ],
+  },
+  {
+    entrance: "stream telemetry",
+    right: "guest",
+    inputs: ({ link }) => {
+      const batch = encodeFrame(
+        wire.encodeTelemetryBatch({ kind: "traces", hops: 0, body: Buffer.alloc(wire.MAX_TELEMETRY_BATCH_BYTES, 1) }),
+      );
+      return [
+        { name: "the largest batch", open: overQuic(link, StreamTag.telemetry), unit: () => batch, isSingle: true },
+      ];
+    },
+  },
+  {
+    entrance: "stream request",
+    right: "guest",
+    inputs: (peer) => [
+      request(peer, "empty requests", "echo", ""),
+      request(peer, "the largest bodies", "slow", LARGEST_BODY),
+      request(peer, "bodies that share a stream", "slow", Buffer.alloc(16 * 1024)),
+      request(peer, "the largest replies", "large", ""),
+      request(peer, "unknown operations", "none", ""),
+    ],
+  },
+  {
+    entrance: "stream message",
+    right: "guest",
+    inputs: ({ link }) =>
+      Object.entries({ "empty messages": new Uint8Array(0), "the largest messages": LARGEST_BODY }).map(
+        ([name, body]) => ({
+          name,
+          open: overQuic(link, StreamTag.message, true),
+          unit: () => encodeFrame(wire.encodeOneWay({ operation: body.length > 0 ? "slow" : "echo", body })),
+        }),
+      ),
+  },
+  {
+    entrance: "stream stream",
+    right: "guest",
+    inputs: (peer) => [
+      stream(peer, "the largest openings", "echo", LARGEST_BODY),
+      stream(peer, "large chunks", "echo", "", () => LARGEST_BODY),
+      stream(peer, "single bytes", "echo", "", () => Uint8Array.of(1)),
+    ],
+  },
+
+  broadcast("record", (peer, _, n) => recordOf(peer, n)),
+  broadcast("obituary", ({ id, sign }, _, n) => wire.signObituary(accusationOf(n), id, sign).bytes),
+  broadcast(
+    "merged",
+    ({ id, sign }, _, n) =>
+      wire.signMerged({ mesh: "m", issuer: id, contact: id, nonce: n, buried: randomBytes(64) }, sign).bytes,
+  ),
+  broadcast("charter", (_, { authority }, n) => forged(authority.charter.bytes, n)),
+  broadcast("links", (_, { links }, n) => forged(links, n)),
+  broadcast("voucher", ({ pass }) => wire.encodeVoucher({ root: hexOf(32), pass })),
+  broadcast("caller", (_, __, nonce) =>
+    wire.encodeCaller({ mesh: "lima", seed: { id: hexOf(32), address: "127.0.0.1:9" }, nonce }),
+  ),
+
+  operation("mesh.ping", "member", () => ({ "an empty body": "" })),
+  operation("mesh.directory", "guest", () => ({ "all members": "" })),
+  operation("mesh.profile", "member", () => ({ "a short profile": '{"durationMs":100}' })),
+  operation("mesh.publish", "member", () => ({
+    "forged messages": () => Buffer.concat([Buffer.from("\x04news"), randomBytes(3_000)]),
+  })),
+  operation("mesh.links", "member", (_, { links }) => ({ "forged links": (n) => forged(links, n) })),
+  operation("mesh.documents", "member", () => ({ "all documents": "0" })),
+  operation("mesh.charter", "guest", (_, { linked }) => ({
+    "forged charters": (n) => forged(linked.charter.bytes, n),
+  })),
+  operation("mesh.admitted-with", "member", () => ({ "unknown nodes": () => hexOf(32) })),
+
+  operation(
+    TOPIC.status,
+    "member",
+    () => ({ "a long topic": give("history"), "unknown topics": (n) => give(`@lima/t${n}`) }),
+    { needs: ["history"] },
+  ),
+  operation(TOPIC.figures, "member", () => ({ "all topics": "" })),
+  operation(TOPIC.activity, "member", () => ({ "unknown topics": (n) => give(`@lima/t${n}`) })),
+  operation(TOPIC.pass, "guest", () => ({ "unknown writers": () => give("@m/history", randomBytes(32)) }), {
+    needs: ["history"],
+  }),
+  operation(
+    TOPIC.starts,
+    "guest",
+    () => Object.fromEntries(positionsAs((name, position) => [name, give("@m/history", position)])),
+    { needs: ["history"] },
+  ),
+  operation(
+    TOPIC.compare,
+    "member",
+    () => ({ "new topics": (n) => wire.encodeTopicCompare({ topic: `@lima/c${n}`, digest: randomBytes(16) }) }),
+    { lasts: TOPICS },
+  ),
+  operation(
+    TOPIC.append,
+    "member",
+    () => ({
+      "the largest events": give("greedy.a", LARGEST_BODY.subarray(100)),
+      "new topics": (n) => give(`@lima/a${n}`, Buffer.from("x")),
+    }),
+    { lasts: TOPICS },
+  ),
+  {
+    entrance: TOPIC.read,
+    right: "guest",
+    needs: ["history"],
+    lasts: /^topicReaders$/,
+    inputs: (peer) => [
+      stream(peer, "the whole history", TOPIC.read, readOf("@m/history")),
+      stream(peer, "a search for a key", TOPIC.read, readOf("@m/history", { key: "none/#", last: 1 })),
+      stream(peer, "topics without events", TOPIC.read, (n) => readOf(`t${n}`)),
+      ...positionsAs((name, after) => stream(peer, name, TOPIC.read, readOf("@m/history", { after }))),
+    ],
+  },
+  {
+    entrance: TOPIC.give,
+    right: "guest",
+    lasts: TOPICS,
+    inputs: (peer, { authority }) => {
+      const push = (name: string, topic: string, ...shape: [readonly Uint8Array[], ("branches" | "restarts")?]) =>
+        stream(peer, name, TOPIC.give, give(topic), batches(peer, `@${authority.root}/${topic}`, ...shape));
+      return [
+        push("the largest events", "large", [LARGEST_BODY]),
+        push("the most events in a batch", "many", Array(100_000).fill(new Uint8Array(0))),
+        push("a branch for each event", "branches", [Uint8Array.of(1)], "branches"),
+        push("a restart for each event", "restarts", [Uint8Array.of(1)], "restarts"),
+        stream(peer, "questions", TOPIC.give, give("large"), () => QUESTION),
+        stream(peer, "a long lineage", TOPIC.give, give("large", HEAVY_POSITIONS["a long lineage"])),
+      ];
+    },
+  },
+  {
+    entrance: TOPIC.work,
+    right: "member",
+    needs: ["history"],
+    lasts: either(TOPICS, GROUPS),
+    inputs: (peer) => {
+      const results = wire.encodeResults(eventIds(1_000).map((id) => ({ id, error: "e".repeat(4_000) })));
+      const [running, finished] = [eventIds(1_000), eventIds(2_000)];
+      const record = (n: number) => {
+        const body = Buffer.from(JSON.stringify({ begun: 1, done: positionToText(decodePosition(branchesOf(n))) }));
+        return give("mesh.groups.history", wire.encodeEvent({ key: "group/one", changedAtMs: Date.now(), body }));
+      };
+      return [
+        stream(
+          peer,
+          "the largest messages",
+          TOPIC.work,
+          (n) => joinOf(n),
+          () => results,
+        ),
+        stream(peer, "members that name all their jobs", TOPIC.work, (n) => joinOf(n, { running, finished })),
+        stream(peer, "new groups", TOPIC.work, (n) => joinOf(n, { group: `g${n}` })),
+        request(peer, "records that add up", TOPIC.append, record),
+      ];
+    },
+  },
+];

@@ -1,0 +1,19 @@
+import { join } from "node:path";
+import { defineConfig } from "vitest/config";
+import { BUILT_PACKAGES, ownBuild } from "../kit/built-packages.mjs";
+
+/** With `MESH_TEST_FULL=1`, all rows run, and greedy users of all kinds meet a node with little memory. */
+export default defineConfig({
+  root: join(import.meta.dirname, "..", ".."),
+  plugins: [ownBuild],
+  test: {
+    include: ["tests/shares/*.test.ts"],
+    exclude: process.env.MESH_TEST_FULL === "1" ? [] : ["**/*.full.test.ts"],
+    setupFiles: ["tests/kit/setup.ts"],
+    server: { deps: { external: [BUILT_PACKAGES] } },
+    testTimeout: 900_000,
+    hookTimeout: 120_000,
+    fileParallelism: false,
+    pool: "forks",
+  },
+});

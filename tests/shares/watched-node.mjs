@@ -1,0 +1,148 @@
+/**
+ * A node in a process of its own, which measures what its users cost it. `stand.ts` controls it over IPC.
+ *
+ * A turn of the event loop is measured in processor time of the main thread, so a busy machine does not inflate it.
+ * Pauses of the garbage collector are left out, because they depend on the whole heap and not on the last request.
+ */
+import { openSync, readSync } from "node:fs";
+import { PerformanceObserver } from "node:perf_hooks";
+import { startNode } from "meshwork";
+
+const MIB = 2 ** 20;
+const LOOK_MS = 2;
+/** `calibrate` takes this long on the machine on which the limit for a turn was chosen. */
+const USUAL_CALIBRATION_MS = 12;
+
+const schedstat = openSync(`/proc/self/task/${process.pid}/schedstat`);
+const line = Buffer.alloc(64);
+const cpuMs = () => Number.parseInt(line.toString("latin1", 0, readSync(schedstat, line, 0, line.length, 0)), 10) / 1e6;
+
+/** @type {{ fromMs: number, toMs: number, cpuMs: number }[]} */
+let turns = [];
+/** @type {PerformanceEntry[]} */
+let collections = [];
+new PerformanceObserver((list) => collections.push(...list.getEntries())).observe({ entryTypes: ["gc"] });
+let last = { atMs: performance.now(), cpuMs: cpuMs() };
+function look() {
+  const now = { atMs: performance.now(), cpuMs: cpuMs() };
+  if (now.cpuMs - last.cpuMs > 15) turns.push({ fromMs: last.atMs, toMs: now.atMs, cpuMs: now.cpuMs - last.cpuMs });
+  last = now;
+}
+setInterval(look, LOOK_MS);
+
+function calibrate() {
+  const text = JSON.stringify(Array.from({ length: 20_000 }, (_, n) => ({ n, name: `item ${n}` })));
+  const before = process.cpuUsage();
+  for (let round = 0; round < 3; round++) JSON.parse(text);
+  return process.cpuUsage(before).user / 1_000;
+}
+
+/** Each of these handlers breaks one check. */
+function plantFaults(node) {
+  const hoard = [];
+  const leaked = [];
+  let isJammed = false;
+  let frozenAtMs = 0;
+  node.handle("planted.freeze", () => {
+    if (performance.now() - frozenAtMs < 50) return;
+    for (const untilMs = cpuMs() + 200; cpuMs() < untilMs; );
+    frozenAtMs = performance.now();
+  });
+  node.handleStream("planted.hoard", (stream) => {
+    if (hoard.length < 100) hoard.push(Buffer.alloc(MIB, 1));
+    stream.on("close", () => hoard.pop()).resume();
+  });
+  node.handle("planted.leak", () => void (leaked.length < 24 && leaked.push(Buffer.alloc(MIB, 1))));
+  node.handleStream("planted.jam", (stream) => {
+    isJammed = true;
+    stream.on("close", () => (isJammed = false)).resume();
+  });
+  return () => {
+    if (isJammed) throw Object.assign(new Error("planted"), { code: "MESH_E_OVERLOADED" });
+  };
+}
+
+let node;
+const WORK = {
+  async start({ options }) {
+    const slowness = Math.max(1, Math.min(...Array.from({ length: 5 }, calibrate)) / USUAL_CALIBRATION_MS);
+    node = await startNode(options);
+    const operations = node.operations;
+    const checkJam = plantFaults(node);
+    node.handle("ordinary", () => checkJam() ?? "served");
+    node.handle("echo", ({ body }) => body);
+    node.handle("large", () => new Uint8Array(MIB));
+    node.handle(
+      "slow",
+      ({ signal }) =>
+        new Promise((resolve) => {
+          const timer = setTimeout(resolve, 1_000);
+          signal.addEventListener("abort", () => resolve(clearTimeout(timer)));
+        }),
+    );
+    node.handleStream("echo", (stream) => void stream.pipe(stream));
+    node.subscribe("news", () => {});
+    return {
+      id: node.id,
+      addresses: node.addresses,
+      operations,
+      slowness,
+      ticket: node.admission.invite({ uses: 20 }),
+    };
+  },
+
+  publish: ({ document }) => node.admission.publish(Buffer.from(document, "base64")),
+
+  /** Appends what readers of the rows need: very small, ordinary and very large events. */
+  async history() {
+    await node.appendAll("history", Array(150_000).fill("1"));
+    await node.appendAll("history", Array(10_000).fill("x".repeat(200)), { labels: () => ({ key: "a/b" }) });
+    for (let count = 0; count < 8; count++) await node.append("history", Buffer.alloc(MIB, 1));
+  },
+
+  async prices() {
+    const prices = Array.from({ length: 100_000 }, (_, item) => ({ item, text: "x".repeat(60) }));
+    await node.appendAll("prices", prices, { labels: ({ item }) => ({ key: `item/${item}` }) });
+  },
+
+  /** Describes the memory in MiB, without a garbage collection. */
+  memory() {
+    const pools = Object.entries(node.stats().sizes).filter(
+      ([name, size]) => name.startsWith("pool.") && size > 4 * MIB,
+    );
+    return [...Object.entries(process.memoryUsage()), ...pools]
+      .map(([name, bytes]) => `${name} ${Math.round(bytes / MIB)}`)
+      .join(", ");
+  },
+
+  sizes: () => node.stats().sizes,
+
+  /** Returns the longest turn since the last call, and the memory after a garbage collection. */
+  async measure() {
+    await new Promise((resolve) => setTimeout(resolve, 2 * LOOK_MS));
+    const pausedMs = ({ fromMs, toMs }) =>
+      collections.reduce(
+        (sum, { startTime, duration }) => sum + (startTime >= fromMs && startTime < toMs ? duration : 0),
+        0,
+      );
+    const longestTurnMs = Math.max(0, ...turns.map((turn) => turn.cpuMs - pausedMs(turn)));
+    // The second collection frees the buffers of the objects that the first one has found.
+    globalThis.gc();
+    globalThis.gc();
+    const { heapUsed, external } = process.memoryUsage();
+    const { sizes } = node.stats();
+    look();
+    turns = [];
+    collections = [];
+    return { longestTurnMs, bytes: heapUsed + external, sizes };
+  },
+};
+
+process.on("message", async ({ call, kind, ...input }) => {
+  try {
+    process.send({ call, value: await WORK[kind](input) });
+  } catch (error) {
+    process.send({ call, error: String(error.stack) });
+  }
+});
+process.on("disconnect", () => process.exit(0));

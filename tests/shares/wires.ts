@@ -1,0 +1,61 @@
+/** Connections on which a greedy user sends whatever bytes it likes: TCP sockets, and raw streams of QUIC. */
+import { once } from "node:events";
+import { connect } from "node:net";
+import type { LinkConnection } from "@meshwork/transport";
+
+export interface Wire {
+  /** Resolves when the other end has taken the bytes, or has gone. */
+  write(bytes: Uint8Array): Promise<void>;
+  readonly isClosed: boolean;
+  close(): void;
+}
+
+/** `isRead`: whether the user reads the answers. Resolves with undefined if the node takes no further connection. */
+export type Open = (isRead: boolean) => Promise<Wire | undefined>;
+
+/** Each greedy user has an address of its own, as it would have on a network. */
+export const overTcp =
+  (port: number, localAddress: string): Open =>
+  async (isRead) => {
+    const socket = connect({ port, host: "127.0.0.1", localAddress }).on("error", () => {});
+    if (!(await once(socket, "connect").catch(() => false))) return undefined;
+    if (isRead) socket.resume();
+    return {
+      write: (bytes) => new Promise((resolve) => socket.write(bytes, () => resolve())),
+      get isClosed() {
+        return socket.destroyed;
+      },
+      close: () => void (socket.destroyed || socket.resetAndDestroy()),
+    };
+  };
+
+export const overQuic =
+  (link: () => Promise<LinkConnection>, tag: number, isOneWay = false): Open =>
+  async (isRead) => {
+    const connection = await link().catch(() => undefined);
+    const opening = isOneWay ? connection?.openUni().then((send) => ({ send, recv: undefined })) : connection?.openBi();
+    const stream = await opening?.catch(() => undefined);
+    if (stream === undefined) return undefined;
+    const { send, recv } = stream;
+    const wire = {
+      isClosed: false,
+      write: async (bytes: Uint8Array) => {
+        try {
+          await send.write(bytes);
+        } catch {
+          wire.close();
+        }
+      },
+      close: () => {
+        wire.isClosed = true;
+        send.reset(0).catch(() => {});
+        recv?.stop(0);
+      },
+    };
+    const readAll = async () => {
+      while ((await recv!.read(65_536)) !== null);
+    };
+    if (isRead && recv !== undefined) void readAll().then(wire.close, wire.close);
+    await wire.write(Uint8Array.of(tag));
+    return wire;
+  };
