@@ -239,6 +239,7 @@ export class TopicServer {
     const isWanted = wantedBy(key);
     const beginning = { ...since, isWanted, signal, share };
     const { log } = this.#replicator.options;
+    share?.checkOpen();
     const position = log.admit(after, log.seen.incarnations);
     share?.hold("overhead", memoryOf(position));
     const dropped = beginning.last === 0 && !live ? this.countDropped(position) : undefined;

@@ -19,7 +19,8 @@ type Rights = Partial<Pick<Client, "mqtt" | "mqttPublish" | "mqttSubscribe">>;
 
 export function mayPublish({ mqtt = [], mqttPublish = [] }: Rights, topic: string, clientId = ""): boolean {
   const allows = (right: string) => covers(filterOf(right, clientId), topic);
-  return isMqttFilter(topic) && !/[+#]/.test(topic) && (mqtt.some(allows) || mqttPublish.some(allows));
+  const isName = /^[^+#\0]+$/.test(topic) && Buffer.byteLength(topic) <= MAX_BYTES;
+  return isName && (mqtt.some(allows) || mqttPublish.some(allows));
 }
 
 /** A single filter of the client must cover all that `filter` asks for. A shared subscription needs no other right. */

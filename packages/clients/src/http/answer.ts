@@ -12,6 +12,8 @@ export const COMMON_HEADERS = { "cache-control": "no-store", "x-content-type-opt
 export const JSON_TYPE = "application/json";
 /** Larger bodies are not looked at. */
 const MAX_JSON_BYTES = 256 * 1024;
+/** The slot of a connection includes an unread answer of up to this size. */
+const SHORT_ANSWER_BYTES = 1024;
 /** After a refusal, the node discards the rest of the upload for this long, or until the client is silent. */
 const UPLOAD_MS = 60_000;
 const UPLOAD_SILENCE_MS = 5_000;
@@ -47,7 +49,9 @@ export function unreadOf(response: ServerResponse, share: Share): () => void {
     if (bytes > 0) share.makeRoom();
   };
   // Node passes a write on to the system only at the end of the tick.
-  return () => process.nextTick(count);
+  return () => {
+    if (unread !== undefined || response.writableLength > SHORT_ANSWER_BYTES) process.nextTick(count);
+  };
 }
 
 /** If the answer has begun, its end would be taken for the end of the events, so the connection breaks. */

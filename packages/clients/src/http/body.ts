@@ -10,7 +10,9 @@ import { ClientError } from "../errors.js";
 
 const MAX_BODY_BYTES = 8 * 1024 * 1024;
 /** A chunk takes about this much memory besides its bytes. A client can send each byte as a chunk. */
-export const CHUNK_OBJECT_BYTES = 300;
+const CHUNK_OBJECT_BYTES = 300;
+/** Such a body takes less time than the head of its request. */
+const SHORT_BODY_BYTES = 4 * 1024;
 /** The state of zlib takes about this much. */
 const GUNZIP_BYTES = 256 * 1024;
 /** A request's body has this time, and further time for each byte that arrives. */
@@ -47,11 +49,14 @@ export async function readBody(message: IncomingMessage, share: Share, options: 
   const memory = share.count("memory");
   if (isGzip && !memory.tryResize(GUNZIP_BYTES)) throw noRoom(share);
   onAccepted?.();
-  const collected = await collect(message, share, memory, { maxBytes, isGzip, hasTimeLimit }).finally(() =>
-    memory.release(),
-  );
+  let collected: Buffer;
+  try {
+    collected = await collect(message, share, memory, { maxBytes, isGzip, hasTimeLimit });
+  } finally {
+    memory.release();
+  }
   memory.set(collected.length);
-  await share.step();
+  if (collected.length > SHORT_BODY_BYTES) await share.step();
   const body = inUtf8(collected, type);
   if (!memory.tryResize(body.length)) throw noRoom(share);
   return body;

@@ -8,12 +8,13 @@ import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import { clientOfAddress, OpenConnections } from "@meshwork/node/parts";
 import { addressUser, clientUser, type Hold, type Share, type Shares } from "@meshwork/protocol";
-import { CHUNK_OBJECT_BYTES } from "./body.js";
 
 /** This many connections may be open without having shown a token. */
 export const MAX_STRANGERS = 2_048;
 /** The objects of a request and its answer take about this much memory. */
 const REQUEST_BYTES = 4 * 1024;
+/** Node reads a socket until a request has 16 KiB of its body, and each read can bring 64 KiB. */
+const BODY_AHEAD_BYTES = 80 * 1024;
 /** A connection is not read while more of its requests wait. */
 const FEW_WAITING = 16;
 
@@ -60,6 +61,7 @@ export class Connections {
   readonly #slots = new OpenConnections({ total: Number.POSITIVE_INFINITY, strangers: MAX_STRANGERS });
   /** Holds the open connections by their other end. */
   readonly #byEnd = new Map<string, Connection>();
+  readonly #bySocket = new WeakMap<Socket, Connection>();
   readonly #byUser = new Map<string, Set<Connection>>();
   /** The connections of these users are not read now. */
   readonly #paused = new Set<string>();
@@ -88,7 +90,11 @@ export class Connections {
 
   /** Returns undefined if the connection has closed. */
   of(socket: Socket): Connection | undefined {
-    return this.#byEnd.get(endOf(socket));
+    const known = this.#bySocket.get(socket);
+    if (known !== undefined) return known.socket.destroyed ? undefined : known;
+    const connection = this.#byEnd.get(endOf(socket));
+    if (connection !== undefined) this.#bySocket.set(socket, connection);
+    return connection;
   }
 
   #list(connection: Connection): void {
@@ -137,18 +143,46 @@ export class Connections {
     connection.parsedBytes = socket.bytesRead;
     connection.unfinished.release();
     const isBehind = response.socket === null;
-    const time = isBehind && this.#paused.has(share.user.name) ? undefined : share.step();
-    if (time !== undefined) this.#pause(share.user.name, time);
+    const time = isBehind && this.#paused.has(share.user.name) ? undefined : this.#step(share);
     if (!isBehind && time === undefined) return undefined;
     // A request also waits for its user's time if its connection has closed.
-    const hold = share.account.tryHold("memory", memoryOf(request));
+    const hold = share.account.tryHold("memory", memoryOf(request) + firstBodyBytes(request));
     const turn = hold && (isBehind ? behindOthers(connection, response) : time);
-    if (turn === undefined) socket.destroy();
-    if (hold === undefined) return undefined;
-    return countingBody(request, hold, socket, async () => {
-      await turn;
+    if (turn === undefined) {
+      hold?.release();
+      return void socket.destroy();
+    }
+    return turn.then(async () => {
       if (!socket.destroyed) await connection.share.step();
+      hold!.release();
     });
+  }
+
+  /**
+   * Joins the chunks that one read from the socket brings, and charges their time. A client can send each byte as a
+   * chunk, and Node would keep two objects for each.
+   */
+  joinChunks(connection: Connection, request: IncomingMessage): void {
+    const { push } = request;
+    const chunks: Buffer[] = [];
+    const flush = () => chunks.length > 0 && push.call(request, Buffer.concat(chunks.splice(0)));
+    request.push = (chunk: Buffer | null) => {
+      if (chunk === null) {
+        flush();
+        return push.call(request, null);
+      }
+      if (chunks.push(chunk) === 1) {
+        process.nextTick(flush);
+        if (!this.#paused.has(connection.share.user.name)) void this.#step(connection.share);
+      }
+      return request.readableLength < request.readableHighWaterMark;
+    };
+  }
+
+  #step(share: Share): Promise<void> | undefined {
+    const time = share.step();
+    if (time !== undefined) this.#pause(share.user.name, time);
+    return time;
   }
 
   #pause(user: string, until: Promise<void>): void {
@@ -182,18 +216,6 @@ export class Connections {
   }
 }
 
-/** Counts what Node's parser hands to a request that waits. That can be one object for each byte. */
-async function countingBody(request: IncomingMessage, hold: Hold, socket: Socket, wait: () => Promise<void>) {
-  const { push } = request;
-  request.push = (chunk: Buffer | null) => {
-    if (chunk !== null && !hold.tryResize(hold.amount + chunk.length + CHUNK_OBJECT_BYTES)) socket.destroy();
-    return !socket.destroyed && push.call(request, chunk);
-  };
-  await wait();
-  request.push = push;
-  hold.release();
-}
-
 /** Resolves when all earlier requests are answered. Returns undefined if too many requests of the user wait. */
 function behindOthers(connection: Connection, response: ServerResponse): Promise<void> | undefined {
   const { waiting, share } = connection;
@@ -217,6 +239,10 @@ function behindOthers(connection: Connection, response: ServerResponse): Promise
 export function memoryOf({ url = "", rawHeaders }: IncomingMessage): number {
   return rawHeaders.reduce((sum, text) => sum + text.length + 50, REQUEST_BYTES + 2 * url.length);
 }
+
+/** Returns how much of the body Node takes before anybody reads it. */
+const firstBodyBytes = ({ headers }: IncomingMessage): number =>
+  Math.min(BODY_AHEAD_BYTES, Number(headers["content-length"] ?? (headers["transfer-encoding"] ? Infinity : 0)));
 
 function pauseAgain(this: Socket): void {
   this.pause();

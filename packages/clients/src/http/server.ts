@@ -34,9 +34,10 @@ const MAX_BUCKETS = 1_024;
 /** Longer than the pauses of most programs, because a request that meets a closing connection fails. */
 const KEEP_ALIVE_MS = 75_000;
 const HEADERS_MS = 30_000;
-const LOOK_MS = 250;
+const LOOK_MS = 100;
 /** The slot of a connection includes a request of up to this size. */
 const USUAL_REQUEST_BYTES = 8 * 1024;
+const LARGE_HEAD_BYTES = 32 * 1024;
 /** A browser that connects again sends the position of its last event, which has about 40 bytes for each writer. */
 const MAX_HEADER_BYTES = 256 * 1024;
 
@@ -125,6 +126,8 @@ export class ClientServer {
 
   async #handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const connection = this.#connections.of(request.socket);
+    if (request.headers["transfer-encoding"] !== undefined && connection)
+      this.#connections.joinChunks(connection, request);
     const turn = connection && this.#connections.turnOf(connection, request, response);
     if (turn !== undefined) await turn;
     if (connection === undefined || connection.socket.destroyed) return;
@@ -172,6 +175,8 @@ export class ClientServer {
       // A client that leaves gets no answer, and its node has no error.
       if (isInternal(error) && !response.destroyed) this.#options.onInternal(error);
       answerError(response, error, share ?? connection.share);
+      // The rest of the upload is awaited only with an ordinary head, because a refused request counts nowhere.
+      if (!request.complete && memoryOf(request) > LARGE_HEAD_BYTES) response.end();
     } finally {
       ofRoute?.close();
       this.#bodyBytes -= bodyBytes;

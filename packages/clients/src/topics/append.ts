@@ -4,7 +4,7 @@ import { checkWritable } from "@meshwork/events";
 import { type EventName, MAX_EVENT_BYTES } from "@meshwork/log";
 import type { MeshNode } from "@meshwork/node";
 import { eventsOf } from "@meshwork/node/parts";
-import { allSettled, MeshError, type Share } from "@meshwork/protocol";
+import { allSettled, isThenable, MeshError, type Share } from "@meshwork/protocol";
 import { checkTopic } from "../access/permissions.js";
 import { ClientError } from "../errors.js";
 import { answer } from "../http/answer.js";
@@ -83,9 +83,10 @@ export function appendRoute(node: MeshNode, repeats: Repeats, appended: Appended
     while (progress.lines < lines.length) {
       const { lines: done } = progress;
       const { portion, bytes } = portionOf(lines, done, labelBytes + EVENT_OBJECT_BYTES);
-      const queued = await account.queue("diskQueue", bytes);
+      const room = account.queue("diskQueue", bytes);
+      const queued = isThenable(room) ? await room : room;
       const memory = account.count("memory", bytes);
-      await account.step();
+      if (areLines) await account.step();
       let unstored = portion.length;
       const onDisk = () => --unstored === 0 && queued.release();
       // Once the copies have come too late, the rest of the lines do not wait for them.
@@ -130,7 +131,8 @@ export function appendRoute(node: MeshNode, repeats: Repeats, appended: Appended
     // An event stays for ever, so a forgotten one is not an empty one.
     if (body.length === 0) throw new ClientError("MESH_E_INVALID_INPUT", "the body is empty; it is the event");
     const lines = areLines ? await linesOf(body, exchange.untilDone()) : [body];
-    await topic.claim(wanted.account);
+    const claiming = topic.claim(wanted.account);
+    if (claiming !== undefined) await claiming;
     const store = async (progress: Progress) => {
       const before = progress.lines;
       try {

@@ -258,7 +258,7 @@ async function admitted(
   invalid: (text: string) => Error,
 ): Promise<Position> {
   await share.step();
-  if (share.isClosed) throw new MeshError("MESH_E_CANCELLED", "the client has gone");
+  share.checkOpen();
   try {
     const position = gate.admit(text);
     share.hold(pool, memoryOf(position));

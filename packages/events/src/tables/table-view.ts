@@ -105,7 +105,9 @@ export class TableView {
 
   /** Takes a change that the file already has. Returns whether it wins. `bytes` is the size of its value. */
   restore(change: Change, bytes: number): boolean {
-    if (this.hasFailed || this.#latest.apply(change.key, { ...change, bytes }) !== "applied") return false;
+    // With a spread, V8 gives each entry a hidden class of its own, which takes more memory than the entry.
+    const { key, changedAtMs, id, text } = change;
+    if (this.hasFailed || this.#latest.apply(key, { key, changedAtMs, id, text, bytes }) !== "applied") return false;
     const { maxKeys, maxBytes } = this.#limits;
     if (this.#latest.values.size > maxKeys) this.#exceeds(`${maxKeys} keys`);
     if (this.#latest.bytes > maxBytes) this.#exceeds(`${maxBytes} bytes`);

@@ -77,6 +77,7 @@ export class TopicPeerHandlers {
     const key = realms.keyFor(from, name, "write");
     await this.#serve(key, async (replica) => {
       await share.step();
+      share.checkOpen();
       const theirs = replica.log.admit(offered);
       // A keeper that closes also pushes events of other writers. Their rights are checked for each batch.
       const isOnlyOwn = [...theirs.writers].every((writer) => writer === writerOf(from.id));
@@ -167,12 +168,13 @@ export class TopicPeerHandlers {
     });
   }
 
-  async #incarnations({ body, from, share }: SharedCall): Promise<Uint8Array> {
+  async #incarnations({ body, from, share, signal }: SharedCall): Promise<Uint8Array> {
     const { realms, rights } = this.#topics;
     const key = realms.keyFor(from, decodeTopicGive(body).topic, "read");
     rights.check(key, from, "readers");
     return this.#serve(key, async ({ server }) => {
       await share.step();
+      signal.throwIfAborted();
       return server.incarnations(body);
     });
   }

@@ -1,5 +1,5 @@
 /** Lets a read for a user take its memory and its time from the user's share. */
-import { type Hold, MeshError, type Share } from "@meshwork/protocol";
+import type { Hold, Share } from "@meshwork/protocol";
 import type { Batch } from "../batches/batch.js";
 import { CHUNK_BYTES, type ChunkPace } from "./log-file.js";
 
@@ -41,7 +41,7 @@ export class ReadPace implements ChunkPace {
       if (bytes <= SMALL_BYTES) this.#hold = share?.count(pool, bytes);
       else this.#hold = await share?.queue(pool, Math.min(bytes, CHUNK_BYTES), signal);
     }
-    if (share?.isClosed && !signal?.aborted) throw new MeshError("MESH_E_CANCELLED", "the reader has gone");
+    if (!signal?.aborted) share?.checkOpen();
   }
 
   step(): Promise<void> | undefined {

@@ -20,6 +20,8 @@ const GAP_WEIGHT = 1 / 10;
 /** Positions of programs name three incarnations of each branch. A writer names more when it opens a stream. */
 const FREE_INCARNATIONS = 3;
 const INCARNATION_WEIGHT = 1 / 4;
+/** A position in a string comes from a program, and may be merged with others. That walks each lineage for each branch. */
+const PROGRAMS_INCARNATION_WEIGHT = 10;
 /** Comparing two branches walks their lineages. Up to this length, that costs no more than the comparison itself. */
 const SHORT_LINEAGE = 10;
 
@@ -82,10 +84,11 @@ export function gateOf(log: { readonly seen: Position; readonly deleted: Positio
   return {
     admit: (given, known) => {
       const fits = scale();
+      const each = typeof given === "string" ? PROGRAMS_INCARNATION_WEIGHT : INCARNATION_WEIGHT;
       let weight = 0;
       const onEnd = ({ branches, gaps, incarnations }: EndShape) => {
         weight += branches === 1 ? 1 : 2 * branches - 3;
-        weight += gaps * GAP_WEIGHT + Math.max(0, incarnations - FREE_INCARNATIONS) * INCARNATION_WEIGHT;
+        weight += gaps * GAP_WEIGHT + Math.max(0, incarnations - FREE_INCARNATIONS) * each;
         if (!fits(weight)) throw tooHeavy();
       };
       const position = decodePosition(bytesOfPosition(given), known, false, onEnd);

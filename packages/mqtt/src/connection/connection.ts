@@ -173,8 +173,8 @@ export class Connection implements SessionClient {
       this.fail(
         new PacketError(Reason.quotaExceeded, `it holds the most memory of its user's connections; ${message}`),
       );
-      // A client that reads nothing would keep its bytes for another second.
-      if (stream.writableLength > stream.writableHighWaterMark) stream.destroy();
+      // Unread answers and an unfinished frame would stay for another second.
+      if (stream.writableLength + (framing?.bufferedBytes() ?? 0) > stream.writableHighWaterMark) stream.destroy();
     });
   }
 

@@ -67,7 +67,13 @@ export class Input {
   /** The memory of all that has arrived and is not handled. */
   get bytes(): number {
     const { splitter, stream } = this.#options;
-    return this.#bytes + this.#currentBytes + splitter.bufferedBytes + stream.readableLength;
+    // A packet that waits lies in memory twice: as it has arrived, and decoded.
+    return (
+      this.#bytes +
+      (this.#next === undefined ? 1 : 2) * this.#currentBytes +
+      splitter.bufferedBytes +
+      stream.readableLength
+    );
   }
 
   #arrived(chunk: Buffer): void {

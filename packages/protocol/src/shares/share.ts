@@ -10,7 +10,7 @@
  *
  * Owner: the connection, stream or request, which ends it with `close`.
  */
-import type { MeshError } from "../errors.js";
+import { MeshError } from "../errors.js";
 import { Hold, type HoldOwner } from "./hold.js";
 import type { Pool, User } from "./pool.js";
 import type { PoolQueue } from "./pool-queue.js";
@@ -68,6 +68,11 @@ export class Share {
 
   get isClosed(): boolean {
     return this.#isClosed;
+  }
+
+  /** Throws if the share has closed. Call this before work that is of no use then, because nothing would count it. */
+  checkOpen(): void {
+    if (this.#isClosed) throw new MeshError("MESH_E_CANCELLED", "the connection has ended");
   }
 
   /** Returns how much the user holds with all its shares. */
