@@ -350,3 +350,20 @@ test("the log says why a page got no WebSocket", async () => {
   expect(status).toBe(403);
   expect(logged).toEqual([expect.stringMatching(/^warn .*\/sockets.*https:\/\/other\.example/)]);
 });
+
+test("a finished upload counts no longer while its connection stays open", async () => {
+  expect((await ask("POST", "/topics/uploads", Buffer.alloc(1_000_000))).status).toBe(201);
+  // The server looks for unfinished requests ten times a second.
+  await new Promise((resolve) => setTimeout(resolve, 300));
+  expect(node.stats().sizes["pool.memory"]).toBeLessThan(500_000);
+});
+
+test("a body arrives whole if each byte is a chunk, also behind other requests", async () => {
+  const body = Array.from({ length: 30_000 }, (_, n) => n % 10).join("");
+  const head = `POST /topics/chunks HTTP/1.1\r\nHost: 127.0.0.1\r\nAuthorization: Bearer ${token}\r\nTransfer-Encoding: chunked\r\n`;
+  const chunks = `\r\n${body.replaceAll(/./g, "1\r\n$&\r\n")}0\r\n\r\n`;
+  const socket = connect(port, "127.0.0.1");
+  socket.write(`${head}${chunks}${head}${chunks}${head}Connection: close\r\n${chunks}`);
+  expect((await text(socket)).match(/HTTP\/1.1 201/g)).toHaveLength(3);
+  expect((await eventsOf("chunks")).map((event) => event.text)).toEqual([body, body, body]);
+});

@@ -41,6 +41,7 @@ export { LatestValues } from "./state/latest-values.js";
 export { RecordStore } from "./state/record-store.js";
 export { recordKey } from "./state/records.js";
 export { SharedWrite } from "./state/shared-write.js";
+export { isJson } from "./tables/is-json.js";
 export { withoutSpaces } from "./tables/json-text.js";
 export { textsOf } from "./tables/table-handle.js";
 export { askForStatus } from "./topics/figures/ask-for-status.js";

@@ -275,7 +275,8 @@ export class Chunks {
       this.#bytes += batch.bytes.length;
     }
     this.#memory?.set(this.#takenBytes + this.#bytes);
-    this.#share?.makeRoom();
+    // A read delivers its first batches in any case, or many reads could keep ending each other.
+    if (this.#takenBytes > 0) this.#share?.makeRoom();
     // A stream goes on for a moment after its reader has gone, and nobody would take or count these batches.
     if (this.#share?.isClosed) {
       this.#batches = undefined;

@@ -128,10 +128,10 @@ export class TopicServer {
       return sendSeen(channel, deleted === undefined ? { position, mayWaitMs } : { position, deleted, mayWaitMs });
     };
     const hurry = () => void confirm()?.catch(() => {});
+    const splitter = new BatchSplitter({ isFromKeeper: false });
     this.#writers.add(hurry);
     try {
       await confirm(NAMED_INCARNATIONS);
-      const splitter = new BatchSplitter({ isFromKeeper: false });
       let refusal: unknown;
       /**
        * Chunks are numbered as they arrive. All chunks up to the number `wanted` are urgent, including those that have
@@ -181,6 +181,7 @@ export class TopicServer {
       channel.end();
     } finally {
       this.#writers.delete(hurry);
+      splitter.discard();
     }
   }
 

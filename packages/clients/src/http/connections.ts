@@ -15,6 +15,8 @@ export const MAX_STRANGERS = 2_048;
 const REQUEST_BYTES = 4 * 1024;
 /** Node reads a socket until a request has 16 KiB of its body, and each read can bring 64 KiB. */
 const BODY_AHEAD_BYTES = 80 * 1024;
+/** So much of a head is not counted. TLS also adds up to this much to the largest body. */
+const USUAL_HEAD_BYTES = 16 * 1024;
 /** A connection is not read while more of its requests wait. */
 const FEW_WAITING = 16;
 
@@ -29,7 +31,7 @@ export class Connection {
   isStalled = false;
   /** Counts the bytes that have arrived of the next request. */
   unfinished: Hold;
-  /** What the socket had read when its last request was complete. */
+  /** What the socket has read, at most, when its last request is complete. */
   parsedBytes = 0;
   request: IncomingMessage | undefined;
   readonly #pausedFor = new Set<"time" | "waiting">();
@@ -140,7 +142,7 @@ export class Connections {
     const { share, socket } = connection;
     if (socket.destroyed) return undefined;
     connection.request = request;
-    connection.parsedBytes = socket.bytesRead;
+    connection.parsedBytes = socket.bytesRead + Number(request.headers["content-length"] ?? 0);
     connection.unfinished.release();
     const isBehind = response.socket === null;
     const time = isBehind && this.#paused.has(share.user.name) ? undefined : this.#step(share);
@@ -167,6 +169,7 @@ export class Connections {
     const chunks: Buffer[] = [];
     const flush = () => chunks.length > 0 && push.call(request, Buffer.concat(chunks.splice(0)));
     request.push = (chunk: Buffer | null) => {
+      connection.parsedBytes = connection.socket.bytesRead;
       if (chunk === null) {
         flush();
         return push.call(request, null);
@@ -202,8 +205,8 @@ export class Connections {
       for (const connection of connections) {
         const { socket, request, unfinished } = connection;
         // Node's parser holds the heads of requests that have not arrived completely, and tells nobody.
-        if (request?.complete === false) connection.parsedBytes = socket.bytesRead;
-        if (!unfinished.tryResize(socket.bytesRead - connection.parsedBytes)) socket.destroy();
+        const bytes = request?.complete === false ? 0 : Math.max(0, socket.bytesRead - connection.parsedBytes);
+        if (bytes > USUAL_HEAD_BYTES && !unfinished.tryResize(bytes)) socket.destroy();
         // Only a socket that is read tells that its client has left.
         if (connection.isStalled) connection.resume("waiting");
         connection.isStalled = true;

@@ -5,7 +5,7 @@
  */
 
 import type { ServerResponse } from "node:http";
-import { textsOf, withoutSpaces } from "@meshwork/events";
+import { isJson, textsOf, withoutSpaces } from "@meshwork/events";
 import type { MeshNode, TopicTable } from "@meshwork/node";
 import { eventsOf } from "@meshwork/node/parts";
 import { isKeyFilter, keyMatcher, MeshError } from "@meshwork/protocol";
@@ -239,14 +239,10 @@ function tagOf(table: TopicTable, key: string): string | undefined {
 /** Throws MESH_E_INVALID_INPUT. */
 function jsonIn(body: Buffer): string {
   const text = textOf(body);
-  try {
-    JSON.parse(text);
-    return text.trim();
-  } catch {
-    const hint =
-      text.trim() === ""
-        ? "the body is empty; DELETE removes a key"
-        : `${JSON.stringify(text.slice(0, 60))} is no JSON; a text needs quotes`;
-    throw new ClientError("MESH_E_INVALID_INPUT", hint);
-  }
+  if (isJson(text)) return text.trim();
+  const hint =
+    text.trim() === ""
+      ? "the body is empty; DELETE removes a key"
+      : `${JSON.stringify(text.slice(0, 60))} is no JSON; a text needs quotes`;
+  throw new ClientError("MESH_E_INVALID_INPUT", hint);
 }

@@ -199,7 +199,8 @@ export class Repeats {
     const known: TopicRequests = new Map();
     release(before);
     try {
-      for await (const { name, event } of topic.ownEvents(OWN_EVENTS, share)) {
+      // All clients wait for this read, so it must not wait for the room of the one that has begun it.
+      for await (const { name, event } of topic.ownEvents(OWN_EVENTS, this.#shares.own)) {
         if (!isLabelled(event)) continue;
         const turn = share.step();
         if (turn !== undefined) await turn;

@@ -37,11 +37,15 @@ export async function sendEvents(
     const share = openShare();
     const end = new AbortController();
     const stop = () => end.abort(stream.signal.reason);
-    const sent = { reached };
+    const mayGiveWay = () => share.mayGiveWay((why) => end.abort(why));
+    const onSent = (position: Position) => {
+      if (reached === undefined) mayGiveWay();
+      reached = position;
+    };
     stream.signal.addEventListener("abort", stop);
-    share.mayGiveWay((why) => end.abort(why));
+    if (reached !== undefined || !isRelative) mayGiveWay();
     try {
-      const isComplete = await sendUntilSlow(read(reached, end.signal, share), stream, hasMarks, share, sent);
+      const isComplete = await sendUntilSlow(read(reached, end.signal, share), stream, hasMarks, share, onSent);
       if (isComplete && !end.signal.aborted) return;
     } catch (error) {
       if (stream.signal.aborted || !end.signal.aborted) throw error;
@@ -49,8 +53,6 @@ export async function sendEvents(
       stream.signal.removeEventListener("abort", stop);
       share.close();
     }
-    reached = sent.reached;
-    if (reached === undefined && isRelative && !stream.signal.aborted) end.signal.throwIfAborted();
     if (end.signal.aborted && !stream.signal.aborted)
       await sleep(PAUSE_MS * (1 + Math.random()), undefined, { ref: false });
     await stream.taken;
@@ -63,7 +65,7 @@ async function sendUntilSlow(
   stream: EventStream,
   hasMarks: boolean,
   share: Share,
-  sent: { reached: Position | undefined },
+  onSent: (reached: Position) => void,
 ): Promise<boolean> {
   const iterator = events[Symbol.asyncIterator]();
   let idChars = 0;
@@ -82,7 +84,7 @@ async function sendUntilSlow(
       last = event;
     }
     if (last === undefined) return undefined;
-    sent.reached = (last as ReadEvent).reached;
+    onSent((last as ReadEvent).reached);
     return { isTaken: stream.write(text) };
   };
   try {

@@ -2,6 +2,7 @@
  * A table holds each value as its JSON text. Parsed values can take 25 times as much memory. JavaScript also rounds long
  * numbers and turns `1.0` into `1`, and programs in other languages must get back what they have stored.
  */
+import { isJson } from "./is-json.js";
 
 const STRING_OR_SPACE = /("[^"\\]*(?:\\.[^"\\]*)*")|\s+/g;
 const decoder = new TextDecoder();
@@ -9,12 +10,7 @@ const decoder = new TextDecoder();
 /** Returns the value as JSON in one line. If a program has appended something else than JSON, the value is its text. */
 export function jsonTextOf(body: Uint8Array): string {
   const given = decoder.decode(body);
-  try {
-    JSON.parse(given);
-  } catch {
-    return JSON.stringify(given);
-  }
-  return withoutSpaces(given);
+  return isJson(given) ? withoutSpaces(given) : JSON.stringify(given);
 }
 
 /** Takes valid JSON, and removes the white space outside its strings. */

@@ -348,6 +348,11 @@ export class BatchSplitter {
     } else batches.push(decodeBatch(bytes));
   }
 
+  /** Frees the bytes of an incomplete batch, because an error can keep a failed stream in memory. */
+  discard(): void {
+    this.#parts = [];
+  }
+
   /** Call this at the end of the stream. It throws if the last batch is incomplete. */
   end(): void {
     if (this.#size > 0) throw new DecodeError("the last batch is cut off");

@@ -46,6 +46,8 @@ export interface LogDisk extends Pick<Disk, "open"> {
 
 /** Lets a long read wait before and after each chunk. */
 export interface ChunkPace {
+  /** The next chunk has at most this size, or is one batch. */
+  readonly chunkBytes: number;
   beforeChunk(bytes: number): Promise<void>;
   /** Called before bytes are decoded. */
   step(): Promise<void> | undefined;
@@ -286,7 +288,7 @@ async function readBatches(
   validate: Validate = (_, batch) => batch,
   pace?: ChunkPace,
 ): Promise<ReadBatches> {
-  const chunk = await file.read(at, Math.min(CHUNK_BYTES, end - at));
+  const chunk = await file.read(at, Math.min(pace?.chunkBytes ?? CHUNK_BYTES, end - at));
   await pace?.step();
   const batches: Batch[] = [];
   let used = 0;
@@ -298,7 +300,7 @@ async function readBatches(
     used += batch.bytes.length;
   }
   if (used > 0) return { batches, next: at + used, damagedBytes: 0 };
-  const large = await batchAt(file, at, end, pace);
+  const large = await batchAt(file, at, Math.min(end, at + lengthOf(chunk)), pace);
   if (large !== undefined) {
     const next = at + large.bytes.length;
     const batch = validate(at, large);

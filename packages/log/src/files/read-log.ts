@@ -159,10 +159,10 @@ export async function* readLog(source: LogSource, position: Position, options: R
           if (!isInMemory && at >= size) {
             if (source.files().at(-1) !== entry) break;
             if (!live) return;
-            const wasLarge = pace.isLarge;
+            const { hasRoom } = pace;
             batches = [];
             pace.release();
-            if (wasLarge) yield batches;
+            if (hasRoom) yield batches;
             else await changes.next();
             continue;
           }
@@ -290,6 +290,9 @@ function readFile(disk: LogDisk, { name, size }: LogFile, pacing: Pacing, take: 
   const pace = new ReadPace(pacing);
   const untilAborted: ChunkPace = {
     beforeChunk: (bytes) => pace.beforeChunk(bytes).then(() => pacing.signal?.throwIfAborted()),
+    get chunkBytes() {
+      return pace.chunkBytes;
+    },
     step: () => pace.step(),
     afterChunk: (batches) => pace.afterChunk(batches),
   };

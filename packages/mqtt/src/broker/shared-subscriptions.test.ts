@@ -16,6 +16,17 @@ test("collectors get many messages of one topic before they confirm the first", 
   await expect.poll(() => collectors.map(({ got }) => got.length)).toEqual([50, 50]);
 });
 
+test("a collector that confirms nothing does not stop the others", async () => {
+  const hub = await hubs.start();
+  const [stuck, working] = [
+    await hub.connect({ clientId: "a", confirms: false }),
+    await hub.connect({ clientId: "b" }),
+  ];
+  for (const collector of [stuck, working]) await collector.subscribe(FILTER);
+  await hub.node.appendAll("devices", Array(3_000).fill("drill"), { labels: () => ({ key: "orders" }) });
+  await expect.poll(() => stuck.got.length + working.got.length).toBe(3_000);
+});
+
 test("a message with QoS 2 stays with its client, also across a restart of the hub", async () => {
   let hub = await hubs.start();
   const one = await hub.connect({ clientId: "one", confirms: false });

@@ -133,7 +133,7 @@ export class SharedSubscriptions {
   /** A group hands out 1,000 jobs at once, and each can stand for megabytes. So it waits until its user has room. */
   async #loadLarge({ account, members }: Group, id: string, headers: Record<string, string>, parts: number) {
     const { topic, signal } = this.#options;
-    const room = await account.queue("readAhead", 2 * parts * PART_BYTES, signal);
+    const room = await account.queue("mqttLargeJobs", 2 * parts * PART_BYTES, signal);
     try {
       while (members.size > 0 && !signal.aborted && [...members.keys()].every(({ outbox }) => !outbox.queue.hasRoom))
         await sleep(FULL_QUEUES_MS, undefined, { ref: false });
@@ -182,12 +182,13 @@ export class SharedSubscriptions {
   }
 }
 
-/** Members take turns. A member for which messages already wait is passed over. */
+/** Members take turns. A member that has more unconfirmed messages than another one is passed over. */
 function chooseIn({ ready }: Group): Session {
   let chosen: Session | undefined;
   for (const session of ready) {
-    if (chosen === undefined || session.outbox.queue.size < chosen.outbox.queue.size) chosen = session;
-    if (chosen.outbox.queue.size === 0) break;
+    // Otherwise a member that confirms nothing would get all that the group hands out at once.
+    if (chosen === undefined || session.outbox.size < chosen.outbox.size) chosen = session;
+    if (chosen.outbox.size === 0) break;
   }
   ready.delete(chosen!);
   ready.add(chosen!);

@@ -100,6 +100,7 @@ export class Connection implements SessionClient {
       stream,
       splitter: this.#splitter,
       step: () => this.step(),
+      roomFor: (bytes) => this.#share.queue("mqttLargePackets", bytes),
       isTight: () => this.isTight,
       onChange: () => this.#memory.changed(),
       waitFor: (packet) => this.#waitFor(packet),

@@ -7,10 +7,12 @@
  * Owner: a connection. Bounds: one packet that arrives, and `MAX_AHEAD_BYTES` behind a packet that waits.
  */
 import type { Duplex } from "node:stream";
+import { type Hold, isThenable } from "@meshwork/protocol";
 import type { ClientPacket } from "../packets/packet.js";
 import type { PacketSplitter } from "../packets/packet-splitter.js";
 
 const MAX_AHEAD_BYTES = 256 * 1024;
+const LARGE_BYTES = 128 * 1024;
 /** A chunk takes about this much memory besides its bytes. */
 const CHUNK_OBJECT_BYTES = 200;
 
@@ -19,6 +21,7 @@ export interface InputOptions {
   readonly splitter: PacketSplitter;
   /** Returns a promise if the client's user has to wait for its time. */
   readonly step: () => Promise<void> | undefined;
+  readonly roomFor: (packetBytes: number) => Hold | Promise<Hold>;
   /** While the user is short of memory, nothing is read behind a packet that waits. */
   readonly isTight: () => boolean;
   /** Called when `bytes` may have changed. */
@@ -43,6 +46,8 @@ export class Input {
   #packets: Generator<ClientPacket> | undefined;
   /** The packet that waits. */
   #next: ClientPacket | undefined;
+  /** The room for the large packet that is arriving. The connection's share gives it back at the end. */
+  #room: Hold | undefined;
   #isWaiting = false;
   #hasEnded = false;
   #isStopped = false;
@@ -105,12 +110,22 @@ export class Input {
     try {
       while (!this.#isStopped) {
         const turn = step();
-        if (turn !== undefined) return void this.#wait(turn);
+        if (turn !== undefined) {
+          if (this.#bytes > stream.readableHighWaterMark) stream.pause();
+          return void this.#wait(turn);
+        }
         const packet = this.#next ?? this.#take();
-        if (packet === undefined) break;
+        if (packet === undefined) {
+          const room = this.#reserve();
+          if (room === undefined) break;
+          stream.pause();
+          return void this.#wait(room);
+        }
         const waiting = waitFor(packet);
         this.#next = waiting && packet;
         if (waiting !== undefined) return void this.#wait(waiting);
+        this.#room?.release();
+        this.#room = undefined;
         handle(packet);
       }
     } catch (error) {
@@ -120,6 +135,16 @@ export class Input {
     }
     if (this.#hasEnded) onEnd();
     else if (stream.isPaused()) this.#resume();
+  }
+
+  /** Returns a promise if the rest of a large packet must not be read yet, because its user is sending many others. */
+  #reserve(): Promise<unknown> | undefined {
+    const length = this.#options.splitter.unfinishedLength;
+    if (length <= LARGE_BYTES || this.#room !== undefined || this.#hasEnded) return undefined;
+    const room = this.#options.roomFor(length);
+    if (isThenable(room)) return room.then((hold) => (this.#room = hold));
+    this.#room = room;
+    return undefined;
   }
 
   #resume(): void {

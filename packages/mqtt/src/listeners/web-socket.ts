@@ -16,6 +16,10 @@ const PACKETS_OF_FRAME = 2;
 const FRAME_HEAD_BYTES = 6;
 /** The answer to a ping takes about this much memory while the client does not read it. */
 const PONG_BYTES = 600;
+/** A fragment of a message, or what one read brings of it, takes about this much memory besides its bytes. */
+const PIECE_BYTES = 250;
+/** Libraries cut a message into fragments of at least this size. */
+const USUAL_FRAGMENT_BYTES = 4 * 1024;
 
 /** Returns false if the node has no HTTP port. */
 export function acceptWebSockets(
@@ -25,7 +29,9 @@ export function acceptWebSockets(
   onIncoming: (incoming: Incoming) => void,
   onRefused: OnRefused,
 ): boolean {
+  const maxFragments = Math.max(64, Math.ceil(packetBytes / USUAL_FRAGMENT_BYTES) + 1);
   const server = new WebSocketServer({
+    maxFragments,
     noServer: true,
     clientTracking: false,
     perMessageDeflate: false,
@@ -47,7 +53,7 @@ export function acceptWebSockets(
       const stream = streamOf(webSocket);
       onIncoming({
         stream,
-        framing: framingOf(webSocket, socket, stream),
+        framing: framingOf(webSocket, socket, stream, maxFragments),
         address,
         isLocal: false,
         ...(client !== undefined && { client }),
@@ -64,24 +70,31 @@ export function acceptWebSockets(
   return serveWebSockets(node, { path: WEB_SOCKET_PATH, serve });
 }
 
-function framingOf(webSocket: WebSocket, socket: Socket, stream: Duplex): Framing {
+function framingOf(webSocket: WebSocket, socket: Socket, stream: Duplex, maxFragments: number): Framing {
   let completeBytes = socket.bytesRead;
   let controlFrames = 0;
+  let reads = 0;
   webSocket.on("message", () => {
     completeBytes = socket.bytesRead;
+    reads = 0;
   });
   const onControl = ({ length }: Buffer) => {
     completeBytes += FRAME_HEAD_BYTES + length;
+    if (completeBytes >= socket.bytesRead) reads = 0;
     controlFrames = webSocket.bufferedAmount > 0 ? controlFrames + 1 : 0;
   };
   webSocket.on("ping", onControl).on("pong", onControl);
   return {
     bufferedBytes: () => {
       const unsent = webSocket.bufferedAmount && PONG_BYTES * controlFrames;
-      return Math.max(0, socket.bytesRead - completeBytes) + unsent + stream.readableLength;
+      const unfinished = Math.max(0, socket.bytesRead - completeBytes);
+      // The library does not tell how many fragments it holds, so the shortest ones are assumed.
+      const pieces = reads + Math.min(maxFragments, Math.floor(unfinished / FRAME_HEAD_BYTES));
+      return unfinished + PIECE_BYTES * pieces + unsent + stream.readableLength;
     },
     onRead: (listener) =>
       socket.prependListener("data", () => {
+        reads++;
         const turn = listener();
         if (turn === undefined || webSocket.isPaused) return;
         webSocket.pause();

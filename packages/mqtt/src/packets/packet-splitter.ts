@@ -45,6 +45,11 @@ export class PacketSplitter {
     return this.#body.length;
   }
 
+  /** The length of the packet that has begun to arrive, or 0. */
+  get unfinishedLength(): number {
+    return this.#hasLength ? this.#length : 0;
+  }
+
   /** Frees an unfinished packet. The splitter takes no further bytes. */
   discard(): void {
     this.#body = nothing;

@@ -271,6 +271,8 @@ export class ByteStream extends Duplex {
   override _destroy(error: Error | null, callback: (error?: Error | null) => void): void {
     const { send, recv } = this.#options;
     this.#onFinished = undefined;
+    // The function can hold an unfinished message.
+    this.takeShort = () => false;
     this.#sources.changed();
     if (error !== null) this.interruption.abort(error);
     this._read();

@@ -31,7 +31,7 @@ const STORED = { isBytes: true, within: { pool: "stored", bytes: 1 } } as const;
 // biome-ignore format: a table
 const TABLE = {
   memory: { what: "bytes on their way: bodies, unfinished messages and unread answers", isBytes: true, perUser: 64 * MIB, total: 512 * MIB, partOfMemory: 1 / 8, least: 2 * MIB },
-  readAhead: { what: "bytes that were read from the disk for readers", perUser: 24 * MIB, total: 192 * MIB, partOfMemory: 1 / 32, ...IN_MEMORY },
+  readAhead: { what: "bytes that were read from the disk for readers", perUser: 40 * MIB, total: 256 * MIB, partOfMemory: 1 / 16, ...IN_MEMORY },
   readEvents: { what: "memory of events that were decoded for readers", perUser: 16 * MIB, total: 128 * MIB, partOfMemory: 1 / 32, ...IN_MEMORY },
   diskQueue: { what: "bytes of events that wait for the disk", isBytes: true, perUser: 8 * MIB, total: 48 * MIB, partOfMemory: 1 / 32 },
   overhead: { what: "memory of connections, streams, subscriptions and open topics", isBytes: true, total: GIB, partOfMemory: 1 / 8, least: MIB },
@@ -72,6 +72,8 @@ const TABLE = {
   mqttConnections: { what: "MQTT connections", total: 2_000, ...each(16 * KIB) },
   mqttDeliveries: { what: "deliveries of MQTT messages that the hub has taken and not yet passed on", perUser: 20_000, total: 160_000 },
   mqttSharedSubscriptions: { what: "shared subscriptions", total: 200 },
+  mqttLargePackets: { what: "bytes of large MQTT packets that are arriving (further ones wait)", isBytes: true, perUser: 16 * MIB, total: 256 * MIB, partOfMemory: 1 / 32 },
+  mqttLargeJobs: { what: "bytes of large messages that are being loaded for shared subscriptions", perUser: 24 * MIB, total: 192 * MIB, partOfMemory: 1 / 32, ...IN_MEMORY },
   mqttSessions: { what: "lasting MQTT sessions", perUser: 1_000, total: 200_000, within: { pool: "stored", bytes: 2 * KIB } },
   mqttSessionBytes: { what: "bytes of stored MQTT sessions", total: 256 * MIB, ...STORED },
   mqttRetained: { what: "retained messages", total: 200_000, within: { pool: "stored", bytes: 900 } },
