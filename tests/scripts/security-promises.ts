@@ -146,7 +146,6 @@ export const TESTS_OF_PROMISES: Readonly<Record<string, readonly (readonly [path
   ],
   floods: [
     ["tests/shares/every-entrance.test.ts", "has a row, and every row has an entrance"],
-    ["tests/shares/small-node.full.test.ts", "serves an ordinary user"],
     ["packages/protocol/src/peer/fair-share.test.ts", "One peer cannot use up the places"],
     [
       "packages/protocol/src/membership/directory.test.ts",

@@ -19,6 +19,7 @@ const BODY_AHEAD_BYTES = 80 * 1024;
 const USUAL_HEAD_BYTES = 16 * 1024;
 /** A connection is not read while more of its requests wait. */
 const FEW_WAITING = 16;
+const MAX_JOINED = 1_024;
 
 export class Connection {
   /** With TLS, requests have another socket than this one. */
@@ -66,7 +67,7 @@ export class Connections {
   readonly #bySocket = new WeakMap<Socket, Connection>();
   readonly #byUser = new Map<string, Set<Connection>>();
   /** The connections of these users are not read now. */
-  readonly #paused = new Set<string>();
+  readonly #paused = new Map<string, Set<Connection>>();
 
   constructor(shares: Shares) {
     this.#shares = shares;
@@ -84,7 +85,7 @@ export class Connections {
     this.#byEnd.set(end, connection);
     this.#list(connection);
     socket.once("close", () => {
-      this.#byEnd.delete(end);
+      if (this.#byEnd.get(end) === connection) this.#byEnd.delete(end);
       this.#unlist(connection);
       for (const goOn of connection.waiting) goOn();
     });
@@ -145,7 +146,7 @@ export class Connections {
     connection.parsedBytes = socket.bytesRead + Number(request.headers["content-length"] ?? 0);
     connection.unfinished.release();
     const isBehind = response.socket === null;
-    const time = isBehind && this.#paused.has(share.user.name) ? undefined : this.#step(share);
+    const time = isBehind && this.#joinPause(connection) ? undefined : this.#step(connection);
     if (!isBehind && time === undefined) return undefined;
     // A request also waits for its user's time if its connection has closed.
     const hold = share.account.tryHold("memory", memoryOf(request) + firstBodyBytes(request));
@@ -167,36 +168,45 @@ export class Connections {
   joinChunks(connection: Connection, request: IncomingMessage): void {
     const { push } = request;
     const chunks: Buffer[] = [];
-    const flush = () => chunks.length > 0 && push.call(request, Buffer.concat(chunks.splice(0)));
+    let bytes = 0;
+    const flush = () => {
+      bytes = 0;
+      if (chunks.length > 0) push.call(request, Buffer.concat(chunks.splice(0)));
+    };
     request.push = (chunk: Buffer | null) => {
       connection.parsedBytes = connection.socket.bytesRead;
       if (chunk === null) {
         flush();
         return push.call(request, null);
       }
-      if (chunks.push(chunk) === 1) {
-        process.nextTick(flush);
-        if (!this.#paused.has(connection.share.user.name)) void this.#step(connection.share);
-      }
-      return request.readableLength < request.readableHighWaterMark;
+      bytes += chunk.length;
+      // Node runs its ticks after each chunk.
+      if (chunks.push(chunk) === 1) setImmediate(flush);
+      if (chunks.length === MAX_JOINED) flush();
+      if (!this.#joinPause(connection)) void this.#step(connection);
+      return bytes + request.readableLength < request.readableHighWaterMark;
     };
   }
 
-  #step(share: Share): Promise<void> | undefined {
-    const time = share.step();
-    if (time !== undefined) this.#pause(share.user.name, time);
+  #step(connection: Connection): Promise<void> | undefined {
+    const { name } = connection.share.user;
+    const time = connection.share.step();
+    if (time === undefined || this.#joinPause(connection)) return time;
+    const paused = new Set(this.#byUser.get(name));
+    this.#paused.set(name, paused);
+    for (const each of paused) each.pause("time");
+    void time.then(() => {
+      this.#paused.delete(name);
+      for (const each of paused) each.resume("time");
+    });
     return time;
   }
 
-  #pause(user: string, until: Promise<void>): void {
-    if (this.#paused.has(user)) return;
-    this.#paused.add(user);
-    const connections = [...(this.#byUser.get(user) ?? [])];
-    for (const connection of connections) connection.pause("time");
-    void until.then(() => {
-      this.#paused.delete(user);
-      for (const connection of connections) connection.resume("time");
-    });
+  /** Pauses the connection if its user's connections are paused, and returns whether they are. */
+  #joinPause(connection: Connection): boolean {
+    const paused = this.#paused.get(connection.share.user.name)?.add(connection);
+    if (paused !== undefined) connection.pause("time");
+    return paused !== undefined;
   }
 
   /** Call this a few times a second. */

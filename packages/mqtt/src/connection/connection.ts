@@ -38,6 +38,8 @@ import { Subscribing } from "./subscribing.js";
 
 const DEFAULT_RECEIVE_MAXIMUM = 65_535;
 const MAX_CLIENT_ID_BYTES = 1_024;
+/** After this time, a large packet is read without room, because those before it may come over slow lines. */
+const ROOM_MS = 3_000;
 /** A payload of this size is written as it is, so that all its receivers share one copy. */
 const UNCOPIED_BYTES = 16 * 1024;
 
@@ -100,7 +102,7 @@ export class Connection implements SessionClient {
       stream,
       splitter: this.#splitter,
       step: () => this.step(),
-      roomFor: (bytes) => this.#share.queue("mqttLargePackets", bytes),
+      roomFor: (bytes) => this.#share.queue("mqttLargePackets", bytes, AbortSignal.timeout(ROOM_MS)),
       isTight: () => this.isTight,
       onChange: () => this.#memory.changed(),
       waitFor: (packet) => this.#waitFor(packet),
@@ -332,7 +334,7 @@ export class Connection implements SessionClient {
 
   /** Whether the client has been silent for longer than its keep-alive allows. */
   isOverdue(nowMs: number): boolean {
-    return nowMs - this.#silentSinceMs > this.#silenceMs;
+    return !this.#input.isHeldBack && nowMs - this.#silentSinceMs > this.#silenceMs;
   }
 
   onFault(fault: Fault): void {

@@ -38,6 +38,8 @@ export interface InputOptions {
 export class Input {
   /** The time at which bytes have last arrived, by the monotonic clock. */
   heardMs: number = performance.now();
+  /** Whether a large packet waits for room. The client's silence then says nothing. */
+  isHeldBack = false;
   readonly #options: InputOptions;
   readonly #chunks: Buffer[] = [];
   #bytes = 0;
@@ -142,9 +144,16 @@ export class Input {
     const length = this.#options.splitter.unfinishedLength;
     if (length <= LARGE_BYTES || this.#room !== undefined || this.#hasEnded) return undefined;
     const room = this.#options.roomFor(length);
-    if (isThenable(room)) return room.then((hold) => (this.#room = hold));
-    this.#room = room;
-    return undefined;
+    if (!isThenable(room)) {
+      this.#room = room;
+      return undefined;
+    }
+    this.isHeldBack = true;
+    return room.then((hold) => {
+      this.#room = hold;
+      this.isHeldBack = false;
+      this.heardMs = performance.now();
+    });
   }
 
   #resume(): void {
