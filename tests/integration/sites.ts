@@ -6,6 +6,9 @@ import { firstLine } from "../kit/joined-node.mjs";
 import { killOnExit, temporaryDirectory } from "../kit/leftovers.mjs";
 import { MESH_BIN, mesh } from "../kit/mesh-command.mjs";
 
+/** A gateway that hangs is ended before the test's own limit, so that the test can show its errors. */
+const START_MS = 120_000;
+
 export const call = { timeoutMs: 60_000 };
 
 export class Site {
@@ -39,12 +42,19 @@ export class Site {
   async gateway(env: Record<string, string> = {}): Promise<void> {
     const options = ["--json", "--no-demo", "--mesh", this.#name, "--type", "gateway"];
     const gateway = spawn(process.execPath, [MESH_BIN, "node", ...options], {
-      stdio: ["ignore", "pipe", "ignore"],
+      stdio: ["ignore", "pipe", "pipe"],
       cwd: this.home,
       env: { ...process.env, ...env },
     });
     killOnExit(gateway);
-    await firstLine(gateway);
+    let errors = "";
+    gateway.stderr.on("data", (text) => {
+      errors += text;
+    });
+    const timer = setTimeout(() => gateway.kill("SIGKILL"), START_MS);
+    await firstLine(gateway)
+      .catch((error) => expect.fail(`a gateway of ${this.#name} has ${error.message}: ${errors}`))
+      .finally(() => clearTimeout(timer));
   }
 
   /** Starts a node in this process. */

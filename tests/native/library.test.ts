@@ -4,6 +4,7 @@ import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { createInterface } from "node:readline";
 import { Worker } from "node:worker_threads";
+import { peerUser, Shares } from "@meshwork/protocol";
 import { bindIrohEndpoint, type LinkConnection, type LinkEndpoint } from "@meshwork/transport";
 import { afterEach, expect, test } from "vitest";
 import { killOnExit } from "../kit/leftovers.mjs";
@@ -104,6 +105,8 @@ test("most messages arrive although their connection is closed right after them"
 
 test("streams that nobody reads do not block the others", async () => {
   const [client, server] = await pair();
+  // Only a peer that has a share gets a wider window.
+  server.countAgainst!(new Shares().open(peerUser(server.remoteId)));
   for (let i = 0; i < 40; i++) {
     const stream = await client.openUni();
     // Never ends: the peer's window is smaller.

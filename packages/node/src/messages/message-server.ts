@@ -29,7 +29,9 @@ export class MessageServer {
   }
 
   async accept(stream: InboundStream): Promise<void> {
-    const { peerId, recv, share } = stream;
+    const { peerId, recv, send, share } = stream;
+    // Messages have no answers. A sending half that stayed open would keep the stream's share, even after the connection.
+    send?.reset(0);
     // Each stream holds a message that waits for its slot. Nodes send all messages to a peer on one stream.
     if (share.tryHold("messageStreams") === undefined) return recv.stop(0);
     try {
