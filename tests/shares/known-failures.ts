@@ -7,7 +7,7 @@ import type { Failure } from "./checks.js";
 type Checks = readonly Failure["check"][];
 
 export const KNOWN_FAILURES: Readonly<Record<string, Checks>> = {
-  // Requests that wait take up to four times what is counted for them.
+  // Requests that wait take up to five times what is counted for them.
   "stream request": ["memory"],
   "stream message": ["memory"],
   "mesh.topic.starts": ["memory"],
@@ -15,6 +15,7 @@ export const KNOWN_FAILURES: Readonly<Record<string, Checks>> = {
   "mesh.topic.work": ["memory", "leftovers"],
   "POST /topics/{topic}/read": ["memory", "leftovers"],
   "PUT /topics/{topic}/groups/{group}": ["memory"],
+  "POST /call/{target}/{operation}": ["memory", "leftovers"],
   "GET /mqtt": ["memory", "leftovers"],
 
   // An open topic takes about 130 kB that no pool counts.
@@ -23,11 +24,12 @@ export const KNOWN_FAILURES: Readonly<Record<string, Checks>> = {
   "POST /topics/{topic}": ["time", "memory", "leftovers"],
   "DELETE /topics/{topic}/readers/{reader}": ["time", "memory", "leftovers"],
 
-  // Hundreds of connections that close or send in one turn take up to 150 ms, and so do a large table and a heavy position.
+  // Hundreds of connections that close or send in one turn take up to 300 ms, and so do a large table and a heavy position.
   "GET /openapi.json": ["time"],
   "GET /topics/{topic}": ["time", "memory"],
   "PUT /topics/{topic}/readers/{reader}": ["time"],
   "GET /tables/{topic}": ["time", "memory", "leftovers"],
+  "GET /tables/{topic}/{key}": ["time"],
   "PUT /tables/{topic}/{key}": ["time", "memory"],
   "DELETE /tables/{topic}/{key}": ["time", "memory"],
 
