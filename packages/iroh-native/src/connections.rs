@@ -1,6 +1,7 @@
 //! Connections: their streams and datagrams, and how they end.
 
 use std::pin::pin;
+use std::sync::atomic::{AtomicUsize, Ordering};
 use std::sync::{Arc, Mutex};
 use std::task::{Context, Poll, Waker};
 
@@ -24,10 +25,12 @@ const STREAMS: usize = 1024;
 pub struct Conn {
     pub inner: Connection,
     window: Mutex<Window>,
+    /// Bytes of all streams that JavaScript has written, and that QUIC has not taken yet.
+    pub unsent: AtomicUsize,
 }
 
-#[derive(Default)]
 struct Window {
+    bytes: u32,
     acks_requested: u64,
     unread_streams: u32,
 }
@@ -39,8 +42,10 @@ impl Core {
     pub fn adopt(self: &Arc<Self>, kind: Kind, to: u32, handle: u32, connection: Connection) {
         let mut payload = BytesMut::from(connection.remote_id().as_bytes().as_slice());
         payload.extend_from_slice(connection.alpn());
-        let conn = Conn { inner: connection.clone(), window: Mutex::default() };
-        lock(&self.connections).insert(handle, Arc::new(conn));
+        let window = Mutex::new(Window { bytes: WINDOW, acks_requested: 0, unread_streams: 0 });
+        let conn = Arc::new(Conn { inner: connection.clone(), window, unsent: AtomicUsize::new(0) });
+        lock(&self.connections).insert(handle, conn.clone());
+        conn.set_window(self.window.load(Ordering::Relaxed));
         self.queue.push(kind, to, handle, payload.freeze());
         runtime().spawn(self.clone().accept_bi(handle, connection.clone()));
         runtime().spawn(self.clone().accept_uni(handle, connection.clone()));
@@ -151,6 +156,16 @@ impl Core {
         }
     }
 
+    /// Applies to all connections, also to later ones. A peer keeps the credit that it has, so a window shrinks as its data is read.
+    pub fn set_window(&self, bytes: u32) {
+        let bytes = bytes.clamp(2 * STREAM_WINDOW, WINDOW);
+        self.window.store(bytes, Ordering::Relaxed);
+        let connections: Vec<_> = lock(&self.connections).values().cloned().collect();
+        for conn in connections {
+            conn.set_window(bytes);
+        }
+    }
+
     pub fn connection_stats(&self, connection: u32) -> Option<ConnectionStats> {
         let conn = self.connection(connection)?;
         let stats = conn.inner.stats();
@@ -188,11 +203,17 @@ impl Conn {
         });
     }
 
+    fn set_window(&self, bytes: u32) {
+        if lock(&self.window).bytes != bytes {
+            self.change_window(|window| window.bytes = bytes);
+        }
+    }
+
     fn change_window(&self, change: impl FnOnce(&mut Window)) {
         let mut window = lock(&self.window);
         change(&mut window);
         let unread = window.unread_streams.min(UNREAD_STREAMS) * STREAM_WINDOW;
-        if let Ok(size) = VarInt::from_u64(u64::from(WINDOW + unread) + window.acks_requested) {
+        if let Ok(size) = VarInt::from_u64(u64::from(window.bytes + unread) + window.acks_requested) {
             self.inner.set_receive_window(size);
         }
     }

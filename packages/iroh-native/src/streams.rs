@@ -4,6 +4,7 @@
 use std::collections::VecDeque;
 use std::future::poll_fn;
 use std::pin::pin;
+use std::sync::atomic::Ordering;
 use std::sync::{Arc, Mutex, MutexGuard};
 use std::task::{Context, Poll, Waker};
 
@@ -22,6 +23,8 @@ const READ_AHEAD: usize = 256 * 1024;
 const CHUNKS: usize = 32;
 /// Bytes of one stream that QUIC has not taken yet. Beyond it, JavaScript waits until half of them are gone.
 const WRITE_AHEAD: usize = 256 * 1024;
+/// The same for all streams of a connection. Beyond it, JavaScript waits after each write until QUIC has taken all of it.
+const CONNECTION_WRITE_AHEAD: usize = 2 * 1024 * 1024;
 /// A message of up to this size fits into one packet. JavaScript's thread sends it itself, unless the connection is busy.
 const SENT_AT_ONCE: usize = 1_100;
 /// Longer chunks are bulk data, and always urgent.
@@ -197,7 +200,8 @@ impl Core {
         }
         sending.waiting.push_back(Bytes::copy_from_slice(&data[sent..]));
         sending.waiting_bytes += data.len() - sent;
-        sending.is_blocked = sending.waiting_bytes > WRITE_AHEAD;
+        stream.conn.unsent.fetch_add(data.len() - sent, Ordering::Relaxed);
+        sending.is_blocked = !sending.is_within(&stream.conn, WRITE_AHEAD);
         let answer = if sending.is_blocked { BLOCKED } else { WRITTEN };
         self.go_on(handle, &stream, sending);
         on_queued();
@@ -240,16 +244,17 @@ impl Core {
                 Poll::Ready(Ok(bytes)) => {
                     sending.waiting.drain(..written);
                     sending.waiting_bytes -= bytes;
+                    stream.conn.unsent.fetch_sub(bytes, Ordering::Relaxed);
                 }
                 Poll::Ready(Err(error)) => {
                     let code = write_failure(&error);
                     sending.failure = Some(code);
-                    sending.waiting.clear();
+                    sending.discard(&stream.conn);
                     self.queue.push(Kind::WriteFailed, handle, 0, Bytes::copy_from_slice(&code.to_le_bytes()));
                     return Poll::Ready(());
                 }
             }
-            if sending.is_blocked && sending.waiting_bytes <= WRITE_AHEAD / 2 {
+            if sending.is_blocked && sending.is_within(&stream.conn, WRITE_AHEAD / 2) {
                 sending.is_blocked = false;
                 self.queue.push(Kind::Writable, handle, 0, Bytes::new());
             }
@@ -271,6 +276,7 @@ impl Core {
         {
             let mut sending = lock(send);
             let _ = sending.stream.reset(code);
+            sending.discard(&stream.conn);
             if let Some(task) = sending.task.take() {
                 task.abort();
             }
@@ -344,6 +350,22 @@ impl Drop for Stream {
         if let Some(recv) = &self.recv {
             lock(recv).set_unread(&self.conn, false);
         }
+        if let Some(send) = &self.send {
+            lock(send).discard(&self.conn);
+        }
+    }
+}
+
+impl Sending {
+    /// Whether no more than `bytes` wait. If the connection has too much that waits, nothing may.
+    fn is_within(&self, conn: &Conn, bytes: usize) -> bool {
+        let is_crowded = conn.unsent.load(Ordering::Relaxed) > CONNECTION_WRITE_AHEAD;
+        self.waiting_bytes <= if is_crowded { 0 } else { bytes }
+    }
+
+    fn discard(&mut self, conn: &Conn) {
+        self.waiting.clear();
+        conn.unsent.fetch_sub(std::mem::take(&mut self.waiting_bytes), Ordering::Relaxed);
     }
 }
 
