@@ -99,7 +99,7 @@ export const TESTS_OF_PROMISES: Readonly<Record<string, readonly (readonly [path
     ],
   ],
   "A greedy writer or reader": [
-    ["packages/node/src/events/channels.test.ts", "a peer has 64 MiB for unfinished events"],
+    ["packages/node/src/events/channels.test.ts", "a peer has 48 MiB for unfinished events"],
     [
       "packages/node/src/events/channels.test.ts",
       "a reader that takes nothing holds no more than the limit for one peer",

@@ -18,7 +18,9 @@ const EFFORT: Effort = { ms: 350, bytes: 128 * MIB, connections: 600 };
 /** The node goes on working for a moment after the last byte. */
 const WORK_MS = 60;
 const RETURN_MS = 10_000;
-/** Compiled code, and the caches of Node and of the node, may grow by this much. */
+/** What has arrived before the end of a connection still counts. `RETURN_MS` begins when the node has worked it off. */
+const BACKLOGS = ["pool.time", "pool.diskQueue", "pool.mqttDeliveries", "pool.passwordChecks"];
+/** The caches of Node and of the node may grow by this much. */
 const CACHES_BYTES = 10 * MIB;
 
 /** Besides `memory`, a user has shares of these pools of bytes. It may use only as much as the node counts there. */
@@ -35,7 +37,7 @@ const OTHER_BYTES: readonly PoolName[] = [
 const REMEMBERED = 3;
 /** These sizes count refusals, or the last broadcasts, clients and groups, each up to a cap. */
 const COUNTS =
-  /^(telemetryRefused|broadcastsRejected|mqttRefusals|mqttClientsLeft|groupsKnown|receivedIds|cached(Bytes|Messages))$/;
+  /^(telemetryRefused|broadcastsRejected|mqttRefusals|mqttClientsLeft|httpAppended|groupsKnown|receivedIds|cached(Bytes|Messages))$/;
 
 interface RowBasis {
   /** Such as `stream sync`, `broadcast obituary`, `mesh.ping`, `GET /tables/{topic}` or `MQTT subscribe`. */
@@ -127,8 +129,14 @@ async function leftovers(stand: Stand, start: Measurement, lasts: RegExp | undef
         !COUNTS.test(name) &&
         !lasts?.test(name),
     );
-  const endMs = performance.now() + RETURN_MS;
-  while (grownIn(await stand.call("sizes")).length > 0 && performance.now() < endMs) await sleep(50);
+  for (let endMs = performance.now() + RETURN_MS; performance.now() < endMs; await sleep(50)) {
+    const sizes = await stand.call<Measurement["sizes"]>("sizes");
+    if (grownIn(sizes).length === 0) break;
+    if (BACKLOGS.some((name) => sizes[name]! > 0)) endMs = performance.now() + RETURN_MS;
+  }
+  // The node's own readers hold the last events that they have got.
+  const refusals = await stand.ordinary.refusals();
+  for (let left = 20; left > 0 && grownIn(await stand.call("sizes")).length > 0; left--) await sleep(50);
   const end = await stand.measure();
   const found: string[] = grownIn(end.sizes).map(
     ([name, size]) => `${name} is ${size} instead of ${start.sizes[name]}`,
@@ -136,6 +144,7 @@ async function leftovers(stand: Stand, start: Measurement, lasts: RegExp | undef
   const allowed = CACHES_BYTES + 1.1 * otherBytes(end, start);
   if (end.bytes - start.bytes > allowed) found.push(`${mib(end.bytes - start.bytes)} stay instead of ${mib(allowed)}`);
   const failures: Failure[] = found.map((what) => ({ check: "leftovers", what }));
+  failures.push(...refusals.map((what) => ({ check: "others" as const, what: `after the user has gone, ${what}` })));
   if (end.longestTurnMs > MAX_TURN_MS * stand.node.slowness)
     failures.push({ check: "time", what: `after the user has gone, a turn takes ${Math.round(end.longestTurnMs)} ms` });
   return failures;

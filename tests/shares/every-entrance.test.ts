@@ -11,7 +11,6 @@ import { afterAll, describe, expect, test } from "vitest";
 import { PacketType } from "../../packages/mqtt/src/packets/packet-types.js";
 import { failuresOf, type Row } from "./checks.js";
 import { HTTP_ROWS } from "./http-rows.js";
-import { KNOWN_FAILURES } from "./known-failures.js";
 import { MQTT_ROWS } from "./mqtt-rows.js";
 import { PEER_ROWS, request, stream } from "./peer-rows.js";
 import { Stand } from "./stand.js";
@@ -67,7 +66,7 @@ describe.runIf(existsSync("/proc/self/schedstat"))("every entrance", () => {
     async (_, __, row) => {
       const failures = await check(row);
       if (process.env.SHARES_TRACE) for (const { check, what } of failures) console.log(`FAILS ${check}: ${what}`);
-      expect(failures.filter(({ check }) => !KNOWN_FAILURES[row.entrance]?.includes(check))).toEqual([]);
+      expect(failures).toEqual([]);
     },
   );
 

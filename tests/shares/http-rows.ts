@@ -143,7 +143,7 @@ export const HTTP_ROWS: readonly Row[] = [
     "DELETE /topics/{topic}/readers/{reader}",
     "read",
     () => ({ "unknown readers": (n) => [`DELETE /topics/greedy.t${n}/readers/r${n}`] }),
-    { lasts: READERS },
+    { lasts: either(READERS, TOPICS) },
   ),
   route(
     "PUT /topics/{topic}/groups/{group}",
@@ -218,9 +218,10 @@ export const HTTP_ROWS: readonly Row[] = [
     (name) => ({ "new keys": (n) => [`DELETE /tables/greedy.${name}/${n}${"k".repeat(1_000)}`] }),
     { lasts: either(TABLES, TOPICS) },
   ),
+  // For a handler of this node, a client counts as the node itself. The rows of requests show what that can hold.
   route("POST /call/{target}/{operation}", "call", (_, node) => ({
     "slow handlers": [`POST /call/${node}/slow`, "{}"],
-    "the largest bodies": [`POST /call/${node}/slow`, Buffer.alloc(MIB)],
-    "the largest replies": [`POST /call/${node}/large`, "{}"],
+    "the largest bodies": ["POST /call/till/slow", Buffer.alloc(MIB)],
+    "the largest replies": ["POST /call/till/large", "{}"],
   })),
 ];

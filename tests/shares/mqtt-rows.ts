@@ -114,7 +114,6 @@ export const MQTT_ROWS: readonly Row[] = [
         bytesOf(connectOf({ ...client, name: "device", token: `guess ${n}` }, "x", { will }));
       return [{ name: "guessed passwords", open: overTcp(ports.mqtt, client.address), unit: guess, isSingle: true }];
     },
-    lasts: /^(mqttPasswords|pool\.passwordChecks|mqttConnections)$/,
   },
   {
     entrance: "MQTT connect",

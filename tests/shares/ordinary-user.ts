@@ -2,6 +2,7 @@
 import { once } from "node:events";
 import { connect, type Socket } from "node:net";
 import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
 import { type MeshNode, startNode } from "meshwork";
 import { generate, type Packet, parser } from "mqtt-packet";
 import { eventually } from "../kit/wait.mjs";
@@ -90,6 +91,8 @@ export class OrdinaryUser {
       sharedProcess: true,
       control: false,
     });
+    node.handle("slow", () => sleep(1_000));
+    node.handle("large", () => new Uint8Array(2 ** 20));
     await node.joined({ type: "office" });
     const user = new OrdinaryUser(doors, node);
     // A keeper leads no group in its first second.

@@ -100,7 +100,7 @@ export class Stand {
         append: own,
         read: [...own, "history", "prices", "elsewhere"],
         work: [...own, "history"],
-        call: ["office"],
+        call: ["office", "till"],
         mqtt: ["greedy/#", "$SYS/#"],
       };
       this.#clients.push({

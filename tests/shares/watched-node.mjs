@@ -6,6 +6,7 @@
  */
 import { openSync, readSync } from "node:fs";
 import { PerformanceObserver } from "node:perf_hooks";
+import { getHeapCodeStatistics } from "node:v8";
 import { startNode } from "meshwork";
 
 const MIB = 2 ** 20;
@@ -19,9 +20,11 @@ const cpuMs = () => Number.parseInt(line.toString("latin1", 0, readSync(schedsta
 
 /** @type {{ fromMs: number, toMs: number, cpuMs: number }[]} */
 let turns = [];
-/** @type {PerformanceEntry[]} */
+/** Holds the start and the duration of each collection. An entry itself takes 4 kB. */
 let collections = [];
-new PerformanceObserver((list) => collections.push(...list.getEntries())).observe({ entryTypes: ["gc"] });
+new PerformanceObserver((list) => {
+  for (const { startTime, duration } of list.getEntries()) collections.push({ startTime, duration });
+}).observe({ entryTypes: ["gc"] });
 let last = { atMs: performance.now(), cpuMs: cpuMs() };
 function look() {
   const now = { atMs: performance.now(), cpuMs: cpuMs() };
@@ -29,6 +32,12 @@ function look() {
   last = now;
 }
 setInterval(look, LOOK_MS);
+
+/** Compiled code grows with the paths that have run, and not with what a user sends. */
+function codeBytes() {
+  const code = getHeapCodeStatistics();
+  return code.code_and_metadata_size + code.bytecode_and_metadata_size;
+}
 
 function calibrate() {
   const text = JSON.stringify(Array.from({ length: 20_000 }, (_, n) => ({ n, name: `item ${n}` })));
@@ -134,7 +143,7 @@ const WORK = {
     look();
     turns = [];
     collections = [];
-    return { longestTurnMs, bytes: heapUsed + external, sizes };
+    return { longestTurnMs, bytes: heapUsed + external - codeBytes(), sizes };
   },
 };
 

@@ -150,3 +150,6 @@ export function answerOf(error: unknown): ErrorAnswer {
     body: { code, message: message.slice(0, 2_000), hint, ...(stored !== undefined && { stored }) },
   };
 }
+
+/** Without a reason, each abort would build an error, and hundreds of clients can leave at once. */
+export const CLIENT_LEFT = new MeshError("MESH_E_CANCELLED", "the client has left");

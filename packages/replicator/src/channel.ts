@@ -1,12 +1,13 @@
 /** Byte streams between nodes, and the messages of docs/protocol/topics.proto that travel on them. */
 import {
+  areDecodable,
   type Batch,
   BatchSplitter,
   type Clock,
   decodePosition,
   encodePosition,
   Gaps,
-  type Incarnations,
+  Incarnations,
   joined,
   type Log,
   Position,
@@ -96,14 +97,17 @@ export interface AnswerSink {
   readonly take: (batches: readonly Batch[]) => Promise<void> | undefined;
   /** Receives the events that the keeper has left out. Only readers with a key filter need it. */
   readonly leftOut?: (events: Position) => void;
+  /** Receives the size of the incomplete batch after each chunk. */
+  readonly unfinished?: (bytes: number) => void;
 }
 
 /** Reads a keeper's answer to a read request. The keeper first reports what it has, and then sends its batches. */
-export async function readAnswer(channel: Channel, { seen, take, leftOut }: AnswerSink): Promise<void> {
+export async function readAnswer(channel: Channel, { seen, take, leftOut, unfinished }: AnswerSink): Promise<void> {
   const splitter = new BatchSplitter();
   let head: Uint8Array | undefined = new Uint8Array(0);
   const takeAll = (bytes: Uint8Array) => {
     const batches = splitter.push(bytes);
+    unfinished?.(splitter.unfinishedBytes);
     if (splitter.leftOut !== undefined) leftOut?.(splitter.leftOut);
     // An empty chunk tells the program's loop that the keeper is still searching for events.
     if (splitter.leftOut !== undefined && batches.length === 0) return take(batches);
@@ -143,10 +147,27 @@ export function readHas(channel: Channel, incarnations: Incarnations): Promise<K
  * mere names cannot fill this node's memory.
  */
 export function adoptIncarnations(log: Log, theirs: Position, mayLearn?: () => boolean): void {
-  for (const writer of theirs.writers)
-    if (log.seen.endsOf(writer).length > 0)
-      for (const { incarnation } of theirs.endsOf(writer))
-        log.seen.incarnations.adopt(theirs.incarnations, writer, incarnation, mayLearn);
+  for (const writer of theirs.writers) {
+    const latest = theirs.endsOf(writer).map(({ incarnation }) => incarnation);
+    if (log.seen.endsOf(writer).length > 0) adoptLineages(log, theirs, writer, latest, mayLearn);
+  }
+}
+
+/** Adopts nothing if the lineages would make this log's positions too long for other nodes. */
+function adoptLineages(
+  { seen }: Log,
+  theirs: Position,
+  writer: string,
+  latest: readonly string[],
+  mayLearn?: () => boolean,
+): void {
+  const ends = seen.endsOf(writer);
+  if (ends.length > 1) {
+    const trial = new Incarnations(seen.incarnations);
+    for (const incarnation of latest) trial.adopt(theirs.incarnations, writer, incarnation);
+    if (trial.ownCount === 0 || !areDecodable(trial, writer, ends)) return;
+  }
+  for (const incarnation of latest) seen.incarnations.adopt(theirs.incarnations, writer, incarnation, mayLearn);
 }
 
 /** Like `adoptIncarnations`, but for the writers of batches that this log is about to store. */
@@ -159,7 +180,7 @@ export function adoptIncarnationsOf(
   const { incarnations } = log.seen;
   for (const { writer, incarnation } of batches)
     if (incarnations.originOf(writer, incarnation) === undefined)
-      incarnations.adopt(theirs.incarnations, writer, incarnation, mayLearn);
+      adoptLineages(log, theirs, writer, [incarnation], mayLearn);
 }
 
 const MAX_BYTES = 64 * 1024;

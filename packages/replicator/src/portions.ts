@@ -31,14 +31,22 @@ export function portionsOf(batches: readonly Batch[]): readonly (readonly Batch[
   return portions;
 }
 
-/** A batch can have a quarter of a million empty events. */
-function partsOf(batch: Batch): Batch | Batch[] {
-  const count = countEvents([batch]);
-  if (count <= PORTION_EVENTS) return batch;
-  return Array.from({ length: Math.ceil(count / PORTION_EVENTS) }, (_, index) => {
-    const first = batch.first + index * PORTION_EVENTS;
-    return { ...batch, first, last: Math.min(batch.last, first + PORTION_EVENTS - 1), skipped: first - batch.first };
-  });
+/** Yields portions that end with the batch that reaches `most` events. A batch can have a quarter of a million. */
+function* inParts(batches: readonly Batch[], most: () => number): Generator<readonly Batch[]> {
+  let [portion, events]: [Batch[], number] = [[], 0];
+  for (const batch of batches) {
+    for (let first = batch.first, last = 0; first <= batch.last; first = last + 1) {
+      if (events >= most()) {
+        yield portion;
+        [portion, events] = [[], 0];
+      }
+      last = Math.min(batch.last, first + most() - 1);
+      const isWhole = first === batch.first && last === batch.last;
+      portion.push(isWhole ? batch : { ...batch, first, last, skipped: first - batch.first });
+      events += last - first + 1;
+    }
+  }
+  yield portion;
 }
 
 /** Yields the events of a user's read. Each portion waits until the user has room and time for its objects. */
@@ -47,24 +55,27 @@ export async function* inPortions<T>(
   { share, pool, signal }: Pacing,
   eventsOf: (batches: readonly Batch[]) => readonly T[],
 ): AsyncGenerator<readonly T[]> {
-  const batches = whole.flatMap(partsOf);
-  let at = 0;
-  do {
-    const from = at;
-    let events = 0;
-    while (at < batches.length && events < PORTION_EVENTS) events += countEvents([batches[at++]!]);
+  // A group never waits for room, so it takes less at once if its user has many groups.
+  let most = PORTION_EVENTS;
+  const measure = () => {
+    most = pool === "groupJobs" && share?.isTight(pool) ? FEW_EVENTS : PORTION_EVENTS;
+  };
+  measure();
+  for (const portion of inParts(whole, () => most)) {
+    const events = countEvents(portion);
     const bytes = EVENT_OBJECT_BYTES * events;
     // A group keeps its portion for as long as its jobs take, so other reads must not wait for it.
     const mayWait = events > FEW_EVENTS && pool !== "groupJobs";
     const hold = mayWait ? await share?.queue("readEvents", bytes, signal) : share?.count(pool ?? "readEvents", bytes);
     try {
-      await share?.step();
+      await share?.turn();
       if (signal?.aborted) return;
-      yield eventsOf(batches.slice(from, at));
+      yield eventsOf(portion);
     } finally {
       hold?.release();
     }
     // Otherwise the loops would hold on to this portion while the next one waits for room.
     if (mayWait) yield [];
-  } while (at < batches.length);
+    measure();
+  }
 }

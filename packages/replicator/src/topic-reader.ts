@@ -556,6 +556,7 @@ interface KeeperAnswer {
  */
 async function answerOf(channel: Channel, { position, key, share }: Reading, clock: Clock) {
   const chunks = new Chunks(clock, share);
+  const unfinished = share?.count("memory");
   let onSeen: (answer: KeeperAnswer) => void = () => {};
   const answered = new Promise<KeeperAnswer>((resolve) => {
     onSeen = resolve;
@@ -566,6 +567,8 @@ async function answerOf(channel: Channel, { position, key, share }: Reading, clo
       return undefined;
     },
     take: (batches) => chunks.put(batches),
+    // The parts keep their whole chunks in memory, and are copied when the batch is complete.
+    unfinished: (bytes) => unfinished?.set(2 * bytes),
     leftOut: (events) => {
       // Without a key filter the message is ignored, because a malicious keeper could use it to hide everything.
       if (key === undefined) return;
@@ -575,7 +578,10 @@ async function answerOf(channel: Channel, { position, key, share }: Reading, clo
   });
   ended.then(
     () => chunks.end(),
-    (error) => chunks.fail(error),
+    (error) => {
+      unfinished?.release();
+      chunks.fail(error);
+    },
   );
   // If the stream fails or ends before the first message, `ended` rejects.
   const answer = await Promise.race([answered, ended.then(() => answered)]);

@@ -25,6 +25,7 @@ import {
   invariant,
   keyMatcher,
   keyOf,
+  MeshError,
   type Share,
   TakenReader,
   type TopicRead,
@@ -66,6 +67,9 @@ const TAKEN_EVERY_MS = 2_000;
  * node could fill all slots with invented writers.
  */
 export const OWN_PLACES = 1_000;
+
+/** Without a reason, each abort would build an error, and hundreds of readers can leave at once. */
+const READER_LEFT = new MeshError("MESH_E_CANCELLED", "the reader has left");
 
 /** These hooks report what a reader is sent, so that its progress can be shown. */
 export interface ReaderHooks {
@@ -205,7 +209,7 @@ export class TopicServer {
     const request = decodeTopicRead(body);
     const stopReading = request.live && !request.isKeeper ? this.readLive() : () => {};
     const end = new AbortController();
-    const stop = () => end.abort();
+    const stop = () => end.abort(READER_LEFT);
     signal.addEventListener("abort", stop);
     const takenReader = new TakenReader();
     let hasReported = false;
@@ -247,7 +251,7 @@ export class TopicServer {
     const isPartial = beginning.last !== undefined || beginning.sinceMs !== undefined;
     const skipped = isPartial ? await log.leftOut(beginning) : undefined;
     if (skipped !== undefined) position.merge(skipped);
-    await share?.step();
+    await share?.turn();
     const has = isKeeper ? encodeHas(log) : { position: encodePosition(log.seen) };
     await sendSeen(channel, {
       ...has,

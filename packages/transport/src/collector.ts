@@ -2,7 +2,7 @@
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 
-export type Collect = (options: { readonly type: "minor" | "major"; readonly execution?: "async" }) => Promise<void>;
+export type Collect = (options?: { readonly type: "minor" | "major"; readonly execution?: "async" }) => Promise<void>;
 
 let found: Collect | undefined;
 

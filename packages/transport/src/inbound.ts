@@ -15,6 +15,8 @@ import { runHandler } from "./streams/stream-handler.js";
 import { ALPN_MESHWORK, CloseCode, StreamTag } from "./types.js";
 
 const FIRST_READ_BYTES = 16 * 1024;
+/** The objects of a stream take about this much memory. */
+const STREAM_BYTES = 8 * 1024;
 
 export interface InboundOptions extends ProbeStreamsOptions {
   readonly gossip: GossipStreams;
@@ -106,6 +108,12 @@ export class Inbound {
       return;
     }
     const stream = this.#options.channels.accepted(connection, recv, send, tag, rest);
+    // A stream that its peer has reset can still wait for its time, so QUIC's limit of streams does not bound them.
+    if (stream.share.tryHold("overhead", STREAM_BYTES) === undefined) {
+      stream.recv.stop(CloseCode.overCapacity);
+      stream.send?.reset(CloseCode.overCapacity);
+      return;
+    }
     const { peerId, linked } = connection;
     void runHandler(handler, {
       peerId,

@@ -6,13 +6,12 @@
 import type { Client } from "./clients-file.js";
 
 const MAX_BYTES = 65_535;
+/** A wildcard fills its level, and `#` is the last one. */
+const NOT_A_FILTER = /[^/][+#]|\+[^/]|#.|\0/s;
 const SHARED = /^\$share\/[^/+#]+\/(?=.)/;
 
 export function isMqttFilter(text: string): boolean {
-  const levels = text.split("/");
-  const isLevel = (level: string, at: number) =>
-    level === "+" || (level === "#" && at === levels.length - 1) || !/[+#\0]/.test(level);
-  return text !== "" && Buffer.byteLength(text) <= MAX_BYTES && levels.every(isLevel);
+  return text !== "" && Buffer.byteLength(text) <= MAX_BYTES && !NOT_A_FILTER.test(text);
 }
 
 type Rights = Partial<Pick<Client, "mqtt" | "mqttPublish" | "mqttSubscribe">>;
@@ -53,6 +52,8 @@ function filterOf(right: string, clientId: string): string | undefined {
 function covers(allowed: string | undefined, wanted: string): boolean {
   // The right to everything includes the server's own topics.
   if (allowed === undefined || allowed === "#") return allowed === "#";
+  // Fast path for the usual right, such as `home/#`. A client can bring ten thousand subscriptions at once.
+  if (allowed.endsWith("/#") && !allowed.includes("+") && wanted.startsWith(allowed.slice(0, -1))) return true;
   const levels = wanted.split("/");
   const rights = allowed.split("/");
   // Otherwise a wildcard at the beginning does not stand for such topics as `$SYS/clients`.

@@ -46,8 +46,10 @@ export class PasswordChecks {
     const slot = this.#waiting.has(key) ? undefined : share.account.tryHold("passwordChecks");
     if (slot === undefined) return this.#waiting.get(key);
     const address = share.user.name;
+    // The check can outlast its connection, and a view would keep the whole packet in memory.
+    const copy = new Uint8Array(password);
     const inTurn = () => {
-      this.#last = this.#last.then(() => this.#verify(stored, password));
+      this.#last = this.#last.then(() => this.#verify(stored, copy));
       return this.#last;
     };
     const checked: Promise<void> = (this.#lastOf.get(address)?.then(inTurn) ?? inTurn()).finally(() => {

@@ -1,7 +1,7 @@
 /** `POST /call/{target}/{operation}`: a request to a node. */
 import type { MeshNode, Target } from "@meshwork/node";
 import { checkCall } from "../access/permissions.js";
-import { ClientError } from "../errors.js";
+import { CLIENT_LEFT, ClientError } from "../errors.js";
 import { answer, JSON_TYPE, mediaTypeOf } from "../http/answer.js";
 import type { Route } from "../http/route.js";
 import { quantityIn, textIn } from "../query.js";
@@ -31,8 +31,11 @@ export const callRoute = (node: MeshNode): Route => ({
     const timeoutMs = quantityIn(query, "timeout", "time");
     share.hold("httpCalls");
     const gone = new AbortController();
-    response.once("close", () => gone.abort());
-    const reply = await node.request(targetOf(target, mesh), operation, await body(MAX_CALL_BYTES), {
+    response.once("close", () => gone.abort(CLIENT_LEFT));
+    const sent = await body(MAX_CALL_BYTES);
+    // The request holds an encoded copy of the body.
+    share.hold("memory", sent.length);
+    const reply = await node.request(targetOf(target, mesh), operation, sent, {
       signal: gone.signal,
       ...(timeoutMs !== undefined && { timeoutMs }),
       ...(retry !== undefined && { retry }),

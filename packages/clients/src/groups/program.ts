@@ -120,7 +120,7 @@ export class Program {
     if (this.#isSending) return;
     this.#isSending = true;
     while (this.#unsent.length > 0) {
-      await share.step();
+      await share.turn();
       if (stream.signal.aborted) break;
       await stream.write(this.#nextPortion());
       await stream.taken;

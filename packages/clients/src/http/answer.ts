@@ -56,7 +56,7 @@ export function unreadOf(response: ServerResponse, share: Share): () => void {
 
 /** If the answer has begun, its end would be taken for the end of the events, so the connection breaks. */
 export function answerError(response: ServerResponse, error: unknown, share: Share): void {
-  if (response.headersSent) {
+  if (response.headersSent || response.destroyed || response.req.socket.destroyed) {
     response.destroy();
     return;
   }

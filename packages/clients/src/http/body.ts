@@ -56,7 +56,7 @@ export async function readBody(message: IncomingMessage, share: Share, options: 
     memory.release();
   }
   memory.set(collected.length);
-  if (collected.length > SHORT_BODY_BYTES) await share.step();
+  if (collected.length > SHORT_BODY_BYTES) await share.turn();
   const body = inUtf8(collected, type);
   if (!memory.tryResize(body.length)) throw noRoom(share);
   return body;

@@ -12,7 +12,7 @@ import { addressUser, clientUser, type Hold, type Share, type Shares } from "@me
 /** This many connections may be open without having shown a token. */
 export const MAX_STRANGERS = 2_048;
 /** The objects of a request and its answer take about this much memory. */
-const REQUEST_BYTES = 4 * 1024;
+const REQUEST_BYTES = 6 * 1024;
 /** Node reads a socket until a request has 16 KiB of its body, and each read can bring 64 KiB. */
 const BODY_AHEAD_BYTES = 80 * 1024;
 /** So much of a head is not counted. TLS also adds up to this much to the largest body. */
@@ -35,6 +35,8 @@ export class Connection {
   /** What the socket has read, at most, when its last request is complete. */
   parsedBytes = 0;
   request: IncomingMessage | undefined;
+  /** The route that runs for one of the requests. */
+  route: Promise<unknown> | undefined;
   readonly #pausedFor = new Set<"time" | "waiting">();
   #paused: Socket | undefined;
 
@@ -141,7 +143,7 @@ export class Connections {
    */
   turnOf(connection: Connection, request: IncomingMessage, response: ServerResponse): Promise<void> | undefined {
     const { share, socket } = connection;
-    if (socket.destroyed) return undefined;
+    if (socket.destroyed) return void dropAfterRoute(connection, share.account.count("memory", memoryOf(request)));
     connection.request = request;
     connection.parsedBytes = socket.bytesRead + Number(request.headers["content-length"] ?? 0);
     connection.unfinished.release();
@@ -152,12 +154,13 @@ export class Connections {
     const hold = share.account.tryHold("memory", memoryOf(request) + firstBodyBytes(request));
     const turn = hold && (isBehind ? behindOthers(connection, response) : time);
     if (turn === undefined) {
-      hold?.release();
+      dropAfterRoute(connection, hold);
       return void socket.destroy();
     }
     return turn.then(async () => {
-      if (!socket.destroyed) await connection.share.step();
-      hold!.release();
+      if (!socket.destroyed) await connection.share.turn();
+      if (socket.destroyed) dropAfterRoute(connection, hold);
+      else hold!.release();
     });
   }
 
@@ -229,14 +232,24 @@ export class Connections {
   }
 }
 
+/** Node keeps all requests of a closed connection in memory for as long as a route still has one of its responses. */
+function dropAfterRoute({ route }: Connection, hold: Hold | undefined): void {
+  const release = () => hold?.release();
+  if (route === undefined) release();
+  else route.then(release, release);
+}
+
 /** Resolves when all earlier requests are answered. Returns undefined if too many requests of the user wait. */
 function behindOthers(connection: Connection, response: ServerResponse): Promise<void> | undefined {
   const { waiting, share } = connection;
-  const slot = share.tryHold("httpWaiting");
+  // The share of the connection is replaced when its first request has shown a token.
+  const slot = share.account.tryHold("httpWaiting");
   if (slot === undefined) return undefined;
   if (waiting.size >= FEW_WAITING) connection.pause("waiting");
   return new Promise((resolve) => {
     const goOn = () => {
+      // Otherwise Node gives each of these requests an error with a stack.
+      if (connection.socket.destroyed) response.req.destroy();
       waiting.delete(goOn);
       slot.release();
       connection.isStalled = false;

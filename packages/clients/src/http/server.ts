@@ -36,7 +36,7 @@ const KEEP_ALIVE_MS = 75_000;
 const HEADERS_MS = 30_000;
 const LOOK_MS = 100;
 /** The slot of a connection includes a request of up to this size. */
-const USUAL_REQUEST_BYTES = 8 * 1024;
+const USUAL_REQUEST_BYTES = 10 * 1024;
 const LARGE_HEAD_BYTES = 32 * 1024;
 /** A browser that connects again sends the position of its last event, which has about 40 bytes for each writer. */
 const MAX_HEADER_BYTES = 256 * 1024;
@@ -133,6 +133,7 @@ export class ClientServer {
     if (connection === undefined || connection.socket.destroyed) return;
     let share: Share | undefined;
     let ofRoute: Share | undefined;
+    let running: Promise<void> | undefined;
     let bodyBytes = 0;
     try {
       this.#guard.checkHost(request);
@@ -149,7 +150,8 @@ export class ClientServer {
       share = own;
       response.once("close", () => own.close());
       const headBytes = memoryOf(request);
-      if (headBytes > USUAL_REQUEST_BYTES && own.tryHold("memory", headBytes) === undefined) throw noRoom(own);
+      const isCounted = headBytes > USUAL_REQUEST_BYTES || own.takenOf("memory") > 0;
+      if (isCounted && own.tryHold("memory", headBytes) === undefined) throw noRoom(own);
       const { route, params } = this.#options.router.find(request.method ?? "", path);
       const query = parseQuery(queryText);
       checkQuery(route, query);
@@ -168,8 +170,12 @@ export class ClientServer {
       const onWritten = unreadOf(response, own);
       const run = () => route.run({ request, response, client, share: own, untilDone, onWritten, params, query, body });
       const { traceparent, tracestate } = request.headers;
-      if (typeof traceparent !== "string") await run();
-      else await continueTrace({ traceparent, ...(typeof tracestate === "string" && { tracestate }) }, run);
+      running =
+        typeof traceparent !== "string"
+          ? run()
+          : continueTrace({ traceparent, ...(typeof tracestate === "string" && { tracestate }) }, run);
+      connection.route = running;
+      await running;
       onWritten();
     } catch (error) {
       // A client that leaves gets no answer, and its node has no error.
@@ -178,6 +184,7 @@ export class ClientServer {
       // The rest of the upload is awaited only with an ordinary head, because a refused request counts nowhere.
       if (!request.complete && memoryOf(request) > LARGE_HEAD_BYTES) response.end();
     } finally {
+      if (connection.route === running) connection.route = undefined;
       ofRoute?.close();
       this.#bodyBytes -= bodyBytes;
     }

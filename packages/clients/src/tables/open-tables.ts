@@ -15,6 +15,7 @@ interface OpenTable {
   readonly key: string;
   readonly table: Promise<TopicTable>;
   readonly share: Share;
+  isOpening: boolean;
   usedAtMs: number;
   /** Counts the requests that use the table now. */
   users: number;
@@ -35,13 +36,17 @@ export class OpenTables {
     return this.#open.size;
   }
 
-  /** Lends the table to `work`. Throws MESH_E_OVERLOADED if the table does not fit into the user's share. */
+  /**
+   * Lends the table to `work`. Throws MESH_E_OVERLOADED if the table does not fit into the user's share. If the
+   * request's share closes first, the call ends, and the table goes on opening.
+   */
   async use(
-    user: User,
+    request: Share,
     topic: string,
     mesh: string | undefined,
     work: (table: TopicTable) => Promise<void>,
   ): Promise<void> {
+    const { user } = request;
     const { key } = this.#events.topic(topic, mesh);
     const open = this.#open.get(key) ?? this.#begin(user, key, topic, mesh);
     this.#open.delete(key);
@@ -50,15 +55,17 @@ export class OpenTables {
     open.users++;
     let table: TopicTable;
     try {
-      table = await open.table;
+      table = await (open.isOpening ? request.unlessClosed(open.table) : open.table);
       // Above its limits, a table fails until it is opened again.
       void table.size;
     } catch (error) {
+      open.users--;
+      if (open.isOpening) throw error;
       // Another attempt may find a keeper, or a smaller table.
       await this.#close(open);
       const isOwn = open.share.user.name === user.name;
       if ((error as MeshError).code !== "MESH_E_OVERLOADED" || (isOwn && !this.#closeOldestOf(user))) throw error;
-      return this.use(user, topic, mesh, work);
+      return this.use(request, topic, mesh, work);
     }
     await work(table).finally(() => open.users--);
   }
@@ -67,12 +74,20 @@ export class OpenTables {
     const share = this.#events.shares.open(user);
     if (!share.hasRoom("httpTables")) this.#closeOldestOf(user);
     share.hold("httpTables");
-    return { key, table: this.#events.table(topic, { mesh }, share), share, usedAtMs: 0, users: 0 };
+    const table = this.#events.table(topic, { mesh }, share).finally(() => {
+      open.isOpening = false;
+    });
+    const open: OpenTable = { key, table, share, isOpening: true, usedAtMs: 0, users: 0 };
+    // All requests may have left by the time that the table fails.
+    table.catch(() => this.#close(open));
+    return open;
   }
 
   /** Returns false if the user has no table that nobody uses now. */
   #closeOldestOf({ name }: User): boolean {
-    const oldest = [...this.#open.values()].find(({ share, users }) => share.user.name === name && users === 0);
+    const oldest = [...this.#open.values()].find(
+      ({ share, users, isOpening }) => share.user.name === name && users === 0 && !isOpening,
+    );
     if (oldest !== undefined) void this.#close(oldest);
     return oldest !== undefined;
   }

@@ -21,6 +21,8 @@ import { OpenTables } from "./open-tables.js";
 
 /** A change on its way takes about this much memory besides its value. */
 const CHANGE_BYTES = 4 * 1024;
+/** On its way, a value is a text, its bytes, an event, a batch, the text that the table keeps, and a line of its file. */
+const VALUE_COPIES = 6;
 const PORTION_KEYS = 1_000;
 const PORTION_CHARS = 64 * 1024;
 const MAX_VALUE_BYTES = 1024 * 1024;
@@ -131,14 +133,14 @@ export class ClientTables {
       timeoutMs: quantityIn(query, "timeout", "time"),
     };
     const share = exchange.untilDone();
-    share.hold("memory", CHANGE_BYTES + 2 * (text?.length ?? 0));
+    share.hold("memory", CHANGE_BYTES + VALUE_COPIES * (text?.length ?? 0));
     await eventsOf(this.#node).topic(params.topic!, textIn(query, "mesh")).claim(share);
     let hasCopies = true;
     const apply = async () => {
       // A change that waits for copies is on the disk, and must not hold up the client's other events.
       const queued = await share.queue("diskQueue", CHANGE_BYTES + (text?.length ?? 0));
       if (options.copies > 0) queued.release();
-      await share.step();
+      await share.turn();
       const tag = tagOf(table, key);
       checkIfMatch(headers, key, tag);
       if (isNamed(headers, tag)) throw changed(key, tag);
@@ -151,7 +153,7 @@ export class ClientTables {
     const isConditional = (headers["if-match"] ?? headers["if-none-match"]) !== undefined;
     await (isConditional ? this.#inTurn(`${params.topic} ${key}`, apply) : apply());
     // Another client may have changed the key meanwhile. Its tag would let this client overwrite that change.
-    await share.step();
+    await share.turn();
     const tag = textsOf(table).get(key) === (text && withoutSpaces(text)) ? tagOf(table, key) : undefined;
     answer(response, hasCopies ? 204 : 202, "", tag === undefined ? {} : { etag: tag });
   }
@@ -174,8 +176,10 @@ export class ClientTables {
   async #with(exchange: Exchange, right: "read" | "append", work: (table: TopicTable) => Promise<void>): Promise<void> {
     const { params, query, response, share } = exchange;
     this.#checkRight(exchange, right);
-    await this.#open.use(share.user, params.topic!, textIn(query, "mesh"), async (table) => {
-      await share.step();
+    // A change is stored also after its client has left.
+    const waiting = right === "read" ? share : exchange.untilDone();
+    await this.#open.use(waiting, params.topic!, textIn(query, "mesh"), async (table) => {
+      await share.turn();
       // These headers also go with an error, because a key may be missing only from an old table.
       response.setHeader("mesh-current", String(table.isCurrent));
       response.setHeader("mesh-missed-events", String(table.hasMissedEvents));
@@ -201,7 +205,7 @@ async function sendAll(table: TopicTable, { response, query, share, onWritten }:
   let separator = "";
   let count = 0;
   for (const [key, value] of entries) {
-    if (++count % PORTION_KEYS === 0) await share.step();
+    if (++count % PORTION_KEYS === 0) await share.turn();
     if (!isWanted(key)) continue;
     text += `${separator}${JSON.stringify(key)}:${value}`;
     separator = ",";
@@ -210,7 +214,7 @@ async function sendAll(table: TopicTable, { response, query, share, onWritten }:
     text = "";
     onWritten();
     if (!hasRoom) await untilTaken(response);
-    await share.step();
+    await share.turn();
     if (response.destroyed) return;
   }
   response.end(`${text}}\n`);

@@ -9,6 +9,7 @@ import { checkTopic } from "../access/permissions.js";
 import { ClientError } from "../errors.js";
 import { answer } from "../http/answer.js";
 import { isTextType, mediaTypeIn } from "../http/body.js";
+import { memoryOf } from "../http/connections.js";
 import type { Exchange, Route } from "../http/route.js";
 import { quantityIn, textIn } from "../query.js";
 import type { Appended } from "./appended.js";
@@ -86,7 +87,7 @@ export function appendRoute(node: MeshNode, repeats: Repeats, appended: Appended
       const room = account.queue("diskQueue", bytes);
       const queued = isThenable(room) ? await room : room;
       const memory = account.count("memory", bytes);
-      if (areLines) await account.step();
+      if (areLines) await account.turn();
       let unstored = portion.length;
       const onDisk = () => --unstored === 0 && queued.release();
       // Once the copies have come too late, the rest of the lines do not wait for them.
@@ -96,7 +97,7 @@ export function appendRoute(node: MeshNode, repeats: Repeats, appended: Appended
       );
       queued.release();
       memory.release();
-      if (areLines) await account.step();
+      if (areLines) await account.turn();
       for (const [at, outcome] of outcomes.entries()) {
         if (outcome.status === "rejected")
           throw areLines ? explained(outcome.reason, progress.lines, lines.length) : outcome.reason;
@@ -126,6 +127,8 @@ export function appendRoute(node: MeshNode, repeats: Repeats, appended: Appended
     checkTopic(node, client, "append", wanted.topic, wanted.mesh);
     const topic = events.topic(wanted.topic, wanted.mesh);
     checkWritable(topic);
+    // The event's headers can be copies of those of the request.
+    if (wanted.headers !== undefined) exchange.untilDone().count("memory", memoryOf(request));
     const body = await exchange.body();
     const areLines = LINES.test(mediaTypeIn(request));
     // An event stays for ever, so a forgotten one is not an empty one.
@@ -239,6 +242,7 @@ function eventHeaders(headers: Exchange["request"]["headers"]): Readonly<Record<
 
 /** Node.js reads headers as Latin-1, and most programs send UTF-8. */
 function utf8Of(text: string): string {
+  if (!/[^\0-\x7f]/.test(text)) return text;
   const utf8 = Buffer.from(text, "latin1").toString("utf8");
   return utf8.includes("\ufffd") ? text : utf8;
 }

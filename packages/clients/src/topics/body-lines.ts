@@ -26,7 +26,7 @@ export async function linesOf(body: Buffer, share: Share): Promise<Buffer[]> {
     if (!memory.tryResize(bytes)) throw noRoom(share);
   };
   for (let at = 0; at < body.length; at += PART_BYTES) {
-    await share.step();
+    await share.turn();
     take(() => text.push(body.subarray(at, at + PART_BYTES)));
     if (text.begun.length <= MAX_EVENT_BYTES + 1) continue;
     const why = `event ${lines.length + 1} has more than ${MAX_EVENT_BYTES} bytes; no event is stored`;

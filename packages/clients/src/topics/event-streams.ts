@@ -8,6 +8,7 @@
 import { once } from "node:events";
 import type { ServerResponse } from "node:http";
 import { MeshError } from "@meshwork/protocol";
+import { CLIENT_LEFT } from "../errors.js";
 import { COMMON_HEADERS } from "../http/answer.js";
 import type { Exchange } from "../http/route.js";
 import { type Format, HEARTBEAT, MEDIA_TYPES } from "./event-lines.js";
@@ -47,7 +48,7 @@ export class EventStream {
     this.info = info;
     this.#response = response;
     this.format = format;
-    response.once("close", () => this.#stop.abort());
+    response.once("close", () => this.#stop.abort(CLIENT_LEFT));
     // The client has gone; `close` follows.
     response.on("error", () => {});
   }

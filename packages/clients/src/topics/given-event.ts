@@ -14,10 +14,10 @@ export async function givenEvent(exchange: Exchange): Promise<Readonly<Record<st
   const text = (await exchange.body()).toString().trim();
   // The text takes as much memory as the body.
   exchange.untilDone().count("memory", text.length);
-  await exchange.share.step();
+  await exchange.share.turn();
   if (!text.startsWith("{")) return text;
   if (isTooNested(text)) throw new ClientError("MESH_E_INVALID_INPUT", "the body is not the line of an event");
-  await exchange.share.step();
+  await exchange.share.turn();
   let event: Readonly<Record<string, unknown>>;
   try {
     event = JSON.parse(text);

@@ -10,6 +10,7 @@ export async function keptSoFar(node: MeshNode, mesh: string, topic: string, sha
   const keepers = node.directory.entries({ mesh }).filter(({ record }) => keepsTopic(record.keeps, topic));
   // Keepers see all clients of this node as one peer, so one client must not fill that peer's queue.
   const slot = await share.queue("topicFigures", 1);
+  share.checkOpen();
   const { answers } = await askForStatus(node, keepers, topic).finally(() => slot.release());
   if (answers.length === 0) throw new MeshError("MESH_E_TIMEOUT", `no keeper of ${topic} in ${mesh} answers`);
   const all = new Position();

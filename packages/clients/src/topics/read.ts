@@ -257,7 +257,7 @@ async function admitted(
   pool: "memory" | "overhead",
   invalid: (text: string) => Error,
 ): Promise<Position> {
-  await share.step();
+  await share.turn();
   share.checkOpen();
   try {
     const position = gate.admit(text);

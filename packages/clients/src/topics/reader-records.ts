@@ -74,8 +74,12 @@ export function readerRecords(events: Pick<Events, "topic" | "clock">, ownMesh: 
       await records.claim(share);
       await store.save(done).catch(goOn);
     };
+    const remove = async () => {
+      await records.claim(share);
+      await store.remove().catch(goOn);
+    };
     return {
-      store: { save, remove: () => store.remove().catch(goOn) },
+      store: { save, remove },
       done: known?.done,
       epoch: { deletedMs: store.deletedMs, rewinds: known?.rewinds ?? 0 },
       isCurrent,

@@ -4,7 +4,7 @@
  * Owner: `serveClients`, which ends it with `close`. Bounds: the pools `httpReaders` and `stored`.
  */
 import { join } from "node:path";
-import { type Cursor, CursorFiles, type CursorName, MAX_POSITION_CHARS } from "@meshwork/events";
+import { CursorFiles, type CursorName, MAX_POSITION_CHARS } from "@meshwork/events";
 import { memoryOf, NodeDisk, type Position, type PositionGate, positionToText } from "@meshwork/log";
 import { clientUser, DecodeError, MeshError, type Shares } from "@meshwork/protocol";
 import { ClientError } from "../errors.js";
@@ -58,10 +58,10 @@ export class Readers {
   confirm(name: ReaderName, position: Position, gate: PositionGate): Promise<void> {
     return this.#with(name, async (reader) => {
       await reader.ready();
-      await reader.share.step();
-      const next = checkedSum(reader.cursor, position, gate);
-      reader.memory.resize(memoryOf(next));
-      await reader.share.step();
+      // The sum is a copy of the reader's position.
+      const slot = await reader.share.queue("httpConfirmations", 1);
+      reader.memory.resize(await memoryOfSum(reader, position, gate).finally(() => slot.release()));
+      await reader.share.turn();
       await reader.confirm(position);
     });
   }
@@ -125,14 +125,17 @@ const idOf = ({ client, topic, name }: ReaderName): string => `${client} ${topic
 
 const invalid = (detail: string) => new ClientError("MESH_E_INVALID_INPUT", detail);
 
-/** Returns the cursor's next position. It has to fit into its file, and the gate has to admit it again later. */
-function checkedSum(cursor: Cursor, position: Position, gate: PositionGate): Position {
+/** Resolves with the size of the cursor's next position. That has to fit into its file, and the gate has to admit it again later. */
+async function memoryOfSum({ cursor, share }: Reader, position: Position, gate: PositionGate): Promise<number> {
   try {
+    await share.turn();
     const next = cursor.including(position);
+    await share.turn();
     const text = positionToText(next);
     if (text.length > MAX_POSITION_CHARS) throw invalid("the position is too long");
+    await share.turn();
     gate.admit(text);
-    return next;
+    return memoryOf(next);
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
     throw invalid("the body holds no position of this topic");

@@ -90,7 +90,7 @@ async function sendUntilSlow(
   try {
     for (let portion = await nextPortion(); portion !== undefined; portion = await nextPortion()) {
       if (!(await portion.isTaken)) return false;
-      await share.step();
+      await share.turn();
     }
     return true;
   } finally {

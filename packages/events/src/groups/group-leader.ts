@@ -212,7 +212,7 @@ export class GroupLeader {
     const graceMs = Math.min(join.graceMs ?? 0, WORK_LIMITS.graceMs);
     const { signal } = this.#end;
     await this.#ready;
-    await share.step();
+    await share.turn();
     // The next leader has to know of every member that may be running jobs, and of where a new group has begun.
     if (this.#members.get(member)?.graceMs !== graceMs) {
       this.#members.set(member, { member, node, graceMs });

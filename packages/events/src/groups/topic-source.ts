@@ -121,10 +121,11 @@ export class TopicSource implements GroupSource {
   }
 
   async *readAgain(again: Position, signal: AbortSignal, onDiscarded: () => void): AsyncGenerator<LeaderJob> {
-    const { topics, key, group } = this.#options;
+    const { topics, key, group, share } = this.#options;
     const requests = new GroupRecords(await topics.at(failedTopicOf(key, group)).gateOfRecords());
-    const query = { key: recordKey("again", group), live: true, includeExpired: true, signal };
-    for await (const event of this.#events(groupsTopicOf(key), query)) {
+    // Unlike a read of jobs, this read waits for room, because each group searches all records.
+    const query = { key: recordKey("again", group), live: true, includeExpired: true, signal, share };
+    for await (const event of topics.readings.events(groupsTopicOf(key), query)) {
       requests.add(event);
       const request = event.more ? undefined : requests.get(query.key);
       if (request === undefined) continue;
@@ -165,7 +166,8 @@ export class TopicSource implements GroupSource {
   }
 
   async *others(skipped: Position, signal: AbortSignal): AsyncGenerator<DoneElsewhere> {
-    for await (const record of this.#store.later(this.#options.topics.host.self.id, signal)) {
+    const { topics, share } = this.#options;
+    for await (const record of this.#store.later(topics.host.self.id, signal, share)) {
       const { done, again } = record;
       if (!done.contains(skipped)) throw new MeshError("MESH_E_CLOSED", "another keeper has begun the group earlier");
       yield { done: done.without(record.skipped), again };

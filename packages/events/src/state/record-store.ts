@@ -3,7 +3,7 @@
  * resume on another machine.
  */
 import type { Position } from "@meshwork/log";
-import { encodeEvent, MAX_TIME_MS, MeshError, nextChangeTime } from "@meshwork/protocol";
+import { encodeEvent, MAX_TIME_MS, MeshError, nextChangeTime, type Share } from "@meshwork/protocol";
 import type { HostClock } from "../host.js";
 import type { ReadQuery } from "../topics/reading/query.js";
 import { appendTo, type Topic, WITHOUT_COPIES } from "../topics/topic.js";
@@ -62,10 +62,11 @@ export class RecordStore implements CursorStore {
    * Returns what others store under this key after `load`, as it arrives. Rejects if somebody deletes or rewinds the
    * group or reader, because this store's records no longer count then.
    */
-  async *later(self: string, signal: AbortSignal): AsyncGenerator<GroupRecord> {
+  async *later(self: string, signal: AbortSignal, share?: Share): AsyncGenerator<GroupRecord> {
     const { records, key } = this.#options;
     const found = this.#found;
-    for await (const events of records.read({ key, after: this.#loaded, live: true, includeExpired: true, signal })) {
+    const query = { key, after: this.#loaded, live: true, includeExpired: true, signal, share };
+    for await (const events of records.read(query)) {
       // An operator's command can run on this node, too. Its record is later than all that this store has written.
       const foreign = events.filter(
         ({ from, changedAtMs, body }) => from.id !== self || changedAtMs > this.#latestMs || body.length === 0,

@@ -19,35 +19,63 @@ export function isJson(text: string): boolean {
   }
 }
 
+const [QUOTE, COMMA, COLON, LIST, OBJECT, END] = [0x22, 0x2c, 0x3a, 0x5b, 0x7b, -1] as const;
+/** The code of each closing bracket is this much higher than that of its opening bracket. */
+const TO_CLOSING = 2;
+
 export function scansAsJson(text: string): boolean {
-  let at = 0;
-  const peek = () => {
-    while (text[at] === " " || text[at] === "\n" || text[at] === "\r" || text[at] === "\t") at++;
-    return text[at];
-  };
-  const take = (char: string) => peek() === char && ++at > 0;
-  const match = (pattern: RegExp) => {
-    pattern.lastIndex = at;
-    const isFound = pattern.test(text);
-    if (isFound) at = pattern.lastIndex;
-    return isFound;
-  };
-  const takeString = () => {
-    if (!take('"')) return false;
-    while (match(PLAIN_CHARS) && match(ESCAPE));
-    return text[at++] === '"';
-  };
-  /** Holds the closing bracket of each list and object that has begun. */
-  const open: string[] = [];
+  const scanner = new Scanner(text);
+  /** Holds the opening bracket of each list and object that has begun. */
+  const open = new Uint8Array(text.length);
+  let depth = 0;
   do {
-    if (open.at(-1) === "}" && !(takeString() && take(":"))) return false;
-    const closing = take("{") ? "}" : take("[") ? "]" : undefined;
-    if (closing !== undefined && !take(closing)) {
-      open.push(closing);
-      continue;
+    if (depth > 0 && open[depth - 1] === OBJECT && !(scanner.takeString() && scanner.take(COLON))) return false;
+    const first = scanner.peek();
+    if (first === LIST || first === OBJECT) {
+      scanner.take(first);
+      if (!scanner.take(first + TO_CLOSING)) {
+        open[depth++] = first;
+        continue;
+      }
+    } else if (!(first === QUOTE ? scanner.takeString() : scanner.match(WORD))) return false;
+    while (depth > 0 && !scanner.take(COMMA)) if (!scanner.take(open[--depth]! + TO_CLOSING)) return false;
+  } while (depth > 0);
+  return scanner.peek() === END;
+}
+
+class Scanner {
+  readonly #text: string;
+  #at = 0;
+
+  constructor(text: string) {
+    this.#text = text;
+  }
+
+  /** Skips white space, and returns the code of the next character. */
+  peek(): number {
+    for (; this.#at < this.#text.length; this.#at++) {
+      const code = this.#text.charCodeAt(this.#at);
+      if (code !== 32 && code !== 10 && code !== 13 && code !== 9) return code;
     }
-    if (closing === undefined && !(peek() === '"' ? takeString() : match(WORD))) return false;
-    while (open.length > 0 && !take(",")) if (!take(open.pop()!)) return false;
-  } while (open.length > 0);
-  return peek() === undefined;
+    return END;
+  }
+
+  take(code: number): boolean {
+    const isNext = this.peek() === code;
+    if (isNext) this.#at++;
+    return isNext;
+  }
+
+  match(pattern: RegExp): boolean {
+    pattern.lastIndex = this.#at;
+    const isFound = pattern.test(this.#text);
+    if (isFound) this.#at = pattern.lastIndex;
+    return isFound;
+  }
+
+  takeString(): boolean {
+    if (!this.take(QUOTE)) return false;
+    while (this.match(PLAIN_CHARS) && this.match(ESCAPE));
+    return this.#text.charCodeAt(this.#at++) === QUOTE;
+  }
 }

@@ -14,6 +14,7 @@ const FLUSH_MS = 100;
 /** The position is written only at this interval, because it is long if the topic has many writers. */
 const POSITION_MS = 5_000;
 const SPARE_BYTES = 1024 * 1024;
+const PART_CHARS = 256 * 1024;
 
 export interface Change {
   readonly key: string;
@@ -149,26 +150,29 @@ export class TableFile {
     if (this.#isStale || this.#bytes > 1.5 * table.bytes() + SPARE_BYTES) {
       // A new file needs a position, so the rewrite waits for the next one.
       if (progress === undefined) return;
-      const text = await this.#textOf(table.changes(), progress);
-      await folder.replaceText(name, text);
-      this.#bytes = text.length;
+      this.#bytes = 0;
+      await folder.replaceText(name, this.#partsOf(table.changes(), progress));
       this.#isStale = false;
       return;
     }
-    const text = await this.#textOf(changes, progress);
-    await folder.appendText(name, text);
-    this.#bytes += text.length;
+    await folder.appendText(name, this.#partsOf(changes, progress));
   }
 
-  async #textOf(changes: readonly Change[], progress: Progress | undefined): Promise<string> {
-    const lines: string[] = [];
+  /** Yields the lines a few at a time, and adds them to the size of the file. */
+  async *#partsOf(changes: readonly Change[], progress: Progress | undefined): AsyncGenerator<string> {
+    let part = "";
     for (const change of changes) {
       const turn = this.#options.step?.();
       if (turn !== undefined) await turn;
-      lines.push(lineOf(change));
+      part += lineOf(change);
+      if (part.length < PART_CHARS) continue;
+      this.#bytes += part.length;
+      yield part;
+      part = "";
     }
-    if (progress !== undefined) lines.push(checkedLine(progress));
-    return lines.join("");
+    if (progress !== undefined) part += checkedLine(progress);
+    this.#bytes += part.length;
+    yield part;
   }
 
   async close(): Promise<void> {

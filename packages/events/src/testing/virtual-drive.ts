@@ -95,9 +95,9 @@ export class VirtualDrive {
       spaceSync: space,
       readText: (name) => later(() => readText(name)),
       readTextSync: readText,
-      replaceText: (name, text) => later(() => replaceText(name, text)),
+      replaceText: (name, text) => whole(text).then((all) => later(() => replaceText(name, all))),
       replaceTextSync: replaceText,
-      appendText: (name, text) => later(() => appendText(name, text)),
+      appendText: (name, text) => whole(text).then((all) => later(() => appendText(name, all))),
       appendTextSync: appendText,
     };
   }
@@ -120,4 +120,11 @@ function counted(file: DiskFile, life: VirtualProcess): DiskFile {
 
 function fail(code: string): never {
   throw Object.assign(new Error(code), { code });
+}
+
+async function whole(text: Parameters<Folder["appendText"]>[1]): Promise<string> {
+  if (typeof text === "string") return text;
+  let all = "";
+  for await (const part of text) all += part;
+  return all;
 }

@@ -1,17 +1,45 @@
 /**
  * Counts what a writer has pushed against its share, from the first byte of a batch until the batch is on the disk.
  *
+ * Some batches take far more time than their bytes. Such a batch weighs more, and batches are stored in portions of a
+ * limited weight, so that other users get their turn in between.
+ *
  * Owner: the writer's stream. Its share gives the bytes back when the stream ends.
  */
-import { type Batch, MAX_BATCH_BYTES, QUESTION } from "@meshwork/log";
+import { type Batch, type Log, MAX_BATCH_BYTES, POSITION_LIMITS, type Position, QUESTION } from "@meshwork/log";
 import { isThenable, type Share } from "@meshwork/protocol";
 import type { Channel, Receiver } from "@meshwork/replicator";
 
+/** Weights are in bytes. Storing a portion of this weight takes about 5 ms of processor time. */
+const PORTION_WEIGHT = 2 * 2 ** 20;
+/** A batch that does not follow the previous one needs a check of its own signature. */
+const SIGNATURE_WEIGHT = 16 * 1024;
+/** Placing a batch among several incarnations compares it with each branch, and walks their lineages. */
+const BRANCH_WEIGHT = 1_024;
+const INCARNATION_WEIGHT = 200;
+
+function weightOf(seen: Position, batch: Batch, previous: Batch | undefined): number {
+  const { writer, incarnation, before, bytes } = batch;
+  const ends = seen.endsOf(writer);
+  const weight = bytes.length + (previous === undefined || previous.hash === before ? 0 : SIGNATURE_WEIGHT);
+  if (ends.length === 1 && ends[0]!.incarnation === incarnation) return weight;
+  const steps = Math.min(POSITION_LIMITS.incarnations, seen.incarnations.countOf(writer) * ends.length);
+  return weight + BRANCH_WEIGHT * ends.length + INCARNATION_WEIGHT * steps;
+}
+
+/** Returns the next portion, which has at least one batch. */
+function portionOf(seen: Position, batches: readonly Batch[], from: number) {
+  let [end, weight] = [from, 0];
+  for (; end < batches.length && weight < PORTION_WEIGHT; end++)
+    weight += weightOf(seen, batches[end]!, batches[end - 1]);
+  return { portion: end - from === batches.length ? batches : batches.slice(from, end), weight };
+}
+
 const sizeOf = (batches: readonly Batch[]): number => batches.reduce((sum, { bytes }) => sum + bytes.length, 0);
 
-/** Wraps a writer's stream, and the receiver that stores its events. The stream fails if its peer has no room. */
-export function pacedPush(channel: Channel, receive: Receiver, share: Share): readonly [Channel, Receiver] {
-  const unstored = share.count("memory");
+/** Wraps a writer's stream, and the receiver that stores its events in `log`. The stream fails if its peer has no room. */
+export function pacedPush(channel: Channel, receive: Receiver, share: Share, log: Log): readonly [Channel, Receiver] {
+  const unstored = share.count("pushedBatches");
   let storing: Promise<void> | undefined;
   const read: Channel["read"] = (take) =>
     channel.read((chunk) => {
@@ -20,20 +48,32 @@ export function pacedPush(channel: Channel, receive: Receiver, share: Share): re
       return take(chunk) ?? (unstored.amount > MAX_BATCH_BYTES ? storing?.catch(() => {}) : undefined);
     });
   // Events still wait for the disk after their stream has ended, so the account holds them.
-  const storeInTurn = async (batches: readonly Batch[], store: Parameters<Receiver>[1]) => {
-    const room = share.account.queue("diskQueue", sizeOf(batches));
+  const storeInTurn = async (batches: readonly Batch[], weight: number, store: Parameters<Receiver>[1]) => {
+    const room = share.account.queue("diskQueue", weight);
     const hold = isThenable(room) ? await room : room;
     try {
+      if (isThenable(room)) await share.turn();
+      if (isThenable(room)) share.checkOpen();
       await store(batches);
     } finally {
       hold.release();
     }
   };
-  const receivePaced: Receiver = (batches, store) => {
-    const receiveNow = () => receive(batches, (admitted) => storeInTurn(admitted, store));
+  const receiveInPortions: Receiver = async (batches, store) => {
+    for (let at = 0; at < batches.length; ) {
+      const turn = share.step();
+      if (turn !== undefined) await turn;
+      // The writer sends the rest again when it is back.
+      if (turn !== undefined || at > 0) share.checkOpen();
+      const { portion, weight } = portionOf(log.seen, batches, at);
+      at += portion.length;
+      await receive(portion, (admitted) => storeInTurn(admitted, weight, store));
+    }
     // A question may follow the batches.
-    const release = () => unstored.set(Math.max(0, unstored.amount - sizeOf(batches) - QUESTION.length));
-    storing = (share.step()?.then(receiveNow) ?? receiveNow()).then(release);
+    unstored.set(Math.max(0, unstored.amount - sizeOf(batches) - QUESTION.length));
+  };
+  const receivePaced: Receiver = (batches, store) => {
+    storing = receiveInPortions(batches, store);
     return storing;
   };
   return [withRead(channel, read), receivePaced];

@@ -76,7 +76,7 @@ export class TopicPeerHandlers {
     const { topic: name, starts: offered, source } = decodeTopicGive(body);
     const key = realms.keyFor(from, name, "write");
     await this.#serve(key, async (replica) => {
-      await share.step();
+      await share.turn();
       share.checkOpen();
       const theirs = replica.log.admit(offered);
       // A keeper that closes also pushes events of other writers. Their rights are checked for each batch.
@@ -85,13 +85,15 @@ export class TopicPeerHandlers {
       share.hold("overhead", memoryOf(theirs));
       // The pass of a new writer is stored with its first event instead.
       if (replica.hasEventsOf(from.id)) passes.remember(key, from.id);
-      const [channel, receive] = pacedPush(stream, receivers.forWriter(key, call), share);
+      const [channel, receive] = pacedPush(stream, receivers.forWriter(key, call), share, replica.log);
       const claim = source === undefined ? undefined : claims.take(key, source, channel.reset);
       const receiveClaimed: Receiver | undefined =
         claim && ((batches, store) => receive(batches, (admitted) => claim.write(() => store(admitted))));
       signal.addEventListener("abort", channel.destroy);
       try {
         if (claim !== undefined) await claim.ready();
+        await share.turn();
+        share.checkOpen();
         await replica.server.acceptPush(channel, theirs, from.id, receiveClaimed ?? receive);
       } finally {
         claim?.release();
@@ -112,7 +114,7 @@ export class TopicPeerHandlers {
         if (live && keepers.of(key).length > 0)
           channel.reset(new MeshError("MESH_E_OVERLOADED", "this keeper takes no events now, others do"));
       });
-      await share.step();
+      await share.turn();
       const tracker = replica.activity?.track({ id: from.id, name: from.name, client, isLive: live });
       try {
         await replica.server.read(channel, body, signal, tracker, share);
@@ -160,7 +162,7 @@ export class TopicPeerHandlers {
     }
     rights.check(key, from, "readers");
     return this.#serve(key, async ({ server }) => {
-      await share.step();
+      await share.turn();
       const own = server.compare(body, from.id);
       // The replica has to stay open, so that it can pull what it lacks.
       if (Buffer.compare(own, digest) !== 0) await replicas.open(key, share);
@@ -173,7 +175,7 @@ export class TopicPeerHandlers {
     const key = realms.keyFor(from, decodeTopicGive(body).topic, "read");
     rights.check(key, from, "readers");
     return this.#serve(key, async ({ server }) => {
-      await share.step();
+      await share.turn();
       signal.throwIfAborted();
       return server.incarnations(body);
     });
@@ -192,14 +194,20 @@ export class TopicPeerHandlers {
     const topic = this.#topics.at(key);
     await topic.claim(share);
     const hold = await share.account.queue("diskQueue", event.length);
-    return asJson((await appendTo(topic, new Uint8Array(event)).finally(() => hold.release())).n);
+    // The log holds a copy of the event.
+    const copy = share.account.count("memory", event.length);
+    const { n } = await appendTo(topic, new Uint8Array(event)).finally(() => {
+      hold.release();
+      copy.release();
+    });
+    return asJson(n);
   }
 }
 
 /** Figures take long to collect, so a peer gets one answer after the other. */
 async function inTurn({ share, signal }: SharedCall, collect: () => Promise<unknown>): Promise<Uint8Array> {
   await share.queue("topicFigures", 1);
-  await share.step();
+  await share.turn();
   signal.throwIfAborted();
   return asJson(await collect());
 }

@@ -348,6 +348,11 @@ export class BatchSplitter {
     } else batches.push(decodeBatch(bytes));
   }
 
+  /** The bytes that have arrived of an incomplete batch. */
+  get unfinishedBytes(): number {
+    return this.#size;
+  }
+
   /** Frees the bytes of an incomplete batch, because an error can keep a failed stream in memory. */
   discard(): void {
     this.#parts = [];

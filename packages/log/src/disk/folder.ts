@@ -1,6 +1,6 @@
 /** A directory of a node's data. It holds the files of a log and small text files, and reports its disk's space. */
 import { appendFileSync, readFileSync, renameSync, type StatsFs, statfsSync, writeFileSync } from "node:fs";
-import { appendFile, readFile, rename, statfs, writeFile } from "node:fs/promises";
+import { readFile, rename, statfs, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type Disk, NodeDisk, PRIVATE_FOLDER } from "./disk.js";
 import { makeDirectory } from "./make-directory.js";
@@ -9,6 +9,9 @@ export interface DiskSpace {
   readonly freeBytes: number;
   readonly sizeBytes: number;
 }
+
+/** A long text comes in parts, so that it need not lie in memory as a whole. */
+export type Text = string | AsyncIterable<string>;
 
 /**
  * Text files are not synced, so a power failure can undo their last changes. They hold only what a node can rebuild or
@@ -25,9 +28,9 @@ export interface Folder extends Disk {
   readText(name: string): Promise<string>;
   readTextSync(name: string): string;
   /** Also creates the folder if it is missing. */
-  replaceText(name: string, text: string): Promise<void>;
+  replaceText(name: string, text: Text): Promise<void>;
   replaceTextSync(name: string, text: string): void;
-  appendText(name: string, text: string): Promise<void>;
+  appendText(name: string, text: Text): Promise<void>;
   appendTextSync(name: string, text: string): void;
 }
 
@@ -65,7 +68,7 @@ export class NodeFolder extends NodeDisk implements Folder {
     return readFileSync(join(this.path, name), "utf8");
   }
 
-  async replaceText(name: string, text: string): Promise<void> {
+  async replaceText(name: string, text: Text): Promise<void> {
     const file = join(this.path, name);
     this.make();
     await writeFile(`${file}.new`, text, PRIVATE_FILE);
@@ -78,8 +81,8 @@ export class NodeFolder extends NodeDisk implements Folder {
     renameSync(`${file}.new`, file);
   }
 
-  appendText(name: string, text: string): Promise<void> {
-    return appendFile(join(this.path, name), text, PRIVATE_FILE);
+  appendText(name: string, text: Text): Promise<void> {
+    return writeFile(join(this.path, name), text, { ...PRIVATE_FILE, flag: "a" });
   }
 
   appendTextSync(name: string, text: string): void {

@@ -8,7 +8,7 @@ import { MeshError } from "@meshwork/protocol";
 import type { Batch } from "../batches/batch.js";
 import { Incarnations } from "../positions/incarnations.js";
 import { Position } from "../positions/position.js";
-import { hasRoomForBranch } from "../positions/position-text.js";
+import { areDecodable, hasRoomForBranch } from "../positions/position-text.js";
 
 export const MAX_WRITERS = 10_000;
 /**
@@ -50,12 +50,15 @@ export class Intake {
     const ends = coming.endsOf(writer);
     if (ends.length === 0 && seen.writerCount + this.#newWriters >= MAX_WRITERS)
       return overloaded(`a topic takes the events of ${MAX_WRITERS} nodes`);
-    if (ends.length > 0 && !ends.some((end) => end.incarnation === incarnation)) {
-      const isKnown = seen.incarnations.originOf(writer, incarnation) !== undefined;
-      if (!isKnown && !mayGrow("incarnation")) return overloaded(`the events of ${id} name too many restarts`);
-      if (forks(coming, batch) && !(hasRoomForBranch(seen, writer, incarnation, ends) && mayGrow("branch")))
-        return overloaded(`the events of ${id} have too many branches`);
+    const known = seen.incarnations.originOf(writer, incarnation);
+    const isEnd = ends.some((end) => end.incarnation === incarnation);
+    if (ends.length > 0 && (known?.from !== origin.from || known.previous !== origin.previous)) {
+      const fits = areDecodable(knowing(seen, batch), writer, ends);
+      if (!fits || (!isEnd && !mayGrow("incarnation"))) return overloaded(`the events of ${id} name too many restarts`);
     }
+    const isFork = ends.length > 0 && !isEnd && forks(coming, batch);
+    if (isFork && !(hasRoomForBranch(seen, writer, incarnation, ends) && mayGrow("branch")))
+      return overloaded(`the events of ${id} have too many branches`);
     seen.incarnations.learn(writer, incarnation, origin);
     const isFull = ends.some(({ gaps }) => gaps.length >= MAX_GAPS);
     if (isFull && first > 1 && coming.missing(writer, incarnation, first - 1, first - 1).length > 0)
@@ -67,13 +70,19 @@ export class Intake {
   }
 }
 
+/** Returns a trial with the batch's origin, so that the log does not learn the origin of a batch that it refuses. */
+function knowing({ incarnations }: Position, { writer, incarnation, origin }: Batch): Incarnations {
+  const trial = new Incarnations(incarnations);
+  trial.learn(writer, incarnation, origin);
+  return trial;
+}
+
 /** Whether the batch would give its writer a further end. */
-function forks(coming: Position, { writer, incarnation, origin, first, last }: Batch): boolean {
+function forks(coming: Position, batch: Batch): boolean {
+  const { writer, incarnation, origin, first, last } = batch;
   const ends = coming.endsOf(writer);
   if (ends.some((end) => end.incarnation === origin.previous && end.n < origin.from)) return false;
-  // The trial has its own incarnations, so that the log does not learn the origin of a batch that it refuses.
-  const trial = new Position(new Incarnations(coming.incarnations), [[writer, ends]]);
-  trial.incarnations.learn(writer, incarnation, origin);
+  const trial = new Position(knowing(coming, batch), [[writer, ends]]);
   trial.add(writer, incarnation, first, last);
   return trial.endsOf(writer).length > ends.length;
 }

@@ -50,7 +50,7 @@ export interface ChunkPace {
   readonly chunkBytes: number;
   beforeChunk(bytes: number): Promise<void>;
   /** Called before bytes are decoded. */
-  step(): Promise<void> | undefined;
+  turn(): Promise<void> | undefined;
   afterChunk(batches: readonly Batch[]): Promise<void> | undefined;
 }
 
@@ -289,7 +289,7 @@ async function readBatches(
   pace?: ChunkPace,
 ): Promise<ReadBatches> {
   const chunk = await file.read(at, Math.min(pace?.chunkBytes ?? CHUNK_BYTES, end - at));
-  await pace?.step();
+  await pace?.turn();
   const batches: Batch[] = [];
   let used = 0;
   for (;;) {
@@ -324,7 +324,7 @@ function wholeBatch(bytes: Buffer): Batch | undefined {
 
 async function batchAt(file: DiskFile, at: number, end: number, pace?: ChunkPace): Promise<Batch | undefined> {
   const bytes = await file.read(at, Math.min(MAX_BATCH_BYTES, end - at));
-  await pace?.step();
+  await pace?.turn();
   return wholeBatch(bytes);
 }
 

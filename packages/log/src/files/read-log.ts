@@ -199,7 +199,7 @@ async function firstUnread(source: LogSource, position: Position, { share }: Pac
   while (low < high) {
     const middle = Math.ceil((low + high) / 2);
     const before = await headOf(source, candidates[middle]!.name);
-    await share?.step();
+    await share?.turn();
     if (before !== undefined && hasRead(before)) low = middle;
     else high = middle - 1;
   }
@@ -293,7 +293,7 @@ function readFile(disk: LogDisk, { name, size }: LogFile, pacing: Pacing, take: 
     get chunkBytes() {
       return pace.chunkBytes;
     },
-    step: () => pace.step(),
+    turn: () => pace.turn(),
     afterChunk: (batches) => pace.afterChunk(batches),
   };
   pacing.signal?.throwIfAborted();

@@ -60,15 +60,15 @@ export class ReadPace implements ChunkPace {
     if (!signal?.aborted) share.checkOpen();
   }
 
-  step(): Promise<void> | undefined {
-    return this.#pacing.share?.step();
+  turn(): Promise<void> | undefined {
+    return this.#pacing.share?.turn();
   }
 
-  /** Counts the chunk as it lies in memory. Returns a promise if the user has to wait for its time. */
+  /** Counts the chunk as it lies in memory. Resolves when it is the user's turn. */
   afterChunk(batches: readonly Batch[]): Promise<void> | undefined {
     const bytes = this.#hold && batches[0]?.bytes.buffer.byteLength;
     if (bytes !== undefined) this.#hold!.set(bytes + BATCH_OBJECT_BYTES * batches.length);
-    return this.step();
+    return this.turn();
   }
 
   release(): void {

@@ -48,6 +48,11 @@ export class Incarnations {
     return count;
   }
 
+  /** Counts the incarnations of one writer that are stored here. */
+  countOf(writer: string): number {
+    return this.#origins.get(writer)?.size ?? 0;
+  }
+
   originOf(writer: string, incarnation: string): Origin | undefined {
     return this.#known?.originOf(writer, incarnation) ?? this.#origins.get(writer)?.get(incarnation);
   }

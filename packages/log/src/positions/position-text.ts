@@ -176,6 +176,15 @@ export function hasRoomForBranch(
 }
 
 /**
+ * Whether other nodes could still decode these ends of a writer if their lineages were those of `incarnations`. An
+ * origin that becomes known late can make many lineages longer at once.
+ */
+export function areDecodable(incarnations: Incarnations, writer: string, ends: readonly End[]): boolean {
+  const branches = ends.map(({ incarnation }) => incarnation);
+  return ends.length <= 1 || countSteps(incarnations, writer, branches) <= POSITION_LIMITS.incarnations;
+}
+
+/**
  * Counts the incarnations along the lineages of a writer's branches. Comparing positions walks these lineages, and a
  * few bytes could describe very many long lineages, so callers limit this count.
  */

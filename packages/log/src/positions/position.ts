@@ -110,8 +110,11 @@ export class Position {
   #shared(writer: string, end: End, branch: ReadonlyMap<string, number>): number {
     const own = branch.get(end.incarnation);
     if (own !== undefined) return Math.min(own, end.n);
-    for (const [incarnation, n] of this.incarnations.branch(writer, end.incarnation, end.n)) {
-      const same = branch.get(incarnation);
+    // The walk ends where the two branches meet, which is usually long before the end of the lineage.
+    let { n } = end;
+    for (const [, { from, previous }] of this.incarnations.line(writer, end.incarnation)) {
+      n = Math.min(n, from - 1);
+      const same = previous === undefined ? undefined : branch.get(previous);
       if (same !== undefined) return Math.min(same, n);
     }
     return 0;

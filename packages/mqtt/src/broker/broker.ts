@@ -104,7 +104,15 @@ export class Broker {
     this.dispatcher = dispatcher;
     this.shared = shared;
     this.intake = new Intake({ ...options, topic, dispatcher });
-    this.sessions = new SessionRegistry({ store, dispatcher, shared, limits, publishWill, onError: store.warn });
+    this.sessions = new SessionRegistry({
+      store,
+      dispatcher,
+      shared,
+      shares,
+      limits,
+      publishWill,
+      onError: store.warn,
+    });
     this.received = new ReceivedMessages({ topic, store, sessions: this.sessions.connected });
     this.unusedGroups = new UnusedGroups(options);
     this.system = new SystemTopics({

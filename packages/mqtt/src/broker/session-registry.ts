@@ -3,9 +3,11 @@
  *
  * Owner: the broker, which ends it with `close`. Bound: one session for each connection.
  */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import { SharedWrite } from "@meshwork/events";
 import { positionToText } from "@meshwork/log";
+import type { Shares } from "@meshwork/protocol";
 import { type HubLimits, noRoom } from "../limits.js";
 import { parseShared } from "../packets/filters.js";
 import { type Delivery, removeEvent } from "../sessions/delivery.js";
@@ -30,6 +32,7 @@ const DRAIN_CHECK_MS = 20;
 
 export interface SessionRegistryOptions {
   readonly store: SessionStore;
+  readonly shares: Shares;
   readonly dispatcher: Dispatcher;
   readonly shared: SharedSubscriptions;
   readonly limits: HubLimits;
@@ -45,7 +48,7 @@ export interface Opening extends Omit<SessionOptions, "record" | "feed" | "limit
 
 export class SessionRegistry {
   readonly connected = new Set<Session>();
-  readonly wills = new Wills((last) => this.#publishWill(last));
+  readonly wills: Wills;
   readonly #options: SessionRegistryOptions;
   #timer: NodeJS.Timeout | undefined;
   #checkpoints = 0;
@@ -54,6 +57,7 @@ export class SessionRegistry {
 
   constructor(options: SessionRegistryOptions) {
     this.#options = options;
+    this.wills = new Wills(options.shares, (last) => this.#publishWill(last));
   }
 
   /** Takes over the sessions that the last run of the hub has left. */

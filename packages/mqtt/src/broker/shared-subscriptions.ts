@@ -9,7 +9,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import type { Groups, Joining, Membership, Topic } from "@meshwork/events";
 import type { Position } from "@meshwork/log";
 import { type GroupJob, type GroupResult, type Hold, type Share, WORK_LIMITS } from "@meshwork/protocol";
-import { LimitError } from "../limits.js";
+import { LimitError, noRoom } from "../limits.js";
 import { topicMatcher } from "../packets/filters.js";
 import { Reason } from "../packets/packet.js";
 import { deliveryOf, hasEvent } from "../sessions/delivery.js";
@@ -27,6 +27,8 @@ const LEAVING_MS = 1_000;
 const PARTS_MS = 60_000;
 /** While the queues of all members are full, a large message stays on the disk, and the hub looks again after this time. */
 const FULL_QUEUES_MS = 100;
+/** The reads with which a group begins take about this much memory. */
+const BEGINNING_BYTES = 64 * 1024;
 
 type Answer = (result: Omit<GroupResult, "id">) => void;
 
@@ -82,6 +84,8 @@ export class SharedSubscriptions {
   #join(session: Session, subscription: Subscribed, filter: string, isNew: boolean): Group {
     const { groups, topic, unwanted } = this.#options;
     const { account } = session.share;
+    // A group goes on beginning if its client unsubscribes at once, although it has no slot any more.
+    if (isNew && !account.hasRoom("overhead", BEGINNING_BYTES)) throw noRoom(account, "overhead", BEGINNING_BYTES);
     const slot = account.tryHold("mqttSharedSubscriptions");
     if (slot === undefined)
       throw new LimitError(Reason.quotaExceeded, "its user has too many shared subscriptions", "sharedSubscriptions");
@@ -109,7 +113,8 @@ export class SharedSubscriptions {
       ]);
       group.unwanted = found;
     };
-    group.begun = begin();
+    const memory = account.count("overhead", BEGINNING_BYTES);
+    group.begun = begin().finally(() => memory.release());
     return group;
   }
 

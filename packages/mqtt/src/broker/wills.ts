@@ -1,9 +1,12 @@
 /**
  * The wills of clients whose connection has ended without a word, until their delay is over.
  *
- * Owner: the registry, which ends it with `close`. Bound: one will for each client.
+ * Owner: the registry, which ends it with `close`. Bound: one will for each client, and the pool `stored`.
  */
+import { clientUser, type Hold, type Shares } from "@meshwork/protocol";
 import type { Will } from "../packets/packet.js";
+import { propertiesSize } from "../packets/properties.js";
+import { userOf } from "../sessions/client-id.js";
 
 /** Node.js has no longer timers. */
 const MAX_TIMER_MS = 2 ** 31 - 1;
@@ -19,11 +22,22 @@ export interface LastWill {
 export const delayMsOf = (will: Will, expirySeconds: number): number =>
   1_000 * Math.min(will.properties.willDelayInterval ?? 0, expirySeconds);
 
+/** The payload keeps its whole packet in memory, and the properties are there once more as strings. */
+const memoryOf = ({ payload, properties }: Will): number => 1_024 + payload.length + 3 * propertiesSize(properties);
+
+interface Waiting {
+  readonly last: LastWill;
+  readonly timer: NodeJS.Timeout;
+  readonly memory: Hold;
+}
+
 export class Wills {
-  readonly #waiting = new Map<string, { readonly last: LastWill; readonly timer: NodeJS.Timeout }>();
+  readonly #waiting = new Map<string, Waiting>();
+  readonly #shares: Shares;
   readonly #publish: (last: LastWill) => void;
 
-  constructor(publish: (last: LastWill) => void) {
+  constructor(shares: Shares, publish: (last: LastWill) => void) {
+    this.#shares = shares;
     this.#publish = publish;
   }
 
@@ -39,23 +53,29 @@ export class Wills {
     }
     const waitMs = Math.min(delayMs, MAX_TIMER_MS);
     const timer = setTimeout(() => {
-      this.#waiting.delete(last.clientId);
+      this.#take(last.clientId);
       this.send(last, delayMs - waitMs);
     }, waitMs);
-    this.#waiting.set(last.clientId, { last, timer: timer.unref() });
+    const memory = this.#shares.open(clientUser(userOf(last.clientId))).count("stored", memoryOf(last.will));
+    this.#waiting.set(last.clientId, { last, timer: timer.unref(), memory });
     return true;
   }
 
   /** The client is back. If it does not resume its session, the session has ended, and the will is sent now. */
   returned(clientId: string, isResumed: boolean): void {
+    const last = this.#take(clientId);
+    if (last !== undefined && !isResumed) this.#publish(last);
+  }
+
+  #take(clientId: string): LastWill | undefined {
     const waiting = this.#waiting.get(clientId);
     clearTimeout(waiting?.timer);
+    waiting?.memory.release();
     this.#waiting.delete(clientId);
-    if (waiting !== undefined && !isResumed) this.#publish(waiting.last);
+    return waiting?.last;
   }
 
   close(): void {
-    for (const { timer } of this.#waiting.values()) clearTimeout(timer);
-    this.#waiting.clear();
+    for (const clientId of [...this.#waiting.keys()]) this.#take(clientId);
   }
 }

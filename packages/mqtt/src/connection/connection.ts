@@ -6,9 +6,9 @@
  */
 
 import type { Duplex } from "node:stream";
-import { clientUser, type Share, type User } from "@meshwork/protocol";
+import { clientUser, POOLS, type Share, type User } from "@meshwork/protocol";
 import type { Broker } from "../broker/broker.js";
-import type { Fault } from "../limits.js";
+import { type Fault, noRoom } from "../limits.js";
 import type { Framing } from "../listeners/incoming.js";
 import { unanswered } from "../packets/decode.js";
 import { encodeHead, encodePacket } from "../packets/encode.js";
@@ -40,6 +40,8 @@ const DEFAULT_RECEIVE_MAXIMUM = 65_535;
 const MAX_CLIENT_ID_BYTES = 1_024;
 /** After this time, a large packet is read without room, because those before it may come over slow lines. */
 const ROOM_MS = 3_000;
+/** The objects of a connection take about this much memory. */
+const CONNECTION_BYTES = POOLS.mqttConnections.within!.bytes;
 /** A payload of this size is written as it is, so that all its receivers share one copy. */
 const UNCOPIED_BYTES = 16 * 1024;
 
@@ -113,6 +115,10 @@ export class Connection implements SessionClient {
       onError: (error) => this.fail(isTooLarge(error) ? tooLarge(broker.limits.packetBytes) : error),
       onEnd: () => this.#close(),
     });
+    stream.once("close", () => this.#lingers());
+    // The user has a slot only from the login on.
+    if (this.#share.tryHold("overhead", CONNECTION_BYTES) === undefined)
+      queueMicrotask(() => this.fail(noRoom(this.#share, "overhead", CONNECTION_BYTES)));
   }
 
   /** Undefined until the client has logged in. */
@@ -142,6 +148,10 @@ export class Connection implements SessionClient {
     return this.#share.step();
   }
 
+  turn(): Promise<void> {
+    return this.#share.turn();
+  }
+
   get isTight(): boolean {
     return this.#memory.isTight;
   }
@@ -167,7 +177,8 @@ export class Connection implements SessionClient {
         this.#input.bytes +
         this.#output.copiedBytes +
         (framing?.bufferedBytes() ?? 0) +
-        (this.#parts?.publications.bytes ?? 0),
+        (this.#parts?.publications.bytes ?? 0) +
+        (this.#parts?.subscribing.bytes ?? 0),
       messageBytes: () => (this.session?.outbox.memoryBytes ?? 0) + this.#output.uncopiedBytes,
       messages: () => (this.session?.outbox.size ?? 0) + this.#output.uncopied.size,
       payloads: () => [...(this.session?.outbox.payloads() ?? []), ...this.#output.uncopied],
@@ -207,9 +218,12 @@ export class Connection implements SessionClient {
       case "pubcomp":
         return void takeAcknowledgement(parts, packet);
       case "subscribe":
-        return void parts.subscribing.subscribe(packet);
       case "unsubscribe":
-        return void parts.subscribing.unsubscribe(packet);
+        // Without a client and a lasting session, these packets would take much time and change nothing.
+        if (this.#options.stream.destroyed && !parts.session.isLasting) return;
+        return void (packet.type === "subscribe"
+          ? parts.subscribing.subscribe(packet)
+          : parts.subscribing.unsubscribe(packet));
       case "pingreq":
         return void this.#write({ type: "pingresp" });
       case "disconnect":
@@ -311,6 +325,16 @@ export class Connection implements SessionClient {
   }
 
   // The end
+
+  /** The socket has closed. Packets that have arrived may still wait, although the connection has no slot any more. */
+  #lingers(): void {
+    const { session } = this;
+    if (this.#isClosed || session === undefined) return;
+    this.#share.count("overhead", CONNECTION_BYTES);
+    // These subscriptions would only make each of the waiting messages dearer.
+    for (const { filter } of session.isLasting ? [] : [...session.subscriptions.values()])
+      this.#options.broker.sessions.unsubscribe(session, filter);
+  }
 
   #disconnect(session: Session, { reason, properties }: Disconnect): void {
     const expirySeconds = properties?.sessionExpiryInterval;

@@ -6,13 +6,17 @@
  *
  * Owner: a connection. Bounds: one packet that arrives, and `MAX_AHEAD_BYTES` behind a packet that waits.
  */
+
 import type { Duplex } from "node:stream";
 import { type Hold, isThenable } from "@meshwork/protocol";
 import type { ClientPacket } from "../packets/packet.js";
 import type { PacketSplitter } from "../packets/packet-splitter.js";
+import { objectBytesOf } from "./subscribing.js";
 
 const MAX_AHEAD_BYTES = 256 * 1024;
 const LARGE_BYTES = 128 * 1024;
+/** Node reads a paused socket once more, and tells nobody. */
+const READ_BYTES = 64 * 1024;
 /** A chunk takes about this much memory besides its bytes. */
 const CHUNK_OBJECT_BYTES = 200;
 
@@ -45,6 +49,8 @@ export class Input {
   #bytes = 0;
   /** The size of the chunk whose packets are being handled, and of a packet that it has completed. */
   #currentBytes = 0;
+  /** The memory of the objects of the packet that was decoded last. The splitter holds it until the next one. */
+  #objectBytes = 0;
   #packets: Generator<ClientPacket> | undefined;
   /** The packet that waits. */
   #next: ClientPacket | undefined;
@@ -78,8 +84,9 @@ export class Input {
     return (
       this.#bytes +
       (this.#next === undefined ? 1 : 2) * this.#currentBytes +
+      this.#objectBytes +
       splitter.bufferedBytes +
-      stream.readableLength
+      Math.max(stream.readableLength, stream.isPaused() ? READ_BYTES : 0)
     );
   }
 
@@ -98,7 +105,9 @@ export class Input {
   #take(): ClientPacket | undefined {
     for (;;) {
       const step = this.#packets?.next();
-      if (step !== undefined && step.done !== true) return step.value;
+      const packet = step?.done ? undefined : step?.value;
+      this.#objectBytes = packet === undefined ? 0 : objectBytesOf(packet);
+      if (packet !== undefined) return packet;
       const chunk = this.#chunks.shift();
       this.#currentBytes = chunk === undefined ? 0 : chunk.length + this.#options.splitter.bufferedBytes;
       this.#packets = chunk && this.#options.splitter.push(chunk);

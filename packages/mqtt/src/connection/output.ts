@@ -125,6 +125,8 @@ export class Output {
   end(): void {
     this.#flush();
     this.#stream.end();
-    setTimeout(() => this.#stream.destroy(), ENDING_MS).unref();
+    if (this.#stream.destroyed) return;
+    const timer = setTimeout(() => this.#stream.destroy(), ENDING_MS).unref();
+    this.#stream.once("close", () => clearTimeout(timer));
   }
 }

@@ -19,6 +19,17 @@ import { memoryOfFilter } from "../sessions/subscription-set.js";
 import { type Peer, shown } from "./peer.js";
 
 const MAX_UNANSWERED = 1_000;
+/** A decoded filter takes about this much memory besides its characters. */
+const FILTER_BYTES = 150;
+
+/** Returns about how much more memory a decoded packet takes than its bytes. */
+export const objectBytesOf = (packet: ClientPacket): number =>
+  FILTER_BYTES *
+  (packet.type === "subscribe"
+    ? packet.subscriptions.length
+    : packet.type === "unsubscribe"
+      ? packet.filters.length
+      : 0);
 
 export class Subscribing {
   readonly #peer: Peer;
@@ -28,6 +39,8 @@ export class Subscribing {
 
   /** Resolves when a packet with many filters has taken effect. Undefined while no packet waits for its time. */
   #working: Promise<void> | undefined;
+  /** The memory of that packet. */
+  bytes = 0;
 
   constructor(peer: Peer) {
     this.#peer = peer;
@@ -48,9 +61,11 @@ export class Subscribing {
       if (turn !== undefined) {
         const goOn = () => {
           this.#working = undefined;
+          this.bytes = 0;
           this.#forEach(items, handle, done, at);
         };
         this.#working = turn.then(goOn).catch(fail);
+        this.bytes = FILTER_BYTES * items.length;
         return;
       }
       handle(items[at]!, at);

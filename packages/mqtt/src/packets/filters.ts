@@ -24,7 +24,7 @@ export function isTopicFilter(filter: string): boolean {
 
 /** The parts of `$share/group/filter`. Undefined for other filters. */
 export function parseShared(filter: string): { group: string; filter: string } | undefined {
-  const parts = SHARED.exec(filter);
+  const parts = filter.startsWith("$") && SHARED.exec(filter);
   return parts ? { group: parts[1]!, filter: parts[2]! } : undefined;
 }
 
@@ -36,8 +36,8 @@ export function topicMatcher(filter: string): (topic: string | undefined) => boo
 
 interface Node<T> {
   /** By level. Wildcards are levels, too, because no topic name contains them. */
-  children?: Map<string, Node<T>>;
-  values?: Set<T>;
+  children?: Map<string, Node<T>> | undefined;
+  values?: Set<T> | undefined;
 }
 
 /**
@@ -59,8 +59,9 @@ export class FilterTree<T> {
     let node = this.#root;
     for (const level of filter.split("/")) {
       node.children ??= new Map();
-      const child = node.children.get(level) ?? {};
-      node.children.set(level, child);
+      const known = node.children.get(level);
+      const child = known ?? { children: undefined, values: undefined };
+      if (known === undefined) node.children.set(level, child);
       node = child;
     }
     node.values ??= new Set();

@@ -26,7 +26,7 @@ import type { Lifetimes } from "../topics/lifetimes.js";
 import { type KeyedEvent, type Message, messageOf, senderOf } from "../topics/message.js";
 import { StoredValues, type StoredValuesOptions, type Value } from "../topics/stored-values.js";
 import { EarlyValues } from "./early-values.js";
-import { TopicIndex } from "./topic-index.js";
+import { memoryOfLevels, TopicIndex } from "./topic-index.js";
 import { ValueWrites } from "./value-writes.js";
 
 /** A search pauses after this many topics. */
@@ -78,6 +78,7 @@ export class RetainedMessages {
         of: (_, value) => ownerOf(self, value),
         keys: shares.pool("mqttRetained"),
         bytes: shares.pool("mqttRetainedBytes"),
+        onValue: (owner, count, topic) => shares.pool("stored").add(owner, count * memoryOfLevels(topic)),
       },
       onKey: (topic, isPresent) => (isPresent ? this.#index.add(topic) : this.#index.remove(topic)),
       onChange: (topic, value) => this.#valueArrived(topic, value),
@@ -102,9 +103,10 @@ export class RetainedMessages {
 
   /** Takes the room for a new message of a client, until `ended`. Throws a PacketError if its user has no room. */
   reserve(topic: string, value: Value): void {
-    if (value.body === undefined) return;
     const { self, shares } = this.#options;
     const share = shares.open(ownerOf(self, value));
+    // A deletion is never refused, so earlier deletions have to make room for it.
+    if (value.body === undefined) return void (share.hasRoom("mqttRetained") || this.#values.sweep(topic));
     const growth = this.#values.growthBy(topic, value);
     const [keys, bytes] = [this.#coming.has(topic) ? 0 : growth.keys, Math.max(0, growth.bytes)];
     const lacks = (pool: "mqttRetained" | "mqttRetainedBytes", amount: number) =>

@@ -17,6 +17,11 @@ function levelsOf(topic: string): string[] {
   return levels.length <= MAX_DEPTH ? levels : [...levels.slice(0, MAX_DEPTH), levels.slice(MAX_DEPTH).join("/")];
 }
 
+/** A level takes about this much memory. The slot of a retained message includes two of them. */
+const LEVEL_BYTES = 240;
+
+export const memoryOfLevels = (topic: string): number => LEVEL_BYTES * Math.max(0, levelsOf(topic).length - 2);
+
 export class TopicIndex {
   readonly #root: Node = {};
 

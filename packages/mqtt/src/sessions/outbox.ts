@@ -21,8 +21,8 @@ export interface Sender {
   readonly hasRoom: boolean;
   /** Whether the client's user is short of memory. */
   readonly isTight: boolean;
-  /** Returns a promise if the client's user has to wait for its time. */
-  step(): Promise<void> | undefined;
+  /** Resolves when the client's user has time. */
+  turn(): Promise<void>;
   /** The messages that wait for the client have changed. */
   onQueued(): void;
   /** Returns false if the client does not accept such a message, and never will. */
@@ -140,7 +140,7 @@ export class Outbox {
   /** A long search for retained messages goes on when the client's user has time. */
   #pumpLater(): void {
     this.#isPaused = true;
-    void Promise.resolve(this.#sender.step()).then(() => {
+    void this.#sender.turn().then(() => {
       this.#isPaused = false;
       this.pump();
     });

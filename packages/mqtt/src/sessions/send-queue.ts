@@ -67,8 +67,12 @@ class Lane {
 
   replace(replacements: ReadonlyMap<Entry, readonly Entry[]>): void {
     const all = [...this.entries].flatMap((each) => replacements.get(each) ?? [each]);
-    [this.entries, this.count, this.bytes] = [new Queue(), 0, 0];
+    this.clear();
     for (const each of all) this.push(each);
+  }
+
+  clear(): void {
+    [this.entries, this.count, this.bytes] = [new Queue(), 0, 0];
   }
 
   dropCancelled(): void {
@@ -202,6 +206,12 @@ export class SendQueue {
     if (++this.#cancelled < Math.max(MAX_CANCELLED, this.size)) return;
     this.#cancelled = 0;
     for (const lane of [this.#ready, this.#held]) lane.dropCancelled();
+  }
+
+  clear(): void {
+    for (const lane of [this.#ready, this.#held]) lane.clear();
+    this.#runs.clear();
+    this.#latest.clear();
   }
 
   /** Releases the held items that came before this event. Without an event, it releases all of them. */

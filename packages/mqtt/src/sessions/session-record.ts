@@ -136,8 +136,12 @@ export const areSubscriptions = (value: unknown): value is readonly StoredSubscr
   Array.isArray(value) && value.every(isSubscription);
 
 function isSubscription(subscription: StoredSubscription | null): boolean {
-  const { filter, after = "", earlier } = subscription ?? {};
-  return typeof filter === "string" && isPosition(after) && (earlier === undefined || isPosition(earlier?.until));
+  const { filter, after, earlier } = subscription ?? {};
+  return (
+    typeof filter === "string" &&
+    (after === undefined || isPosition(after)) &&
+    (earlier === undefined || isPosition(earlier?.until))
+  );
 }
 
 export function isPosition(text: string): boolean {

@@ -228,7 +228,8 @@ export class SessionStore {
   /** What is on its way to the disk counts against its user too, so that many sessions at once do not exceed a share. */
   #setSaving(key: string, saving: Saving | undefined): void {
     const owner = ownerOf(key);
-    const bytes = (saving?.body?.length ?? 0) - (this.#saving.get(key)?.body?.length ?? 0);
+    // The event holds a copy of the body.
+    const bytes = 2 * ((saving?.body?.length ?? 0) - (this.#saving.get(key)?.body?.length ?? 0));
     if (owner !== undefined) this.#shares.pool("mqttSessionBytes").add(owner, bytes);
     if (saving === undefined) this.#saving.delete(key);
     else this.#saving.set(key, saving);

@@ -273,6 +273,9 @@ export class Session {
   close(): void {
     this.isClosed = true;
     this.outbox.close();
+    // The socket can stay open for a moment, and refers to the session. No share counts that memory any more.
+    this.outbox.queue.clear();
+    this.subscriptions.clear();
     this.pump();
   }
 }

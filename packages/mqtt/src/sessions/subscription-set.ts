@@ -29,11 +29,13 @@ export interface Subscribed extends Omit<StoredSubscription, "after" | "earlier"
   readonly earlier?: { readonly qos: Subscribed["qos"]; readonly until: Position } | undefined;
 }
 
-export const subscribedOf = ({ after, earlier, ...subscription }: StoredSubscription): Subscribed => ({
-  ...subscription,
-  since: after === undefined ? undefined : positionFromText(after),
-  ...(earlier && { earlier: { qos: earlier.qos, until: positionFromText(earlier.until) } }),
-});
+/** It names each field, because a spread would take a tenth of the time in which a session is resumed. */
+export function subscribedOf(stored: StoredSubscription): Subscribed {
+  const { filter, qos, noLocal, retainAsPublished, retainHandling, identifier, sinceMs, after } = stored;
+  const since = after === undefined ? undefined : positionFromText(after);
+  const earlier = stored.earlier && { qos: stored.earlier.qos, until: positionFromText(stored.earlier.until) };
+  return { filter, qos, noLocal, retainAsPublished, retainHandling, identifier, sinceMs, since, earlier };
+}
 
 const storedOf = ({ since, earlier, ...subscription }: Subscribed): StoredSubscription => ({
   ...subscription,
@@ -41,10 +43,16 @@ const storedOf = ({ since, earlier, ...subscription }: Subscribed): StoredSubscr
   ...(earlier && { earlier: { qos: earlier.qos, until: positionToText(earlier.until) } }),
 });
 
-const weightOf = (filter: string): number => Buffer.byteLength(filter) + LEVEL_BYTES * filter.split("/").length;
+function countLevels(filter: string): number {
+  let levels = 1;
+  for (let at = filter.indexOf("/"); at >= 0; at = filter.indexOf("/", at + 1)) levels++;
+  return levels;
+}
+
+const weightOf = (filter: string): number => Buffer.byteLength(filter) + LEVEL_BYTES * countLevels(filter);
 
 /** Returns about how much memory a subscription takes, with its levels in the hub's tree of filters. */
-export const memoryOfFilter = (filter: string): number => 700 + 2 * filter.length + 250 * filter.split("/").length;
+export const memoryOfFilter = (filter: string): number => 700 + 2 * filter.length + 250 * countLevels(filter);
 
 export class SubscriptionSet {
   readonly #memory: Hold;
@@ -122,6 +130,11 @@ export class SubscriptionSet {
     this.#changed.add(page);
     this.#firstFree = Math.min(this.#firstFree, page);
     this.#count(filter, -1);
+  }
+
+  /** Call this only when the session has ended and is stored. */
+  clear(): void {
+    for (const each of [this.#all, this.#pageOf, ...this.#pages]) each.clear();
   }
 
   #count(filter: string, change: 1 | -1): void {

@@ -9,7 +9,7 @@ export function testSession(
   options: Partial<SessionOptions> = {},
   publish: SessionClient["publish"] = () => true,
 ): Session {
-  const ofShare = { isTight: false, step: () => undefined, onQueued: () => {} };
+  const ofShare = { isTight: false, turn: async () => {}, onQueued: () => {} };
   const client = { ...ofShare, hasRoom: true, heardAtMs: 0, publish, onFault: () => {}, fail: () => {} };
   const usual = { clientId: "/lamp", expirySeconds: 60, will: undefined, receiveMaximum: 10, record: undefined };
   const session = new Session({

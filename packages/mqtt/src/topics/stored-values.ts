@@ -47,6 +47,8 @@ export interface Owners {
   readonly of: (key: string, value: Pick<Value, "headers" | "id">) => User | undefined;
   readonly keys?: Pool;
   readonly bytes: Pool;
+  /** Called with 1 when a key gets a value of this user, and with -1 when it loses that value. */
+  readonly onValue?: (owner: User, count: 1 | -1, key: string) => void;
 }
 
 export interface StoredValuesOptions {
@@ -99,6 +101,7 @@ export class StoredValues {
         const owner = options.owners?.of(key, value);
         if (owner !== undefined) options.owners!.keys?.add(owner, count);
         if (owner !== undefined) options.owners!.bytes.add(owner, count * bytes);
+        if (owner !== undefined && value.body !== undefined) options.owners!.onValue?.(owner, count, key);
         if (value.body !== undefined) options.onKey?.(key, this.#latest.values.has(key));
       },
     });
@@ -209,7 +212,9 @@ export class StoredValues {
   /** Returns the key's newest value, which can be another one than this. Returns undefined if there is no room. */
   take(key: string, value: Value): Value | undefined {
     if (value.changedAtMs <= MAX_TIME_MS) this.#latestMs = Math.max(this.#latestMs, value.changedAtMs);
-    const taken = { ...value, body: value.body && unshared(value.body), order: ++this.changes };
+    // With a spread, V8 gives each entry a hidden class of its own.
+    const { body, headers, expiresAtMs, changedAtMs, id } = value;
+    const taken = { body: body && unshared(body), headers, expiresAtMs, changedAtMs, id, order: ++this.changes };
     const outcome = this.#latest.apply(key, taken, () => this.#hasRoom(key, value));
     return outcome === "no-room" ? undefined : this.lastOf(key);
   }

@@ -94,6 +94,8 @@ export function resolveOptions(given: NodeOptions, env: Environment) {
     maxMembers: Math.floor(numbers.maxMembers),
     cpuBudgetCores: numbers.cpuBudgetCores ?? available.cpuCores,
     ramBudgetBytes: numbers.ramBudgetBytes ?? available.memoryBytes,
+    /** The system ends the process above this size. */
+    memoryLimitBytes: available.memoryBytes,
     tags: checkedTags(options.tags ?? pairs(readVariable(env, "MESH_TAGS"))),
     /** Topics whose events this node keeps. */
     keep: keptTopics(options.keep ?? listItems(readVariable(env, "MESH_KEEP"))),

@@ -71,7 +71,7 @@ afterAll(() => nodes.close());
 
 const heldBytes = () => keeper.stats().sizes.topicHeldBytes!;
 
-test("a peer has 64 MiB for unfinished events, and other peers can still append", async () => {
+test("a peer has 48 MiB for unfinished events, and other peers can still append", async () => {
   const head = { id: greedy.id, incarnation: "a1".repeat(6), origin: { from: 1, previous: undefined }, timeMs: 0 };
   const event = randomBytes(MIB);
   const { bytes } = encodeBatch(
@@ -88,8 +88,8 @@ test("a peer has 64 MiB for unfinished events, and other peers can still append"
   };
   const given = await Promise.all(Array.from({ length: 80 }, give));
   expect(await Promise.race(given.map(({ ended }) => ended))).toMatchObject({ code: "MESH_E_OVERLOADED" });
-  await expect.poll(() => heldBytes() > BYTES_PER_PEER - 2 * MIB).toBe(true);
-  expect(heldBytes()).toBeLessThanOrEqual(BYTES_PER_PEER);
+  await expect.poll(() => heldBytes() > 46 * MIB).toBe(true);
+  expect(heldBytes()).toBeLessThanOrEqual(48 * MIB);
   expect(await other.append("sales", "tea", { copies: 1 })).toBe(1);
   for (const { stream } of given) stream.destroy();
   await expect.poll(heldBytes).toBe(0);

@@ -8,7 +8,8 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { subscribe } from "node:diagnostics_channel";
 import type { ServerResponse } from "node:http";
 
-const responses = new AsyncLocalStorage<ServerResponse>();
+/** Timers and promises inherit the store, and must not keep a response with all that its connection has queued. */
+const responses = new AsyncLocalStorage<WeakRef<ServerResponse>>();
 /** By response, so that each gets one listener, however many topics it streams. */
 const waiting = new WeakMap<ServerResponse, Set<() => void>>();
 let isWatching = false;
@@ -18,13 +19,13 @@ export function watchHttpRequests(): void {
   if (isWatching) return;
   isWatching = true;
   subscribe("http.server.request.start", (message) => {
-    responses.enterWith((message as { readonly response: ServerResponse }).response);
+    responses.enterWith(new WeakRef((message as { readonly response: ServerResponse }).response));
   });
 }
 
 /** To be called when somebody begins to read. Calls back if that is a stream for a response whose client leaves before it is complete. */
 export function onBrowserGone(callback: () => void): void {
-  const response = responses.getStore();
+  const response = responses.getStore()?.deref();
   if (response === undefined || !isBegunByStream()) return;
   const known = waiting.get(response);
   if (known !== undefined) return void known.add(callback);

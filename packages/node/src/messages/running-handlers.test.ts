@@ -37,11 +37,7 @@ test("a peer has 64 MiB for long bodies, leaves as much to the others, and short
     return runs;
   };
   const runs = fill("a");
-  expect([runs.length, running.hasPlace(peer("a"), 16_384), running.hasPlace(peer("b"), MIB)]).toEqual([
-    64,
-    true,
-    true,
-  ]);
+  expect([runs.length, running.hasPlace(peer("a"), 2_048), running.hasPlace(peer("b"), MIB)]).toEqual([64, true, true]);
   expect([..."bcdefgh"].map((id) => fill(id).length)).toEqual([64, 64, 64, 64, 64, 64, 32]);
   for (const run of runs) run.end();
   expect(fill("i").length).toBe(48);

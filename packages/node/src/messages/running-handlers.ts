@@ -13,10 +13,11 @@ import { AsyncLocalStorage } from "node:async_hooks";
 import { isThenable, MeshError, POOLS, type Share } from "@meshwork/protocol";
 import { type Linked, LinkedList } from "../limits/linked-list.js";
 import { type Limit, SharedTimer } from "../timers/shared-timer.js";
-import { SHARED_STREAM_MAX_BODY_BYTES } from "./long-bodies.js";
 
 /** Includes handlers that have lost their place but still run. Beyond this, the oldest is abandoned. */
 const MAX_RUNS = 2 * POOLS.requests.total;
+/** The slot of a handler includes a body of up to this size. */
+const SHORT_BODY_BYTES = 2 * 1024;
 const LINGER_MS = 60_000;
 const RETRY_MS = 100;
 
@@ -49,7 +50,7 @@ export class RunningHandlers {
 
   /** Returns the pool in which the peer has no room for a further handler. */
   lackingPool(share: Share, bodyBytes: number): "memory" | "requests" | "messages" | undefined {
-    if (bodyBytes > SHARED_STREAM_MAX_BODY_BYTES && !share.hasRoom("memory", bodyBytes)) return "memory";
+    if (bodyBytes > SHORT_BODY_BYTES && !share.hasRoom("memory", bodyBytes)) return "memory";
     return share.hasRoom(this.#pool) ? undefined : this.#pool;
   }
 
@@ -70,7 +71,7 @@ export class RunningHandlers {
   start(peer: Share, deadlineMs: number | undefined, bodyBytes = 0): HandlerRun {
     // A handler can outlive its stream, so the peer's account holds its slot.
     const { account } = peer;
-    const body = bodyBytes > SHARED_STREAM_MAX_BODY_BYTES ? account.count("memory", bodyBytes) : undefined;
+    const body = bodyBytes > SHORT_BODY_BYTES ? account.count("memory", bodyBytes) : undefined;
     const slot = account.count(this.#pool, 1);
     const run: HandlerRun = new HandlerRun(deadlineMs, {
       limits: this.#limits,

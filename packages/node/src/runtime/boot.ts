@@ -5,7 +5,7 @@
 
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
-import { type Hello, nodeName, PROTOCOL_VERSION, Shares } from "@meshwork/protocol";
+import { type Hello, nodeName, PROTOCOL_VERSION } from "@meshwork/protocol";
 import { ATTR, BootTrace, createTelemetry, SPAN } from "@meshwork/telemetry";
 import {
   ALPN_GOSSIP,
@@ -36,7 +36,7 @@ import { type Identity, loadIdentity } from "../identity/identity.js";
 import { isReadable } from "../identity/is-readable.js";
 import type { StoredMesh } from "../identity/stored-membership.js";
 import { Verifier } from "../identity/verifier.js";
-import { EVENT_LOOP } from "../limits/share-clock.js";
+import { createShares } from "../limits/node-shares.js";
 import { PeerLiveness } from "../mesh/peer-liveness.js";
 import { lastSockets, rememberSockets } from "../network/last-sockets.js";
 import { mayStrangerCall } from "../network/opened-port.js";
@@ -197,7 +197,7 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
           endpoint,
           hello,
           gate: admissions,
-          shares: new Shares({ clock: EVENT_LOOP, memoryBytes: resolved.ramBudgetBytes }),
+          shares: createShares(resolved.ramBudgetBytes, resolved.memoryLimitBytes),
           accepting: false,
           lookUp: (id, known) => discovery.lookUp(id, known),
           mayStrangerCall: (address) => mayStrangerCall(address, endpoint.binding, resolved, isClosed),

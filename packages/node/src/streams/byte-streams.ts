@@ -161,7 +161,7 @@ export class ByteStreams {
       return stream.recv.stop(0);
     }
     await send.write(encodeReply({ requestId: OPENING_ID, outcome: "ok" }));
-    await share.step();
+    await share.turn();
     await this.#serve(handler, stream, request, send, share);
   }
 

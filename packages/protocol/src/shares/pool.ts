@@ -23,6 +23,8 @@ export interface User {
 export class Pool {
   limits: PoolLimits;
   taken = 0;
+  /** While the node is short of memory, only this part of the total is handed out. The reserve stays as it is. */
+  scale = 1;
   /** The pool of which each unit also takes some bytes. */
   readonly outer: Pool | undefined;
   /** Called after something was given back. */
@@ -57,9 +59,9 @@ export class Pool {
   fits(user: User, amount: number): boolean {
     const { total, perUser = total, leaves = 1, least = 0 } = this.limits;
     const own = this.takenBy(user) + amount;
-    const free = total - this.taken - amount;
+    const free = this.scale * total - this.taken - amount;
     const isFair = free >= 0 && (own - 1) * leaves <= free;
-    if (own > perUser || !(isFair || (own <= least && free >= -total / 2))) return false;
+    if (own > perUser || !(isFair || (own <= least && this.taken + amount <= 1.5 * total))) return false;
     if (user.linkedMesh === undefined) return true;
     const { one, all } = LINKED_MESH_SHARES;
     const ofMesh = this.#byLinkedMesh.get(user.linkedMesh) ?? 0;

@@ -36,6 +36,9 @@ interface WaitSignal {
   removeEventListener(event: "abort", listener: () => void): void;
 }
 
+/** Hundreds of connections can end in one turn, and a new error for each would take most of its time. */
+const CLOSED = new MeshError("MESH_E_CANCELLED", "the connection has ended");
+
 interface Holding extends HoldOwner {
   amount: number;
 }
@@ -44,10 +47,8 @@ export class Share {
   readonly user: User;
   readonly #parts: SharedParts;
   readonly #holdings = new Map<PoolName, Holding>();
-  /** Each of these functions ends a wait for room. */
+  /** Each of these functions ends or shortens a wait. */
   #waits: Set<() => void> | undefined;
-  /** The last work that had to wait for its time. */
-  #waiter: (() => void) | undefined;
   #giveWay: ((why: Error) => void) | undefined;
   /** Holds the size of each object of `countOnce`. */
   #objects: Map<object, number> | undefined;
@@ -72,7 +73,7 @@ export class Share {
 
   /** Throws if the share has closed. Call this before work that is of no use then, because nothing would count it. */
   checkOpen(): void {
-    if (this.#isClosed) throw new MeshError("MESH_E_CANCELLED", "the connection has ended");
+    if (this.#isClosed) throw CLOSED;
   }
 
   /** Returns how much the user holds with all its shares. */
@@ -163,27 +164,44 @@ export class Share {
     });
   }
 
+  /** Settles like the work, but rejects as soon as the share closes. */
+  unlessClosed<T>(work: Promise<T>): Promise<T> {
+    return new Promise((resolve, reject) => {
+      const giveUp = () => reject(CLOSED);
+      if (this.#isClosed) giveUp();
+      const waits = this.#waits ?? new Set();
+      this.#waits = waits.add(giveUp);
+      void work.then(resolve, reject).then(() => waits.delete(giveUp));
+    });
+  }
+
   /** Explains why the user gets no further amount of the pool. */
   refusal(pool: PoolName, amount = 1): MeshError {
     const wanted = this.#parts.pools[pool];
     return (wanted.lacking(this.user, amount) ?? wanted).refusal(this.user);
   }
 
-  /** Call this before each piece of work for the user. Returns a promise if other users come first. */
+  /**
+   * Call this before each piece of work for the user. Returns a promise if other users come first. Otherwise the work
+   * has to follow at once, without an `await`.
+   */
   step(): Promise<void> | undefined {
     return this.#parts.time.step(this.user.name, this.#onWait);
   }
 
-  readonly #onWait = (waiter: () => void): void => {
-    this.#waiter = waiter;
-    if (this.#isClosed) this.#hasten();
-  };
+  /** Like `step`, for code that awaits in any case. */
+  turn(): Promise<void> {
+    return this.#parts.time.turn(this.user.name, this.#onWait);
+  }
 
   /** What waits for time after its share has closed counts nowhere, so it should end soon. */
-  #hasten(): void {
-    if (this.#waiter !== undefined) this.#parts.time.hasten(this.user.name, this.#waiter);
-    this.#waiter = undefined;
-  }
+  readonly #onWait = (waiter: () => void, waiting: Promise<void>): void => {
+    const hasten = () => this.#parts.time.hasten(this.user.name, waiter);
+    if (this.#isClosed) return void hasten();
+    const waits = this.#waits ?? new Set();
+    this.#waits = waits.add(hasten);
+    void waiting.then(() => waits.delete(hasten));
+  };
 
   /** Lets this share give way. `end` has to free its memory. */
   mayGiveWay(end: (why: Error) => void): void {
@@ -241,7 +259,6 @@ export class Share {
     const others = this.#giveWay && yielding.get(this.user.name);
     if (others?.delete(this) && others.size === 0) yielding.delete(this.user.name);
     this.forgetObjects();
-    this.#hasten();
     for (const giveUp of this.#waits ?? []) giveUp();
     for (const [name, { amount }] of this.#holdings) if (amount > 0) pools[name].add(this.user, -amount);
   }

@@ -98,3 +98,15 @@ test("work waits for room in its order, other users pass, and a closed share wai
   await Promise.all(waits);
   expect(begun).toEqual(["gone", "second", "third"]);
 });
+
+test("a node that is short of memory hands out less, and still has something for a modest user", () => {
+  const shares = small();
+  const greedy = shares.open(clientUser("greedy"));
+  takeAll(greedy, "memory", MIB);
+  shares.scale(1 / 8);
+  expect(takeAll(shares.open(clientUser("modest")), "memory", MIB)).toBe(2 * MIB);
+  greedy.close();
+  expect(takeAll(shares.open(clientUser("greedy")), "memory", MIB)).toBe(3 * MIB);
+  shares.scale(1);
+  expect(takeAll(shares.open(clientUser("greedy")), "memory", MIB)).toBe(28 * MIB);
+});

@@ -70,6 +70,15 @@ export class Shares {
     this.pool(name).limits = { ...this.pool(name).limits, ...limits };
   }
 
+  /** Hands out only this part of each pool that is a part of the memory. Users keep what they hold. */
+  scale(scale: number): void {
+    for (const pool of Object.values(this.#parts.pools)) {
+      if (pool.limits.partOfMemory === undefined) continue;
+      pool.scale = scale;
+      pool.onRelease?.();
+    }
+  }
+
   /** Returns what is taken of each pool, with names such as `pool.memory`. */
   sizes(): Record<string, number> {
     const taken = Object.entries(this.#parts.pools).map(([name, pool]) => [`pool.${name}`, pool.taken]);

@@ -84,3 +84,11 @@ test("the work of a closed connection goes before that of the user's other conne
   await loop.turn();
   expect(last.done).toBe(1);
 });
+
+test("work that becomes ready at the same moment does not pass together", async () => {
+  const loop = new Loop();
+  const share = loop.shares.open(clientUser("a"));
+  for (let count = 0; count < 100; count++) void share.turn().then(() => (loop.nowMs += 5));
+  for (let ticks = 0; ticks < 1_000; ticks++) await undefined;
+  expect(loop.nowMs).toBeLessThanOrEqual(5 + SLICE_MS + 5);
+});

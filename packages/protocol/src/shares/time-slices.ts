@@ -17,6 +17,8 @@ export interface ShareClock {
   readonly nextTurn: (run: () => void) => void;
   /** Calls back when the running callback has ended, and all promises that it has resolved. */
   readonly afterWork: (run: () => void) => void;
+  /** Called after work for a user, at a time that is charged to nobody. */
+  readonly onWorkDone?: (nowMs: number) => void;
 }
 
 /** With this clock, work takes no time, so nobody waits. The simulator uses it. */
@@ -40,6 +42,8 @@ interface Account {
   readonly urgent: (() => void)[];
 }
 
+type OnWait = (waiter: () => void, waiting: Promise<void>) => void;
+
 const leftAt = ({ leftMs, atMs }: Account, nowMs: number) => Math.min(BURST_MS, leftMs + (nowMs - atMs) * REFILL);
 
 export class TimeSlices {
@@ -47,6 +51,7 @@ export class TimeSlices {
   readonly #accounts = new Map<string, Account>();
   /** These accounts have work that waits. */
   readonly #queued = new Set<Account>();
+  #lastTurn = Promise.resolve();
   #running: Account | undefined;
   #sinceMs = 0;
   /** This account may use the slice of the current turn. */
@@ -72,7 +77,7 @@ export class TimeSlices {
   }
 
   /** Returns a promise if the user has to wait for its slice. `onWait` gets what `hasten` needs. */
-  step(user: string, onWait?: (waiter: () => void) => void): Promise<void> | undefined {
+  step(user: string, onWait?: OnWait): Promise<void> | undefined {
     const nowMs = this.#clock.nowMs();
     this.#charge(nowMs);
     const account = this.#accounts.get(user) ?? this.#open(user, nowMs);
@@ -81,9 +86,26 @@ export class TimeSlices {
     if (this.#queued.size === 0) this.#holder = account;
     if (this.#holder === account && this.#usedMs < SLICE_MS) return void this.#begin(account, nowMs);
     this.#queued.add(account);
+    let waiter = () => {};
+    const waiting = new Promise<void>((resolve) => {
+      waiter = resolve;
+    });
+    account.waiting.add(waiter);
+    onWait?.(waiter, waiting);
+    return waiting;
+  }
+
+  /**
+   * Like `step`, but it always returns a promise. If many callers awaited `step` at the same moment, all of them would
+   * pass before the first one has used any time. So each step waits until the previous caller has gone on.
+   */
+  turn(user: string, onWait?: OnWait): Promise<void> {
     return new Promise((resolve) => {
-      account.waiting.add(resolve);
-      onWait?.(resolve);
+      this.#lastTurn = this.#lastTurn.then(() => {
+        const waiting = this.step(user, onWait);
+        if (waiting === undefined) resolve();
+        else void waiting.then(resolve);
+      });
     });
   }
 
@@ -127,7 +149,9 @@ export class TimeSlices {
 
   readonly #onEnd = (): void => {
     this.#isEndAwaited = false;
-    this.#charge(this.#clock.nowMs());
+    const nowMs = this.#clock.nowMs();
+    this.#charge(nowMs);
+    this.#clock.onWorkDone?.(nowMs);
     this.#resumeNext();
   };
 

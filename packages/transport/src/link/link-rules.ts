@@ -112,7 +112,8 @@ export class ArrivedBytes {
     const isWhole = first.length <= reader.maxBytes;
     if (isWhole) this.#chunks.shift();
     else this.#chunks[0] = first.subarray(reader.maxBytes);
-    const taken = isWhole ? first : first.subarray(0, reader.maxBytes);
+    // A view would keep the whole chunk in memory, also after its rest was dropped.
+    const taken = isWhole ? first : new Uint8Array(first.subarray(0, reader.maxBytes));
     this.#onTaken(taken.length);
     if (this.#chunks.length === 0 && this.#end !== undefined) this.#onRead();
     reader.bytes.resolve(taken);

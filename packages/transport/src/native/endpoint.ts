@@ -34,8 +34,15 @@ const FOREVER_MS = 0x7fff_ffff;
 /** iroh's own value is 15 s. A connection whose direct path dies is silent for this long before it goes on through a relay. */
 const PATH_IDLE_TIMEOUT_MS = 8_000;
 const CONNECT_FAILURES: readonly LinkErrorCode[] = ["unreachable", "timeout", "refused-alpn", "wrong-id", "closed"];
+const WINDOW_BYTES = 8 * 2 ** 20;
 
 let events: NativeEvents | undefined;
+
+/** Lets QUIC hold only this part of the usual bytes for each connection. Without the library, it does nothing. */
+export const scaleNativeWindows = (scale: number): void => events?.native.setWindow?.(scale * WINDOW_BYTES);
+
+/** Gives freed memory back to the system. Without the library, it does nothing. */
+export const trimNativeMemory = (): void => events?.module.trimMemory?.();
 
 export function nativeBackend(module: NativeModule): Backend {
   return {

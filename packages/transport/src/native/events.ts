@@ -28,6 +28,7 @@ export interface Receiver {
 }
 
 export class NativeEvents {
+  readonly module: NativeModule;
   readonly native: Native;
   readonly receivers = new Map<number, Receiver>();
   readonly garbage = new YoungGarbage();
@@ -42,6 +43,7 @@ export class NativeEvents {
   /** `sharesLoop`: this thread may run the network itself. */
   constructor(module: NativeModule, sharesLoop = false) {
     const wake = () => this.#onWake();
+    this.module = module;
     this.native = new module.Native(wake, this.#buffer);
     if (sharesLoop) this.native.shareEventLoop?.(wake);
     // Otherwise the peers of a process that calls `process.exit()` notice only its silence.

@@ -7,6 +7,8 @@ export const INTERFACE_VERSION = 2;
 export interface NativeModule extends Partial<NativeKeys> {
   readonly INTERFACE_VERSION: number;
   readonly Native: new (wake: () => void, buffer: Uint8Array) => Native;
+  /** Gives freed memory back to the system. Earlier builds lack it. */
+  readonly trimMemory?: () => void;
 }
 
 /** Ed25519. Earlier builds have none of it. */
@@ -60,6 +62,8 @@ export interface Native {
   releaseConnection(connection: number): void;
   sendDatagram(connection: number, data: Uint8Array): boolean;
   requestAck(connection: number): void;
+  /** Sets the receive window of all connections, between 2 and 8 MiB. Earlier builds lack it. */
+  setWindow?(bytes: number): void;
   stats(connection: number): NativeStats | null;
   write(stream: number, data: Uint8Array): number;
   /** `finished` or `writeFailed` follows. */

@@ -15,6 +15,8 @@ import type { Turns } from "./turns.js";
 const READ_BYTES = 65_536;
 /** A stream reads this much at once if its peer has no room for a larger chunk. */
 const SMALL_READ_BYTES = 16 * 1024;
+/** What a stream holds of frames is counted from this size on, so that a short request costs no further work. */
+const COUNTED_FROM_BYTES = 4 * 1024;
 /** Longer frames wait for their turn. Requests that share a stream are shorter, and must not wait behind an upload. */
 const LONG_FRAME_BYTES = 20 * 1024;
 
@@ -46,6 +48,8 @@ export class StreamReader implements FramedReader {
   #initial: Uint8Array | undefined;
   /** Counts the last chunk, while it or its frames wait. */
   #chunk: Hold | undefined;
+  /** Counts an unfinished frame, a long frame until the next one is wanted, and a small chunk that waits. */
+  #unread: Hold | undefined;
   #bufferedBytes = 0;
   #framesLeft: number;
   #busy = false;
@@ -53,11 +57,11 @@ export class StreamReader implements FramedReader {
   #stopped = false;
   #result: { readonly error: Error | undefined } | undefined;
 
-  constructor(recv: LinkRecvStream, options: StreamReaderOptions) {
+  constructor(recv: LinkRecvStream, { initial, ...options }: StreamReaderOptions) {
     this.#recv = recv;
     this.#options = options;
     this.#decoder = new FrameDecoder(options.maxFrameBytes);
-    this.#initial = options.initial;
+    this.#initial = initial;
     this.#framesLeft = options.maxFrames ?? Number.POSITIVE_INFINITY;
   }
 
@@ -117,13 +121,14 @@ export class StreamReader implements FramedReader {
         }
         chunk = null;
         this.#chunk?.release();
+        this.#countUnread(0);
         chunk = this.#initial ?? (await this.#recv.read(this.#readBytes));
         this.#initial = undefined;
         if (this.#stopped) return null;
         if (chunk !== null && chunk.length > SMALL_READ_BYTES) {
           this.#chunk ??= this.#options.share?.count("readBuffers");
           this.#chunk?.set(chunk.length);
-        }
+        } else if (chunk !== null) this.#countUnread(chunk.length);
         if (chunk === null) {
           if (this.#decoder.end() === "truncated") throw new DecodeError("the stream ended inside a frame");
           this.#end(undefined);
@@ -152,6 +157,12 @@ export class StreamReader implements FramedReader {
     } finally {
       this.#busy = false;
     }
+  }
+
+  #countUnread(moreBytes: number): void {
+    const bytes = this.#bufferedBytes + moreBytes;
+    if (bytes >= COUNTED_FROM_BYTES) this.#unread ??= this.#options.share?.count("unread");
+    this.#unread?.set(bytes >= COUNTED_FROM_BYTES ? bytes : 0);
   }
 
   get #readBytes(): number {
@@ -190,6 +201,8 @@ export class StreamReader implements FramedReader {
     const held = this.#decoder.bufferedBytes;
     const within = this.#options.budget?.add(held - this.#bufferedBytes) ?? true;
     this.#bufferedBytes = held;
+    // Only the first frame can have begun in earlier chunks.
+    this.#countUnread(Math.max(this.#frames[0]?.length ?? 0, chunk.length > SMALL_READ_BYTES ? 0 : chunk.length));
     if (held === 0) this.#leaveTurn();
     if (!within) throw new DecodeError("the peer's unfinished frames exceed the buffer limit");
   }
@@ -201,6 +214,7 @@ export class StreamReader implements FramedReader {
     this.#leaveTurn();
     this.#options.budget?.add(-this.#bufferedBytes);
     this.#bufferedBytes = 0;
+    this.#countUnread(0);
     this.#options.onEnd?.(error);
   }
 

@@ -158,3 +158,29 @@ test("a writer that has deleted old events reads what is left, although its keep
     expect((await live.next()).value?.text()).toBe(texts[0]);
     await live.return?.();
   }));
+
+test.each(["runs", "has ended"])("a user's invented position hides nothing from others while its read %s", (state) =>
+  VirtualMesh.test(async (mesh) => {
+    const [office, edge] = [mesh.start("office", { keep }), mesh.start("edge")];
+    await office.append("sales", "old");
+    await listEachOther(mesh, office, edge);
+    const after = await office.events.topic("sales").position();
+    const [writer = ""] = after.writers;
+    after.add(writer, after.endsOf(writer)[0]!.incarnation, 2, 1_000);
+    const end = new AbortController();
+    const share = edge.host.shares.open({ name: "the client page" });
+    const invented = edge.events.topic("sales").read({ after, share, live: true, signal: end.signal });
+    const reading = invented[Symbol.asyncIterator]().next();
+    await mesh.sleep(1_000);
+    if (state === "has ended") end.abort();
+    await mesh.sleep(1_000);
+    const honest = edge.read("sales", { last: 0 });
+    const next = honest.next();
+    await mesh.sleep(3_000);
+    await office.append("sales", "new");
+    const found = await Promise.race([next, mesh.sleep(10_000)]);
+    expect(found?.value.text()).toBe("new");
+    end.abort();
+    await Promise.all([reading, honest.return?.()]);
+  }),
+);

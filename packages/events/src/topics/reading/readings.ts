@@ -43,9 +43,16 @@ interface Call {
   readonly untaken: () => number;
 }
 
+interface Running {
+  key: string;
+  readonly live: boolean;
+  /** Undefined if a user reads. A user's position can name events that do not exist yet, and users can be thousands. */
+  readonly position: Position | undefined;
+}
+
 export class Readings {
   readonly #options: ReadingsOptions;
-  readonly #running = new Map<AbortController, { key: string; readonly live: boolean; readonly position: Position }>();
+  readonly #running = new Map<AbortController, Running>();
   /** Holds how far the last finished read of each topic has got. A read of only new events leaves these events out. */
   readonly #finished = new Map<string, Position>();
   /** Holds the callers of `endWithNode`, each with whether it ends together with the live reads. */
@@ -109,7 +116,7 @@ export class Readings {
   /** Resolves with the events of a topic that this node stores, or that its reads have returned. */
   async #seenNow(key: string): Promise<Position> {
     const seen = new Position();
-    for (const reading of this.#running.values()) if (reading.key === key) seen.merge(reading.position);
+    for (const { key: read, position } of this.#running.values()) if (read === key && position) seen.merge(position);
     seen.merge(this.#finished.get(key) ?? new Position());
     const replica = await this.#options.replicas.existing(key);
     if (replica !== undefined) seen.merge(replica.log.seen);
@@ -127,7 +134,8 @@ export class Readings {
     if (given?.aborted) stop();
     if (this.#isClosed) end.abort(closing());
     const { signal } = end;
-    const running = { key: named, live, position };
+    const isOwnWord = query.share === undefined || position.writerCount === 0;
+    const running: Running = { key: named, live, position: query.share === undefined ? position : undefined };
     this.#running.set(end, running);
     try {
       let seenBefore = await call.seenBefore;
@@ -153,7 +161,7 @@ export class Readings {
     } finally {
       given?.removeEventListener("abort", stop);
       this.#running.delete(end);
-      setNewest(this.#finished, running.key, position, MAX_REMEMBERED);
+      if (isOwnWord) setNewest(this.#finished, running.key, position, MAX_REMEMBERED);
     }
   }
 

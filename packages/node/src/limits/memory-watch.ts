@@ -1,0 +1,83 @@
+/**
+ * Shrinks the pools of a node while its process comes close to the memory that the system allows it. The pools
+ * together are larger than a small machine, and much memory counts in no pool: garbage, the program's own data, and
+ * the buffers of QUIC.
+ *
+ * It has no timer. Memory grows while the node works for its users, so that work calls `check`.
+ *
+ * Owner: the node's shares.
+ */
+
+const MIB = 2 ** 20;
+const CHECK_MS = 20;
+/** Giving memory back to the system takes a few milliseconds. */
+const TRIM_MS = 250;
+/** While the pools have their smallest size, garbage is collected whenever the process has grown by this part of its limit. */
+const COLLECT_AFTER = 1 / 32;
+/** Collections take no more than this part of the time. */
+const COLLECTING = 1 / 5;
+/** The pools have their smallest size when only this part of the memory is free, or `MAX_MARGIN_BYTES`. */
+const MARGIN = 1 / 4;
+const MAX_MARGIN_BYTES = 512 * MIB;
+/** Sizes change in steps, so that a connection's window does not change with each check. */
+const STEPS = 8;
+
+/** Returns the part of their totals that the pools may use. It falls from 1 while less than twice the margin is free. */
+export function scaleFor(usedBytes: number, limitBytes: number): number {
+  const marginBytes = Math.min(MARGIN * limitBytes, MAX_MARGIN_BYTES);
+  const steps = Math.ceil((STEPS * (limitBytes - usedBytes - marginBytes)) / marginBytes);
+  return Math.max(1, Math.min(STEPS, steps)) / STEPS;
+}
+
+export interface MemoryWatchOptions {
+  /** The system ends the process above this size. */
+  readonly limitBytes: number;
+  readonly usedBytes: () => number;
+  /** Gives freed memory back to the system. */
+  readonly trim: () => void;
+  /** Frees all garbage. V8 waits with that until its own limit, which leaves no room for the rest of the process. */
+  readonly collect: () => void;
+  readonly nowMs: () => number;
+  readonly onScale: (scale: number) => void;
+}
+
+export class MemoryWatch {
+  readonly #options: MemoryWatchOptions;
+  #scale = 1;
+  #checkedAtMs = Number.NEGATIVE_INFINITY;
+  #trimmedAtMs = Number.NEGATIVE_INFINITY;
+  #collectFromMs = Number.NEGATIVE_INFINITY;
+  /** The smallest size of the process since the last collection. */
+  #leastBytes = 0;
+
+  constructor(options: MemoryWatchOptions) {
+    this.#options = options;
+  }
+
+  check(nowMs: number): void {
+    if (nowMs - this.#checkedAtMs < CHECK_MS) return;
+    const { limitBytes, usedBytes, onScale } = this.#options;
+    this.#checkedAtMs = nowMs;
+    const scale = scaleFor(this.#relieved(usedBytes(), nowMs), limitBytes);
+    if (scale === this.#scale) return;
+    this.#scale = scale;
+    onScale(scale);
+  }
+
+  /** Frees what can be freed if memory is short. Returns the size of the process afterwards. */
+  #relieved(bytes: number, nowMs: number): number {
+    const { limitBytes, usedBytes, trim, collect } = this.#options;
+    const scale = scaleFor(bytes, limitBytes);
+    this.#leastBytes = Math.min(this.#leastBytes, bytes);
+    const hasGrown = bytes - this.#leastBytes >= COLLECT_AFTER * limitBytes;
+    const collects = scale === 1 / STEPS && hasGrown && nowMs >= this.#collectFromMs;
+    if (scale === 1 || (!collects && nowMs - this.#trimmedAtMs < TRIM_MS)) return bytes;
+    if (collects) collect();
+    trim();
+    this.#trimmedAtMs = nowMs;
+    const left = usedBytes();
+    if (collects) this.#leastBytes = left;
+    if (collects) this.#collectFromMs = nowMs + (this.#options.nowMs() - nowMs) / COLLECTING;
+    return left;
+  }
+}

@@ -1,0 +1,43 @@
+/** Connects the shares of a node to its event loop and to the memory of its process. */
+import { performance } from "node:perf_hooks";
+import { memoryUsage, nextTick } from "node:process";
+import { setImmediate } from "node:timers";
+import { type ShareClock, Shares } from "@meshwork/protocol";
+import { findCollector, scaleNativeWindows, trimNativeMemory } from "@meshwork/transport";
+import { MemoryWatch } from "./memory-watch.js";
+
+const RESOLVED = (async () => {})();
+
+/** The pools are sized for `budgetBytes`. They shrink when the process comes close to `limitBytes`. */
+export function createShares(budgetBytes: number, limitBytes: number): Shares {
+  const watch = new MemoryWatch({
+    limitBytes,
+    usedBytes: residentBytes,
+    trim: trimNativeMemory,
+    // With options, Node 20 collects only young objects.
+    collect: () => void findCollector()(),
+    nowMs: () => performance.now(),
+    onScale: (scale) => {
+      shares.scale(scale);
+      scaleNativeWindows(scale);
+    },
+  });
+  const clock: ShareClock = {
+    nowMs: () => performance.now(),
+    nextTurn: (run) => void setImmediate(run),
+    // Node runs the ticks that a promise has queued only when no promise is left to run.
+    afterWork: (run) => void RESOLVED.then(() => nextTick(run)),
+    onWorkDone: (nowMs) => watch.check(nowMs),
+  };
+  const shares = new Shares({ clock, memoryBytes: budgetBytes });
+  return shares;
+}
+
+/** On Linux, this reads a file. That fails if the process has no descriptor left. */
+function residentBytes(): number {
+  try {
+    return memoryUsage.rss();
+  } catch {
+    return 0;
+  }
+}
