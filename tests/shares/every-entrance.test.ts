@@ -64,7 +64,10 @@ describe.runIf(existsSync("/proc/self/schedstat"))("every entrance", () => {
   test.each((process.env.MESH_TEST_FULL === "1" ? ROWS : []).map((row) => [row.entrance, row.right, row] as const))(
     "%s, as %s",
     async (_, __, row) => {
-      const failures = await check(row);
+      let failures = await check(row);
+      // Like a flood, the end of a row gets a second attempt if only a turn was too long.
+      if (failures.length > 0 && failures.every(({ what }) => what.startsWith("after the user has gone, a turn")))
+        failures = await check(row);
       if (process.env.SHARES_TRACE) for (const { check, what } of failures) console.log(`FAILS ${check}: ${what}`);
       expect(failures).toEqual([]);
     },

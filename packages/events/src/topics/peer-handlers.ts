@@ -11,6 +11,7 @@ import {
   decodeTopicRead,
   MeshError,
   NotOffered,
+  type Share,
   TOPIC_OPERATIONS,
 } from "@meshwork/protocol";
 import type { Channel, Receiver } from "@meshwork/replicator";
@@ -43,8 +44,8 @@ export class TopicPeerHandlers {
     [TOPIC_OPERATIONS.append]: (call) => this.#appendFor(call),
     [TOPIC_OPERATIONS.status]: (call) => inTurn(call, () => this.#status.of(this.#keyIn(call.body))),
     [TOPIC_OPERATIONS.figures]: (call) => inTurn(call, () => this.#status.figures()),
-    [TOPIC_OPERATIONS.activity]: async ({ body }) =>
-      this.#serve(this.#keyIn(body), ({ activity }) => asJson(activity?.figures)),
+    [TOPIC_OPERATIONS.activity]: async ({ body, share }) =>
+      this.#serve(this.#keyIn(body), share, ({ activity }) => asJson(activity?.figures)),
     [TOPIC_OPERATIONS.pass]: (call) => this.#passOfWriter(call),
   };
 
@@ -58,11 +59,14 @@ export class TopicPeerHandlers {
   }
 
   /** Lends the replica to `work`. Rejects if this node does not keep the topic. */
-  async #serve<T>(key: string, work: (replica: Replica) => T | Promise<T>): Promise<T> {
+  async #serve<T>(key: string, share: Share, work: (replica: Replica) => T | Promise<T>): Promise<T> {
     const { kept, tenants, replicas } = this.#topics;
     if (!kept.has(key)) throw new MeshError("MESH_E_REFUSED", `this node does not keep ${key}`);
     tenants.check(key);
-    const { replica, release } = await replicas.borrow(key);
+    // Opening a log takes work that no step charges, and a peer can name a thousand topics at once.
+    const slot = replicas.ready(key) === undefined ? await share.queue("topicOpenings", 1) : undefined;
+    share.checkOpen();
+    const { replica, release } = await replicas.borrow(key).finally(() => slot?.release());
     try {
       return await work(replica);
     } finally {
@@ -75,7 +79,7 @@ export class TopicPeerHandlers {
     const { body, from, signal, share } = call;
     const { topic: name, starts: offered, source } = decodeTopicGive(body);
     const key = realms.keyFor(from, name, "write");
-    await this.#serve(key, async (replica) => {
+    await this.#serve(key, share, async (replica) => {
       await share.turn();
       share.checkOpen();
       const theirs = replica.log.admit(offered);
@@ -107,7 +111,7 @@ export class TopicPeerHandlers {
     const { topic: name, live, client } = decodeTopicRead(body);
     const key = realms.keyFor(from, name, "read");
     rights.check(key, from, "readers");
-    await this.#serve(key, async (replica) => {
+    await this.#serve(key, share, async (replica) => {
       const stopCheckingOffer = from.guest && this.#checkOffer(from, name, channel);
       // A keeper without space gets no new events, so its live readers move to another keeper.
       const stopRedirecting = reserve.onShort(() => {
@@ -139,13 +143,13 @@ export class TopicPeerHandlers {
   }
 
   /** A guest gets only the passes of nodes that have written to a topic that it may read. */
-  async #passOfWriter({ body, from }: SharedCall): Promise<Uint8Array> {
+  async #passOfWriter({ body, from, share }: SharedCall): Promise<Uint8Array> {
     const { realms, passes } = this.#topics;
     const { topic: name, starts: id } = decodeTopicGive(body);
     const key = realms.keyFor(from, name, "read");
     const writer = Buffer.from(id).toString("hex");
     const isOffered = from.guest !== undefined && tenantOf(key) === undefined;
-    if (isOffered && !(await this.#serve(key, (replica) => replica.hasEventsOf(writer))))
+    if (isOffered && !(await this.#serve(key, share, (replica) => replica.hasEventsOf(writer))))
       throw new TopicRefusal(`the node has not written to ${name}`);
     return passes.encodedPassOf(key, writer);
   }
@@ -161,7 +165,7 @@ export class TopicPeerHandlers {
       return replica.server.compare(body, from.id);
     }
     rights.check(key, from, "readers");
-    return this.#serve(key, async ({ server }) => {
+    return this.#serve(key, share, async ({ server }) => {
       await share.turn();
       const own = server.compare(body, from.id);
       // The replica has to stay open, so that it can pull what it lacks.
@@ -174,7 +178,7 @@ export class TopicPeerHandlers {
     const { realms, rights } = this.#topics;
     const key = realms.keyFor(from, decodeTopicGive(body).topic, "read");
     rights.check(key, from, "readers");
-    return this.#serve(key, async ({ server }) => {
+    return this.#serve(key, share, async ({ server }) => {
       await share.turn();
       signal.throwIfAborted();
       return server.incarnations(body);

@@ -149,9 +149,12 @@ export function decodePosition(
     ends.set(writer, branches.set(incarnation, { incarnation, n, gaps }));
   }
   if (reader.at < bytes.length) throw new DecodeError("bytes after the position", reader.at);
-  for (const [writer, branches] of ends)
-    if (!isOwn && countSteps(incarnations, writer, branches.keys()) > POSITION_LIMITS.incarnations)
-      throw new DecodeError("a writer with too many branches");
+  for (const [writer, branches] of isOwn ? [] : ends) {
+    // A single lineage that only these bytes describe has no more steps than incarnations.
+    const isPlain = branches.size === 1 && known === undefined;
+    const steps = isPlain ? incarnations.countOf(writer) : countSteps(incarnations, writer, branches.keys());
+    if (steps > POSITION_LIMITS.incarnations) throw new DecodeError("a writer with too many branches");
+  }
   return new Position(
     incarnations,
     [...ends].map(([writer, branches]) => [writer, [...branches.values()]]),

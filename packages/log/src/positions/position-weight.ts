@@ -102,9 +102,9 @@ export function gateOf(log: { readonly seen: Position; readonly deleted: Positio
 const tooHeavy = (): MeshError =>
   new MeshError("MESH_E_OVERLOADED", "the position has far more writers, branches or gaps than this node's log");
 
-/** Returns about how much memory a position takes that shares nothing with another one. */
+/** Returns about how much memory a position takes that shares nothing with another one, with the copies that a read makes. */
 export function memoryOf(position: Position): number {
-  let bytes = 200 * position.incarnations.ownCount;
+  let bytes = 400 * position.incarnations.ownCount;
   for (const writer of position.writers)
     for (const { gaps } of position.endsOf(writer)) bytes += 800 + 100 * gaps.length;
   return bytes;

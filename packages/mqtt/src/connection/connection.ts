@@ -411,6 +411,8 @@ export class Connection implements SessionClient {
       // An error in one session must not end the hub.
       this.#options.onFault(error as Error, "its session is not stored");
     }
+    // The socket can stay open for a moment, and refers to this object. No share counts its parts any more.
+    this.#parts = undefined;
   }
 }
 

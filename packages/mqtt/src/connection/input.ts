@@ -11,7 +11,8 @@ import type { Duplex } from "node:stream";
 import { type Hold, isThenable } from "@meshwork/protocol";
 import type { ClientPacket } from "../packets/packet.js";
 import type { PacketSplitter } from "../packets/packet-splitter.js";
-import { objectBytesOf } from "./subscribing.js";
+import { propertiesSize } from "../packets/properties.js";
+import { FILTER_BYTES } from "./subscribing.js";
 
 const MAX_AHEAD_BYTES = 256 * 1024;
 const LARGE_BYTES = 128 * 1024;
@@ -192,4 +193,11 @@ export class Input {
     this.#chunks.length = 0;
     this.#options.splitter.discard();
   }
+}
+
+/** Returns about how much more memory a decoded packet takes than its bytes. */
+function objectBytesOf(packet: ClientPacket): number {
+  if (packet.type === "subscribe") return FILTER_BYTES * packet.subscriptions.length;
+  if (packet.type === "unsubscribe") return FILTER_BYTES * packet.filters.length;
+  return packet.type === "connect" && packet.will !== undefined ? propertiesSize(packet.will.properties) : 0;
 }

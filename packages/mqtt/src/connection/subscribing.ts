@@ -20,16 +20,7 @@ import { type Peer, shown } from "./peer.js";
 
 const MAX_UNANSWERED = 1_000;
 /** A decoded filter takes about this much memory besides its characters. */
-const FILTER_BYTES = 150;
-
-/** Returns about how much more memory a decoded packet takes than its bytes. */
-export const objectBytesOf = (packet: ClientPacket): number =>
-  FILTER_BYTES *
-  (packet.type === "subscribe"
-    ? packet.subscriptions.length
-    : packet.type === "unsubscribe"
-      ? packet.filters.length
-      : 0);
+export const FILTER_BYTES = 150;
 
 export class Subscribing {
   readonly #peer: Peer;

@@ -21,6 +21,9 @@ const PIECE_BYTES = 250;
 /** Libraries cut a message into fragments of at least this size. */
 const USUAL_FRAGMENT_BYTES = 4 * 1024;
 
+/** These sockets are not read, although their streams want more. */
+const waitingForTime = new WeakSet<WebSocket>();
+
 /** Returns false if the node has no HTTP port. */
 export function acceptWebSockets(
   node: MeshNode,
@@ -75,7 +78,8 @@ function framingOf(webSocket: WebSocket, socket: Socket, stream: Duplex, maxFrag
   let controlFrames = 0;
   let reads = 0;
   webSocket.on("message", () => {
-    completeBytes = socket.bytesRead;
+    // One read can bring ten thousand messages.
+    if (reads > 0) completeBytes = socket.bytesRead;
     reads = 0;
   });
   const onControl = ({ length }: Buffer) => {
@@ -96,9 +100,13 @@ function framingOf(webSocket: WebSocket, socket: Socket, stream: Duplex, maxFrag
       socket.prependListener("data", () => {
         reads++;
         const turn = listener();
-        if (turn === undefined || webSocket.isPaused) return;
+        if (turn === undefined || waitingForTime.has(webSocket)) return;
+        waitingForTime.add(webSocket);
         webSocket.pause();
-        void turn.then(() => stream.readableLength < stream.readableHighWaterMark && webSocket.resume());
+        void turn.then(() => {
+          waitingForTime.delete(webSocket);
+          if (stream.readableLength < stream.readableHighWaterMark) webSocket.resume();
+        });
       }),
   };
 }
@@ -108,7 +116,7 @@ function streamOf(webSocket: WebSocket): Duplex {
   const stream = new Duplex({
     // As with a socket, whoever hears the end need not say it, too.
     allowHalfOpen: false,
-    read: () => webSocket.resume(),
+    read: () => waitingForTime.has(webSocket) || webSocket.resume(),
     write: (chunk: Buffer, _, done) => webSocket.send(chunk, done),
     final: (done) => {
       webSocket.close();
@@ -120,12 +128,24 @@ function streamOf(webSocket: WebSocket): Duplex {
     },
   });
   stream.on("error", () => {});
+  /** The frames of one read are passed on together, because a client can send each byte as a frame. */
+  const frames: Buffer[] = [];
+  const flush = () => {
+    if (frames.length === 0) return;
+    const bytes = frames.length === 1 ? frames[0] : Buffer.concat(frames);
+    frames.length = 0;
+    if (!stream.destroyed && !stream.push(bytes)) webSocket.pause();
+  };
+  const afterFrames = (end: () => void) => {
+    flush();
+    end();
+  };
   webSocket.on("message", (data: Buffer, isBinary) => {
     // The standard wants the connection to end with a frame of text.
-    if (!isBinary) stream.destroy();
-    if (!stream.destroyed && !stream.push(data)) webSocket.pause();
+    if (!isBinary) afterFrames(() => stream.destroy());
+    else if (data.length > 0 && frames.push(data) === 1) process.nextTick(flush);
   });
-  webSocket.on("error", (error) => stream.destroy(error));
-  webSocket.on("close", () => stream.push(null));
+  webSocket.on("error", (error) => afterFrames(() => stream.destroy(error)));
+  webSocket.on("close", () => afterFrames(() => stream.push(null)));
   return stream;
 }

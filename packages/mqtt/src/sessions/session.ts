@@ -273,7 +273,7 @@ export class Session {
   close(): void {
     this.isClosed = true;
     this.outbox.close();
-    // The socket can stay open for a moment, and refers to the session. No share counts that memory any more.
+    // Work that waits for its time can still refer to the session. No share counts that memory any more.
     this.outbox.queue.clear();
     this.subscriptions.clear();
     this.pump();

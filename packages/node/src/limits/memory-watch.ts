@@ -12,21 +12,23 @@ const MIB = 2 ** 20;
 const CHECK_MS = 20;
 /** Giving memory back to the system takes a few milliseconds. */
 const TRIM_MS = 250;
-/** While the pools have their smallest size, garbage is collected whenever the process has grown by this part of its limit. */
-const COLLECT_AFTER = 1 / 32;
-/** Collections take no more than this part of the time. */
-const COLLECTING = 1 / 5;
-/** The pools have their smallest size when only this part of the memory is free, or `MAX_MARGIN_BYTES`. */
+/** The pools have an eighth of their size when only this part of the memory is free, or `MAX_MARGIN_BYTES`. */
 const MARGIN = 1 / 4;
 const MAX_MARGIN_BYTES = 512 * MIB;
 /** Sizes change in steps, so that a connection's window does not change with each check. */
 const STEPS = 8;
+/** Within the margin, garbage is collected whenever the process has grown by this part of the margin. */
+const COLLECT_AFTER = 1 / 8;
+/** A collection is followed by a rest of up to this many times its length. The rest shrinks with the free memory. */
+const REST = 4;
+
+const marginOf = (limitBytes: number): number => Math.min(MARGIN * limitBytes, MAX_MARGIN_BYTES);
 
 /** Returns the part of their totals that the pools may use. It falls from 1 while less than twice the margin is free. */
 export function scaleFor(usedBytes: number, limitBytes: number): number {
-  const marginBytes = Math.min(MARGIN * limitBytes, MAX_MARGIN_BYTES);
-  const steps = Math.ceil((STEPS * (limitBytes - usedBytes - marginBytes)) / marginBytes);
-  return Math.max(1, Math.min(STEPS, steps)) / STEPS;
+  const margins = (limitBytes - usedBytes) / marginOf(limitBytes);
+  if (margins < 2 / 3) return 1 / (2 * STEPS);
+  return Math.max(1, Math.min(STEPS, Math.ceil(STEPS * (margins - 1)))) / STEPS;
 }
 
 export interface MemoryWatchOptions {
@@ -46,7 +48,7 @@ export class MemoryWatch {
   #scale = 1;
   #checkedAtMs = Number.NEGATIVE_INFINITY;
   #trimmedAtMs = Number.NEGATIVE_INFINITY;
-  #collectFromMs = Number.NEGATIVE_INFINITY;
+  #collected = { atMs: Number.NEGATIVE_INFINITY, tookMs: 0 };
   /** The smallest size of the process since the last collection. */
   #leastBytes = 0;
 
@@ -67,17 +69,20 @@ export class MemoryWatch {
   /** Frees what can be freed if memory is short. Returns the size of the process afterwards. */
   #relieved(bytes: number, nowMs: number): number {
     const { limitBytes, usedBytes, trim, collect } = this.#options;
-    const scale = scaleFor(bytes, limitBytes);
+    const marginBytes = marginOf(limitBytes);
+    const margins = Math.max(0, limitBytes - bytes) / marginBytes;
     this.#leastBytes = Math.min(this.#leastBytes, bytes);
-    const hasGrown = bytes - this.#leastBytes >= COLLECT_AFTER * limitBytes;
-    const collects = scale === 1 / STEPS && hasGrown && nowMs >= this.#collectFromMs;
-    if (scale === 1 || (!collects && nowMs - this.#trimmedAtMs < TRIM_MS)) return bytes;
+    const hasGrown = bytes - this.#leastBytes >= COLLECT_AFTER * marginBytes;
+    const hasRested = nowMs - this.#collected.atMs >= REST * margins * this.#collected.tookMs;
+    const collects = margins < 1 && hasGrown && hasRested;
+    if (margins >= 2 || (!collects && nowMs - this.#trimmedAtMs < TRIM_MS)) return bytes;
     if (collects) collect();
     trim();
-    this.#trimmedAtMs = nowMs;
-    const left = usedBytes();
-    if (collects) this.#leastBytes = left;
-    if (collects) this.#collectFromMs = nowMs + (this.#options.nowMs() - nowMs) / COLLECTING;
-    return left;
+    this.#trimmedAtMs = this.#options.nowMs();
+    const leftBytes = usedBytes();
+    if (!collects) return leftBytes;
+    this.#leastBytes = leftBytes;
+    this.#collected = { atMs: this.#trimmedAtMs, tookMs: this.#trimmedAtMs - nowMs };
+    return leftBytes;
   }
 }

@@ -12,6 +12,9 @@ import type { PoolLimits } from "./pools.js";
 /** Linked meshes may take these parts of a total: `one` mesh, and `all` of them together. */
 export const LINKED_MESH_SHARES = { one: 1 / 4, all: 1 / 2 };
 
+/** Down to this scale, each user keeps its whole part of the reserve. */
+const RESERVE_SCALE = 1 / 8;
+
 /** A peer, an HTTP client, an MQTT user, or an address before its login. */
 export interface User {
   /** Tells all users of a node apart, and names the user in refusals: `the client till`. */
@@ -23,7 +26,7 @@ export interface User {
 export class Pool {
   limits: PoolLimits;
   taken = 0;
-  /** While the node is short of memory, only this part of the total is handed out. The reserve stays as it is. */
+  /** While the node is short of memory, only this part of the total is handed out. */
   scale = 1;
   /** The pool of which each unit also takes some bytes. */
   readonly outer: Pool | undefined;
@@ -61,7 +64,11 @@ export class Pool {
     const own = this.takenBy(user) + amount;
     const free = this.scale * total - this.taken - amount;
     const isFair = free >= 0 && (own - 1) * leaves <= free;
-    if (own > perUser || !(isFair || (own <= least && this.taken + amount <= 1.5 * total))) return false;
+    if (
+      own > perUser ||
+      !(isFair || (own <= least * Math.min(1, this.scale / RESERVE_SCALE) && this.taken + amount <= 1.5 * total))
+    )
+      return false;
     if (user.linkedMesh === undefined) return true;
     const { one, all } = LINKED_MESH_SHARES;
     const ofMesh = this.#byLinkedMesh.get(user.linkedMesh) ?? 0;

@@ -40,6 +40,7 @@ const TABLE = {
 
   topics: { what: "topics with events on this disk", perUser: 1_000, total: 2_000, within: { pool: "stored", bytes: 32 * KIB } },
   topicFigures: { what: "questions for the figures of topics that are being answered (further ones wait)", perUser: 2, total: 64 },
+  topicOpenings: { what: "topics that are being opened for other nodes (further ones wait)", perUser: 16, total: 512 },
   groups: { what: "groups that this keeper leads", perUser: 1_000, total: 2_000, ...each(64 * KIB) },
   groupMembers: { what: "members of the groups that this keeper leads", perUser: 2_000, total: 16_384 },
   groupJobs: { what: "bytes of jobs that this keeper holds ready for groups", isBytes: true, perUser: 64 * MIB, total: 512 * MIB, partOfMemory: 1 / 16, least: MIB },
