@@ -8,6 +8,7 @@ export { createHash, type Hash, type Swarm, swarmsOfMeshes } from "./config/mesh
 export { OPTIONS, rangeOf } from "./config/option-table.js";
 export { availableResources, findControlGroup, type GroupLimits, readGroupLimits } from "./config/resource-limits.js";
 export { channelOf } from "./events/channels.js";
+export { ownServers } from "./events/http-clients.js";
 export { listField, readPrivateJson } from "./identity/private-json.js";
 export { writePrivateFile } from "./identity/write-private-file.js";
 export { hostsOf, isLoopbackHost } from "./limits/http-hosts.js";

@@ -5,7 +5,7 @@
  * Format: `{ "version": 1, "clients": [{ "name", "token": <SHA-256 as hex>, "append": [], "read": [], "work": [], "call": [], "mqtt": [], "origins": [] }] }`
  * A client may also have `password`, `mqttPublish`, `mqttSubscribe` and `mqttIds`.
  */
-import { createHash, randomBytes } from "node:crypto";
+import { hash, randomBytes } from "node:crypto";
 import { statSync } from "node:fs";
 import { join } from "node:path";
 import { listField, readPrivateJson, writePrivateFile } from "@meshwork/node/parts";
@@ -61,7 +61,7 @@ const NAME = /^[a-z0-9][a-z0-9._@-]{0,62}$/;
 const LOOK_MS = 1_000;
 const PREFIX = "mesh_";
 
-const digestOf = (token: string): string => createHash("sha256").update(token).digest("hex");
+const digestOf = (token: string): string => hash("sha256", token);
 
 /** Throws MESH_E_DATA_DIR if the file cannot be read, or is damaged. */
 function readClients(dataDir: string): readonly Client[] {
@@ -106,8 +106,8 @@ export function addClient(
   if (known === undefined && clients.length >= MAX_CLIENTS)
     throw new MeshError("MESH_E_OVERLOADED", `a node has at most ${MAX_CLIENTS} clients`);
   const token = `${PREFIX}${randomBytes(24).toString("base64url")}`;
-  const hash = password !== undefined && { password: hashPassword(password) };
-  store(dataDir, clients, { name, token: digestOf(token), ...hash, ...bothOf(known, given) });
+  const chosen = password !== undefined && { password: hashPassword(password) };
+  store(dataDir, clients, { name, token: digestOf(token), ...chosen, ...bothOf(known, given) });
   return token;
 }
 

@@ -72,7 +72,7 @@ function collect(message: IncomingMessage, share: Share, memory: Hold, { maxByte
     let timer: NodeJS.Timeout | undefined;
     const finish = (error?: ClientError) => {
       clearTimeout(timer);
-      source.removeAllListeners("data").off("end", onEnd);
+      source.off("data", onData).off("end", onEnd);
       message.off("close", onGone).unpipe();
       gunzip?.destroy();
       const all = chunks.splice(0);
@@ -87,15 +87,15 @@ function collect(message: IncomingMessage, share: Share, memory: Hold, { maxByte
       if (leftMs > 0) timer = setTimeout(checkTime, leftMs).unref();
       else finish(new ClientError("MESH_E_REQUEST_TOO_SLOW", `${bytes} bytes of its body have come`));
     };
-    if (message.destroyed) return void onGone();
-    source.on("data", (chunk: Buffer) => {
+    const onData = (chunk: Buffer) => {
       bytes += chunk.length;
       chunks.push(chunk);
       if (bytes > maxBytes) finish(tooLarge(maxBytes));
       else if (!memory.tryResize(memory.amount + chunk.length + CHUNK_OBJECT_BYTES)) finish(noRoom(share));
       else if (chunks.length > 1 && !source.isPaused()) pauseFor(source, share.step());
-    });
-    source.on("end", onEnd);
+    };
+    if (message.destroyed) return void onGone();
+    source.on("data", onData).on("end", onEnd);
     message.on("close", onGone);
     gunzip?.on("error", ({ message: why }) => finish(new ClientError("MESH_E_INVALID_INPUT", `gzip: ${why}`)));
     if (hasTimeLimit && !message.complete) checkTime();
@@ -119,7 +119,7 @@ export const isTextType = (type: string): boolean => /^text\/|json|xml|yaml|urle
 
 function inUtf8(body: Buffer, type = ""): Buffer {
   const [, charset = "utf-8"] = /;\s*charset="?([^";\s]+)/i.exec(type) ?? [];
-  if (!isTextType(type) || /^(utf-?8|(us-)?ascii|binary)$/i.test(charset)) return body;
+  if (/^(utf-?8|(us-)?ascii|binary)$/i.test(charset) || !isTextType(type)) return body;
   try {
     // Some versions of Node decode Windows-1252 correctly only as a stream.
     const decoder = decoderFor(body, { charset, fatal: true });

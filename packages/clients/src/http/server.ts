@@ -8,7 +8,7 @@ import { createServer, type IncomingMessage, type Server, type ServerResponse } 
 import { createServer as createTlsServer } from "node:https";
 import type { Socket } from "node:net";
 import type { Server as TlsServer } from "node:tls";
-import { clientOfAddress } from "@meshwork/node/parts";
+import { clientOfAddress, ownServers } from "@meshwork/node/parts";
 import { type Share, type Shares, TokenBuckets } from "@meshwork/protocol";
 import { continueTrace } from "@meshwork/telemetry";
 import type { Client, KnownClients } from "../access/clients-file.js";
@@ -88,6 +88,7 @@ export class ClientServer {
       this.#certificate === undefined
         ? createServer(settings, handle)
         : createTlsServer({ ...settings, ...this.#certificate.read() }, handle);
+    ownServers.add(this.#server);
     // Newer versions of Node ask this function, and serve other offers as plain requests. Older ones need `handleAsPlain`.
     Object.assign(this.#server, { shouldUpgradeCallback: (request: IncomingMessage) => this.#isUpgrade(request) });
     this.#server.prependListener("connection", (socket: Socket) => {

@@ -12,6 +12,8 @@ import type { ServerResponse } from "node:http";
 const responses = new AsyncLocalStorage<WeakRef<ServerResponse>>();
 /** By response, so that each gets one listener, however many topics it streams. */
 const waiting = new WeakMap<ServerResponse, Set<() => void>>();
+/** The routes of these servers end their reads by themselves. Watching them would take time from each request. */
+export const ownServers = new WeakSet<object>();
 let isWatching = false;
 
 /** To be called once a node is there. Node.js tells of each request that any server of this process gets. */
@@ -19,7 +21,8 @@ export function watchHttpRequests(): void {
   if (isWatching) return;
   isWatching = true;
   subscribe("http.server.request.start", (message) => {
-    responses.enterWith(new WeakRef((message as { readonly response: ServerResponse }).response));
+    const { server, response } = message as { readonly server: object; readonly response: ServerResponse };
+    if (!ownServers.has(server)) responses.enterWith(new WeakRef(response));
   });
 }
 
