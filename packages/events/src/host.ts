@@ -3,7 +3,7 @@
  * simulator passes in virtual ones, so both run the same code.
  */
 import type { Clock, Folder } from "@meshwork/log";
-import type { Admission, DirectoryChange, DirectoryEntry, MeshLinks, Shares, Verify } from "@meshwork/protocol";
+import type { Admission, DirectoryChange, DirectoryEntry, MeshLinks, Rules, Shares, Verify } from "@meshwork/protocol";
 import type { Channel, Network } from "@meshwork/replicator";
 import type { TopicEvent } from "./api/types.js";
 import type { Notice } from "./notices.js";
@@ -76,12 +76,16 @@ export interface Guest {
   readonly via?: string;
 }
 
-/** The passes and links that decide who may use a topic. */
+/** The passes, rules and links that decide who may use a topic. */
 export interface TopicAccess {
   /** The meshes in which this node takes part, its own mesh first. */
   readonly meshes: readonly string[];
   admissionOf(mesh: string): Admission | undefined;
   linksOf(mesh: string): MeshLinks | undefined;
+  /** Returns the signed rules that apply in the mesh now. They are known before the first call of a program. */
+  rulesOf(mesh: string): Rules | undefined;
+  /** Calls back whenever other rules apply in any mesh. Returns a function that removes the listener. */
+  onRulesChange(listener: () => void): () => void;
   /** Returns the pass for the mesh that a node shows now. */
   credentialOf(mesh: string, id: string): Uint8Array | undefined;
   /** Returns the topics that this mesh lets the guest read. */

@@ -203,6 +203,8 @@ const OPEN_MESH: EventsHost["access"] = {
   meshes: [MESH],
   admissionOf: () => undefined,
   linksOf: () => undefined,
+  rulesOf: () => undefined,
+  onRulesChange: () => () => {},
   credentialOf: () => undefined,
   topicsFor: () => [],
   mayKeepFor: () => false,

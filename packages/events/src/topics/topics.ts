@@ -6,6 +6,7 @@
  *
  * Owner: Events, which ends it with `close`.
  */
+
 import { type MeshError, setNewest } from "@meshwork/protocol";
 import type { KeepLimits } from "../api/types.js";
 import type { EventsHost } from "../host.js";
@@ -15,6 +16,7 @@ import { TopicRealms } from "./access/realms.js";
 import { Receivers } from "./access/receivers.js";
 import { TopicRights } from "./access/rights.js";
 import { Tenants } from "./access/tenants.js";
+import { TopicRules } from "./access/topic-rules.js";
 import { WriterPasses } from "./access/writer-passes.js";
 import { Keepers } from "./keepers.js";
 import { covers, KeptSet } from "./kept-set.js";
@@ -35,6 +37,8 @@ export interface TopicsOptions {
   readonly keep: ReadonlyMap<string, KeepLimits>;
   /** This node uses only keepers of these types. An empty list allows all types. */
   readonly keeperTypes: readonly string[];
+  /** The topic of this node's MQTT hub. */
+  readonly mqttTopic?: string | undefined;
   /** The simulator uses small files, so that a few events fill many of them. Default: as `fileBytesFor` says. */
   readonly fileBytes?: number | undefined;
 }
@@ -48,6 +52,7 @@ export class Topics {
   readonly host: EventsHost;
   readonly kept: KeptSet;
   readonly realms: TopicRealms;
+  readonly rules: TopicRules;
   readonly rights: TopicRights;
   readonly passes: WriterPasses;
   readonly tenants: Tenants;
@@ -68,7 +73,8 @@ export class Topics {
   #ticks = 0;
 
   /** Each part needs only those above it, or gets a function that runs later. */
-  constructor(host: EventsHost, { keep, keeperTypes, fileBytes }: TopicsOptions) {
+  constructor(host: EventsHost, { keep, keeperTypes, mqttTopic, fileBytes }: TopicsOptions) {
+    const rules = new TopicRules(host, mqttTopic);
     const kept = new KeptSet(host.self.mesh, keep);
     const realms = new TopicRealms(host);
     const rights = new TopicRights({ host, kept, realms, keeperTypes });
@@ -97,6 +103,7 @@ export class Topics {
     this.host = host;
     this.kept = kept;
     this.realms = realms;
+    this.rules = rules;
     this.rights = rights;
     this.passes = passes;
     this.tenants = tenants;
@@ -203,6 +210,7 @@ export class Topics {
   async close(): Promise<void> {
     this.readings.close();
     this.#stopTicking();
+    this.rules.stop();
     this.keepers.stop();
     await this.replicas.close();
   }

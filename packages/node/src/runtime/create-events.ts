@@ -98,6 +98,8 @@ function accessOf({ identity, admissions, transport, topics }: NodeParts, links:
     meshes: topics.map(({ mesh }) => mesh),
     admissionOf: (mesh) => admissions.of(mesh),
     linksOf: (mesh) => admissions.links.of(mesh),
+    rulesOf: () => undefined,
+    onRulesChange: () => () => {},
     credentialOf: (mesh, id) => {
       if (id === identity.id) return admissions.passOf(mesh);
       // Guests and visitors that append have no record in the directory.

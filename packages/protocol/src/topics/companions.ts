@@ -6,6 +6,13 @@
  * | `mesh.groups.sales` | how far the groups and named readers of `sales` are |
  * | `sales.fraud.failed` | the events that the group `fraud` has set aside |
  *
+ * If MQTT hubs use a topic, two further topics share its rights. Only hubs keep them:
+ *
+ * | topic | holds |
+ * |---|---|
+ * | `devices.retained` | the retained messages |
+ * | `devices.sessions` | the sessions of the hubs' clients |
+ *
  * All of this works with keys, too: `shop/mesh.groups.sales`. Topics of linked meshes have none.
  */
 import { isOperationName, patternOf } from "../names.js";
@@ -13,6 +20,8 @@ import { isOperationName, patternOf } from "../names.js";
 const GROUPS = "mesh.groups.";
 const FAILED = ".failed";
 const OF_GROUP = /^(.+)\.[a-z0-9][a-z0-9_-]*\.failed$/;
+const OF_MQTT = /^(.+)\.(retained|sessions)$/;
+export const DEFAULT_MQTT_TOPIC = "devices";
 const GROUP = /^[a-z0-9][a-z0-9_-]{0,31}$/;
 
 /** Names of groups and readers have no dot, so that a topic of failed events names its group. */
@@ -43,12 +52,16 @@ export const FAILED_HEADER = {
   isEmpty: "failed-without-content",
 } as const;
 
-/** The topic to which this one belongs. Undefined for all others. */
-export function ownerOfTopic(topic: string): string | undefined {
+/**
+ * Returns the topic to which this one belongs, or undefined. `isMqtt` says whether hubs use a topic. Checks of rights
+ * and limits have to pass it.
+ */
+export function ownerOfTopic(topic: string, isMqtt: (topic: string) => boolean = () => false): string | undefined {
   if (topic.includes("@")) return undefined;
   const [mesh, name] = split(topic);
   if (name.startsWith(GROUPS)) return name === GROUPS ? undefined : mesh + name.slice(GROUPS.length);
-  return OF_GROUP.exec(topic)?.[1];
+  const ofHubs = OF_MQTT.exec(topic)?.[1];
+  return ofHubs !== undefined && isMqtt(ofHubs) ? ofHubs : OF_GROUP.exec(topic)?.[1];
 }
 
 /** Whether the names of both topics are short enough. */

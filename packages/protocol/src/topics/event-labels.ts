@@ -10,6 +10,13 @@ export interface EventLabels {
   readonly changedAtMs?: number | undefined;
   /** In a derived topic. */
   readonly source?: EventSource | undefined;
+  /**
+   * A program, a client or a device has chosen the topic or the headers of this event, so the product reads no meaning
+   * into them. It is set only where the event could otherwise pass for one of the product's own.
+   */
+  readonly isOfProgram?: boolean | undefined;
+  /** The id of the node for which a keeper has appended this event in its own name. */
+  readonly appendedFor?: string | undefined;
 }
 
 export interface LabelledEvent extends EventLabels {

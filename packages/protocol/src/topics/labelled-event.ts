@@ -5,10 +5,12 @@
 import {
   bytes as bytesField,
   type Field,
+  flag,
   list,
   Message,
   mapped,
   nested,
+  nodeId,
   optional,
   orElse,
   text,
@@ -41,11 +43,14 @@ const EVENT = new Message({
   expiresAtMs: optional(uint(4)),
   changedAtMs: optional(uint(5)),
   source: optional(sourceField(6, MAX_MESSAGE_BYTES)),
+  isOfProgram: optional(flag(7)),
+  appendedFor: optional(nodeId(8, "node")),
 });
 
 /** The bytes that a log stores. A plain event stays as it is, unless it happens to begin with the marker. */
 export function encodeEvent(event: LabelledEvent): Uint8Array {
-  const { body, key, headers, expiresAtMs, changedAtMs, source } = event;
+  const { body, key, headers, expiresAtMs, changedAtMs, source, isOfProgram, appendedFor } = event;
+  if ((isOfProgram ?? appendedFor) !== undefined) return encodeByTable(event);
   const isPlain = (key ?? headers ?? expiresAtMs ?? changedAtMs ?? source) === undefined;
   if (isPlain && body !== undefined && !isLabelled(body)) return body;
   return quickEncode(MARKER, event) ?? encodeByTable(event);
@@ -53,10 +58,7 @@ export function encodeEvent(event: LabelledEvent): Uint8Array {
 
 /** For tests, too. */
 export function encodeByTable(event: LabelledEvent): Uint8Array {
-  const { body, key, headers, expiresAtMs, changedAtMs, source } = event;
-  return EVENT.encode({ body, key, headers: Object.entries(headers ?? {}), expiresAtMs, changedAtMs, source }, [
-    ...MARKER,
-  ]);
+  return EVENT.encode({ ...event, headers: Object.entries(event.headers ?? {}) }, [...MARKER]);
 }
 
 /** Bytes that are no valid message after the marker are a plain event: nothing that somebody has appended is hidden. The result refers to `bytes`. */

@@ -1,0 +1,153 @@
+/**
+ * The rules of a mesh say who may write, read and keep each topic, and for how long its events stay. The mesh's
+ * authority signs them, and every node enforces the newest ones (docs/how-to/rules.md).
+ *
+ * They travel like the links (docs/protocol/admission.proto). They are a document of their own, because earlier versions
+ * drop the fields that they do not know.
+ */
+import { DecodeError } from "../errors.js";
+import { ALL_TOPICS, isOperationName } from "../names.js";
+import {
+  flag,
+  list,
+  Message,
+  mapped,
+  meshName,
+  nested,
+  nodeId,
+  nodeType,
+  optional,
+  text,
+  uint,
+} from "../wire/fields.js";
+import { hasSigned, openSigned, type Sign, type SignedBytes, type SignedKind, type Verify } from "../wire/signed.js";
+import { MAX_DOCUMENT_BYTES, signDocument } from "./signed-document.js";
+
+/** A second byte follows, which says what kind of document it is. */
+export const RULES_LEAD = 0x07;
+const RULES_KIND = 0x01;
+const MAX_PATTERN_BYTES = 65;
+const DAY_S = 86_400;
+
+/** The lists name types of nodes. A missing list allows every type. */
+export interface Rule {
+  /** A topic such as `sales`, all topics that begin alike such as `logs.*`, or `*`. */
+  readonly topic: string;
+  readonly writers?: readonly string[] | undefined;
+  readonly readers?: readonly string[] | undefined;
+  /** These types may also write and read. */
+  readonly keepers?: readonly string[] | undefined;
+  /** The events of these types stay readable, but keepers take no new ones. */
+  readonly formerWriters?: readonly string[] | undefined;
+  /** The records that these types have written for groups and hubs still count. */
+  readonly formerKeepers?: readonly string[] | undefined;
+  /** Every node deletes events that are this much older than the topic's newest event. */
+  readonly days?: number | undefined;
+  /** MQTT hubs use the topic, so `.retained` and `.sessions` belong to it. */
+  readonly isMqtt?: boolean | undefined;
+  /** Every node removes the topic and refuses its name. Only a rule for one topic can say this. */
+  readonly isDeleted?: boolean | undefined;
+}
+
+export interface Rules {
+  readonly mesh: string;
+  /** The rules with the highest serial apply. */
+  readonly serial: number;
+  readonly rules: readonly Rule[];
+  /** The public key of the authority, which signs them. */
+  readonly root: string;
+}
+
+export interface SignedRules extends Rules, SignedBytes {}
+
+/** Whether a rule can have this text as its `topic`. */
+export const isRulePattern = (text: string): boolean =>
+  text === ALL_TOPICS || isOperationName(text.endsWith(".*") ? text.slice(0, -2) : text);
+
+/** Returns the rule with the longest match: `logs.web`, then `logs.*`, then `*`. */
+export function ruleFor(rules: readonly Rule[], topic: string): Rule | undefined {
+  let best: Rule | undefined;
+  for (const rule of rules) {
+    if (rule.topic === topic) return rule;
+    const matches = rule.topic.endsWith("*") && topic.startsWith(rule.topic.slice(0, -1));
+    if (matches && rule.topic.length > (best?.topic.length ?? 0)) best = rule;
+  }
+  return best;
+}
+
+const KIND: SignedKind = {
+  what: "list of rules",
+  domain: "meshwork/rules/1",
+  lead: [RULES_LEAD, RULES_KIND],
+  maxBytes: MAX_DOCUMENT_BYTES,
+};
+const types = (number: number) => list(MAX_DOCUMENT_BYTES, "types", nodeType(number));
+const RULE = new Message({
+  topic: text(1, MAX_PATTERN_BYTES, "topic of a rule", isRulePattern),
+  writers: types(2),
+  readers: types(3),
+  keepers: types(4),
+  formerWriters: types(5),
+  formerKeepers: types(6),
+  seconds: optional(uint(7)),
+  isMqtt: optional(flag(8)),
+  isDeleted: optional(flag(9)),
+});
+const rule = mapped(
+  nested(3, MAX_DOCUMENT_BYTES, "rule", RULE),
+  ({ topic, seconds, isMqtt, isDeleted, ...lists }): Rule => ({
+    topic,
+    ...Object.fromEntries(Object.entries(lists).filter(([, types]) => types.length > 0)),
+    ...(seconds && { days: seconds / DAY_S }),
+    ...(isMqtt && { isMqtt }),
+    ...(isDeleted && { isDeleted }),
+  }),
+  ({ days, isMqtt, isDeleted, ...rule }: Rule) => ({
+    ...{ topic: rule.topic, writers: rule.writers ?? [], readers: rule.readers ?? [], keepers: rule.keepers ?? [] },
+    ...{ formerWriters: rule.formerWriters ?? [], formerKeepers: rule.formerKeepers ?? [] },
+    ...(days !== undefined && { seconds: Math.max(1, Math.round(days * DAY_S)) }),
+    ...(isMqtt && { isMqtt }),
+    ...(isDeleted && { isDeleted }),
+  }),
+);
+const RULES = new Message({
+  mesh: meshName(1),
+  serial: uint(2),
+  rules: list(MAX_DOCUMENT_BYTES, "rules", rule),
+  root: nodeId(4, "root"),
+});
+
+/** Says why no node would take these rules. */
+function faultOf({ rules }: Rules): string | undefined {
+  const topics = new Set<string>();
+  for (const { topic, isDeleted } of rules) {
+    if (!isRulePattern(topic)) return `${JSON.stringify(topic)} is neither a topic nor a pattern such as logs.*`;
+    if (topics.has(topic)) return `${topic} has two rules`;
+    if (isDeleted && topic.endsWith("*")) return `${topic} is a pattern, and only a single topic can be deleted`;
+    topics.add(topic);
+  }
+  return undefined;
+}
+
+/** `sign` must use the authority's key. Throws `RangeError` if the rules are not valid, or too many for a broadcast. */
+export function signRules(rules: Rules, sign: Sign): SignedRules {
+  const fault = faultOf(rules);
+  if (fault !== undefined) throw new RangeError(fault);
+  return decodeRules(signDocument(KIND, RULES.encode(rules), sign).bytes);
+}
+
+export const areRules = (content: Uint8Array): boolean => content[0] === RULES_LEAD && content[1] === RULES_KIND;
+
+/** Decodes rules with their leading bytes, without verifying them. Throws only `DecodeError`. The result is a copy. */
+export function decodeRules(content: Uint8Array): SignedRules {
+  const signed = openSigned(KIND, content);
+  const rules = RULES.decode(signed.payload, MAX_DOCUMENT_BYTES, KIND.what);
+  const fault = faultOf(rules);
+  if (fault !== undefined) throw new DecodeError(fault);
+  return { ...rules, ...signed };
+}
+
+/** True if the rules' own root signed them. The caller decides whether it follows that root. */
+export function verifyRules(rules: SignedRules, verify: Verify): boolean {
+  return hasSigned(rules.root, KIND, rules, verify);
+}
