@@ -98,6 +98,20 @@ const forged = (document: Uint8Array, n: number) => {
   return copy;
 };
 
+let documents: readonly [rules: Uint8Array, page: Uint8Array] | undefined;
+/** Returns rules and a full page of revocations that the node does not have. They are signed once for each authority. */
+function documentsOf(authority: Stand["authority"]) {
+  const { mesh, root } = authority;
+  if (documents !== undefined && wire.decodeRules(documents[0]).root === root) return documents;
+  const sign = (message: Uint8Array) => authority.sign(message);
+  const revoked = Array.from({ length: wire.REVOCATIONS_PER_PAGE }, () => hexOf(16));
+  documents = [
+    wire.signRules({ mesh, root, serial: 1, rules: [{ topic: "sales", days: 1 }] }, sign).bytes,
+    wire.signRevocationPage({ mesh, root, index: 0, revoked }, sign).bytes,
+  ];
+  return documents;
+}
+
 const recordOf = ({ id, pass, sign }: GreedyPeer, n: number) =>
   wire.signRecord(
     testRecord({ id, mesh: "m", type: "greedy", sequence: n + 1, credential: pass, addresses: ["127.0.0.1:9"] }),
@@ -249,6 +263,7 @@ export const PEER_ROWS: readonly Row[] = [
   ),
   broadcast("charter", (_, { authority }, n) => forged(authority.charter.bytes, n)),
   broadcast("links", (_, { links }, n) => forged(links, n)),
+  broadcast("rules", (_, { authority }, n) => forged(documentsOf(authority)[n % 2]!, n)),
   broadcast("voucher", ({ pass }) => wire.encodeVoucher({ root: hexOf(32), pass })),
   broadcast("caller", (_, __, nonce) =>
     wire.encodeCaller({ mesh: "lima", seed: { id: hexOf(32), address: "127.0.0.1:9" }, nonce }),
@@ -261,6 +276,17 @@ export const PEER_ROWS: readonly Row[] = [
     "forged messages": () => Buffer.concat([Buffer.from("\x04news"), randomBytes(3_000)]),
   })),
   operation("mesh.links", "member", (_, { links }) => ({ "forged links": (n) => forged(links, n) })),
+  operation("mesh.rules", "member", (_, { authority }) => {
+    const [rules, page] = documentsOf(authority);
+    const has = Array.from({ length: wire.MAX_HELD_DOCUMENTS }, (_, n) => 2 ** 47 + n);
+    const most = (document: Uint8Array) => (n: number) =>
+      wire.encodeRulesExchange({ has: [], documents: Array(wire.MAX_EXCHANGED_DOCUMENTS).fill(forged(document, n)) });
+    return {
+      "the most fingerprints": wire.encodeRulesExchange({ has, documents: [] }),
+      "forged rules": most(rules),
+      "forged revocations": most(page),
+    };
+  }),
   operation("mesh.documents", "member", () => ({ "all documents": "0" })),
   operation("mesh.charter", "guest", (_, { linked }) => ({
     "forged charters": (n) => forged(linked.charter.bytes, n),

@@ -27,7 +27,7 @@ beforeEach(async () => {
   const revoke = (mesh: string, id: string, known: Uint8Array) => {
     revoked.push([mesh, id, known.join()]);
     harness.node.charters.get(mesh)!.revoked.push(id.slice(0, 32));
-    return Uint8Array.of(2);
+    return [Uint8Array.of(2)];
   };
   const withSpan: NonNullable<ConsoleOptions["telemetry"]>["withSpan"] = (name, options, run) => {
     const span = { setAttribute: (key: string, value: unknown) => spans.push([key, value]) };

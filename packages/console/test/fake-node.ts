@@ -127,6 +127,8 @@ export class FakeNode {
   readonly admission = {
     modeOf: (mesh: string) => (this.charters.has(mesh) ? "closed" : "open"),
     charterOf: (mesh: string) => this.charters.get(mesh),
+    isRevoked: (id: string, mesh: string) => this.charters.get(mesh)?.revoked.includes(id.slice(0, 32)) === true,
+    revokedCount: (mesh: string) => this.charters.get(mesh)?.revoked.length ?? 0,
     linksOf: (mesh: string) => (mesh === this.linked.mesh ? this.linked : undefined),
     canInvite: (mesh: string) => this.charters.get(mesh)?.issuers.some(({ id }) => id === this.id) === true,
     passOf: (id: string) => this.passes.get(id),

@@ -5,10 +5,13 @@
 export { DELETION } from "@meshwork/events";
 export { makeDirectory } from "@meshwork/log";
 export { readSwitch } from "@meshwork/protocol";
-export { AUTHORITY_SUFFIX, Authority } from "./admission/authority.js";
+export { Authority } from "./admission/authority.js";
+export { AUTHORITY_SUFFIX } from "./admission/authority-files.js";
 export { createInvitation, MAX_USES } from "./admission/invitations.js";
+export { OPERATOR_TYPE } from "./admission/linked-meshes.js";
 export { LinksFile } from "./admission/links-file.js";
 export { askAdmittedWith, exchangeLinks } from "./admission/operations.js";
+export { RulesFile } from "./admission/rules-file.js";
 export type { NodeProfile, ProfileWindow, ThreadShare } from "./api/profile-types.js";
 export * from "./api/types.js";
 export { VERSION } from "./api/version.js";

@@ -68,7 +68,7 @@ export * from "./wire/probe.js";
 export * from "./wire/published.js";
 export * from "./wire/record.js";
 export * from "./wire/record-labels.js";
-export type { Sign, Verify } from "./wire/signed.js";
+export type { Sign, SignedBytes, Verify } from "./wire/signed.js";
 export * from "./wire/sync.js";
 export * from "./wire/telemetry.js";
 export * from "./wire/version-order.js";

@@ -68,6 +68,9 @@ const PAST_CAPS: Readonly<Record<string, number>> = {
   remoteMeshes: 1_000,
   /** Meshes of which a backbone has told. */
   vouchedMeshes: 1_000,
+  rulesDocuments: 17_409,
+  rulesPulls: 4,
+  rulesPeersAsked: 64,
   // Stores of the console.
   events: 1_000,
   nodeEvents: 10_000,

@@ -36,7 +36,7 @@ export function admissionRoutes(routes: OpenAPIHono, { model }: ApiContext): voi
       throw new ConsoleError("MESH_E_NO_AUTHORITY", `${row?.name ?? id} was not removed`);
     for (const mesh of meshes) {
       const known = node.admission.charterOf(mesh)?.bytes ?? new Uint8Array(0);
-      node.admission.publish(authorities.revoke(mesh, id, known));
+      for (const document of authorities.revoke(mesh, id, known)) node.admission.publish(document);
     }
     // A node that is gone already has no other change that would reach the page.
     if (row !== undefined) row.version = model.versions.next();

@@ -31,7 +31,7 @@ beforeEach(async () => {
   harness = await startHarness({
     chaos: new FakeChaos(),
     tests: new FakeTests(),
-    authorities: { meshes: ["mesh1"], revoke: () => new Uint8Array() },
+    authorities: { meshes: ["mesh1"], revoke: () => [] },
     clock: { nowMs: () => performance.now() + aheadMs, wallMs: () => Date.now() },
     limits: { alertJudgeMs: 20 },
     demo: { start: async () => {}, stop: async () => {}, running: () => false },

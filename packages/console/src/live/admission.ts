@@ -1,6 +1,5 @@
 /** Reports the admission rules of the console's meshes and the nodes that hold a pass. Both come from the console's own node. */
 import type { MeshNode } from "@meshwork/node";
-import { isRevokedBy } from "@meshwork/protocol";
 import type { AuthorityFiles } from "../ports/supervisor-client.js";
 import type { AdmissionView, MeshRules, PassView } from "../schemas/api-types.js";
 import { isLive } from "../schemas/node-states.js";
@@ -24,8 +23,7 @@ export function passViewOf({ admission }: MeshNode, id: string, nameOf: NameOf):
 }
 
 export function isRevokedIn({ admission }: MeshNode, mesh: string, id: string): boolean {
-  const charter = admission.charterOf(mesh);
-  return charter !== undefined && isRevokedBy(charter, id);
+  return admission.isRevoked(id, mesh);
 }
 
 export function admissionOf(
@@ -39,7 +37,7 @@ export function admissionOf(
       ...ruleOf(node, files, mesh),
       authority: charter?.root ?? null,
       issuers: (charter?.issuers ?? []).map(({ id }) => ({ id, name: live.nameOf(id) })),
-      revoked: charter?.revoked.length ?? 0,
+      revoked: node.admission.revokedCount(mesh),
     };
   });
   const nodes = [...live.rows()].flatMap(({ id, name, mesh, state }) =>

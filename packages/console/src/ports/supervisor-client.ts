@@ -43,8 +43,8 @@ export interface DemoSwitch {
 export interface AuthorityFiles {
   /** The meshes whose authority's file is there. */
   readonly meshes: readonly string[];
-  /** Signs a new charter without the node, and returns it. `known` is the charter that the mesh uses now. */
-  revoke(mesh: string, id: string, known: Uint8Array): Uint8Array;
+  /** Signs the removal of the node, and returns the documents that tell the mesh of it. `known` is the charter that the mesh uses now. */
+  revoke(mesh: string, id: string, known: Uint8Array): readonly Uint8Array[];
 }
 
 /** Why the process exited or failed to boot, in one line. Null if it did not, or was stopped. */

@@ -185,7 +185,8 @@ function authorityFiles(setting = ""): AuthorityFiles {
     revoke: (mesh, id, known) => {
       const authority = Authority.open(byMesh.get(mesh) as string);
       authority.adopt(known);
-      return authority.revoke(id).bytes;
+      authority.revoke(id);
+      return authority.removalOf(id);
     },
   };
 }

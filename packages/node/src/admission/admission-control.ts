@@ -1,6 +1,7 @@
 /** What a program can see and do about admission: `MeshNode.admission`. */
-import { formatTicket, isNodeId, MeshError, type PassRole } from "@meshwork/protocol";
+import { formatTicket, isNodeId, MeshError, type PassRole, RULES_LEAD } from "@meshwork/protocol";
 import type { AdmissionControl, InviteOptions, PassInfo } from "../api/types.js";
+import type { Swarm } from "../config/meshes.js";
 import type { AdmissionParts } from "./admission-parts.js";
 import { admittedWith, createInvitation, MAX_USES } from "./invitations.js";
 import type { MeshAdmissions } from "./mesh-admissions.js";
@@ -8,8 +9,11 @@ import type { MeshAdmissions } from "./mesh-admissions.js";
 const DAY_MS = 86_400_000;
 const MAX_FOR_MS = 366 * DAY_MS;
 
-export function admissionControl(parts: AdmissionParts): AdmissionControl {
-  const { identity, options, admissions, directories, seeds } = parts;
+export function admissionControl(
+  parts: AdmissionParts,
+  publishRules: (mesh: Swarm, document: Uint8Array) => void,
+): AdmissionControl {
+  const { identity, options, admissions, directories, seeds, topics } = parts;
   return {
     passOf: (id) => {
       if (id === identity.id) return passOf(admissions, { ...options, id }, admissions.passOf(options.mesh));
@@ -19,9 +23,15 @@ export function admissionControl(parts: AdmissionParts): AdmissionControl {
     modeOf: (mesh = options.mesh) => admissions.modeOf(mesh),
     charterOf: (mesh = options.mesh) => admissions.of(mesh)?.charter,
     linksOf: (mesh = options.mesh) => admissions.links.of(mesh)?.document,
+    rulesOf: (mesh = options.mesh) => admissions.of(mesh)?.rules,
+    isRevoked: (id, mesh = options.mesh) => admissions.of(mesh)?.isRevoked(id) === true,
+    revokedCount: (mesh = options.mesh) => admissions.of(mesh)?.revokedCount ?? 0,
     admittedWith: (id) => admittedWith(options.dataDir, id),
     canInvite: (mesh = options.mesh) => admissions.canIssue(mesh),
-    publish: (charter) => admissions.learnCharter(charter),
+    publish: (document) => {
+      if (document[0] === RULES_LEAD) for (const topic of topics) publishRules(topic, document);
+      else admissions.learnCharter(document);
+    },
     invite: (given: InviteOptions = {}) => {
       const { mesh = options.mesh, type, uses = 1, forMs = DAY_MS, observer = false } = given;
       const charter = admissions.of(mesh)?.charter;

@@ -89,11 +89,12 @@ test("a full charter is an error, and the authority keeps the last one", () => {
   expect(() => authority.addIssuer(id(99))).toThrow(problem("8 issuers already"));
   const revoked = Array.from({ length: MAX_REVOKED - 1 }, (_, i) => id(1_000 + i).slice(0, 32));
   const last = authority.change({ revoked });
-  expect(() => authority.revoke(id(5_000))).toThrow(problem("is full"));
+  expect(() => authority.change({ revoked: [...revoked, id(5_000).slice(0, 32)] })).toThrow(problem("is full"));
   expect([authority.charter, Authority.open(path).charter]).toEqual([last, last]);
   expect(authority.change({ issuers: [] }).serial).toBe(last.serial + 1);
   authority.revoke(id(5_000));
-  expect(() => authority.revoke(id(5_001))).toThrow(problem("180 revoked nodes"));
+  expect(authority.revoke(id(5_001)).revoked).toHaveLength(MAX_REVOKED);
+  expect(Authority.open(path).isRevoked(id(5_001))).toBe(true);
 });
 
 test("two copies of the file: one adopts the newer charter of the other, and nothing else", () => {

@@ -3,7 +3,7 @@
  * it signed. Commands and a starting node open the file for a moment. No running node holds the key.
  */
 import { existsSync } from "node:fs";
-import { basename, resolve } from "node:path";
+import { resolve } from "node:path";
 import {
   type Charter,
   decodeCharter,
@@ -11,6 +11,7 @@ import {
   isRevokedBy,
   KEY_PREFIX_DIGITS,
   MAX_ISSUERS,
+  MAX_REVOCATIONS,
   MAX_REVOKED,
   MeshError,
   type PassHolder,
@@ -25,9 +26,8 @@ import { bytesField, hexField, readPrivateJson } from "../identity/private-json.
 import { mintSecret, privateKeyOf, publicIdOf } from "../identity/secret-key.js";
 import { signerOf } from "../identity/signatures.js";
 import { Verifier } from "../identity/verifier.js";
-import { writePrivateFile } from "../identity/write-private-file.js";
-
-export const AUTHORITY_SUFFIX = ".authority";
+import { writeAuthorityFile } from "./authority-files.js";
+import { RevocationsFile } from "./revocations-file.js";
 
 export class Authority {
   readonly path: string;
@@ -36,6 +36,7 @@ export class Authority {
   readonly root: string;
   readonly #secretKey: Uint8Array;
   #charter: SignedCharter;
+  #revocations: RevocationsFile | undefined;
 
   private constructor(path: string, secretKey: Uint8Array, charter: SignedCharter) {
     this.path = path;
@@ -73,6 +74,12 @@ export class Authority {
     return this.#charter;
   }
 
+  /** The revocations that do not fit into the charter. Their file is read at the first use. */
+  get revocations(): RevocationsFile {
+    this.#revocations ??= new RevocationsFile(this);
+    return this.#revocations;
+  }
+
   /** Signs a pass for one node. */
   issuePass(id: string, role: PassRole, types: readonly string[]): Uint8Array {
     return this.#issue({ mesh: this.mesh, id }, role, types);
@@ -95,6 +102,7 @@ export class Authority {
 
   /** Takes over what others have written to the file since it was opened. */
   refresh(): void {
+    this.#revocations?.refresh();
     this.adopt(Authority.open(this.path).charter.bytes);
   }
 
@@ -110,7 +118,7 @@ export class Authority {
   addIssuer(id: string): SignedCharter {
     const { issuers } = this.#charter;
     if (issuers.some((issuer) => issuer.id === id)) return this.#charter;
-    if (isRevokedBy(this.#charter, id)) {
+    if (this.isRevoked(id)) {
       throw new MeshError("MESH_E_PASS_REVOKED", `${id} cannot issue passes for ${this.mesh}`);
     }
     if (issuers.length >= MAX_ISSUERS) {
@@ -119,16 +127,58 @@ export class Authority {
     return this.change({ issuers: [...issuers, { id, types: [] }] });
   }
 
+  isRevoked(id: string): boolean {
+    return isRevokedBy(this.#charter, id) || this.revocations.has(id);
+  }
+
+  /** The number of revoked nodes, in the charter and beyond it. */
+  get revokedCount(): number {
+    return this.revocations.size + this.#charter.revoked.filter((id) => !this.revocations.has(id)).length;
+  }
+
+  /** Revokes a node and returns the charter. Once the charter is full, the mesh needs all that `removalOf` returns. */
   revoke(id: string): SignedCharter {
     const { issuers, revoked } = this.#charter;
-    if (isRevokedBy(this.#charter, id)) return this.#charter;
-    if (revoked.length >= MAX_REVOKED) {
-      throw new MeshError("MESH_E_AUTHORITY", `${this.mesh} has ${MAX_REVOKED} revoked nodes, which is the limit`);
+    const others = issuers.filter((issuer) => issuer.id !== id);
+    if (!this.isRevoked(id)) {
+      if (this.revokedCount >= MAX_REVOCATIONS) {
+        throw new MeshError(
+          "MESH_E_AUTHORITY",
+          `${this.mesh} has ${MAX_REVOCATIONS} revoked nodes, which is the limit`,
+        );
+      }
+      const change = { issuers: others, revoked: [...revoked, id.slice(0, REVOKED_DIGITS)] };
+      if (this.#fits(change)) return this.change(change);
+      this.revocations.add([id]);
     }
-    return this.change({
-      issuers: issuers.filter((issuer) => issuer.id !== id),
-      revoked: [...revoked, id.slice(0, REVOKED_DIGITS)],
-    });
+    // Earlier versions know only the charter. They, too, must refuse the passes that a removed issuer has signed.
+    return others.length < issuers.length ? this.change({ issuers: others }) : this.#charter;
+  }
+
+  /** Returns the documents that tell a mesh of the node's removal. */
+  removalOf(id: string): Uint8Array[] {
+    const pages = this.revocations.pages.filter((page) => isRevokedBy(page, id));
+    return [...pages, this.#charter].map(({ bytes }) => bytes);
+  }
+
+  #fits(change: Partial<Charter>): boolean {
+    try {
+      signCharter({ ...this.#charter, serial: this.#charter.serial + 1, ...change }, (message) => this.sign(message));
+      return true;
+    } catch (error) {
+      if (error instanceof RangeError) return false;
+      throw error;
+    }
+  }
+
+  /** Unites two charters. The revocations for which the charter has no room go into the list. */
+  #united(one: Charter, other: Charter): Partial<Charter> {
+    const union = unionOf(one, other);
+    const issuers = union.issuers.filter(({ id }) => !this.revocations.has(id));
+    let count = Math.min(union.revoked.length, MAX_REVOKED);
+    while (count > 0 && !this.#fits({ issuers, revoked: union.revoked.slice(0, count) })) count--;
+    this.revocations.add(union.revoked.slice(count));
+    return { issuers, revoked: union.revoked.slice(0, count) };
   }
 
   /** Takes over a newer charter, which another copy of this file signed. If both have signed one with the same serial, signs one with all changes. */
@@ -139,10 +189,11 @@ export class Authority {
     if (Buffer.from(own.bytes).equals(charter.bytes) || !verifyCharter(charter, new Verifier().verify)) return;
     this.#charter = charter;
     // A removal is for good, so a newer charter without it must not undo it.
-    const keepsRemovals = own.revoked.every((id) => charter.revoked.includes(id));
-    if (charter.serial === own.serial) this.change({ admission: stricterOf(charter, own), ...unionOf(charter, own) });
+    const keepsRemovals = own.revoked.every((id) => charter.revoked.includes(id) || this.revocations.has(id));
+    if (charter.serial === own.serial)
+      this.change({ admission: stricterOf(charter, own), ...this.#united(charter, own) });
     else if (keepsRemovals) this.#save();
-    else this.change(unionOf(charter, own));
+    else this.change(this.#united(charter, own));
   }
 
   #signed(charter: Charter): SignedCharter {
@@ -163,15 +214,6 @@ export class Authority {
       secretKey: Buffer.from(this.#secretKey).toString("hex"),
       charter: Buffer.from(this.#charter.bytes).toString("base64"),
     });
-  }
-}
-
-/** Throws MESH_E_AUTHORITY. */
-export function writeAuthorityFile(path: string, content: object): void {
-  try {
-    writePrivateFile(path, content);
-  } catch (error) {
-    throw new MeshError("MESH_E_AUTHORITY", `${basename(path)}: ${(error as Error).message}`, { cause: error });
   }
 }
 

@@ -14,6 +14,7 @@ import {
   MeshError,
   parseHostAddress,
   parseSeed,
+  RULES_LEAD,
   VOUCHER_LEAD,
 } from "@meshwork/protocol";
 import type { Swarm } from "../config/meshes.js";
@@ -23,6 +24,7 @@ import { peerWarnings } from "../logging/peer-warnings.js";
 import { warn } from "../logging/warn.js";
 import type { AdmissionParts } from "./admission-parts.js";
 import { DocumentExchange } from "./document-exchange.js";
+import { RulesKeeper } from "./rules-keeper.js";
 
 /** The members that a node remembers for its next start. */
 const MAX_SEEDS = 8;
@@ -32,6 +34,7 @@ const MAX_NAMED = 4;
 const SAVE_SEEDS_MS = 60_000;
 
 export class CharterKeeper {
+  readonly rules: RulesKeeper;
   readonly #parts: AdmissionParts;
   readonly #onCharter: (mesh: Swarm) => void;
   readonly #save: RetriedWrite;
@@ -45,6 +48,12 @@ export class CharterKeeper {
     this.#parts = parts;
     this.#onCharter = onCharter;
     this.#documents = new DocumentExchange(parts);
+    this.rules = new RulesKeeper(parts, (mesh) => {
+      admissions.links.documentsChanged();
+      // The membership first: the loss of a connection to a removed member is then no surprise.
+      parts.onCharter(mesh);
+      parts.transport.judgeAgain();
+    });
     const lasting = "charter and pass are kept in memory until they can be written";
     this.#save = new RetriedWrite(
       () => this.#write(),
@@ -66,6 +75,7 @@ export class CharterKeeper {
   start(): void {
     if (this.#parts.followed.size === 0) return;
     this.#save.run();
+    this.rules.start();
     this.#saveTimer = setInterval(() => this.#save.run(), SAVE_SEEDS_MS).unref();
   }
 
@@ -78,10 +88,15 @@ export class CharterKeeper {
     clearInterval(this.#saveTimer);
     if (this.#saveTimer !== undefined) this.#save.run();
     this.#save.end();
+    this.rules.stop();
   }
 
-  /** Returns false if the broadcast is no charter, no list of links and no voucher. */
+  /** Returns false if the broadcast is not a document of an authority. */
   received(mesh: Swarm, content: Uint8Array): boolean {
+    if (content[0] === RULES_LEAD) {
+      this.rules.take(mesh, [content]);
+      return true;
+    }
     if (!LEADS.includes(content[0])) return false;
     const outcome = this.#parts.admissions.offer(mesh.mesh, content);
     if (outcome === "applied") this.#apply(mesh, content);

@@ -5,15 +5,17 @@
  * 2. What the node has stored, if it is of the same authority as the ticket.
  * 3. The ticket, which the node redeems.
  */
-import { isNodeId, isRevokedBy, MAX_ISSUERS, MeshError, type Ticket } from "@meshwork/protocol";
+import { isNodeId, MAX_ISSUERS, MeshError, type Ticket } from "@meshwork/protocol";
 import type { Swarm } from "../config/meshes.js";
 import type { ResolvedOptions } from "../config/options.js";
 import { readMembership, type StoredMesh, writeMembership } from "../identity/stored-membership.js";
+import { readStoredRules } from "../identity/stored-rules.js";
 import { warn } from "../logging/warn.js";
 import { Authority } from "./authority.js";
 import { hashOfSecret } from "./invitations.js";
 import { LinksFile } from "./links-file.js";
 import { type AskIssuer, redeemTicket } from "./redeem-client.js";
+import { RulesFile } from "./rules-file.js";
 
 /** Returns the authorities by mesh, and saves them. Throws MESH_E_TICKET, MESH_E_AUTHORITY or MESH_E_UNREACHABLE. */
 export async function followAuthorities(
@@ -24,6 +26,7 @@ export async function followAuthorities(
 ): Promise<ReadonlyMap<string, StoredMesh>> {
   const { mesh: ownMesh, type, dataDir, tickets, authorities } = options;
   const stored = readMembership(dataDir)?.meshes ?? new Map<string, StoredMesh>();
+  const storedRules = readStoredRules(dataDir);
   const files = authorities.filter((authority) => !isNodeId(authority)).map((path) => Authority.open(path));
   const ownRoot = authorities.find(isNodeId);
   const followed = new Map<string, StoredMesh>();
@@ -33,13 +36,17 @@ export async function followAuthorities(
     const before = stored.get(mesh);
     const root = file?.root ?? ticket?.root ?? (mesh === ownMesh ? ownRoot : undefined) ?? before?.root;
     if (root === undefined) continue;
-    const known = before?.root === root ? before : undefined;
+    const known = before?.root === root ? { ...before, rules: storedRules.get(mesh) } : undefined;
     if (file !== undefined) {
       const mayBeOld = options.seeds.some(({ id }) => id !== self) || (known?.seeds.length ?? 0) > 0;
       followed.set(mesh, enrol(file, self, role, type, known, mayBeOld));
     } else if (ticket !== undefined && !isRedeemed(ticket, known)) {
       const redeemed = await redeemTicket(ticket, type, ask).catch((error) => keepPass(known, error));
-      followed.set(mesh, { ...redeemed, links: known?.links });
+      followed.set(mesh, {
+        ...redeemed,
+        links: known?.links,
+        rules: [known?.rules ?? [], redeemed.rules ?? []].flat(),
+      });
     } else followed.set(mesh, known ?? { root, seeds: [] });
   }
   for (const { mesh, path } of files) {
@@ -59,13 +66,16 @@ function enrol(
   known: StoredMesh | undefined,
   mayBeOld: boolean,
 ): StoredMesh {
+  file.revocations.adopt(known?.rules ?? []);
   if (known?.charter !== undefined) file.adopt(known.charter);
   // With all places taken, the node is an ordinary member. It could not start otherwise.
   const isFull = file.charter.issuers.length >= MAX_ISSUERS;
-  const waits = isFull || (mayBeOld && !isRevokedBy(file.charter, id));
+  const waits = isFull || (mayBeOld && !file.isRevoked(id));
   const { bytes: charter } = waits ? file.charter : file.addIssuer(id);
   const links = [new LinksFile(file).signed?.bytes ?? [], known?.links ?? []].flat();
-  return { root: file.root, pass: file.issuePass(id, role, [type]), charter, links, seeds: known?.seeds ?? [] };
+  const signed = [new RulesFile(file).signed ?? [], file.revocations.pages].flat();
+  const rules = [...signed.map(({ bytes }) => bytes), ...(known?.rules ?? [])];
+  return { root: file.root, pass: file.issuePass(id, role, [type]), charter, links, rules, seeds: known?.seeds ?? [] };
 }
 
 /**

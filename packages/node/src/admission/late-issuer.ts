@@ -13,13 +13,16 @@ import { Authority } from "./authority.js";
 
 export class LateIssuer {
   readonly #parts: AdmissionParts;
+  readonly #publish: (page: Uint8Array) => void;
   readonly #files: readonly string[];
   /** Those whose last use failed, which was reported. */
   readonly #failed = new Set<string>();
   /** The last charter of each mesh in which the node has had a neighbour. */
   readonly #newest = new Map<string, SignedCharter>();
 
-  constructor(parts: AdmissionParts) {
+  /** `publish` applies pages of revocations and passes them on. */
+  constructor(parts: AdmissionParts, publish: (page: Uint8Array) => void) {
+    this.#publish = publish;
     this.#parts = parts;
     this.#files = parts.options.authorities.filter((authority) => !isNodeId(authority));
   }
@@ -48,11 +51,14 @@ export class LateIssuer {
       try {
         const authority = Authority.open(path);
         if (authority.mesh !== mesh) continue;
+        authority.revocations.adopt(admissions.rulesDocuments(mesh).map(({ bytes }) => bytes));
         if (replaced !== undefined) authority.adopt(replaced.bytes);
         const inForce = admissions.of(mesh)?.charter;
         if (inForce !== undefined) authority.adopt(inForce.bytes);
         const isFull = authority.charter.issuers.length >= MAX_ISSUERS;
         admissions.learnCharter((isFull ? authority.charter : authority.addIssuer(identity.id)).bytes);
+        // If the united charters had too many revocations, the list has got the rest.
+        for (const { bytes } of authority.revocations.pages.slice(-2)) this.#publish(bytes);
         this.#failed.delete(path);
       } catch (error) {
         // The file may be back or writable when the next neighbour joins.

@@ -17,6 +17,7 @@ import {
   offeredTopics,
   offeredTypes,
   parseName,
+  RULES_OPERATION,
   type Seed,
   TOPIC_OPERATIONS,
   TOPICS_OFFER,
@@ -39,6 +40,13 @@ const TOPICS_OF_GUESTS: readonly string[] = [
 
 /** With these, they read the topics of this mesh that it offers them. */
 const READS: readonly string[] = [TOPIC_OPERATIONS.read, TOPIC_OPERATIONS.starts, TOPIC_OPERATIONS.pass];
+
+/** The type of the node with which an operator's command joins a mesh or calls a linked one. */
+export const OPERATOR_TYPE = "operator";
+
+/** The operator of a linked mesh may bring its revocations even if the link offers nothing. It may call nothing else then. */
+export const bringsRevocations = (guest: LinkedPeer | undefined): boolean =>
+  guest?.type === OPERATOR_TYPE && guest.via === undefined;
 
 const offerFor = (operation: string) => (TOPICS_OF_GUESTS.includes(operation) ? TOPICS_OFFER : operation);
 
@@ -150,6 +158,7 @@ export class LinkedMeshes {
 
   /** Why the guest may not call this operation of a node with the type `ownType`. Undefined: it may. */
   refusalOf(guest: LinkedPeer, ownType: string, operation: string): string | undefined {
+    if (operation === RULES_OPERATION && bringsRevocations(guest)) return undefined;
     if (GUEST_OPERATIONS.includes(operation) && this.mayAsk(guest)) return undefined;
     if (isReservedOperation(operation) && !TOPICS_OF_GUESTS.includes(operation))
       return `${operation} is closed to other meshes`;

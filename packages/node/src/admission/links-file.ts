@@ -13,7 +13,8 @@ import {
 } from "@meshwork/protocol";
 import { bytesField, readPrivateJson } from "../identity/private-json.js";
 import { Verifier } from "../identity/verifier.js";
-import { AUTHORITY_SUFFIX, type Authority, writeAuthorityFile } from "./authority.js";
+import type { Authority } from "./authority.js";
+import { pathBeside, writeAuthorityFile } from "./authority-files.js";
 
 export class LinksFile {
   readonly path: string;
@@ -23,7 +24,7 @@ export class LinksFile {
   /** Opens the file beside the authority's, which may not exist yet. Throws MESH_E_AUTHORITY if it is damaged. */
   constructor(authority: Authority) {
     this.#authority = authority;
-    this.path = `${authority.path.replace(new RegExp(`\\${AUTHORITY_SUFFIX}$`), "")}.links`;
+    this.path = pathBeside(authority.path, "links");
     this.#signed = readPrivateJson(this.path, (json) => {
       const links = decodeLinks(bytesField(json, "links") ?? new Uint8Array(0));
       if (!this.#isOwn(links)) throw new Error("the links are of another authority");

@@ -10,16 +10,22 @@
 import {
   Admission,
   type AdmissionMode,
+  areRules,
   type CharterOutcome,
+  digestOfDocuments,
   HELLO_LIMITS,
   type Hello,
   type HelloCredential,
   invariant,
+  isRevocationPage,
   KEY_PREFIX_DIGITS,
   LINKS_LEAD,
   type MeshLinks,
   parseName,
   type Refusal,
+  RULES_LEAD,
+  type RulesVersion,
+  type SignedBytes,
   type Standing,
   type Verify,
   VOUCHER_LEAD,
@@ -34,7 +40,7 @@ import {
 } from "@meshwork/transport";
 import type { Swarm } from "../config/meshes.js";
 import type { StoredMesh } from "../identity/stored-membership.js";
-import { LinkedMeshes } from "./linked-meshes.js";
+import { bringsRevocations, LinkedMeshes } from "./linked-meshes.js";
 
 export interface MeshAdmissionsOptions {
   readonly self: string;
@@ -60,6 +66,8 @@ export class MeshAdmissions implements Gatekeeper {
   readonly #followed = new Map<string, Followed>();
   #isKnown: (peerId: string) => boolean = () => false;
   #onDocument: (mesh: Swarm, content: Uint8Array) => void = () => {};
+  /** The parts of this node that enforce rules. Each removes its listener when it closes. */
+  readonly #rulesListeners = new Set<() => void>();
 
   constructor(options: MeshAdmissionsOptions) {
     const { topics, followed, verify } = options;
@@ -73,6 +81,7 @@ export class MeshAdmissions implements Gatekeeper {
       this.#followed.set(mesh.mesh, { mesh, admission, pass: stored.pass });
     }
     this.links = new LinkedMeshes(topics[0]?.mesh ?? "", followed, verify, (mesh) => this.of(mesh));
+    for (const [mesh, { rules = [] }] of followed) for (const document of rules) this.offerRules(mesh, document);
   }
 
   /** `onDocument` is called when a charter or links apply that came with the hello of a peer, or from a program. */
@@ -84,7 +93,8 @@ export class MeshAdmissions implements Gatekeeper {
   sizes(): Record<string, number> {
     let provenPasses = 0;
     for (const { admission } of this.#followed.values()) provenPasses += admission.provenPasses;
-    return { provenPasses, vouchedMeshes: this.links.vouchedMeshes };
+    const rulesDocuments = this.#topics.reduce((sum, { mesh }) => sum + this.rulesDocuments(mesh).length, 0);
+    return { provenPasses, vouchedMeshes: this.links.vouchedMeshes, rulesDocuments };
   }
 
   /** Undefined if the mesh has no authority. */
@@ -118,6 +128,7 @@ export class MeshAdmissions implements Gatekeeper {
     const shown = this.#shown().map(({ mesh, admission, pass }) => ({
       mesh: mesh.mesh,
       charterSerial: admission.serial,
+      rules: this.#rulesVersionOf(admission),
       ...(pass === undefined ? {} : { pass }),
     }));
     const { backbone } = this.#ownLinks() ?? {};
@@ -150,10 +161,47 @@ export class MeshAdmissions implements Gatekeeper {
 
   /** Takes the mesh's charter, its links, vouchers, and the charters of other meshes. */
   offer(mesh: string, content: Uint8Array): CharterOutcome {
+    // `RulesKeeper` takes these, because it has to save them.
+    if (content[0] === RULES_LEAD) return "foreign";
     const outcome =
       content[0] === LINKS_LEAD || content[0] === VOUCHER_LEAD ? undefined : this.of(mesh)?.offer(content);
     if (outcome !== undefined && outcome !== "foreign") return outcome;
     return this.links.of(mesh)?.offer(content) ?? "foreign";
+  }
+
+  /** Takes the mesh's rules, and pages of revocations of the mesh and of linked meshes. */
+  offerRules(mesh: string, content: Uint8Array): CharterOutcome {
+    if (!areRules(content) && !isRevocationPage(content)) return "foreign";
+    const outcome = this.of(mesh)?.offer(content) ?? "foreign";
+    if (outcome !== "foreign" || areRules(content)) return outcome;
+    return this.links.of(mesh)?.offerRevocations(content) ?? "foreign";
+  }
+
+  /** Returns what `offerRules` has taken, the rules first. */
+  rulesDocuments(mesh: string): readonly SignedBytes[] {
+    const admission = this.of(mesh);
+    if (admission === undefined) return [];
+    return [admission.rules ?? [], admission.revocations.pages, this.links.of(mesh)?.revocationPages() ?? []].flat();
+  }
+
+  /** Undefined if the mesh has no authority. */
+  rulesVersionOf(mesh: string): RulesVersion | undefined {
+    const admission = this.of(mesh);
+    return admission && this.#rulesVersionOf(admission);
+  }
+
+  #rulesVersionOf({ mesh, rules }: Admission): RulesVersion {
+    return { serial: rules?.serial ?? 0, digest: digestOfDocuments(this.rulesDocuments(mesh)) };
+  }
+
+  /** Calls back whenever other rules apply in any mesh. Returns a function that removes the listener. */
+  onRulesChange(listener: () => void): () => void {
+    this.#rulesListeners.add(listener);
+    return () => this.#rulesListeners.delete(listener);
+  }
+
+  rulesChanged(): void {
+    for (const listener of [...this.#rulesListeners]) listener();
   }
 
   mayBeNewer({ mesh, charterSerial }: HelloCredential): boolean {
@@ -201,7 +249,7 @@ export class MeshAdmissions implements Gatekeeper {
       provenType,
       linked,
       isOffered,
-      refused: isAdmitted || mayAsk ? undefined : refused,
+      refused: isAdmitted || mayAsk || bringsRevocations(linked) ? undefined : refused,
     };
   }
 }

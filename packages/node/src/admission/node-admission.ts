@@ -2,7 +2,15 @@
  * Everything that a running node does about admission: applies charters, answers guests, guards its own handlers, and reports if its mesh
  * refuses it. Owner: the node; ends with `stop`.
  */
-import { formatSeed, MESH_ERRORS, MeshError, type MeshErrorCode, REFUSAL_CODE, type Refusal } from "@meshwork/protocol";
+import {
+  formatSeed,
+  MESH_ERRORS,
+  MeshError,
+  type MeshErrorCode,
+  REFUSAL_CODE,
+  type Refusal,
+  RULES_OPERATION,
+} from "@meshwork/protocol";
 import { CloseCode, type InboundStream, type TransportEvent } from "@meshwork/transport";
 import type { AdmissionControl, Handler } from "../api/types.js";
 import type { Swarm } from "../config/meshes.js";
@@ -29,8 +37,8 @@ export class NodeAdmission {
 
   constructor(parts: AdmissionParts) {
     this.#parts = parts;
-    this.#issuer = new LateIssuer(parts);
-    this.control = admissionControl(parts);
+    this.#issuer = new LateIssuer(parts, (page) => this.control.publish(page));
+    this.control = admissionControl(parts, (topic, document) => this.charters.rules.publish(topic, [document]));
     this.charters = new CharterKeeper(parts, (topic) => {
       this.#issuer.charterApplied(topic.mesh);
       parts.onCharter(topic);
@@ -41,6 +49,7 @@ export class NodeAdmission {
   open(handlers: Handlers<Handler>): void {
     for (const [operation, handler] of Object.entries(admissionHandlers(this.#parts)))
       handlers.register(operation, handler);
+    handlers.register(RULES_OPERATION, this.charters.rules.answer);
     const { transport, seeds } = this.#parts;
     const joinSeeds = (mesh: string) => [...seeds().map(formatSeed), ...this.charters.seedsOf(mesh)];
     transport.handleGuests(redeemServer(this.#parts, joinSeeds));
@@ -61,6 +70,9 @@ export class NodeAdmission {
 
   onTransportEvent(event: TransportEvent): void {
     if (event.kind === "refused") this.#refused(event.peerId, event.why);
+    if (event.kind !== "peer-connected") return;
+    for (const { mesh, rules } of event.peer.hello?.credentials ?? [])
+      if (rules !== undefined) void this.charters.rules.peerHas(mesh, rules, event.peer.id);
   }
 
   /** Tells the operator. */

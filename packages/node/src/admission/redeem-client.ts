@@ -42,9 +42,9 @@ export async function redeemTicket(ticket: Ticket, type: string, ask: AskIssuer)
       "MESH_E_TICKET",
       answer.kind === "refused" ? answer.why : "the issuer did not answer the question",
     );
-  const { pass, charter, seeds } = answer;
+  const { pass, charter, rules, seeds } = answer;
   const invitation = hashOfSecret(grant.secret);
-  return { root, pass, invitation, charter, seeds: [...new Set([...seeds, ...ownSeeds])] };
+  return { root, pass, invitation, charter, rules: rules && [rules], seeds: [...new Set([...seeds, ...ownSeeds])] };
 }
 
 async function askIssuers(seeds: readonly Seed[], request: Uint8Array, ask: AskIssuer): Promise<Uint8Array> {

@@ -71,6 +71,7 @@ function answer(
     kind: "admitted",
     pass: signPass(pass, { mesh, id }, (message) => identity.sign(message)).bytes,
     charter: charter.bytes,
+    rules: admission.rules?.bytes,
     seeds: seedsOf(mesh),
   };
 }

@@ -26,6 +26,7 @@ import type {
   MeshError,
   SignedCharter,
   SignedLinks,
+  SignedRules,
 } from "@meshwork/protocol";
 import type { Handler } from "./handler-types.js";
 import type { NodeProfile } from "./profile-types.js";
@@ -293,15 +294,21 @@ export interface MeshNode {
 export interface AdmissionControl {
   /** Nodes without a pass are admitted (`open`), admitted and marked (`ask`), or refused (`closed`). */
   modeOf(mesh?: string): "open" | "ask" | "closed";
-  /** The rules that the mesh's authority signed last. Undefined if the mesh has no authority. */
+  /** The charter that the mesh's authority signed last. Undefined if the mesh has no authority. */
   charterOf(mesh?: string): SignedCharter | undefined;
   /** The linked meshes, and what this one offers them. Undefined if it never had a link. */
   linksOf(mesh?: string): SignedLinks | undefined;
+  /** Who may write, read and keep each topic, as the authority signed it last. Undefined if the mesh never had a rule. */
+  rulesOf(mesh?: string): SignedRules | undefined;
+  /** Whether the mesh's authority has removed the node. The charter names only the first 180 removed nodes. */
+  isRevoked(id: string, mesh?: string): boolean;
+  /** How many nodes the mesh's authority has removed. */
+  revokedCount(mesh?: string): number;
   /** Whether this node may invite others. It needs the authority's file for that. */
   canInvite(mesh?: string): boolean;
   /** Returns a ticket for `startNode`. Throws MESH_E_AUTHORITY if this node may not invite others. */
   invite(options?: InviteOptions): string;
-  /** Applies a charter, or the links of a mesh, and passes them on. Ignores those of another authority. */
+  /** Applies a charter, links, rules or a page of revocations, and passes the document on. Ignores those of another authority. */
   publish(charter: Uint8Array): void;
   /** The valid pass of a live member, also of this node. Undefined if it has none, which a mesh in mode `open` or `ask` allows. */
   passOf(id: string): PassInfo | undefined;

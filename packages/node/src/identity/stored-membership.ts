@@ -18,6 +18,8 @@ export interface StoredMesh {
   readonly charter?: Uint8Array | undefined;
   /** The mesh's links and the charters of linked meshes (`MeshLinks.documents`). */
   readonly links?: readonly Uint8Array[] | undefined;
+  /** The mesh's rules and pages of revocations. They are saved in a file of their own (stored-rules.ts). */
+  readonly rules?: readonly Uint8Array[] | undefined;
   /** Members through which the node can join. */
   readonly seeds: readonly string[];
 }

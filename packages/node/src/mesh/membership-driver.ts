@@ -100,6 +100,8 @@ export class MembershipDriver {
       onCharterSerial: (serial) => charters().peerHas(mesh, serial),
       linkSerials: () => admissions.links.of(mesh)?.serials(),
       onLinkSerials: (serials, peerId) => charters().peerHasLinks(mesh, serials, peerId),
+      rulesVersion: () => admissions.rulesVersionOf(mesh),
+      onRulesVersion: (version, peerId) => charters().rules.peerHas(mesh, version, peerId),
     });
     port.attach(peer);
     return { topic, peer, port };

@@ -98,8 +98,8 @@ function accessOf({ identity, admissions, transport, topics }: NodeParts, links:
     meshes: topics.map(({ mesh }) => mesh),
     admissionOf: (mesh) => admissions.of(mesh),
     linksOf: (mesh) => admissions.links.of(mesh),
-    rulesOf: () => undefined,
-    onRulesChange: () => () => {},
+    rulesOf: (mesh) => admissions.of(mesh)?.rules,
+    onRulesChange: (listener) => admissions.onRulesChange(listener),
     credentialOf: (mesh, id) => {
       if (id === identity.id) return admissions.passOf(mesh);
       // Guests and visitors that append have no record in the directory.

@@ -217,6 +217,7 @@ export class MeshMember {
       ...liveness.sizes(),
       verifierKeys: verifier.size,
       ...admissions.sizes(),
+      ...this.admission.charters.rules.sizes(),
       seedsPending: this.#seeds.pending,
       seedNames: this.#seedAddresses.size,
       ...this.network.sizes(),

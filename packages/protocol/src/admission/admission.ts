@@ -6,8 +6,9 @@
  * 2. The charter with the highest serial applies. Of two with the same serial, the one with the lower bytes wins.
  * 3. A revoked node is refused in every mode, and so is a node with a pass of another authority.
  * 4. A pass counts if the authority or an issuer of the charter signed it for this mesh, node and type.
+ * 5. The rules of topics are chosen like the charter. Pages of revocations add to those of the charter.
  *
- * Owner: the node, one per topic. Bounds: one charter, and `maxProven` verified passes.
+ * Owner: the node, one per topic. Bounds: one charter, one list of rules, the pages of `Revocations`, and `maxProven` verified passes.
  */
 import { setNewest } from "../drop-oldest.js";
 import type { MeshErrorCode } from "../errors.js";
@@ -17,6 +18,8 @@ import type { NodeRecord } from "../wire/record.js";
 import type { Verify } from "../wire/signed.js";
 import { type AdmissionMode, decodeCharter, REVOKED_DIGITS, type SignedCharter, verifyCharter } from "./charter.js";
 import { decodePass, KEY_PREFIX_DIGITS, type PassRole, type SignedPass, verifyPass } from "./pass.js";
+import { isRevocationPage, Revocations } from "./revocations.js";
+import { areRules, decodeRules, type SignedRules, verifyRules } from "./rules.js";
 import { orderOf } from "./signed-document.js";
 
 /** Why a node is refused. The same words are sent as the reason of a closed connection. */
@@ -76,9 +79,12 @@ const EVERYBODY: Standing = { admitted: true };
 export class Admission {
   readonly mesh: string;
   readonly root: string | undefined;
+  /** The revocations that do not fit into the charter. */
+  readonly revocations: Revocations;
   readonly #verify: Verify;
   readonly #maxProven: number;
   #charter: SignedCharter | undefined;
+  #rules: SignedRules | undefined;
   #revoked: ReadonlySet<string> = new Set();
   /** The last pass of each node whose signature was correct. The oldest entry leaves first. */
   readonly #proven = new Map<string, SignedPass>();
@@ -86,6 +92,7 @@ export class Admission {
   constructor({ mesh, root, verify, maxProven = MAX_PROVEN }: AdmissionOptions) {
     this.mesh = mesh;
     this.root = root;
+    this.revocations = new Revocations(mesh, root, verify);
     this.#verify = verify;
     this.#maxProven = maxProven;
   }
@@ -98,6 +105,15 @@ export class Admission {
 
   get charter(): SignedCharter | undefined {
     return this.#charter;
+  }
+
+  get rules(): SignedRules | undefined {
+    return this.#rules;
+  }
+
+  /** The number of revoked nodes, in the charter and beyond it. */
+  get revokedCount(): number {
+    return this.revocations.size + [...this.#revoked].filter((id) => !this.revocations.has(id)).length;
   }
 
   /** 0 without a charter. */
@@ -114,8 +130,11 @@ export class Admission {
     return this.#proven.size;
   }
 
+  /** Takes a charter, rules, or a page of revocations. */
   offer(content: Uint8Array): CharterOutcome {
     if (this.root === undefined) return "foreign";
+    if (areRules(content)) return this.#offerRules(content);
+    if (isRevocationPage(content)) return this.revocations.offer(content);
     const charter = readable(content, decodeCharter);
     if (charter === undefined) return "invalid";
     if (charter.mesh !== this.mesh || charter.root !== this.root) return "foreign";
@@ -128,8 +147,20 @@ export class Admission {
     return "applied";
   }
 
+  #offerRules(content: Uint8Array): CharterOutcome {
+    const rules = readable(content, decodeRules);
+    if (rules === undefined) return "invalid";
+    if (rules.mesh !== this.mesh || rules.root !== this.root) return "foreign";
+    const order = orderOf(rules, this.#rules);
+    if (order === "older" || order === "known") return order;
+    if (!verifyRules(rules, this.#verify)) return "invalid";
+    if (order === "conflict") return order;
+    this.#rules = rules;
+    return "applied";
+  }
+
   isRevoked(id: string): boolean {
-    return this.#revoked.size > 0 && this.#revoked.has(id.slice(0, REVOKED_DIGITS));
+    return (this.#revoked.size > 0 && this.#revoked.has(id.slice(0, REVOKED_DIGITS))) || this.revocations.has(id);
   }
 
   /** Whether the node has shown a valid pass before, and still belongs to the mesh. */

@@ -49,6 +49,7 @@ export interface Charter {
 
 export interface SignedCharter extends Charter, SignedBytes {}
 
+/** Looks only at the charter. `Admission.isRevoked` also knows the revocations that do not fit into it. */
 export function isRevokedBy({ revoked }: Pick<Charter, "revoked">, id: string): boolean {
   return revoked.includes(id.slice(0, REVOKED_DIGITS));
 }

@@ -13,6 +13,7 @@ import { readable } from "../wire/broadcast.js";
 import type { Verify } from "../wire/signed.js";
 import { Admission, type CharterOutcome, memberOf, type Shown } from "./admission.js";
 import { decodeLinks, LINKS_LEAD, type Link, type SignedLinks, verifyLinks } from "./links.js";
+import { decodeRevocationPage, type SignedRevocationPage } from "./revocations.js";
 import { orderOf } from "./signed-document.js";
 import {
   encodeVoucher,
@@ -92,6 +93,19 @@ export class MeshLinks {
   /** Says who belongs to the linked mesh that this one calls `name`. */
   admissionOf(name: string): Admission | undefined {
     return this.#linked.find(({ link }) => link.name === name)?.admission;
+  }
+
+  /** The revocations of linked meshes that do not fit into their charters. */
+  revocationPages(): readonly SignedRevocationPage[] {
+    return this.#linked.flatMap(({ admission }) => admission.revocations.pages);
+  }
+
+  /** Takes a page of revocations of a linked mesh. */
+  offerRevocations(content: Uint8Array): CharterOutcome {
+    const page = readable(content, decodeRevocationPage);
+    if (page === undefined) return "invalid";
+    const linked = this.#linked.find(({ link }) => link.root === page.root && link.mesh === page.mesh);
+    return linked?.admission.revocations.offer(content) ?? "foreign";
   }
 
   /** The links themselves, then the charter of each linked mesh, and then what this node knows of meshes without a link. */

@@ -35,6 +35,8 @@ export type RedeemAnswer =
       readonly kind: "admitted";
       readonly pass: Uint8Array;
       readonly charter: Uint8Array;
+      /** The mesh's rules, so that they apply from the node's first call. */
+      readonly rules?: Uint8Array | undefined;
       /** Members through which the node can join later, if the issuer is away. */
       readonly seeds: readonly string[];
     }
@@ -62,6 +64,7 @@ const ANSWER = new Message({
   ),
   why: optional(printableText(4, MAX_WHY_BYTES, "why")),
   seen: optional(printableText(5, MAX_SEED_BYTES, "seen")),
+  rules: optional(copied(bytes(6, MAX_CHARTER_BYTES, "rules"))),
 });
 
 export function encodeRedeem(request: RedeemRequest): Uint8Array {
@@ -75,12 +78,22 @@ export function decodeRedeem(content: Uint8Array): RedeemRequest {
 export function encodeRedeemAnswer(answer: RedeemAnswer): Uint8Array {
   if (answer.kind === "refused") return ANSWER.encode({ why: answer.why.slice(0, MAX_WHY_BYTES) });
   if (answer.kind === "seen") return ANSWER.encode({ seen: answer.address });
-  return ANSWER.encode({ ...answer, seeds: answer.seeds.slice(0, MAX_SEEDS) });
+  // Earlier versions refuse a longer answer. Even beside a full charter and full rules, nine seeds fit.
+  for (let seeds = MAX_SEEDS; ; seeds--) {
+    const encoded = ANSWER.encode({ ...answer, seeds: answer.seeds.slice(0, seeds) });
+    if (encoded.length <= MAX_REDEEMED_BYTES || seeds === 0) return encoded;
+  }
 }
 
 export function decodeRedeemAnswer(content: Uint8Array): RedeemAnswer {
-  const { pass, charter, seeds, why, seen } = ANSWER.decode(content, MAX_REDEEMED_BYTES, "answer to redeem");
+  const { pass, charter, seeds, why, seen, rules } = ANSWER.decode(content, MAX_REDEEMED_BYTES, "answer to redeem");
   if (seen !== undefined) return { kind: "seen", address: seen };
   if (why !== undefined) return { kind: "refused", why };
-  return { kind: "admitted", pass: required(pass, "pass"), charter: required(charter, "charter"), seeds };
+  return {
+    kind: "admitted",
+    pass: required(pass, "pass"),
+    charter: required(charter, "charter"),
+    seeds,
+    ...(rules && { rules }),
+  };
 }

@@ -19,6 +19,7 @@ import { DecodeError } from "../errors.js";
 import { sameBytes } from "../same-bytes.js";
 import { decodeBroadcast, readable } from "../wire/broadcast.js";
 import type { SignedRecord } from "../wire/envelope.js";
+import type { RulesVersion } from "../wire/hello.js";
 import type { Obituary } from "../wire/obituary.js";
 import {
   DIGEST_BYTES,
@@ -78,7 +79,10 @@ export function readSyncOpening(frame: Uint8Array): { readonly mesh: string } {
 
 export class SyncSession {
   readonly #directory: Directory;
-  readonly #linkSerials: readonly number[] | undefined;
+  /** What this node shows in its first frame. */
+  readonly #shown: { readonly linkSerials: readonly number[] | undefined; readonly rules: RulesVersion | undefined };
+  /** What the other side has shown of its rules. Undefined until its first frame, and if it does not know rules. */
+  theirRules: RulesVersion | undefined;
   /** What the other side has shown of its links. Undefined until its first frame, and if it does not know links. */
   theirLinks: readonly number[] | undefined;
   /** The serial of the initiator's charter, if it follows an authority. */
@@ -95,10 +99,10 @@ export class SyncSession {
   #receivedRecords = 0;
   #receivedBytes = 0;
 
-  /** `linkSerials`: what this node has of the mesh's links, if the mesh has an authority. */
-  constructor(directory: Directory, linkSerials?: readonly number[]) {
+  /** `linkSerials` and `rules` say what this node has of the mesh's links and rules, if the mesh has an authority. */
+  constructor(directory: Directory, linkSerials?: readonly number[], rules?: RulesVersion) {
     this.#directory = directory;
-    this.#linkSerials = linkSerials;
+    this.#shown = { linkSerials, rules };
   }
 
   /** Opens as initiator. The responder just handles what comes. `charterSerial`: that of our charter, if this node follows an authority. */
@@ -110,7 +114,7 @@ export class SyncSession {
       live: this.#directory.size,
       digest: this.#directory.digest(0),
       charterSerial,
-      linkSerials: this.#linkSerials,
+      ...this.#shown,
     });
     this.#state = "root-sent";
     return this.#take();
@@ -134,6 +138,7 @@ export class SyncSession {
   #dispatch(frame: SyncFrame, nowMs: number): void {
     const state = this.#state;
     if ("linkSerials" in frame) this.theirLinks = frame.linkSerials;
+    if ("rules" in frame) this.theirRules = frame.rules;
     if (frame.kind === "root" && state === "new") this.#onRoot(frame, nowMs);
     else if (frame.kind === "equal" && (state === "root-sent" || state === "buckets-sent")) this.#end();
     else if (frame.kind === "refused") this.#end();
@@ -157,7 +162,7 @@ export class SyncSession {
     const live = this.#directory.size;
     this.#directory.expectMembers(frame.live, nowMs);
     if (frame.live === live && sameBytes(frame.digest, this.#directory.digest(0))) {
-      this.#send({ kind: "equal", linkSerials: this.#linkSerials });
+      this.#send({ kind: "equal", ...this.#shown });
       this.#end();
       return;
     }
@@ -167,7 +172,7 @@ export class SyncSession {
       live,
       bits: this.#bits,
       digests: this.#directory.digest(this.#bits),
-      linkSerials: this.#linkSerials,
+      ...this.#shown,
     });
     this.#state = "buckets-sent";
   }
@@ -183,7 +188,7 @@ export class SyncSession {
     }
     if (this.#buckets.size === 0) {
       // The directories have become equal meanwhile.
-      this.#send({ kind: "equal", linkSerials: this.#linkSerials });
+      this.#send({ kind: "equal", ...this.#shown });
       this.#end();
       return;
     }

@@ -5,10 +5,12 @@
  * A **lane** is a stream of frames in both directions: one question and its answer, one notice, or one sync. Either end numbers the
  * lanes that it opens.
  */
+
 import type { GossipInput } from "../gossip/events.js";
 import type { MembershipOptions } from "../membership/membership.js";
 import type { MembershipEvent, MembershipOutput } from "../membership/membership-events.js";
 import type { SignedRecord } from "../wire/envelope.js";
+import type { RulesVersion } from "../wire/hello.js";
 import type { ProbeFrame } from "../wire/probe.js";
 
 export type LaneFrame =
@@ -69,6 +71,9 @@ export interface MeshPeerOptions {
   /** The same for its links (`MeshLinks.serials`). */
   readonly linkSerials: () => readonly number[] | undefined;
   readonly onLinkSerials: (serials: readonly number[], peer: string) => void;
+  /** The same for its rules and revocations. */
+  readonly rulesVersion?: () => RulesVersion | undefined;
+  readonly onRulesVersion?: (version: RulesVersion, peer: string) => void;
   /** Records of a sync that are applied at once. Default: all. */
   readonly maxAtOnce?: number;
   /** Replaces a record by an equal one that already exists, to save memory in simulations. */

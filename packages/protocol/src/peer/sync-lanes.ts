@@ -130,10 +130,10 @@ export class SyncLanes {
   }
 
   #begin(peer: string, lane: number, opens: boolean): Running {
-    const { port, linkSerials } = this.#options;
+    const { port, linkSerials, rulesVersion } = this.#options;
     const deadline = port.timer(SESSION_TIMEOUT_MS, () => this.#end(running, false));
     const running: Running = {
-      session: new SyncSession(this.#directory, linkSerials()),
+      session: new SyncSession(this.#directory, linkSerials(), rulesVersion?.()),
       peer,
       lane,
       startMs: port.now(),
@@ -214,7 +214,7 @@ export class SyncLanes {
   }
 
   #end(running: Running, ok: boolean): void {
-    const { port, report, onCharterSerial, onLinkSerials } = this.#options;
+    const { port, report, onCharterSerial, onLinkSerials, onRulesVersion } = this.#options;
     const { session, peer, lane, applied, sent = 0, startMs } = running;
     if (!this.#running.delete(laneKey(peer, lane))) return;
     running.deadline.cancel();
@@ -224,6 +224,7 @@ export class SyncLanes {
     // Not earlier: a new neighbour opens its session before gossip knows it as one, so a broadcast would miss it.
     if (session.theirCharter !== undefined) onCharterSerial(session.theirCharter);
     if (session.theirLinks !== undefined) onLinkSerials(session.theirLinks, peer);
+    if (session.theirRules !== undefined) onRulesVersion?.(session.theirRules, peer);
   }
 
   #tellEnd(peer: string, ok: boolean, apart: number): void {

@@ -24,7 +24,7 @@ export interface Field<T> {
   write(writer: BinaryWriter, value: T): void;
 }
 /** What the message has without this field. */
-interface DefaultField<T> extends Field<T> {
+export interface DefaultField<T> extends Field<T> {
   absent(): T;
 }
 interface OptionalField<T> extends Field<T> {

@@ -45,13 +45,26 @@ export interface HelloCredential {
   readonly pass?: Uint8Array;
   /** The serial of the sender's charter, or 0 if it has none. The charters follow the hello as further frames, in this order. */
   readonly charterSerial: number;
+  /** Earlier versions show none. */
+  readonly rules?: RulesVersion;
 }
+
+/** What a node has of a mesh's rules and revocations. A node that sees another digest than its own asks `mesh.rules`. */
+export interface RulesVersion {
+  /** The serial of the rules, or 0 if the node has none. */
+  readonly serial: number;
+  /** Covers the rules and all pages of revocations, also those of linked meshes (`digestOfDocuments`). */
+  readonly digest: number;
+}
+
+export const RULES_VERSION = new Message({ serial: orElse(uint(1), 0), digest: orElse(uint(2), 0) });
 
 const ROLES = ["member", "observer"] as const;
 const CREDENTIAL = new Message({
   mesh: meshName(1),
   pass: optional(copied(bytes(2, MAX_PASS_BYTES, "pass"))),
   charterSerial: orElse(uint(3), 0),
+  rules: optional(nested(4, 64, "version of rules", RULES_VERSION)),
 });
 const HELLO = new Message({
   protocolVersion: uint32(1),

@@ -19,6 +19,7 @@ import {
   printableText,
   uint,
 } from "./fields.js";
+import { RULES_VERSION, type RulesVersion } from "./hello.js";
 import { decodeProto, required } from "./protobuf.js";
 import type { RecordVersion } from "./version-order.js";
 
@@ -47,6 +48,8 @@ export interface SyncItem {
 interface ShowsLinks {
   /** What the sender has of the mesh's links (`MeshLinks.serials`). Earlier versions do not know links. */
   readonly linkSerials?: readonly number[] | undefined;
+  /** What the sender has of the mesh's rules and revocations. Earlier versions know neither. */
+  readonly rules?: RulesVersion | undefined;
 }
 
 export type SyncFrame =
@@ -94,6 +97,7 @@ const FRAME = new Message({
   reason: optional(printableText(10, 128, "reason")),
   charterSerial: optional(uint(11)),
   linkSerials: optional(list(MAX_LINK_SERIALS, "serials of links", uint(12))),
+  rules: optional(nested(13, 64, "version of rules", RULES_VERSION)),
 });
 
 export function encodeSyncFrame(frame: SyncFrame): Uint8Array {
@@ -115,8 +119,8 @@ export function decodeSyncFrame(content: Uint8Array): SyncFrame {
 type Fields = ReturnType<typeof FRAME.read>;
 
 function frameOf(kind: number, fields: Fields): SyncFrame {
-  const { last, linkSerials } = fields;
-  const shown = linkSerials === undefined ? {} : { linkSerials };
+  const { last, linkSerials, rules } = fields;
+  const shown = { ...(linkSerials && { linkSerials }), ...(rules && { rules }) };
   switch (kind) {
     case KIND.root: {
       const [mesh, live] = [required(fields.mesh, "mesh"), required(fields.live, "live")];

@@ -64,7 +64,9 @@ export class ClosedMesh {
   }
 
   revoke(through: MeshNode, id: string): void {
-    through.admission.publish(this.authority.revoke(id).bytes);
+    const { authority } = this;
+    authority.revoke(id);
+    for (const document of authority.removalOf(id)) through.admission.publish(document);
   }
 
   pass(id: string, role: PassRole = "member", types: readonly string[] = []): Uint8Array {

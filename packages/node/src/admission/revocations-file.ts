@@ -1,0 +1,95 @@
+/**
+ * The revocations that do not fit into the charter, as the operator keeps them: `mesh1.revoked`, beside
+ * `mesh1.authority` and with the same mode. The file exists only once the charter is full.
+ *
+ * Owner: Authority. Bounds: those of `Revocations`.
+ */
+import {
+  MeshError,
+  REVOCATIONS_PER_PAGE,
+  REVOKED_DIGITS,
+  Revocations,
+  type Sign,
+  type SignedRevocationPage,
+  signRevocationPage,
+} from "@meshwork/protocol";
+import { listField, readPrivateJson } from "../identity/private-json.js";
+import { Verifier } from "../identity/verifier.js";
+import { pathBeside, writeAuthorityFile } from "./authority-files.js";
+
+interface Signer {
+  readonly path: string;
+  readonly mesh: string;
+  readonly root: string;
+  readonly sign: Sign;
+}
+
+export class RevocationsFile {
+  readonly path: string;
+  readonly #authority: Signer;
+  readonly #list: Revocations;
+
+  /** Opens the file beside the authority's, which may not exist yet. Throws MESH_E_AUTHORITY if it is damaged. */
+  constructor(authority: Signer) {
+    this.#authority = authority;
+    this.#list = new Revocations(authority.mesh, authority.root, new Verifier().verify);
+    this.path = pathBeside(authority.path, "revoked");
+    this.refresh();
+  }
+
+  get pages(): readonly SignedRevocationPage[] {
+    return this.#list.pages;
+  }
+
+  /** The number of revoked nodes. */
+  get size(): number {
+    return this.#list.size;
+  }
+
+  has(id: string): boolean {
+    return this.#list.has(id);
+  }
+
+  /** Takes over what others have written to the file since it was opened. */
+  refresh(): void {
+    readPrivateJson(this.path, (json) => {
+      for (const text of listField(json, "pages")) {
+        const outcome = this.#list.offer(Uint8Array.from(Buffer.from(text, "base64")));
+        if (outcome === "invalid" || outcome === "foreign")
+          throw new Error("a page is damaged, or of another authority");
+      }
+    });
+  }
+
+  /** Appends the nodes to the list and saves it. The mesh does not know the change yet. */
+  add(ids: readonly string[]): void {
+    const { mesh, root } = this.#authority;
+    const rest = [...new Set(ids.map((id) => id.slice(0, REVOKED_DIGITS)))].filter((id) => !this.has(id));
+    if (rest.length === 0) return;
+    while (rest.length > 0) {
+      const last = this.pages.at(-1);
+      const hasRoom = last !== undefined && last.revoked.length < REVOCATIONS_PER_PAGE;
+      const { index, revoked } = hasRoom ? last : { index: (last?.index ?? -1) + 1, revoked: [] };
+      const page = {
+        mesh,
+        root,
+        index,
+        revoked: [...revoked, ...rest.splice(0, REVOCATIONS_PER_PAGE - revoked.length)],
+      };
+      const outcome = this.#list.offer(signRevocationPage(page, (message) => this.#authority.sign(message)).bytes);
+      if (outcome !== "applied") throw new MeshError("MESH_E_AUTHORITY", `${this.path} has no room for another page`);
+    }
+    this.#save();
+  }
+
+  /** Takes over the pages that another copy of this file signed. Ignores all other documents. */
+  adopt(documents: readonly Uint8Array[]): void {
+    if (documents.map((document) => this.#list.offer(document)).includes("applied")) this.#save();
+  }
+
+  #save(): void {
+    this.refresh();
+    const pages = this.pages.map(({ bytes }) => Buffer.from(bytes).toString("base64"));
+    writeAuthorityFile(this.path, { version: 1, mesh: this.#authority.mesh, pages });
+  }
+}

@@ -1,0 +1,167 @@
+/**
+ * Keeps a running node's rules and pages of revocations up to date, and saves them. New documents arrive as broadcasts.
+ * A node that has missed a broadcast sees it in a peer's hello or sync, and pulls what it lacks with `mesh.rules`.
+ *
+ * Owner: CharterKeeper, which ends it with `stop`. Bounds: `MAX_PULLS` running pulls, at most one of them for each peer
+ * and mesh, and `MAX_ASKED` remembered pulls, of which the oldest leaves first.
+ */
+import { textOf } from "@meshwork/events/values";
+import {
+  decodeRulesExchange,
+  digestOfDocuments,
+  encodeRulesExchange,
+  fingerprintOf,
+  type HelloCredential,
+  isRevocationPage,
+  lackedDocuments,
+  MAX_EXCHANGED_DOCUMENTS,
+  MeshError,
+  RULES_OPERATION,
+  type RulesVersion,
+  setNewest,
+} from "@meshwork/protocol";
+import type { Handler } from "../api/types.js";
+import type { Swarm } from "../config/meshes.js";
+import { RetriedWrite } from "../identity/retried-write.js";
+import { writeStoredRules } from "../identity/stored-rules.js";
+import { peerWarnings } from "../logging/peer-warnings.js";
+import { warn } from "../logging/warn.js";
+import type { AdmissionParts } from "./admission-parts.js";
+
+/** A member that answers slowly must not keep this node from asking other members. */
+const MAX_PULLS = 4;
+const MAX_ASKED = 64;
+/** A peer that had no news is not asked again for this long, unless it shows another version. */
+const PAUSE_MS = 10_000;
+
+export class RulesKeeper {
+  readonly #parts: AdmissionParts;
+  readonly #onRevoked: (mesh: Swarm) => void;
+  readonly #save: RetriedWrite;
+  /** The mesh and the peer of each running pull. */
+  readonly #pulls = new Set<string>();
+  /** When a pull last ended, by mesh, peer and the version that the peer showed. */
+  readonly #askedAtMs = new Map<string, number>();
+  #isStopped = false;
+
+  /** `onRevoked` is called when this node has learned of further revocations in the mesh or in a linked mesh. */
+  constructor(parts: AdmissionParts, onRevoked: (mesh: Swarm) => void) {
+    this.#parts = parts;
+    this.#onRevoked = onRevoked;
+    const lasting = "rules and revocations are kept in memory until they can be written";
+    this.#save = new RetriedWrite(
+      () => this.#write(),
+      (error) => warn(new MeshError("MESH_E_DATA_DIR", `${textOf(error)}; ${lasting}`)),
+    );
+  }
+
+  /** Saves what came with the ticket or from the authority's files. */
+  start(): void {
+    const { topics, admissions } = this.#parts;
+    if (topics.some(({ mesh }) => admissions.rulesDocuments(mesh).length > 0)) this.#save.run();
+  }
+
+  stop(): void {
+    this.#save.end();
+    this.#isStopped = true;
+  }
+
+  sizes(): Record<string, number> {
+    return { rulesPulls: this.#pulls.size, rulesPeersAsked: this.#askedAtMs.size };
+  }
+
+  /** Applies documents, and returns those that were news. It stops at a forged one, because each check takes time. */
+  take(swarm: Swarm, documents: readonly Uint8Array[]): Uint8Array[] {
+    const { admissions, transport, hello } = this.#parts;
+    const before = admissions.of(swarm.mesh)?.rules;
+    const news: Uint8Array[] = [];
+    for (const document of documents) {
+      // A document may be a view of a network buffer, and `slice` of a Buffer does not copy.
+      const copy = Uint8Array.from(document);
+      const outcome = admissions.offerRules(swarm.mesh, copy);
+      if (outcome === "invalid") break;
+      if (outcome === "applied") news.push(copy);
+      if (outcome === "conflict") warnOfConflict(swarm.mesh);
+    }
+    if (news.length === 0) return news;
+    if (!this.#isStopped) this.#save.run();
+    transport.setHello({ ...hello, credentials: admissions.credentials() });
+    if (news.some(isRevocationPage)) this.#onRevoked(swarm);
+    const rules = admissions.of(swarm.mesh)?.rules;
+    if (rules === before) return news;
+    if (rules?.serial === before?.serial) warnOfConflict(swarm.mesh);
+    admissions.rulesChanged();
+    return news;
+  }
+
+  /** Applies documents that a program or an operator's command brings, and passes on the news. */
+  publish(swarm: Swarm, documents: readonly Uint8Array[]): void {
+    for (const document of this.take(swarm, documents)) this.#parts.broadcast(swarm, document);
+  }
+
+  /** Answers `mesh.rules`. A guest can bring revocations of its own mesh, and learns only which of them this node has. */
+  readonly answer: Handler = ({ from, body }) => {
+    const { topics, admissions, transport } = this.#parts;
+    const [own] = topics as [Swarm];
+    const asked = decodeRulesExchange(body);
+    this.publish(own, asked.documents);
+    if (!transport.mayUse(from.id, own.topic)) {
+      const link = transport.peer(from.id)?.linked?.mesh ?? "";
+      const pages = admissions.links.of(own.mesh)?.admissionOf(link)?.revocations.pages ?? [];
+      return { body: encodeRulesExchange({ has: pages.map(fingerprintOf), documents: [] }) };
+    }
+    const held = admissions.rulesDocuments(own.mesh);
+    const documents = lackedDocuments(held, asked.has).slice(0, MAX_EXCHANGED_DOCUMENTS);
+    return { body: encodeRulesExchange({ has: held.map(fingerprintOf), documents }) };
+  };
+
+  /** A peer has shown its version in a hello or a sync. Only members answer for a mesh. Never rejects. */
+  async peerHas(mesh: string, theirs: RulesVersion, peerId: string): Promise<void> {
+    const { topics, admissions, transport } = this.#parts;
+    const swarm = topics.find((topic) => topic.mesh === mesh);
+    const own = admissions.rulesVersionOf(mesh);
+    const hello = transport.peer(peerId)?.hello;
+    if (swarm === undefined || own === undefined || hello?.mesh !== mesh) return;
+    if (theirs.digest === 0 || theirs.digest === own.digest) return;
+    const pull = `${mesh} ${peerId}`;
+    const version = `${pull} ${theirs.digest}`;
+    const isPaused = performance.now() - (this.#askedAtMs.get(version) ?? -PAUSE_MS) < PAUSE_MS;
+    if (isPaused || this.#pulls.has(pull) || this.#pulls.size >= MAX_PULLS) return;
+    this.#pulls.add(pull);
+    // If the peer does not answer, the next sync leads to another pull.
+    await this.#pull(swarm, { id: peerId, name: hello.name }).catch(() => {});
+    this.#pulls.delete(pull);
+    setNewest(this.#askedAtMs, version, performance.now(), MAX_ASKED);
+  }
+
+  async #pull(swarm: Swarm, peer: { readonly id: string; readonly name: string }): Promise<void> {
+    const { admissions, calls, transport, broadcast } = this.#parts;
+    const before = admissions.rulesVersionOf(swarm.mesh)?.digest;
+    // Peers that connected while this node was behind, and showed the same version, have asked nobody.
+    const isBehindToo = ({ mesh, rules }: HelloCredential) => mesh === swarm.mesh && rules?.digest === before;
+    for (let hasMore = true; hasMore && !this.#isStopped; ) {
+      const held = admissions.rulesDocuments(swarm.mesh);
+      const question = encodeRulesExchange({ has: held.map(fingerprintOf), documents: [] });
+      const { documents } = decodeRulesExchange((await calls.request(() => peer, RULES_OPERATION, question)).body);
+      const news = this.take(swarm, documents);
+      if (transport.peers().some(({ hello }) => hello?.credentials?.some(isBehindToo)))
+        for (const document of news) broadcast(swarm, document);
+      // Another pull may have brought the same documents first. Without any progress, the peer has nothing for this node.
+      const hasChanged = admissions.rulesVersionOf(swarm.mesh)?.digest !== digestOfDocuments(held);
+      hasMore = documents.length === MAX_EXCHANGED_DOCUMENTS && hasChanged;
+    }
+  }
+
+  #write(): void {
+    const { options, identity, followed, admissions } = this.#parts;
+    // Another node may have got the data directory in the meantime.
+    identity.holdDirectory();
+    const bytesOf = (mesh: string) => admissions.rulesDocuments(mesh).map(({ bytes }) => bytes);
+    writeStoredRules(options.dataDir, new Map([...followed.keys()].map((mesh) => [mesh, bytesOf(mesh)])));
+  }
+}
+
+function warnOfConflict(mesh: string): void {
+  const why = `two different lists of rules of ${mesh} have the same serial, and only one of them applies; check it with: mesh rules`;
+  peerWarnings.warn("conflicting rules", new MeshError("MESH_E_AUTHORITY", why));
+}

@@ -1,0 +1,65 @@
+import { mkdtempSync } from "node:fs";
+import { join } from "node:path";
+import { type Rule, signRules } from "@meshwork/protocol";
+import { afterEach, expect, test, vi } from "vitest";
+import type { MeshNode } from "../api/types.js";
+import { peerWarnings } from "../logging/peer-warnings.js";
+import { RulesFile } from "./rules-file.js";
+import { ClosedMesh, listEachOther } from "./testing/closed-mesh.js";
+
+let mesh: ClosedMesh;
+afterEach(() => mesh.close());
+
+const SALES: Rule = { topic: "sales", days: 30 };
+const sign = (...rules: Rule[]) => new RulesFile(mesh.authority).change(rules);
+const hasSerial = (node: MeshNode, serial: number) =>
+  expect.poll(() => node.admission.rulesOf("m")?.serial, { timeout: 10_000 }).toBe(serial);
+
+test("a node with the authority's file or with a ticket knows the rules when it has started", async () => {
+  mesh = new ClosedMesh();
+  sign(SALES);
+  const issuer = await mesh.issuer();
+  expect(issuer.admission.rulesOf()?.rules).toEqual([SALES]);
+  expect((await mesh.join(issuer.admission.invite())).admission.rulesOf()?.rules).toEqual([SALES]);
+});
+
+test("rules reach members and observers, apply offline, and reach a node that was off", async () => {
+  mesh = new ClosedMesh();
+  const issuer = await mesh.issuer();
+  const [ticket, dataDir] = [issuer.admission.invite(), mkdtempSync(join(mesh.nodes.directory, "till-"))];
+  let till = await mesh.join(ticket, { dataDir });
+  const observer = await mesh.join(issuer.admission.invite({ observer: true }), { mesh: "other", observe: ["m"] });
+  await listEachOther([issuer, till]);
+  issuer.admission.publish(sign(SALES).bytes);
+  await Promise.all([hasSerial(till, 1), hasSerial(observer, 1)]);
+  await till.close();
+  issuer.admission.publish(sign().bytes);
+  till = await mesh.join(ticket, { dataDir });
+  expect(till.admission.rulesOf()?.rules).toEqual([SALES]);
+  await hasSerial(till, 2);
+});
+
+test("a node that follows an authority in mode open gets the rules from a member", async () => {
+  mesh = new ClosedMesh("open");
+  sign(SALES);
+  const issuer = await mesh.issuer();
+  await hasSerial(await mesh.nodes.start("till", { authority: mesh.authority.root, seeds: [issuer.seed] }), 1);
+});
+
+test("of two lists with the same serial the same one wins everywhere, with a warning, and forged rules never apply", async () => {
+  mesh = new ClosedMesh();
+  const warned = vi.spyOn(peerWarnings, "warn").mockImplementation(() => {});
+  const { authority } = mesh;
+  const signed = (days: number, serial = 1, sign = (message: Uint8Array) => authority.sign(message)) =>
+    signRules({ mesh: "m", root: authority.root, serial, rules: [{ topic: "sales", days }] }, sign).bytes;
+  const issuer = await mesh.issuer();
+  const till = await mesh.join(issuer.admission.invite());
+  await listEachOther([issuer, till]);
+  issuer.admission.publish(signed(3, 9, () => new Uint8Array(64)));
+  issuer.admission.publish(signed(2));
+  till.admission.publish(signed(1));
+  await expect.poll(() => issuer.admission.rulesOf()?.rules).toEqual(till.admission.rulesOf()?.rules);
+  await expect.poll(() => warned.mock.calls.map(([key]) => key)).toContain("conflicting rules");
+  expect(issuer.admission.rulesOf()).toEqual(till.admission.rulesOf());
+  warned.mockRestore();
+});

@@ -1,0 +1,131 @@
+/**
+ * The revocations that do not fit into the charter. They form an append-only list, which the authority signs in pages.
+ *
+ * A page fits into a broadcast and carries its own signature, so a node can apply it without having any other page. To
+ * revoke a node, the authority signs the last page again with one more id (docs/protocol/admission.proto).
+ */
+import { DecodeError } from "../errors.js";
+import { bytesToHex, hexToBytes } from "../ids.js";
+import { readable } from "../wire/broadcast.js";
+import { bytes, Message, mapped, meshName, nodeId, uint } from "../wire/fields.js";
+import { hasSigned, openSigned, type Sign, type SignedBytes, type SignedKind, type Verify } from "../wire/signed.js";
+import type { CharterOutcome } from "./admission.js";
+import { REVOKED_DIGITS } from "./charter.js";
+import { RULES_LEAD } from "./rules.js";
+import { MAX_DOCUMENT_BYTES, signDocument } from "./signed-document.js";
+
+/** A mesh can revoke this many nodes, including those in its charter. */
+export const MAX_REVOCATIONS = 100_000;
+/** With the longest name of a mesh, a full page takes about 4,020 bytes. */
+export const REVOCATIONS_PER_PAGE = 240;
+/** A full list has 416 pages. The rest is room for the pages that copies of the authority's file sign differently. */
+export const MAX_REVOCATION_PAGES = 1_024;
+const REVOCATIONS_KIND = 0x02;
+const ID_BYTES = REVOKED_DIGITS / 2;
+
+export interface RevocationPage {
+  readonly mesh: string;
+  /** The place of the page in the list, counted from 0. */
+  readonly index: number;
+  /** The first 32 digits of the removed nodes' ids. */
+  readonly revoked: readonly string[];
+  /** The public key of the authority, which signs the page. */
+  readonly root: string;
+}
+
+export interface SignedRevocationPage extends RevocationPage, SignedBytes {}
+
+const KIND: SignedKind = {
+  what: "page of revocations",
+  domain: "meshwork/revocations/1",
+  lead: [RULES_LEAD, REVOCATIONS_KIND],
+  maxBytes: MAX_DOCUMENT_BYTES,
+};
+const PAGE = new Message({
+  mesh: meshName(1),
+  index: uint(2),
+  revoked: mapped(bytes(3, REVOCATIONS_PER_PAGE * ID_BYTES, "revoked nodes"), idsOf, (ids: readonly string[]) =>
+    hexToBytes(ids.join("")),
+  ),
+  root: nodeId(4, "root"),
+});
+
+function idsOf(packed: Uint8Array): readonly string[] {
+  if (packed.length === 0 || packed.length % ID_BYTES !== 0)
+    throw new DecodeError(`revoked nodes of ${packed.length} bytes`);
+  const idAt = (at: number) => bytesToHex(packed.subarray(at * ID_BYTES, (at + 1) * ID_BYTES));
+  return Array.from({ length: packed.length / ID_BYTES }, (_, at) => idAt(at));
+}
+
+/** `sign` must use the authority's key. The ids are sorted, so that the same ids always result in the same bytes. */
+export function signRevocationPage(given: RevocationPage, sign: Sign): SignedRevocationPage {
+  const { mesh, index, root } = given;
+  if (given.revoked.length > REVOCATIONS_PER_PAGE)
+    throw new RangeError(`a page has ${REVOCATIONS_PER_PAGE} ids at most`);
+  const page = { mesh, index, revoked: [...given.revoked].sort(), root };
+  return { ...page, ...signDocument(KIND, PAGE.encode(page), sign) };
+}
+
+export const isRevocationPage = (content: Uint8Array): boolean =>
+  content[0] === RULES_LEAD && content[1] === REVOCATIONS_KIND;
+
+/** Decodes a page with its leading bytes, without verifying it. Throws only `DecodeError`. The result is a copy. */
+export function decodeRevocationPage(content: Uint8Array): SignedRevocationPage {
+  const signed = openSigned(KIND, content);
+  return { ...PAGE.decode(signed.payload, MAX_DOCUMENT_BYTES, KIND.what), ...signed };
+}
+
+/**
+ * The pages of one mesh that a node has. A revocation is never forgotten:
+ *
+ * 1. A page replaces another page with the same index only if it contains all ids of that page.
+ * 2. Otherwise both pages stay. Copies of the authority's file have then revoked different nodes, and all of them count.
+ *
+ * Owner: the mesh's `Admission`, or the authority's file. Bound: `MAX_REVOCATION_PAGES`; further pages are refused.
+ */
+export class Revocations {
+  readonly #mesh: string;
+  readonly #root: string | undefined;
+  readonly #verify: Verify;
+  #pages: readonly SignedRevocationPage[] = [];
+  readonly #ids = new Set<string>();
+
+  constructor(mesh: string, root: string | undefined, verify: Verify) {
+    this.#mesh = mesh;
+    this.#root = root;
+    this.#verify = verify;
+  }
+
+  /** The pages, ordered by their index. */
+  get pages(): readonly SignedRevocationPage[] {
+    return this.#pages;
+  }
+
+  /** The number of revoked nodes. */
+  get size(): number {
+    return this.#ids.size;
+  }
+
+  has(id: string): boolean {
+    return this.#ids.size > 0 && this.#ids.has(id.slice(0, REVOKED_DIGITS));
+  }
+
+  offer(content: Uint8Array): CharterOutcome {
+    const page = readable(content, decodeRevocationPage);
+    if (page === undefined) return "invalid";
+    if (page.mesh !== this.#mesh || page.root !== this.#root) return "foreign";
+    if (this.#pages.some((held) => covers(held, page))) return "known";
+    if (!hasSigned(page.root, KIND, page, this.#verify)) return "invalid";
+    const others = this.#pages.filter((held) => !covers(page, held));
+    if (others.length >= MAX_REVOCATION_PAGES) return "invalid";
+    this.#pages = [...others, page].sort((a, b) => a.index - b.index);
+    for (const id of page.revoked) this.#ids.add(id);
+    return "applied";
+  }
+}
+
+function covers(page: RevocationPage, other: RevocationPage): boolean {
+  if (page.index !== other.index || page.revoked.length < other.revoked.length) return false;
+  const ids = new Set(page.revoked);
+  return other.revoked.every((id) => ids.has(id));
+}

@@ -1,0 +1,50 @@
+/**
+ * The request and the reply of `mesh.rules`, with which two nodes exchange rules and pages of revocations. Each side
+ * names the documents that it has, and may bring documents that the other side lacks (docs/protocol/admission.proto).
+ */
+import { bytes, list, Message, uint } from "../wire/fields.js";
+import type { SignedBytes } from "../wire/signed.js";
+import { MAX_LINKS } from "./links.js";
+import { MAX_REVOCATION_PAGES } from "./revocations.js";
+import { MAX_DOCUMENT_BYTES } from "./signed-document.js";
+
+export const RULES_OPERATION = "mesh.rules";
+/** The receiver checks the signatures of one message without a pause, so a message has few documents. */
+export const MAX_EXCHANGED_DOCUMENTS = 32;
+/** A node holds the rules, and the pages of its own mesh and of each linked mesh. */
+export const MAX_HELD_DOCUMENTS = 1 + (1 + MAX_LINKS) * MAX_REVOCATION_PAGES;
+const FINGERPRINT_BYTES = 6;
+const MAX_EXCHANGE_BYTES = 512 * 1_024;
+
+export interface RulesExchange {
+  /** The fingerprints of the documents that the sender has. */
+  readonly has: readonly number[];
+  readonly documents: readonly Uint8Array[];
+}
+
+const EXCHANGE = new Message({
+  has: list(MAX_HELD_DOCUMENTS, "fingerprints", uint(1)),
+  documents: list(MAX_EXCHANGED_DOCUMENTS, "documents", bytes(2, MAX_DOCUMENT_BYTES, "document")),
+});
+
+export const encodeRulesExchange = (exchange: RulesExchange): Uint8Array => EXCHANGE.encode(exchange);
+
+/** Throws only `DecodeError`. The documents are views of `content`. */
+export const decodeRulesExchange = (content: Uint8Array): RulesExchange =>
+  EXCHANGE.decode(content, MAX_EXCHANGE_BYTES, "exchange of rules");
+
+/** The first bytes of a signature are random enough to tell documents apart. */
+export function fingerprintOf({ signature }: SignedBytes): number {
+  return signature.subarray(0, FINGERPRINT_BYTES).reduce((sum, byte) => sum * 256 + byte, 0);
+}
+
+/** The digest differs if two nodes have different documents. It is 0 without any. */
+export function digestOfDocuments(documents: readonly SignedBytes[]): number {
+  return documents.reduce((sum, document) => (sum + fingerprintOf(document)) % 256 ** FINGERPRINT_BYTES, 0);
+}
+
+/** Returns the documents that a node with the fingerprints `has` lacks. */
+export function lackedDocuments(documents: readonly SignedBytes[], has: Iterable<number>): Uint8Array[] {
+  const known = new Set(has);
+  return documents.filter((document) => !known.has(fingerprintOf(document))).map(({ bytes }) => bytes);
+}
