@@ -1,4 +1,5 @@
 /** What clients get, from a real node. */
+
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { mkdtempSync, readdirSync, rmSync, statSync } from "node:fs";
 import { request as httpRequest } from "node:http";
@@ -6,6 +7,7 @@ import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
+import { HAS_OWN_REQUEST_NAME } from "@meshwork/events";
 import { type MeshNode, startNode } from "@meshwork/node";
 import { Validator } from "@seriousme/openapi-schema-validator";
 import { afterAll, beforeAll, expect, onTestFinished, test } from "vitest";
@@ -83,8 +85,10 @@ test("a request that is repeated with its name stores nothing twice, also after 
 });
 
 test("a request that a crash has cut in the middle goes on after its last line", async () => {
-  for (const [at, line] of ["one", "two"].entries())
-    await node.append("cut", line, { headers: { "idempotency-key": `test#${at + 1}/import` } });
+  for (const [at, line] of ["one", "two"].entries()) {
+    const options = { headers: { "idempotency-key": `test#${at + 1}/import` }, [HAS_OWN_REQUEST_NAME]: true };
+    await node.append("cut", line, options);
+  }
   // Events of other requests and nodes do not count.
   await node.append("cut", "other");
   await node.close();

@@ -1,6 +1,6 @@
 /** `POST /topics/{topic}`: stores events. */
 
-import { checkWritable } from "@meshwork/events";
+import { checkWritable, HAS_OWN_REQUEST_NAME } from "@meshwork/events";
 import { type EventName, MAX_EVENT_BYTES } from "@meshwork/log";
 import type { MeshNode } from "@meshwork/node";
 import { eventsOf } from "@meshwork/node/parts";
@@ -196,7 +196,7 @@ const STORED = {
 
 function optionsOf({ mesh, key, copies, timeoutMs, expiresMs, name, headers }: Wanted, line: number | undefined) {
   const all = name === undefined ? headers : { ...headers, [NAME_HEADER]: headerOf(name, line) };
-  return { mesh, key, copies, timeoutMs, expiresMs, headers: all };
+  return { mesh, key, copies, timeoutMs, expiresMs, headers: all, [HAS_OWN_REQUEST_NAME]: name !== undefined };
 }
 
 /** Returns the lines from index `from` on that are appended at once. Each takes `moreBytes` besides its own. */

@@ -8,10 +8,19 @@
 import { createHash } from "node:crypto";
 import type { Topic } from "@meshwork/events";
 import type { EventName } from "@meshwork/log";
-import { clientUser, decodeEvent, type Hold, isLabelled, type Share, type Shares } from "@meshwork/protocol";
+import {
+  clientUser,
+  decodeEvent,
+  type Hold,
+  isLabelled,
+  PRODUCT_HEADER,
+  requestNameOf,
+  type Share,
+  type Shares,
+} from "@meshwork/protocol";
 import { ClientError } from "../errors.js";
 
-export const NAME_HEADER = "idempotency-key";
+export const NAME_HEADER = PRODUCT_HEADER.requestName;
 const MAX_REQUESTS = 10_000;
 const MAX_TOPICS = 64;
 /** A client whose share is used up still keeps this many names in each topic. */
@@ -220,8 +229,9 @@ export class Repeats {
   }
 
   #recall(known: TopicRequests, name: EventName, event: Uint8Array): void {
-    const { key, body = new Uint8Array(0), headers } = decodeEvent(event);
-    const [, client, line = "1", given] = /^([^/#]+)(?:#(\d+))?\/(.*)$/s.exec(headers?.[NAME_HEADER] ?? "") ?? [];
+    const labels = decodeEvent(event);
+    const { key, body = new Uint8Array(0) } = labels;
+    const [, client, line = "1", given] = /^([^/#]+)(?:#(\d+))?\/(.*)$/s.exec(requestNameOf(labels) ?? "") ?? [];
     if (client === undefined || given === undefined) return;
     const own = this.#requestsOf(known, client);
     const request = own.get(unquoted(given)) ?? newRequest();

@@ -15,6 +15,7 @@ import {
   type EventSource,
   encodeEvent,
   isThenable,
+  labelsForHeaders,
   MAX_EARLIER,
   MeshError,
 } from "@meshwork/protocol";
@@ -229,6 +230,7 @@ export class Derivation {
       body: isDeletion ? undefined : bodyOfResult(event, value),
       key,
       headers,
+      ...labelsForHeaders(headers),
       expiresAtMs: event.labels?.expiresAtMs,
       changedAtMs: key === undefined ? undefined : this.#ties.timeOfResult(event),
       source,

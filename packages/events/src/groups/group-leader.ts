@@ -344,9 +344,9 @@ export class GroupLeader {
   }
 
   #send(session: Session, job: LeaderJob, attempt: number): void {
-    const { id, timeMs, body, key, headers, isDeletion, bytes } = job;
+    const { id, timeMs, body, key, headers, isDeletion, isOfProgram, bytes } = job;
     const labels = { headers, ...(key !== undefined && { key }), ...(isDeletion && { isDeletion }) };
-    session.jobs.push({ id, timeMs, attempt, body, ...labels });
+    session.jobs.push({ id, timeMs, attempt, body, ...labels, ...(isOfProgram && { isOfProgram }) });
     session.bytes += bytes;
     if (session.bytes > WORK_LIMITS.messageBytes / 4) this.#flush(session);
     if (this.#isSending) return;

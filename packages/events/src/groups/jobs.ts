@@ -1,5 +1,5 @@
 /** Turns events into the jobs of a group, and jobs into the events of the topic of failed events. */
-import { encodeEvent, FAILED_HEADER as HEADER, isEventId, MAX_TIME_MS } from "@meshwork/protocol";
+import { encodeEvent, FAILED_HEADER as HEADER, hasForeignHeaders, isEventId, MAX_TIME_MS } from "@meshwork/protocol";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 import type { LeaderJob } from "./source.js";
 
@@ -24,6 +24,7 @@ export function jobOf(event: ReadEvent): LeaderJob {
     expiresAtMs: labels?.expiresAtMs,
     timeMs: time,
     ...(event.isDeletion && { isDeletion: true }),
+    ...(labels !== undefined && hasForeignHeaders(labels) && { isOfProgram: true }),
     isAgain: false,
     addTo: (done) => event.addTo(done),
     removeFrom: (done) => event.removeFrom(done),
@@ -47,6 +48,7 @@ export function failedJobOf(event: ReadEvent): (LeaderJob & { readonly isEmpty: 
     expiresAtMs: timeIn(expires),
     isAgain: true,
     isEmpty: isEmpty !== undefined,
+    ...(event.headers[HEADER.isOfProgram] !== undefined && { isOfProgram: true }),
   };
 }
 
@@ -57,7 +59,7 @@ function timeIn(header = ""): number | undefined {
 
 /** Returns the event for the topic of failed events. With `isEmpty`, it lacks the job's own headers and body. */
 export function encodeFailed(
-  { id, key, body, headers, timeMs, expiresAtMs, isDeletion }: LeaderJob,
+  { id, key, body, headers, timeMs, expiresAtMs, isDeletion, isOfProgram }: LeaderJob,
   { error, attempts }: { readonly error: string; readonly attempts: number },
   isEmpty = false,
 ): Uint8Array {
@@ -73,6 +75,7 @@ export function encodeFailed(
       [HEADER.error]: shortened(error),
       [HEADER.attempts]: String(attempts),
       ...(isEmpty && { [HEADER.isEmpty]: "yes" }),
+      ...(isOfProgram && { [HEADER.isOfProgram]: "yes" }),
     },
   });
 }

@@ -9,6 +9,7 @@ import {
   isKey,
   isKeyFilter,
   isReservedKey,
+  labelsForHeaders,
   MAX_TIME_MS,
   MeshError,
 } from "@meshwork/protocol";
@@ -38,12 +39,21 @@ export function checkedCopies({ copies = 0, timeoutMs }: Pick<AppendOptions, "co
   return { copies, timeoutMs: checkedTimeout(timeoutMs) ?? COPIES_MS };
 }
 
-export function checkedLabels(clock: HostClock, { key, headers, expiresMs }: AppendOptions = {}): EventLabels {
+/** The HTTP server sets this option of an append if it has added the header `idempotency-key` itself. */
+export const HAS_OWN_REQUEST_NAME = Symbol("hasOwnRequestName");
+
+export function checkedLabels(
+  clock: HostClock,
+  options: AppendOptions & { readonly [HAS_OWN_REQUEST_NAME]?: boolean } = {},
+): EventLabels {
+  const { key, expiresMs } = options;
   if (key !== undefined) checkKey(key);
   if (expiresMs !== undefined && !(typeof expiresMs === "number" && expiresMs > 0))
     throw badOption("expiresMs", expiresMs, "a number above 0");
   const expiresAtMs = expiresMs && Math.min(Math.ceil(clock.wallMs() + expiresMs), MAX_TIME_MS);
-  return { key, headers: headers && checkedHeaders(headers), expiresAtMs };
+  const headers = options.headers && checkedHeaders(options.headers);
+  const authorship = headers ? labelsForHeaders(headers, options[HAS_OWN_REQUEST_NAME]) : undefined;
+  return authorship === undefined ? { key, headers, expiresAtMs } : { key, headers, expiresAtMs, ...authorship };
 }
 
 export function checkKey(key: unknown): asserts key is string {

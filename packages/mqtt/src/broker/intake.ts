@@ -10,7 +10,7 @@
  */
 import { Queue, type Topic } from "@meshwork/events";
 import type { Appended } from "@meshwork/log";
-import { decodeEvent, encodeEvent } from "@meshwork/protocol";
+import { decodeEvent, encodeEvent, headersForHub } from "@meshwork/protocol";
 import type { HubLimits } from "../limits.js";
 import type { Publish } from "../packets/packet.js";
 import { retainedValue } from "../retained/retained-messages.js";
@@ -213,7 +213,9 @@ export class Intake {
     const { topic, self, dispatcher } = this.#options;
     const { retained } = dispatcher;
     for await (const { name, event } of topic.ownEvents(LAST_EVENTS)) {
-      const { body = new Uint8Array(0), headers = {}, expiresAtMs, changedAtMs, ...labels } = decodeEvent(event);
+      const labels = decodeEvent(event);
+      const { body = new Uint8Array(0), expiresAtMs, changedAtMs } = labels;
+      const headers = headersForHub(labels);
       if (changedAtMs === undefined || !isRetained(headers)) continue;
       const key = readHead(headers)?.key ?? labels.key;
       if (key === undefined || changedAtMs <= retained.changedAtMs(key)) continue;

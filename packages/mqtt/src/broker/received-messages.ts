@@ -4,7 +4,7 @@
  * Owner: the broker. Bound: `MAX_CLIENTS` that have gone before their messages were stored.
  */
 import type { Topic } from "@meshwork/events";
-import { decodeEvent, setNewest } from "@meshwork/protocol";
+import { decodeEvent, headersForHub, setNewest } from "@meshwork/protocol";
 import type { ReceivedMessage, Session } from "../sessions/session.js";
 import type { SessionStore } from "../sessions/session-store.js";
 import { senderOf } from "../topics/message.js";
@@ -84,7 +84,7 @@ export class ReceivedMessages {
   async #readOwn(): Promise<ReadonlyMap<string, ReadonlyMap<number, number>>> {
     const found = new Map<string, Map<number, number>>();
     for await (const { name, event } of this.#options.topic.ownEvents(OWN_EVENTS)) {
-      const { sender, packetId } = senderOf(decodeEvent(event).headers);
+      const { sender, packetId } = senderOf(headersForHub(decodeEvent(event)));
       if (sender === undefined || packetId === undefined) continue;
       const own = found.get(sender) ?? new Map<number, number>();
       found.set(sender, own.set(packetId, name.n));

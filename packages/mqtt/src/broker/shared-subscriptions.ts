@@ -8,7 +8,7 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { Groups, Joining, Membership, Topic } from "@meshwork/events";
 import type { Position } from "@meshwork/log";
-import { type GroupJob, type GroupResult, type Hold, type Share, WORK_LIMITS } from "@meshwork/protocol";
+import { type GroupJob, type GroupResult, type Hold, headersForHub, type Share, WORK_LIMITS } from "@meshwork/protocol";
 import { LimitError, noRoom } from "../limits.js";
 import { topicMatcher } from "../packets/filters.js";
 import { Reason } from "../packets/packet.js";
@@ -120,7 +120,7 @@ export class SharedSubscriptions {
 
   #run(group: Group, job: GroupJob, answer: Answer): void {
     const { signal, onError } = this.#options;
-    const headers = Object.fromEntries(job.headers);
+    const headers = headersForHub({ headers: Object.fromEntries(job.headers), isOfProgram: job.isOfProgram });
     const head = job.key === LARGE_KEY ? readHead(headers) : undefined;
     const offer = (content: Omit<KeyedEvent, "expiresAtMs">) => this.#offer(group, job, content, answer);
     if (!group.isWanted(head?.key ?? job.key)) answer({});

@@ -6,11 +6,11 @@
  */
 import type { ReadEvent, Topic } from "@meshwork/events";
 import { type Appended, MAX_EVENT_BYTES, writerOf } from "@meshwork/log";
-import { encodeEvent, type LabelledEvent, MeshError } from "@meshwork/protocol";
+import { encodeEvent, headersForHub, type LabelledEvent, MeshError } from "@meshwork/protocol";
 import { HEAD_HEADER, isRetained, type KeyedEvent, PART_HEADER } from "./message.js";
 
 export const PART_BYTES = 512 * 1024;
-/** Any program can write a head, so its count is not believed beyond the largest packet. */
+/** Any member can write a head, so its count is not believed beyond the largest packet. */
 const MAX_PARTS = 65;
 /** In the topic of messages, all parts and heads have this key. */
 export const LARGE_KEY = "+large";
@@ -102,7 +102,7 @@ export class EventContents {
   async #loadAll(events: readonly ReadEvent[]): Promise<void> {
     const { topic, signal, isWanted, onError } = this.#options;
     for (const event of events) {
-      const head = event.key === LARGE_KEY ? readHead(event.headers) : undefined;
+      const head = event.key === LARGE_KEY ? readHead(headersForHub(event.labels)) : undefined;
       if (head === undefined || !(isWanted(head.key) || isRetained(head.headers))) continue;
       const large = await loadLarge(topic, event, signal).catch((error) => void (signal.aborted || onError(error)));
       if (large !== undefined) this.#loaded.set(event, { ...large, expiresAtMs: event.labels?.expiresAtMs });
@@ -110,8 +110,8 @@ export class EventContents {
   }
 
   of(event: ReadEvent): KeyedEvent {
-    const { key, body, headers, labels } = event;
+    const { key, body, labels } = event;
     const large = key === LARGE_KEY ? this.#loaded.get(event) : undefined;
-    return large ?? { key, body, headers, expiresAtMs: labels?.expiresAtMs };
+    return large ?? { key, body, headers: headersForHub(labels), expiresAtMs: labels?.expiresAtMs };
   }
 }

@@ -2,15 +2,15 @@
  * MQTT messages as events of a kept topic, and back. The topic name is the event's key, the payload its body. What MQTT alone needs stands in the header `mqtt`
  * as JSON; user properties and the content type are headers that programs can read.
  */
-import { EVENT_LIMITS, isKey } from "@meshwork/protocol";
+import { EVENT_LIMITS, isKey, PRODUCT_HEADER } from "@meshwork/protocol";
 import { isTopicName } from "../packets/filters.js";
 import { PacketError, type Properties, type Publish, type Qos, Reason } from "../packets/packet.js";
 
-const MQTT_HEADER = "mqtt";
+const MQTT_HEADER = PRODUCT_HEADER.mqtt;
 const CONTENT_TYPE = "content-type";
 /** The parts of a large message have this header, and its head has the other one (`large-events.ts`). */
-export const PART_HEADER = "mqtt-part";
-export const HEAD_HEADER = "mqtt-parts";
+export const PART_HEADER = PRODUCT_HEADER.mqttPart;
+export const HEAD_HEADER = PRODUCT_HEADER.mqttHead;
 /** MQTT clients do not get these headers as user properties. */
 const OWN_HEADERS = new Set([MQTT_HEADER, CONTENT_TYPE, PART_HEADER, HEAD_HEADER, "traceparent", "tracestate"]);
 /** A number would lose its place among the headers, and `__proto__` its value. */
@@ -185,7 +185,7 @@ export function senderOf(headers: Readonly<Record<string, string>> | undefined):
   return { ...(s !== undefined && { sender: s }), ...(n !== undefined && { packetId: n }) };
 }
 
-/** Any program can write this header, so what is not as expected is left out. */
+/** Programs on nodes of earlier versions can write this header, so what is not as expected is left out. */
 function marksIn(text: string | undefined): Marks {
   if (text === undefined) return {};
   try {

@@ -50,6 +50,8 @@ export const FAILED_HEADER = {
   attempts: "failed-attempts",
   /** The event was too large for these headers, so its content stayed in its topic. */
   isEmpty: "failed-without-content",
+  /** The event had the label `isOfProgram`, which a retry must not lose. */
+  isOfProgram: "failed-of-program",
 } as const;
 
 /**

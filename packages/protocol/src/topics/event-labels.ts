@@ -17,6 +17,8 @@ export interface EventLabels {
   readonly isOfProgram?: boolean | undefined;
   /** The id of the node for which a keeper has appended this event in its own name. */
   readonly appendedFor?: string | undefined;
+  /** Only with `isOfProgram`: the node itself has set the header `idempotency-key`, for a request of an HTTP client. */
+  readonly hasOwnRequestName?: boolean | undefined;
 }
 
 export interface LabelledEvent extends EventLabels {

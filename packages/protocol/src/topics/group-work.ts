@@ -69,6 +69,8 @@ export interface GroupJob {
   readonly headers: readonly (readonly [string, string])[];
   /** The event deletes its key from a table. */
   readonly isDeletion?: boolean;
+  /** A program has chosen headers that could pass for those of the product (`product-headers.ts`). */
+  readonly isOfProgram?: boolean;
 }
 
 /** What has become of it. */
@@ -113,6 +115,7 @@ const JOB = new Message({
   key: optional(text(5, MAX_KEY_BYTES, "key", isKey, "the key is not valid")),
   headers: list(EVENT_LIMITS.headers, "headers", headerField),
   isDeletion: optional(flag(7)),
+  isOfProgram: optional(flag(8)),
 });
 const RESULT = new Message({
   id: eventId(1),

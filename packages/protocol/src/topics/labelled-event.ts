@@ -45,6 +45,7 @@ const EVENT = new Message({
   source: optional(sourceField(6, MAX_MESSAGE_BYTES)),
   isOfProgram: optional(flag(7)),
   appendedFor: optional(nodeId(8, "node")),
+  hasOwnRequestName: optional(flag(9)),
 });
 
 /** The bytes that a log stores. A plain event stays as it is, unless it happens to begin with the marker. */
