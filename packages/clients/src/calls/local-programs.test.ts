@@ -2,9 +2,11 @@
 import { once } from "node:events";
 import { createServer, type IncomingMessage, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
-import { type MeshNode, startNode } from "@meshwork/node";
-import { afterAll, beforeAll, expect, test, vi } from "vitest";
+import { type IncomingRequest, type MeshNode, startNode } from "@meshwork/node";
+import { eventsOf } from "@meshwork/node/parts";
+import { afterAll, beforeAll, expect, onTestFinished, test, vi } from "vitest";
 import { serveClients } from "../index.js";
+import { LocalPrograms } from "./local-programs.js";
 
 let shop: MeshNode;
 let caller: MeshNode;
@@ -78,4 +80,28 @@ test("a program that breaks off its answer has failed", async () => {
     setImmediate(() => response.destroy());
   };
   await expect(ask()).rejects.toMatchObject({ code: "MESH_E_HANDLER_FAILED" });
+});
+
+test.for([
+  ["a member of an open mesh", {}, {}],
+  ["a member with a pass", { type: "till" }, { "mesh-from-type": "till" }],
+  ["a guest", { guest: { mesh: "lima", type: "till" } }, { "mesh-from-guest": "lima" }],
+] as const)("a program can tell %s, and only members learn its errors", async ([, proven, expected]) => {
+  const handle = vi.fn((_operation: string, _handler: (request: unknown) => unknown) => () => {});
+  const url = new URL(`http://127.0.0.1:${(program.address() as AddressInfo).port}`);
+  const programs = new LocalPrograms({ handle } as never, new Map([["price", url]]), eventsOf(shop).shares);
+  onTestFinished(() => programs.close());
+  const from: IncomingRequest["from"] = { id: caller.id, name: caller.name, mesh: "shop", ...proven };
+  const request = { operation: "price", from, body: Buffer.from("tea"), remainingMs: () => 5_000 };
+  for (const status of [404, 503]) {
+    let seen: [string, unknown][] = [];
+    answer = ({ headers }, response) => {
+      seen = Object.entries(headers).filter(([name]) => /^mesh-from-(type|guest)/.test(name));
+      response.writeHead(status).end("no file /srv/prices");
+    };
+    const asked = handle.mock.calls[0]![1]({ ...request, signal: new AbortController().signal }) as Promise<never>;
+    const { message } = await asked.catch((error: Error) => error);
+    expect(Object.fromEntries(seen)).toEqual(expected);
+    expect(message.includes("/srv/prices")).toBe(from.guest === undefined);
+  }
 });

@@ -54,10 +54,12 @@ export class LocalPrograms {
       .finally(() => share.close());
     const { statusCode: status = 0 } = response;
     if (status >= 200 && status < 300) return reply;
-    const why =
-      `the program for ${operation} says ${status} ${reply.toString().trim().slice(0, MAX_SHOWN_CHARS)}`.trim();
-    if (status === 429 || status === 503) throw new MeshError("MESH_E_OVERLOADED", why);
-    if (status >= 400 && status < 500) throw new MeshError("MESH_E_REFUSED", why);
+    const summary = `the program for ${operation} says ${status}`;
+    const why = `${summary} ${reply.toString().trim().slice(0, MAX_SHOWN_CHARS)}`.trim();
+    // The node passes the text of these two errors on to guests, but a web server's error page can name files and users.
+    const told = incoming.from.guest === undefined ? why : summary;
+    if (status === 429 || status === 503) throw new MeshError("MESH_E_OVERLOADED", told);
+    if (status >= 400 && status < 500) throw new MeshError("MESH_E_REFUSED", told);
     throw Object.assign(new Error(why), { code: `HTTP_${status}` });
   }
 
@@ -76,6 +78,9 @@ export class LocalPrograms {
         "mesh-operation": operation,
         "mesh-from": from.name ?? from.id,
         "mesh-from-id": from.id,
+        ...(from.type !== undefined && { "mesh-from-type": from.type }),
+        ...(from.guest !== undefined && { "mesh-from-guest": from.guest.mesh }),
+        ...(from.guest?.via !== undefined && { "mesh-from-via": from.guest.via }),
         "mesh-timeout-ms": String(Math.round(remainingMs())),
       };
       send(url, { method: "POST", agent, headers, signal }, resolve).on("error", reject).end(body);
