@@ -8,7 +8,7 @@ export const CLIENT_ERRORS = {
   MESH_E_UNAUTHORIZED: {
     status: 401,
     what: "the token is missing or wrong",
-    hint: "send `Authorization: Bearer <token>`; `mesh client add NAME --new-token` replaces a lost one",
+    hint: "send `Authorization: Bearer <token>`; `mesh client add NAME --new-token` replaces a lost or expired one",
   },
   MESH_E_FORBIDDEN: {
     status: 403,

@@ -28,11 +28,15 @@ export {
   addClient,
   allowClient,
   type Client,
+  expiryOf,
+  hasExpired,
   KnownClients,
   listClients,
   type Permissions,
   removeClient,
+  withoutTokens,
 } from "./access/clients-file.js";
+export { LimitedLog } from "./access/limited-log.js";
 export { isMqttFilter, mayPublish, maySubscribe, mayUseId } from "./access/mqtt-rights.js";
 export { PasswordChecks } from "./access/passwords.js";
 export { CLIENT_ERRORS, ClientError } from "./errors.js";
@@ -64,7 +68,8 @@ export async function serveClients(node: MeshNode, options: ClientOptions): Prom
       type: "MeshworkWarning",
       detail: String((error as Error).stack),
     });
-  const clients = new KnownClients(node.dataDir, warn);
+  const tell = (text: string) => process.emitWarning(`clients of ${node.name}: ${text}`, "MeshworkWarning");
+  const clients = new KnownClients(node.dataDir, warn, tell);
   const streams = new EventStreams();
   const readers = new Readers({
     dataDir: node.dataDir,

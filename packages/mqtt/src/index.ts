@@ -6,7 +6,7 @@
  *
  * @module @meshwork/mqtt
  */
-import { KnownClients, mayPublish } from "@meshwork/clients";
+import { hasExpired, KnownClients, mayPublish } from "@meshwork/clients";
 import type { MeshNode } from "@meshwork/node";
 import { addBootTime, attachTo, eventsOf, log } from "@meshwork/node/parts";
 import { Broker } from "./broker/broker.js";
@@ -34,11 +34,14 @@ export async function serveMqtt(node: MeshNode, options: MqttOptions): Promise<n
     process.emitWarning(`MQTT clients of ${name}: ${text}`, { type: "MeshworkWarning", ...(detail && { detail }) });
   const warn = warningOnce((error) => tell(error.message, String(error.stack)));
   const events = eventsOf(node);
-  const clients = new KnownClients(node.dataDir, warn);
+  const clients = new KnownClients(node.dataDir, warn, tell);
   const starting = Broker.start({
     ...{ ...settings, events, name, directory, warn, tell },
     self: node.id,
-    mayPublish: (user, topic, clientId) => user === "" || mayPublish(clients.named(user) ?? {}, topic, clientId),
+    mayPublish: (user, topic, clientId) => {
+      const client = clients.named(user);
+      return user === "" || (client !== undefined && !hasExpired(client) && mayPublish(client, topic, clientId));
+    },
   });
   const broker = await tellIfSlow(starting, () =>
     tell("they can connect when this hub has caught up with its messages"),

@@ -4,6 +4,9 @@
  *
  * Format: `{ "version": 1, "clients": [{ "name", "token": <SHA-256 as hex>, "append": [], "read": [], "work": [], "call": [], "mqtt": [], "origins": [] }] }`
  * A client may also have `password`, `mqttPublish`, `mqttSubscribe` and `mqttIds`.
+ *
+ * If a client expires, its `token` and `password` begin with `until:<Unix time in ms>:`. Earlier versions would ignore a
+ * field of its own, and let the client in for ever. They refuse such a client, and keep both strings as they are.
  */
 import { hash, randomBytes } from "node:crypto";
 import { statSync } from "node:fs";
@@ -18,6 +21,8 @@ export interface Client {
   readonly token: string;
   /** The hash of a password for MQTT that the operator has chosen (`passwords.ts`). */
   readonly password?: string;
+  /** From this Unix time on, the token and the password are refused. Undefined if they do not expire. */
+  readonly expiresAtMs?: number;
   /** Topics, or `orders.*` for all that begin so, or `*`. Those of another mesh as `lima/orders`. */
   readonly append: readonly string[];
   readonly read: readonly string[];
@@ -60,6 +65,20 @@ const NAME = /^[a-z0-9][a-z0-9._@-]{0,62}$/;
 /** How long a change of the file may stay unnoticed. */
 const LOOK_MS = 1_000;
 const PREFIX = "mesh_";
+const TOKENS = new RegExp(`${PREFIX}[\\w-]{24,}`, "g");
+const UNTIL = /^until:(\d{1,15}):/;
+/** The node warns if a client that is in use expires within this time. */
+const WARNING_MS = 7 * 86_400_000;
+
+/** A client may send its token in the wrong place, such as the user name or the path. It must not reach a log. */
+export const withoutTokens = (text: string): string => text.replace(TOKENS, `${PREFIX}…`);
+
+export const hasExpired = ({ expiresAtMs }: Pick<Client, "expiresAtMs">): boolean =>
+  expiresAtMs !== undefined && expiresAtMs <= Date.now();
+
+/** Only for a client that expires. */
+export const expiryOf = ({ expiresAtMs = 0 }: Pick<Client, "expiresAtMs">): string =>
+  `${new Date(expiresAtMs).toISOString().slice(0, 19)}Z`;
 
 const digestOf = (token: string): string => hash("sha256", token);
 
@@ -69,27 +88,49 @@ function readClients(dataDir: string): readonly Client[] {
     if (!Array.isArray(json.clients)) throw new Error("it has no list of clients");
     return json.clients.map((client: Record<string, unknown>) => ({
       name: String(client.name),
-      token: String(client.token),
-      ...(typeof client.password === "string" && { password: client.password }),
+      ...secretsIn(client),
       ...permissionsOf((right) => listField(client, right)),
     }));
   };
   return readPrivateJson(join(dataDir, FILE), read, "MESH_E_DATA_DIR", "MESH_E_DATA_DIR") ?? [];
 }
 
+function secretsIn({ token, password }: Record<string, unknown>): Pick<Client, "token" | "password" | "expiresAtMs"> {
+  const [, until] = UNTIL.exec(String(token)) ?? [];
+  return {
+    token: String(token).replace(UNTIL, ""),
+    ...(typeof password === "string" && { password: password.replace(UNTIL, "") }),
+    ...(until !== undefined && { expiresAtMs: Number(until) }),
+  };
+}
+
+function asStored({ expiresAtMs, ...client }: Client): Client {
+  if (expiresAtMs === undefined) return client;
+  const { token, password } = client;
+  const until = `until:${expiresAtMs}:`;
+  return { ...client, token: until + token, ...(password !== undefined && { password: until + password }) };
+}
+
 export function listClients(dataDir: string): readonly Client[] {
   return readClients(dataDir);
 }
 
+interface AddOptions {
+  readonly renews?: boolean;
+  readonly password?: string | undefined;
+  /** A whole Unix time in milliseconds. Default: the token does not expire. */
+  readonly expiresAtMs?: number | undefined;
+}
+
 /**
  * Adds a client and returns its token. With `renews`, a client that exists gets another token, and loses its earlier
- * password. Throws MESH_E_BAD_ARGUMENT.
+ * password and expiry. Throws MESH_E_BAD_ARGUMENT.
  */
 export function addClient(
   dataDir: string,
   name: string,
   given: Partial<Permissions>,
-  { renews = false, password }: { readonly renews?: boolean; readonly password?: string | undefined } = {},
+  { renews = false, password, expiresAtMs }: AddOptions = {},
 ): string {
   if (!NAME.test(name))
     throw new MeshError(
@@ -107,7 +148,8 @@ export function addClient(
     throw new MeshError("MESH_E_OVERLOADED", `a node has at most ${MAX_CLIENTS} clients`);
   const token = `${PREFIX}${randomBytes(24).toString("base64url")}`;
   const chosen = password !== undefined && { password: hashPassword(password) };
-  store(dataDir, clients, { name, token: digestOf(token), ...chosen, ...bothOf(known, given) });
+  const expiry = expiresAtMs !== undefined && { expiresAtMs };
+  store(dataDir, clients, { name, token: digestOf(token), ...chosen, ...expiry, ...bothOf(known, given) });
   return token;
 }
 
@@ -136,7 +178,7 @@ export function removeClient(dataDir: string, name: string): boolean {
 
 function write(dataDir: string, clients: readonly Client[]): void {
   try {
-    writePrivateFile(join(dataDir, FILE), { version: 1, clients });
+    writePrivateFile(join(dataDir, FILE), { version: 1, clients: clients.map(asStored) });
   } catch (error) {
     throw new MeshError("MESH_E_DATA_DIR", `${join(dataDir, FILE)}: ${(error as Error).message}`, { cause: error });
   }
@@ -146,26 +188,47 @@ function write(dataDir: string, clients: readonly Client[]): void {
 export class KnownClients {
   readonly #dataDir: string;
   readonly #onBroken: (error: unknown) => void;
+  readonly #tell: (text: string) => void;
+  /** Holds the digests of the tokens whose expiry was announced, until they leave the file. */
+  readonly #announced = new Set<string>();
   #byToken = new Map<string, Client>();
   #stamp = "";
   #lookedAtMs = Number.NEGATIVE_INFINITY;
 
-  /** `onBroken`: the file cannot be read. Then the clients stay as they were. */
-  constructor(dataDir: string, onBroken: (error: unknown) => void) {
+  /** `onBroken`: the file cannot be read. Then the clients stay as they were. `tell` warns of an expiry. */
+  constructor(dataDir: string, onBroken: (error: unknown) => void, tell: (text: string) => void = () => {}) {
+    this.#tell = tell;
     this.#dataDir = dataDir;
     this.#onBroken = onBroken;
   }
 
-  /** A digest is looked up, not the token, so the time that it takes tells nothing about tokens. */
+  /** Whether the client has not expired. Warns once if it will soon. */
+  isValid(client: Client): boolean {
+    const { name, token, expiresAtMs } = client;
+    if (expiresAtMs === undefined) return true;
+    const leftMs = expiresAtMs - Date.now();
+    if (leftMs > 0 && leftMs < WARNING_MS && !this.#announced.has(token)) {
+      this.#announced.add(token);
+      const renewal = `mesh client add ${name} --new-token --expires TIME`;
+      this.#tell(`the token of ${name} expires at ${expiryOf(client)}; \`${renewal}\` replaces it`);
+    }
+    return leftMs > 0;
+  }
+
+  /**
+   * Also returns a client that has expired, so that the refusal can say so. A digest is looked up, not the token, so
+   * the time that it takes tells nothing about tokens.
+   */
   withToken(token: string): Client | undefined {
     this.#look();
     return this.#byToken.get(digestOf(token));
   }
 
-  /** The same client as it is now; undefined if it was removed or has another token. */
+  /** The same client as it is now; undefined if it was removed, has another token or has expired. */
   now({ token }: Client): Client | undefined {
     this.#look();
-    return this.#byToken.get(token);
+    const client = this.#byToken.get(token);
+    return client !== undefined && this.isValid(client) ? client : undefined;
   }
 
   has(name: string): boolean {
@@ -206,6 +269,7 @@ export class KnownClients {
     try {
       const clients = readClients(this.#dataDir);
       this.#byToken = new Map(clients.map((client) => [client.token, client]));
+      for (const token of this.#announced) if (!this.#byToken.has(token)) this.#announced.delete(token);
     } catch (error) {
       this.#onBroken(error);
     }

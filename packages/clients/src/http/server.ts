@@ -11,8 +11,9 @@ import type { Server as TlsServer } from "node:tls";
 import { clientOfAddress, ownServers } from "@meshwork/node/parts";
 import { type Share, type Shares, TokenBuckets } from "@meshwork/protocol";
 import { continueTrace } from "@meshwork/telemetry";
-import type { Client, KnownClients } from "../access/clients-file.js";
-import { ClientError, isInternal } from "../errors.js";
+import { type Client, expiryOf, type KnownClients, withoutTokens } from "../access/clients-file.js";
+import { LimitedLog } from "../access/limited-log.js";
+import { answerOf, ClientError, isInternal } from "../errors.js";
 import type { HttpAddress } from "../options.js";
 import { parseQuery } from "../query.js";
 import { answer, answerError, answerMalformed, answerSocket, unreadOf } from "./answer.js";
@@ -28,8 +29,10 @@ const REQUESTS_PER_SECOND = 5_000;
 /** Of one address that shows wrong tokens. */
 const REFUSED_PER_SECOND = 20;
 const BURST_SECONDS = 10;
-/** A page that is refused comes back at once. */
-const TOLD_EVERY_MS = 200;
+const LOGGED_PER_SECOND = 10;
+const MAX_LOGGED_CHARS = 400;
+/** These errors are ordinary answers, and no refusals. */
+const NOT_LOGGED: ReadonlySet<string> = new Set(["MESH_E_NO_SUCH_KEY", "MESH_E_CHANGED", "MESH_E_CANCELLED"]);
 const MAX_BUCKETS = 1_024;
 /** Longer than the pauses of most programs, because a request that meets a closing connection fails. */
 const KEEP_ALIVE_MS = 75_000;
@@ -47,7 +50,7 @@ export interface ClientServerOptions {
   readonly router: Router;
   readonly shares: Shares;
   readonly onInternal: (error: unknown) => void;
-  /** Browsers do not tell a page why it got no WebSocket. Called at most every `TOLD_EVERY_MS`. */
+  /** Gets a line for each refused request, at a limited rate. */
   readonly onRefused: (why: string) => void;
 }
 
@@ -64,11 +67,12 @@ export class ClientServer {
   #webSockets: WebSocketPath | undefined;
   #bodyBytes = 0;
   #timer: NodeJS.Timeout | undefined;
-  #toldAtMs = Number.NEGATIVE_INFINITY;
+  readonly #log: LimitedLog;
 
   constructor(options: ClientServerOptions) {
     const { address } = options;
     this.#options = options;
+    this.#log = new LimitedLog(options.onRefused, LOGGED_PER_SECOND);
     this.#connections = new Connections(options.shares);
     this.#guard = new Guard(address.hosts);
     this.#certificate = address.tls && new Certificate(address.tls, "--http");
@@ -181,6 +185,7 @@ export class ClientServer {
     } catch (error) {
       // A client that leaves gets no answer, and its node has no error.
       if (isInternal(error) && !response.destroyed) this.#options.onInternal(error);
+      if (!response.headersSent && !response.destroyed) this.#logRefusal(request, error);
       answerError(response, error, share ?? connection.share);
       // The rest of the upload is awaited only with an ordinary head, because a refused request counts nowhere.
       if (!request.complete && memoryOf(request) > LARGE_HEAD_BYTES) response.end();
@@ -216,7 +221,7 @@ export class ClientServer {
   }
 
   #upgrade(request: IncomingMessage, socket: Socket, head: Buffer): void {
-    const { path, serve } = this.#webSockets!;
+    const { serve } = this.#webSockets!;
     if (!this.#isUpgrade(request)) {
       const event = this.#certificate === undefined ? "connection" : "secureConnection";
       handleAsPlain(this.#server, event, request, socket, head);
@@ -237,16 +242,21 @@ export class ClientServer {
       this.#connections.handOver(connection);
     } catch (error) {
       if (isInternal(error)) this.#options.onInternal(error);
-      else this.#tellRefused(`WebSocket ${path} for ${socket.remoteAddress}: ${(error as ClientError).message}`);
+      // Browsers do not tell a page why it got no WebSocket.
+      this.#logRefusal(request, error);
       answerSocket(socket, error);
     }
   }
 
-  #tellRefused(why: string): void {
-    const nowMs = performance.now();
-    if (nowMs - this.#toldAtMs < TOLD_EVERY_MS) return;
-    this.#toldAtMs = nowMs;
-    this.#options.onRefused(why);
+  /** The line leaves out the query, which can contain the token. */
+  #logRefusal(request: IncomingMessage, error: unknown): void {
+    const { status, body } = answerOf(error);
+    if (isInternal(error) || NOT_LOGGED.has(body.code)) return;
+    const { method, url = "/", socket } = request;
+    const [path = "", queryText = ""] = url.split(/\?(.*)/s);
+    const name = this.#holderOf(request, queryText)?.name ?? "without a valid token";
+    const [asked, why] = [path, body.message].map((text) => withoutTokens(text).slice(0, MAX_LOGGED_CHARS));
+    this.#log.add(`HTTP client ${name} at ${socket.remoteAddress}: ${method} ${asked}: ${status} ${body.code}: ${why}`);
   }
 
   /** Before the server knows who asks. */
@@ -254,16 +264,22 @@ export class ClientServer {
     return { name: "this node", origins: this.#options.clients.origins };
   }
 
-  /** Throws MESH_E_UNAUTHORIZED or MESH_E_RATE_LIMITED. */
-  #clientOf({ headers, method, socket }: IncomingMessage, queryText: string): Client {
+  /** Returns the client whose token the request has, also if that token has expired. */
+  #holderOf({ headers, method }: IncomingMessage, queryText: string): Client | undefined {
     // `EventSource` in browsers sends no headers.
     const inQuery = method === "GET" || method === "HEAD" ? new URLSearchParams(queryText).get("access_token") : null;
     const token = inQuery ?? /^Bearer +([!-~]{1,512})$/i.exec(headers.authorization?.trim() ?? "")?.[1];
-    const client = token && this.#options.clients.withToken(token);
-    if (client) return client;
-    if (!this.#refusals.take(clientOfAddress(socket.remoteAddress), performance.now()))
+    return token ? this.#options.clients.withToken(token) : undefined;
+  }
+
+  /** Throws MESH_E_UNAUTHORIZED or MESH_E_RATE_LIMITED. */
+  #clientOf(request: IncomingMessage, queryText: string): Client {
+    const client = this.#holderOf(request, queryText);
+    if (client !== undefined && this.#options.clients.isValid(client)) return client;
+    if (!this.#refusals.take(clientOfAddress(request.socket.remoteAddress), performance.now()))
       throw new ClientError("MESH_E_RATE_LIMITED", "too many requests without a valid token");
-    throw new ClientError("MESH_E_UNAUTHORIZED", "", { "www-authenticate": "Bearer" });
+    const detail = client === undefined ? "" : `the token of ${client.name} has expired at ${expiryOf(client)}`;
+    throw new ClientError("MESH_E_UNAUTHORIZED", detail, { "www-authenticate": "Bearer" });
   }
 
   #answerPreflight(request: IncomingMessage, response: ServerResponse): void {

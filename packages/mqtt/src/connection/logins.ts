@@ -1,6 +1,14 @@
 /** Decides who a client is, and what it may do. Owner: the server. Bound: that of `PasswordChecks`. */
 
-import { type Client, type KnownClients, mayPublish, maySubscribe, mayUseId, PasswordChecks } from "@meshwork/clients";
+import {
+  type Client,
+  expiryOf,
+  type KnownClients,
+  mayPublish,
+  maySubscribe,
+  mayUseId,
+  PasswordChecks,
+} from "@meshwork/clients";
 import type { Share } from "@meshwork/protocol";
 import type { Incoming } from "../listeners/incoming.js";
 import { type Connect, PacketError, Reason } from "../packets/packet.js";
@@ -33,6 +41,8 @@ export class Logins {
   accessOf(incoming: Incoming, connect: Connect, clientId: string): Access {
     const user = incoming.client ?? this.#userOf(incoming, connect);
     if (user === undefined) return EVERYTHING;
+    if (!this.#clients.isValid(user))
+      throw new PacketError(Reason.badUserOrPassword, `the password of ${user.name} has expired at ${expiryOf(user)}`);
     if (!mayUseId(user, clientId)) throw new PacketError(Reason.notAuthorized, "its user may not have this client id");
     // Rights can change while the client is connected.
     const rights = () => {

@@ -5,6 +5,7 @@
  */
 
 import { randomBytes } from "node:crypto";
+import { withoutTokens } from "@meshwork/clients";
 import { clientOfAddress } from "@meshwork/node/parts";
 import { addressUser, type MqttFigures, setNewest } from "@meshwork/protocol";
 import type { Broker } from "../broker/broker.js";
@@ -79,7 +80,7 @@ export class Server {
       broker,
       stranger: addressUser(clientOfAddress(address)),
       prepareLogin: (connect, share) => {
-        who = `${connect.username ?? ""}/${connect.clientId}`;
+        who = withoutTokens(`${connect.username ?? ""}/${connect.clientId}`);
         return logins.prepare(connect, share);
       },
       login: (connect, given) => {
@@ -132,7 +133,7 @@ export class Server {
       const { connection } = known;
       if (connection.isOverdue(nowMs)) connection.end(Reason.keepAliveTimeout, "it was silent for too long");
       else if (!mayStay(known))
-        connection.end(Reason.administrativeAction, "its user was removed, or has lost a right");
+        connection.end(Reason.administrativeAction, "its user was removed, has expired, or has lost a right");
       else connection.checkMemory();
     }
   }

@@ -1,4 +1,5 @@
 /** `mesh client`: which programs may use a node over HTTP or MQTT, and what each may do (docs/how-to/clients.md). */
+
 import { readFile } from "node:fs/promises";
 import { resolve } from "node:path";
 import type { Permissions } from "@meshwork/clients";
@@ -11,10 +12,14 @@ import {
   examples,
   jsonOption,
   printJson,
+  quantity,
   withNodeOptions,
 } from "../../terminal/command.js";
 import { undecided, usage } from "../../terminal/failure.js";
+import { minuteOf } from "../../terminal/format.js";
 import { table } from "../../terminal/table.js";
+
+const MAX_LIFE_MS = 100 * 365 * 86_400_000;
 
 interface RightFlags {
   readonly append?: string[];
@@ -28,6 +33,7 @@ interface RightFlags {
   readonly origin?: string[];
   readonly passwordFile?: string;
   readonly newToken?: boolean;
+  readonly expires?: number;
   readonly json?: boolean;
 }
 
@@ -65,23 +71,32 @@ export function addClient(program: Command, context: CommandContext): void {
 
   withRights(addPart("add", "add a client, and print its token"))
     .option("--new-token", "replace the token and the password of a client that exists")
+    .option(
+      "--expires <time>",
+      "refuse the token and the password after this time, such as 90d (default: never)",
+      quantity("time", 1, MAX_LIFE_MS),
+    )
     .option("--password-file <path>", "file with a password of your own for MQTT, or - for standard input")
     .addHelpText(
       "after",
       examples([
         "mesh client add delivery --append delivered --read orders",
-        "mesh client add shipping --work orders",
+        "mesh client add shipping --work orders --expires 90d",
         "mesh client add lamp --mqtt 'home/lamp/#'",
         "mesh client add plugs --mqtt 'plugs/%c/#' --password-file password.txt",
       ]),
     )
     .action(async (name: string, flags: RightFlags) => {
       const { dataDir } = nodeOf(context);
-      const { addClient: add } = await import("@meshwork/clients");
+      const { addClient: add, listClients } = await import("@meshwork/clients");
       const given = await permissionsIn(flags);
       const password = flags.passwordFile === undefined ? undefined : await passwordIn(context, flags.passwordFile);
-      const token = add(dataDir, name, given, { renews: flags.newToken === true, password });
-      if (flags.json) return printJson(context, { name, ...given, token });
+      const expiresAtMs = flags.expires === undefined ? undefined : Math.ceil(Date.now() + flags.expires);
+      const hadExpiry = listClients(dataDir).some((each) => each.name === name && each.expiresAtMs !== undefined);
+      const token = add(dataDir, name, given, { renews: flags.newToken === true, password, expiresAtMs });
+      if (flags.json) return printJson(context, { name, ...given, token, expiresAtMs });
+      if (expiresAtMs !== undefined) context.io.err(`the access of ${name} expires at ${minuteOf(expiresAtMs)}\n`);
+      else if (hadExpiry) context.io.err(`the access of ${name} no longer expires, because --expires is missing\n`);
       const needsToken = [given.append, given.read, given.work, given.call].flat().length > 0;
       if (password !== undefined && !needsToken) return context.io.err(`${name} can log in with this password\n`);
       context.io.out(`${token}\n`);
@@ -99,7 +114,7 @@ export function addClient(program: Command, context: CommandContext): void {
     });
 
   addPart("list", "list the clients of this node, and what they may do").action(async ({ json }: RightFlags) => {
-    const { listClients } = await import("@meshwork/clients");
+    const { hasExpired, listClients } = await import("@meshwork/clients");
     const clients = listClients(nodeOf(context).dataDir).map(({ token: _, password: __, ...client }) => client);
     if (json) return printJson(context, clients);
     const rare = (["mqttPublish", "mqttSubscribe", "mqttIds"] as const).filter((field) =>
@@ -109,6 +124,13 @@ export function addClient(program: Command, context: CommandContext): void {
       title: field.replace(/[A-Z]/, (letter) => ` ${letter.toLowerCase()}`),
       cell: (client: (typeof clients)[number]) => [client[field]].flat().join(", "),
     }));
+    const expiryIn = (client: (typeof clients)[number]) =>
+      client.expiresAtMs === undefined
+        ? "never"
+        : `${minuteOf(client.expiresAtMs)}${hasExpired(client) ? " (expired)" : ""}`;
+    // The column comes second, because a narrow terminal cuts the last ones off.
+    if (clients.some(({ expiresAtMs }) => expiresAtMs !== undefined))
+      columns.splice(1, 0, { title: "expires", cell: expiryIn });
     context.io.out(clients.length > 0 ? table(columns, clients, context.io.columns) : "no clients yet\n");
   });
 

@@ -1,0 +1,40 @@
+/**
+ * Writes lines about refused clients. A client that is refused tries again at once, so the same line appears only once
+ * a minute. No line contains a token.
+ *
+ * Owner: an HTTP server or a hub. Bounds: `MAX_REMEMBERED` lines, and `linesPerSecond`.
+ */
+import { setNewest } from "@meshwork/protocol";
+import { withoutTokens } from "./clients-file.js";
+
+const AGAIN_MS = 60_000;
+const MAX_REMEMBERED = 2_000;
+
+export class LimitedLog {
+  readonly #write: (line: string) => void;
+  readonly #linesPerSecond: number;
+  /** Holds when each line was last written. */
+  readonly #written = new Map<string, number>();
+  #second = { sinceMs: Number.NEGATIVE_INFINITY, lines: 0 };
+  #leftOut = 0;
+
+  constructor(write: (line: string) => void, linesPerSecond: number) {
+    this.#write = write;
+    this.#linesPerSecond = linesPerSecond;
+  }
+
+  get size(): number {
+    return this.#written.size;
+  }
+
+  add(text: string): void {
+    const line = withoutTokens(text);
+    const nowMs = performance.now();
+    if (nowMs - (this.#written.get(line) ?? Number.NEGATIVE_INFINITY) < AGAIN_MS) return;
+    if (nowMs - this.#second.sinceMs >= 1_000) this.#second = { sinceMs: nowMs, lines: 0 };
+    if (++this.#second.lines > this.#linesPerSecond) return void this.#leftOut++;
+    setNewest(this.#written, line, nowMs, MAX_REMEMBERED);
+    this.#write(this.#leftOut === 0 ? line : `${line} (${this.#leftOut} earlier lines are left out)`);
+    this.#leftOut = 0;
+  }
+}
