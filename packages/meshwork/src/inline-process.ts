@@ -4,6 +4,7 @@
  *
  * `nodes` has one entry per slot, from `add` until `stopped` or `failed`. The supervisor's pool limits their number.
  */
+
 import { bootNode, type MeshNode } from "@meshwork/node";
 import { connectParent } from "@meshwork/supervisor";
 import { takeCommands } from "./control/start-node.js";
@@ -11,6 +12,7 @@ import { behave } from "./demo/index.js";
 import { demoOptions } from "./demo/orders.js";
 import { startLog } from "./process/log.js";
 import { onShutdown, printError } from "./process/shutdown.js";
+import { printToStderr } from "./terminal/clean-output.js";
 
 const nodes = new Map<string, Promise<MeshNode>>();
 startLog({}, process.env);
@@ -21,7 +23,7 @@ const shutdown = onShutdown(async (reason) => {
 }, parent);
 
 if (parent === undefined) {
-  process.stderr.write("this program is started by `mesh up --inline`\n");
+  printToStderr("this program is started by `mesh up --inline`\n");
   process.exit(2);
 }
 

@@ -5,6 +5,7 @@
  * 2. a mesh, with the authority's file if that is in the current directory
  * 3. without any of them, the node that was admitted here before
  */
+
 import { relative, resolve } from "node:path";
 import { type NodeOptions, ticketOptions } from "@meshwork/node";
 import { isMeshName, isNodeType, listItems } from "@meshwork/protocol";
@@ -13,6 +14,7 @@ import { subdirectories } from "../control/node-directories.js";
 import { undecided } from "../terminal/failure.js";
 import type { Io } from "../terminal/io.js";
 import { defined } from "../terminal/optional.js";
+import { ownLines } from "../terminal/plain-text.js";
 import { authorityHere } from "./find-authority.js";
 import { findSeeds } from "./find-seeds.js";
 import { intactNodes, isConsole, type LocalNode, readLocalNode } from "./local-nodes.js";
@@ -108,7 +110,7 @@ function onlyStoppedNode(io: Io, root: string): LocalNode | undefined {
     );
   }
   const commands = stopped.map(
-    ({ name, dataDir }) => `\n  mesh node --data-dir ${relative(io.cwd, dataDir)}   # ${name}`,
+    ({ name, dataDir }) => `${ownLines("\n")}  mesh node --data-dir ${relative(io.cwd, dataDir)}   # ${name}`,
   );
   throw undecided(`${stopped.length} stopped nodes are here`, `choose one of them:${commands.join("")}`);
 }

@@ -1,8 +1,10 @@
 /** What the commands share that change a mesh with its authority's file. */
+
 import type { AdmissionMode } from "@meshwork/protocol";
 import type { Command } from "commander";
 import { type CommandContext, collect, jsonOption } from "../terminal/command.js";
 import { EXIT, undecided } from "../terminal/failure.js";
+import { ownLines } from "../terminal/plain-text.js";
 
 export interface AuthorityFlags {
   readonly authority?: string;
@@ -32,8 +34,8 @@ export const MODE_TEXT: Readonly<Record<AdmissionMode, string>> = {
 };
 
 export function undelivered(mesh: string, whom = "member"): string {
-  return `No ${whom} of ${mesh} could be reached, so no running node knows the change yet. It is saved in the authority's file.
-When the mesh runs, bring it there with: mesh authority status ${mesh} --seed ID@HOST:PORT\n`;
+  return ownLines(`No ${whom} of ${mesh} could be reached, so no running node knows the change yet. It is saved in the authority's file.
+When the mesh runs, bring it there with: mesh authority status ${mesh} --seed ID@HOST:PORT\n`);
 }
 
 /** Shows the consequence and asks. If nobody can answer, throws MESH_E_USAGE with the hint. After a no, the exit code is 1. */

@@ -2,8 +2,8 @@
 import { afterEach, expect, test } from "vitest";
 import { type FakeConsole, fakeConsole, mesh } from "../testing/command.js";
 
-const HARMFUL = "\u001b]0;title\u0007\u202Etxt.exe";
-const SAFE = "�]0;title��txt.exe";
+const HARMFUL = "\u001b]0;title\u0007\u202Etxt.exe\nforged";
+const SAFE = "�]0;title��txt.exe\\nforged";
 
 let fake: FakeConsole | undefined;
 afterEach(() => fake?.close());

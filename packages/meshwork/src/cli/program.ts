@@ -5,11 +5,12 @@
 import { readEnvironment, VERSION } from "@meshwork/node";
 import { MeshError } from "@meshwork/protocol";
 import { Command, CommanderError } from "commander";
-import pc from "picocolors";
 import { AnsweredByNode, leaveToNode, prepareBeside } from "../control/route.js";
+import { cleanIo, ownColours } from "../terminal/clean-output.js";
 import { type Beside, type CommandContext, examples } from "../terminal/command.js";
 import { asksForJson, describeFailure, EXIT, printFailure, usage } from "../terminal/failure.js";
 import type { Io } from "../terminal/io.js";
+import { ownLines } from "../terminal/plain-text.js";
 import { readAsTyped } from "../terminal/typed-values.js";
 import { addAdmit } from "./commands/admit.js";
 import { addAppend } from "./commands/append.js";
@@ -52,8 +53,8 @@ function createProgram(context: CommandContext): Command {
     .version(VERSION, "-V, --version", "print the version")
     .helpCommand("help [command]", "show help for a command")
     .configureOutput({
-      writeOut: (text) => context.io.out(text),
-      writeErr: (text) => context.io.err(text),
+      writeOut: (text) => context.io.out(ownLines(text)),
+      writeErr: (text) => context.io.err(ownLines(text)),
       // runCommand prints the error with its code and hint.
       outputError: () => {},
       getOutHelpWidth: () => context.io.columns ?? 100,
@@ -114,7 +115,14 @@ Exit codes: 0 success, 1 failure, 2 wrong usage, 3 no console reachable, 4 timeo
  * `args` excludes the interpreter and the script. `beside`: the command runs in the process of this node. Resolves with the exit code and never
  * rejects.
  */
-export async function runCommand(args: readonly string[], io: Io, bundleUrl: string, beside?: Beside): Promise<number> {
+export async function runCommand(
+  args: readonly string[],
+  terminal: Io,
+  bundleUrl: string,
+  beside?: Beside,
+): Promise<number> {
+  const json = asksForJson(args);
+  const io = cleanIo(terminal, json);
   let exitCode: number = EXIT.ok;
   const setExitCode = (code: number) => {
     exitCode = code;
@@ -123,11 +131,10 @@ export async function runCommand(args: readonly string[], io: Io, bundleUrl: str
     io: { ...io, env: readEnvironment(io.env) },
     node: beside?.node,
     console: undefined,
-    colours: pc.createColors(io.colour),
+    colours: ownColours(io.colour),
     bundleUrl,
     setExitCode,
   };
-  const json = asksForJson(args);
   let release = () => {};
   try {
     const program = createProgram(context);
@@ -144,7 +151,7 @@ export async function runCommand(args: readonly string[], io: Io, bundleUrl: str
     // Commander also throws after it has printed the output of `--help` or `--version`.
     if (error.exitCode === 0) return EXIT.ok;
     if (error.code === "commander.help") return EXIT.usage;
-    return printFailure(io, usage(error.message.replace(/^error: /, "")), json);
+    return printFailure(io, usage(ownLines(error.message.replace(/^error: /, ""))), json);
   } finally {
     release();
   }

@@ -25,7 +25,7 @@ import {
 import { ReportedError, usage } from "../terminal/failure.js";
 import type { Io } from "../terminal/io.js";
 import { defined } from "../terminal/optional.js";
-import { plainText, withPlainTexts } from "../terminal/plain-text.js";
+import { withPlainTexts } from "../terminal/plain-text.js";
 import { readCommandVariable } from "../terminal/variables.js";
 import { readConsoleFile } from "./console-file.js";
 import { isOfOtherUser } from "./file-owner.js";
@@ -120,7 +120,7 @@ function fail(error: unknown): never {
   const { status, code, message, hint, cause } = error;
   if (code === "MESH_E_NO_CONSOLE" || (code === "MESH_E_TIMEOUT" && status === 0))
     throw new MeshError(code, message, { cause });
-  throw new ReportedError(code, plainText(message), hint);
+  throw new ReportedError(code, message, hint);
 }
 
 export function connectConsole(io: Io, options: ClientOptions, address = findConsole(io, options)): ConsoleClient {

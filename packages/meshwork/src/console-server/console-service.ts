@@ -4,6 +4,7 @@
  *
  * Only with a link to a launcher can the console control processes, inject faults, run tests and switch the demo traffic.
  */
+
 import { existsSync } from "node:fs";
 import type { Socket } from "node:net";
 import { join } from "node:path";
@@ -19,6 +20,7 @@ import { defaultBudgets } from "../process/budgets.js";
 import type { ChaosOperations } from "../process/chaos-processes.js";
 import { DEFAULT_TYPES, parseTypes } from "../process/node-types.js";
 import { processTelemetry } from "../process/telemetry.js";
+import { printToStderr } from "../terminal/clean-output.js";
 import { defined } from "../terminal/optional.js";
 import { readCommandQuantity, readCommandVariable } from "../terminal/variables.js";
 import { createDemoSwitch, type SwitchOperations } from "./demo-switch.js";
@@ -95,7 +97,7 @@ export class ConsoleService {
       },
       readOnly: readCommandVariable(env, "MESH_CONSOLE_READ_ONLY") === "1",
       portOwner: findPortOwner,
-      log: (line) => process.stderr.write(`${line}\n`),
+      log: (line) => printToStderr(`${line}\n`),
       ...(launcher !== undefined && {
         supervisor: supervisorClientOf(launcher),
         defaultBudgets: defaultBudgets(),

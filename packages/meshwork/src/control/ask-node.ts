@@ -1,5 +1,7 @@
 /** Runs a command in the node that answers it, and prints what it prints. */
+
 import { MeshError } from "@meshwork/protocol";
+import { relayed } from "../terminal/clean-output.js";
 import type { Io } from "../terminal/io.js";
 import { type FromCommand, type FromNode, write } from "./messages.js";
 import type { Conversation } from "./running-nodes.js";
@@ -62,7 +64,7 @@ async function converse(
     switch (message.kind) {
       case "out":
         hasPrinted = true;
-        io.out(message.text);
+        io.out(relayed(message.text));
         await io.flushed();
         break;
       case "err":
@@ -71,7 +73,7 @@ async function converse(
           throw new NodeEnded(greeting.name);
         }
         hasPrinted = true;
-        io.err(message.text);
+        io.err(relayed(message.text));
         break;
       case "confirm":
         write(socket, { kind: "confirmed", yes: (await confirm?.(message.question)) ?? false });

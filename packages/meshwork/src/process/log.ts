@@ -2,9 +2,12 @@
  * Prints the log of a node's process to standard error, in lines of text or JSON. Without a level and a format, there is no log, and Node.js
  * prints the warnings.
  */
+
 import { subscribe } from "node:diagnostics_channel";
 import { LOG_CHANNEL, LOG_LEVELS, type LogEntry } from "@meshwork/node";
 import { MeshError } from "@meshwork/protocol";
+import { cleanWarnings, printToStderr } from "../terminal/clean-output.js";
+import { plainJson, plainText } from "../terminal/plain-text.js";
 import { readCommandVariable } from "../terminal/variables.js";
 
 export { LOG_LEVELS };
@@ -36,18 +39,16 @@ export function logEnvironment(flags: LogFlags, env: Environment): Record<string
 }
 
 /** Throws MESH_E_BAD_OPTION. Call it once per process. */
-export function startLog(
-  flags: LogFlags,
-  env: Environment,
-  write: (line: string) => void = (line) => void process.stderr.write(line),
-): void {
+export function startLog(flags: LogFlags, env: Environment, write: (line: string) => void = printToStderr): void {
   const settings = logSettings(flags, env);
-  if (settings === undefined) return;
+  if (settings === undefined) return void cleanWarnings();
   const most = LOG_LEVELS.indexOf(settings.level);
   const print = (line: Line) => {
     if (LOG_LEVELS.indexOf(line.level) > most) return;
     const time = new Date().toISOString();
-    write(`${settings.format === "json" ? JSON.stringify({ time, ...line }) : textLine(time, line)}\n`);
+    write(
+      `${settings.format === "json" ? plainJson(JSON.stringify({ time, ...line })) : plainText(textLine(time, line))}\n`,
+    );
   };
   subscribe(LOG_CHANNEL, (entry) => print(entry as LogEntry));
   process.removeAllListeners("warning");

@@ -5,9 +5,12 @@
  * If a child does not react to its stop message, the supervisor also sends SIGTERM. The first signal after a stop message therefore does
  * not count as a second request.
  */
+
 import type { connectParent } from "@meshwork/supervisor";
 import { stopSignals } from "@meshwork/telemetry/process";
+import { printToStderr } from "../terminal/clean-output.js";
 import { describeFailure } from "../terminal/failure.js";
+import { ownLines, plainStack } from "../terminal/plain-text.js";
 
 /** `launcher`: it started this process, which ends with it. */
 export function onShutdown(close: (reason: string) => Promise<void>, launcher?: ReturnType<typeof connectParent>) {
@@ -52,6 +55,7 @@ function fail(error: unknown): never {
 export function printError(error: unknown): void {
   const { code, message, hint } = describeFailure(error);
   const isBug = code === "MESH_E_INTERNAL";
-  process.stderr.write(`error ${code}: ${(isBug && error instanceof Error && error.stack) || message}\n`);
-  if (!isBug && hint !== "") process.stderr.write(`hint: ${hint}\n`);
+  const stack = isBug && error instanceof Error && error.stack;
+  printToStderr(`error ${code}: ${stack ? ownLines(plainStack(stack)) : message}\n`);
+  if (!isBug && hint !== "") printToStderr(`hint: ${hint}\n`);
 }

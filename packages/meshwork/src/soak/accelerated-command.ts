@@ -1,9 +1,11 @@
 /** `mesh soak --accelerated`: simulates days of a mesh with one fault after the other, writes the reports and returns the exit code. */
+
 import { randomInt } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join, resolve } from "node:path";
 import { buildVirtualReport, commitOf, machineOf, runVirtualSoak, type VirtualSoakReport } from "@meshwork/chaos";
 import { type CommandContext, commandLine } from "../terminal/command.js";
+import { unmarked } from "../terminal/plain-text.js";
 import { table } from "../terminal/table.js";
 import { checksText, printChecks, printProgress, type SoakFlags } from "./soak-command.js";
 
@@ -50,5 +52,5 @@ function reportText(report: VirtualSoakReport, head: string): string {
     undefined,
   );
   const facts = Object.entries(report.figures).map(([name, value]) => `${name} ${value}`);
-  return `${head}\n${facts.join(", ")}\n\n${rows}\n${checksText(report)}`;
+  return `${head}\n${facts.join(", ")}\n\n${unmarked(rows)}\n${checksText(report)}`;
 }

@@ -1,4 +1,5 @@
 /** `mesh soak` and `mesh soak report`: makes the plan from the options, runs the soak, writes the reports and returns the exit code. */
+
 import { randomInt } from "node:crypto";
 import { mkdirSync, writeFileSync } from "node:fs";
 import { join, relative, resolve } from "node:path";
@@ -24,6 +25,7 @@ import { MeshError } from "@meshwork/protocol";
 import { DEFAULT_MESHES, DEFAULT_TYPES, parseTypes } from "../process/node-types.js";
 import { type CommandContext, commandLine, printJson } from "../terminal/command.js";
 import { EXIT, usage } from "../terminal/failure.js";
+import { ownLines } from "../terminal/plain-text.js";
 import { launchCluster } from "./launched-cluster.js";
 
 interface Output {
@@ -184,7 +186,7 @@ export function printChecks(
   if (output.json) {
     for (const check of report.checks) io.out(`${JSON.stringify({ event: "check", ...check })}\n`);
     io.out(`${JSON.stringify({ event: "summary", passed, failed, skipped })}\n`);
-  } else io.out(text);
+  } else io.out(ownLines(text));
   return failed > 0 || (output.strict === true && skipped > 0) ? EXIT.failed : EXIT.ok;
 }
 

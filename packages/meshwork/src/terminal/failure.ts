@@ -1,6 +1,6 @@
 /** A command fails with a stable error code, a message, a hint and an exit code. */
 import { MeshError } from "@meshwork/protocol";
-import { plainText } from "./plain-text.js";
+import { ownLines, plainStack, plainText, unmarked } from "./plain-text.js";
 
 /** `mesh --help` lists these codes for scripts. */
 export const EXIT = { ok: 0, failed: 1, usage: 2, unreachable: 3, timeout: 4 } as const;
@@ -50,12 +50,13 @@ interface ErrorOutput {
 /** Prints the error and its hint to standard error, as one line of JSON if `json` is set. Returns the exit code. */
 export function printFailure(io: ErrorOutput, error: unknown, json: boolean): number {
   const { code, message, hint, exitCode } = describeFailure(error);
-  if (json) io.err(`${JSON.stringify({ code, message, hint })}\n`);
+  if (json) io.err(`${JSON.stringify({ code, message: unmarked(message), hint: unmarked(hint) })}\n`);
   else {
     io.err(`error ${code}: ${plainText(message)}\n`);
     if (hint !== "") io.err(`hint: ${plainText(hint)}\n`);
   }
-  if (code === "MESH_E_INTERNAL" && io.env.MESH_DEBUG && error instanceof Error) io.err(`${error.stack}\n`);
+  if (code === "MESH_E_INTERNAL" && io.env.MESH_DEBUG && error instanceof Error)
+    io.err(ownLines(`${plainStack(String(error.stack))}\n`));
   return exitCode;
 }
 

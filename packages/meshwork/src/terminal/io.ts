@@ -5,6 +5,7 @@ import type { Writable } from "node:stream";
 import { isatty } from "node:tty";
 import { MeshError } from "@meshwork/protocol";
 import { isFile, stopSignals } from "@meshwork/telemetry/process";
+import { cleanIo } from "./clean-output.js";
 import { asksForJson, EXIT, printFailure } from "./failure.js";
 import { partsOf } from "./input-parts.js";
 
@@ -15,9 +16,9 @@ export interface Place {
 }
 
 export interface Io extends Place {
-  /** Prints results. */
+  /** Prints one line of results. Text with several lines needs `table`, `pairs` or `ownLines` (`plain-text.ts`). */
   out(text: string): void;
-  /** Prints progress, errors and hints. */
+  /** Like `out`, for progress, errors and hints. */
   err(text: string): void;
   /** Resolves when the reader of standard output has caught up. For commands that print more than fits into memory. */
   flushed(): Promise<void>;
@@ -64,7 +65,8 @@ export function processIo(args: readonly string[] = []): Io {
     broken.abort();
     // A reader may end early (`mesh members | head -1`), and a terminal may be closed. Both are no failures.
     if (error.code === "EPIPE" || error.code === "EIO") return;
-    printFailure(io, new MeshError("MESH_E_OUTPUT", error.message, { cause: error }), asksForJson(args));
+    const isJson = asksForJson(args);
+    printFailure(cleanIo(io, isJson), new MeshError("MESH_E_OUTPUT", error.message, { cause: error }), isJson);
     process.once("exit", (exitCode) => {
       if (exitCode === EXIT.ok) process.exitCode = EXIT.failed;
     });

@@ -1,12 +1,88 @@
-/** What could change the terminal or the order of the text. Not the invisible characters that join emojis and letters. */
-const CONTROL = /[^\P{Cc}\t\n]|[\u061C\u200E\u200F\u202A-\u202E\u2066-\u2069]/gu;
+/**
+ * Makes text safe for a terminal. Every control character is replaced, including line breaks and colour codes, unless the
+ * product has marked it as its own. So a command that forgets about foreign text still prints it safely, on one line.
+ *
+ * A mark contains a random number that is never printed, so no foreign text can imitate it. It has the form of a colour
+ * code, and therefore takes no width in a table.
+ */
+import { randomInt } from "node:crypto";
 
-/** The text of another program, so that it is safe to print. */
-export function plainText(text: string): string {
-  return text.replaceAll("\r\n", "\n").replaceAll(CONTROL, "\uFFFD");
+/** These could change the terminal, the layout or the order of the text. The characters that join emojis and letters stay. */
+const CONTROL = /\r\n|[\p{Cc}\u061C\u200E\u200F\u2028-\u202E\u2066-\u2069]/gu;
+/** `JSON.stringify` leaves these control characters as they are. */
+const CONTROL_IN_JSON = /[\u007F-\u009F\u061C\u200E\u200F\u2028-\u202E\u2066-\u2069]/gu;
+const SHOWN: Readonly<Record<string, string>> = { "\n": "\\n", "\r\n": "\\n", "\t": "\\t" };
+
+const CSI = "\u001b[";
+const SECRET = Array.from({ length: 4 }, () => randomInt(10_000)).join(";");
+const MARK = `${CSI}${SECRET};`;
+const MARK_PATTERN = `\u001b\\[${SECRET};`;
+/** Matches a marked colour, a marked line break or tab, or the mark that erases the line. */
+const MARKED = new RegExp(`(${MARK_PATTERN}(?:\\d+m|m[\\n\\t]?|K))`);
+const LAYOUT = new RegExp(`(?:${MARK_PATTERN}m)?([\\n\\t])`, "g");
+/** The product uses bold, dim and the eight colours of text. None of these codes can hide text. */
+const COLOUR = new RegExp(`${CSI.replace("[", "\\[")}([012]|22|3[0-79])m`, "g");
+const ERASE = `\r${CSI}2K`;
+
+/** Erases the line of the cursor. */
+export const ERASE_LINE = `${MARK}K`;
+
+/** Marks the line breaks and tabs of a text as the product's own. Foreign values in it must have passed `plainText`. */
+export const ownLines = (text: string): string => text.replace(LAYOUT, `${MARK}m$1`);
+
+/** Marks the colour codes of a text as the product's own, and also the code that erases a line. */
+export const ownCodes = (text: string): string => text.replace(COLOUR, `${MARK}$1m`).replaceAll(ERASE, ERASE_LINE);
+
+/** Changes the marked parts of a text with one function, and the parts between them with another. */
+function mapParts(text: string, ofMarked: (part: string) => string, ofOthers: (part: string) => string): string {
+  if (!text.includes(MARK)) return ofOthers(text);
+  return text
+    .split(MARKED)
+    .map((part, at) => (at % 2 === 1 ? ofMarked(part) : ofOthers(part)))
+    .join("");
 }
 
-/** The same JSON value with all its texts safe to print. */
+const same = (text: string): string => text;
+const replaced = (text: string): string => text.replace(CONTROL, (found) => SHOWN[found] ?? "\uFFFD");
+
+function codeOf(marked: string): string {
+  const code = marked.slice(MARK.length);
+  if (code === "K") return ERASE;
+  return code.startsWith("m") ? code.slice(1) : `${CSI}${code}`;
+}
+
+/** Returns the text on one line and without control characters. What the product has marked stays. */
+export const plainText = (text: string): string => mapParts(text, same, replaced);
+
+/** Like `plainText`, for a column that others follow. Two spaces would look like the end of the column. */
+export const plainColumn = (text: string): string =>
+  plainText(text).replace(/\p{Zs}{2,}/gu, (gap, at: number, all: string) =>
+    at === 0 || at + gap.length === all.length ? gap : "␣".repeat(gap.length),
+  );
+
+/** Like `plainText`, but each frame of an error's stack stays on its line. */
+export const plainStack = (stack: string): string =>
+  stack
+    .split(/\n(?= {4}at )/)
+    .map(plainText)
+    .join("\n");
+
+/** Returns JSON with the same value, and without control characters in its strings. */
+export const plainJson = (json: string): string =>
+  json.replace(CONTROL_IN_JSON, (found) => `\\u${found.charCodeAt(0).toString(16).padStart(4, "0")}`);
+
+/** Turns the marks into what they stand for, and cleans nothing. This is for files and for values in JSON. */
+export const unmarked = (text: string): string => mapParts(text, codeOf, same);
+
+/** Returns what the terminal gets for one call of `out` or `err`. The text may begin and end with a line break. */
+export function printable(text: string, isJson = false): string {
+  const before = text.startsWith("\n") ? "\n" : "";
+  const after = text.length > before.length && text.endsWith("\n") ? "\n" : "";
+  const inner = text.slice(before.length, text.length - after.length);
+  return before + mapParts(inner, codeOf, isJson ? (part) => replaced(plainJson(part)) : replaced) + after;
+}
+
+/** Returns the same JSON value, with `plainText` applied to all its strings. */
 export function withPlainTexts<T>(value: T): T {
   if (typeof value === "string") return plainText(value) as T;
   if (Array.isArray(value)) return value.map(withPlainTexts) as T;

@@ -3,6 +3,7 @@
  * Owner: one command, which clears it at the end.
  */
 import type { Io } from "./io.js";
+import { ERASE_LINE } from "./plain-text.js";
 
 export class Progress {
   readonly #io: Io;
@@ -15,7 +16,7 @@ export class Progress {
   /** Replaces the temporary text. */
   update(text: string): void {
     if (!this.#io.interactive) return;
-    this.#io.err(`\r\u001b[2K${text}`);
+    this.#io.err(`${ERASE_LINE}${text}`);
     this.#shown = true;
   }
 
@@ -27,7 +28,7 @@ export class Progress {
 
   clear(): void {
     if (!this.#shown) return;
-    this.#io.err("\r\u001b[2K");
+    this.#io.err(ERASE_LINE);
     this.#shown = false;
   }
 }

@@ -1,7 +1,13 @@
 import * as fc from "fast-check";
 import { expect, test } from "vitest";
+import { ownColours } from "./clean-output.js";
 import { bytes, cores, duration, memory, number } from "./format.js";
-import { pairs, table, visibleLength } from "./table.js";
+import { printable } from "./plain-text.js";
+import * as layout from "./table.js";
+
+const { visibleLength } = layout;
+const table: typeof layout.table = (...args) => printable(layout.table(...args));
+const pairs: typeof layout.pairs = (entries) => printable(layout.pairs(entries));
 
 const columns = [
   { title: "NAME", cell: (row: readonly string[]) => row[0] ?? "" },
@@ -20,7 +26,7 @@ test("columns are as wide as their widest cell, and numbers are right-aligned", 
 test("colour codes take no width, and lines are cut to the width of the terminal", () => {
   const red = "\u001b[31mred\u001b[39m";
   expect(visibleLength(red)).toBe(3);
-  expect(table(columns, [[red, "1"]])).toBe(`NAME  N\n${red}   1\n`);
+  expect(table(columns, [[ownColours(true).red("red"), "1"]])).toBe(`NAME  N\n${red}   1\n`);
   expect(table(columns, [["a very long name", "1"]], 8)).toBe("NAME   …\na very …\n");
 });
 
@@ -36,6 +42,10 @@ test("control characters in a cell cannot break the line or move the cursor", ()
       },
     ),
   );
+});
+
+test("a cell cannot pass for two columns, or bring colours of its own", () => {
+  expect(table(columns, [["a  9\u001b[8m", "1  2"]])).toBe("NAME         N\na␣␣9�[8m  1  2\n");
 });
 
 test("pairs line up", () => {

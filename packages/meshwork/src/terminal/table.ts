@@ -1,5 +1,6 @@
 /** Formats tables for terminals and pipes, with columns as wide as their widest cell. */
 import { stripVTControlCharacters } from "node:util";
+import { ownLines, plainColumn, plainText } from "./plain-text.js";
 
 export interface Column<Row> {
   readonly title: string;
@@ -7,11 +8,13 @@ export interface Column<Row> {
   readonly align?: "left" | "right";
 }
 
-/** Returns a line of titles and a line for each row, cut to `width` characters if given. Cells may contain colour codes. */
+/** Returns a line of titles and a line for each row, cut to `width` characters if given. Cells may contain the product's colours. */
 export function table<Row>(columns: readonly Column<Row>[], rows: readonly Row[], width?: number): string {
   const cells = [
     columns.map(({ title }) => title),
-    ...rows.map((row) => columns.map(({ cell }) => oneLine(cell(row)))),
+    ...rows.map((row) =>
+      columns.map(({ cell }, index) => (index < columns.length - 1 ? plainColumn : plainText)(cell(row))),
+    ),
   ];
   const widths = columns.map((_, index) => Math.max(...cells.map((line) => visibleLength(line[index] ?? ""))));
   const lines = cells.map((line) => {
@@ -21,23 +24,17 @@ export function table<Row>(columns: readonly Column<Row>[], rows: readonly Row[]
     });
     return cut(padded.join("  ").trimEnd(), width);
   });
-  return `${lines.join("\n")}\n`;
+  return ownLines(`${lines.join("\n")}\n`);
 }
 
 /** Returns a `label  value` line for each entry, with aligned values. */
 export function pairs(entries: readonly (readonly [label: string, value: string])[]): string {
   const width = Math.max(0, ...entries.map(([label]) => label.length));
-  return entries.map(([label, value]) => `${label.padEnd(width)}  ${value}\n`).join("");
+  return ownLines(entries.map(([label, value]) => `${plainText(`${label.padEnd(width)}  ${value}`)}\n`).join(""));
 }
 
 export function visibleLength(text: string): number {
   return [...stripVTControlCharacters(text)].length;
-}
-
-/** Replaces control characters, because text from another process must not move the cursor or break the line. Colour codes stay. */
-export function oneLine(cell: string): string {
-  // biome-ignore lint/suspicious/noControlCharactersInRegex: this function removes them
-  return cell.replace(/\u001b(?!\[[0-9;]*m)|[\u0000-\u001a\u001c-\u001f\u007f]/g, " ");
 }
 
 function cut(line: string, width: number | undefined): string {

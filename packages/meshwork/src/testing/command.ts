@@ -1,6 +1,7 @@
 /** Test helpers: run a command line without a process, and start a fake console for it. */
 import { createServer, type Server, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
+import type { MeshNode } from "@meshwork/node";
 import { runCommand } from "../cli/program.js";
 import type { Io } from "../terminal/io.js";
 
@@ -10,7 +11,8 @@ export interface CommandRun {
   readonly err: string;
 }
 
-export async function mesh(args: readonly string[], overrides: Partial<Io> = {}): Promise<CommandRun> {
+/** With `node`, the command runs in that node, which has no console. */
+export async function mesh(args: readonly string[], overrides: Partial<Io> = {}, node?: MeshNode): Promise<CommandRun> {
   let out = "";
   let err = "";
   const io: Io = {
@@ -31,7 +33,8 @@ export async function mesh(args: readonly string[], overrides: Partial<Io> = {})
     untilInterrupted: () => new AbortController().signal,
     ...overrides,
   };
-  const exitCode = await runCommand(args, io, import.meta.url);
+  const beside = node && { node, console: () => Promise.reject(new Error("this node has no console")) };
+  const exitCode = await runCommand(args, io, import.meta.url, beside);
   return { exitCode, out, err };
 }
 

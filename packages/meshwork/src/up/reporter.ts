@@ -1,7 +1,9 @@
 /** Reports how `mesh up` starts, runs and stops, as text for people or as JSON events for programs. */
+
 import type { createColors } from "picocolors";
 import { pageAddress } from "../console-server/listen-address.js";
 import type { Io } from "../terminal/io.js";
+import { ownLines } from "../terminal/plain-text.js";
 import { Progress } from "../terminal/progress.js";
 
 export interface Reporter {
@@ -90,13 +92,13 @@ export function textReporter(
       ),
     timeout: (missing) => say(colours.red(`not converged; still missing: ${missing.join(", ")}`)),
     tryNext: (url, token, commands) => {
-      say(`\n${colours.bold(pageAddress(io, url, token, consoleFile))}\n`);
+      say(ownLines(`\n${colours.bold(pageAddress(io, url, token, consoleFile))}\n`));
       say("Try next:");
       say("  open this page in a browser; it shows all meshes live");
       // `mesh read` looks for the cluster only in the default directory.
       for (const command of commands.filter((command) => dataDirFlag === "" || !command.startsWith("read ")))
         say(`  npx --no-install mesh ${command}${dataDirFlag}`);
-      say(`Ctrl+C stops everything.\n`);
+      say(ownLines("Ctrl+C stops everything.\n"));
     },
     stopping: (reason) => say(`\nstopping (${reason}): every node leaves its mesh first…`),
     stopped: (elapsedMs) => say(`stopped all processes in ${seconds(elapsedMs)}`),

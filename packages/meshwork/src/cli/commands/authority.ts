@@ -1,4 +1,5 @@
 /** `mesh authority`: creates the authority of a mesh, and changes who may join. `authority-status.ts` shows it. */
+
 import { basename, join } from "node:path";
 import { AUTHORITY_SUFFIX, Authority } from "@meshwork/node";
 import type { AdmissionMode } from "@meshwork/protocol";
@@ -9,6 +10,7 @@ import type { Member } from "../../authority/members.js";
 import { deliver, survey } from "../../authority/survey.js";
 import { type CommandContext, examples, jsonOption, printJson } from "../../terminal/command.js";
 import { EXIT } from "../../terminal/failure.js";
+import { ownLines } from "../../terminal/plain-text.js";
 import { pairs } from "../../terminal/table.js";
 import { type AuthorityFlags, agreed, MODE_TEXT, undelivered, withAuthority } from "../authority-options.js";
 import { addAuthorityStatus } from "./authority-status.js";
@@ -61,7 +63,9 @@ function addCreate(parent: Command, context: CommandContext): void {
         ...(closed ? [] : [[`mesh authority close ${mesh}`, "admit only nodes with a pass"] as const]),
       ] as const;
       io.err(
-        `\n${colours.bold(`Back up ${basename(path)}.`)} It cannot be restored, and anyone who has it controls the mesh.\n\nNext:\n`,
+        ownLines(
+          `\n${colours.bold(`Back up ${basename(path)}.`)} It cannot be restored, and anyone who has it controls the mesh.\n\nNext:\n`,
+        ),
       );
       io.err(pairs(next.map(([command, what]) => [`  ${command}`, what])));
     });

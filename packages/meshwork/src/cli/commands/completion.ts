@@ -1,6 +1,8 @@
 /** `mesh completion SHELL`: prints the completion script for a shell. It follows from the command tree, so that it always matches the commands. */
+
 import { Argument, type Command } from "commander";
 import { type CommandContext, examples } from "../../terminal/command.js";
+import { ownLines } from "../../terminal/plain-text.js";
 
 const SHELLS = ["bash", "zsh", "fish"] as const;
 type Shell = (typeof SHELLS)[number];
@@ -23,7 +25,7 @@ export function addCompletion(program: Command, context: CommandContext): void {
       "after",
       examples(["source <(mesh completion bash)", "source <(mesh completion zsh)", "mesh completion fish | source"]),
     )
-    .action((shell: Shell) => context.io.out(completionScript(program, shell)));
+    .action((shell: Shell) => context.io.out(ownLines(completionScript(program, shell))));
 }
 
 function completionScript(program: Command, shell: Shell): string {

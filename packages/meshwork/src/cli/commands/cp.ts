@@ -9,7 +9,6 @@ import { FILE_OPERATION } from "../../inbox/inbox.js";
 import { type CommandContext, examples, printJson } from "../../terminal/command.js";
 import { usage } from "../../terminal/failure.js";
 import { bytes, duration } from "../../terminal/format.js";
-import { plainText } from "../../terminal/plain-text.js";
 import { Progress } from "../../terminal/progress.js";
 import { type NodeFlags, useNode, withNode } from "../node-access.js";
 import { targetOf } from "./send.js";
@@ -47,9 +46,7 @@ ${examples(["mesh cp video.mp4 239dc9:", "mesh cp notes.txt home.drop.239dc9:mon
       });
       if (flags.json) printJson(context, result);
       else
-        context.io.out(
-          `${name}: ${rate(result.bytes, result.durationMs)}${result.answer && `; ${plainText(result.answer)}`}\n`,
-        );
+        context.io.out(`${name}: ${rate(result.bytes, result.durationMs)}${result.answer && `; ${result.answer}`}\n`);
     });
 }
 

@@ -1,9 +1,11 @@
 /** `mesh describe NAME`: prints everything known about one node. */
+
 import type { BootTrace, NodeDetail } from "@meshwork/console/api-types";
 import type { Command } from "commander";
 import { type ClientOptions, clientOf, withConsole } from "../../console-client/console-client.js";
 import { type CommandContext, examples, printJson } from "../../terminal/command.js";
 import { cores, duration, memory, number, pathLine, relayName, text, UNKNOWN } from "../../terminal/format.js";
+import { ownLines } from "../../terminal/plain-text.js";
 import { pairs, table } from "../../terminal/table.js";
 
 export function addDescribe(program: Command, context: CommandContext): void {
@@ -18,7 +20,7 @@ export function addDescribe(program: Command, context: CommandContext): void {
         .call("GET /api/boot/{name}", { path: { name: node.name ?? name } })
         .catch(() => undefined);
       if (options.json) printJson(context, { ...node, bootTrace: boot ?? null });
-      else context.io.out(describe(node, boot));
+      else context.io.out(ownLines(describe(node, boot)));
     });
 }
 

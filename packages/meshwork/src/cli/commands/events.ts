@@ -6,8 +6,6 @@ import { type ClientOptions, clientOf, withConsoleFlags } from "../../console-cl
 import { type CommandContext, examples, printJson, quantity } from "../../terminal/command.js";
 import { describeFailure, ReportedError } from "../../terminal/failure.js";
 import { text, timeOf } from "../../terminal/format.js";
-import { plainText } from "../../terminal/plain-text.js";
-import { oneLine } from "../../terminal/table.js";
 import { EventFollower, type EventQuery, fetchEvents } from "../event-follower.js";
 
 interface EventsOptions extends ClientOptions {
@@ -115,5 +113,5 @@ async function follow(
 function lineOf({ atMs, kind, mesh, severity, message }: EventView, { colours }: CommandContext): string {
   const paint = { info: (word: string) => word, warn: colours.yellow, error: colours.red }[severity];
   const word = kind.replace(/^node\./, "").padEnd(9);
-  return oneLine(`${timeOf(atMs)}  ${paint(word)}  ${text(mesh)}  ${plainText(message)}`);
+  return `${timeOf(atMs)}  ${paint(word)}  ${text(mesh)}  ${message}`;
 }

@@ -1,4 +1,5 @@
 /** `mesh link` and `mesh unlink`: which other closed meshes a closed mesh calls, and what they may call. */
+
 import { type Authority, LinksFile, Verifier } from "@meshwork/node";
 import {
   Admission,
@@ -20,6 +21,7 @@ import { linkSeeds } from "../../authority/link-seeds.js";
 import { bringLinks, deliver, survey } from "../../authority/survey.js";
 import { type CommandContext, examples, printJson } from "../../terminal/command.js";
 import { EXIT, undecided, usage } from "../../terminal/failure.js";
+import { ownLines } from "../../terminal/plain-text.js";
 import { type AuthorityFlags, undelivered, withAuthority } from "../authority-options.js";
 
 interface LinkFlags extends AuthorityFlags {
@@ -159,9 +161,9 @@ async function change(
     return;
   }
   io.out(`${line}\n`);
-  for (const each of links) io.err(`${sentenceOf(each)}\n`);
+  for (const each of links) io.err(ownLines(`${sentenceOf(each)}\n`));
   if (links.length === 0) io.err(`${mesh} has no links\n`);
-  if (seeds.length === 0) io.err(withoutAddress(mesh));
+  if (seeds.length === 0) io.err(ownLines(withoutAddress(mesh)));
   else if (!isDelivered) io.err(undelivered(mesh));
 }
 

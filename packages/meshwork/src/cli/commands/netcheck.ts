@@ -1,4 +1,5 @@
 /** `mesh netcheck`: shows what this machine's network allows, and what to do if it allows too little. */
+
 import { join } from "node:path";
 import { parseSeedList, parseTicket, relayUrl, type Seed } from "@meshwork/protocol";
 import type { Command } from "commander";
@@ -15,6 +16,7 @@ import {
   withNodeOptions,
 } from "../../terminal/command.js";
 import { undecided, usage } from "../../terminal/failure.js";
+import { ownLines } from "../../terminal/plain-text.js";
 import { describeNetwork } from "../network-report.js";
 import type { NodeFlags } from "../node-access.js";
 
@@ -39,7 +41,7 @@ export function addNetcheck(program: Command, context: CommandContext): void {
       const relays = [...(options.relay ?? []).map(checkedRelay), ...seeds.flatMap(({ relay }) => relay ?? [])];
       const report = await checkNetwork(seeds, relays, relayCertificates(context.io.env));
       if (options.json) printJson(context, report);
-      else context.io.out(describeNetwork(report));
+      else context.io.out(ownLines(describeNetwork(report)));
     });
 }
 

@@ -2,6 +2,7 @@
  * `mesh profile NAME`: takes a CPU profile of a node's process. Prints the functions and threads that used the CPU, and writes the profile
  * for DevTools or as folded stacks for a flame graph.
  */
+
 import { accessSync, constants, writeFileSync } from "node:fs";
 import { dirname, resolve } from "node:path";
 import type { ProfileResult } from "@meshwork/console/api-types";
@@ -11,6 +12,7 @@ import { type ClientOptions, clientOf, withConsole } from "../../console-client/
 import { type CommandContext, examples, printJson, quantity } from "../../terminal/command.js";
 import { orUsageError, usage } from "../../terminal/failure.js";
 import { duration } from "../../terminal/format.js";
+import { ownLines } from "../../terminal/plain-text.js";
 import { Progress } from "../../terminal/progress.js";
 import { describeProfile } from "../profile-report.js";
 
@@ -51,8 +53,8 @@ export function addProfile(program: Command, context: CommandContext): void {
         context.io.err(`wrote ${path}\n`);
       }
       if (options.json) printJson(context, result);
-      else if (options.folded && options.out === undefined) context.io.out(foldStacks(result.profile));
-      else context.io.out(describeProfile(result, context.io.columns));
+      else if (options.folded && options.out === undefined) context.io.out(ownLines(foldStacks(result.profile)));
+      else context.io.out(ownLines(describeProfile(result, context.io.columns)));
     });
 }
 

@@ -1,9 +1,10 @@
 /** `mesh read TOPIC`: prints the events that a topic has kept. */
+
 import type { TopicEvent } from "@meshwork/node";
 import { FAILED_HEADER } from "@meshwork/protocol";
 import type { Command } from "commander";
 import { type CommandContext, examples, printJson, quantity } from "../../terminal/command.js";
-import { plainText } from "../../terminal/plain-text.js";
+import { plainColumn } from "../../terminal/plain-text.js";
 import { type NodeFlags, useNode, withNode } from "../node-access.js";
 import { untilKept } from "../topic-keepers.js";
 
@@ -60,7 +61,7 @@ export function addRead(program: Command, context: CommandContext): void {
           if (flags.json) printJson(context, lineOf(event));
           else
             io.out(
-              `${new Date(event.time).toISOString()}  ${nameOf(event)}  ${keyOf(event)}${plainText(event.text())}${errorOf(event)}\n`,
+              `${new Date(event.time).toISOString()}  ${nameOf(event)}  ${keyOf(event)}${event.text()}${errorOf(event)}\n`,
             );
         };
         try {
@@ -80,12 +81,12 @@ export function addRead(program: Command, context: CommandContext): void {
 
 const nameOf = ({ from }: TopicEvent) => from.name ?? from.id.slice(0, 6);
 
-const keyOf = ({ key }: TopicEvent) => (key === undefined ? "" : `${plainText(key)}  `);
+const keyOf = ({ key }: TopicEvent) => (key === undefined ? "" : `${plainColumn(key)}  `);
 
 /** Why a group has set the event aside. */
 function errorOf({ headers }: TopicEvent): string {
   const error = headers[FAILED_HEADER.error];
-  return error === undefined ? "" : `  (${plainText(error)})`;
+  return error === undefined ? "" : `  (${error})`;
 }
 
 function lineOf(event: TopicEvent) {

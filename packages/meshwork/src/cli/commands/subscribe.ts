@@ -2,7 +2,6 @@
 import type { MeshNode, TopicMessage } from "@meshwork/node";
 import type { Command } from "commander";
 import { type CommandContext, examples, printJson, quantity } from "../../terminal/command.js";
-import { plainText } from "../../terminal/plain-text.js";
 import { type NodeFlags, useNode, withNode } from "../node-access.js";
 
 export function addSubscribe(program: Command, context: CommandContext): void {
@@ -19,7 +18,7 @@ export function addSubscribe(program: Command, context: CommandContext): void {
           const print = (message: TopicMessage) => {
             if (left <= 0) return;
             if (flags.json) printJson(context, lineOf(message));
-            else io.out(`${nameOf(message)}  ${plainText(message.text())}\n`);
+            else io.out(`${nameOf(message)}  ${message.text()}\n`);
             if (message.missed > 0) io.err(`${message.missed} messages were lost, because the output is too slow\n`);
             if (--left <= 0) resolve();
           };

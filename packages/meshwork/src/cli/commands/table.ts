@@ -4,7 +4,6 @@ import type { MeshNode } from "@meshwork/node";
 import type { Command } from "commander";
 import { type CommandContext, examples } from "../../terminal/command.js";
 import { usage } from "../../terminal/failure.js";
-import { plainText } from "../../terminal/plain-text.js";
 import { type Column, table } from "../../terminal/table.js";
 import { type NodeFlags, useNode, withNode } from "../node-access.js";
 import { hasKeeper, untilKept } from "../topic-keepers.js";
@@ -88,8 +87,8 @@ function checkJson(text: string): void {
 }
 
 const COLUMNS: readonly Column<Row>[] = [
-  { title: "key", cell: ([key]) => plainText(key) },
-  { title: "value", cell: ([, text]) => plainText(text.startsWith('"') ? JSON.parse(text) : text) },
+  { title: "key", cell: ([key]) => key },
+  { title: "value", cell: ([, text]) => (text.startsWith('"') ? JSON.parse(text) : text) },
 ];
 
 const byKey = ([one]: Row, [other]: Row): number => (one < other ? -1 : 1);

@@ -1,10 +1,11 @@
 /** What an operator does with a group or named reader: `mesh topics sales --retry fraud` and its relatives. */
+
 import { askForStatus, forEachFailed, forgetConsumer, rewindConsumer, settleFailed } from "@meshwork/events";
 import type { MeshNode } from "@meshwork/node";
 import { FAILED_HEADER, type GroupFigures, keepsTopic, readQuantity } from "@meshwork/protocol";
 import { type CommandContext, printJson } from "../../terminal/command.js";
 import { ReportedError, usage } from "../../terminal/failure.js";
-import { plainText } from "../../terminal/plain-text.js";
+import { plainColumn } from "../../terminal/plain-text.js";
 import { untilKept } from "../topic-keepers.js";
 import { newestOf } from "./topic-groups.js";
 
@@ -76,7 +77,7 @@ async function listFailed({ io }: CommandContext, node: MeshNode, change: Change
     const { [FAILED_HEADER.id]: id, [FAILED_HEADER.error]: error, [FAILED_HEADER.attempts]: attempts } = headers;
     const columns = [id, new Date(time).toISOString(), key ?? "-", `${attempts} attempts`, error];
     const line = json ? JSON.stringify({ id, key, failedAt: time, attempts: Number(attempts), error }) : undefined;
-    io.out(`${line ?? columns.map((column = "") => plainText(column)).join("  ")}\n`);
+    io.out(`${line ?? columns.map((column = "") => plainColumn(column)).join("  ")}\n`);
     count++;
   });
   return `${events(count)} of ${change.topic} ${count === 1 ? "has" : "have"} failed in the group ${change.group}`;
@@ -89,7 +90,7 @@ async function changeGroup(node: MeshNode, change: Change, group: GroupFigures, 
   if (action === "retry" || action === "discard") {
     const count = kind === "group" ? await settleFailed(node, action, change, event) : 0;
     if (count === 0 && event !== undefined) {
-      const why = `no event with the id ${plainText(event)} waits as failed in the group ${name}`;
+      const why = `no event with the id ${event} waits as failed in the group ${name}`;
       throw new ReportedError("MESH_E_BAD_OPTION", why, `mesh topics ${topic} --failed ${name} lists the ids`);
     }
     if (count === 0) return `no event of ${topic} has failed in the group ${name}`;

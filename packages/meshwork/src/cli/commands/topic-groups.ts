@@ -6,7 +6,6 @@ import { type GroupFigures, newestGroups } from "@meshwork/protocol";
 import type { CommandContext } from "../../terminal/command.js";
 import { duration } from "../../terminal/format.js";
 import { defined } from "../../terminal/optional.js";
-import { plainText } from "../../terminal/plain-text.js";
 import { type Column, table } from "../../terminal/table.js";
 
 const number = (value: number) => value.toLocaleString("en");
@@ -17,7 +16,7 @@ interface ShownGroup extends GroupFigures {
   readonly filter?: string;
 }
 
-const nameOf = ({ name, filter }: ShownGroup) => (filter === undefined ? name : plainText(filter));
+const nameOf = ({ name, filter }: ShownGroup) => (filter === undefined ? name : filter);
 
 const COLUMNS: readonly Column<ShownGroup>[] = [
   { title: "group", cell: (group) => (group.kind === "reader" ? `${group.name} (reader)` : nameOf(group)) },

@@ -5,7 +5,6 @@ import { Position, writerOf } from "@meshwork/log";
 import type { MeshNode } from "@meshwork/node";
 import type { KeeperTrouble } from "@meshwork/protocol";
 import { type CommandContext, printJson } from "../../terminal/command.js";
-import { plainText } from "../../terminal/plain-text.js";
 import { type Column, table } from "../../terminal/table.js";
 import { keeperAppears, notKept } from "../topic-keepers.js";
 import { newestOf, showGroups, withFilters } from "./topic-groups.js";
@@ -58,7 +57,7 @@ export async function showTopic(
   if (!isUnknown) io.out(`${number(writers)} ${writers === 1 ? "node has" : "nodes have"} written to ${topic}\n`);
   showGroups(context, groups);
   for (const { name, events } of waiting) io.out(`events of ${name} that no keeper has: ${number(events)}\n`);
-  for (const trouble of troubles.slice(0, MAX_TROUBLES)) io.out(`${plainText(inWords(trouble))}\n`);
+  for (const trouble of troubles.slice(0, MAX_TROUBLES)) io.out(`${inWords(trouble)}\n`);
   if (troubles.length > MAX_TROUBLES)
     io.out(`and ${number(troubles.length - MAX_TROUBLES)} more failures like these\n`);
   for (const { writer, branches } of forks)

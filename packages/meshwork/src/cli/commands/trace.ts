@@ -2,6 +2,7 @@
  * `mesh trace`: draws a trace as a waterfall. The argument is a trace id of 32 digits, or the name of a node to draw its boot.
  * Without an argument the command lists the newest traces.
  */
+
 import type { BootTrace, SpanView, TraceSummary, TraceView } from "@meshwork/console/api-types";
 import { slowestOf, slowReasonsOf } from "@meshwork/console/client";
 import { ATTR } from "@meshwork/telemetry";
@@ -9,6 +10,7 @@ import type { Command } from "commander";
 import { type ClientOptions, clientOf, withConsole } from "../../console-client/console-client.js";
 import { type CommandContext, examples, printJson, quantity } from "../../terminal/command.js";
 import { duration, text } from "../../terminal/format.js";
+import { ownLines } from "../../terminal/plain-text.js";
 import { table } from "../../terminal/table.js";
 import { type WaterfallRow, waterfall } from "../waterfall.js";
 
@@ -46,11 +48,11 @@ export function addTrace(program: Command, context: CommandContext): void {
         } else if (/^[0-9a-f]{32}$/.test(what)) {
           const trace = await client.call("GET /api/traces/{id}", { path: { id: what } });
           if (options.json) printJson(context, trace);
-          else context.io.out(drawTrace(trace, context));
+          else context.io.out(ownLines(drawTrace(trace, context)));
         } else {
           const boot = await client.call("GET /api/boot/{name}", { path: { name: what } });
           if (options.json) printJson(context, boot);
-          else context.io.out(drawBoot(boot, context));
+          else context.io.out(ownLines(drawBoot(boot, context)));
         }
       },
     );

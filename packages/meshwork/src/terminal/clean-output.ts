@@ -1,0 +1,54 @@
+/** The one place through which commands and the processes of nodes print. It applies `plain-text.ts` to everything. */
+import pc from "picocolors";
+import { ownCodes, ownLines, plainStack, plainText, printable } from "./plain-text.js";
+
+type Colours = ReturnType<typeof pc.createColors>;
+
+/** The part of a command's `Io` that prints. */
+interface Output {
+  out(text: string): void;
+  err(text: string): void;
+  readonly confirm?: (question: string) => Promise<boolean>;
+}
+
+/** With `isJson`, control characters become escapes of JSON, so that no value changes. */
+export function cleanIo<Io extends Output>(io: Io, isJson: boolean): Io {
+  const { confirm } = io;
+  return {
+    ...io,
+    out: (text: string) => io.out(printable(text, isJson)),
+    err: (text: string) => io.err(printable(text, isJson)),
+    ...(confirm && { confirm: (question: string) => confirm(printable(question)) }),
+  };
+}
+
+/** Returns colours that `cleanIo` lets through. */
+export function ownColours(isEnabled: boolean): Colours {
+  const entries = Object.entries(pc.createColors(isEnabled)).map(([name, paint]) => {
+    if (typeof paint !== "function") return [name, paint];
+    const [open, close] = ownCodes(paint(" ")).split(" ");
+    return [name, (text: unknown) => `${open}${text}${close}`];
+  });
+  return Object.fromEntries(entries);
+}
+
+/** Keeps the lines and colours of a command that has run in a node, where `cleanIo` has already cleaned its output. */
+export const relayed = (text: string): string => ownCodes(ownLines(text));
+
+/** Prints to standard error in a process that has no `Io`. */
+export function printToStderr(text: string): void {
+  process.stderr.write(printable(text));
+}
+
+/** Node.js prints warnings by itself, and their texts can come from other nodes. */
+export function cleanWarnings(): void {
+  if (!process.listeners("warning").includes(cleanWarning)) process.prependListener("warning", cleanWarning);
+}
+
+function cleanWarning(warning: Error & { detail?: unknown }): void {
+  const { message, stack, detail } = warning;
+  // Unlike an assignment, `Reflect.set` does not throw if the warning is frozen.
+  if (typeof stack === "string") Reflect.set(warning, "stack", plainStack(stack));
+  if (typeof detail === "string") Reflect.set(warning, "detail", plainStack(detail));
+  Reflect.set(warning, "message", plainText(String(message)));
+}
