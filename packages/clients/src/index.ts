@@ -75,6 +75,7 @@ export async function serveClients(node: MeshNode, options: ClientOptions): Prom
     dataDir: node.dataDir,
     shares,
     isClient: (name) => clients.has(name),
+    removals: eventsOf(node).removals,
     loadRecord: readerRecords(eventsOf(node), node.mesh),
     warn: (what) => warn(new Error(what)),
   });

@@ -34,6 +34,7 @@ import { Tables } from "./tables/tables.js";
 import { TopicPeerHandlers } from "./topics/peer-handlers.js";
 import { withShare } from "./topics/peer-share.js";
 import { Status, type StatusSource } from "./topics/status.js";
+import type { Removals } from "./topics/storage/removals.js";
 import type { Topic } from "./topics/topic.js";
 import { Topics, type TopicsOptions } from "./topics/topics.js";
 
@@ -77,6 +78,11 @@ export class Events {
   /** Throws if the name is not valid, or if this node has no way to the mesh. */
   topic(name: string, mesh?: string): Topic {
     return this.#topics.get(name, mesh);
+  }
+
+  /** Tells which topics a rule has deleted, so that a feature can remove what it stores of them. */
+  get removals(): Pick<Removals, "refusalOf" | "addUser"> {
+    return this.#topics.removals;
   }
 
   /** Adds figures to those that the console shows for each topic. Returns a function that removes the source. */

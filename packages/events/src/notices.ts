@@ -40,5 +40,7 @@ export type Notice =
   | { kind: "job-failed"; topic: string; group: string; id: string; attempt: number; error: unknown }
   /** `labels` of `derive` has failed for the deletion of a key, so the derived topic does not get the deletion. */
   | { kind: "deletion-not-derived"; topic: string; source: string; eventId: string; error: unknown }
+  /** A rule has deleted the topic, so a group or a derivation of this node has ended. `what` names it. */
+  | { kind: "ended-by-deletion"; topic: string; what: string; error: MeshError }
   /** A derived topic does not grow. `eventId` names the event of the source whose result has failed. */
   | { kind: "derive-stalled"; topic: string; source: string; eventId: string | undefined; error: unknown };

@@ -30,6 +30,7 @@ import {
 } from "./batches/batch.js";
 import type { Disk } from "./disk/disk.js";
 import { Arrivals, CommitQueue, type Queued } from "./files/commit-queue.js";
+import type { Confirmed } from "./files/confirmed-expiry.js";
 import { sequenceOf } from "./files/file-names.js";
 import { Intake, type MayGrow } from "./files/intake.js";
 import type { Damage } from "./files/log-file.js";
@@ -543,6 +544,16 @@ export class Log implements PositionGate {
   /** Deletes the oldest files whose events are all older than `maxAgeMs`. */
   expire(maxAgeMs: number): Promise<void> {
     return this.#files.expire(maxAgeMs);
+  }
+
+  /** Like `expire`, for a node that only writes. A file stays until a keeper has confirmed all of its events. */
+  expireConfirmed(maxAgeMs: number, confirmed: Confirmed): Promise<void> {
+    return this.#files.expireConfirmed(maxAgeMs, confirmed);
+  }
+
+  /** Counts events as deleted that this log has never had, so that it does not take them from other nodes. */
+  forgo(events: Position): Promise<void> {
+    return this.#files.forgo(events);
   }
 
   /**

@@ -1,3 +1,4 @@
+export { askKeeper } from "./ask-keeper.js";
 export type { Channel, Network } from "./channel.js";
 export { readHas, readSeen } from "./channel.js";
 export * from "./invariants.js";

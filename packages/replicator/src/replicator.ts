@@ -168,6 +168,8 @@ export class Replicator {
   /** The number of appends that are waiting in `#prepare`. */
   #preparing = 0;
   #isStopped = false;
+  /** Appends that still wait fail with this error, if `stop` was given one. */
+  #stoppedBy: MeshError | undefined;
 
   constructor(options: ReplicatorOptions) {
     this.options = options;
@@ -491,6 +493,7 @@ export class Replicator {
       this.#resuming ??= this.#resumeNumbering();
       await this.#resuming;
     }
+    if (this.#stoppedBy !== undefined) throw this.#stoppedBy;
     if (keeps) return;
     const refusal = this.refusals.ofAll("push", this.#keepers);
     // If this node has not written yet, the next append asks a keeper again and learns whether it still refuses.
@@ -540,6 +543,7 @@ export class Replicator {
   }
 
   #missingCopiesError(name: EventName, copies: number): MeshError {
+    if (this.#stoppedBy !== undefined) return this.#stoppedBy;
     const refusal = this.refusals.ofAll("push", this.#keepers);
     if (refusal !== undefined) {
       const why = `${refusal.detail}; event ${name.n} of ${this.options.name} stays on this disk, and arrives if that changes`;
@@ -601,6 +605,7 @@ export class Replicator {
     this.handle({ kind: "full" });
     if (log.bytes <= maxOwnBytes) return;
     await this.wait({ kind: "space", untilMs: clock.nowMs() + timeoutMs });
+    if (this.#stoppedBy !== undefined) throw this.#stoppedBy;
     if (log.bytes <= maxOwnBytes) return;
     const names = lastSeen();
     const seen = names.length === 0 ? "none was seen" : `last seen: ${names.slice(0, 5).join(", ")}`;
@@ -676,7 +681,8 @@ export class Replicator {
     return isMet;
   }
 
-  stop(): void {
+  stop(reason?: MeshError): void {
+    this.#stoppedBy ??= reason;
     this.#isStopped = true;
     this.#cancelTick();
     for (const name of [...this.#lanes.keys()]) this.#cancel(name);

@@ -81,24 +81,33 @@ export interface ReaderHooks {
   readonly onTaken?: (events: number) => void;
 }
 
+export interface TopicServerOptions {
+  /** Whether a limit deletes the oldest events now, even if they hold the newest value of a key. */
+  readonly dropsEvents?: () => boolean;
+  /** Returns a promise if writers have to wait before they learn what this keeper has. */
+  readonly beforePush?: () => Promise<void> | undefined;
+}
+
 export class TopicServer {
   readonly #replicator: Replicator;
   /** Holds one function for each open push stream. The function tells the writer to send its events at once. */
   readonly #writers = new Set<() => void>();
-  readonly #dropsEvents: boolean;
+  readonly #options: TopicServerOptions;
+  /** Holds the streams that are being served. */
+  readonly #channels = new Set<Channel>();
+  #endedBy: MeshError | undefined;
   readonly #growth: GrowthBudget;
   #liveReaders = 0;
 
-  /** `dropsEvents` means that a limit deletes the oldest events, even if they hold the newest value of a key. */
-  constructor(replicator: Replicator, { dropsEvents = false } = {}) {
+  constructor(replicator: Replicator, options: TopicServerOptions = {}) {
     this.#replicator = replicator;
-    this.#dropsEvents = dropsEvents;
+    this.#options = options;
     this.#growth = new GrowthBudget(replicator.options.clock);
   }
 
   /** Counts the events that the position lacks and that a limit has deleted. Returns undefined without such a limit. */
   countDropped(position: Position): number | undefined {
-    if (!this.#dropsEvents) return undefined;
+    if (!this.#options.dropsEvents?.()) return undefined;
     return Math.min(position.countLacking(this.#replicator.options.log.deleted), Number.MAX_SAFE_INTEGER);
   }
 
@@ -116,9 +125,18 @@ export class TopicServer {
     };
   }
 
+  /** Fails all streams, and refuses new ones. Otherwise a reader would take the closed log for the topic's end. */
+  end(reason: MeshError): void {
+    this.#endedBy = reason;
+    for (const channel of this.#channels) channel.reset(reason);
+  }
+
   /** `theirs` is the position with which the writer has opened the stream, as `Log.admit` has decoded it. */
   async acceptPush(channel: Channel, theirs: Position, from: string, receive: Receiver): Promise<void> {
     const { log, omit } = this.#replicator.options;
+    const waiting = this.#options.beforePush?.();
+    if (waiting !== undefined) await waiting;
+    if (this.#endedBy !== undefined) throw this.#endedBy;
     const writer = writerOf(from);
     const mayGrow = this.#growth.forStream(from);
     adoptIncarnations(log, theirs, () => mayGrow("incarnation"));
@@ -134,6 +152,7 @@ export class TopicServer {
     const hurry = () => void confirm()?.catch(() => {});
     const splitter = new BatchSplitter({ isFromKeeper: false });
     this.#writers.add(hurry);
+    this.#channels.add(channel);
     try {
       await confirm(NAMED_INCARNATIONS);
       let refusal: unknown;
@@ -185,6 +204,7 @@ export class TopicServer {
       channel.end();
     } finally {
       this.#writers.delete(hurry);
+      this.#channels.delete(channel);
       splitter.discard();
     }
   }
@@ -206,6 +226,7 @@ export class TopicServer {
     hooks: ReaderHooks = {},
     share?: Share,
   ): Promise<void> {
+    if (this.#endedBy !== undefined) throw this.#endedBy;
     const request = decodeTopicRead(body);
     const stopReading = request.live && !request.isKeeper ? this.readLive() : () => {};
     const end = new AbortController();
@@ -222,6 +243,7 @@ export class TopicServer {
       return undefined;
     });
     readingReports.then(() => hasReported && stop(), stop);
+    this.#channels.add(channel);
     try {
       await this.#read(channel, request, end.signal, hooks, share);
       // An aborted read must fail, so that the reader does not mistake it for the end of the topic.
@@ -229,6 +251,7 @@ export class TopicServer {
       channel.end();
     } finally {
       signal.removeEventListener("abort", stop);
+      this.#channels.delete(channel);
       stopReading();
     }
   }

@@ -1,8 +1,8 @@
-import { mkdtempSync, rmSync } from "node:fs";
+import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { KEEPERS_WORD, positionFromText, positionToText } from "@meshwork/log";
-import { Shares } from "@meshwork/protocol";
+import { MeshError, Shares } from "@meshwork/protocol";
 import { expect, onTestFinished, test } from "vitest";
 import { Readers } from "./readers.js";
 
@@ -33,4 +33,24 @@ test.each([
     code: "MESH_E_INVALID_INPUT",
   });
   expect(positionToText(await open().positionOf(READER))).toBe(stored);
+});
+
+test("the files of a reader go when a rule deletes its topic", async () => {
+  const dataDir = mkdtempSync(join(tmpdir(), "meshwork-readers-"));
+  onTestFinished(() => rmSync(dataDir, { recursive: true }));
+  let onDeleted: () => unknown = () => {};
+  let refusal: MeshError | undefined;
+  const addUser = (end: () => unknown) => {
+    onDeleted = end;
+    return () => {};
+  };
+  const readers = new Readers({
+    ...{ dataDir, shares: new Shares(), isClient: () => true, warn: expect.fail, loadRecord: async () => undefined },
+    removals: { addUser, refusalOf: (topic) => (topic === READER.topic ? refusal : undefined) },
+  });
+  for (const name of [READER, { ...READER, topic: "shop/other" }])
+    await readers.confirm(name, positionFromText(""), KEEPERS_WORD);
+  refusal = new MeshError("MESH_E_REFUSED", "deleted");
+  await onDeleted();
+  expect([readers.size, readdirSync(join(dataDir, "readers")).length]).toEqual([1, 1]);
 });

@@ -4,7 +4,7 @@
  * Owner: `serveClients`, which ends it with `close`. Bounds: the pools `httpReaders` and `stored`.
  */
 import { join } from "node:path";
-import { CursorFiles, type CursorName, MAX_POSITION_CHARS } from "@meshwork/events";
+import { CursorFiles, type CursorName, type Events, MAX_POSITION_CHARS } from "@meshwork/events";
 import { memoryOf, NodeDisk, type Position, type PositionGate, positionToText } from "@meshwork/log";
 import { clientUser, DecodeError, MeshError, type Shares } from "@meshwork/protocol";
 import { ClientError } from "../errors.js";
@@ -17,6 +17,8 @@ export interface ReadersOptions extends Omit<ReaderOptions, "signal"> {
   readonly shares: Shares;
   /** Whether a client of this name still exists. */
   readonly isClient: (name: string) => boolean;
+  /** The readers of a topic go when a rule deletes that topic. */
+  readonly removals?: Events["removals"];
 }
 
 export class Readers {
@@ -24,11 +26,27 @@ export class Readers {
   readonly #disk: NodeDisk;
   readonly #readers = new Map<string, Reader>();
   readonly #end = new AbortController();
+  readonly #stopWatching: (() => void) | undefined;
   #loading: Promise<void> | undefined;
 
   constructor(options: ReadersOptions) {
     this.#options = { ...options, signal: this.#end.signal };
     this.#disk = new NodeDisk(join(options.dataDir, "readers"));
+    this.#stopWatching = options.removals?.addUser(() =>
+      this.#load()
+        .then(() => this.#removeDeleted())
+        // The topic's events have to go, even if the files of its readers cannot.
+        .catch((error) => options.warn(`the readers of a deleted topic stay on this disk: ${error.message}`)),
+    );
+  }
+
+  async #removeDeleted(): Promise<void> {
+    for (const [id, reader] of [...this.#readers]) {
+      if (this.#options.removals?.refusalOf(reader.files.name.topic) === undefined) continue;
+      this.#readers.delete(id);
+      await reader.close();
+      await reader.cursor.reset();
+    }
   }
 
   get size(): number {
@@ -112,10 +130,12 @@ export class Readers {
       share.count("httpReaders", 1);
       this.#readers.set(idOf(files.name), new Reader(this.#options, share, files, position));
     }
+    await this.#removeDeleted();
     if (lost > 0) this.#options.warn(`the positions of ${lost} readers are damaged, so only the mesh has them`);
   }
 
   async close(): Promise<void> {
+    this.#stopWatching?.();
     this.#end.abort(new MeshError("MESH_E_CLOSED", "the node is closing"));
     await Promise.all([...this.#readers.values()].map((reader) => reader.close()));
   }

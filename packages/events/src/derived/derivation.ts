@@ -97,6 +97,10 @@ export class Derivation {
     return this.#outbox?.size ?? 0;
   }
 
+  get isClosing(): boolean {
+    return this.#stop.signal.aborted;
+  }
+
   async close(reason: unknown = new MeshError("MESH_E_CLOSED", this.#options.to.key)): Promise<void> {
     this.#stop.abort(reason);
     await this.#running;

@@ -22,6 +22,19 @@ export class DerivedTopics {
   constructor(topics: Topics, groups: Groups) {
     this.#topics = topics;
     this.#groups = groups;
+    topics.removals.addUser(() => this.#endDeleted());
+  }
+
+  /** A derivation ends if a rule deletes its source or its derived topic. */
+  #endDeleted(): void {
+    const { removals, host } = this.#topics;
+    for (const [name, derivation] of this.#running) {
+      const [from = "", to = ""] = name.split(" ");
+      const error = removals.refusalOf(from) ?? removals.refusalOf(to);
+      if (error === undefined || derivation.isClosing) continue;
+      host.report({ kind: "ended-by-deletion", topic: to, what: "the derivation", error });
+      void derivation.close(error).then(() => this.#running.get(name) === derivation && this.#running.delete(name));
+    }
   }
 
   sizes(): Record<string, number> {
@@ -41,6 +54,7 @@ export class DerivedTopics {
     const from = topics.get(options.from, mesh);
     const to = topics.get(options.to);
     checkWritable(to);
+    for (const { key } of [from, to]) topics.removals.check(key);
     if (from.key === to.key) throw new MeshError("MESH_E_BAD_OPTION", `${to.key} cannot be made of itself`);
     if (!hasRoomForLease(to))
       throw new MeshError("MESH_E_BAD_OPTION", `the name ${options.to} is too long for a derived topic`);

@@ -48,6 +48,9 @@ export class GroupLeaders {
     this.#topics = topics;
     this.#startedAtMs = topics.host.clock.nowMs();
     this.#stopWatching = topics.host.members.onChange((change) => this.#membersChanged(change));
+    topics.removals.addUser(() => {
+      for (const led of [...this.#led.values()]) if (topics.removals.refusalOf(led.key)) void this.#end(led);
+    });
   }
 
   sizes(): Record<string, number> {
@@ -111,6 +114,7 @@ export class GroupLeaders {
   ): Led {
     const topics = this.#topics;
     const { clock } = topics.host;
+    topics.removals.check(key);
     if (this.#isClosing || !this.#leads(key))
       throw new MeshError("MESH_E_REFUSED", `another keeper hands out the work of ${key}`);
     if (clock.nowMs() - this.#startedAtMs < SETTLE_MS)

@@ -32,6 +32,9 @@ export class GroupProgress {
 
   constructor(topics: Topics) {
     this.#topics = topics;
+    topics.removals.addUser(() => {
+      for (const key of this.#known.keys()) if (topics.removals.refusalOf(key)) this.#known.delete(key);
+    });
   }
 
   get size(): number {

@@ -73,13 +73,19 @@ export class Groups {
   readonly leaders: GroupLeaders;
   readonly progress: GroupProgress;
   readonly #topics: Topics;
-  readonly #memberships = new Set<Membership>();
+  readonly #memberships = new Map<Membership, { readonly key: string; readonly fail: (error: MeshError) => void }>();
   #isClosing = false;
 
   constructor(topics: Topics) {
     this.#topics = topics;
     this.leaders = new GroupLeaders(topics);
     this.progress = new GroupProgress(topics);
+    topics.removals.addUser(() => {
+      for (const { key, fail } of [...this.#memberships.values()]) {
+        const refusal = topics.removals.refusalOf(key);
+        if (refusal !== undefined) fail(refusal);
+      }
+    });
   }
 
   sizes(): Record<string, number> {
@@ -112,6 +118,7 @@ export class Groups {
     const { host } = this.#topics;
     const { clock } = host;
     checkGroupOf(this.#topics, topic, join.group);
+    this.#topics.removals.check(topic.key);
     if (this.#isClosing) throw new MeshError("MESH_E_CLOSED", "the node is closing");
     const share = host.shares.open(user ?? host.shares.own.user);
     share.hold("memberships");
@@ -161,7 +168,16 @@ export class Groups {
       onLeft?.();
     };
     const membership = { member, joined, leave };
-    this.#memberships.add(membership);
+    const fail = (error: MeshError) => {
+      this.#memberships.delete(membership);
+      reject(error);
+      member.stop();
+      onLost?.();
+      if (!join.isAlone)
+        host.report({ kind: "ended-by-deletion", topic: topic.key, what: `the group ${join.group}`, error });
+      void leave(0);
+    };
+    this.#memberships.set(membership, { key: topic.key, fail });
     joined.catch(() => leave(0));
     return membership;
   }
@@ -181,7 +197,7 @@ export class Groups {
   /** Waits for the jobs that run on this node, but no longer than `timeoutMs`. */
   async close(timeoutMs: number): Promise<void> {
     this.#isClosing = true;
-    await Promise.all([...this.#memberships].map(({ leave }) => leave(timeoutMs)));
+    await Promise.all([...this.#memberships.keys()].map(({ leave }) => leave(timeoutMs)));
     await this.leaders.close();
   }
 }

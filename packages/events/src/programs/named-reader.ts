@@ -18,6 +18,7 @@ import { unlessAborted } from "../timers.js";
 import type { BatchIterator } from "../topics/reading/batch-iterator.js";
 import type { ReadQuery } from "../topics/reading/query.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
+import { TopicDeleted } from "../topics/storage/removals.js";
 import type { Topic } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";
 import { checkGroupName } from "../values/arguments.js";
@@ -97,7 +98,7 @@ async function waitForCursor(read: NamedRead): Promise<Cursor | undefined> {
     } catch (error) {
       if (!read.query.live) throw error;
       if (signal.aborted) return undefined;
-      if (LASTING_CODES.includes((error as MeshError).code)) throw error;
+      if (error instanceof TopicDeleted || LASTING_CODES.includes((error as MeshError).code)) throw error;
       reportIfNoKeeper(read);
       await backOff(read.topics.host.clock, signal);
     }

@@ -128,10 +128,13 @@ export class OpenTable {
       this.#take(events);
       this.#catchUp.onEvents();
     };
-    await follow(this.#topic, this.#query, take, { clock: this.#host.clock }).catch((refusal) => {
-      this.view.fail(refusal);
-      this.#stop.abort(refusal);
-    });
+    await follow(this.#topic, this.#query, take, { clock: this.#host.clock }).catch((refusal) => this.fail(refusal));
+  }
+
+  /** The table forgets its values, and every use of it throws this error from now on. */
+  fail(error: MeshError): void {
+    this.view.fail(error);
+    this.#stop.abort(error);
   }
 
   /** Throws if the table has closed or failed. A table that has failed ends its reads. */

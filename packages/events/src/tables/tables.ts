@@ -28,6 +28,19 @@ export class Tables {
 
   constructor(topics: Topics) {
     this.#topics = topics;
+    topics.removals.addUser(() => this.#failDeleted());
+  }
+
+  /** Resolves when no table of a deleted topic writes its file any more. */
+  async #failDeleted(): Promise<void> {
+    const { removals } = this.#topics;
+    for (const [key, shared] of [...this.#open]) {
+      const refusal = removals.refusalOf(key);
+      if (refusal === undefined) continue;
+      shared.table.fail(refusal);
+      void this.#close(key, shared);
+    }
+    await Promise.all([...this.#closing].map(([key, closing]) => removals.refusalOf(key) && closing));
   }
 
   sizes(): Record<string, number> {
@@ -41,6 +54,7 @@ export class Tables {
     reportUnknown(host, "table", options, ["mesh", "timeoutMs", "from", "maxKeys", "maxBytes"]);
     const topic = this.#topics.get(name, options.mesh);
     checkWritable(topic);
+    this.#topics.removals.check(topic.key);
     const known = this.#open.get(topic.key);
     const shared = known ?? {
       table: new OpenTable(

@@ -46,6 +46,11 @@ export class VirtualDrive {
     return this.#make(path).texts;
   }
 
+  /** Lists the folders in a directory, without making that directory. */
+  foldersAt(path: string): string[] {
+    return [...(this.#directories.get(path)?.children ?? [])];
+  }
+
   /** Prepares the drive for the next process. After a power failure, a part of what was not synced is lost. */
   processEnded(hasLostPower: boolean): void {
     for (const directory of this.#directories.values()) {
@@ -83,6 +88,12 @@ export class VirtualDrive {
     return {
       path,
       make: () => void this.#make(path),
+      unmake: async () => {
+        const slash = path.lastIndexOf("/");
+        if ((await disk().list()).length + found()!.texts.size > 0) fail("ENOTEMPTY");
+        this.#directories.delete(path);
+        this.#directories.get(path.slice(0, slash))?.children.delete(path.slice(slash + 1));
+      },
       list: async () => {
         const directory = found();
         if (directory === undefined) return [];

@@ -4,6 +4,7 @@
  * always gives the same run.
  */
 import { testId, VirtualClock } from "@meshwork/log/testing";
+import type { Rule, Rules } from "@meshwork/protocol";
 import { Random } from "@meshwork/protocol/testing";
 import type { Link } from "@meshwork/replicator/testing";
 import type { KeepLimits } from "../api/types.js";
@@ -33,6 +34,8 @@ export class VirtualMachine {
   options: MachineOptions;
   /** The machine's wall clock is ahead by this time. */
   clockErrorMs = 0;
+  /** The newest rules that have reached the machine. They outlive its processes. */
+  rules: Rules | undefined;
   /** The running process, or the last one. */
   node: VirtualNode | undefined;
 
@@ -55,6 +58,9 @@ export class VirtualMesh {
   /** Each of these errors has ended a process. */
   readonly uncaught: { readonly node: VirtualNode; readonly error: unknown }[] = [];
   onEnded: ((node: VirtualNode) => void) | undefined;
+  /** Called when newer rules have reached a machine. */
+  onRules: ((machine: VirtualMachine) => void) | undefined;
+  #serial = 0;
   readonly #links = new Map<string, Link>();
   /** Holds since when each observer has had no answer from each machine. An answer calls off the verdict of death. */
   readonly #silentSinceMs = new Map<string, number>();
@@ -91,6 +97,7 @@ export class VirtualMesh {
       random: this.random.fork(),
       keep: new Map(Array.isArray(keep) ? keep.map((topic) => [topic, {}]) : Object.entries(keep)),
       wallMs: () => Math.floor(EPOCH_MS + this.clock.nowMs() + machine.clockErrorMs),
+      rules: () => machine.rules,
       routeTo: (id) => {
         const other = this.machines.find((each) => each.id === id)!;
         return { link: this.#linkBetween(machine, other), target: other.isRunning ? other.node!.network : undefined };
@@ -112,6 +119,23 @@ export class VirtualMesh {
     });
     this.#spreadNews(machine);
     return node;
+  }
+
+  /**
+   * The authority signs these rules in place of all earlier ones, and gives them to one machine. Each node passes them
+   * on to the nodes that it can reach, also to those that start or come back later.
+   */
+  signRules(rules: readonly Rule[], at: string): void {
+    this.#storeRules(this.machine(at), { mesh: "shop", serial: ++this.#serial, rules, root: testId(0) });
+  }
+
+  #storeRules(machine: VirtualMachine, rules: Rules | undefined): void {
+    if ((rules?.serial ?? 0) <= (machine.rules?.serial ?? 0)) return;
+    machine.rules = rules;
+    this.onRules?.(machine);
+    if (!machine.isRunning) return;
+    machine.node!.rulesChanged();
+    this.#spreadNews(machine);
   }
 
   /** Lets virtual time pass. Only the body of `test` can use it. */
@@ -173,6 +197,7 @@ export class VirtualMesh {
     if (node?.hasLeft && !this.#linkBetween(observer, subject).isCut) return void members.remove(id, "left", nowMs);
     if (this.#answers(subject, observer)) {
       network.peerLost(id, node!.network);
+      this.#storeRules(observer, subject.rules);
       return void members.learn(node!.entry, nowMs);
     }
     const sinceMs = this.#silentSinceMs.get(pair) ?? nowMs;

@@ -3,7 +3,7 @@
  * program.
  */
 import { testSign, testVerify, type VirtualClock } from "@meshwork/log/testing";
-import { type DirectoryEntry, MeshError, type NodeRecord, Shares } from "@meshwork/protocol";
+import { type DirectoryEntry, MeshError, type NodeRecord, type Rules, Shares } from "@meshwork/protocol";
 import type { Random } from "@meshwork/protocol/testing";
 import type { AppendOptions, Content } from "../api/types.js";
 import { Events, type EventsOptions } from "../events.js";
@@ -27,6 +27,8 @@ export interface VirtualNodeOptions extends EventsOptions {
   readonly random: Random;
   readonly drive: VirtualDrive;
   readonly wallMs: () => number;
+  /** Returns the rules that the machine has stored. */
+  readonly rules: () => Rules | undefined;
   readonly routeTo: VirtualNetworkOptions["routeTo"];
   /** Other nodes have to learn that this node has changed its record, has left, is frozen or has ended. */
   readonly onChange: (node: VirtualNode) => void;
@@ -56,6 +58,7 @@ export class VirtualNode {
   readonly #options: VirtualNodeOptions;
   #closing: Promise<Leftovers> | undefined;
   #isDrained = false;
+  readonly #rulesListeners = new Set<() => void>();
 
   constructor(options: VirtualNodeOptions) {
     const { id, name, generation, clock, random, drive, wallMs, keep, routeTo } = options;
@@ -91,7 +94,14 @@ export class VirtualNode {
       network: this.network,
       shares: new Shares(),
       members: this.members,
-      access: OPEN_MESH,
+      access: {
+        ...OPEN_MESH,
+        rulesOf: options.rules,
+        onRulesChange: (listener) => {
+          this.#rulesListeners.add(listener);
+          return () => this.#rulesListeners.delete(listener);
+        },
+      },
       tracing: { headers: () => ({}), begin: () => () => {} },
       onClientGone: () => {},
       report: (notice) => {
@@ -108,6 +118,11 @@ export class VirtualNode {
     this.entry = { ...this.entry, record: { ...this.entry.record, servesGroups } };
     this.members.learn(this.entry, this.life.clock.nowMs());
     this.#options.onChange(this);
+  }
+
+  /** The machine has stored other rules. */
+  rulesChanged(): void {
+    for (const listener of [...this.#rulesListeners]) listener();
   }
 
   // The calls of a program
@@ -199,12 +214,10 @@ interface Leftovers {
   readonly streams: number;
 }
 
-const OPEN_MESH: EventsHost["access"] = {
+const OPEN_MESH: Omit<EventsHost["access"], "rulesOf" | "onRulesChange"> = {
   meshes: [MESH],
   admissionOf: () => undefined,
   linksOf: () => undefined,
-  rulesOf: () => undefined,
-  onRulesChange: () => () => {},
   credentialOf: () => undefined,
   topicsFor: () => [],
   mayKeepFor: () => false,

@@ -27,6 +27,7 @@ import { Claims } from "./storage/claims.js";
 import { DiskReserve, TenantShare } from "./storage/disk-space.js";
 import { ownBytesOn } from "./storage/file-sizes.js";
 import { handOver } from "./storage/hand-over.js";
+import { Removals, TopicDeleted } from "./storage/removals.js";
 import { Replica, type ReplicaContext } from "./storage/replica.js";
 import { Replicas } from "./storage/replicas.js";
 import { TopicFolders } from "./storage/topic-folders.js";
@@ -61,6 +62,7 @@ export class Topics {
   readonly reserve: DiskReserve;
   readonly folders: TopicFolders;
   readonly replicas: Replicas;
+  readonly removals: Removals;
   readonly readings: Readings;
   readonly claims = new Claims();
   readonly #linked: LinkedTopics;
@@ -89,11 +91,13 @@ export class Topics {
       realms,
       shares: host.shares,
       create: (key) => Replica.open(key, context),
+      refusalOf: (key) => this.removals.refusalOf(key),
     });
+    this.removals = new Removals({ host, rules, folders, replicas, onRemoved: () => void this.#openForRules() });
     const receivers = new Receivers({ host, kept, realms, passes, tenants, reserve, share, replicas });
     const keepers = new Keepers(host, rights, (name) => void this.#keepersChanged(name));
     const context: ReplicaContext = {
-      ...{ host, kept, realms, passes, folders, keepers, fileBytes },
+      ...{ host, kept, realms, rules, passes, folders, keepers, fileBytes },
       ownBytes: ownBytesOn(host.diskAt("")),
       receiverOf: (key, keeper) => receivers.forKeeper(key, keeper),
       onOwnEventsRestored: (key) => replicas.ownEventsRestored(key),
@@ -114,6 +118,8 @@ export class Topics {
     this.replicas = replicas;
     this.readings = readings;
     this.#linked = linked;
+    this.removals.addUser(() => readings.endDeleted((key) => this.removals.refusalOf(key)));
+    rules.onChange(() => this.#applyRules());
     this.#stopTicking = every(host.clock, TICK_MS, () => this.#tick());
   }
 
@@ -140,6 +146,20 @@ export class Topics {
     const keys = await this.folders.keys();
     this.replicas.inherit(keys);
     for (const key of keys) if (this.realms.isRemote(key) || this.keepers.of(key).length > 0) this.#openToPush(key);
+    if (this.removals.isBusy || this.host.access.meshes.some((mesh) => this.host.access.rulesOf(mesh)))
+      this.#applyRules();
+  }
+
+  #applyRules(): void {
+    this.removals.apply();
+    for (const { ruleDays } of this.replicas.opened) ruleDays.check();
+    void this.#openForRules();
+  }
+
+  /** Opens the kept topics whose names are free again, and those in which events may have to expire. */
+  async #openForRules(): Promise<void> {
+    const expiring = (await this.folders.keys()).filter((key) => this.kept.has(key) && this.rules.of(key)?.days);
+    for (const key of [...this.kept.named, ...expiring]) this.#openToPush(key);
   }
 
   /** A linked mesh has become reachable, so topics that have found no keeper there search again. */
@@ -149,7 +169,7 @@ export class Topics {
   }
 
   #cannotKeep(error: MeshError): void {
-    this.host.report({ kind: "cannot-keep", error });
+    if (!(error instanceof TopicDeleted)) this.host.report({ kind: "cannot-keep", error });
   }
 
   #openToPush(key: string): void {
@@ -171,7 +191,9 @@ export class Topics {
   #tick(): void {
     if (this.kept.names.length > 0) void this.reserve.watch();
     const checksFiles = ++this.#ticks % CHECK_FILES_EVERY === 0;
-    for (const { activity, log } of this.replicas.opened) {
+    void this.removals.tick();
+    for (const { activity, log, ruleDays } of this.replicas.opened) {
+      ruleDays.check();
       activity?.sample();
       // If the disk is gone, the next append or read fails with the reason.
       if (checksFiles) log.checkMissing().catch(() => {});
@@ -212,6 +234,6 @@ export class Topics {
     this.#stopTicking();
     this.rules.stop();
     this.keepers.stop();
-    await this.replicas.close();
+    await Promise.all([this.removals.close(), this.replicas.close()]);
   }
 }

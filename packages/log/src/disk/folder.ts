@@ -1,6 +1,6 @@
 /** A directory of a node's data. It holds the files of a log and small text files, and reports its disk's space. */
 import { appendFileSync, readFileSync, renameSync, type StatsFs, statfsSync, writeFileSync } from "node:fs";
-import { readFile, rename, statfs, writeFile } from "node:fs/promises";
+import { readFile, rename, rmdir, statfs, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type Disk, NodeDisk, PRIVATE_FOLDER } from "./disk.js";
 import { makeDirectory } from "./make-directory.js";
@@ -22,6 +22,8 @@ export interface Folder extends Disk {
   readonly path: string;
   /** Creates the folder and its parents. */
   make(): void;
+  /** Removes the folder, which has to be empty. */
+  unmake(): Promise<void>;
   /** Resolves with undefined if the file system does not report its space. */
   space(): Promise<DiskSpace | undefined>;
   spaceSync(): DiskSpace | undefined;
@@ -46,6 +48,10 @@ export class NodeFolder extends NodeDisk implements Folder {
 
   make(): void {
     makeDirectory(this.path, PRIVATE_FOLDER);
+  }
+
+  unmake(): Promise<void> {
+    return rmdir(this.path);
   }
 
   space(): Promise<DiskSpace | undefined> {

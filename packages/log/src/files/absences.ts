@@ -10,6 +10,9 @@
  *
  * A node that only writes deletes events because a keeper has them. The empty file `elsewhere` records that this has
  * happened, because the node wants these events back if it becomes a keeper itself.
+ *
+ * A new keeper can count events as deleted that it never had. The file `forgone` lists them. An earlier version ignores
+ * that file, and treats these events as lost when a read misses them.
  */
 import type { Disk } from "../disk/disk.js";
 import { Position } from "../positions/position.js";
@@ -21,6 +24,7 @@ import { beforeOldest, checkFile } from "./recovery.js";
 const LOST = "lost";
 const DELETED = "deleted";
 const ELSEWHERE = "elsewhere";
+const FORGONE = "forgone";
 
 export class Absences {
   readonly #disk: Disk & LogDisk;
@@ -29,6 +33,7 @@ export class Absences {
   #unexplained = new Position();
   /** The events that were lost and came back, in files before the oldest one. So these events are lost again. */
   #lostAgain = new Position();
+  #forgone = new Position();
   #isElsewhere = false;
   /** The events that the log has deleted on purpose. */
   deleted = new Position();
@@ -51,8 +56,10 @@ export class Absences {
       }
     };
     absences.#lost = (await read(LOST)) ?? absences.#lost;
+    absences.#forgone = (await read(FORGONE)) ?? absences.#forgone;
     await absences.#update(files);
     absences.#unexplained = absences.deleted.without((await read(DELETED)) ?? absences.deleted);
+    absences.#unexplained.removeAll(absences.#forgone);
     if (absences.#lost.count > 0)
       absences.#lostAgain = await inAllHeads(disk, files, absences.#lost.sharedWith(await beforeOldest(disk, files)));
     return absences;
@@ -60,6 +67,26 @@ export class Absences {
 
   async #update(files: readonly LogFile[]): Promise<void> {
     this.deleted = (await beforeOldest(this.#disk, files)).without(this.#lost);
+    this.deleted.merge(this.forgone);
+  }
+
+  /** The events that count as seen and deleted, although they were never on this disk. */
+  get forgone(): Position {
+    return this.#forgone.without(this.#lost);
+  }
+
+  /** Records that the node does not want these events, which it lacks. */
+  async forgo(events: Position): Promise<void> {
+    const forgone = this.#forgone.copy();
+    forgone.merge(events);
+    await this.#store(FORGONE, forgone);
+    const lost = this.lostWithout(events);
+    if (lost !== this.#lost) await this.#store(LOST, lost);
+    const deleted = this.deleted.copy();
+    deleted.merge(events);
+    this.#forgone = forgone;
+    this.#lost = lost;
+    this.deleted = deleted;
   }
 
   /** Call this before the log creates its first file. */
@@ -123,7 +150,8 @@ export class Absences {
     if (lost !== this.#lost) await this.#store(LOST, lost);
     await this.#store(DELETED, deleted);
     this.#lost = lost;
-    this.deleted = deleted;
+    this.deleted = deleted.copy();
+    this.deleted.merge(this.forgone);
   }
 
   /** Deletes the oldest file. `left` holds the files that remain. */

@@ -13,6 +13,7 @@ import { Position } from "../positions/position.js";
 import type { Clock } from "../time/clock.js";
 import { Absences } from "./absences.js";
 import { type Compaction, planCompaction, writeCompaction } from "./compaction.js";
+import { type Confirmed, countExpired } from "./confirmed-expiry.js";
 import { isCompacted, logNames, nextName, removeLogFile } from "./file-names.js";
 import { completeSums, type Damage, encodeFileHead, type LogDisk, type LogFile } from "./log-file.js";
 import { filesWith, lostEvents, snapshotOf } from "./losses.js";
@@ -80,6 +81,7 @@ export class LogFiles {
     log.#files = files;
     log.#newestMs = newestMs;
     log.#absences = await Absences.read(disk, files);
+    log.seen.merge(log.#absences.forgone);
     if (canContinue) {
       const { name } = files.at(-1)!;
       log.#current = await disk.open(name);
@@ -367,6 +369,42 @@ export class LogFiles {
     if (last === undefined || others.length > 0) return;
     const times = await timesOf(disk, last, nowMs);
     if (times !== undefined && ageOf(times.oldestMs) > maxAgeMs / 2) this.#beginsFile = true;
+  }
+
+  /** Like `expire`, for a node that only writes. A file stays until a keeper has confirmed all of its events. */
+  expireConfirmed(maxAgeMs: number, confirmed: Confirmed): Promise<void> {
+    return this.#delete(async () => {
+      const { disk, now } = this.#options;
+      const log = snapshotOf(disk, this.#files, this.seen);
+      const ages = { maxAgeMs, nowMs: now(), newestMs: this.#newestMs };
+      const { count, endsLastFile } = await countExpired(log, ages, confirmed);
+      if (endsLastFile) await this.#exclusively(() => this.#beginFileAfter(log.files.at(-1)!));
+      for (const { name, size } of log.files.slice(0, count)) {
+        const [oldest, next] = this.#files;
+        // The last file may have got further events, which no keeper has confirmed.
+        if (this.#isClosed || next === undefined || oldest?.name !== name || oldest.size !== size) return;
+        await this.#absences.rememberElsewhere();
+        await this.#removeOldest();
+      }
+    });
+  }
+
+  async #beginFileAfter({ name }: LogFile): Promise<void> {
+    if (this.#isClosed || this.#files.at(-1)?.name !== name) return;
+    this.#beginsFile = true;
+    await this.#writable();
+  }
+
+  /** Counts those of the events as deleted that the log has not seen. */
+  forgo(events: Position): Promise<void> {
+    return this.#delete(() =>
+      this.#exclusively(async () => {
+        const unseen = events.rebasedOn(this.seen.incarnations).without(this.seen);
+        if (this.#isClosed || unseen.count === 0) return;
+        await this.#absences.forgo(unseen);
+        this.seen.merge(unseen);
+      }),
+    );
   }
 
   /** The total size of the files that compactions have written. */

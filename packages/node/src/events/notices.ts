@@ -117,6 +117,10 @@ export function showNotice(node: Reporter, notice: Notice): void {
       const why = `${name}: ${topic} does not get the deletion ${eventId} of ${source}, because labels has failed for it`;
       return void warn(new MeshError("MESH_E_LISTENER_FAILED", `${why} (see isDeletion): ${textOf(error)}`), error);
     }
+    case "ended-by-deletion": {
+      const { topic, what, error } = notice;
+      return void warn(new MeshError(error.code, `${name}: ${what} of ${topic} has ended, because ${error.detail}`));
+    }
     case "derive-stalled": {
       const { topic, source, eventId, error } = notice;
       const what =

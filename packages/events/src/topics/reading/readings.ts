@@ -13,6 +13,7 @@ import { checkedSignal } from "../../values/user-values.js";
 import type { LinkedTopics } from "../access/linked-topics.js";
 import type { Tenants } from "../access/tenants.js";
 import type { KeptSet } from "../kept-set.js";
+import { TopicDeleted } from "../storage/removals.js";
 import type { Replicas } from "../storage/replicas.js";
 import { BatchIterator } from "./batch-iterator.js";
 import type { ReadQuery } from "./query.js";
@@ -155,8 +156,10 @@ export class Readings {
       };
       if (!signal.aborted) yield* this.#readReplica(running.key, reading, from);
       // Without an error, the program would believe that it has read the whole topic.
+      if (signal.reason instanceof TopicDeleted) throw signal.reason;
       if (signal.reason === CLIENT_LEFT || (!live && signal.reason !== LOOP_LEFT)) signal.throwIfAborted();
     } catch (error) {
+      if (signal.reason instanceof TopicDeleted) throw signal.reason;
       if (!signal.aborted || signal.reason === CLIENT_LEFT || !live) throw error;
     } finally {
       given?.removeEventListener("abort", stop);
@@ -197,6 +200,14 @@ export class Readings {
     const { linked, replicas } = this.#options;
     const { replica, release } = await replicas.borrow(await linked.keyToRead(named, signal, DEFAULT_TIMEOUT_MS));
     return askForLosses(replica, position, signal).finally(release);
+  }
+
+  /** Fails the reads of the topics that a rule has deleted. */
+  endDeleted(refusalOf: (key: string) => TopicDeleted | undefined): void {
+    for (const [end, { key }] of [...this.#running]) {
+      const refusal = refusalOf(key);
+      if (refusal !== undefined) end.abort(refusal);
+    }
   }
 
   /** Ends the live reads. The other reads may belong to running handlers, which still need their events. */

@@ -11,6 +11,7 @@ import type { KeepLimits } from "../../api/types.js";
 import type { EventsHost, KeeperRef } from "../../host.js";
 import { REFUSED_MS } from "../access/linked-topics.js";
 import type { TopicRealms } from "../access/realms.js";
+import type { TopicRules } from "../access/topic-rules.js";
 import type { WriterPasses } from "../access/writer-passes.js";
 import { TopicActivity } from "../figures/activity.js";
 import { Unconfirmed } from "../figures/unconfirmed.js";
@@ -20,6 +21,7 @@ import { meshOf, nameOf, tenantOf } from "../keys.js";
 import { newEvents, type ReadEvent } from "../reading/read-event.js";
 import { fileBytesFor } from "./file-sizes.js";
 import { Retention } from "./retention.js";
+import { RuleDays, ruleDaysOf } from "./rule-days.js";
 import type { TopicFolders } from "./topic-folders.js";
 
 /** All replicas of a node share this context. */
@@ -27,6 +29,7 @@ export interface ReplicaContext {
   readonly host: EventsHost;
   readonly kept: KeptSet;
   readonly realms: TopicRealms;
+  readonly rules: TopicRules;
   readonly passes: WriterPasses;
   readonly folders: TopicFolders;
   readonly keepers: Keepers;
@@ -53,6 +56,7 @@ export class Replica {
   readonly unconfirmed: Unconfirmed;
   /** Undefined if this node does not keep the topic. */
   readonly activity: TopicActivity | undefined;
+  readonly ruleDays: RuleDays;
   readonly #context: ReplicaContext;
   readonly #retention: Retention | undefined;
   /** Holds the events that each damaged file has lost since the log was opened. */
@@ -65,6 +69,8 @@ export class Replica {
   static async open(key: string, context: ReplicaContext): Promise<Replica> {
     const { host, kept, folders, ownBytes, fileBytes = fileBytesFor(ownBytes, kept.limitsOf(key)) } = context;
     const { id, sign, verify } = host.self;
+    const wanted = kept.wantedOf(key);
+    const hasDays = ruleDaysOf(host, context.rules, key, true) !== undefined;
     const damaged = new Map<string, Position>();
     let replica: Replica | undefined;
     const log = await folders.openLog(key, {
@@ -72,7 +78,7 @@ export class Replica {
       clock: host.clock,
       now: host.clock.wallMs,
       randomIncarnation: () => Buffer.from(host.random.bytes(INCARNATION_BYTES)).toString("hex"),
-      keeps: kept.wantedOf(key),
+      keeps: wanted !== undefined && hasDays ? "within limits" : wanted,
       maxFileBytes: fileBytes,
       onDamage: ({ file }, lost) => {
         const all = damaged.get(file) ?? new Position();
@@ -91,7 +97,7 @@ export class Replica {
     { key, log, damaged, fileBytes }: { key: string; log: Log; damaged: Map<string, Position>; fileBytes: number },
     context: ReplicaContext,
   ) {
-    const { host, kept, realms, folders, keepers } = context;
+    const { host, kept, realms, rules, folders, keepers } = context;
     const limits = kept.limitsOf(key);
     const onShortHistory = () => host.report({ kind: "short-history", topic: key, mainWriter: this.#mainWriter() });
     this.key = key;
@@ -100,15 +106,27 @@ export class Replica {
     this.isRemote = realms.isRemote(key);
     this.#context = context;
     this.#damaged = damaged;
-    this.#retention = limits && new Retention({ log, limits, fileBytes, clock: host.clock, onShortHistory });
+    const ruleDays = () => this.ruleDays.days;
+    this.#retention = limits && new Retention({ log, limits, ruleDays, fileBytes, clock: host.clock, onShortHistory });
     this.replicator = this.#createReplicator();
-    const dropsEvents = !limits?.compact && (limits?.bytes ?? limits?.days) !== undefined;
-    this.server = new TopicServer(this.replicator, { dropsEvents });
+    this.ruleDays = new RuleDays({
+      ...{ host, rules, key, replicator: this.replicator, isCompacted: limits?.compact === true },
+      applyLimits: () => this.#retention?.apply(),
+    });
+    this.server = new TopicServer(this.replicator, {
+      // Events that a rule has expired stay deleted after the rule is cleared.
+      dropsEvents: () =>
+        limits !== undefined &&
+        !limits.compact &&
+        ((limits.bytes ?? limits.days ?? ruleDays()) !== undefined || log.deleted.count > 0),
+      beforePush: () => this.ruleDays.joining,
+    });
     this.reader = this.#createReader();
     this.unconfirmed = new Unconfirmed(this.replicator, host.clock);
     this.activity = limits && new TopicActivity(log, folders.of(key), host.clock);
     log.onOwnEventsRestored = () => context.onOwnEventsRestored(key);
     if (!this.isRemote) this.setKeepers(keepers.of(key));
+    this.ruleDays.check();
   }
 
   #createReplicator(): Replicator {
@@ -247,9 +265,12 @@ export class Replica {
     await this.replicator.wait({ kind: "handed-over", untilMs: this.#context.host.clock.nowMs() + CONFIRMATION_MS });
   }
 
-  async close(): Promise<void> {
+  /** With a reason, waiting appends and the streams of peers fail with it. */
+  async close(reason?: MeshError): Promise<void> {
     this.#isClosed = true;
-    this.replicator.stop();
+    this.replicator.stop(reason);
+    if (reason !== undefined) this.server.end(reason);
+    await this.ruleDays.close();
     await this.#retention?.idle();
     this.activity?.store();
     await this.log.close();

@@ -4,7 +4,7 @@
  *
  * Owner: Topics, which ends it with `close`. Bounds: the pool `topics`, and one more replica for each open stream.
  */
-import { allSettled, MeshError, type Share, type Shares } from "@meshwork/protocol";
+import { allSettled, type Hold, MeshError, type Share, type Shares } from "@meshwork/protocol";
 import type { TopicRealms } from "../access/realms.js";
 import type { Replica } from "./replica.js";
 import type { TopicFolders } from "./topic-folders.js";
@@ -14,6 +14,8 @@ export interface ReplicasOptions {
   readonly realms: TopicRealms;
   readonly shares: Shares;
   readonly create: (key: string) => Promise<Replica>;
+  /** Returns the error for a topic that a rule has deleted. */
+  readonly refusalOf: (key: string) => MeshError | undefined;
 }
 
 export class Replicas {
@@ -24,7 +26,7 @@ export class Replicas {
   /** Each of these topics has a folder, or will have one when its promise resolves. */
   readonly #stored = new Map<string, Promise<void>>();
   /** Each of these topics counts against the user who has begun it. */
-  readonly #claimed = new Set<string>();
+  readonly #claimed = new Map<string, Hold>();
   readonly #withFolder = new Set<string>();
   readonly #borrowers = new Map<string, number>();
   /** Events of this node have come back to these topics from other nodes. */
@@ -52,6 +54,8 @@ export class Replicas {
    * topic counts against the user of `share`.
    */
   async open(key: string, share: Share = this.#options.shares.own): Promise<Replica> {
+    if (this.#isClosed) throw new MeshError("MESH_E_CLOSED", `the topic ${key}`);
+    this.#checkNotDeleted(key);
     // Every caller takes the same number of steps, so that the first events of a topic stay in order.
     await (this.#stored.get(key) ?? this.#prepare(key, share));
     const replica = await this.#get(key);
@@ -67,21 +71,42 @@ export class Replicas {
     if (this.#claimed.has(key)) return undefined;
     return this.#options.folders.has(key).then((isOnDisk) => {
       if (isOnDisk || this.#claimed.has(key)) return this.inherit([key]);
-      share.account.hold("topics");
-      this.#claimed.add(key);
+      this.#checkNotDeleted(key);
+      this.#claimed.set(key, share.account.hold("topics"));
     });
   }
 
   /** Counts topics that an earlier run has left on this disk. */
   inherit(keys: readonly string[]): void {
-    for (const key of keys) {
-      if (!this.#claimed.has(key)) this.#options.shares.inherited.count("topics", 1);
-      this.#claimed.add(key);
-    }
+    const { shares, refusalOf } = this.#options;
+    for (const key of keys)
+      if (!this.#claimed.has(key) && refusalOf(key) === undefined)
+        this.#claimed.set(key, shares.inherited.count("topics", 1));
+  }
+
+  #checkNotDeleted(key: string): void {
+    const refusal = this.#options.refusalOf(key);
+    if (refusal !== undefined) throw refusal;
+  }
+
+  /** Closes and forgets the topics that are deleted. Resolves when nothing writes to their folders any more. */
+  async dropDeleted(): Promise<void> {
+    const keys = new Set([...this.#replicas.keys(), ...this.#stored.keys(), ...this.#claimed.keys()]);
+    const dropping = [...keys].map(async (key) => {
+      const refusal = this.#options.refusalOf(key);
+      if (refusal === undefined) return;
+      await allSettled([this.#stored.get(key) ?? Promise.resolve(), this.#close(key, refusal)]).catch(() => {});
+      this.#claimed.get(key)?.release();
+      for (const known of [this.#claimed, this.#stored, this.#withFolder, this.#restored]) known.delete(key);
+    });
+    await Promise.all(dropping);
   }
 
   #prepare(key: string, share: Share): Promise<void> {
-    const prepare = () => this.#options.folders.prepare(key);
+    const prepare = () => {
+      const refusal = this.#options.refusalOf(key);
+      return refusal === undefined ? this.#options.folders.prepare(key) : Promise.reject(refusal);
+    };
     const prepared = this.claim(key, share)?.then(prepare) ?? prepare();
     this.#stored.set(key, prepared);
     prepared.then(
@@ -134,6 +159,8 @@ export class Replicas {
 
   #get(key: string): Promise<Replica> {
     if (this.#isClosed) return Promise.reject(new MeshError("MESH_E_CLOSED", `the topic ${key}`));
+    const refusal = this.#options.refusalOf(key);
+    if (refusal !== undefined) return Promise.reject(refusal);
     const known = this.#replicas.get(key);
     if (known !== undefined) return known;
     const opening = this.#options.create(key);
@@ -146,11 +173,11 @@ export class Replicas {
     return opening;
   }
 
-  async #close(key: string): Promise<void> {
+  async #close(key: string, reason?: MeshError): Promise<void> {
     const replica = this.#replicas.get(key);
     this.#replicas.delete(key);
     this.#opened.delete(key);
-    await (await replica)?.close();
+    await (await replica)?.close(reason);
   }
 
   /** Stores what was appended before. */

@@ -10,9 +10,15 @@ export const DAY_MS = 86_400_000;
 /** Each check for expired events reads the oldest file of the log. */
 const EXPIRE_EVERY_MS = 3_600_000;
 
+/** A rule with less than a day is checked more often, so that its events do not stay much longer than it says. */
+export const expireEveryMs = (ruleDays = Number.POSITIVE_INFINITY): number =>
+  Math.min(EXPIRE_EVERY_MS, (ruleDays * DAY_MS) / 8);
+
 export interface RetentionOptions {
   readonly log: Log;
   readonly limits: KeepLimits;
+  /** Returns the days of the signed rule that applies now. `limits.days` can only narrow them. */
+  readonly ruleDays?: () => number | undefined;
   readonly fileBytes: number;
   readonly clock: Clock;
   /** Called when new events fill the limit `bytes` within a day, so that no event is kept for longer. */
@@ -24,6 +30,8 @@ export class Retention {
   /** Counts what the limit `bytes` has deleted within a day. */
   #trimmed = { sinceMs: Number.NEGATIVE_INFINITY, bytes: 0 };
   #expiredAtMs = Number.NEGATIVE_INFINITY;
+  /** The days that the last check for expired events has applied. */
+  #expiredDays: number | undefined;
   #compactedBytes: number;
   #running: Promise<void> | undefined;
 
@@ -36,15 +44,20 @@ export class Retention {
   apply(): void {
     if (this.#running !== undefined) return;
     const { log, limits, clock } = this.#options;
-    const { bytes = Number.POSITIVE_INFINITY, days, compact } = limits;
-    if (compact) return void this.#compact(days);
-    const isDue = days !== undefined && clock.nowMs() - this.#expiredAtMs >= EXPIRE_EVERY_MS;
+    const { bytes = Number.POSITIVE_INFINITY, compact } = limits;
+    const ruleDays = this.#options.ruleDays?.();
+    const days = ruleDays === undefined ? limits.days : Math.min(ruleDays, limits.days ?? ruleDays);
+    // A compacting keeper without `days` of its own keeps no old values at all.
+    if (compact) return void this.#compact(limits.days === undefined ? 0 : days);
+    const isLate = clock.nowMs() - this.#expiredAtMs >= expireEveryMs(ruleDays);
+    const isDue = days !== undefined && (isLate || days !== this.#expiredDays);
     if (log.bytes <= bytes && !isDue) return;
     this.#run(async () => {
       const before = log.bytes;
       if ((await log.trim(bytes)) > 0) this.#countTrimmed(before - log.bytes, bytes);
       if (!isDue) return;
       this.#expiredAtMs = clock.nowMs();
+      this.#expiredDays = days;
       await log.expire(days * DAY_MS);
     });
   }

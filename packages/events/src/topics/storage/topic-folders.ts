@@ -62,6 +62,17 @@ export class TopicFolders {
     }
   }
 
+  /** Removes a topic's folder, whose log must be closed. */
+  remove(key: string): Promise<void> {
+    return this.#withPathInError(key, async (folder) => {
+      // The events go last, because the oldest event tells whether the topic belongs to a group.
+      const names = await folder.list();
+      for (const name of names.toSorted((one, other) => +one.endsWith(".log") - +other.endsWith(".log")))
+        await folder.remove(name);
+      await folder.unmake();
+    });
+  }
+
   /** Whether the topic's folder has any file. */
   async has(key: string): Promise<boolean> {
     return (await this.#namesIn(key)).length > 0;

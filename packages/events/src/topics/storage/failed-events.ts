@@ -1,0 +1,17 @@
+/**
+ * Tells a group's failed events from an ordinary topic with such a name. Programs use names like
+ * `orders.payment.failed`, and these topics must lose nothing by the rule of `orders`.
+ */
+import { eventsOf, type Log, Position } from "@meshwork/log";
+import { decodeEvent, FAILED_HEADER } from "@meshwork/protocol";
+
+export const isNamedLikeFailed = (key: string): boolean => key.endsWith(".failed") && !key.includes("/mesh.groups.");
+
+/** Whether the leader of a group has written the log's oldest event. Resolves with undefined if the log is empty. */
+export async function holdsFailedEvents(log: Log): Promise<boolean | undefined> {
+  for await (const [batch] of log.read(new Position())) {
+    const { headers, isOfProgram } = decodeEvent(eventsOf(batch!)[0]!);
+    return !isOfProgram && headers?.[FAILED_HEADER.id] !== undefined;
+  }
+  return undefined;
+}

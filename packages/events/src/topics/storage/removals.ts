@@ -1,0 +1,217 @@
+/**
+ * Removes the topics that a signed rule has deleted, and refuses their names (docs/topic-logs.md).
+ *
+ * 1. A name is refused from the moment at which its rule applies, until the rule is cleared and the files are gone.
+ * 2. A removal first ends all users of the topic, then closes its log, and then deletes its files.
+ * 3. A removal that has begun is finished, even if the rule is cleared or the process crashes. The file `removals`
+ *    lists the topics meanwhile. Half a log must never open again.
+ * 4. Companions go with their owner. A topic that is only named like the failed events of a group stays.
+ *
+ * Owner: Topics, which ends it with `close`. Bounds: the rules of each mesh, and the topics on this disk.
+ */
+import { MeshError } from "@meshwork/protocol";
+import type { EventsHost } from "../../host.js";
+import { textOf } from "../../values/user-values.js";
+import type { TopicRules } from "../access/topic-rules.js";
+import { nameOf } from "../keys.js";
+import { holdsFailedEvents, isNamedLikeFailed } from "./failed-events.js";
+import type { Replicas } from "./replicas.js";
+import type { TopicFolders } from "./topic-folders.js";
+
+const FILE = "removals";
+const TABLE_FILE = /^(.+)\.table(?:\.new)?$/;
+
+/** Every use of a deleted topic fails with this error. No retry helps until the rule is cleared. */
+export class TopicDeleted extends MeshError {
+  /** `deleted` is the key that the rule names. */
+  constructor(key: string, deleted: string) {
+    const what = key === deleted ? key : `${key} belongs to ${deleted}, which`;
+    const name = nameOf(deleted);
+    super("MESH_E_REFUSED", `${what} is deleted by the rule for ${name}; mesh rules ${name} --clear frees the name`);
+  }
+}
+
+export interface RemovalsOptions {
+  readonly host: EventsHost;
+  readonly rules: TopicRules;
+  readonly folders: TopicFolders;
+  readonly replicas: Replicas;
+  /** Called when a removal has ended, so that a name may be free again. */
+  readonly onRemoved: () => void;
+}
+
+export class Removals {
+  readonly #options: RemovalsOptions;
+  /** Holds the keys that the current rules delete. */
+  #deleted: ReadonlySet<string> = new Set();
+  /** Holds the keys whose removal has begun and not ended. */
+  readonly #pending = new Set<string>();
+  /** Holds the topics with failed events of a group whose topic is deleted. */
+  readonly #failed = new Set<string>();
+  readonly #users = new Set<() => unknown>();
+  #running: Promise<void> | undefined;
+  #ending: Promise<unknown> | undefined;
+  #mustRepeat = false;
+  #isClosed = false;
+
+  constructor(options: RemovalsOptions) {
+    this.#options = options;
+    for (const key of unfinishedIn(options.host)) this.#pending.add(key);
+    this.#readRules();
+  }
+
+  /** Whether a removal has begun and not ended. */
+  get isBusy(): boolean {
+    return this.#pending.size > 0;
+  }
+
+  /** Returns undefined unless the topic is deleted. */
+  refusalOf(key: string): TopicDeleted | undefined {
+    if (this.#deleted.size + this.#pending.size === 0) return undefined;
+    const deleted = this.#deletedWith(key);
+    return deleted === undefined ? undefined : new TopicDeleted(key, deleted);
+  }
+
+  /** Throws if the topic is deleted. */
+  check(key: string): void {
+    const refusal = this.refusalOf(key);
+    if (refusal !== undefined) throw refusal;
+  }
+
+  /**
+   * `end` has to end what uses a topic for which `refusalOf` returns an error. The files stay until it resolves. Returns
+   * a function that removes the user.
+   */
+  addUser(end: () => unknown): () => void {
+    this.#users.add(end);
+    return () => this.#users.delete(end);
+  }
+
+  /** Returns the key of the deleted topic that takes this topic with it. */
+  #deletedWith(key: string, isFailed = this.#failed.has(key)): string | undefined {
+    if (this.#deleted.has(key) || this.#pending.has(key)) return key;
+    const owner = this.#options.rules.ownerOf(key);
+    return owner === undefined || (isNamedLikeFailed(key) && !isFailed) ? undefined : this.#deletedWith(owner);
+  }
+
+  #mayHoldFailed(key: string): boolean {
+    return this.#deletedWith(key) === undefined && this.#deletedWith(key, true) !== undefined;
+  }
+
+  #readRules(): void {
+    const { access } = this.#options.host;
+    const keys = access.meshes.flatMap((mesh) =>
+      (access.rulesOf(mesh)?.rules ?? []).flatMap(({ topic, isDeleted }) => (isDeleted ? [`${mesh}/${topic}`] : [])),
+    );
+    for (const key of keys) if (!this.#deleted.has(key)) this.#pending.add(key);
+    this.#deleted = new Set(keys);
+    this.#forgetFailed();
+  }
+
+  #forgetFailed(): void {
+    for (const key of this.#failed) if (this.#deletedWith(key) === undefined) this.#failed.delete(key);
+  }
+
+  /** Call this at the start, and when the rules have changed. */
+  apply(): void {
+    this.#readRules();
+    if (this.#pending.size > 0) this.#begin();
+  }
+
+  /** Repeats a removal that has failed, and removes failed events that a keeper without the rule has brought back. */
+  async tick(): Promise<void> {
+    if (this.#running !== undefined || this.#deleted.size + this.#pending.size === 0) return;
+    for (const { key } of this.#options.replicas.opened) {
+      const deleted = (await this.#findFailed(key)) ? this.#deletedWith(key) : undefined;
+      if (deleted !== undefined) this.#pending.add(deleted);
+    }
+    if (this.#pending.size > 0) this.#begin();
+  }
+
+  #begin(): void {
+    if (this.#isClosed) return;
+    try {
+      this.#options.host.diskAt("").replaceTextSync(FILE, JSON.stringify([...this.#pending]));
+    } catch {
+      // A full disk needs the removal most. After a crash, the stored rule begins it again.
+    }
+    this.#mustRepeat = true;
+    // The users end at once, even if an earlier removal still runs.
+    if (this.#running === undefined) this.#running = this.#run();
+    else this.#ending = Promise.all([this.#ending, this.#endUsers()]).catch(() => {});
+  }
+
+  async #run(): Promise<void> {
+    const { host, onRemoved } = this.#options;
+    try {
+      while (this.#mustRepeat) {
+        this.#mustRepeat = false;
+        await this.#removeAll();
+        if (!this.#mustRepeat) await host.diskAt("").remove(FILE).catch(ignoreMissing);
+      }
+      this.#pending.clear();
+      this.#forgetFailed();
+      if (!this.#isClosed) onRemoved();
+    } catch (cause) {
+      const why = `a deleted topic is still on this disk, and the node tries again: ${textOf(cause)}`;
+      if (!this.#isClosed)
+        host.report({ kind: "cannot-keep", error: new MeshError("MESH_E_DATA_DIR", why, { cause }) });
+    } finally {
+      this.#running = undefined;
+    }
+  }
+
+  async #removeAll(): Promise<void> {
+    const { host, folders } = this.#options;
+    await Promise.all([this.#ending, this.#endUsers()]);
+    // An owner has a shorter name than its companions.
+    const keys = (await folders.keys()).sort((one, other) => one.length - other.length);
+    for (const key of keys) if (await this.#findFailed(key)) await this.#endUsers();
+    for (const mesh of host.access.meshes) {
+      const tables = host.diskAt(`tables/${mesh}`);
+      for (const file of await tables.list())
+        if (this.#isReady(`${mesh}/${TABLE_FILE.exec(file)?.[1] ?? file}`)) await tables.remove(file);
+    }
+    for (const key of keys.toReversed()) if (this.#isReady(key)) await folders.remove(key);
+  }
+
+  /** If a further rule has arrived, the users of its topic may still write. The next round removes that topic. */
+  #isReady(key: string): boolean {
+    return !this.#mustRepeat && this.#deletedWith(key) !== undefined;
+  }
+
+  async #endUsers(): Promise<void> {
+    await Promise.all([...[...this.#users].map((end) => end()), this.#options.replicas.dropDeleted()]);
+  }
+
+  /** Resolves with true if the topic turns out to hold failed events of a deleted topic. It is refused from then on. */
+  async #findFailed(key: string): Promise<boolean> {
+    if (!this.#mayHoldFailed(key)) return false;
+    const isFailed = await this.#options.replicas
+      .existing(key)
+      .then((replica) => replica && holdsFailedEvents(replica.log))
+      // A log that cannot be read may belong to a program, so it stays.
+      .catch(() => false);
+    if (isFailed !== true || !this.#mayHoldFailed(key)) return false;
+    this.#failed.add(key);
+    return true;
+  }
+
+  /** Waits for the running removal. */
+  async close(): Promise<void> {
+    this.#isClosed = true;
+    await this.#running;
+  }
+}
+
+function unfinishedIn(host: EventsHost): string[] {
+  try {
+    return (JSON.parse(host.diskAt("").readTextSync(FILE)) as unknown[]).filter((key) => typeof key === "string");
+  } catch {
+    return [];
+  }
+}
+
+function ignoreMissing(error: unknown): void {
+  if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
+}

@@ -1,0 +1,41 @@
+/** Asks one keeper which events it has, outside the lanes. A node does so before it gives up events because of their age. */
+import { encodePosition, Incarnations, Position } from "@meshwork/log";
+import { encodeTopicGive, encodeTopicRead, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import { readHas } from "./channel.js";
+import { withChannel } from "./opening.js";
+import { encodeForRequest, type Replicator } from "./replicator.js";
+import type { KeeperHas } from "./topic-core.js";
+
+const ANSWER_MS = 5_000;
+
+/**
+ * A question about this node's own events needs the right to write, and a question about all events needs the right to
+ * read. Resolves with undefined if the keeper refuses or does not answer, or if the replicator stops.
+ */
+export async function askKeeper(
+  { options, deadlines }: Replicator,
+  keeper: string,
+  about: "own events" | "all events",
+): Promise<KeeperHas | undefined> {
+  const { topic, log, network } = options;
+  const end = new AbortController();
+  const cancel = deadlines.after(ANSWER_MS, () => end.abort());
+  try {
+    const read = () => encodeTopicRead({ topic, after: encodeForRequest(log.seen), live: false, isKeeper: true });
+    const opening =
+      about === "all events"
+        ? network.open(keeper, TOPIC_OPERATIONS.read, read())
+        : network.open(
+            keeper,
+            TOPIC_OPERATIONS.give,
+            encodeTopicGive({ topic, starts: encodePosition(new Position()) }),
+          );
+    return await withChannel(opening, end.signal, (channel) =>
+      readHas(channel, new Incarnations(log.seen.incarnations)),
+    );
+  } catch {
+    return undefined;
+  } finally {
+    cancel();
+  }
+}
