@@ -2,7 +2,7 @@
  * Faults that the simulator plants in this package, to prove that its judges notice them. Each fault is named after the
  * rule that it takes away, and replaces one method until the returned function is called.
  */
-import { intersect, Position } from "@meshwork/log";
+import { intersect, Log, Position } from "@meshwork/log";
 import { Progress } from "../derived/progress.js";
 import { type CoreJob, GroupCore } from "../groups/group-core.js";
 import { GroupLeader } from "../groups/group-leader.js";
@@ -11,7 +11,10 @@ import { TopicSource } from "../groups/topic-source.js";
 import { Cursor } from "../state/cursor.js";
 import { LatestValues } from "../state/latest-values.js";
 import { Appends } from "../topics/storage/appends.js";
+import { Removals } from "../topics/storage/removals.js";
 import { Replicas } from "../topics/storage/replicas.js";
+import { RuleDays } from "../topics/storage/rule-days.js";
+import { TopicFolders } from "../topics/storage/topic-folders.js";
 
 type Restore = () => void;
 
@@ -74,6 +77,23 @@ export const PLANTED_FAULTS = {
     });
   },
   "close-logs": () => replace(Replicas, "close", () => async () => {}),
+  "keepers-expire": () => replace(Log, "expire", () => async () => {}),
+  "writers-expire": () => replace(Log, "expireConfirmed", () => async () => {}),
+  "expire-only-old": () => replace(Log, "expire", (_, log) => async () => void (await log.trim(0))),
+  "expire-only-confirmed": () =>
+    replace(RuleDays, "check", (check, days) => () => {
+      check();
+      const { log, keeps } = days.replicator.options;
+      if (!keeps && days.days !== undefined) log.expire(days.days * 86_400_000).catch(() => {});
+    }),
+  "forgo-deleted": () => replace(Log, "forgo", () => async () => {}),
+  "remove-files": () => replace(TopicFolders, "remove", () => async () => {}),
+  "refuse-deleted": () => replace(Removals, "refusalOf", () => () => undefined),
+  "spare-lookalikes": () =>
+    replace(TopicFolders, "remove", (remove) => async (key) => {
+      await remove(key);
+      await remove(`${key}.payment.failed`).catch(() => {});
+    }),
   "search-gaps": () =>
     replace(Position, "missing", (missing, position) => (writer, ...range) => {
       for (const { gaps } of position.endsOf(writer)) intersect(gaps.ranges(), gaps.ranges());

@@ -33,7 +33,7 @@ test.each([
   [4718, "a split has lost a request, and the next one meets old attempts"],
   [5313, "a keeper can lead again after its disk was full"],
 ])("the promises of the manual hold in schedule %i, in which %s", async (seed) => {
-  expect((await runEvents({ seed })).failure).toBeUndefined();
+  expect((await runEvents({ seed, plan: { hasRules: false } })).failure).toBeUndefined();
 });
 
 test("a seed always gives the same schedule", async () => {
@@ -42,7 +42,8 @@ test("a seed always gives the same schedule", async () => {
 });
 
 const MOST_SEEDS = 60;
-const ORDINARY = { flood: 0, poisonShare: 0, computingShare: 0, isStaggered: false, faults: [] };
+const ORDINARY = { flood: 0, poisonShare: 0, computingShare: 0, isStaggered: false, hasRules: false, faults: [] };
+const rules = { programs: [], hasRules: true, fileBytes: 2_048 } as const;
 const workers = { programs: ["workers"] } as const;
 
 type Rule = [PlantedFault, Verdict, seed: number, Partial<Plan>];
@@ -68,6 +69,15 @@ test.each<Rule>([
   ["load-progress", "derive/result-twice", 1, { programs: ["derive"] }],
   ["store-before-confirming", "counts/lost", 1, { programs: ["streams"] }],
   ["close-logs", "ends/left-open", 1, { programs: ["streams"] }],
+  ["keepers-expire", "days/stays-at-keeper", 1, rules],
+  ["writers-expire", "days/stays-at-writer", 1, rules],
+  ["forgo-deleted", "days/back-at-new-keeper", 1, rules],
+  ["expire-only-old", "days/young-lost", 1, rules],
+  ["expire-only-confirmed", "days/unconfirmed-lost", 1, { ...rules, faults: ["split", "stop"], keepers: 1 }],
+  ["remove-files", "deletion/left-on-disk", 1, rules],
+  ["remove-files", "deletion/came-back", 1, rules],
+  ["refuse-deleted", "deletion/not-refused", 1, rules],
+  ["spare-lookalikes", "deletion/took-others", 1, rules],
   ...(IS_FULL ? [WITH_FLOOD] : []),
 ])("without the rule %s, a judge finds %s", async (omit, verdict, first, changes) => {
   const plan = { ...ORDINARY, ...changes };

@@ -117,7 +117,7 @@ export class Faults {
 }
 
 /** Returns the events of the log on a disk, without changing the disk. */
-async function heldOn(disk: SimulatedDisk): Promise<Position> {
+export async function heldOn(disk: SimulatedDisk): Promise<Position> {
   const log = await openLog(disk.copy(), { verify: undefined });
   await log.close();
   return log.held;

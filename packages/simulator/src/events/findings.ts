@@ -19,6 +19,10 @@ export const JUDGES = {
   derive: ["result-twice", "result-missing"],
   /** What a call, an error or a status says was stored, is what was stored. */
   counts: ["lost", "duplicated", "refused-but-stored", "held-back", "keeper-lacks", "wrong-status"],
+  /** Days hold on every disk. They remove no event that is younger, and none that no keeper has confirmed. */
+  days: ["stays-at-keeper", "stays-at-writer", "back-at-new-keeper", "young-lost", "unconfirmed-lost"],
+  /** A deleted topic leaves every disk, stays refused, and does not come back. It takes no other events with it. */
+  deletion: ["left-on-disk", "not-refused", "came-back", "took-others"],
   /** Each promise settles, no error ends a process, and no timer, stream or file outlives `close`. */
   ends: ["unsettled", "uncaught", "left-open"],
   /** No single step costs more than a fixed amount of work, and no position comes near to being refused. */

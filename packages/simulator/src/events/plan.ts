@@ -19,6 +19,8 @@ export interface Plan {
   readonly faults: readonly Fault[];
   /** Whether the machines start one after the other, while programs already run. */
   readonly isStaggered: boolean;
+  /** Whether the authority signs days, deletions and clearings for further topics. */
+  readonly hasRules: boolean;
   readonly fileBytes: number;
   /** The keepers' limits for the topic of the table. */
   readonly tableLimits: KeepLimits;
@@ -36,7 +38,7 @@ export interface Plan {
   readonly computingShare: number;
 }
 
-export function drawPlan(random: Random): Plan {
+export function drawPlan(random: Random, seed: number): Plan {
   const sometimes = (chance: number, value: number) => (random.chance(chance) ? value : 0);
   const all = Object.keys(PROGRAMS) as Program[];
   const programs = all.filter((program) => random.chance(PROGRAMS[program]));
@@ -49,6 +51,8 @@ export function drawPlan(random: Random): Plan {
     programs: programs.length > 0 ? programs : [random.pick(all)],
     faults: FAULTS.filter(() => random.chance(faultChance)),
     isStaggered: random.chance(0.2),
+    // This draws no random number, so that the schedules without rules do not depend on it.
+    hasRules: seed % 4 === 0,
     fileBytes,
     tableLimits: random.pick<KeepLimits>([{}, {}, { compact: true }, { compact: true }, { bytes: 3 * fileBytes }]),
     keyShare: random.pick([0, 0.7, 1]),

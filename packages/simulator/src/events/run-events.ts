@@ -5,7 +5,10 @@
 import { PLANTED_FAULTS, type PlantedFault } from "@meshwork/events/testing";
 import { rangeWork, WEIGHT_MARGIN, weighed } from "@meshwork/log";
 import { failedTopicOf, groupsTopicOf } from "@meshwork/protocol";
+import { Authority } from "./authority.js";
+import { Deletions } from "./deletions.js";
 import { Derivers } from "./derivers.js";
+import { Expiries } from "./expiries.js";
 import { Faults } from "./faults.js";
 import type { Finding } from "./findings.js";
 import { Forger } from "./forger.js";
@@ -90,6 +93,10 @@ function addWorkloads(world: World): { readonly writers: Writers; readonly group
   if (plan.programs.includes("tables")) workloads.push(new Tables(world));
   if (plan.programs.includes("derive")) workloads.push(new Derivers(world));
   if (plan.programs.includes("forger")) workloads.push(new Forger(world, [failed, groupsTopicOf(TOPICS.events)]));
+  if (plan.hasRules) {
+    const authority = new Authority(world);
+    workloads.push(new Deletions(world, authority), new Expiries(world, authority));
+  }
   return { writers, groups };
 }
 

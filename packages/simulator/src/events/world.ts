@@ -10,6 +10,9 @@ import { drawPlan, type Plan } from "./plan.js";
 /** Writers append to the first topic, the table is the second one, and `derive` makes the third one. */
 export const TOPICS = { events: "sales", table: "prices", derived: "toys" } as const;
 
+/** Rules give days to the first topic, and delete the second one. The third one only looks like its companion. */
+export const RULED = { expiring: "logs", deleted: "trial", lookalike: "trial.payment.failed" } as const;
+
 /** In a healed mesh, a call of a judge ends within this time. */
 const CALL_MS = 120_000;
 
@@ -45,11 +48,12 @@ export class World {
   constructor(seed: number, isTraced: boolean, changes: Partial<Plan> = {}) {
     this.mesh = new VirtualMesh(seed);
     this.random = new Random(seed, "events");
-    this.plan = { ...drawPlan(this.random), ...changes };
+    this.plan = { ...drawPlan(this.random, seed), ...changes };
     this.history = new History(this.mesh.clock);
     this.trace = isTraced ? [JSON.stringify(this.plan)] : undefined;
-    const { keepers, others, fileBytes, tableLimits } = this.plan;
-    const keep = { [TOPICS.events]: {}, [TOPICS.table]: tableLimits, [TOPICS.derived]: {} };
+    const { keepers, others, fileBytes, tableLimits, hasRules } = this.plan;
+    const ruled = hasRules && { [RULED.expiring]: {}, [RULED.deleted]: {} };
+    const keep = { [TOPICS.events]: {}, [TOPICS.table]: tableLimits, [TOPICS.derived]: {}, ...ruled };
     for (let n = 1; n <= keepers; n++) this.mesh.machine(`keeper${n}`, { keep, fileBytes });
     for (let n = 1; n <= others; n++) this.mesh.machine(`node${n}`, { fileBytes });
     for (const { name } of this.mesh.machines) this.#downtimes.set(name, this.history.begin("off", name));

@@ -1,0 +1,129 @@
+/**
+ * Programs append to a topic whose days the authority changes. After the faults, one writer is cut off while the old
+ * events expire. It comes back when a new keeper starts, and the judge then looks at every disk.
+ */
+import type { VirtualMachine, VirtualNode } from "@meshwork/events/testing";
+import { type EventName, Position, writerOf } from "@meshwork/log";
+import type { Authority } from "./authority.js";
+import { isKeeper, RULED, type Workload, type World } from "./world.js";
+
+const TOPIC = RULED.expiring;
+const DAY_MS = 86_400_000;
+const SHORT_MS = 20_000;
+const LONG_MS = 60_000;
+/** Events stay for twice their days. Nodes check every 10 s, and a wrong clock can be a minute ahead. */
+const EXPIRY_MS = 2 * SHORT_MS + 100_000;
+const PAUSE_MS = 4_000;
+
+interface Written {
+  readonly machine: VirtualMachine;
+  readonly atMs: number;
+  /** Undefined unless the writer was told that the event is stored. */
+  name?: EventName;
+}
+
+export class Expiries implements Workload {
+  readonly #world: World;
+  readonly #authority: Authority;
+  /** The body of each event has its index in this list. */
+  readonly #written: Written[] = [];
+
+  constructor(world: World, authority: Authority) {
+    this.#world = world;
+    this.#authority = authority;
+  }
+
+  step(): void {
+    const { random } = this.#world;
+    if (random.chance(0.1)) this.#sign(random.pick([SHORT_MS, SHORT_MS, LONG_MS, undefined]));
+    for (let left = random.int(4); left > 0; left--) this.#append(this.#world.anyNode());
+  }
+
+  #sign(ms: number | undefined): void {
+    this.#authority.sign(TOPIC, ms === undefined ? undefined : { days: ms / DAY_MS });
+  }
+
+  #append(node: VirtualNode | undefined): void {
+    const { mesh, random, nowMs } = this.#world;
+    if (node === undefined) return;
+    const written: Written = { machine: mesh.machine(node.name), atMs: nowMs };
+    const value = { index: this.#written.push(written) - 1, padding: "x".repeat(random.int(600)) };
+    node.events.append(TOPIC, value, undefined, (error, incarnation, n) => {
+      if (error === undefined && node.life.isAlive) written.name = { incarnation, n };
+    });
+  }
+
+  async finish(): Promise<void> {
+    const world = this.#world;
+    const { mesh, history, random, plan } = world;
+    this.#sign(SHORT_MS);
+    await world.settle(() => this.#authority.countLacking());
+    await this.#judgeLosses();
+    const oldCount = this.#written.length;
+    const { name: away } = random.pick(mesh.machines.filter(({ name }) => !isKeeper(name)));
+    const endSplit = history.begin("split", undefined, [away]);
+    mesh.split(away);
+    for (let ms = 0; ms < EXPIRY_MS; ms += PAUSE_MS) {
+      this.#append(world.nodes.find(({ name }) => name !== away));
+      await mesh.sleep(PAUSE_MS);
+    }
+    const archive = mesh.machine("archive", { keep: [TOPIC], fileBytes: plan.fileBytes });
+    // A node that joins gets the rules together with its pass.
+    archive.rules = world.keepers[0]!.rules;
+    mesh.heal();
+    endSplit();
+    world.start(archive);
+    await mesh.sleep(40_000);
+    await this.#judgeLosses();
+    // A keeper with a wrong clock cannot tell the age of events.
+    if (!world.keepers.every(hasRightClock)) return;
+    for (const machine of mesh.machines.filter(hasRightClock)) {
+      const { name } = machine;
+      const old = (await this.#indexesOn(machine)).find(
+        (at) => at < oldCount && hasRightClock(this.#written[at]!.machine),
+      );
+      const verdict =
+        machine === archive ? "back-at-new-keeper" : isKeeper(name) ? "stays-at-keeper" : "stays-at-writer";
+      if (old !== undefined) world.find(`days/${verdict}`, `${name} has ${old} of ${this.#written[old]!.atMs} ms`);
+    }
+  }
+
+  /** Every stored event reaches a keeper, whatever the clocks say. The young ones are still there. */
+  async #judgeLosses(): Promise<void> {
+    const world = this.#world;
+    let unseen: readonly Written[] = [];
+    await world.settle(async () => {
+      const seen = new Position();
+      // A keeper does not pull the events that another keeper has already deleted.
+      for (const each of world.keepers)
+        seen.merge(await world.onNode(({ events }) => events.topic(TOPIC).position(), each));
+      unseen = this.#written.filter(
+        ({ machine, name }) => name && seen.missing(writerOf(machine.id), name.incarnation, name.n, name.n).length > 0,
+      );
+      return unseen.length;
+    });
+    if (unseen.length > 0)
+      world.find("days/unconfirmed-lost", `no keeper has got ${this.#written.indexOf(unseen[0]!)}`);
+    for (const keeper of world.keepers.every(hasRightClock) ? world.keepers : []) {
+      let lost = -1;
+      await world.settle(async () => {
+        const found = new Set(await this.#indexesOn(keeper));
+        // Ages count from the newest event. A wrong clock can make that event as new as the keeper's own time.
+        const newestMs = world.mesh.machines.every(hasRightClock) ? (this.#written.at(-1)?.atMs ?? 0) : world.nowMs;
+        lost = this.#written.findIndex(
+          ({ machine, name, atMs }, at) =>
+            name && hasRightClock(machine) && newestMs - atMs < SHORT_MS / 2 && !found.has(at),
+        );
+        return lost < 0 ? 0 : 1;
+      }, 30_000);
+      if (lost >= 0) world.find("days/young-lost", `${keeper.name} lacks ${lost}`);
+    }
+  }
+
+  async #indexesOn(machine: VirtualMachine): Promise<number[]> {
+    return (await this.#world.readAll<{ index: number }>(TOPIC, machine)).map(({ json }) => json().index);
+  }
+}
+
+/** A clock that a fault has set wrong stays wrong. */
+const hasRightClock = ({ clockErrorMs }: VirtualMachine): boolean => clockErrorMs === 0;
