@@ -27,9 +27,20 @@ export function wireCorpus({ secretKey, id, victimId, topic }) {
     { mesh: "mesh1", issuer: id, contact: victimId, nonce: 7, buried: protocol.buriedBitmap([victimId]) },
     signed,
   );
+  const rules = protocol.signRules(
+    { mesh: "mesh1", root: id, serial: 1, rules: [{ topic: "sales", days: 1 }] },
+    signed,
+  );
+  const page = protocol.signRevocationPage({ mesh: "mesh1", root: id, index: 0, revoked: [id.slice(0, 32)] }, signed);
+  const documents = [rules.bytes, page.bytes];
+  const exchange = protocol.encodeRulesExchange({ has: [1, 2 ** 47], documents });
   return {
     topicHeader: protocol.encodeTopicHeader(topic),
-    [StreamTag.gossip]: gossipFrames({ id, victimId, contents: [envelope, obituary.bytes, merged.bytes] }),
+    [StreamTag.gossip]: gossipFrames({
+      id,
+      victimId,
+      contents: [envelope, obituary.bytes, merged.bytes, ...documents],
+    }),
     [StreamTag.probe]: [
       Uint8Array.of(2, 0),
       protocol.encodeProbeFrame({ kind: "indirect-request", accusation, budgetMs: 1_000 }),
@@ -43,7 +54,10 @@ export function wireCorpus({ secretKey, id, victimId, topic }) {
       protocol.encodeTelemetryBatch({ kind: "metrics", hops: 1, body: new Uint8Array(1_000) }),
       protocol.encodeTelemetryAnswer("later"),
     ],
-    [StreamTag.request]: requestFrames(),
+    [StreamTag.request]: [
+      ...requestFrames(),
+      protocol.encodeRequest({ requestId: 9, operation: protocol.RULES_OPERATION, deadlineMs: 1_000, body: exchange }),
+    ],
     [StreamTag.message]: [
       protocol.encodeOneWay({ operation: "echo", body: text("x") }),
       protocol.encodeOneWay({ operation: "none", body: new Uint8Array(100), traceparent: TRACEPARENT }),

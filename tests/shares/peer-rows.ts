@@ -276,7 +276,7 @@ export const PEER_ROWS: readonly Row[] = [
     "forged messages": () => Buffer.concat([Buffer.from("\x04news"), randomBytes(3_000)]),
   })),
   operation("mesh.links", "member", (_, { links }) => ({ "forged links": (n) => forged(links, n) })),
-  operation("mesh.rules", "member", (_, { authority }) => {
+  operation("mesh.rules", "guest", (_, { authority }) => {
     const [rules, page] = documentsOf(authority);
     const has = Array.from({ length: wire.MAX_HELD_DOCUMENTS }, (_, n) => 2 ** 47 + n);
     const most = (document: Uint8Array) => (n: number) =>

@@ -70,6 +70,7 @@ const PAST_CAPS: Readonly<Record<string, number>> = {
   vouchedMeshes: 1_000,
   rulesDocuments: 17_409,
   rulesPulls: 4,
+  rulesPushes: 16,
   rulesPeersAsked: 64,
   // Stores of the console.
   events: 1_000,

@@ -4,14 +4,15 @@ import { Admission, formatSeed } from "@meshwork/protocol";
 
 export type Member = ReturnType<typeof membersOf>[number];
 
-export function membersOf(node: MeshNode, { mesh, root, charter }: Authority) {
+export function membersOf(node: MeshNode, authority: Authority) {
+  const { mesh, root, charter } = authority;
   const admission = new Admission({ mesh, root, verify: new Verifier().verify });
   admission.offer(charter.bytes);
   return node.directory
     .entries({ mesh })
     .map(({ id, name, type, record }) => {
       const standing = admission.standingOf({ id, role: "member", type, credential: record.credential });
-      const shown = standing.admitted ? standing.pass : undefined;
+      const shown = standing.admitted && !authority.isRevoked(id) ? standing.pass : undefined;
       /** Undefined if the member shows none, or one that does not count. */
       const pass = shown && {
         /** The only types that it admits. Empty: any type. */

@@ -1,17 +1,25 @@
 /** For `mesh revoke`: finds the node to remove and those that used its ticket, watches how the members drop it, and tells the linked meshes. */
-import { type Authority, askAdmittedWith, LinksFile, type MeshNode, type RemoteDirectoryEntry } from "@meshwork/node";
+import {
+  type Authority,
+  askAdmittedWith,
+  COURIER_TYPE,
+  LinksFile,
+  type MeshNode,
+  pushRules,
+  type RemoteDirectoryEntry,
+} from "@meshwork/node";
 import {
   type DirectoryEntry,
   formatSeed,
   isNodeId,
   isRefusalCode,
-  isRevokedBy,
   MeshError,
   NAME_ID_DIGITS,
   parseName,
   type Seed,
 } from "@meshwork/protocol";
 import { isLive } from "./members.js";
+import { askRules } from "./rules-delivery.js";
 import { withTemporaryNode } from "./temporary-node.js";
 import { until } from "./until.js";
 
@@ -86,11 +94,12 @@ function isMatch({ id, mesh, type }: DirectoryEntry | RemoteDirectoryEntry, text
  * Finds the nodes that used the same ticket as a node that is to be removed. They keep their passes, although the owner of the removed one may
  * have started them. Only the issuer of the ticket knows them.
  */
-export async function sameTicket(node: MeshNode, { mesh, charter }: Authority, id: string) {
+export async function sameTicket(node: MeshNode, authority: Authority, id: string) {
+  const { mesh, charter } = authority;
   const issuers = charter.issuers.filter((issuer) => issuer.id !== id);
   const answers = await Promise.all(issuers.map((issuer) => askAdmittedWith(node, issuer.id, id)));
   const users = answers.flatMap((answer) => answer ?? []).filter((user) => user.mesh === mesh);
-  const others = new Map(users.filter((user) => !isRevokedBy(charter, user.id)).map(({ id, name }) => [id, name]));
+  const others = new Map(users.filter((user) => !authority.isRevoked(user.id)).map(({ id, name }) => [id, name]));
   return {
     nodes: [...others].map(([id, name]) => ({ id, name })),
     /** Issuers that did not say. They may know more. */
@@ -101,26 +110,37 @@ export async function sameTicket(node: MeshNode, { mesh, charter }: Authority, i
 /**
  * Shows the newest charter to the linked meshes, so that a removed node loses its way into them, too. A member there reads the charter before it
  * decides about the caller, and passes it on. It then refuses this command, which is no node of the mesh.
- * Returns the names of the links whose members could not be reached.
+ * A revocation that is not in the charter needs a call, which the command makes as a guest.
+ * Returns the names of the links whose members could not be told of the removal of `id`.
  */
-export async function tellLinkedMeshes(authority: Authority): Promise<string[]> {
-  const links = new LinksFile(authority).links.filter(({ seeds }) => seeds.length > 0);
+export async function tellLinkedMeshes(authority: Authority, id: string): Promise<string[]> {
+  const file = new LinksFile(authority);
+  const links = file.links.filter(({ seeds }) => seeds.length > 0);
   if (links.length === 0) return [];
   const contacts = Object.fromEntries(links.map(({ name, seeds }) => [name, seeds.map(formatSeed)]));
-  return withTemporaryNode({ mesh: authority.mesh, seeds: [], authority, contacts }, async (node) => {
-    const isTold = await Promise.all(links.map(({ seeds }) => isAnyTold(node, seeds)));
+  const needsPages = authority.revocations.has(id);
+  const guest = { type: COURIER_TYPE, links: [file.signed?.bytes ?? []].flat() };
+  const entry = { mesh: authority.mesh, seeds: [], authority, contacts, ...(needsPages && { guest }) };
+  return withTemporaryNode(entry, async (node) => {
+    const tell = (member: string) => (needsPages ? bringPages(node, member, authority) : showCharter(node, member));
+    const isTold = await Promise.all(links.map(({ seeds }) => isAnyTold(seeds, tell)));
     return links.filter((_, index) => !isTold[index]).map(({ name }) => name);
   });
 }
 
-/** One member is enough, because it passes the charter on. */
-const isAnyTold = (node: MeshNode, seeds: readonly Seed[]): Promise<boolean> =>
-  Promise.any(seeds.map(({ id }) => tell(node, id))).then(
+/** One member is enough, because it passes the documents on. */
+const isAnyTold = (seeds: readonly Seed[], tell: (member: string) => Promise<void>): Promise<boolean> =>
+  Promise.any(seeds.map(({ id }) => tell(id))).then(
     () => true,
     () => false,
   );
 
-async function tell(node: MeshNode, id: string): Promise<void> {
+async function bringPages(node: MeshNode, id: string, { mesh, revocations }: Authority): Promise<void> {
+  if (!(await pushRules(askRules(node, id, TELL_MS), revocations.pages)))
+    throw new MeshError("MESH_E_REFUSED", `${id} has not taken the revocations of ${mesh}`);
+}
+
+async function showCharter(node: MeshNode, id: string): Promise<void> {
   try {
     await node.request(id, "mesh.directory", undefined, { timeoutMs: TELL_MS });
   } catch (error) {

@@ -6,6 +6,7 @@
 import { type Authority, exchangeLinks, LinksFile, type MeshNode, type RemoteDirectoryEntry } from "@meshwork/node";
 import { MeshError } from "@meshwork/protocol";
 import { isLive, type Member, membersOf } from "./members.js";
+import { bringRules } from "./rules-delivery.js";
 import { asTemporaryNode } from "./temporary-node.js";
 import { until } from "./until.js";
 
@@ -73,6 +74,7 @@ function visit<T>(
     // The file may have had changes that the mesh lacks.
     node.admission.publish(authority.charter.bytes);
     await bringLinks(node, authority);
+    await bringRules(node, authority);
     return work(node);
   });
 }
@@ -98,7 +100,9 @@ async function completeDirectory(node: MeshNode, mesh: string): Promise<void> {
     listed = await node.directoryOf(member, { timeoutMs: 2_000 }).catch(() => []);
     if (listed.length > 0) break;
   }
-  const live = listed.filter((entry) => entry.mesh === mesh && isLive(entry.state));
+  // The member may not know a revocation yet. This node never lists the revoked node.
+  const isRevoked = (id: string) => node.admission.isRevoked(id, mesh);
+  const live = listed.filter((entry) => entry.mesh === mesh && isLive(entry.state) && !isRevoked(entry.id));
   await until(() => {
     const ids = new Set(known().map(({ id }) => id));
     return live.every(({ id }) => ids.has(id));

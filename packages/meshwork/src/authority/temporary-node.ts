@@ -24,6 +24,8 @@ export interface Entry {
   readonly authority?: Authority | undefined;
   /** In an open mesh, the node can be a member of this type, whose topics others see. */
   readonly memberType?: string | undefined;
+  /** With an authority, the node is a member of this type instead of an observer. Only a member can call linked meshes. */
+  readonly guest?: { readonly type: string; readonly links: readonly Uint8Array[] };
   /** Seeds of other meshes that the node calls, by name. */
   readonly contacts?: Readonly<Record<string, readonly string[]>>;
 }
@@ -49,10 +51,11 @@ export async function withTemporaryNode<T>(
   work: (node: MeshNode) => T | Promise<T>,
   onRefused: (error: MeshError) => void = () => {},
 ): Promise<T> {
-  const { mesh, seeds, ticket, authority, memberType, contacts = {} } = entry;
+  const { mesh, seeds, ticket, authority, memberType, guest, contacts = {} } = entry;
   const own = mesh === "operator" ? "operators" : "operator";
   const isMember = memberType !== undefined && ticket === undefined && authority === undefined;
-  const role = isMember ? { mesh, type: memberType } : { mesh: own, type: "operator", observe: [mesh] };
+  const type = isMember ? memberType : guest?.type;
+  const role = type !== undefined ? { mesh, type } : { mesh: own, type: "operator", observe: [mesh] };
   const called = Object.values(contacts).flat();
   const reached = [...[...seeds, ...called].map(parseSeed), ...(ticket === undefined ? [] : parseTicket(ticket).seeds)];
   const { path: dataDir, remove } = temporaryDirectory();
@@ -86,13 +89,18 @@ export async function withTemporaryNode<T>(
 }
 
 /** The node's own mesh has no other members. It follows an authority, and so admits nobody. */
-function followedBy({ mesh, authority }: Entry, own: string, id: string): Map<string, StoredMesh> {
+function followedBy({ mesh, authority, guest }: Entry, own: string, id: string): Map<string, StoredMesh> {
   if (authority === undefined) return new Map([[own, { root: randomBytes(32).toString("hex"), seeds: [] }]]);
   const { root, charter } = authority;
+  if (guest !== undefined) {
+    const pass = authority.issuePass(id, "member", [guest.type]);
+    return new Map([[mesh, { root, pass, charter: charter.bytes, links: guest.links, seeds: [] }]]);
+  }
+  const rules = authority.revocations.pages.map(({ bytes }) => bytes);
   const pass = authority.issuePass(id, "observer", ["operator"]);
   return new Map<string, StoredMesh>([
     [own, { root, seeds: [] }],
-    [mesh, { root, pass, charter: charter.bytes, seeds: [] }],
+    [mesh, { root, pass, charter: charter.bytes, rules, seeds: [] }],
   ]);
 }
 

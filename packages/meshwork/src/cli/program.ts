@@ -35,6 +35,7 @@ import { addProfile } from "./commands/profile.js";
 import { addPublish } from "./commands/publish.js";
 import { addRead } from "./commands/read.js";
 import { addRevoke } from "./commands/revoke.js";
+import { addRules } from "./commands/rules.js";
 import { addSeed } from "./commands/seed.js";
 import { addSend } from "./commands/send.js";
 import { addSoak } from "./commands/soak.js";
@@ -81,6 +82,7 @@ Exit codes: 0 success, 1 failure, 2 wrong usage, 3 no console reachable, 4 timeo
     addInvite,
     addAdmit,
     addRevoke,
+    addRules,
     addLink,
     addUnlink,
     addKey,

@@ -29,7 +29,7 @@ import type { StoredMesh } from "../identity/stored-membership.js";
 /** A guest shows the newest charter of its mesh with this operation. */
 export const CHARTER_OPERATION = "mesh.charter";
 /** The only operations of the node itself that every guest may call. */
-const GUEST_OPERATIONS: readonly string[] = ["mesh.directory", CHARTER_OPERATION];
+const GUEST_OPERATIONS: readonly string[] = ["mesh.directory", CHARTER_OPERATION, RULES_OPERATION];
 /** With these, guests use their own topics at nodes of the offered types. */
 const TOPICS_OF_GUESTS: readonly string[] = [
   TOPIC_OPERATIONS.give,
@@ -41,12 +41,12 @@ const TOPICS_OF_GUESTS: readonly string[] = [
 /** With these, they read the topics of this mesh that it offers them. */
 const READS: readonly string[] = [TOPIC_OPERATIONS.read, TOPIC_OPERATIONS.starts, TOPIC_OPERATIONS.pass];
 
-/** The type of the node with which an operator's command joins a mesh or calls a linked one. */
-export const OPERATOR_TYPE = "operator";
+/** The type of the short-lived node with which `mesh revoke` calls a linked mesh. */
+export const COURIER_TYPE = "mesh-revoke";
 
-/** The operator of a linked mesh may bring its revocations even if the link offers nothing. It may call nothing else then. */
+/** That node may bring the revocations of its mesh even if the link offers nothing. It may call nothing else then. */
 export const bringsRevocations = (guest: LinkedPeer | undefined): boolean =>
-  guest?.type === OPERATOR_TYPE && guest.via === undefined;
+  guest?.type === COURIER_TYPE && guest.via === undefined;
 
 const offerFor = (operation: string) => (TOPICS_OF_GUESTS.includes(operation) ? TOPICS_OFFER : operation);
 

@@ -71,8 +71,12 @@ export class NodeAdmission {
   onTransportEvent(event: TransportEvent): void {
     if (event.kind === "refused") this.#refused(event.peerId, event.why);
     if (event.kind !== "peer-connected") return;
-    for (const { mesh, rules } of event.peer.hello?.credentials ?? [])
-      if (rules !== undefined) void this.charters.rules.peerHas(mesh, rules, event.peer.id);
+    void this.charters.rules.tellLinked(event.peer.id, event.peer.hello);
+    // Newer rules are pulled at once. Revocations can be many, so they wait for the sync with which a node joins.
+    for (const { mesh, rules } of event.peer.hello?.credentials ?? []) {
+      if (rules !== undefined && rules.serial > (this.#parts.admissions.of(mesh)?.rules?.serial ?? 0))
+        void this.charters.rules.peerHas(mesh, rules, event.peer.id);
+    }
   }
 
   /** Tells the operator. */

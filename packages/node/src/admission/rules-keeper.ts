@@ -1,9 +1,10 @@
 /**
  * Keeps a running node's rules and pages of revocations up to date, and saves them. New documents arrive as broadcasts.
  * A node that has missed a broadcast sees it in a peer's hello or sync, and pulls what it lacks with `mesh.rules`.
+ * A linked mesh gets the revocations from `mesh revoke`, and from each member that connects to one of its nodes.
  *
- * Owner: CharterKeeper, which ends it with `stop`. Bounds: `MAX_PULLS` running pulls, at most one of them for each peer
- * and mesh, and `MAX_ASKED` remembered pulls, of which the oldest leaves first.
+ * Owner: CharterKeeper, which ends it with `stop`. Bounds: `MAX_PULLS` running pulls, one running push for each link,
+ * and `MAX_ASKED` remembered pulls and pushes, of which the oldest leaves first.
  */
 import { textOf } from "@meshwork/events/values";
 import {
@@ -11,6 +12,7 @@ import {
   digestOfDocuments,
   encodeRulesExchange,
   fingerprintOf,
+  type Hello,
   type HelloCredential,
   isRevocationPage,
   lackedDocuments,
@@ -27,6 +29,8 @@ import { writeStoredRules } from "../identity/stored-rules.js";
 import { peerWarnings } from "../logging/peer-warnings.js";
 import { warn } from "../logging/warn.js";
 import type { AdmissionParts } from "./admission-parts.js";
+import { bringsRevocations } from "./linked-meshes.js";
+import { pushRules } from "./push-rules.js";
 
 /** A member that answers slowly must not keep this node from asking other members. */
 const MAX_PULLS = 4;
@@ -40,7 +44,9 @@ export class RulesKeeper {
   readonly #save: RetriedWrite;
   /** The mesh and the peer of each running pull. */
   readonly #pulls = new Set<string>();
-  /** When a pull last ended, by mesh, peer and the version that the peer showed. */
+  /** The names of the links to which a push runs. */
+  readonly #pushes = new Set<string>();
+  /** When a pull or push last ended, by peer and version. */
   readonly #askedAtMs = new Map<string, number>();
   #isStopped = false;
 
@@ -67,7 +73,7 @@ export class RulesKeeper {
   }
 
   sizes(): Record<string, number> {
-    return { rulesPulls: this.#pulls.size, rulesPeersAsked: this.#askedAtMs.size };
+    return { rulesPulls: this.#pulls.size, rulesPushes: this.#pushes.size, rulesPeersAsked: this.#askedAtMs.size };
   }
 
   /** Applies documents, and returns those that were news. It stops at a forged one, because each check takes time. */
@@ -125,13 +131,33 @@ export class RulesKeeper {
     if (theirs.digest === 0 || theirs.digest === own.digest) return;
     const pull = `${mesh} ${peerId}`;
     const version = `${pull} ${theirs.digest}`;
-    const isPaused = performance.now() - (this.#askedAtMs.get(version) ?? -PAUSE_MS) < PAUSE_MS;
-    if (isPaused || this.#pulls.has(pull) || this.#pulls.size >= MAX_PULLS) return;
+    if (this.#isPaused(version) || this.#pulls.has(pull) || this.#pulls.size >= MAX_PULLS) return;
     this.#pulls.add(pull);
     // If the peer does not answer, the next sync leads to another pull.
     await this.#pull(swarm, { id: peerId, name: hello.name }).catch(() => {});
     this.#pulls.delete(pull);
     setNewest(this.#askedAtMs, version, performance.now(), MAX_ASKED);
+  }
+
+  /** A peer has connected. If it belongs to a linked mesh, it gets the revocations that it lacks. Never rejects. */
+  async tellLinked(peerId: string, hello: Hello | undefined): Promise<void> {
+    const { options, admissions, calls } = this.#parts;
+    const pages = admissions.of(options.mesh)?.revocations.pages ?? [];
+    const linked = pages.length === 0 ? undefined : admissions.links.peerOf(peerId, hello);
+    if (hello === undefined || linked === undefined || linked.via !== undefined || bringsRevocations(linked)) return;
+    const version = `link ${linked.mesh} ${digestOfDocuments(pages)}`;
+    if (this.#isPaused(version) || this.#pushes.has(linked.mesh)) return;
+    this.#pushes.add(linked.mesh);
+    const peer = { id: peerId, name: hello.name };
+    const ask = async (body: Uint8Array) => (await calls.request(() => peer, RULES_OPERATION, body)).body;
+    // The peer may be an earlier version, or may offer this mesh nothing. The next connection leads to another push.
+    const isTold = await pushRules(ask, pages).catch(() => false);
+    this.#pushes.delete(linked.mesh);
+    if (isTold) setNewest(this.#askedAtMs, version, performance.now(), MAX_ASKED);
+  }
+
+  #isPaused(version: string): boolean {
+    return performance.now() - (this.#askedAtMs.get(version) ?? -PAUSE_MS) < PAUSE_MS;
   }
 
   async #pull(swarm: Swarm, peer: { readonly id: string; readonly name: string }): Promise<void> {

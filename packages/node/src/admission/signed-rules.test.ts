@@ -13,7 +13,7 @@ afterEach(() => mesh.close());
 const SALES: Rule = { topic: "sales", days: 30 };
 const sign = (...rules: Rule[]) => new RulesFile(mesh.authority).change(rules);
 const hasSerial = (node: MeshNode, serial: number) =>
-  expect.poll(() => node.admission.rulesOf("m")?.serial, { timeout: 10_000 }).toBe(serial);
+  expect.poll(() => node.admission.rulesOf("m")?.serial).toBe(serial);
 
 test("a node with the authority's file or with a ticket knows the rules when it has started", async () => {
   mesh = new ClosedMesh();

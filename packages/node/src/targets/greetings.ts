@@ -20,7 +20,7 @@ import {
 } from "@meshwork/protocol";
 import type { Transport, TransportEvent } from "@meshwork/transport";
 import { splitAddress } from "../addresses/host-lookup.js";
-import type { LinkedMeshes } from "../admission/linked-meshes.js";
+import { bringsRevocations, type LinkedMeshes } from "../admission/linked-meshes.js";
 import type { RemoteMeshes } from "./remote-meshes.js";
 
 const SOON_MS = 500;
@@ -73,6 +73,8 @@ export class Greetings {
 
   /** A node of a linked mesh has dialled this one. */
   called({ peerId: id, linked, address }: Extract<TransportEvent, { kind: "guest-called" }>): void {
+    // The node of a command is gone in a moment, so its address would only displace useful ones.
+    if (bringsRevocations(linked)) return;
     const nowMs = performance.now();
     if (!this.#remote.called(linked.mesh, { id, address }) || address === undefined) return;
     const seed = { id, address };

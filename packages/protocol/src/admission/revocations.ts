@@ -9,7 +9,6 @@ import { bytesToHex, hexToBytes } from "../ids.js";
 import { readable } from "../wire/broadcast.js";
 import { bytes, Message, mapped, meshName, nodeId, uint } from "../wire/fields.js";
 import { hasSigned, openSigned, type Sign, type SignedBytes, type SignedKind, type Verify } from "../wire/signed.js";
-import type { CharterOutcome } from "./admission.js";
 import { REVOKED_DIGITS } from "./charter.js";
 import { RULES_LEAD } from "./rules.js";
 import { MAX_DOCUMENT_BYTES, signDocument } from "./signed-document.js";
@@ -110,7 +109,7 @@ export class Revocations {
     return this.#ids.size > 0 && this.#ids.has(id.slice(0, REVOKED_DIGITS));
   }
 
-  offer(content: Uint8Array): CharterOutcome {
+  offer(content: Uint8Array): "applied" | "known" | "foreign" | "invalid" {
     const page = readable(content, decodeRevocationPage);
     if (page === undefined) return "invalid";
     if (page.mesh !== this.#mesh || page.root !== this.#root) return "foreign";

@@ -10,6 +10,9 @@ import { decodeLinks } from "../admission/links.js";
 import { decodePass } from "../admission/pass.js";
 import { fromBase32 } from "../admission/pasted-line.js";
 import { decodeRedeem, decodeRedeemAnswer, encodeRedeem, encodeRedeemAnswer } from "../admission/redeem.js";
+import { signRevocationPage } from "../admission/revocations.js";
+import { signRules } from "../admission/rules.js";
+import { encodeRulesExchange } from "../admission/rules-exchange.js";
 import { ROOT, testCharter, testLinks, testPass } from "../admission/testing/papers.js";
 import { formatTicket } from "../admission/ticket.js";
 import { testId, testRecord, testSigned } from "../membership/testing/records.js";
@@ -298,6 +301,29 @@ test("links, and the serials that a sync shows of them", () => {
   expect(asPlain(frame, bytes.subarray(1))).toEqual({ link_serials: equal.linkSerials });
   const sent = frame.encode(frame.decode(bytes.subarray(1))).finish();
   expect(decodeSyncFrame(Uint8Array.from([2, ...sent]))).toEqual(equal);
+});
+
+test("rules, pages of revocations, and what nodes exchange of them", () => {
+  const [head, sign] = [{ mesh: "mesh1", root: ROOT }, testSigner(ROOT)];
+  const lists = { writers: ["a"], readers: ["b"], keepers: ["c"] };
+  const rule = { topic: "sales", ...lists, formerWriters: ["d"], formerKeepers: ["e"], days: 1, isMqtt: true };
+  const rules = signRules({ ...head, serial: 2, rules: [rule] }, sign);
+  expect([...rules.bytes.subarray(0, 2)]).toEqual([7, 1]);
+  expect(asPlain(documented("admission", "RulesPayload"), rules.payload)).toEqual({
+    ...{ mesh: "mesh1", root: bytesOf(ROOT), serial: 2 },
+    rules: [{ topic: "sales", ...lists, former_writers: ["d"], former_keepers: ["e"], seconds: 86_400, is_mqtt: true }],
+  });
+  const revoked = [testId(3).slice(0, 32)];
+  const page = signRevocationPage({ ...head, index: 0, revoked }, sign);
+  expect([...page.bytes.subarray(0, 2)]).toEqual([7, 2]);
+  expect(asPlain(documented("admission", "RevocationPagePayload"), page.payload)).toEqual({
+    ...{ mesh: "mesh1", root: bytesOf(ROOT), index: 0 },
+    revoked: bytesOf(revoked.join("")),
+  });
+  const exchange = encodeRulesExchange({ has: [2 ** 47], documents: [Uint8Array.of(7)] });
+  expect(asPlain(documented("admission", "RulesExchange"), exchange)).toEqual({ has: [2 ** 47], documents: [[7]] });
+  const equal = { kind: "equal", rules: { serial: 2, digest: 2 ** 47 } } as const;
+  expect(asPlain(documented("sync", "SyncFrame"), encodeSyncFrame(equal).subarray(1))).toEqual({ rules: equal.rules });
 });
 
 test("redeem and tickets", () => {

@@ -4,7 +4,6 @@ import {
   formatTicket,
   isNodeId,
   isNodeType,
-  isRevokedBy,
   MeshError,
   parseLinkLine,
   parseSeedList,
@@ -65,8 +64,8 @@ ${examples([
       const type = flags.type.toLowerCase();
       if (!isNodeType(type)) throw new MeshError("MESH_E_BAD_TYPE", JSON.stringify(flags.type));
       const authority = openAuthority(io, flags);
-      const { mesh, root, charter } = authority;
-      if (isRevokedBy(charter, id)) throw new MeshError("MESH_E_PASS_REVOKED", `${id} in ${mesh}`);
+      const { mesh, root } = authority;
+      if (authority.isRevoked(id)) throw new MeshError("MESH_E_PASS_REVOKED", `${id} in ${mesh}`);
       const seeds = parseSeedList((await findSeeds(io, mesh, flags.seed)).join(","));
       const role = flags.observer ? "observer" : "member";
       const pass = authority.issuePass(id, role, [type]);
@@ -87,10 +86,10 @@ async function admitMesh(context: CommandContext, text: string, flags: AdmitFlag
   if (flags.observer === true || (flags.type !== undefined && flags.type.toLowerCase() !== other.mesh))
     throw usage(`a mesh is always admitted under its own name, ${other.mesh}`);
   const authority = openAuthority(io, flags);
-  const { mesh, root, charter } = authority;
+  const { mesh, root } = authority;
   if (other.root === root) throw new MeshError("MESH_E_BAD_LINK", `it is the line of ${mesh} itself`);
   if (!isNodeType(other.mesh)) throw new MeshError("MESH_E_BAD_TYPE", JSON.stringify(other.mesh));
-  if (isRevokedBy(charter, other.root)) throw new MeshError("MESH_E_PASS_REVOKED", `${other.mesh} in ${mesh}`);
+  if (authority.isRevoked(other.root)) throw new MeshError("MESH_E_PASS_REVOKED", `${other.mesh} in ${mesh}`);
   const seeds = parseSeedList((await findSeeds(io, mesh, flags.seed)).join(","));
   const line = formatLinkLine({ mesh, root, seeds, pass: authority.vouchFor(other.mesh, other.root) });
   if (flags.json) printJson(context, { line, mesh, admitted: { mesh: other.mesh, publicKey: other.root } });

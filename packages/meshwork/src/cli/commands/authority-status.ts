@@ -1,4 +1,4 @@
-/** `mesh authority status`: shows the rules of a mesh, and which of its live nodes have a pass. */
+/** `mesh authority status`: shows the charter of a mesh, and which of its live nodes have a pass. */
 import type { Command } from "commander";
 import { openAuthority } from "../../authority/find-authority.js";
 import { findSeeds } from "../../authority/find-seeds.js";
@@ -30,7 +30,10 @@ async function showStatus(context: CommandContext, name: string | undefined, fla
   const members = (await survey(authority, await findSeeds(io, mesh, flags.seed), () => {}))?.members;
   if (members === undefined) context.setExitCode(EXIT.unreachable);
   // Only now, because the mesh may have had a newer charter.
-  const { admission, serial, issuers, revoked } = authority.charter;
+  const { admission, serial, issuers, revoked: inCharter } = authority.charter;
+  const revoked = [...new Set([...inCharter, ...authority.revocations.pages.flatMap((page) => page.revoked)])];
+  const more =
+    revoked.length > inCharter.length ? ` and ${revoked.length - inCharter.length} more, which --json lists` : "";
   const nameOf = (id: string) => members?.find((member) => member.id === id)?.name;
   if (flags.json) {
     printJson(context, {
@@ -51,7 +54,7 @@ async function showStatus(context: CommandContext, name: string | undefined, fla
       ["charter", `${serial}`],
       ["public key", root],
       ["can invite", issuers.map(({ id }) => nameOf(id) ?? `${id} (away)`).join(", ") || "no node yet"],
-      ["revoked", revoked.map((id) => `${id}…`).join(", ") || "no node"],
+      ["revoked", inCharter.map((id) => `${id}…`).join(", ") + more || "no node"],
     ]),
   );
   if (members === undefined) {

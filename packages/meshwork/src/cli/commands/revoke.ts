@@ -1,10 +1,11 @@
 /** `mesh revoke`: removes a node from its mesh for good. */
-import { isNodeId, isRevokedBy, MeshError, parseLinkLine, parseName } from "@meshwork/protocol";
+import { isNodeId, MeshError, parseLinkLine, parseName } from "@meshwork/protocol";
 import type { Command } from "commander";
 import { openAuthority } from "../../authority/find-authority.js";
 import { findSeeds } from "../../authority/find-seeds.js";
 import type { Member } from "../../authority/members.js";
 import { type Drop, findNode, sameTicket, tellLinkedMeshes, watchDrop } from "../../authority/removal.js";
+import { bringRules } from "../../authority/rules-delivery.js";
 import { deliver, survey } from "../../authority/survey.js";
 import { type CommandContext, examples, printJson } from "../../terminal/command.js";
 import { EXIT } from "../../terminal/failure.js";
@@ -60,7 +61,7 @@ async function revoke(context: CommandContext, given: string, flags: RevokeFlags
     id: text,
   };
   const others = seen?.members.filter((member) => member.id !== id) ?? [];
-  const isNew = !isRevokedBy(authority.charter, id);
+  const isNew = !authority.isRevoked(id);
   if (isNew && !flags.yes && !(await mayRevoke(context, name, mesh, others.filter(admittedBy(id))))) return;
   authority.refresh();
   const startedAtMs = performance.now();
@@ -68,12 +69,16 @@ async function revoke(context: CommandContext, given: string, flags: RevokeFlags
   // Members without a pass may not follow the authority, and then keep the node.
   const followers = others.filter((member) => member.pass !== undefined && !admittedBy(id)(member));
   let drop: Drop = { members: 0, keptBy: [] };
-  const delivered = await deliver(authority, { members: others }, async (node) => {
+  const isBeyondCharter = authority.revocations.has(id);
+  let delivered = false;
+  await deliver(authority, { members: others }, async (node) => {
+    delivered = !isBeyondCharter || (await bringRules(node, authority));
+    if (!delivered) return;
     const ids = followers.map((member) => member.id);
     if (ids.length > 0) drop = await watchDrop(node, mesh, id, ids);
   });
   const elapsedMs = Math.round(performance.now() - startedAtMs);
-  const untoldMeshes = await tellLinkedMeshes(authority);
+  const untoldMeshes = await tellLinkedMeshes(authority, id);
   if (!delivered) context.setExitCode(EXIT.unreachable);
   else if (drop.keptBy.length > 0) context.setExitCode(EXIT.timeout);
   if (flags.json) {
@@ -95,6 +100,8 @@ async function revoke(context: CommandContext, given: string, flags: RevokeFlags
   if (!delivered) io.err(undelivered(mesh, "other member"));
   else if (drop.keptBy.length > 0) io.err(`still listed after ${duration(elapsedMs)} by ${drop.keptBy.join(", ")}\n`);
   else if (drop.members > 0) io.out(`${countOf(drop.members, "member")} dropped it within ${duration(elapsedMs)}\n`);
+  if (isBeyondCharter && (!delivered || drop.keptBy.length > 0 || untoldMeshes.length > 0))
+    io.err(`the charter of ${mesh} is full, so nodes of earlier versions do not learn of this removal; upgrade them\n`);
   if (speakers.length > 0)
     io.err(`its speakers are still members of ${mesh}; revoke them, too: ${speakers.join(", ")}\n`);
   if (companions.length > 0) {

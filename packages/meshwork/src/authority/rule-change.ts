@@ -1,0 +1,86 @@
+/** For `mesh rules`: works out the next rules from what the operator asks for, and who loses a right by them. */
+import { type Rule, ruleFor } from "@meshwork/protocol";
+import type { Member } from "./members.js";
+import type { TopicUse } from "./topic-use.js";
+
+/** A missing field leaves that part of the rule as it is. An empty list allows every type. */
+export interface RuleChange {
+  readonly writers?: readonly string[] | undefined;
+  readonly readers?: readonly string[] | undefined;
+  readonly keepers?: readonly string[] | undefined;
+  /** `Infinity` keeps events for ever. */
+  readonly days?: number | undefined;
+  readonly isMqtt?: boolean | undefined;
+  readonly isDeleted?: boolean | undefined;
+  readonly isCleared?: boolean | undefined;
+}
+
+/**
+ * Returns the next rules, sorted by topic. A new rule begins as a copy of the pattern that covered its topic, because only
+ * the longest match applies: `--days` for one topic would otherwise lift the pattern's rights.
+ */
+export function changedRules(rules: readonly Rule[], topic: string, change: RuleChange, use: TopicUse): Rule[] {
+  const before = ruleFor(rules, topic);
+  const others = rules.filter((rule) => rule.topic !== topic);
+  if (change.isCleared) {
+    const covering = ruleFor(others, topic);
+    return others.map((rule) => (rule === covering && !before?.isDeleted ? withHistory(rule, before, use) : rule));
+  }
+  const isMqtt = change.isMqtt ?? before?.isMqtt;
+  const listOf = (name: "writers" | "readers" | "keepers") => sorted(change[name] ?? before?.[name] ?? []);
+  const days = change.days ?? before?.days;
+  const lists = { writers: listOf("writers"), readers: listOf("readers"), keepers: listOf("keepers") };
+  const next = change.isDeleted
+    ? { topic, isMqtt, isDeleted: true }
+    : withHistory({ topic, ...lists, days: Number.isFinite(days) ? days : undefined, isMqtt }, before, use);
+  return [...others, next].sort((a, b) => (a.topic < b.topic ? -1 : 1));
+}
+
+/** Records the types that could write or keep under the rule `before` and no longer can, so that their events stay readable. */
+function withHistory(rule: Rule, before: Rule | undefined, use: TopicUse): Rule {
+  const { writers, keepers } = rule;
+  const kept = [rule.formerKeepers, before?.formerKeepers, before?.keepers, use.keepers.map(({ type }) => type)];
+  const wrote = [rule.formerWriters, before?.formerWriters, before?.writers, before?.keepers, use.writerTypes];
+  const without = (lists: readonly (readonly string[] | undefined)[], allowed: readonly string[]) =>
+    sorted(lists.flatMap((list) => list ?? []).filter((type) => !allowed.includes(type)));
+  return {
+    ...rule,
+    formerWriters: writers && without(wrote, [...writers, ...(keepers ?? [])]),
+    formerKeepers: keepers && without(kept, keepers),
+  };
+}
+
+/** Undefined for an empty list. */
+const sorted = (types: readonly string[]) => (types.length === 0 ? undefined : [...new Set(types)].sort());
+
+export interface LockedOut {
+  readonly name: string;
+  readonly loses: readonly Right[];
+  /** False if the member's pass names no type. No list allows such a member. */
+  readonly hasProvenType: boolean;
+}
+
+export const RIGHTS = ["write", "read", "keep"] as const;
+type Right = (typeof RIGHTS)[number];
+
+/** Returns the members that lose a right. A member loses the right to keep only if it keeps the topic now. */
+export function lockedOut(
+  members: readonly Member[],
+  before: Rule | undefined,
+  after: Rule | undefined,
+  use: TopicUse,
+): LockedOut[] {
+  return members.flatMap(({ id, name, type, pass }) => {
+    const hasProvenType = (pass?.types.length ?? 0) > 0;
+    const proven = hasProvenType ? type : undefined;
+    const loses = RIGHTS.filter((right) => right !== "keep" || use.keepers.some((keeper) => keeper.id === id)).filter(
+      (right) => allows(before, right, proven) && !allows(after, right, proven),
+    );
+    return loses.length === 0 ? [] : { name, loses, hasProvenType };
+  });
+}
+
+function allows(rule: Rule | undefined, right: Right, type: string | undefined): boolean {
+  const list = { write: rule?.writers, read: rule?.readers, keep: rule?.keepers }[right];
+  return list === undefined || (type !== undefined && [...list, ...(rule?.keepers ?? [])].includes(type));
+}

@@ -1,0 +1,87 @@
+/** Brings the rules and revocations of the operator's files to a mesh, and newer ones back to the files. */
+import { type AskRules, type Authority, type MeshNode, pushRules, RulesFile } from "@meshwork/node";
+import {
+  areRules,
+  decodeRevocationPage,
+  decodeRules,
+  decodeRulesExchange,
+  encodeRulesExchange,
+  fingerprintOf,
+  forEachLimited,
+  MAX_EXCHANGED_DOCUMENTS,
+  MAX_HELD_DOCUMENTS,
+  MeshError,
+  RULES_OPERATION,
+  type SignedBytes,
+} from "@meshwork/protocol";
+
+const ANSWER_MS = 5_000;
+/** One member is enough, but earlier versions know no rules, and in an open mesh a member may not follow the authority. */
+const ASKED = 8;
+const PARALLEL = 16;
+
+export const askRules =
+  (node: MeshNode, id: string, timeoutMs = ANSWER_MS): AskRules =>
+  async (body) =>
+    (await node.request(id, RULES_OPERATION, body, { timeoutMs })).body;
+
+/** Returns the documents in the files beside the authority's, the rules first. */
+export function rulesDocumentsOf(authority: Authority): SignedBytes[] {
+  return [new RulesFile(authority).signed ?? [], authority.revocations.pages].flat();
+}
+
+/** Returns whether a member now has the documents of the files. That member passes them on. */
+export async function bringRules(node: MeshNode, authority: Authority): Promise<boolean> {
+  const hasPass = (id: string) => Number(node.admission.passOf(id) !== undefined);
+  const members = [...node.directory.entries({ mesh: authority.mesh })].sort((a, b) => hasPass(b.id) - hasPass(a.id));
+  for (const { id } of members.slice(0, ASKED)) {
+    const ask = askRules(node, id);
+    const theirs = await pull(ask, rulesDocumentsOf(authority)).catch(() => undefined);
+    if (theirs === undefined) continue;
+    const file = new RulesFile(authority);
+    for (const document of theirs) file.adopt(document);
+    authority.revocations.adopt(theirs);
+    const documents = rulesDocumentsOf(authority);
+    if (documents.length === 0 || (await pushRules(ask, documents).catch(() => false))) return true;
+  }
+  return false;
+}
+
+/** Returns the member's documents that are not among `own`. The files check their signatures. */
+async function pull(ask: AskRules, own: readonly SignedBytes[]): Promise<Uint8Array[]> {
+  const has = own.map(fingerprintOf);
+  const theirs: Uint8Array[] = [];
+  while (has.length <= MAX_HELD_DOCUMENTS) {
+    const reply = decodeRulesExchange(await ask(encodeRulesExchange({ has, documents: [] })));
+    for (const view of reply.documents) {
+      const document = (areRules(view) ? decodeRules : decodeRevocationPage)(Uint8Array.from(view));
+      has.push(fingerprintOf(document));
+      theirs.push(document.bytes);
+    }
+    if (reply.documents.length < MAX_EXCHANGED_DOCUMENTS) break;
+  }
+  return theirs;
+}
+
+export interface Lacking {
+  readonly name: string;
+  readonly why: "earlier-version" | "no-answer" | "other-rules";
+}
+
+/** Shows the rules to each member, and returns the members that do not have them afterwards, sorted by name. */
+export async function membersLackingRules(node: MeshNode, authority: Authority): Promise<Lacking[]> {
+  const { signed } = new RulesFile(authority);
+  if (signed === undefined) return [];
+  const body = encodeRulesExchange({ has: rulesDocumentsOf(authority).map(fingerprintOf), documents: [signed.bytes] });
+  const lacking: Lacking[] = [];
+  await forEachLimited(PARALLEL, node.directory.entries({ mesh: authority.mesh }), async ({ id, name }) => {
+    try {
+      const { has } = decodeRulesExchange(await askRules(node, id)(body));
+      if (!has.includes(fingerprintOf(signed))) lacking.push({ name, why: "other-rules" });
+    } catch (error) {
+      const isEarlier = error instanceof MeshError && error.code === "MESH_E_NO_SUCH_OPERATION";
+      lacking.push({ name, why: isEarlier ? "earlier-version" : "no-answer" });
+    }
+  });
+  return lacking.sort((a, b) => a.name.localeCompare(b.name));
+}

@@ -1,0 +1,89 @@
+/** For `mesh rules`: finds out who keeps and has written the topics of a rule, and whether MQTT hubs use them. */
+import { askForStatus } from "@meshwork/events";
+import type { MeshNode } from "@meshwork/node";
+import {
+  type DirectoryEntry,
+  forEachLimited,
+  isNodeType,
+  isOperationName,
+  keepsTopic,
+  ownerOfTopic,
+  type Rule,
+  ruleFor,
+  TOPIC_OPERATIONS,
+} from "@meshwork/protocol";
+
+const ANSWER_MS = 5_000;
+const PARALLEL = 16;
+/** For a pattern, the keepers are asked about this many of its topics. */
+const MAX_TOPICS = 256;
+
+export interface TopicUse {
+  /** The live members that keep one of the topics, and that the present rules allow to. */
+  readonly keepers: readonly { readonly id: string; readonly type: string }[];
+  /** The types whose events these keepers have. */
+  readonly writerTypes: readonly string[];
+  /** False if a keeper did not name the writers' types, or if no keeper runs. */
+  readonly knowsWriters: boolean;
+  /** The topics that have an MQTT hub or retained messages. */
+  readonly mqttTopics: readonly string[];
+}
+
+export const UNKNOWN_USE: TopicUse = { keepers: [], writerTypes: [], knowsWriters: false, mqttTopics: [] };
+
+/** `pattern` is the topic or pattern of the rule that changes. `rules` are those that apply now. */
+export async function topicUseOf(
+  node: MeshNode,
+  mesh: string,
+  pattern: string,
+  rules: readonly Rule[],
+): Promise<TopicUse> {
+  const withPattern = [{ topic: pattern }, ...rules];
+  const isCovered = (topic: string) => ruleFor(withPattern, topic)?.topic === pattern;
+  const present = ruleFor(rules, pattern);
+  // A member that keeps a topic against its rule must not get its type, or the writers that it names, into the next rule.
+  const allowed = node.directory
+    .entries({ mesh })
+    .filter(({ type, record }) => record.keeps !== undefined && (present?.keepers?.includes(type) ?? true));
+  const found = await topicsAt(node, allowed);
+  const names = pattern.endsWith("*") ? [...found.names].filter((name) => ownerOfTopic(name) === undefined) : [pattern];
+  const topics = names.filter((name) => isOperationName(name) && isCovered(name));
+  const keepers = allowed.filter(
+    ({ record: { keeps = [] } }) =>
+      keeps.some(isCovered) || [pattern, ...topics].some((name) => keepsTopic(keeps, name)),
+  );
+  const writerTypes = new Set<string>();
+  let knowsWriters = keepers.length > 0 && topics.length <= MAX_TOPICS;
+  for (const topic of topics.slice(0, MAX_TOPICS)) {
+    const asked = keepers.filter(({ record }) => keepsTopic(record.keeps, topic));
+    const { answers, silent } = await askForStatus(node, asked, topic);
+    if (silent.length > 0) knowsWriters = false;
+    for (const { status } of answers) {
+      const types: unknown = "writerTypes" in status ? status.writerTypes : undefined;
+      if (!Array.isArray(types)) knowsWriters &&= status.bytes === 0;
+      else for (const type of types) if (typeof type === "string" && isNodeType(type)) writerTypes.add(type);
+    }
+  }
+  const retained = [...found.names].flatMap((name) => /^(.+)\.retained$/.exec(name)?.[1] ?? []);
+  const mqttTopics = [...new Set([...found.withHub, ...retained])].filter(isCovered).sort();
+  return { keepers, writerTypes: [...writerTypes], knowsWriters, mqttTopics };
+}
+
+/** Returns the names of the topics that the members keep or have, and of those on which they serve MQTT clients. */
+async function topicsAt(node: MeshNode, members: readonly DirectoryEntry[]) {
+  const names = new Set(members.flatMap(({ record }) => record.keeps ?? []));
+  const withHub = new Set<string>();
+  await forEachLimited(PARALLEL, members, async ({ id }) => {
+    try {
+      const reply = await node.request(id, TOPIC_OPERATIONS.figures, "", { timeoutMs: ANSWER_MS });
+      for (const { topic, mqtt } of reply.json<{ topic?: unknown; mqtt?: unknown }[]>()) {
+        if (typeof topic !== "string" || !isOperationName(topic)) continue;
+        names.add(topic);
+        if (mqtt !== undefined) withHub.add(topic);
+      }
+    } catch {
+      // The member does not answer, or answers something else. Its record still names what it keeps.
+    }
+  });
+  return { names, withHub };
+}

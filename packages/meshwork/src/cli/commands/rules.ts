@@ -1,0 +1,306 @@
+/** `mesh rules`: shows and signs who may write, read and keep each topic, and for how long its events stay. */
+import { type Authority, RulesFile } from "@meshwork/node";
+import {
+  DEFAULT_MQTT_TOPIC,
+  isNodeType,
+  isReservedOperation,
+  isRulePattern,
+  listItems,
+  MeshError,
+  type Rule,
+  ruleFor,
+  toName,
+} from "@meshwork/protocol";
+import type { Command } from "commander";
+import { openAuthority } from "../../authority/find-authority.js";
+import { findSeeds } from "../../authority/find-seeds.js";
+import type { Member } from "../../authority/members.js";
+import { changedRules, type LockedOut, lockedOut, RIGHTS, type RuleChange } from "../../authority/rule-change.js";
+import { type Lacking, membersLackingRules } from "../../authority/rules-delivery.js";
+import { deliver, survey } from "../../authority/survey.js";
+import { type TopicUse, topicUseOf, UNKNOWN_USE } from "../../authority/topic-use.js";
+import { type CommandContext, examples, printJson, quantity } from "../../terminal/command.js";
+import { EXIT, undecided, usage } from "../../terminal/failure.js";
+import { type Column, table } from "../../terminal/table.js";
+import { type AuthorityFlags, agreed, undelivered, withAuthority } from "../authority-options.js";
+
+interface RulesFlags extends AuthorityFlags {
+  readonly mesh?: string;
+  readonly writers?: string;
+  readonly readers?: string;
+  readonly keepers?: string;
+  readonly days?: number;
+  readonly mqtt?: boolean;
+  readonly delete?: boolean;
+  readonly clear?: boolean;
+  readonly yes?: boolean;
+}
+
+/** A rule holds its days in whole seconds, so the least is about one second. */
+const readDays = quantity("number", 0.000_01, 36_500);
+/** A sentence names this many members. `--json` names all of them. */
+const MAX_NAMED = 10;
+
+export function addRules(program: Command, context: CommandContext): void {
+  withAuthority(
+    program.command("rules").description("show or sign who may write, read and keep a topic, and for how long"),
+  )
+    .argument("[topic]", "a topic, a pattern such as 'logs.*', or '*' (default: show all rules)")
+    .option("--mesh <mesh>", "the mesh (default: the one whose authority is here)")
+    .option("--writers <type,...>", "only nodes of these types may append; '' allows all types")
+    .option("--readers <type,...>", "only nodes of these types may read; '' allows all types")
+    .option(
+      "--keepers <type,...>",
+      "only nodes of these types may keep it, and they may also append and read; '' allows all types",
+    )
+    .option(
+      "--days <days>",
+      "every node deletes events that are this much older than the newest one; 'forever' keeps them",
+      (text) => (toName(text) === "forever" ? Number.POSITIVE_INFINITY : readDays(text)),
+    )
+    .option("--mqtt", "MQTT hubs use the topic, so the rule also covers their retained messages and sessions")
+    .option("--no-mqtt", "take --mqtt back")
+    .option("--delete", "delete the topic's events on every node, and refuse its name until --clear")
+    .option("--clear", "remove the rule")
+    .option("-y, --yes", "do not ask for confirmation")
+    .addHelpText(
+      "after",
+      `
+The mesh's authority signs the rules, and every node enforces them, also offline. The longest match applies: sales, then logs.*, then *.
+A flag changes only its own part of a rule. A new rule begins as a copy of the pattern that covered its topic. Lists of types need a closed mesh.
+Before it signs, the command names the members that lose a right, and on a terminal it asks. Afterwards it names the members that lack the rules.
+Exit code 3: no member could be reached, and a change is only saved beside the authority's file.
+${examples([
+  "mesh rules",
+  "mesh rules sales --writers till --readers billing --keepers office --days 30",
+  "mesh rules 'logs.*' --days 7",
+  "mesh rules trial --delete",
+  "mesh rules sales --clear",
+])}`,
+    )
+    .action((topic: string | undefined, flags: RulesFlags) => rules(context, checkedTopic(topic), flags));
+}
+
+function checkedTopic(text: string | undefined): string | undefined {
+  if (text === undefined) return undefined;
+  const topic = text.trim();
+  if (!isRulePattern(topic)) throw usage(`${JSON.stringify(text)} is neither a topic nor a pattern such as 'logs.*'`);
+  if (isReservedOperation(topic)) throw usage(`${topic} belongs to the mesh itself, and follows the rule of its topic`);
+  return topic;
+}
+
+/** Undefined if the flags ask for no change. */
+function changeOf(topic: string | undefined, flags: RulesFlags): RuleChange | undefined {
+  const [writers, readers, keepers] = [flags.writers, flags.readers, flags.keepers].map(typesOf);
+  const { days, mqtt: isMqtt, delete: isDeleted, clear: isCleared } = flags;
+  const setsParts = (writers ?? readers ?? keepers ?? days) !== undefined;
+  if (!setsParts && (isMqtt ?? isDeleted ?? isCleared) === undefined) return undefined;
+  if (topic === undefined)
+    throw undecided("a rule needs a topic", "name one, or '*' for all: mesh rules sales --days 30");
+  if (isCleared && (setsParts || (isMqtt ?? isDeleted) !== undefined))
+    throw usage("--clear removes the whole rule, so it takes no other part of a rule");
+  if (isDeleted && setsParts)
+    throw usage("--delete takes no lists and no --days, because nobody can use a deleted topic");
+  if (isDeleted && topic.endsWith("*"))
+    throw usage(`--delete takes the exact name of one topic, and ${topic} is a pattern`);
+  return { writers, readers, keepers, days, isMqtt, isDeleted, isCleared };
+}
+
+function typesOf(text: string | undefined): string[] | undefined {
+  if (text === undefined) return undefined;
+  return listItems(text).map((item) => {
+    if (!isNodeType(toName(item))) throw new MeshError("MESH_E_BAD_TYPE", JSON.stringify(item));
+    return toName(item);
+  });
+}
+
+async function rules(context: CommandContext, topic: string | undefined, flags: RulesFlags): Promise<void> {
+  const { io } = context;
+  const change = changeOf(topic, flags);
+  const authority = openAuthority(io, flags);
+  const { mesh } = authority;
+  const own = new RulesFile(authority).signed;
+  // The survey brings the file's rules to the mesh, and newer ones back to the file.
+  const seen = await survey(authority, await findSeeds(io, mesh, flags.seed), async (node) =>
+    topic === undefined || change === undefined
+      ? { lacking: await membersLackingRules(node, authority), use: UNKNOWN_USE }
+      : { lacking: [], use: await topicUseOf(node, mesh, topic, new RulesFile(authority).rules) },
+  );
+  const { signed } = new RulesFile(authority);
+  if (own !== undefined && own.serial === signed?.serial && !Buffer.from(own.bytes).equals(signed.bytes))
+    io.err(
+      "Another copy of the authority's file has signed other rules with the same serial, and those rules apply.\n",
+    );
+  let lacking: readonly Lacking[] | undefined = seen?.found.lacking;
+  let losers: readonly LockedOut[] | undefined = [];
+  if (topic !== undefined && change !== undefined) {
+    const use = seen?.found.use ?? UNKNOWN_USE;
+    losers = await sign(context, authority, { topic, change, use, members: seen?.members ?? [] }, flags);
+    if (losers === undefined) return;
+    lacking = undefined;
+    await deliver(authority, { members: seen?.members ?? [] }, async (node) => {
+      lacking = await membersLackingRules(node, authority);
+    });
+  }
+  const isDelivered = lacking !== undefined && lacking.length < (seen?.members.length ?? 0);
+  if (!isDelivered) context.setExitCode(EXIT.unreachable);
+  const file = new RulesFile(authority);
+  const shown = topic === undefined || change !== undefined ? file.rules : [ruleFor(file.rules, topic) ?? []].flat();
+  if (flags.json) {
+    const serial = file.signed?.serial ?? 0;
+    printJson(context, {
+      mesh,
+      serial,
+      delivered: isDelivered,
+      rules: shown,
+      lacking: lacking ?? null,
+      lockedOut: losers,
+    });
+    return;
+  }
+  if (shown.length > 0) io.out(table(COLUMNS, shown));
+  else io.out(topic === undefined || change !== undefined ? `${mesh} has no rules\n` : `no rule applies to ${topic}\n`);
+  if (authority.charter.admission !== "closed" && shown.some(hasLists))
+    io.err(`${mesh} is not closed, so its nodes prove no types, and the lists protect nothing.\n`);
+  if (lacking !== undefined) for (const line of lackingLines(lacking)) io.err(`${line}\n`);
+  else if (change !== undefined) io.err(undelivered(mesh));
+  else
+    io.err(
+      `No member of ${mesh} could be reached, so this is only the file's content. Name one with --seed ID@HOST:PORT\n`,
+    );
+}
+
+interface Order {
+  readonly topic: string;
+  readonly change: RuleChange;
+  readonly use: TopicUse;
+  readonly members: readonly Member[];
+}
+
+/** Says what the change will do, asks on a terminal, and signs. Returns who loses a right, or undefined after a no. */
+async function sign(context: CommandContext, authority: Authority, order: Order, flags: RulesFlags) {
+  const { io } = context;
+  const { topic, change, use, members } = order;
+  const file = new RulesFile(authority);
+  const before = ruleFor(file.rules, topic);
+  checkChange(authority, order, before);
+  const next = changedRules(file.rules, topic, change, use);
+  const after = ruleFor(next, topic);
+  if (before !== undefined && before.topic !== topic && !change.isDeleted)
+    io.err(`The rule of ${topic} begins as a copy of the rule of ${before.topic}.\n`);
+  if (after?.writers !== undefined && before?.writers === undefined && !use.knowsWriters)
+    io.err(
+      `It is not known which types have written to ${topic} so far, so readers may skip the earlier events of types that are not listed. If there are such events, run this command again while the keepers run.\n`,
+    );
+  const hubs = use.mqttTopics.filter((name) => name !== DEFAULT_MQTT_TOPIC);
+  if (hubs.length > 0 && !change.isCleared && !after?.isMqtt)
+    io.err(
+      `MQTT hubs use ${namesOf(hubs)}. Without --mqtt, the rule does not cover their retained messages and sessions on every node.\n`,
+    );
+  const losers = change.isDeleted ? [] : lockedOut(members, before, after, use);
+  const sentences = consequencesOf(topic, before, after, losers);
+  const consequence = sentences.pop();
+  for (const sentence of sentences) io.err(`${sentence}\n`);
+  if (consequence !== undefined) {
+    if (flags.yes || io.confirm === undefined) io.err(`${consequence}\n`);
+    else if (!(await agreed(context, consequence, "Sign the rules?", "add --yes to sign them"))) return undefined;
+  }
+  // Another command may have signed while this one waited for the answer.
+  const newest = new RulesFile(authority);
+  if (newest.signed?.serial !== file.signed?.serial)
+    throw undecided("another command has changed the rules in the meantime", "run this command again");
+  if (textOf(next) !== textOf(file.rules)) newest.change(next);
+  return losers;
+}
+
+function checkChange({ mesh, charter }: Authority, { topic, change }: Order, before: Rule | undefined): void {
+  if (hasLists(change) && charter.admission !== "closed")
+    throw undecided(
+      `lists of types need a closed mesh: ${mesh} is in mode ${charter.admission}, where a node can claim any type`,
+      `close it first: mesh authority close ${mesh}. --days and --delete work in every mode`,
+    );
+  if (change.isCleared && before?.topic !== topic) {
+    const covering = before === undefined ? "" : `; the rule of ${before.topic} covers it`;
+    throw undecided(`${topic} has no rule of its own${covering}`, "list the rules: mesh rules");
+  }
+  if (before?.isDeleted && !change.isCleared && !change.isDeleted)
+    throw undecided(`${topic} is deleted`, `to use the name again, first run: mesh rules ${topic} --clear`);
+}
+
+function consequencesOf(
+  topic: string,
+  before: Rule | undefined,
+  after: Rule | undefined,
+  losers: readonly LockedOut[],
+) {
+  const sentences = RIGHTS.flatMap((right) => {
+    const names = losers.filter(({ loses }) => loses.includes(right)).map(({ name }) => name);
+    return names.length === 0 ? [] : `These members may no longer ${right} ${topic}: ${namesOf(names)}`;
+  });
+  const untyped = losers.filter(({ hasProvenType }) => !hasProvenType).map(({ name }) => name);
+  if (untyped.length > 0)
+    sentences.push(
+      `No list allows ${namesOf(untyped)}, whose passes name no type. Give them new tickets: mesh invite --type TYPE`,
+    );
+  if (after?.isDeleted && !before?.isDeleted)
+    sentences.push(`Every node will delete the events of ${topic} for good, including those that it has not sent yet.`);
+  if (after?.days !== undefined && after.days < (before?.days ?? Number.POSITIVE_INFINITY))
+    sentences.push(
+      `Every node will delete the events of ${topic} that are ${daysOf(after)} days older than the newest one.`,
+    );
+  return sentences;
+}
+
+const hasLists = ({ writers, readers, keepers }: RuleChange) =>
+  [writers, readers, keepers].some((list) => list !== undefined && list.length > 0);
+
+/** Equal rules result in the same string, whatever the order of their fields. */
+const textOf = (rules: readonly Rule[]) =>
+  JSON.stringify(
+    rules.map((rule) =>
+      Object.entries(rule)
+        .filter(([, value]) => value)
+        .sort(),
+    ),
+  );
+
+function namesOf(names: readonly string[]): string {
+  const rest = names.length - MAX_NAMED;
+  return names.slice(0, MAX_NAMED).join(", ") + (rest > 0 ? ` and ${rest} more` : "");
+}
+
+const LACKING_TEXT: Readonly<Record<Lacking["why"], string>> = {
+  "earlier-version": "These members run an earlier version, which enforces no rules",
+  "other-rules": "These members lack the rules, because they do not follow the authority or have other rules",
+  "no-answer": "These members did not say whether they have the rules",
+};
+
+function lackingLines(lacking: readonly Lacking[]): string[] {
+  return Object.entries(LACKING_TEXT).flatMap(([reason, text]) => {
+    const names = lacking.filter(({ why }) => why === reason).map(({ name }) => name);
+    return names.length === 0 ? [] : `${text}: ${namesOf(names)}`;
+  });
+}
+
+const daysOf = ({ days }: Rule) => (days === undefined ? "forever" : `${Number(days.toPrecision(5))}`);
+const unlessDeleted = (cell: (rule: Rule) => string) => (rule: Rule) => (rule.isDeleted ? "-" : cell(rule));
+
+const COLUMNS: readonly Column<Rule>[] = [
+  { title: "TOPIC", cell: ({ topic }) => topic },
+  { title: "WRITERS", cell: unlessDeleted(({ writers }) => writers?.join() ?? "all") },
+  { title: "READERS", cell: unlessDeleted(({ readers }) => readers?.join() ?? "all") },
+  { title: "KEEPERS", cell: unlessDeleted(({ keepers }) => keepers?.join() ?? "all") },
+  { title: "DAYS", cell: unlessDeleted(daysOf) },
+  {
+    title: "NOTES",
+    cell: ({ isDeleted, isMqtt, formerWriters, formerKeepers }) =>
+      [
+        isDeleted && "deleted",
+        isMqtt && "MQTT",
+        formerWriters && `former writers: ${formerWriters.join()}`,
+        formerKeepers && `former keepers: ${formerKeepers.join()}`,
+      ]
+        .filter(Boolean)
+        .join("; "),
+  },
+];

@@ -1,0 +1,100 @@
+/** `mesh rules` and `mesh revoke` against running nodes on this machine. */
+import { randomBytes } from "node:crypto";
+import { copyFileSync, mkdirSync, mkdtempSync, rmSync } from "node:fs";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { Authority, bootNode, LinksFile, type MeshNode, type NodeOptions } from "@meshwork/node";
+import { MAX_REVOKED, parseSeed } from "@meshwork/protocol";
+import { afterEach, beforeEach, expect, test } from "vitest";
+import { mesh } from "../testing/command.js";
+
+let cwd: string;
+const running: MeshNode[] = [];
+beforeEach(() => {
+  cwd = mkdtempSync(join(tmpdir(), "meshwork-rules-"));
+});
+afterEach(async () => {
+  await Promise.all(running.splice(0).map((node) => node.close({ drainMs: 0 })));
+  rmSync(cwd, { recursive: true, force: true });
+});
+
+async function start(options: NodeOptions): Promise<MeshNode> {
+  const common = { dataDir: mkdtempSync(join(cwd, "node-")), bind: "127.0.0.1:0", sharedProcess: true };
+  running.push(await bootNode({ ...common, onRefused: () => {}, ...options }, { env: {} }));
+  return running.at(-1)!;
+}
+
+const create = (name: string) => Authority.create(join(cwd, `${name}.authority`), name, "closed");
+const invited = (issuer: MeshNode, type: string, more: NodeOptions = {}) =>
+  start({ type, ticket: issuer.admission.invite({ type }), ...more });
+const randomId = () => randomBytes(32).toString("hex");
+
+function link(own: Authority, other: Authority, contact: MeshNode, offers: readonly string[]): Uint8Array {
+  const { mesh, root } = other;
+  return new LinksFile(own).change([{ mesh, root, name: mesh, seeds: [parseSeed(contact.seed)], offers }]).bytes;
+}
+
+function withFullCharter(name: string): Authority {
+  const authority = create(name);
+  authority.change({ revoked: Array.from({ length: MAX_REVOKED }, () => randomId().slice(0, 32)) });
+  return authority;
+}
+
+test("mesh rules names who is locked out, reaches all members, and an old copy of the file adopts the rules first", async () => {
+  const { path } = create("shop");
+  const office = await start({ mesh: "shop", type: "office", authority: path, keep: ["sales"] });
+  const till = await invited(office, "till");
+  const kiosk = await invited(office, "kiosk", { keep: ["sales", "sales.retained"] });
+  await expect.poll(() => office.directory.size).toBe(3);
+  const rules = (where: string, ...args: string[]) => mesh(["rules", ...args, "--seed", office.seed], { cwd: where });
+  const { exitCode, err } = await rules(cwd, "sales", "--writers", "till", "--keepers", "office");
+  expect(err).toContain(`may no longer write sales: ${kiosk.name}\n`);
+  expect(err).toContain(`may no longer keep sales: ${kiosk.name}\n`);
+  expect(err).toContain("Without --mqtt");
+  expect(exitCode).toBe(0);
+  expect(till.admission.rulesOf()?.rules).toMatchObject([{ writers: ["till"], formerKeepers: ["kiosk"] }]);
+  const elsewhere = join(cwd, "copy");
+  mkdirSync(elsewhere);
+  copyFileSync(path, join(elsewhere, "shop.authority"));
+  expect(JSON.parse((await rules(elsewhere, "logs.*", "--days", "7", "--json")).out)).toMatchObject({
+    ...{ serial: 2, delivered: true, lacking: [] },
+    rules: [{ topic: "logs.*" }, { topic: "sales" }],
+  });
+});
+
+test("the 181st mesh revoke reaches the members, and a linked mesh that offers nothing", async () => {
+  const [shop, bank] = [withFullCharter("shop"), create("bank")];
+  const office = await start({ mesh: "shop", type: "office", authority: shop.path });
+  const desk = await start({ mesh: "bank", type: "desk", authority: bank.path });
+  const stolen = await invited(office, "till");
+  office.admission.publish(link(shop, bank, desk, ["office"]));
+  desk.admission.publish(link(bank, shop, office, []));
+  await expect.poll(() => office.directory.size).toBe(2);
+  const flags = ["--seed", office.seed, "--json"];
+  const { exitCode, out } = await mesh(["revoke", stolen.name, "--yes", ...flags], { cwd });
+  expect([exitCode, JSON.parse(out)]).toMatchObject([0, { delivered: true, keptBy: [], untoldMeshes: [] }]);
+  expect([office.admission.isRevoked(stolen.id), desk.stats().sizes.rulesDocuments]).toEqual([true, 1]);
+  expect(JSON.parse((await mesh(["authority", "status", "shop", ...flags], { cwd })).out).revoked).toHaveLength(181);
+  const admitted = await mesh(["admit", stolen.id, "--type", "till", "--mesh", "shop"], { cwd });
+  expect(admitted.err).toContain("MESH_E_PASS_REVOKED");
+});
+
+test("a mesh that is linked later learns the revocations from the first guest, and refuses the revoked node", async () => {
+  const [shop, bank] = [withFullCharter("shop"), create("bank")];
+  const office = await start({ mesh: "shop", type: "office", authority: shop.path });
+  const desk = await start({ mesh: "bank", type: "desk", authority: bank.path });
+  desk.handle("echo", () => ({ body: "here" }));
+  const stolen = await invited(office, "till");
+  const links = link(shop, bank, desk, []);
+  for (const node of [office, stolen]) node.admission.publish(links);
+  desk.admission.publish(link(bank, shop, office, ["desk"]));
+  // A node admits guests once it has compared its links with another member.
+  await invited(desk, "clerk");
+  const call = (node: MeshNode) => node.request(desk.id, "echo", "", { timeoutMs: 2_000 }).then(Boolean, () => false);
+  await expect.poll(() => call(stolen)).toBe(true);
+  const authority = Authority.open(shop.path);
+  authority.revoke(stolen.id);
+  for (const document of authority.removalOf(stolen.id)) office.admission.publish(document);
+  await expect.poll(() => call(office)).toBe(true);
+  await expect.poll(() => call(stolen)).toBe(false);
+});

@@ -1,0 +1,24 @@
+/** Brings rules and pages of revocations to one node with `mesh.rules`. */
+import {
+  decodeRulesExchange,
+  encodeRulesExchange,
+  lackedDocuments,
+  MAX_EXCHANGED_DOCUMENTS,
+  type SignedBytes,
+} from "@meshwork/protocol";
+
+/** Sends a request of `mesh.rules`, and returns the body of the reply. */
+export type AskRules = (body: Uint8Array) => Promise<Uint8Array>;
+
+/** Sends the documents that the node lacks. Returns whether it has all of them afterwards. Rejects if it does not answer. */
+export async function pushRules(ask: AskRules, documents: readonly SignedBytes[]): Promise<boolean> {
+  let has: readonly number[] = [];
+  let lacked: readonly Uint8Array[] | undefined;
+  for (;;) {
+    const sent = lacked?.slice(0, MAX_EXCHANGED_DOCUMENTS) ?? [];
+    ({ has } = decodeRulesExchange(await ask(encodeRulesExchange({ has, documents: sent }))));
+    const before = lacked?.length ?? Number.POSITIVE_INFINITY;
+    lacked = lackedDocuments(documents, has);
+    if (lacked.length === 0 || lacked.length >= before) return lacked.length === 0;
+  }
+}

@@ -1,0 +1,40 @@
+/** A node of the last version without rules is a member of a mesh that has rules, and more revocations than its charter holds. */
+import { randomBytes } from "node:crypto";
+import { dirname, join } from "node:path";
+import { Authority, RulesFile } from "@meshwork/node";
+import { afterEach, expect, test } from "vitest";
+import { mesh } from "../../packages/meshwork/src/testing/command.js";
+import { hasCommit, hostOfCommit } from "../kit/earlier-version.mjs";
+import { temporaryDirectory } from "../kit/leftovers.mjs";
+import { listEachOther } from "../kit/listing.mjs";
+import { Hosts } from "../kit/node-hosts.mjs";
+
+const EARLIER = "45e3e005";
+
+const hosts = new Hosts();
+afterEach(() => hosts.stop());
+
+test("an earlier version stays in a mesh with rules, and mesh rules names it", async ({ skip }) => {
+  if (!hasCommit(EARLIER)) skip(`commit ${EARLIER} is missing`);
+  const program = await hostOfCommit(EARLIER);
+  const authority = Authority.create(join(temporaryDirectory(), "shop.authority"), "shop", "closed");
+  const revoke = () => authority.revocations.add([randomBytes(32).toString("hex")]);
+  new RulesFile(authority).change([{ topic: "sales", days: 30 }]);
+  revoke();
+  const office = await hosts.node({ mesh: "shop", type: "office", authority: authority.path });
+  const invite = () => office.call("invite", { options: { type: "till" } });
+  const old = await (await hosts.spawn({}, undefined, program)).start({ ticket: await invite(), type: "till" });
+  const till = await hosts.node({ ticket: await invite(), type: "till" });
+  await listEachOther([office, old, till]);
+
+  revoke();
+  await office.publish(authority.revocations.pages[0]!);
+  const args = ["rules", "sales", "--writers", "till", "--seed", old.seed, "--json"];
+  const { exitCode, out } = await mesh(args, { cwd: dirname(authority.path) });
+  expect([exitCode, JSON.parse(out)]).toMatchObject([
+    0,
+    { serial: 2, lacking: [{ name: old.name, why: "earlier-version" }] },
+  ]);
+  expect(await till.call("request", { target: old.id, body: "tea" })).toBe("tea");
+  await listEachOther([office, old, till]);
+});
