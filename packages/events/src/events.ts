@@ -27,6 +27,7 @@ import { Groups } from "./groups/groups.js";
 import type { EventsHost, HostClock, PeerCall, PeerHandlers } from "./host.js";
 import { appendValue, encodeValue } from "./programs/append.js";
 import { appendAll } from "./programs/append-all.js";
+import { serveChange } from "./programs/change-request.js";
 import { readNamed } from "./programs/named-reader.js";
 import { type ReadClient, readTopic } from "./programs/read.js";
 import { work } from "./programs/work.js";
@@ -65,7 +66,11 @@ export class Events {
     this.#status = new Status(topics);
     this.#status.add(async (key) => (topics.kept.has(key) ? { groups: await groups.progress.of(key) } : {}));
     const { shares } = this;
-    const { requests, streams } = new TopicPeerHandlers(topics, this.#status);
+    const { requests: ofTopics, streams } = new TopicPeerHandlers(topics, this.#status);
+    const requests: typeof ofTopics = {
+      ...ofTopics,
+      [TOPIC_OPERATIONS.change]: (call) => serveChange(topics, this, call),
+    };
     const all: typeof streams = { ...streams, [TOPIC_OPERATIONS.work]: (...call) => groups.leaders.serve(...call) };
     this.peerHandlers = {
       requests: mapValues(requests, (answer) => (call: PeerCall) => withShare(shares, call, answer)),

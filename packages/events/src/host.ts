@@ -86,6 +86,8 @@ export interface TopicAccess {
   rulesOf(mesh: string): Rules | undefined;
   /** Calls back whenever other rules apply in any mesh. Returns a function that removes the listener. */
   onRulesChange(listener: () => void): () => void;
+  /** Whether the authority itself has signed the pass of a connected node, as it does for its own commands. */
+  isFromAuthority(mesh: string, id: string): boolean;
   /** Returns the pass for the mesh that a node shows now. */
   credentialOf(mesh: string, id: string): Uint8Array | undefined;
   /** Returns the topics that this mesh lets the guest read. */

@@ -33,6 +33,7 @@ export type { Groups, Joining, Membership } from "./groups/groups.js";
 export { Queue } from "./groups/queue.js";
 export type * from "./host.js";
 export type { Notice } from "./notices.js";
+export { changeConsumer } from "./programs/change-request.js";
 export { forEachFailed, forgetConsumer, rewindConsumer, settleFailed } from "./programs/operator.js";
 export { Cursor } from "./state/cursor.js";
 export { CursorFiles, type CursorName, type Epoch, MAX_POSITION_CHARS } from "./state/cursor-files.js";

@@ -4,6 +4,8 @@
  */
 import type { MeshError } from "@meshwork/protocol";
 
+type Types = readonly string[];
+
 export type Notice =
   /** A program has passed options that nothing reads. */
   | { kind: "unknown-options"; call: string; names: readonly string[]; known: readonly string[] }
@@ -22,6 +24,12 @@ export type Notice =
   | { kind: "unproven-events"; topic: string; keeper: string; writer: string; lacks: "pass" | "signature" | "right" }
   /** A member claims to keep a topic that it may not read. */
   | { kind: "false-keeper"; topic: string; keeper: string }
+  /** The option `keep` has these lists, but no signed rule protects the topic. `keeper` is the type of this node. */
+  | { kind: "unsigned-lists"; topic: string; writers: Types | undefined; readers: Types | undefined; keeper: string }
+  /** This node keeps a topic whose rule names only other types as its keepers. */
+  | { kind: "unlisted-keeper"; topic: string; keepers: Types }
+  /** A node has pushed records of groups that only keepers may write. They are left out. */
+  | { kind: "foreign-records"; topic: string; writer: string }
   /** Two processes of one writer give their events the same names, because a running machine was copied. */
   | { kind: "copied-machine"; topic: string; writer: string }
   /** New events fill the topic's limit of bytes within a day. */

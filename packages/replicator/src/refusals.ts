@@ -32,6 +32,10 @@ export function readerRefusalIn(error: unknown): MeshError | undefined {
 export class Refusals {
   readonly #byLane = new Map<string, MeshError>();
 
+  get size(): number {
+    return this.#byLane.size;
+  }
+
   /** Records a keeper's latest answer or error on this lane. Returns whether the keeper refuses. */
   record(lane: LaneKind, keeper: string, error?: unknown): boolean {
     const refusal = refusalIn(error);

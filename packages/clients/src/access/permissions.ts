@@ -1,6 +1,15 @@
 /** What a client may do. */
+
 import type { MeshNode, Target } from "@meshwork/node";
-import { isGroupsTopic, isReservedOperation } from "@meshwork/protocol";
+import { eventsOf } from "@meshwork/node/parts";
+import {
+  FAILED_HEADER,
+  groupOfFailed,
+  isGroupsTopic,
+  isReservedOperation,
+  ownerOfTopic,
+  parseTopicKey,
+} from "@meshwork/protocol";
 import { ClientError } from "../errors.js";
 import type { Client, KnownClients } from "./clients-file.js";
 
@@ -15,27 +24,59 @@ const isMeant = (patterns: readonly string[], name: string): boolean =>
 const VERBS = { append: "append to", read: "read", work: "work in groups of" } as const;
 export type TopicRight = keyof typeof VERBS;
 
-/** `mesh`: as the request names it. Throws MESH_E_FORBIDDEN. */
+const nameIn = (node: MeshNode, topic: string, mesh: string | undefined): string =>
+  mesh === undefined || mesh === node.mesh ? topic : `${mesh}/${topic}`;
+
+/** Whether a pattern stands for a companion, such as `sales.*` for `sales.fraud.failed`, but not for its owner. */
+function lacksOwner(node: MeshNode, patterns: readonly string[], topic: string, mesh: string | undefined): boolean {
+  if (ownerOfTopic(topic, () => true) === undefined || patterns.includes(nameIn(node, topic, mesh))) return false;
+  const { owner } = eventsOf(node).topic(topic, mesh);
+  if (owner === undefined) return false;
+  const { name } = parseTopicKey(owner);
+  return !isMeant(patterns, nameIn(node, name, mesh)) || lacksOwner(node, patterns, name, mesh);
+}
+
+/**
+ * `mesh` is as the request names it. Throws MESH_E_FORBIDDEN. A pattern covers a companion only together with its
+ * owner. Programs also use names such as `orders.payment.failed`, so a stream of such a topic needs `checkOfEvents`.
+ */
 export function checkTopic(
-  node: Pick<MeshNode, "mesh">,
+  node: MeshNode,
   client: Client,
   right: TopicRight,
   topic: string,
   mesh: string | undefined,
 ): void {
-  const name = mesh === undefined || mesh === node.mesh ? topic : `${mesh}/${topic}`;
-  // An event in `mesh.groups.orders` can move the groups and named readers of `orders`. So `*` does not stand for this topic.
+  const name = nameIn(node, topic, mesh);
+  // `mesh.groups.orders` is of no use to programs, so a client appends there only with its exact name.
   const isNamed = right === "append" && isGroupsTopic(topic);
-  if (isNamed ? client.append.includes(name) : isMeant(client[right], name)) return;
-  throw new ClientError(
-    "MESH_E_FORBIDDEN",
-    `${client.name} may not ${VERBS[right]} ${name}, which needs --${right} ${name}`,
-  );
+  if (!(isNamed ? client.append.includes(name) : isMeant(client[right], name))) throw forbidden(client, right, name);
+  if (groupOfFailed(topic) === undefined && lacksOwner(node, client[right], topic, mesh))
+    throw forbidden(client, right, name);
 }
+
+export type EventCheck = (headers: Readonly<Record<string, string>>) => void;
+
+/** Returns a check that throws for each failed event that the client may not see, or undefined if it may see all. */
+export function checkOfEvents(
+  node: MeshNode,
+  client: Client,
+  right: TopicRight,
+  topic: string,
+  mesh: string | undefined,
+): EventCheck | undefined {
+  if (!lacksOwner(node, client[right], topic, mesh)) return undefined;
+  return (headers) => {
+    if (FAILED_HEADER.id in headers) throw forbidden(client, right, nameIn(node, topic, mesh));
+  };
+}
+
+export const forbidden = (client: Client, right: TopicRight, name: string): ClientError =>
+  new ClientError("MESH_E_FORBIDDEN", `${client.name} may not ${VERBS[right]} ${name}, which needs --${right} ${name}`);
 
 /** For streams: the client can have lost its right since it was let in. */
 export function mayStill(
-  node: Pick<MeshNode, "mesh">,
+  node: MeshNode,
   clients: KnownClients,
   client: Client,
   right: TopicRight,

@@ -7,7 +7,7 @@ import type { MeshNode } from "@meshwork/node";
 import { eventsOf } from "@meshwork/node/parts";
 import { isEventId, isGroupName, MAX_BODY_BYTES, type Share } from "@meshwork/protocol";
 import type { KnownClients } from "../access/clients-file.js";
-import { checkTopic, mayStill } from "../access/permissions.js";
+import { checkOfEvents, checkTopic, mayStill } from "../access/permissions.js";
 import { ClientError } from "../errors.js";
 import { answer } from "../http/answer.js";
 import type { Exchange, Parameter, Route } from "../http/route.js";
@@ -116,6 +116,7 @@ export class ClientGroups {
       nameOf: (id) => `${name} ${id}`,
       client: client.name,
       limitMs,
+      check: checkOfEvents(node, client, "work", topic, mesh),
     });
     await program.joined;
     if (!stream.signal.aborted) stream.begin();

@@ -76,7 +76,8 @@ export class LateResults {
   /** Without this check, a misspelt name would begin a new group. */
   async #isStored({ topic, mesh, group, share }: GroupName): Promise<boolean> {
     const records = this.#events.topic(groupsTopicOf(topic), mesh);
-    for await (const _ of records.read({ key: recordKey("group", group), timeoutMs: ASK_MS, share })) return true;
+    for await (const events of records.read({ key: recordKey("group", group), timeoutMs: ASK_MS, share }))
+      if (events.some(({ labels }) => !labels?.isOfProgram)) return true;
     return false;
   }
 }

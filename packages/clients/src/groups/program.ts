@@ -5,8 +5,10 @@
  *
  * Owner: the stream. Bound: `parallel` events.
  */
+
 import type { Groups, Joining, Topic } from "@meshwork/events";
 import type { GroupJob, GroupResult, Share } from "@meshwork/protocol";
+import type { EventCheck } from "../access/permissions.js";
 import { framed, lineOf } from "../topics/event-lines.js";
 import type { EventStream } from "../topics/event-streams.js";
 import type { HeldEvent, HeldEvents } from "./held-events.js";
@@ -30,6 +32,8 @@ export interface ProgramOptions {
   /** The client's name. */
   readonly client: string;
   readonly limitMs: number | undefined;
+  /** The stream ends at the first event for which this throws. */
+  readonly check?: EventCheck | undefined;
 }
 
 export class Program {
@@ -72,7 +76,7 @@ export class Program {
     const { stream, share, held, nameOf, client, limitMs } = this.#options;
     const { id, attempt, body } = job;
     if (stream.signal.aborted) return void answer({ isBack: true });
-    const memory = share.tryHold("memory", JOB_BYTES + body.length);
+    const memory = this.#mayHave(job) ? share.tryHold("memory", JOB_BYTES + body.length) : undefined;
     if (memory === undefined) {
       answer({ isBack: true });
       return void this.#takeNoMore();
@@ -101,6 +105,15 @@ export class Program {
         event.end({ error: `not confirmed within ${limitMs / 1_000} s` });
       }, limitMs).unref();
     void this.#send(job);
+  }
+
+  #mayHave({ headers }: GroupJob): boolean {
+    try {
+      this.#options.check?.(Object.fromEntries(headers));
+      return true;
+    } catch {
+      return false;
+    }
   }
 
   #takeNoMore(): void {

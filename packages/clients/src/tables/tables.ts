@@ -9,7 +9,7 @@ import { isJson, textsOf, withoutSpaces } from "@meshwork/events";
 import type { MeshNode, TopicTable } from "@meshwork/node";
 import { eventsOf } from "@meshwork/node/parts";
 import { isKeyFilter, keyMatcher, MeshError } from "@meshwork/protocol";
-import { checkTopic } from "../access/permissions.js";
+import { checkOfEvents, checkTopic, forbidden } from "../access/permissions.js";
 import { ClientError } from "../errors.js";
 import { answer, COMMON_HEADERS, JSON_TYPE } from "../http/answer.js";
 import { noRoom, textOf } from "../http/body.js";
@@ -170,7 +170,11 @@ export class ClientTables {
   }
 
   #checkRight({ client, params, query }: Exchange, right: "read" | "append"): void {
-    checkTopic(this.#node, client, right, params.topic!, textIn(query, "mesh"));
+    const [topic, mesh] = [params.topic!, textIn(query, "mesh")];
+    checkTopic(this.#node, client, right, topic, mesh);
+    // A table does not tell which of its values are failed events.
+    if (right === "read" && checkOfEvents(this.#node, client, right, topic, mesh))
+      throw forbidden(client, right, topic);
   }
 
   async #with(exchange: Exchange, right: "read" | "append", work: (table: TopicTable) => Promise<void>): Promise<void> {

@@ -5,7 +5,7 @@ import type { MeshNode } from "@meshwork/node";
 import { eventsOf } from "@meshwork/node/parts";
 import { DecodeError, MeshError, type Share } from "@meshwork/protocol";
 import type { KnownClients } from "../access/clients-file.js";
-import { checkTopic, mayStill } from "../access/permissions.js";
+import { checkOfEvents, checkTopic, mayStill } from "../access/permissions.js";
 import { ClientError } from "../errors.js";
 import { answer, COMMON_HEADERS } from "../http/answer.js";
 import type { Exchange, Parameter, Route } from "../http/route.js";
@@ -133,6 +133,7 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
     if (firstId !== undefined) await stream.write(`id: ${firstId}\n\n`);
     await sendEvents(stream, {
       hasMarks: reader !== undefined,
+      check: checkOfEvents(node, client, "read", topic, mesh),
       isRelative: "last" in beginning && beginning.last !== undefined,
       openShare: () => topics.shares.open(share.user),
       read: (reached, signal, own) =>

@@ -1,9 +1,11 @@
 /** Writes the events of a read to a client's stream, as fast as the client takes them. */
+
 import { setTimeout as sleep } from "node:timers/promises";
 import type { ReadEvent } from "@meshwork/events";
 import type { Position } from "@meshwork/log";
 import type { TopicEvent } from "@meshwork/node";
 import type { Share } from "@meshwork/protocol";
+import type { EventCheck } from "../access/permissions.js";
 import { framed, lineOf } from "./event-lines.js";
 import type { EventStream } from "./event-streams.js";
 
@@ -19,6 +21,7 @@ export interface Sending {
   readonly hasMarks: boolean;
   /** Whether the first read begins at a point that moves, such as the last events. It cannot be repeated then. */
   readonly isRelative: boolean;
+  readonly check?: EventCheck | undefined;
   readonly openShare: () => Share;
   /** Begins a read. `reached` is undefined until the client has got an event. */
   readonly read: (reached: Position | undefined, signal: AbortSignal, share: Share) => AsyncIterable<TopicEvent>;
@@ -30,7 +33,7 @@ export interface Sending {
  */
 export async function sendEvents(
   stream: EventStream,
-  { hasMarks, isRelative, openShare, read }: Sending,
+  { hasMarks, isRelative, check, openShare, read }: Sending,
 ): Promise<void> {
   let reached: Position | undefined;
   while (!stream.signal.aborted) {
@@ -45,7 +48,8 @@ export async function sendEvents(
     stream.signal.addEventListener("abort", stop);
     if (reached !== undefined || !isRelative) mayGiveWay();
     try {
-      const isComplete = await sendUntilSlow(read(reached, end.signal, share), stream, hasMarks, share, onSent);
+      const events = read(reached, end.signal, share);
+      const isComplete = await sendUntilSlow(check ? checked(events, check) : events, stream, hasMarks, share, onSent);
       if (isComplete && !end.signal.aborted) return;
     } catch (error) {
       if (stream.signal.aborted || !end.signal.aborted) throw error;
@@ -56,6 +60,13 @@ export async function sendEvents(
     if (end.signal.aborted && !stream.signal.aborted)
       await sleep(PAUSE_MS * (1 + Math.random()), undefined, { ref: false });
     await stream.taken;
+  }
+}
+
+async function* checked(events: AsyncIterable<TopicEvent>, check: EventCheck): AsyncGenerator<TopicEvent> {
+  for await (const event of events) {
+    check(event.headers);
+    yield event;
   }
 }
 

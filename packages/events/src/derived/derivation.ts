@@ -238,6 +238,7 @@ export class Derivation {
       expiresAtMs: event.labels?.expiresAtMs,
       changedAtMs: key === undefined ? undefined : this.#ties.timeOfResult(event),
       source,
+      ...(to.mayBeCompanion && { isOfProgram: true }),
     });
     if (bytes.length > MAX_EVENT_BYTES)
       throw new MeshError("MESH_E_BODY_TOO_LARGE", `${bytes.length} bytes, at most ${MAX_EVENT_BYTES}`);

@@ -58,6 +58,9 @@ export class DerivedTopics {
     if (from.key === to.key) throw new MeshError("MESH_E_BAD_OPTION", `${to.key} cannot be made of itself`);
     if (!hasRoomForLease(to))
       throw new MeshError("MESH_E_BAD_OPTION", `the name ${options.to} is too long for a derived topic`);
+    const refusal = topics.rights.ownRefusal(from.key, "readers") ?? topics.rights.ownRefusal(to.key, "writers");
+    if (refusal !== undefined) throw refusal;
+    if (to.mayBeCompanion) await topics.programs.check(to.key);
     const name = `${from.key} ${to.key}`;
     if (this.#running.has(name))
       throw new MeshError("MESH_E_BAD_ARGUMENT", `this node already derives ${to.key} from ${from.key}`);

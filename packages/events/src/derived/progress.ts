@@ -80,8 +80,8 @@ export class Progress {
     for await (const events of this.#to.read({ ...query, last: 1 })) seen = events.at(-1)!.reached;
     for await (const events of this.checkpoints.read({ ...query, key: settlingKeyOf(this.#from.key) })) {
       for (const { labels } of events) {
-        const { source, changedAtMs = 0 } = labels ?? {};
-        if (source?.topic !== this.#from.key || source.covers === undefined) continue;
+        const { source, changedAtMs = 0, isOfProgram } = labels ?? {};
+        if (source?.topic !== this.#from.key || source.covers === undefined || isOfProgram) continue;
         this.#settledAtMs = Math.max(this.#settledAtMs, changedAtMs);
         const covers = recorded(source.covers, coverGate);
         if (covers !== undefined && seen.contains(covers)) addRecorded(this.settled, source.settles, gate);

@@ -4,10 +4,13 @@ import type { MemberRef } from "../state/record-format.js";
 import type { Topics } from "../topics/topics.js";
 
 /** Returns the id of the keeper that has run longest, among those that can lead. Undefined if there is none. */
-export function leaderOf({ host, kept, keepers }: Topics, key: string): string | undefined {
+export function leaderOf({ host, rights, keepers }: Topics, key: string): string | undefined {
   const { id } = host.self;
   const { startedAtMs = Number.POSITIVE_INFINITY, servesGroups = false } = host.members.byId(id)?.record ?? {};
-  const candidates = [...keepers.leadersOf(key), ...(servesGroups && kept.has(key) ? [{ id, startedAtMs }] : [])];
+  const candidates = [
+    ...keepers.leadersOf(key),
+    ...(servesGroups && rights.isKeeper(key) ? [{ id, startedAtMs }] : []),
+  ];
   return candidates.sort((one, other) => one.startedAtMs - other.startedAtMs || (one.id < other.id ? -1 : 1))[0]?.id;
 }
 

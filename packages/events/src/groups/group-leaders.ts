@@ -51,6 +51,7 @@ export class GroupLeaders {
     topics.removals.addUser(() => {
       for (const led of [...this.#led.values()]) if (topics.removals.refusalOf(led.key)) void this.#end(led);
     });
+    topics.rules.onChange(() => this.#endThoseOfOthers());
   }
 
   sizes(): Record<string, number> {
@@ -65,12 +66,15 @@ export class GroupLeaders {
     if (from.guest !== undefined) throw new MeshError("MESH_E_REFUSED", "groups are for members of the mesh");
     const join = decodeJoinGroup(body);
     // A node asks for a lease on a topic when it is about to write to that topic.
-    rights.check(realms.keyOf(join.topic), from, join.isAlone ? "writers" : "readers");
+    const [key, right] = [realms.keyOf(join.topic), join.isAlone ? "writers" : "readers"] as const;
+    rights.check(key, from, right);
+    const stopWatching = rights.watch(key, from, right, (refusal) => channel.reset(refusal));
     const stop = () => channel.destroy();
     signal.addEventListener("abort", stop);
     try {
       await this.accept(channel, join, from.id, share);
     } finally {
+      stopWatching();
       signal.removeEventListener("abort", stop);
     }
   }
@@ -151,9 +155,14 @@ export class GroupLeaders {
     const before = kind === "updated" ? change.previous.record : undefined;
     if (before?.bootNonce === entry.record.bootNonce && before.servesGroups === entry.record.servesGroups) return;
     for (const { leader } of this.#led.values()) leader.checkAbsent();
-    // A keeper that is short of space goes on leading until another keeper can.
+    this.#endThoseOfOthers();
+  }
+
+  /** A keeper that is short of space goes on leading until another keeper can. */
+  #endThoseOfOthers(): void {
     const { id } = this.#topics.host.self;
-    for (const led of [...this.#led.values()]) if ((leaderOf(this.#topics, led.key) ?? id) !== id) void this.#end(led);
+    for (const led of [...this.#led.values()])
+      if ((leaderOf(this.#topics, led.key) ?? id) !== id || !this.#topics.rights.isKeeper(led.key)) void this.#end(led);
   }
 
   async #end(led: Led): Promise<void> {

@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { forgetConsumer } from "../programs/operator.js";
 import { VirtualMesh, type VirtualNode } from "../testing/index.js";
 
 const keep = ["sales"];
@@ -100,8 +101,7 @@ test("a failing key does not stop other keys, an expired job never runs, and a d
     expect(ran).not.toContain("late");
     expect(ran.filter((text) => text === "10998")).toHaveLength(1);
     await work.close();
-    const records = await office.table("mesh.groups.sales");
-    await records.delete("group/fraud");
+    await forgetConsumer(office, "group", { topic: "sales", group: "fraud", copies: 0 });
     ran.length = 0;
     await office.work("sales", { group: "fraud" }, handler);
     await mesh.until(() => ran.includes("lima 0"));

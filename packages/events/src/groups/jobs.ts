@@ -35,10 +35,14 @@ export function jobOf(event: ReadEvent): LeaderJob {
 
 const OWN: ReadonlySet<string> = new Set(Object.values(HEADER));
 
+/** Programs can append to the topic of failed events, too. */
+export const isFailedEvent = ({ labels, headers }: ReadEvent): boolean =>
+  labels?.isOfProgram !== true && isEventId(headers[HEADER.id] ?? "");
+
 /** Takes an event of the topic of failed events. Returns undefined if a program has appended something else there. */
 export function failedJobOf(event: ReadEvent): (LeaderJob & { readonly isEmpty: boolean }) | undefined {
   const { [HEADER.id]: id, [HEADER.time]: time, [HEADER.expires]: expires, [HEADER.isEmpty]: isEmpty } = event.headers;
-  if (id === undefined || !isEventId(id)) return undefined;
+  if (id === undefined || !isFailedEvent(event)) return undefined;
   return {
     ...jobOf(event),
     id,
@@ -52,7 +56,7 @@ export function failedJobOf(event: ReadEvent): (LeaderJob & { readonly isEmpty: 
   };
 }
 
-/** Any writer can give an event these headers. Returns undefined if the header does not hold a time. */
+/** A writer of an earlier version can give an event these headers. Returns undefined if the header does not hold a time. */
 function timeIn(header = ""): number | undefined {
   return /^[1-9]\d*$/.test(header) && Number(header) <= MAX_TIME_MS ? Number(header) : undefined;
 }

@@ -145,11 +145,18 @@ export class TopicSource implements GroupSource {
     const wanted = relatedTo(await this.#options.topics.at(failed).position(), request);
     for await (const event of this.#events(failed, { after: again, from: "disk", signal })) {
       if (!event.isIn(wanted)) continue;
-      const job = failedJobOf(event);
+      const job = this.#isByKeeper(event) ? failedJobOf(event) : undefined;
       const whole = job?.isEmpty === true ? await this.#withContent(job, signal) : job;
       if (whole === undefined) event.addTo(again);
       else yield whole;
     }
+  }
+
+  /** Another writer may have appended the event before the group existed. */
+  #isByKeeper({ from }: ReadEvent): boolean {
+    const { topics, key } = this.#options;
+    const keepers = topics.rights.pastKeepersOf(key);
+    return keepers === undefined || topics.passes.isAmong(key, from.id, keepers);
   }
 
   /** An event that was too large for the topic of failed events is read from its own topic, if it is still there. */

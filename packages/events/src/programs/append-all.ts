@@ -39,7 +39,7 @@ export async function appendAll(
   // An event that this disk refuses must not reach a keeper, or the count in the error would be wrong.
   const how = { ...copies, series: window, hooks: { staysUntilStored: true } };
   const send = (part: Uint8Array | PackedEvents, count: number, bytes: number) => {
-    if (window.error === undefined) topic.append(part, how, window.add(count, bytes));
+    if (window.error === undefined) topics.programs.append(topic, part, how, window.add(count, bytes));
   };
   const sendAlone = (event: Uint8Array) => {
     // The log would refuse the event, too. But that would withdraw the earlier events that still wait for the disk.

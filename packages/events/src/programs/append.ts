@@ -25,7 +25,8 @@ export function appendValue(
   const copies = options === undefined ? DEFAULT_COPIES : checkedCopies(options);
   const topic = topics.get(name, options?.mesh);
   checkWritable(topic);
-  topic.append(
+  topics.programs.append(
+    topic,
     encodeValue(topics.host, value, options),
     hooks === undefined ? copies : { ...copies, hooks, series },
     done,

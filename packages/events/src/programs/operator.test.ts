@@ -1,6 +1,8 @@
+import { encodeEvent } from "@meshwork/protocol";
 import { expect, test } from "vitest";
 import { VirtualMesh, type VirtualNode } from "../testing/index.js";
 import { textsOf } from "../testing/topic-helpers.js";
+import { appendTo } from "../topics/topic.js";
 import { forEachFailed, rewindConsumer, settleFailed } from "./operator.js";
 
 const KEEP = { keep: ["sales"] };
@@ -43,9 +45,9 @@ test.each(["-1", "1e99", "0.5"])("a forged dead letter with the time %s does not
     const office = mesh.start("office", KEEP);
     const got: string[] = [];
     await office.work("sales", { group: "fraud" }, ({ text }) => void got.push(text()));
-    await office.append("sales.fraud.failed", "odd", {
-      headers: { "failed-event": "a/b/1", "failed-event-time": time },
-    });
+    // The programs of earlier versions append without the label that tells their events from records.
+    const headers = { "failed-event": "a/b/1", "failed-event-time": time };
+    await appendTo(office.events.topic("sales.fraud.failed"), encodeEvent({ body: Buffer.from("odd"), headers }));
     await settleFailed(office, "retry", FRAUD);
     await mesh.until(() => got.includes("odd"));
     expect(office.notices).toEqual([]);

@@ -1,16 +1,20 @@
 /** What `mesh topics` does with a group or named reader. It writes records with the calls of a program. */
+
 import { Position, positionToText, writerOf } from "@meshwork/log";
 import { FAILED_HEADER, failedTopicOf, groupsTopicOf, isEventId, MeshError } from "@meshwork/protocol";
 import type { ReadTopicOptions, TableOptions, TopicEvent, TopicEvents, TopicTable } from "../api/types.js";
+import { isFailedEvent } from "../groups/jobs.js";
 import { GroupPosition } from "../state/group-position.js";
-import { type RecordContent, recordFromJson, recordToJson } from "../state/record-format.js";
+import { type RecordContent, recordToJson } from "../state/record-format.js";
 import { GroupRecords, type RecordKind, recordKey } from "../state/records.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 import { INCLUDE_EXPIRED } from "./read.js";
 
+/** With this option, a change of a table is a record. A command has its own copy of this module, so the symbol is shared. */
+export const AS_OPERATOR: unique symbol = Symbol.for("meshwork.asOperator");
 const WITH_EXPIRED = { [INCLUDE_EXPIRED]: true };
 
-interface Program {
+export interface Program {
   read(topic: string, options: ReadTopicOptions): TopicEvents;
   table(topic: string, options: TableOptions): Promise<TopicTable>;
 }
@@ -117,8 +121,8 @@ class Records {
     this.#change = change;
   }
 
-  get(kind: RecordKind): RecordContent | undefined {
-    return recordFromJson(this.#table.get(recordKey(kind, this.#change.group)), 0);
+  get #options() {
+    return { copies: this.#change.copies, [AS_OPERATOR]: true };
   }
 
   /** Resolves with the sum of all requests to retry or discard. The table holds only the newest one. */
@@ -134,20 +138,22 @@ class Records {
   }
 
   set(kind: RecordKind, content: Parameters<typeof recordToJson>[0]): Promise<void> {
-    const { group, copies } = this.#change;
-    return this.#table.set(recordKey(kind, group), recordToJson(content), { copies });
+    const { group } = this.#change;
+    return this.#table.set(recordKey(kind, group), recordToJson(content), this.#options);
   }
 
   async delete(kind: RecordKind): Promise<void> {
-    const { group, copies } = this.#change;
-    if (this.#table.has(recordKey(kind, group))) await this.#table.delete(recordKey(kind, group), { copies });
+    const key = recordKey(kind, this.#change.group);
+    if (this.#table.has(key) || (await this.sum(kind)).get(key)) await this.#table.delete(key, this.#options);
   }
 
   async forEachFailed(onEvent: (event: ReadEvent) => void): Promise<void> {
     const { topic, group } = this.#change;
     const settled = new Position();
-    for (const record of [this.get("group"), await this.requests()]) settled.merge(record?.again ?? new Position());
+    const ofGroup = (await this.sum("group")).get(recordKey("group", group));
+    for (const record of [ofGroup, await this.requests()]) settled.merge(record?.again ?? new Position());
     const after = positionToText(settled);
-    for await (const event of read(this.#node, failedTopicOf(topic, group), this.#change, { after })) onEvent(event);
+    for await (const event of read(this.#node, failedTopicOf(topic, group), this.#change, { after }))
+      if (isFailedEvent(event)) onEvent(event);
   }
 }

@@ -1,5 +1,7 @@
+import { encodeEvent } from "@meshwork/protocol";
 import { expect, test } from "vitest";
 import { VirtualMesh } from "../testing/index.js";
+import { appendTo } from "../topics/topic.js";
 import { settleFailed } from "./operator.js";
 
 const KEEP = { keep: ["sales"] };
@@ -112,8 +114,9 @@ test("a group from now whose only record is unreadable loses no waiting event", 
   VirtualMesh.test(async (mesh) => {
     const office = mesh.start("office", KEEP);
     await office.append("sales", "tea");
-    // Compaction leaves this state when a program has appended such an event after the group's last record.
-    await office.append("mesh.groups.sales", { done: 7 }, { key: "group/fraud" });
+    // Compaction leaves this state when a program of an earlier version has appended such an event.
+    const unreadable = encodeEvent({ body: Buffer.from('{"done":7}'), key: "group/fraud" });
+    await appendTo(office.events.topic("mesh.groups.sales"), unreadable);
     await mesh.sleep(5_000);
     const texts: string[] = [];
     await office.work("sales", { ...FRAUD, from: "now" }, ({ text }) => void texts.push(text()));

@@ -9,9 +9,11 @@
  * | `again/fraud` | `mesh topics --retry` | the failed events that have to run again, and those that are discarded |
  * | `reader/billing` | the node that reads | the events that are done |
  *
- * An event without a body deletes the group or reader.
+ * An event without a body deletes the group or reader. What a program appends to the topic is not a record.
  */
+
 import { KEEPERS_WORD, type Position, type PositionGate } from "@meshwork/log";
+import { isGroupName } from "@meshwork/protocol";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 import { type RecordContent, recordFromJson } from "./record-format.js";
 
@@ -27,6 +29,8 @@ export interface GroupRecord extends RecordContent {
 }
 
 export const recordKey = (kind: RecordKind, name: string): string => `${kind}/${name}`;
+
+const isRecordKey = (key: string): boolean => isGroupName(/^(?:group|alone|again|reader)\/(.*)$/s.exec(key)?.[1] ?? "");
 
 /** Adds records up, by their key. Owner: whoever reads the records. Bound: the keys that keepers hold. */
 export class GroupRecords {
@@ -73,7 +77,7 @@ export class GroupRecords {
 
   add(event: ReadEvent): void {
     const { key, changedAtMs } = event;
-    if (key === undefined) return;
+    if (key === undefined || event.labels?.isOfProgram || !isRecordKey(key)) return;
     this.latestMs = Math.max(this.latestMs, changedAtMs);
     if (event.labels?.body === undefined) return void this.#delete(key, changedAtMs);
     const found = recordFromJson(jsonIn(event), changedAtMs, this.#gate);

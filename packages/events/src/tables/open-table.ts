@@ -4,10 +4,12 @@
  *
  * Owner: Tables, which ends it with `close` when its last handle closes.
  */
+
 import { type EventName, Position, positionFromText, positionToText } from "@meshwork/log";
 import { encodeEvent, isReservedKey, MeshError, type Share } from "@meshwork/protocol";
 import type { TableOptions, TableSetOptions } from "../api/types.js";
 import type { EventsHost } from "../host.js";
+import { AS_OPERATOR } from "../programs/operator.js";
 import { follow } from "../state/follow.js";
 import { unlessAborted } from "../timers.js";
 import type { ReadQuery } from "../topics/reading/query.js";
@@ -27,6 +29,7 @@ export class OpenTable {
   readonly ready: Promise<void>;
   readonly #host: EventsHost;
   readonly #topic: Topic;
+  readonly #programs: Topics["programs"];
   readonly #share: Share | undefined;
   readonly #stop = new AbortController();
   readonly #catchUp: CatchUp;
@@ -39,6 +42,7 @@ export class OpenTable {
   constructor(topics: Topics, topic: Topic, limits: TableLimits, opening: Opening, fileIsFree?: Promise<void>) {
     this.#host = topics.host;
     this.#topic = topic;
+    this.#programs = topics.programs;
     this.#share = limits.share;
     this.view = new TableView(topics.host, topic.key, limits);
     this.#catchUp = new CatchUp({
@@ -175,7 +179,8 @@ export class OpenTable {
         if (this.#stop.signal.aborted) this.view.restore(change, body?.length ?? 0);
         else this.view.apply(change, body?.length ?? 0);
       };
-      return appendTo(this.#topic, encodeEvent({ ...labels, changedAtMs, body }), { ...copies, hooks: { onStored } });
+      const topic = AS_OPERATOR in options ? this.#topic : this.#programs.viewOf(this.#topic);
+      return appendTo(topic, encodeEvent({ ...labels, changedAtMs, body }), { ...copies, hooks: { onStored } });
     });
   }
 

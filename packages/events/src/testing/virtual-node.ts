@@ -218,6 +218,7 @@ const OPEN_MESH: Omit<EventsHost["access"], "rulesOf" | "onRulesChange"> = {
   meshes: [MESH],
   admissionOf: () => undefined,
   linksOf: () => undefined,
+  isFromAuthority: () => false,
   credentialOf: () => undefined,
   topicsFor: () => [],
   mayKeepFor: () => false,

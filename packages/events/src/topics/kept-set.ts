@@ -7,12 +7,25 @@ import type { KeepLimits } from "../api/types.js";
 export class KeptSet {
   readonly #kept: ReadonlyMap<string, KeepLimits>;
 
-  constructor(mesh: string, kept: ReadonlyMap<string, KeepLimits>) {
+  readonly #ownerOf: (key: string) => string | undefined;
+
+  /** `ownerOf` also knows the companions of MQTT hubs. */
+  constructor(mesh: string, kept: ReadonlyMap<string, KeepLimits>, ownerOf: (key: string) => string | undefined) {
+    this.#ownerOf = ownerOf;
     this.#kept = new Map([...kept].map(([name, limits]) => [`${mesh}/${name}`, limits]));
   }
 
   /** Returns undefined if this node does not keep the topic. */
   limitsOf(key: string): KeepLimits | undefined {
+    const limits = this.#listedLimitsOf(key);
+    // Hubs keep these topics by their own names, but the lists of the owner apply.
+    const owner = limits !== undefined && ownerOfTopic(key) === undefined ? this.#ownerOf(key) : undefined;
+    if (owner === undefined) return limits;
+    const { writers, readers } = this.limitsOf(owner) ?? {};
+    return { ...limits, writers: limits?.writers ?? writers, readers: limits?.readers ?? readers };
+  }
+
+  #listedLimitsOf(key: string): KeepLimits | undefined {
     const own = this.#kept.get(key);
     const owner = own === undefined ? ownerOfTopic(key) : undefined;
     const ofOwner = owner === undefined ? undefined : this.limitsOf(owner);

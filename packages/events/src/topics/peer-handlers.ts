@@ -6,9 +6,13 @@
  */
 import { memoryOf, writerOf } from "@meshwork/log";
 import {
+  decodeEvent,
   decodeTopicCompare,
   decodeTopicGive,
   decodeTopicRead,
+  EVENT_LIMITS,
+  encodeEvent,
+  labelsForHeaders,
   MeshError,
   NotOffered,
   type Share,
@@ -18,7 +22,7 @@ import type { Channel, Receiver } from "@meshwork/replicator";
 import type { Peer } from "../host.js";
 import { every } from "../timers.js";
 import { TopicRefusal } from "./access/refusal.js";
-import { tenantOf } from "./keys.js";
+import { meshOf, realmOf, tenantOf } from "./keys.js";
 import { pacedPush } from "./paced-push.js";
 import type { SharedCall } from "./peer-share.js";
 import type { Status } from "./status.js";
@@ -75,7 +79,7 @@ export class TopicPeerHandlers {
   }
 
   async #acceptPush(stream: Channel, call: SharedCall): Promise<void> {
-    const { realms, rights, passes, receivers, claims } = this.#topics;
+    const { realms, rights, passes, receivers, claims, intake } = this.#topics;
     const { body, from, signal, share } = call;
     const { topic: name, starts: offered, source } = decodeTopicGive(body);
     const key = realms.keyFor(from, name, "write");
@@ -89,17 +93,20 @@ export class TopicPeerHandlers {
       share.hold("overhead", memoryOf(theirs));
       // The pass of a new writer is stored with its first event instead.
       if (replica.hasEventsOf(from.id)) passes.remember(key, from.id);
-      const [channel, receive] = pacedPush(stream, receivers.forWriter(key, call), share, replica.log);
+      const guarded = intake.guarded(key, from, replica.log, receivers.forWriter(key, call));
+      const [channel, receive] = pacedPush(stream, guarded, share, replica.log);
       const claim = source === undefined ? undefined : claims.take(key, source, channel.reset);
       const receiveClaimed: Receiver | undefined =
         claim && ((batches, store) => receive(batches, (admitted) => claim.write(() => store(admitted))));
       signal.addEventListener("abort", channel.destroy);
+      const stopWatching = rights.watch(key, from, "writers", channel.reset);
       try {
         if (claim !== undefined) await claim.ready();
         await share.turn();
         share.checkOpen();
         await replica.server.acceptPush(channel, theirs, from.id, receiveClaimed ?? receive);
       } finally {
+        stopWatching();
         claim?.release();
         signal.removeEventListener("abort", channel.destroy);
       }
@@ -120,9 +127,13 @@ export class TopicPeerHandlers {
       });
       await share.turn();
       const tracker = replica.activity?.track({ id: from.id, name: from.name, client, isLive: live });
+      const stopWatching = rights.watch(key, from, "readers", (refusal) => channel.reset(refusal));
       try {
+        // A new rule may have arrived while the read has waited for its turn.
+        rights.check(key, from, "readers");
         await replica.server.read(channel, body, signal, tracker, share);
       } finally {
+        stopWatching();
         stopCheckingOffer?.();
         stopRedirecting();
         tracker?.onEnd();
@@ -187,24 +198,47 @@ export class TopicPeerHandlers {
 
   /** This keeper appends for a member without a disk. Otherwise each run of that member would be a new writer. */
   async #appendFor({ body, from, share }: SharedCall): Promise<Uint8Array> {
-    const { realms, rights, kept, reserve } = this.#topics;
-    const { topic: name, starts: event } = decodeTopicGive(body);
+    const { realms, rights, reserve, programs, intake } = this.#topics;
+    const { topic: name, starts: given } = decodeTopicGive(body);
     const key = realms.keyOf(name);
-    if (from.guest !== undefined || !kept.has(key))
+    if (from.guest !== undefined || !rights.isKeeper(key))
       throw new MeshError("MESH_E_REFUSED", `this node does not keep ${key} for you`);
-    const refusal = rights.refusalOf(key, from, "writers");
+    const isOperator = rights.ruleOf(key) !== undefined && this.#isFromAuthority(key, from);
+    const refusal = isOperator ? undefined : rights.refusalOf(key, from, "writers");
     if (refusal !== undefined) throw new NotOffered(refusal);
-    await reserve.check();
     const topic = this.#topics.at(key);
+    const event = this.#labelled(key, given, from);
+    await reserve.check();
     await topic.claim(share);
     const hold = await share.account.queue("diskQueue", event.length);
     // The log holds a copy of the event.
     const copy = share.account.count("memory", event.length);
-    const { n } = await appendTo(topic, new Uint8Array(event)).finally(() => {
+    const append = () => appendTo(programs.viewOf(topic), event);
+    try {
+      return asJson((await intake.forAppend(key, from, event.length, append)).n);
+    } catch (error) {
+      const { code, detail } = error as MeshError;
+      throw code === "MESH_E_NOT_ADMITTED" ? new NotOffered(detail) : error;
+    } finally {
       hold.release();
       copy.release();
-    });
-    return asJson(n);
+    }
+  }
+
+  #isFromAuthority(key: string, { id }: Peer): boolean {
+    return this.#topics.host.access.isFromAuthority(meshOf(key), id);
+  }
+
+  /** Readers trust the type of a writer in a closed mesh, so there the event says for whom the keeper has appended it. */
+  #labelled(key: string, given: Uint8Array, from: Peer): Uint8Array {
+    const { body, key: name, headers, expiresAtMs, changedAtMs } = decodeEvent(given);
+    const event = { body: body && new Uint8Array(body), key: name, headers, expiresAtMs, changedAtMs };
+    if (!this.#topics.realms.isClosed(realmOf(key)) || this.#isFromAuthority(key, from))
+      return encodeEvent({ ...event, ...labelsForHeaders(headers) });
+    // Readers get the label as one more header.
+    if (Object.keys(headers ?? {}).length >= EVENT_LIMITS.headers)
+      throw new MeshError("MESH_E_REFUSED", `the event has more than ${EVENT_LIMITS.headers - 1} headers`);
+    return encodeEvent({ ...event, appendedFor: from.id });
   }
 }
 

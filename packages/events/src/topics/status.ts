@@ -6,7 +6,7 @@
 import { positionToText } from "@meshwork/log";
 import { isGroupsTopic, type TopicFigures, type TopicStatus } from "@meshwork/protocol";
 import { figuresOf, mostImportant, type TopicUsers } from "./figures/topic-figures.js";
-import { meshOf } from "./keys.js";
+import { meshOf, realmOf } from "./keys.js";
 import type { Topics } from "./topics.js";
 
 /** Tells who uses the topic with this key. */
@@ -38,7 +38,19 @@ export class Status {
     await replica.awaitConfirmation();
     const position = positionToText(log.seen);
     const { groups = [] } = keeps ? await this.#usersOf(key) : {};
-    return { keeps, bytes: log.bytes, waiting: keeps ? 0 : unconfirmed.count, position, troubles, groups };
+    const status = { keeps, bytes: log.bytes, waiting: keeps ? 0 : unconfirmed.count, position, troubles, groups };
+    const isProven = keeps && this.#topics.realms.isClosed(realmOf(key));
+    return isProven ? { ...status, writerTypes: await this.#writerTypesOf(key) } : status;
+  }
+
+  /** A rule applies to the companions, too. Readers write the records of groups, so those do not count. */
+  async #writerTypesOf(key: string): Promise<readonly string[]> {
+    const { folders, replicas, rules, passes } = this.#topics;
+    const isPart = (each: string) => each === key || (!isGroupsTopic(each) && rules.ownerOf(each) === key);
+    const writers = new Set<string>();
+    for (const each of (await folders.keysIn(realmOf(key))).filter(isPart))
+      for (const writer of (await replicas.open(each)).log.held.writers) writers.add(writer);
+    return passes.typesOf(key, writers);
   }
 
   /** Returns the figures of the topics of the node's own mesh. */

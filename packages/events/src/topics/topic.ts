@@ -10,8 +10,10 @@ import {
   type PositionGate,
   writerOf,
 } from "@meshwork/log";
-import { MeshError, parseTopicKey, type Share } from "@meshwork/protocol";
+import { MeshError, ownerOfTopic, parseTopicKey, type Share } from "@meshwork/protocol";
 import type { Appending } from "@meshwork/replicator";
+import type { TopicRights } from "./access/rights.js";
+import type { TopicRules } from "./access/topic-rules.js";
 import type { KeptSet } from "./kept-set.js";
 import { tenantOf } from "./keys.js";
 import type { ReadQuery } from "./reading/query.js";
@@ -30,6 +32,10 @@ export interface Topic {
   readonly name: string;
   /** Whether this node is a keeper of the topic. */
   readonly isKept: boolean;
+  /** Whether the topic has the name of a companion, at this node or at a hub with another topic for its messages. */
+  readonly mayBeCompanion: boolean;
+  /** The key of the topic to which this one belongs, or undefined. */
+  readonly owner: string | undefined;
   /**
    * Stores an event that `encodeEvent` has written, and calls `done` with the name of the event. Promises would take
    * most of the time of a program that appends very many events. Other callers use `appendTo`.
@@ -64,7 +70,7 @@ export interface OwnEvent {
 export const WITHOUT_COPIES: Appending = { copies: 0, timeoutMs: 10_000 };
 
 /** Like `Topic.append`, but with a promise. */
-export function appendTo(topic: Topic, event: Uint8Array, how = WITHOUT_COPIES): Promise<EventName> {
+export function appendTo(topic: Pick<Topic, "append">, event: Uint8Array, how = WITHOUT_COPIES): Promise<EventName> {
   return new Promise((resolve, reject) => {
     topic.append(event, how, (error, incarnation, n) =>
       error === undefined ? resolve({ incarnation, n }) : reject(error),
@@ -84,12 +90,15 @@ export interface TopicParts {
   readonly readings: Readings;
   readonly replicas: Replicas;
   readonly kept: KeptSet;
+  readonly rights: TopicRights;
+  readonly rules: TopicRules;
 }
 
 export class TopicHandle implements Topic {
   readonly key: string;
   readonly mesh: string;
   readonly name: string;
+  readonly mayBeCompanion: boolean;
   readonly #parts: TopicParts;
 
   constructor(key: string, parts: TopicParts) {
@@ -97,11 +106,18 @@ export class TopicHandle implements Topic {
     this.key = key;
     this.mesh = mesh;
     this.name = name;
+    this.mayBeCompanion = ownerOfTopic(key, () => true) !== undefined;
     this.#parts = parts;
   }
 
   append(event: Uint8Array | PackedEvents, how: Appending, done: Appended): void {
-    this.#parts.appends.add(this.key, event, how, done);
+    const refusal = this.#parts.rights.ownRefusal(this.key, "writers");
+    if (refusal === undefined) this.#parts.appends.add(this.key, event, how, done);
+    else void Promise.resolve().then(() => done(refusal, "", 0));
+  }
+
+  get owner(): string | undefined {
+    return this.#parts.rules.ownerOf(this.key);
   }
 
   get isKept(): boolean {

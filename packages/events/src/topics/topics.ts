@@ -18,6 +18,9 @@ import { TopicRights } from "./access/rights.js";
 import { Tenants } from "./access/tenants.js";
 import { TopicRules } from "./access/topic-rules.js";
 import { WriterPasses } from "./access/writer-passes.js";
+import { CompanionIntake } from "./companions/companion-intake.js";
+import { FamilyBytes } from "./companions/family-bytes.js";
+import { ProgramEvents } from "./companions/program-events.js";
 import { Keepers } from "./keepers.js";
 import { covers, KeptSet } from "./kept-set.js";
 import { meshOf, realmOf } from "./keys.js";
@@ -45,6 +48,8 @@ export interface TopicsOptions {
 }
 
 const MAX_CACHED_HANDLES = 100;
+/** A node that has just joined gets the rules within this time. */
+const RULES_MS = 2_000;
 const TICK_MS = 10_000;
 /** The node checks for deleted files on every sixth tick. */
 const CHECK_FILES_EVERY = 6;
@@ -65,6 +70,9 @@ export class Topics {
   readonly removals: Removals;
   readonly readings: Readings;
   readonly claims = new Claims();
+  readonly family: FamilyBytes;
+  readonly programs = new ProgramEvents(this);
+  readonly intake = new CompanionIntake(this);
   readonly #linked: LinkedTopics;
   readonly #parts: TopicParts;
   /** Caches topics of the node's own mesh by name, because every append needs one. */
@@ -73,13 +81,15 @@ export class Topics {
   readonly #openingToPush = new Set<Promise<unknown>>();
   readonly #stopTicking: () => void;
   #ticks = 0;
+  #cancelReport = () => {};
 
   /** Each part needs only those above it, or gets a function that runs later. */
   constructor(host: EventsHost, { keep, keeperTypes, mqttTopic, fileBytes }: TopicsOptions) {
     const rules = new TopicRules(host, mqttTopic);
-    const kept = new KeptSet(host.self.mesh, keep);
+    const kept = new KeptSet(host.self.mesh, keep, (key) => rules.ownerOf(key));
+    const family = new FamilyBytes(kept, rules);
     const realms = new TopicRealms(host);
-    const rights = new TopicRights({ host, kept, realms, keeperTypes });
+    const rights = new TopicRights({ host, kept, realms, rules, keeperTypes });
     const passes = new WriterPasses({ host, realms, rights });
     const folders = new TopicFolders(host, realms);
     const tenants = new Tenants({ host, realms, folders });
@@ -92,18 +102,27 @@ export class Topics {
       shares: host.shares,
       create: (key) => Replica.open(key, context),
       refusalOf: (key) => this.removals.refusalOf(key),
+      isCompanion: (key) => rules.ownerOf(key) !== undefined,
     });
     this.removals = new Removals({ host, rules, folders, replicas, onRemoved: () => void this.#openForRules() });
-    const receivers = new Receivers({ host, kept, realms, passes, tenants, reserve, share, replicas });
+    const receivers = new Receivers({ host, kept, realms, rights, passes, tenants, reserve, share, replicas });
     const keepers = new Keepers(host, rights, (name) => void this.#keepersChanged(name));
     const context: ReplicaContext = {
-      ...{ host, kept, realms, rules, passes, folders, keepers, fileBytes },
+      ...{ host, kept, realms, rules, family, passes, folders, keepers, fileBytes },
       ownBytes: ownBytesOn(host.diskAt("")),
       receiverOf: (key, keeper) => receivers.forKeeper(key, keeper),
       onOwnEventsRestored: (key) => replicas.ownEventsRestored(key),
     };
-    const readings = new Readings({ host, kept, tenants, linked, replicas });
-    this.#parts = { self: host.self.id, appends: new Appends(replicas, linked), readings, replicas, kept };
+    const readings = new Readings({ host, kept, rights, tenants, linked, replicas });
+    this.#parts = {
+      self: host.self.id,
+      appends: new Appends(replicas, linked),
+      readings,
+      replicas,
+      kept,
+      rights,
+      rules,
+    };
     this.host = host;
     this.kept = kept;
     this.realms = realms;
@@ -117,6 +136,7 @@ export class Topics {
     this.folders = folders;
     this.replicas = replicas;
     this.readings = readings;
+    this.family = family;
     this.#linked = linked;
     this.removals.addUser(() => readings.endDeleted((key) => this.removals.refusalOf(key)));
     rules.onChange(() => this.#applyRules());
@@ -141,10 +161,14 @@ export class Topics {
   async start(): Promise<void> {
     const mistake = this.rights.mistakeIn(this.host.self.mesh);
     if (mistake !== undefined) this.#cannotKeep(mistake);
+    if (this.kept.names.length > 0)
+      this.#cancelReport = this.host.clock.inBackground(RULES_MS, () => this.rights.reportGaps());
     // Large logs take seconds to open. Calls wait for them, and after a failure the next call tries again.
     for (const key of this.kept.named) this.replicas.open(key).catch((error) => this.#cannotKeep(error));
     const keys = await this.folders.keys();
     this.replicas.inherit(keys);
+    // The limit of a topic also counts those of its companions that nobody uses now.
+    for (const key of keys) if (this.family.sharedOwnerOf(key) !== undefined) this.#openToPush(key);
     for (const key of keys) if (this.realms.isRemote(key) || this.keepers.of(key).length > 0) this.#openToPush(key);
     if (this.removals.isBusy || this.host.access.meshes.some((mesh) => this.host.access.rulesOf(mesh)))
       this.#applyRules();
@@ -154,6 +178,7 @@ export class Topics {
     this.removals.apply();
     for (const { ruleDays } of this.replicas.opened) ruleDays.check();
     void this.#openForRules();
+    void this.#applyRights();
   }
 
   /** Opens the kept topics whose names are free again, and those in which events may have to expire. */
@@ -186,6 +211,20 @@ export class Topics {
       if (covers(name, replica.key) && !replica.isRemote) replica.setKeepers(this.keepers.of(replica.key));
     for (const key of await this.folders.keysIn(realmOf(name)))
       if (covers(name, key) && this.keepers.of(key).length > 0 && (await this.folders.has(key))) this.#openToPush(key);
+  }
+
+  async #applyRights(): Promise<void> {
+    this.rights.reportGaps();
+    this.readings.endForbidden();
+    for (const replica of this.replicas.opened) {
+      if (replica.isRemote) continue;
+      // A keeper that has refused this node is asked again at once, like a new one.
+      if (replica.replicator.refusals.size > 0) replica.setKeepers([]);
+      replica.setKeepers(this.keepers.of(replica.key));
+    }
+    // A topic may have its first allowed keeper now. If the disk is gone, the next append fails with the reason.
+    for (const key of await this.folders.keys().catch(() => []))
+      if (this.keepers.of(key).length > 0 && this.replicas.ready(key) === undefined) this.#openToPush(key);
   }
 
   #tick(): void {
@@ -232,6 +271,7 @@ export class Topics {
   async close(): Promise<void> {
     this.readings.close();
     this.#stopTicking();
+    this.#cancelReport();
     this.rules.stop();
     this.keepers.stop();
     await Promise.all([this.removals.close(), this.replicas.close()]);

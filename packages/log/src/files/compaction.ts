@@ -195,11 +195,15 @@ class NewestEvents {
     const number = role === "elsewhere" ? ELSEWHERE : this.#addCandidate(batch, role === "young");
     let n = first;
     for (const event of eventsOf(batch)) {
-      const { key, changedAtMs = timeMs, source } = isLabelled(event) ? decodeEvent(event) : {};
+      const { key, changedAtMs = timeMs, source, isOfProgram } = isLabelled(event) ? decodeEvent(event) : {};
       if (source !== undefined) this.#recordDerived(source, key, number);
       // Tables ignore impossible times.
       if (key === undefined || changedAtMs > MAX_TIME_MS) this.#keep(number, 1);
-      else this.#recordChange(key, { changedAtMs, id: `${id}/${incarnation}/${n}`, batch: number });
+      else {
+        // An event of a program must not replace one of the product's own records.
+        const name = isOfProgram ? `\0${key}` : key;
+        this.#recordChange(name, { changedAtMs, id: `${id}/${incarnation}/${n}`, batch: number });
+      }
       n++;
     }
   }

@@ -150,6 +150,7 @@ export class StoredValues {
     const { isPrivate = false, self } = this.#options;
     for (const event of events) {
       const { key, labels, changedAtMs, id, from } = event;
+      if (labels?.isOfProgram) continue;
       const counts = !isPrivate || (from.id === self && labels?.changedAtMs !== undefined);
       const content = counts ? this.#large.decode(event) : undefined;
       if (key !== undefined && content !== undefined)

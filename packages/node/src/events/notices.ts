@@ -55,9 +55,28 @@ export function showNotice(node: Reporter, notice: Notice): void {
     }
     case "false-keeper": {
       const { topic, keeper } = notice;
-      const why = `${keeper} says that it keeps ${topic}, which it may not read, so other nodes give it their events; remove it, or name the types of your keepers to all nodes (MESH_KEEPER_TYPES)`;
+      const why = `${keeper} says that it keeps ${topic}, which it may not read, so other nodes give it their events; remove it, or name the types of your keepers in a rule (mesh rules) or to all nodes (MESH_KEEPER_TYPES)`;
       const error = new MeshError("MESH_E_NOT_ADMITTED", why);
       return void peerWarnings.warnOnce("false keeper", `${name} ${topic} ${keeper}`, error);
+    }
+    case "unsigned-lists": {
+      const { topic, writers, readers, keeper } = notice;
+      const lists = Object.entries({ writers, readers, keepers: [keeper] });
+      const flags = lists.flatMap(([right, types]) => (types?.length ? `--${right} ${types.join(",")}` : []));
+      const command = `mesh rules ${parseTopicKey(topic).name.replace("*", "'*'")} ${flags.join(" ")}`;
+      const why = `keep: the lists of ${topic} protect little, because any member can become a keeper; sign them where the authority is: ${command}`;
+      return void warnOnce(`unsigned ${name} ${topic}`, new MeshError("MESH_E_BAD_OPTION", why));
+    }
+    case "unlisted-keeper": {
+      const { topic, keepers } = notice;
+      const why = `keep: the rule for ${topic} names only ${keepers.join(", ")} as keepers, so no other node uses this one`;
+      return void warnOnce(`unlisted ${name} ${topic}`, new MeshError("MESH_E_NOT_ADMITTED", why));
+    }
+    case "foreign-records": {
+      const { topic, writer } = notice;
+      const why = `${writer} has sent records of ${topic} that only keepers may write; they are left out`;
+      const error = new MeshError("MESH_E_NOT_ADMITTED", why);
+      return void peerWarnings.warnOnce("foreign records", `${name} ${topic} ${writer}`, error);
     }
     case "copied-machine": {
       const { topic, writer } = notice;

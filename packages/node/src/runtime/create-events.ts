@@ -34,9 +34,9 @@ export interface EventsLinks {
 }
 
 export function createEvents(parts: NodeParts, links: EventsLinks): Events {
-  const { keep, keeperTypes } = parts.options;
+  const { keep, keeperTypes, mqttTopic } = parts.options;
   watchHttpRequests();
-  const events = new Events(hostOf(parts, links), { keep, keeperTypes });
+  const events = new Events(hostOf(parts, links), { keep, keeperTypes, mqttTopic });
   const { requests, streams } = events.peerHandlers;
   for (const [operation, answer] of Object.entries(requests)) links.handlers.register(operation, answer);
   for (const [operation, serve] of Object.entries(streams))
@@ -100,6 +100,7 @@ function accessOf({ identity, admissions, transport, topics }: NodeParts, links:
     linksOf: (mesh) => admissions.links.of(mesh),
     rulesOf: (mesh) => admissions.of(mesh)?.rules,
     onRulesChange: (listener) => admissions.onRulesChange(listener),
+    isFromAuthority: (mesh, id) => admissions.isFromAuthority(mesh, id, transport.peer(id)?.hello),
     credentialOf: (mesh, id) => {
       if (id === identity.id) return admissions.passOf(mesh);
       // Guests and visitors that append have no record in the directory.

@@ -39,6 +39,7 @@ const TABLE = {
   stored: { what: "memory of topics, tables, sessions, retained messages, readers and idempotency keys", isBytes: true, total: 4 * GIB, partOfMemory: 1 / 4, least: MIB },
 
   topics: { what: "topics with events on this disk", perUser: 1_000, total: 2_000, within: { pool: "stored", bytes: 32 * KIB } },
+  companionTopics: { what: "topics that belong to another one, such as those of failed events", perUser: 1_000, total: 2_000, within: { pool: "stored", bytes: 32 * KIB } },
   topicFigures: { what: "questions for the figures of topics that are being answered (further ones wait)", perUser: 2, total: 64 },
   topicOpenings: { what: "topics that are being opened for other nodes (further ones wait)", perUser: 16, total: 512 },
   groups: { what: "groups that this keeper leads", perUser: 1_000, total: 2_000, ...each(64 * KIB) },

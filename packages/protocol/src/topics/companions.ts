@@ -19,7 +19,7 @@ import { isOperationName, patternOf } from "../names.js";
 
 const GROUPS = "mesh.groups.";
 const FAILED = ".failed";
-const OF_GROUP = /^(.+)\.[a-z0-9][a-z0-9_-]*\.failed$/;
+const OF_GROUP = /^(.+)\.([a-z0-9][a-z0-9_-]*)\.failed$/;
 const OF_MQTT = /^(.+)\.(retained|sessions)$/;
 export const DEFAULT_MQTT_TOPIC = "devices";
 const GROUP = /^[a-z0-9][a-z0-9_-]{0,31}$/;
@@ -40,6 +40,10 @@ export function groupsTopicOf(topic: string): string {
 
 export const failedTopicOf = (topic: string, group: string): string => `${topic}.${group}${FAILED}`;
 export const isGroupsTopic = (topic: string): boolean => !topic.includes("@") && split(topic)[1].startsWith(GROUPS);
+
+/** Returns the group whose failed events a topic of this name holds, or undefined. */
+export const groupOfFailed = (topic: string): string | undefined =>
+  isGroupsTopic(topic) ? undefined : OF_GROUP.exec(topic)?.[2];
 
 /** Headers of an event that was set aside. */
 export const FAILED_HEADER = {

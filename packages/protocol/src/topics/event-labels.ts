@@ -1,6 +1,9 @@
 /** An event of a kept topic can have labels besides its body. labelled-event.ts encodes and decodes such events. */
 import type { EventSource } from "./derived-event.js";
 
+/** Readers and workers see the label `appendedFor` as this header. */
+export const APPENDED_FOR_HEADER = "appended-for";
+
 export interface EventLabels {
   readonly key?: string | undefined;
   readonly headers?: Readonly<Record<string, string>> | undefined;

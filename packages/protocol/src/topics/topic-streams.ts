@@ -32,6 +32,8 @@ export const TOPIC_OPERATIONS = {
   activity: "mesh.topic.activity",
   /** A program takes part in a group, whose events this keeper hands out (`group-work.ts`). */
   work: "mesh.topic.work",
+  /** Under a rule, an operator asks a keeper to change a group or a named reader. */
+  change: "mesh.topic.change",
 } as const;
 
 const LENGTH_BYTES = 4;
@@ -52,6 +54,8 @@ export interface TopicStatus {
   readonly troubles?: readonly KeeperTrouble[];
   /** Of keepers. */
   readonly groups?: readonly GroupFigures[];
+  /** A keeper in a closed mesh names the types whose events it has, so that a new rule can keep them readable. */
+  readonly writerTypes?: readonly string[];
 }
 
 /** How far a group or a named reader of a topic is. */

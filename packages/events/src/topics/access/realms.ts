@@ -12,7 +12,14 @@
  * Each side of a link may name the other side as it likes. In the second and third row, signatures therefore name the
  * key of the keepers' authority. In the last row, `@peru` is what peru calls itself in the signatures of its members.
  */
-import { type Admission, type DirectoryEntry, isTopicName, MeshError, parseKeptName } from "@meshwork/protocol";
+import {
+  type Admission,
+  type DirectoryEntry,
+  decodePass,
+  isTopicName,
+  MeshError,
+  parseKeptName,
+} from "@meshwork/protocol";
 import type { EventsHost, Peer, TopicAccess } from "../../host.js";
 import { describe } from "../../values/user-values.js";
 import { meshOf, nameOf, tenantOf } from "../keys.js";
@@ -22,11 +29,15 @@ export class TopicRealms {
   readonly #access: TopicAccess;
   readonly #ownMesh: string;
   readonly #ownType: string;
+  readonly #ownId: string;
+  /** Each append under a rule asks for the type of this node. */
+  readonly #namesType = new WeakMap<Uint8Array, boolean>();
 
   constructor({ self, access }: EventsHost) {
     this.#access = access;
     this.#ownMesh = self.mesh;
     this.#ownType = self.type;
+    this.#ownId = self.id;
   }
 
   /**
@@ -108,6 +119,14 @@ export class TopicRealms {
     const { id, type, credential } = record;
     const standing = admission.standingOf({ id, role: "member", type, credential });
     return standing.admitted && (standing.pass?.types.length ?? 0) > 0 ? type : undefined;
+  }
+
+  /** Like `provenTypeOf`, for this node. Until it has its pass, the node believes its own type. */
+  ownTypeIn(mesh: string): string | undefined {
+    const pass = this.#access.credentialOf(mesh, this.#ownId);
+    if (pass === undefined) return this.#ownType;
+    if (!this.#namesType.has(pass)) this.#namesType.set(pass, decodePass(pass).types.length > 0);
+    return this.#namesType.get(pass) ? this.#ownType : undefined;
   }
 
   /** Returns the admission of the mesh whose members write to the realm. */

@@ -13,6 +13,7 @@ import type { SharedCall } from "../peer-share.js";
 import type { DiskReserve, TenantShare } from "../storage/disk-space.js";
 import type { Replicas } from "../storage/replicas.js";
 import type { TopicRealms } from "./realms.js";
+import type { TopicRights } from "./rights.js";
 import type { Tenants } from "./tenants.js";
 import type { WriterPasses } from "./writer-passes.js";
 
@@ -20,6 +21,7 @@ export interface ReceiversOptions {
   readonly host: EventsHost;
   readonly kept: KeptSet;
   readonly realms: TopicRealms;
+  readonly rights: TopicRights;
   readonly passes: WriterPasses;
   readonly tenants: Tenants;
   readonly reserve: DiskReserve;
@@ -47,7 +49,7 @@ export class Receivers {
 
   /** Returns the receiver for events that a peer pushes: its own, and those of a topic that it has stopped keeping. */
   forWriter(key: string, { from, signal, share }: SharedCall): Receiver {
-    const { host, realms, passes, tenants, kept, replicas } = this.#options;
+    const { host, realms, rights, passes, tenants, kept, replicas } = this.#options;
     const sender = { id: from.id, name: from.name ?? from.id };
     const topic = realms.signedNameOf(key);
     // Once a signature and the pass of the peer's incarnation are verified, the connection proves who sends its further
@@ -56,6 +58,8 @@ export class Receivers {
     const isProven = ({ id, incarnation }: Batch) => id === from.id && incarnation === provenIncarnation;
     const prove = async (batches: readonly Batch[]): Promise<readonly Batch[]> => {
       const own = batches.filter(({ id }) => id === from.id);
+      // The events of a former writer stay readable, but it adds no new ones.
+      if (own.length > 0) rights.check(key, from, "writers");
       const unproven = own.filter(({ incarnation }) => incarnation !== provenIncarnation);
       if (!areSigned(topic, unproven, host.self.verify))
         throw new MeshError("MESH_E_REFUSED", "events with a wrong signature");

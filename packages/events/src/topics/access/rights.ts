@@ -1,29 +1,33 @@
 /**
- * Says which members may write and read the topics that this node keeps. The lists `writers` and `readers` of the
- * option `keep` name types, and a member's pass proves its type.
+ * Says which members may write, read and keep a topic. Rights name types, and a member's pass proves its type. They
+ * come from two places, and a member needs the permission of both:
  *
- * 1. Without a list, all members may write and read.
- * 2. The keeper's own type may always do both, because other keepers copy the topic from it.
- * 3. In an open mesh, no member proves a type. A list then lets in no other node at all.
- * 4. A node pushes its events only to keepers that may read them, as far as it knows.
+ * 1. The signed rule of the topic, which every node knows and enforces. An open mesh proves no types, so it has none.
+ * 2. The options `keep` and `keeperTypes`, which only this node knows. The keeper's own type may always write and read,
+ *    because other keepers copy the topic from it. In an open mesh, such a list lets in no other node at all.
  */
-import { type DirectoryEntry, MeshError } from "@meshwork/protocol";
+import { type DirectoryEntry, isGroupsTopic, MeshError, type Rule } from "@meshwork/protocol";
 import type { EventsHost, Peer } from "../../host.js";
 import type { KeptSet } from "../kept-set.js";
-import { realmOf } from "../keys.js";
+import { meshOf, realmOf } from "../keys.js";
 import type { TopicRealms } from "./realms.js";
 import { TopicRefusal } from "./refusal.js";
-
-const RIGHTS = ["writers", "readers"] as const;
-type Right = (typeof RIGHTS)[number];
+import { RIGHTS, type Right, type TopicKind, typesThatKept, typesThatWrote, typesWith } from "./rule-rights.js";
+import type { TopicRules } from "./topic-rules.js";
 
 export interface TopicRightsOptions {
   readonly host: EventsHost;
   readonly kept: KeptSet;
   readonly realms: TopicRealms;
+  readonly rules: TopicRules;
   /** This node uses only keepers of these types. An empty list allows all types. */
   readonly keeperTypes: readonly string[];
 }
+
+type Types = readonly string[] | undefined;
+
+const isAmong = (types: Types, type: string | undefined): boolean =>
+  types === undefined || (type !== undefined && types.includes(type));
 
 export class TopicRights {
   readonly #options: TopicRightsOptions;
@@ -32,8 +36,25 @@ export class TopicRights {
     this.#options = options;
   }
 
-  /** Returns undefined if all types have the right. */
-  #typesFor(key: string, right: Right): readonly string[] | undefined {
+  /** Returns the rule that gives the rights for a topic. */
+  ruleOf(key: string): Rule | undefined {
+    const rule = this.#options.rules.of(key);
+    return rule !== undefined && this.#options.realms.isClosed(realmOf(key)) ? rule : undefined;
+  }
+
+  #kindOf(key: string): TopicKind {
+    if (this.#options.rules.ownerOf(key) === undefined) return "ordinary";
+    return isGroupsTopic(key) ? "records" : "companion";
+  }
+
+  #byRule(key: string, right: Right): Types {
+    const { kept, host } = this.#options;
+    const rule = this.ruleOf(key);
+    if (rule?.writers === undefined && rule?.readers === undefined) return undefined;
+    return typesWith(rule, right, this.#kindOf(key), kept.has(key) ? host.self.type : undefined);
+  }
+
+  #byOption(key: string, right: Right): Types {
     const { kept, host } = this.#options;
     const types = kept.limitsOf(key)?.[right];
     return types && [...new Set([...types, host.self.type])];
@@ -45,39 +66,82 @@ export class TopicRights {
     if (refusal !== undefined) throw new TopicRefusal(refusal);
   }
 
+  /** Calls back if a new rule takes the right from a peer. Returns a function that ends the watch. */
+  watch(key: string, peer: Peer, right: Right, onLost: (refusal: Error) => void): () => void {
+    return this.#options.rules.onChange(() => {
+      try {
+        this.check(key, peer, right);
+      } catch (refusal) {
+        onLost(refusal as Error);
+      }
+    });
+  }
+
   /** Explains why a member lacks the right. Returns undefined if the member has it. */
   refusalOf(key: string, { type }: Peer, right: Right): string | undefined {
-    const types = this.#typesFor(key, right);
-    if (types === undefined) return undefined;
-    if (!this.#options.realms.isClosed(realmOf(key)))
+    const types = this.#byOption(key, right);
+    if (types !== undefined && !this.#options.realms.isClosed(realmOf(key)))
       return `${key} has a list of ${right}, but its mesh is open, so no node proves its type; close the mesh or leave out the list`;
-    if (type !== undefined && types.includes(type)) return undefined;
-    const why = type === undefined ? "the pass of this node names no type" : `this node has the type ${type}`;
-    return `only nodes of ${types.length === 1 ? "type" : "the types"} ${types.join(", ")} are ${right} of ${key}, and ${why}`;
+    return whyNot(key, right, this.#byRule(key, right), type) ?? whyNot(key, right, types, type);
   }
 
-  /** Whether a node with a pass for these types may have written events of the topic. */
-  mayHaveWritten(key: string, types: readonly string[]): boolean {
-    const writers = this.#typesFor(key, "writers");
-    return writers === undefined || types.some((type) => writers.includes(type));
+  /** Returns the error for this node's own programs, if the rule denies them the right. That needs no keeper. */
+  ownRefusal(key: string, right: Right): MeshError | undefined {
+    const types = this.#byRule(key, right);
+    const why = types && whyNot(key, right, types, this.#options.realms.ownTypeIn(meshOf(key)));
+    return why === undefined ? undefined : new MeshError("MESH_E_NOT_ADMITTED", why);
   }
 
-  /**
-   * Whether this node pushes its events to the keeper, and reads from it. Any member can claim to keep a topic. Only
-   * keepers know the list of readers, so other nodes decide by `keeperTypes`.
-   */
+  /** Returns lists of types. A stored event counts if each list has a type that its writer's pass names. */
+  writerLists(key: string, use: "read" | "store"): (readonly string[])[] {
+    const rule = this.ruleOf(key);
+    const lists = [rule && typesThatWrote(rule, this.#kindOf(key)), use === "store" && this.#byOption(key, "writers")];
+    return lists.filter((types) => Array.isArray(types));
+  }
+
+  /** Returns the types that may have set the failed events of a topic aside, or undefined if all may. */
+  pastKeepersOf(key: string): Types {
+    const rule = this.ruleOf(key);
+    return rule && typesThatKept(rule);
+  }
+
+  /** Whether the rule lets nodes of this type keep the topic. */
+  allowsKeeper(key: string, type: string | undefined): boolean {
+    return isAmong(this.ruleOf(key)?.keepers, type);
+  }
+
+  /** Whether this node keeps the topic, and other nodes use it as a keeper. */
+  isKeeper(key: string): boolean {
+    const { kept, realms } = this.#options;
+    const keepers = this.ruleOf(key)?.keepers;
+    return kept.has(key) && (keepers === undefined || isAmong(keepers, realms.ownTypeIn(meshOf(key))));
+  }
+
+  /** Whether this node pushes its events to the keeper, and reads from it. Any member can claim to keep a topic. */
   mayKeep(key: string, keeper: DirectoryEntry): boolean {
     const { host, keeperTypes, realms } = this.#options;
-    const readers = this.#typesFor(key, "readers");
-    if (readers === undefined && keeperTypes.length === 0) return true;
+    const [listed, readers] = [this.ruleOf(key)?.keepers, this.#byOption(key, "readers")];
+    if (listed === undefined && readers === undefined && keeperTypes.length === 0) return true;
     const type = realms.provenTypeOf(keeper);
-    const isReader = readers === undefined || (type !== undefined && readers.includes(type));
-    if (!isReader) host.report({ kind: "false-keeper", topic: key, keeper: keeper.name });
-    return isReader && (keeperTypes.length === 0 || (type !== undefined && keeperTypes.includes(type)));
+    if (!isAmong(listed, type)) return false;
+    if (!isAmong(readers, type)) host.report({ kind: "false-keeper", topic: key, keeper: keeper.name });
+    return isAmong(readers, type) && (keeperTypes.length === 0 || isAmong(keeperTypes, type));
   }
 
-  limitsWriters(key: string): boolean {
-    return this.#typesFor(key, "writers") !== undefined;
+  /** Tells the operator where the option `keep` and the rules do not fit together. */
+  reportGaps(): void {
+    const { host, kept, realms } = this.#options;
+    if (!realms.isClosed(host.self.mesh)) return;
+    for (const topic of kept.names) {
+      if (topic.includes("@") || this.#kindOf(topic) !== "ordinary") continue;
+      const { writers, readers } = kept.limitsOf(topic) ?? {};
+      const rule = this.ruleOf(topic);
+      if (rule === undefined && (writers ?? readers) !== undefined)
+        host.report({ kind: "unsigned-lists", topic, writers, readers, keeper: host.self.type });
+      // A node that keeps all topics is a keeper of those that allow it.
+      if (rule?.keepers !== undefined && !topic.endsWith("*") && !this.isKeeper(topic))
+        host.report({ kind: "unlisted-keeper", topic, keepers: rule.keepers });
+    }
   }
 
   /** In an open mesh, lists of types lock out every node. Returns the error that tells the operator so. */
@@ -92,4 +156,10 @@ export class TopicRights {
     const why = `keep: ${key} has writers or readers, but its mesh is open, so this node refuses all others; close the mesh or leave out the lists`;
     return key === undefined ? undefined : new MeshError("MESH_E_BAD_OPTION", why);
   }
+}
+
+function whyNot(key: string, right: Right, types: Types, type: string | undefined): string | undefined {
+  if (types === undefined || isAmong(types, type)) return undefined;
+  const why = type === undefined ? "the pass of this node names no type" : `this node has the type ${type}`;
+  return `only nodes of ${types.length === 1 ? "type" : "the types"} ${types.join(", ")} are ${right} of ${key}, and ${why}`;
 }

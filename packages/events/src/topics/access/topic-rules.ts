@@ -3,7 +3,7 @@
  *
  * Owner: Topics. Bound: the lookups of the last `MAX_CACHED` topics.
  */
-import { DEFAULT_MQTT_TOPIC, ownerOfTopic, type Rule, ruleFor, setNewest } from "@meshwork/protocol";
+import { DEFAULT_MQTT_TOPIC, groupOfFailed, ownerOfTopic, type Rule, ruleFor, setNewest } from "@meshwork/protocol";
 import type { EventsHost } from "../../host.js";
 import { meshOf, nameOf, tenantOf } from "../keys.js";
 
@@ -14,7 +14,7 @@ export class TopicRules {
   readonly #mqttTopic: string | undefined;
   /** Every append needs its rule. */
   readonly #cached = new Map<string, Rule | undefined>();
-  readonly #listeners: (() => void)[] = [];
+  readonly #listeners = new Set<() => void>();
   readonly stop: () => void;
 
   /** `mqttTopic` is the topic of this node's own hub. */
@@ -23,13 +23,14 @@ export class TopicRules {
     this.#mqttTopic = mqttTopic;
     this.stop = host.access.onRulesChange(() => {
       this.#cached.clear();
-      for (const listener of this.#listeners) listener();
+      for (const listener of [...this.#listeners]) listener();
     });
   }
 
-  /** The listener is called after other rules have begun to apply in any mesh. */
-  onChange(listener: () => void): void {
-    this.#listeners.push(listener);
+  /** The listener is called after other rules have begun to apply in any mesh. Returns a function that removes it. */
+  onChange(listener: () => void): () => void {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
   }
 
   /** Returns the rule that applies to a topic. For a companion, that is the rule of its owner. */
@@ -44,8 +45,16 @@ export class TopicRules {
   /** Returns the key of the topic to which this one belongs, or undefined if it is not a companion. */
   ownerOf(key: string): string | undefined {
     const owner = ownerOfTopic(key, (topic) => this.#isMqtt(topic));
-    // A rule of its own makes a name such as `orders.payment.failed` an ordinary topic.
-    return owner !== undefined && this.#matching(key)?.topic === nameOf(key) ? undefined : owner;
+    const own = owner === undefined ? undefined : this.#matching(key);
+    if (owner === undefined || own === undefined || groupOfFailed(key) === undefined) return owner;
+    // A name such as `orders.payment.failed` is an ordinary topic if a rule names it, or covers it but not `orders`.
+    return own.topic === nameOf(key) || this.of(owner) === undefined ? undefined : owner;
+  }
+
+  /** Like `ownerOf`, but it also follows the owners of owners, and returns an ordinary topic itself. */
+  rootOf(key: string): string {
+    const owner = this.ownerOf(key);
+    return owner === undefined ? key : this.rootOf(owner);
   }
 
   #isMqtt(key: string): boolean {

@@ -9,7 +9,8 @@
  *
  * Owner: Topics. Bound: 32,768 writers of each realm.
  */
-import { areSigned, type Batch, type Folder, isSigned } from "@meshwork/log";
+
+import { areSigned, type Batch, type Folder, isSigned, writerOf } from "@meshwork/log";
 import {
   decodePass,
   decodeWriterPass,
@@ -25,6 +26,7 @@ import { nameOf, realmOf } from "../keys.js";
 import { folderOf } from "../storage/topic-folders.js";
 import type { TopicRealms } from "./realms.js";
 import type { TopicRights } from "./rights.js";
+import { WITHOUT_TYPE } from "./rule-rights.js";
 
 const FILE = ".passes";
 const MAX_WRITERS = 32_768;
@@ -44,6 +46,7 @@ export class WriterPasses {
   readonly #appendedTo = new Set<string>();
   /** These passes were read from the disk, and are not verified yet. */
   readonly #unverified = new WeakSet<WriterPass>();
+  readonly #types = new WeakMap<WriterPass, readonly string[]>();
 
   constructor(options: WriterPassesOptions) {
     this.#options = options;
@@ -59,7 +62,7 @@ export class WriterPasses {
   readable(key: string, keeper: KeeperRef, batches: readonly Batch[]): Promise<readonly Batch[]> {
     const { realms, host } = this.#options;
     const areAllSigned = areSigned(realms.signedNameOf(key), batches, host.self.verify);
-    return this.#admitted(key, keeper, areAllSigned ? batches : this.signed(key, keeper, batches));
+    return this.permitted(key, keeper, areAllSigned ? batches : this.signed(key, keeper, batches), "read");
   }
 
   /** Returns the batches that a keeper may store. It hands them on in other portions, so each needs its signature. */
@@ -68,24 +71,54 @@ export class WriterPasses {
   }
 
   /** Returns the batches whose writers have a pass for a type that may write to the topic. */
-  async permitted(key: string, keeper: KeeperRef, batches: readonly Batch[]): Promise<readonly Batch[]> {
+  async permitted(
+    key: string,
+    keeper: KeeperRef,
+    batches: readonly Batch[],
+    use: "read" | "store" = "store",
+  ): Promise<readonly Batch[]> {
     const admitted = await this.#admitted(key, keeper, batches);
-    if (!this.#options.rights.limitsWriters(key)) return admitted;
+    const lists = this.#options.rights.writerLists(key, use);
+    if (lists.length === 0) return admitted;
     const refused = new Set<string>();
     for (const id of new Set(admitted.map((batch) => batch.id))) {
-      if (this.#mayHaveWritten(key, id)) continue;
+      const isListed = () => lists.every((types) => this.isAmong(key, id, types));
+      if (isListed()) continue;
       // The writer may have got another pass since its first one was stored.
-      if (this.#learnShown(realmOf(key), id) && this.#mayHaveWritten(key, id)) continue;
-      if ((await this.#ask(key, keeper, id)) && this.#mayHaveWritten(key, id)) continue;
+      if (this.#learnShown(realmOf(key), id) && isListed()) continue;
+      if ((await this.#ask(key, keeper, id)) && isListed()) continue;
       refused.add(id);
       this.#report(key, keeper, id, "right");
     }
     return refused.size === 0 ? admitted : admitted.filter(({ id }) => !refused.has(id));
   }
 
-  #mayHaveWritten(key: string, id: string): boolean {
-    const proof = this.#passOf(realmOf(key), id);
-    return proof !== undefined && this.#options.rights.mayHaveWritten(key, decodePass(proof.pass).types);
+  /** Whether the known pass of a writer names one of these types. */
+  isAmong(key: string, id: string, types: readonly string[]): boolean {
+    return this.#typesIn(this.#passOf(realmOf(key), id)).some((type) => types.includes(type));
+  }
+
+  /** Returns the types of these writers, which have the names that positions use. */
+  typesOf(key: string, writers: ReadonlySet<string>): readonly string[] {
+    const realm = realmOf(key);
+    const { id: self } = this.#options.host.self;
+    const ids = [self, ...this.#passesOf(realm).keys()].filter((id) => writers.has(writerOf(id)));
+    const proofs = ids.map((id) => this.#passesOf(realm).get(id) ?? this.#passOf(realm, id));
+    return [...new Set(proofs.flatMap((proof) => this.#typesIn(proof)))].sort();
+  }
+
+  #typesIn(proof: WriterPass | undefined): readonly string[] {
+    if (proof === undefined) return [];
+    const known = this.#types.get(proof);
+    if (known !== undefined) return known;
+    try {
+      const { types } = decodePass(proof.pass);
+      this.#types.set(proof, types.length > 0 ? types : [WITHOUT_TYPE]);
+    } catch {
+      // A crash may have cut off the stored line.
+      this.#types.set(proof, []);
+    }
+    return this.#types.get(proof)!;
   }
 
   /** Returns the batches that their writers have signed. */

@@ -6,7 +6,14 @@
  * from the batches up to the event.
  */
 import { type Batch, eventsOf, type Position, positionToText } from "@meshwork/log";
-import { decodeEvent, isLabelled, keyMatcher, type LabelledEvent, MeshError } from "@meshwork/protocol";
+import {
+  APPENDED_FOR_HEADER,
+  decodeEvent,
+  isLabelled,
+  keyMatcher,
+  type LabelledEvent,
+  MeshError,
+} from "@meshwork/protocol";
 import type { Reading } from "@meshwork/replicator";
 import type { TopicEvent } from "../../api/types.js";
 import type { EventsHost, HostClock } from "../../host.js";
@@ -114,7 +121,7 @@ export class ReadEvent implements TopicEvent {
     const { text, json } = readersOf(body);
     this.topic = run.topic;
     this.key = labels?.key;
-    this.headers = labels?.headers ?? NO_HEADERS;
+    this.headers = labels === undefined ? NO_HEADERS : headersOf(labels);
     this.body = body;
     this.isDeletion = labels !== undefined && labels.body === undefined;
     this.from = run.from;
@@ -181,6 +188,10 @@ export class ReadEvent implements TopicEvent {
   get #position(): Position {
     return this.#run.positions.after(this.#run.index, this.n);
   }
+}
+
+function headersOf({ headers = NO_HEADERS, appendedFor }: LabelledEvent): TopicEvent["headers"] {
+  return appendedFor === undefined ? headers : { ...headers, [APPENDED_FOR_HEADER]: appendedFor };
 }
 
 async function notNamed(): Promise<never> {

@@ -5,12 +5,14 @@
  * Owner: Topics, which ends all reads with `close`. Bounds: the loops of programs, and the positions of the last
  * `MAX_REMEMBERED` topics that were read.
  */
+
 import { Position } from "@meshwork/log";
 import { MeshError, setNewest } from "@meshwork/protocol";
 import { askForLosses, type KeeperLoss, type Reading } from "@meshwork/replicator";
 import type { EventsHost } from "../../host.js";
 import { checkedSignal } from "../../values/user-values.js";
 import type { LinkedTopics } from "../access/linked-topics.js";
+import type { TopicRights } from "../access/rights.js";
 import type { Tenants } from "../access/tenants.js";
 import type { KeptSet } from "../kept-set.js";
 import { TopicDeleted } from "../storage/removals.js";
@@ -27,6 +29,7 @@ const CLIENT_LEFT = new MeshError("MESH_E_CANCELLED", "the HTTP client has left 
 export interface ReadingsOptions {
   readonly host: EventsHost;
   readonly kept: KeptSet;
+  readonly rights: TopicRights;
   readonly tenants: Tenants;
   readonly linked: LinkedTopics;
   readonly replicas: Replicas;
@@ -47,6 +50,8 @@ interface Call {
 interface Running {
   key: string;
   readonly live: boolean;
+  /** Whether the read needs the right that a rule gives to readers. */
+  readonly isChecked: boolean;
   /** Undefined if a user reads. A user's position can name events that do not exist yet, and users can be thousands. */
   readonly position: Position | undefined;
 }
@@ -134,9 +139,17 @@ export class Readings {
     given?.addEventListener("abort", stop);
     if (given?.aborted) stop();
     if (this.#isClosed) end.abort(closing());
+    // Every node may read what it has written itself.
+    const isChecked = from !== "disk" || this.#options.kept.has(named);
+    if (isChecked) this.#endIfForbidden(named, end);
     const { signal } = end;
     const isOwnWord = query.share === undefined || position.writerCount === 0;
-    const running: Running = { key: named, live, position: query.share === undefined ? position : undefined };
+    const running: Running = {
+      key: named,
+      live,
+      isChecked,
+      position: query.share === undefined ? position : undefined,
+    };
     this.#running.set(end, running);
     try {
       let seenBefore = await call.seenBefore;
@@ -156,11 +169,10 @@ export class Readings {
       };
       if (!signal.aborted) yield* this.#readReplica(running.key, reading, from);
       // Without an error, the program would believe that it has read the whole topic.
-      if (signal.reason instanceof TopicDeleted) throw signal.reason;
-      if (signal.reason === CLIENT_LEFT || (!live && signal.reason !== LOOP_LEFT)) signal.throwIfAborted();
+      if (isFailure(signal.reason) || (!live && signal.reason !== LOOP_LEFT)) signal.throwIfAborted();
     } catch (error) {
-      if (signal.reason instanceof TopicDeleted) throw signal.reason;
-      if (!signal.aborted || signal.reason === CLIENT_LEFT || !live) throw error;
+      if (isRefusal(signal.reason)) throw signal.reason;
+      if (!signal.aborted || isFailure(signal.reason) || !live) throw error;
     } finally {
       given?.removeEventListener("abort", stop);
       this.#running.delete(end);
@@ -210,6 +222,16 @@ export class Readings {
     }
   }
 
+  /** Call this when the rules have changed. */
+  endForbidden(): void {
+    for (const [end, { key, isChecked }] of this.#running) if (isChecked) this.#endIfForbidden(key, end);
+  }
+
+  #endIfForbidden(key: string, end: AbortController): void {
+    const refusal = this.#options.rights.ownRefusal(key, "readers");
+    if (refusal !== undefined) end.abort(refusal);
+  }
+
   /** Ends the live reads. The other reads may belong to running handlers, which still need their events. */
   endLive(): void {
     for (const [end, { live }] of [...this.#running, ...this.#waiting]) if (live) end.abort(closing());
@@ -220,5 +242,10 @@ export class Readings {
     for (const [end] of [...this.#running, ...this.#waiting]) end.abort(closing());
   }
 }
+
+const isRefusal = (reason: unknown): boolean =>
+  reason instanceof TopicDeleted || (reason instanceof MeshError && reason.code === "MESH_E_NOT_ADMITTED");
+/** These reasons end even a live read with an error. */
+const isFailure = (reason: unknown): boolean => reason === CLIENT_LEFT || isRefusal(reason);
 
 const closing = () => new MeshError("MESH_E_CLOSED", "the node is closing");

@@ -36,7 +36,10 @@ test("a deletion ends all users of the topic, and leaves only the topic that loo
       for (const error of await Promise.all([...calls, node.work("trial", { group: "a" }, () => {})].map(errorOf)))
         expect(error).toMatchObject(REFUSED);
       expect(foldersOf(mesh, node.name).filter((name) => name.includes("trial"))).toEqual(["trial.payment.failed"]);
-      expect(node.host.shares.pool("topics").taken).toBe(foldersOf(mesh, node.name).length);
+      const { shares } = node.host;
+      expect(shares.pool("topics").taken + shares.pool("companionTopics").taken).toBe(
+        foldersOf(mesh, node.name).length,
+      );
     }
     expect([...mesh.machine("till").drive.textsAt("tables/shop")]).toEqual([]);
     expect(till.events.sizes()).toMatchObject({ topicTables: 0, groupMembers: 0, derivedTopics: 0, topicReadings: 0 });

@@ -3,6 +3,7 @@
  *
  * Owner: Replicas, which ends it with `close`.
  */
+
 import { join } from "node:path";
 import { INCARNATION_BYTES, type Log, Position, writerOf } from "@meshwork/log";
 import { type KeeperTrouble, type MeshError, parseTopicKey } from "@meshwork/protocol";
@@ -13,6 +14,7 @@ import { REFUSED_MS } from "../access/linked-topics.js";
 import type { TopicRealms } from "../access/realms.js";
 import type { TopicRules } from "../access/topic-rules.js";
 import type { WriterPasses } from "../access/writer-passes.js";
+import type { FamilyBytes } from "../companions/family-bytes.js";
 import { TopicActivity } from "../figures/activity.js";
 import { Unconfirmed } from "../figures/unconfirmed.js";
 import type { Keepers } from "../keepers.js";
@@ -30,6 +32,7 @@ export interface ReplicaContext {
   readonly kept: KeptSet;
   readonly realms: TopicRealms;
   readonly rules: TopicRules;
+  readonly family: FamilyBytes;
   readonly passes: WriterPasses;
   readonly folders: TopicFolders;
   readonly keepers: Keepers;
@@ -61,6 +64,7 @@ export class Replica {
   readonly #retention: Retention | undefined;
   /** Holds the events that each damaged file has lost since the log was opened. */
   readonly #damaged: ReadonlyMap<string, Position>;
+  readonly #leaveFamily: () => void;
   #isClosed = false;
   /** The linked mesh has said since this time that it does not offer the topic. */
   #refusedAtMs = Number.POSITIVE_INFINITY;
@@ -106,8 +110,11 @@ export class Replica {
     this.isRemote = realms.isRemote(key);
     this.#context = context;
     this.#damaged = damaged;
+    const partOf = (bytes: number) => context.family.limitOf(key, bytes);
+    this.#leaveFamily = context.family.add(key, log);
     const ruleDays = () => this.ruleDays.days;
-    this.#retention = limits && new Retention({ log, limits, ruleDays, fileBytes, clock: host.clock, onShortHistory });
+    this.#retention =
+      limits && new Retention({ log, limits, ruleDays, partOf, fileBytes, clock: host.clock, onShortHistory });
     this.replicator = this.#createReplicator();
     this.ruleDays = new RuleDays({
       ...{ host, rules, key, replicator: this.replicator, isCompacted: limits?.compact === true },
@@ -268,6 +275,7 @@ export class Replica {
   /** With a reason, waiting appends and the streams of peers fail with it. */
   async close(reason?: MeshError): Promise<void> {
     this.#isClosed = true;
+    this.#leaveFamily();
     this.replicator.stop(reason);
     if (reason !== undefined) this.server.end(reason);
     await this.ruleDays.close();

@@ -2,7 +2,7 @@
  * The replicas that a node has open. A topic without events leaves no trace on the disk, and its replica closes when
  * its last user releases it.
  *
- * Owner: Topics, which ends it with `close`. Bounds: the pool `topics`, and one more replica for each open stream.
+ * Owner: Topics, which ends it with `close`. Bounds: the pools `topics` and `companionTopics`, and one more replica for each open stream.
  */
 import { allSettled, type Hold, MeshError, type Share, type Shares } from "@meshwork/protocol";
 import type { TopicRealms } from "../access/realms.js";
@@ -16,6 +16,7 @@ export interface ReplicasOptions {
   readonly create: (key: string) => Promise<Replica>;
   /** Returns the error for a topic that a rule has deleted. */
   readonly refusalOf: (key: string) => MeshError | undefined;
+  readonly isCompanion: (key: string) => boolean;
 }
 
 export class Replicas {
@@ -72,7 +73,7 @@ export class Replicas {
     return this.#options.folders.has(key).then((isOnDisk) => {
       if (isOnDisk || this.#claimed.has(key)) return this.inherit([key]);
       this.#checkNotDeleted(key);
-      this.#claimed.set(key, share.account.hold("topics"));
+      this.#claimed.set(key, share.account.hold(this.#poolOf(key)));
     });
   }
 
@@ -81,7 +82,12 @@ export class Replicas {
     const { shares, refusalOf } = this.#options;
     for (const key of keys)
       if (!this.#claimed.has(key) && refusalOf(key) === undefined)
-        this.#claimed.set(key, shares.inherited.count("topics", 1));
+        this.#claimed.set(key, shares.inherited.count(this.#poolOf(key), 1));
+  }
+
+  /** A companion takes no place among the topics. */
+  #poolOf(key: string) {
+    return this.#options.isCompanion(key) ? "companionTopics" : "topics";
   }
 
   #checkNotDeleted(key: string): void {

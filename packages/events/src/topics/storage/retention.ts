@@ -19,6 +19,8 @@ export interface RetentionOptions {
   readonly limits: KeepLimits;
   /** Returns the days of the signed rule that applies now. `limits.days` can only narrow them. */
   readonly ruleDays?: () => number | undefined;
+  /** Returns the part of `limits.bytes` that this log may fill, because a topic shares them with its companions. */
+  readonly partOf?: (bytes: number) => number;
   readonly fileBytes: number;
   readonly clock: Clock;
   /** Called when new events fill the limit `bytes` within a day, so that no event is kept for longer. */
@@ -44,7 +46,8 @@ export class Retention {
   apply(): void {
     if (this.#running !== undefined) return;
     const { log, limits, clock } = this.#options;
-    const { bytes = Number.POSITIVE_INFINITY, compact } = limits;
+    const { bytes: all, compact } = limits;
+    const bytes = all === undefined ? Number.POSITIVE_INFINITY : (this.#options.partOf?.(all) ?? all);
     const ruleDays = this.#options.ruleDays?.();
     const days = ruleDays === undefined ? limits.days : Math.min(ruleDays, limits.days ?? ruleDays);
     // A compacting keeper without `days` of its own keeps no old values at all.

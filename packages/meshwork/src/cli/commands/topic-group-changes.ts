@@ -1,6 +1,5 @@
 /** What an operator does with a group or named reader: `mesh topics sales --retry fraud` and its relatives. */
-
-import { askForStatus, forEachFailed, forgetConsumer, rewindConsumer, settleFailed } from "@meshwork/events";
+import { askForStatus, changeConsumer, forEachFailed } from "@meshwork/events";
 import type { MeshNode } from "@meshwork/node";
 import { FAILED_HEADER, type GroupFigures, keepsTopic, readQuantity } from "@meshwork/protocol";
 import { type CommandContext, printJson } from "../../terminal/command.js";
@@ -68,7 +67,7 @@ export async function runGroupCommand(context: CommandContext, node: MeshNode, m
   else if (action !== "failed") printJson(context, { topic, result });
 }
 
-type Change = Parameters<typeof forgetConsumer>[2];
+type Change = Parameters<typeof changeConsumer>[2];
 
 /** Prints one line for each event, so that a long list needs no memory. */
 async function listFailed({ io }: CommandContext, node: MeshNode, change: Change, json: boolean): Promise<string> {
@@ -87,8 +86,9 @@ async function listFailed({ io }: CommandContext, node: MeshNode, change: Change
 async function changeGroup(node: MeshNode, change: Change, group: GroupFigures, command: GroupCommand) {
   const { action, topic, event, sinceMs } = command;
   const { name, kind } = group;
+  const members = node.directory.entries({ mesh: change.mesh ?? node.mesh });
   if (action === "retry" || action === "discard") {
-    const count = kind === "group" ? await settleFailed(node, action, change, event) : 0;
+    const count = await changeConsumer(node, members, change, { action, kind, event });
     if (count === 0 && event !== undefined) {
       const why = `no event with the id ${event} waits as failed in the group ${name}`;
       throw new ReportedError("MESH_E_BAD_OPTION", why, `mesh topics ${topic} --failed ${name} lists the ids`);
@@ -99,10 +99,10 @@ async function changeGroup(node: MeshNode, change: Change, group: GroupFigures, 
   }
   checkHasNoMembers(group);
   if (action === "forget") {
-    await forgetConsumer(node, kind, change);
+    await changeConsumer(node, members, change, { action, kind });
     return `${name} is forgotten, and begins anew`;
   }
-  await rewindConsumer(node, kind, change, sinceMs);
+  await changeConsumer(node, members, change, { action: "rewind", kind, sinceMs });
   return `${name} goes on with the events since ${new Date(sinceMs).toISOString()}`;
 }
 

@@ -1,0 +1,103 @@
+/**
+ * Under a rule, only keepers write the records of groups. So `mesh topics --retry` and its relatives ask a keeper, which
+ * does it for other keepers and for the authority (`mesh.topic.change` in docs/protocol/topics.proto).
+ */
+import {
+  type DirectoryEntry,
+  decodeTopicGive,
+  encodeTopicGive,
+  isGroupName,
+  keepsTopic,
+  MeshError,
+  NotOffered,
+  TOPIC_OPERATIONS,
+} from "@meshwork/protocol";
+import { meshOf } from "../topics/keys.js";
+import type { SharedCall } from "../topics/peer-share.js";
+import type { Topics } from "../topics/topics.js";
+import { forgetConsumer, type GroupChange, type Program, rewindConsumer, settleFailed } from "./operator.js";
+
+const ACTIONS = ["retry", "discard", "forget", "rewind"] as const;
+/** A keeper reads all failed events of the group before it answers. */
+const TIMEOUT_MS = 120_000;
+const MAX_BYTES = 1_024;
+
+export interface Change {
+  readonly action: (typeof ACTIONS)[number];
+  readonly kind: "group" | "reader";
+  /** With `retry` and `discard`: the id of the only event that is meant. */
+  readonly event?: string | undefined;
+  /** With `rewind`: the Unix time from which the events run again. */
+  readonly sinceMs?: number | undefined;
+}
+
+interface Asking extends Program {
+  request(
+    id: string,
+    operation: string,
+    body: Uint8Array,
+    options: { timeoutMs: number },
+  ): Promise<{ json(): unknown }>;
+}
+
+/** Resolves with the number of failed events that were retried or discarded. */
+export async function changeConsumer(
+  node: Asking,
+  members: readonly DirectoryEntry[],
+  target: GroupChange,
+  change: Change,
+): Promise<number> {
+  const { topic, group } = target;
+  const body = encodeTopicGive({ topic, starts: Buffer.from(JSON.stringify({ ...change, group })) });
+  let refusal: unknown;
+  for (const { id } of members.filter(({ record }) => keepsTopic(record.keeps, topic))) {
+    try {
+      const count = (await node.request(id, TOPIC_OPERATIONS.change, body, { timeoutMs: TIMEOUT_MS })).json();
+      if (typeof count === "number") return count;
+    } catch (error) {
+      if ((error as MeshError).code === "MESH_E_NOT_ADMITTED") refusal = error;
+      else if ((error as MeshError).mayHaveRun === true) throw error;
+    }
+  }
+  if (refusal !== undefined) throw refusal;
+  // The topic has no rule, or its keepers run an earlier version.
+  return apply(node, target, change);
+}
+
+/** Answers with the number of events, or with null if this node is not a keeper under a rule. */
+export async function serveChange(topics: Topics, program: Program, call: SharedCall): Promise<Uint8Array> {
+  const { host, realms, rights } = topics;
+  const { from, share } = call;
+  const { topic, starts } = decodeTopicGive(call.body);
+  const key = realms.keyOf(topic);
+  const rule = rights.ruleOf(key);
+  if (rule === undefined || !rights.isKeeper(key)) return Buffer.from("null");
+  const keepers = rule.keepers ?? [host.self.type];
+  const isKeeper = from.id === host.self.id || (from.type !== undefined && keepers.includes(from.type));
+  if (!isKeeper && !host.access.isFromAuthority(meshOf(key), from.id))
+    throw new NotOffered(`${key} has a rule, so only its keepers and the authority change its groups and readers`);
+  const { group, ...change } = changeIn(starts);
+  await share.queue("topicFigures", 1);
+  return Buffer.from(JSON.stringify(await apply(program, { topic, group, copies: 0 }, change)));
+}
+
+function changeIn(bytes: Uint8Array): Change & { readonly group: string } {
+  const bad = new MeshError("MESH_E_BAD_ARGUMENT", "the request is not a change of a group");
+  if (bytes.length > MAX_BYTES) throw bad;
+  const { action, kind, group, event, sinceMs = 0 } = JSON.parse(Buffer.from(bytes).toString()) ?? {};
+  const isNamed = ACTIONS.includes(action) && ["group", "reader"].includes(kind) && typeof group === "string";
+  const isExact = ["undefined", "string"].includes(typeof event) && Number.isSafeInteger(sinceMs);
+  if (!isNamed || !isExact || !isGroupName(group)) throw bad;
+  return { action, kind, group, event, sinceMs };
+}
+
+async function apply(
+  node: Program,
+  target: GroupChange,
+  { action, kind, event, sinceMs = 0 }: Change,
+): Promise<number> {
+  if (action === "forget") await forgetConsumer(node, kind, target);
+  else if (action === "rewind") await rewindConsumer(node, kind, target, sinceMs);
+  else if (kind === "group") return settleFailed(node, action, target, event);
+  return 0;
+}

@@ -1,0 +1,154 @@
+/**
+ * Decides what a keeper takes into the companions of a topic from nodes that are not its keepers.
+ *
+ * 1. Under a rule, the records of groups come only from keepers. A reader writes `reader/…`, and a writer the
+ *    checkpoints of `derive`. The topic of a group's failed events is closed as soon as the group exists.
+ * 2. In a compacted companion, each writer has a share of the bytes that stay.
+ * 3. The other companions together hold at most the owner's `bytes`.
+ *
+ * Owner: Topics. Bound: one count for each compacted companion that is open.
+ */
+import { type Batch, eventsOf, type Log, Position, type ReadOffset } from "@meshwork/log";
+import { decodeEvent, groupOfFailed, isGroupsTopic, isReservedKey, MeshError } from "@meshwork/protocol";
+import type { Receiver } from "@meshwork/replicator";
+import type { Peer } from "../../host.js";
+import { recordKey } from "../../state/records.js";
+import { TopicRefusal } from "../access/refusal.js";
+import type { Topics } from "../topics.js";
+import { WriterBytes } from "./writer-bytes.js";
+
+/** A writer's share is a quarter of the owner's `bytes`, within these bounds. The position of a reader can have 1 MiB. */
+const MIN_SHARE_BYTES = 2 * 2 ** 20;
+const MAX_SHARE_BYTES = 32 * 2 ** 20;
+const SHARES_PER_LIMIT = 4;
+
+interface Growth {
+  readonly writer: string;
+  readonly growth: number;
+}
+
+interface Counted {
+  readonly bytes: WriterBytes;
+  /** The events that are counted. */
+  readonly position: Position;
+  readonly offset: ReadOffset;
+  /** One push is checked and stored after the other. */
+  turn: Promise<unknown>;
+}
+
+export class CompanionIntake {
+  readonly #topics: Topics;
+  readonly #counted = new WeakMap<Log, Counted>();
+  /** Holds the bytes that are on their way to the disk, by the key of their owner. */
+  readonly #arriving = new Map<string, number>();
+
+  constructor(topics: Topics) {
+    this.#topics = topics;
+  }
+
+  #isKeeper(key: string, { id, type }: Peer): boolean {
+    const { rights, keepers } = this.#topics;
+    const listed = rights.ruleOf(key)?.keepers;
+    return listed === undefined ? keepers.of(key).some((keeper) => keeper.id === id) : rights.allowsKeeper(key, type);
+  }
+
+  /** Adds the checks to the receiver of a peer's stream. */
+  guarded(key: string, from: Peer, log: Log, receive: Receiver): Receiver {
+    if (this.#topics.rules.ownerOf(key) === undefined) return receive;
+    return async (batches, store) => {
+      if (this.#isKeeper(key, from)) return receive(batches, store);
+      if (groupOfFailed(key) !== undefined) await this.#topics.programs.check(key).catch(asRefusal);
+      const allowed = this.#allowed(key, from, batches);
+      const take = () => receive(allowed, store);
+      const growths = (bytes: WriterBytes) =>
+        allowed.map((batch) => ({ writer: batch.id, growth: bytes.growthBy(batch) }));
+      if (this.#topics.kept.limitsOf(key)?.compact) return this.#withinShare(key, log, growths, take);
+      const bytes = allowed.reduce((sum, batch) => sum + batch.bytes.length, 0);
+      return this.#withinLimit(key, bytes, take);
+    };
+  }
+
+  /** Like `guarded`, for an event that this keeper appends for a peer. All such events have this node's share. */
+  async forAppend<T>(key: string, from: Peer, bytes: number, append: () => Promise<T>): Promise<T> {
+    const { rules, kept, replicas, host } = this.#topics;
+    if (rules.ownerOf(key) === undefined || this.#isKeeper(key, from)) return append();
+    if (!kept.limitsOf(key)?.compact) return this.#withinLimit(key, bytes, append);
+    const { log } = await replicas.open(key);
+    return this.#withinShare(key, log, () => [{ writer: host.self.id, growth: bytes }], append);
+  }
+
+  /** Leaves out the batches with records that only keepers may write. */
+  #allowed(key: string, from: Peer, batches: readonly Batch[]): readonly Batch[] {
+    const { host, rights, rules } = this.#topics;
+    if (!isGroupsTopic(key) || rights.ruleOf(key) === undefined) return batches;
+    const isWriter = rights.refusalOf(rules.ownerOf(key)!, from, "writers") === undefined;
+    const isAllowed = (event: Uint8Array) => {
+      const { key: name, isOfProgram } = decodeEvent(event);
+      if (name === undefined || isOfProgram) return true;
+      return name.startsWith(recordKey("reader", "")) || (isWriter && isReservedKey(name));
+    };
+    const allowed = batches.filter((batch) => eventsOf(batch).every(isAllowed));
+    if (allowed.length < batches.length)
+      host.report({ kind: "foreign-records", topic: key, writer: from.name ?? from.id });
+    return allowed;
+  }
+
+  /** Calls `store` if each writer has room for its growth in a compacted companion. */
+  #withinShare<T>(key: string, log: Log, growthsIn: (bytes: WriterBytes) => Growth[], store: () => Promise<T>) {
+    const counted = this.#countedIn(log);
+    const { bytes, position, offset } = counted;
+    const shareBytes = this.#shareOf(key);
+    const checkAndStore = async () => {
+      for await (const stored of log.read(position, { offset })) for (const batch of stored) bytes.add(batch);
+      const growths = growthsIn(bytes);
+      const sum = growths.reduce((all, { growth }) => all + growth, 0);
+      if (sum > 0 && growths.some(({ writer }) => bytes.of(writer) + sum > shareBytes))
+        throw new MeshError("MESH_E_TOPIC_FULL", `one node can store ${shareBytes} bytes in ${key}`);
+      return store();
+    };
+    const storing = counted.turn.then(checkAndStore);
+    counted.turn = storing.catch(() => {});
+    return storing;
+  }
+
+  #countedIn(log: Log): Counted {
+    const known = this.#counted.get(log);
+    const counted = known ?? {
+      bytes: new WriterBytes(),
+      position: new Position(),
+      offset: {},
+      turn: Promise.resolve(),
+    };
+    this.#counted.set(log, counted);
+    return counted;
+  }
+
+  #shareOf(key: string): number {
+    const { bytes = Number.POSITIVE_INFINITY } = this.#topics.kept.limitsOf(this.#topics.rules.rootOf(key)) ?? {};
+    return Math.min(MAX_SHARE_BYTES, Math.max(MIN_SHARE_BYTES, bytes / SHARES_PER_LIMIT));
+  }
+
+  /** Calls `store` if the companions of the topic's owner have room for further bytes. */
+  async #withinLimit<T>(key: string, bytes: number, store: () => Promise<T>): Promise<T> {
+    const { family } = this.#topics;
+    const owner = family.sharedOwnerOf(key);
+    if (owner === undefined) return store();
+    const arriving = (change: number) => {
+      const sum = (this.#arriving.get(owner) ?? 0) + change;
+      if (sum > 0) this.#arriving.set(owner, sum);
+      else this.#arriving.delete(owner);
+      return sum;
+    };
+    try {
+      if (!family.hasRoom(key, arriving(bytes) - bytes))
+        throw new MeshError("MESH_E_TOPIC_FULL", `${key} and the other topics that belong to ${owner} are full`);
+      return await store();
+    } finally {
+      arriving(-bytes);
+    }
+  }
+}
+
+function asRefusal(error: MeshError): never {
+  throw error.code === "MESH_E_NOT_ADMITTED" ? new TopicRefusal(error.detail) : error;
+}

@@ -1,0 +1,70 @@
+/**
+ * Divides a topic's limit `bytes` between the topic and its companions. The companions together keep up to half of it,
+ * and the topic keeps the rest. A companion that the operator has listed in `keep` has its own limits instead.
+ *
+ * Owner: Topics. Bound: the open replicas.
+ */
+import type { Log } from "@meshwork/log";
+import type { TopicRules } from "../access/topic-rules.js";
+import type { KeptSet } from "../kept-set.js";
+
+const COMPANIONS_PART = 0.5;
+
+export class FamilyBytes {
+  readonly #kept: KeptSet;
+  readonly #rules: TopicRules;
+  /** Holds the logs of the open companions by their owner, and then by their own key. */
+  readonly #logs = new Map<string, Map<string, Log>>();
+
+  constructor(kept: KeptSet, rules: TopicRules) {
+    this.#kept = kept;
+    this.#rules = rules;
+  }
+
+  /** Returns the topic whose `bytes` this companion shares, or undefined. */
+  sharedOwnerOf(key: string): string | undefined {
+    const owner = this.#rules.rootOf(key);
+    if (owner === key || this.#kept.limitsOf(owner)?.bytes === undefined) return undefined;
+    return this.#kept.limitsOf(key)?.compact || !this.#kept.names.includes(key) ? owner : undefined;
+  }
+
+  /** Counts a log until the returned function is called. */
+  add(key: string, log: Log): () => void {
+    const owner = this.sharedOwnerOf(key);
+    if (owner === undefined) return () => {};
+    const logs = this.#logs.get(owner) ?? new Map<string, Log>();
+    this.#logs.set(owner, logs.set(key, log));
+    return () => {
+      if (logs.get(key) === log && logs.delete(key) && logs.size === 0) this.#logs.delete(owner);
+    };
+  }
+
+  #bytesBeside(owner: string, except?: string): number {
+    let sum = 0;
+    for (const [key, log] of this.#logs.get(owner) ?? []) if (key !== except) sum += log.bytes;
+    return sum;
+  }
+
+  /** Returns the part of `bytes` that a topic may fill now. `bytes` is the limit of the topic or of its owner. */
+  limitOf(key: string, bytes: number): number {
+    if (this.#logs.size === 0) return bytes;
+    const owner = this.sharedOwnerOf(key);
+    if (owner === undefined) return bytes - Math.min(this.#bytesBeside(key), COMPANIONS_PART * bytes);
+    // One large companion must not leave the others without any history.
+    const fair = (COMPANIONS_PART * bytes) / (this.#logs.get(owner)?.size ?? 1);
+    return Math.max(fair, COMPANIONS_PART * bytes - this.#bytesBeside(owner, key));
+  }
+
+  /**
+   * Whether a companion may grow. Its own old events make room, but a log never deletes its newest file, so many small
+   * companions can fill the limit. Compacted ones have shares instead.
+   */
+  hasRoom(key: string, arrivingBytes: number): boolean {
+    const owner = this.sharedOwnerOf(key);
+    if (owner === undefined) return true;
+    let bytes = arrivingBytes;
+    for (const [other, log] of this.#logs.get(owner) ?? [])
+      if (other !== key && !this.#kept.limitsOf(other)?.compact) bytes += log.bytes;
+    return bytes < this.#kept.limitsOf(owner)!.bytes!;
+  }
+}

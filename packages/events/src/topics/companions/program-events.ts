@@ -1,0 +1,84 @@
+/**
+ * Keeps the events of programs apart from the records that the product stores in the companions of a topic.
+ *
+ * 1. If the owner has a rule, programs may not append to its companions. A name such as `orders.payment.failed` stays
+ *    open while `orders` has no group `payment`. Only keepers know the groups, so other nodes learn it from a refusal.
+ * 2. Everywhere else the event is stored, with the label `isOfProgram`, and the product does not take it for a record.
+ *
+ * Owner: Topics. Bound: one queue for each topic to which programs are appending.
+ */
+import type { Appended, PackedEvents } from "@meshwork/log";
+import {
+  decodeEvent,
+  encodeEvent,
+  groupOfFailed,
+  groupsTopicOf,
+  isLabelled,
+  MeshError,
+  requestNameOf,
+} from "@meshwork/protocol";
+import type { Appending } from "@meshwork/replicator";
+import { GroupRecords, recordKey } from "../../state/records.js";
+import type { Topic } from "../topic.js";
+import type { Topics } from "../topics.js";
+
+export class ProgramEvents {
+  readonly #topics: Topics;
+  /** Holds the last append of each topic that waits for a check, so that later appends stay behind it. */
+  readonly #waiting = new Map<string, Promise<void>>();
+
+  constructor(topics: Topics) {
+    this.#topics = topics;
+  }
+
+  /** Like `Topic.append`, for an event whose topic a program has chosen. Packed events have no labels. */
+  append(topic: Topic, events: Uint8Array | PackedEvents, how: Appending, done: Appended): void {
+    const { key } = topic;
+    if (!topic.mayBeCompanion) return void topic.append(events, how, done);
+    const marked = events instanceof Uint8Array ? markedAsProgram(events) : events;
+    const earlier = this.#waiting.get(key);
+    if (earlier === undefined && this.#ruledOwnerOf(key) === undefined) return void topic.append(marked, how, done);
+    // Appends that arrive together share one check.
+    const checked = (earlier ?? this.check(key)).then(() => topic.append(marked, how, done));
+    this.#waiting.set(key, checked);
+    checked
+      .catch((error) => done(error, "", 0))
+      .finally(() => this.#waiting.get(key) === checked && this.#waiting.delete(key));
+  }
+
+  /** Returns an object whose `append` is that of this class. */
+  viewOf(topic: Topic): Pick<Topic, "append"> {
+    return { append: (...call) => this.append(topic, ...call) };
+  }
+
+  #ruledOwnerOf(key: string): string | undefined {
+    const { rules, rights } = this.#topics;
+    return rights.ruleOf(key) && rules.ownerOf(key);
+  }
+
+  /** Rejects with MESH_E_NOT_ADMITTED if programs may not append to the topic. */
+  async check(key: string): Promise<void> {
+    const owner = this.#ruledOwnerOf(key);
+    if (owner === undefined) return;
+    const group = groupOfFailed(key);
+    if (group !== undefined && !(await this.#hasGroup(owner, group))) return;
+    const why = `${key} belongs to ${owner}, which has a rule, so only the mesh itself writes there`;
+    throw new MeshError("MESH_E_NOT_ADMITTED", why);
+  }
+
+  async #hasGroup(owner: string, group: string): Promise<boolean> {
+    if (!this.#topics.kept.has(owner)) return false;
+    const [key, records] = [recordKey("group", group), new GroupRecords()];
+    for await (const events of this.#topics.at(groupsTopicOf(owner)).read({ key, from: "disk" }))
+      for (const event of events) records.add(event);
+    return records.get(key) !== undefined;
+  }
+}
+
+/** Each record has a key or headers, so a plain event needs no label. The oldest versions could not read one. */
+function markedAsProgram(bytes: Uint8Array): Uint8Array {
+  if (!isLabelled(bytes)) return bytes;
+  const event = decodeEvent(bytes);
+  const hasOwnRequestName = requestNameOf(event) !== undefined;
+  return encodeEvent({ ...event, isOfProgram: true, ...(hasOwnRequestName && { hasOwnRequestName }) });
+}
