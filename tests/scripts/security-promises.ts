@@ -88,6 +88,25 @@ export const TESTS_OF_PROMISES: Readonly<Record<string, readonly (readonly [path
       "a false keeper confirms events that it does not store, but cannot hide those that another keeper has",
     ],
   ],
+  "Rules hold at every node.": [
+    ["packages/node/src/events/topic-rules.test.ts", "a writer refuses a forbidden append without any keeper"],
+    [
+      "packages/node/src/events/topic-rules.test.ts",
+      "no node gives its events to a keeper that the rule does not name",
+    ],
+  ],
+  "The mesh's own records": [
+    [
+      "packages/node/src/events/topic-rules.test.ts",
+      "without a rule, what a program appends to a companion is stored, but is not a record",
+    ],
+  ],
+  "forged lines": [
+    [
+      "packages/meshwork/src/terminal/clean-output.test.ts",
+      "nothing outside this directory prints by itself, or makes its own colours",
+    ],
+  ],
   "A writer": [
     [
       "packages/node/src/events/signatures.test.ts",

@@ -64,7 +64,8 @@ export class Receivers {
       if (!areSigned(topic, unproven, host.self.verify))
         throw new MeshError("MESH_E_REFUSED", "events with a wrong signature");
       const others = batches.filter(({ id }) => id !== from.id);
-      const admitted = await passes.permitted(key, sender, [...own, ...passes.signed(key, sender, others)]);
+      const use = rights.allowsKeeper(key, from.type) ? "store" : "relay";
+      const admitted = await passes.permitted(key, sender, [...own, ...passes.signed(key, sender, others)], use);
       provenIncarnation = admitted.findLast(({ id }) => id === from.id)?.incarnation ?? provenIncarnation;
       return admitted;
     };

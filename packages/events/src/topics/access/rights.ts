@@ -24,6 +24,9 @@ export interface TopicRightsOptions {
   readonly keeperTypes: readonly string[];
 }
 
+/** With `relay`, a node that may not keep the topic hands the events on. Those of former writers could be new then. */
+export type EventUse = "read" | "store" | "relay";
+
 type Types = readonly string[] | undefined;
 
 const isAmong = (types: Types, type: string | undefined): boolean =>
@@ -93,9 +96,10 @@ export class TopicRights {
   }
 
   /** Returns lists of types. A stored event counts if each list has a type that its writer's pass names. */
-  writerLists(key: string, use: "read" | "store"): (readonly string[])[] {
+  writerLists(key: string, use: EventUse): (readonly string[])[] {
     const rule = this.ruleOf(key);
-    const lists = [rule && typesThatWrote(rule, this.#kindOf(key)), use === "store" && this.#byOption(key, "writers")];
+    const signed = use === "relay" ? this.#byRule(key, "writers") : rule && typesThatWrote(rule, this.#kindOf(key));
+    const lists = [signed, use !== "read" && this.#byOption(key, "writers")];
     return lists.filter((types) => Array.isArray(types));
   }
 

@@ -25,7 +25,7 @@ import type { EventsHost, KeeperRef } from "../../host.js";
 import { nameOf, realmOf } from "../keys.js";
 import { folderOf } from "../storage/topic-folders.js";
 import type { TopicRealms } from "./realms.js";
-import type { TopicRights } from "./rights.js";
+import type { EventUse, TopicRights } from "./rights.js";
 import { WITHOUT_TYPE } from "./rule-rights.js";
 
 const FILE = ".passes";
@@ -75,7 +75,7 @@ export class WriterPasses {
     key: string,
     keeper: KeeperRef,
     batches: readonly Batch[],
-    use: "read" | "store" = "store",
+    use: EventUse = "store",
   ): Promise<readonly Batch[]> {
     const admitted = await this.#admitted(key, keeper, batches);
     const lists = this.#options.rights.writerLists(key, use);
