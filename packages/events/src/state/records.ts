@@ -17,7 +17,7 @@ import { isGroupName } from "@meshwork/protocol";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 import { type RecordContent, recordFromJson } from "./record-format.js";
 
-export type RecordKind = "group" | "alone" | "again" | "reader";
+export { type RecordKind, recordKey } from "@meshwork/protocol";
 
 export interface GroupRecord extends RecordContent {
   /** The events that are done whatever their key is. */
@@ -27,8 +27,6 @@ export interface GroupRecord extends RecordContent {
   /** Orders the records of a key, whatever the clocks say. */
   readonly changedAtMs: number;
 }
-
-export const recordKey = (kind: RecordKind, name: string): string => `${kind}/${name}`;
 
 const isRecordKey = (key: string): boolean => isGroupName(/^(?:group|alone|again|reader)\/(.*)$/s.exec(key)?.[1] ?? "");
 

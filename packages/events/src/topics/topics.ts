@@ -71,8 +71,8 @@ export class Topics {
   readonly readings: Readings;
   readonly claims = new Claims();
   readonly family: FamilyBytes;
-  readonly programs = new ProgramEvents(this);
-  readonly intake = new CompanionIntake(this);
+  readonly programs: ProgramEvents;
+  readonly intake: CompanionIntake;
   readonly #linked: LinkedTopics;
   readonly #parts: TopicParts;
   /** Caches topics of the node's own mesh by name, because every append needs one. */
@@ -137,6 +137,17 @@ export class Topics {
     this.replicas = replicas;
     this.readings = readings;
     this.family = family;
+    this.programs = new ProgramEvents({ kept, rules, rights, readings });
+    this.intake = new CompanionIntake({
+      host,
+      kept,
+      rules,
+      rights,
+      keepers,
+      replicas,
+      family,
+      programs: this.programs,
+    });
     this.#linked = linked;
     this.removals.addUser(() => readings.endDeleted((key) => this.removals.refusalOf(key)));
     rules.onChange(() => this.#applyRules());

@@ -41,6 +41,11 @@ export function groupsTopicOf(topic: string): string {
 export const failedTopicOf = (topic: string, group: string): string => `${topic}.${group}${FAILED}`;
 export const isGroupsTopic = (topic: string): boolean => !topic.includes("@") && split(topic)[1].startsWith(GROUPS);
 
+export type RecordKind = "group" | "alone" | "again" | "reader";
+
+/** Returns the key of a record in the topic of groups, such as `group/fraud`. */
+export const recordKey = (kind: RecordKind, name: string): string => `${kind}/${name}`;
+
 /** Returns the group whose failed events a topic of this name holds, or undefined. */
 export const groupOfFailed = (topic: string): string | undefined =>
   isGroupsTopic(topic) ? undefined : OF_GROUP.exec(topic)?.[2];

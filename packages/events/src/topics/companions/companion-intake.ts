@@ -8,13 +8,16 @@
  *
  * Owner: Topics. Bound: one count for each compacted companion that is open.
  */
+
 import { type Batch, eventsOf, type Log, Position, type ReadOffset } from "@meshwork/log";
-import { decodeEvent, groupOfFailed, isGroupsTopic, isReservedKey, MeshError } from "@meshwork/protocol";
+import { decodeEvent, groupOfFailed, isGroupsTopic, isReservedKey, MeshError, recordKey } from "@meshwork/protocol";
 import type { Receiver } from "@meshwork/replicator";
-import type { Peer } from "../../host.js";
-import { recordKey } from "../../state/records.js";
+import type { EventsHost, Peer } from "../../host.js";
 import { TopicRefusal } from "../access/refusal.js";
-import type { Topics } from "../topics.js";
+import type { Keepers } from "../keepers.js";
+import type { Replicas } from "../storage/replicas.js";
+import type { FamilyBytes } from "./family-bytes.js";
+import type { ProgramEvents, ProgramEventsOptions } from "./program-events.js";
 import { WriterBytes } from "./writer-bytes.js";
 
 /** A writer's share is a quarter of the owner's `bytes`, within these bounds. The position of a reader can have 1 MiB. */
@@ -36,33 +39,41 @@ interface Counted {
   turn: Promise<unknown>;
 }
 
+export interface CompanionIntakeOptions extends Omit<ProgramEventsOptions, "readings"> {
+  readonly host: EventsHost;
+  readonly keepers: Keepers;
+  readonly replicas: Replicas;
+  readonly family: FamilyBytes;
+  readonly programs: ProgramEvents;
+}
+
 export class CompanionIntake {
-  readonly #topics: Topics;
+  readonly #options: CompanionIntakeOptions;
   readonly #counted = new WeakMap<Log, Counted>();
   /** Holds the bytes that are on their way to the disk, by the key of their owner. */
   readonly #arriving = new Map<string, number>();
 
-  constructor(topics: Topics) {
-    this.#topics = topics;
+  constructor(options: CompanionIntakeOptions) {
+    this.#options = options;
   }
 
   #isKeeper(key: string, { id, type }: Peer): boolean {
-    const { rights, keepers } = this.#topics;
+    const { rights, keepers } = this.#options;
     const listed = rights.ruleOf(key)?.keepers;
     return listed === undefined ? keepers.of(key).some((keeper) => keeper.id === id) : rights.allowsKeeper(key, type);
   }
 
   /** Adds the checks to the receiver of a peer's stream. */
   guarded(key: string, from: Peer, log: Log, receive: Receiver): Receiver {
-    if (this.#topics.rules.ownerOf(key) === undefined) return receive;
+    if (this.#options.rules.ownerOf(key) === undefined) return receive;
     return async (batches, store) => {
       if (this.#isKeeper(key, from)) return receive(batches, store);
-      if (groupOfFailed(key) !== undefined) await this.#topics.programs.check(key).catch(asRefusal);
+      if (groupOfFailed(key) !== undefined) await this.#options.programs.check(key).catch(asRefusal);
       const allowed = this.#allowed(key, from, batches);
       const take = () => receive(allowed, store);
       const growths = (bytes: WriterBytes) =>
         allowed.map((batch) => ({ writer: batch.id, growth: bytes.growthBy(batch) }));
-      if (this.#topics.kept.limitsOf(key)?.compact) return this.#withinShare(key, log, growths, take);
+      if (this.#options.kept.limitsOf(key)?.compact) return this.#withinShare(key, log, growths, take);
       const bytes = allowed.reduce((sum, batch) => sum + batch.bytes.length, 0);
       return this.#withinLimit(key, bytes, take);
     };
@@ -70,7 +81,7 @@ export class CompanionIntake {
 
   /** Like `guarded`, for an event that this keeper appends for a peer. All such events have this node's share. */
   async forAppend<T>(key: string, from: Peer, bytes: number, append: () => Promise<T>): Promise<T> {
-    const { rules, kept, replicas, host } = this.#topics;
+    const { rules, kept, replicas, host } = this.#options;
     if (rules.ownerOf(key) === undefined || this.#isKeeper(key, from)) return append();
     if (!kept.limitsOf(key)?.compact) return this.#withinLimit(key, bytes, append);
     const { log } = await replicas.open(key);
@@ -79,7 +90,7 @@ export class CompanionIntake {
 
   /** Leaves out the batches with records that only keepers may write. */
   #allowed(key: string, from: Peer, batches: readonly Batch[]): readonly Batch[] {
-    const { host, rights, rules } = this.#topics;
+    const { host, rights, rules } = this.#options;
     if (!isGroupsTopic(key) || rights.ruleOf(key) === undefined) return batches;
     const isWriter = rights.refusalOf(rules.ownerOf(key)!, from, "writers") === undefined;
     const isAllowed = (event: Uint8Array) => {
@@ -124,13 +135,13 @@ export class CompanionIntake {
   }
 
   #shareOf(key: string): number {
-    const { bytes = Number.POSITIVE_INFINITY } = this.#topics.kept.limitsOf(this.#topics.rules.rootOf(key)) ?? {};
+    const { bytes = Number.POSITIVE_INFINITY } = this.#options.kept.limitsOf(this.#options.rules.rootOf(key)) ?? {};
     return Math.min(MAX_SHARE_BYTES, Math.max(MIN_SHARE_BYTES, bytes / SHARES_PER_LIMIT));
   }
 
   /** Calls `store` if the companions of the topic's owner have room for further bytes. */
   async #withinLimit<T>(key: string, bytes: number, store: () => Promise<T>): Promise<T> {
-    const { family } = this.#topics;
+    const { family } = this.#options;
     const owner = family.sharedOwnerOf(key);
     if (owner === undefined) return store();
     const arriving = (change: number) => {

@@ -7,6 +7,7 @@
  *
  * Owner: Topics. Bound: one queue for each topic to which programs are appending.
  */
+
 import type { Appended, PackedEvents } from "@meshwork/log";
 import {
   decodeEvent,
@@ -15,20 +16,30 @@ import {
   groupsTopicOf,
   isLabelled,
   MeshError,
+  recordKey,
   requestNameOf,
 } from "@meshwork/protocol";
 import type { Appending } from "@meshwork/replicator";
-import { GroupRecords, recordKey } from "../../state/records.js";
+import type { TopicRights } from "../access/rights.js";
+import type { TopicRules } from "../access/topic-rules.js";
+import type { KeptSet } from "../kept-set.js";
+import type { Readings } from "../reading/readings.js";
 import type { Topic } from "../topic.js";
-import type { Topics } from "../topics.js";
+
+export interface ProgramEventsOptions {
+  readonly kept: KeptSet;
+  readonly rules: TopicRules;
+  readonly rights: TopicRights;
+  readonly readings: Readings;
+}
 
 export class ProgramEvents {
-  readonly #topics: Topics;
+  readonly #options: ProgramEventsOptions;
   /** Holds the last append of each topic that waits for a check, so that later appends stay behind it. */
   readonly #waiting = new Map<string, Promise<void>>();
 
-  constructor(topics: Topics) {
-    this.#topics = topics;
+  constructor(options: ProgramEventsOptions) {
+    this.#options = options;
   }
 
   /** Like `Topic.append`, for an event whose topic a program has chosen. Packed events have no labels. */
@@ -52,7 +63,7 @@ export class ProgramEvents {
   }
 
   #ruledOwnerOf(key: string): string | undefined {
-    const { rules, rights } = this.#topics;
+    const { rules, rights } = this.#options;
     return rights.ruleOf(key) && rules.ownerOf(key);
   }
 
@@ -67,11 +78,12 @@ export class ProgramEvents {
   }
 
   async #hasGroup(owner: string, group: string): Promise<boolean> {
-    if (!this.#topics.kept.has(owner)) return false;
-    const [key, records] = [recordKey("group", group), new GroupRecords()];
-    for await (const events of this.#topics.at(groupsTopicOf(owner)).read({ key, from: "disk" }))
-      for (const event of events) records.add(event);
-    return records.get(key) !== undefined;
+    if (!this.#options.kept.has(owner)) return false;
+    const query = { key: recordKey("group", group), from: "disk" as const };
+    let newest = { changedAtMs: 0, isDeletion: true };
+    for await (const event of this.#options.readings.events(groupsTopicOf(owner), query))
+      if (!event.labels?.isOfProgram && event.changedAtMs >= newest.changedAtMs) newest = event;
+    return !newest.isDeletion;
   }
 }
 
