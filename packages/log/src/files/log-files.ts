@@ -356,17 +356,20 @@ export class LogFiles {
     const nowMs = now();
     const ageOf = (timeMs: number) => Math.min(nowMs, this.#newestMs) - timeMs;
     let expired = 0;
+    let hasYoungFile = false;
     for (const [index, file] of this.#files.slice(0, -1).entries()) {
       const times = await timesOf(disk, file, nowMs);
       if (times === undefined) continue;
-      if (ageOf(times.newestMs) <= maxAgeMs) break;
+      hasYoungFile = ageOf(times.newestMs) <= maxAgeMs;
+      if (hasYoungFile) break;
       expired = index + 1;
     }
     for (; expired > 0 && !this.#isClosed; expired--) await this.#removeOldest();
     // Only whole files can be deleted, and a topic with few events would never fill its only file. So begin a new file
-    // when the oldest event has reached half the maximum age.
-    const [last, ...others] = this.#files;
-    if (last === undefined || others.length > 0) return;
+    // when the oldest event has reached half the maximum age. Earlier files without an age, such as an empty file that
+    // a full disk has left, must not prevent that.
+    const last = this.#files.at(-1);
+    if (last === undefined || hasYoungFile) return;
     const times = await timesOf(disk, last, nowMs);
     if (times !== undefined && ageOf(times.oldestMs) > maxAgeMs / 2) this.#beginsFile = true;
   }
