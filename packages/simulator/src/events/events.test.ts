@@ -36,6 +36,14 @@ test.each([
   expect((await runEvents({ seed, plan: { hasRules: false } })).failure).toBeUndefined();
 });
 
+test.each<[number, string, Plan["faults"]]>([
+  [331, "a full disk leaves a keeper an empty first file", ["crash", "power", "stop", "freeze", "full-disk"]],
+  [749, "a keeper restarts after the days were cleared", ["power", "split", "lost-file"]],
+])("the rules hold in schedule %i, in which %s", async (seed, _, faults) => {
+  const plan = { hasRules: true, programs: [], flood: 0, largeShare: 0, faults };
+  expect((await runEvents({ seed, plan })).failure).toBeUndefined();
+});
+
 test("a seed always gives the same schedule", async () => {
   const traceOf = async () => (await runEvents({ seed: 6, traced: "" })).trace;
   expect(await traceOf()).toEqual(await traceOf());

@@ -4,6 +4,7 @@
  */
 import type { VirtualMachine, VirtualNode } from "@meshwork/events/testing";
 import { type EventName, Position, writerOf } from "@meshwork/log";
+import { openLog } from "@meshwork/log/testing";
 import type { Authority } from "./authority.js";
 import { isKeeper, RULED, type Workload, type World } from "./world.js";
 
@@ -27,10 +28,22 @@ export class Expiries implements Workload {
   readonly #authority: Authority;
   /** The body of each event has its index in this list. */
   readonly #written: Written[] = [];
+  /** Holds the events that any keeper has had. */
+  readonly #confirmed = new Position();
 
   constructor(world: World, authority: Authority) {
     this.#world = world;
     this.#authority = authority;
+  }
+
+  /** A keeper that starts while the topic has no days forgets what it has deleted, because it wants all events back. */
+  onStart({ name }: VirtualNode): void {
+    if (!isKeeper(name)) return;
+    const disk = this.#world.mesh.machine(name).drive.diskAt(`topics/shop/${TOPIC}`);
+    void openLog(disk.copy(), { verify: undefined }).then((log) => {
+      this.#confirmed.merge(log.seen);
+      return log.close();
+    });
   }
 
   step(): void {
@@ -93,7 +106,7 @@ export class Expiries implements Workload {
     const world = this.#world;
     let unseen: readonly Written[] = [];
     await world.settle(async () => {
-      const seen = new Position();
+      const seen = this.#confirmed;
       // A keeper does not pull the events that another keeper has already deleted.
       for (const each of world.keepers)
         seen.merge(await world.onNode(({ events }) => events.topic(TOPIC).position(), each));
