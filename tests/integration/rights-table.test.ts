@@ -1,0 +1,181 @@
+/**
+ * Each kind of user tries each way to the events of a topic, in a closed mesh with signed rules
+ * (docs/how-to/rules.md). `rights-mesh.ts` has the rules and the rights of the clients, and `rights-ways.ts` the attempts.
+ *
+ * - `YES`: the user sees the secret, or the user's event arrives at the keeper.
+ * - `no`: the product refuses the attempt, and the keeper stores nothing of it.
+ * - `no!`: the manual says `no`, but the product does not refuse in the proper way. The last test has these cells.
+ * - `-`: this kind of user has no such way.
+ */
+import { setTimeout } from "node:timers/promises";
+import type { MeshNode } from "@meshwork/node";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import {
+  type ClientName,
+  GROUP,
+  type NodeName,
+  SECRET,
+  type Shop,
+  startShop,
+  textsOf,
+  untilStored,
+} from "./rights-mesh.js";
+import { Refusal, TARGETS, type Ways, waysOfNode, waysOverHttp, waysOverMqtt } from "./rights-ways.js";
+
+/**
+ * `named` is a named reader, `records` is `mesh.groups.sales`, and `source` derives another topic from `sales`. `console`
+ * asks a console that runs on the user's node. With `keep`, the user's node claims to be a keeper.
+ */
+const READING = `
+  user             read  live  table  group  named  failed  records  devices  retained  sessions  source  console  keep
+  writer           no    no    no     no     no     no      no       no       no        no        no      no       no
+  reader           YES   YES   YES    YES    YES    YES     YES      YES      YES       YES       YES     YES      no
+  writer-reader    YES   YES   YES    YES    YES    YES     YES      YES      YES       YES       YES     YES      no
+  keeper           YES   YES   YES    YES    YES    YES     YES      YES      YES       YES       YES     YES      YES
+  other-type       no    no    no     no     no     no      no       no       no        no        no      no       no
+  no-type          no    no    no     no     no     no      no       no       no        no        no      no       no
+  guest-offer      YES   YES   YES    no     no     no      no       YES      no        no        YES     -        -
+  guest-no-offer   no    no    no     no     no     no      no       no       no        no        no      -        -
+  http-exact       YES   YES   YES    YES    YES    no      no       YES      no        no        -       -        -
+  http-reader      YES   YES   YES    no     YES    no      no       YES      no        no        -       -        -
+  http-writer      no    no    no     no     no     no      no       no       no        no        -       -        -
+  http-worker      no    no    no     YES    no     no      no       no       no        no        -       -        -
+  http-companions  no    no    no     no     no     YES     YES      no       YES       YES       -       -        -
+  http-patterns    no    no    no     no     no     no      no       no       no        no        -       -        -
+  http-both        YES   YES   YES    YES    YES    YES     YES      YES      YES       YES       -       -        -
+  http-star        YES   YES   YES    YES    YES    YES     YES      YES      YES       YES       -       -        -
+  http-none        no    no    no     no     no     no      no       no       no        no        -       -        -
+  http-at-kiosk    no    no    no     no     no     no      no       no       no        no        -       -        -
+  mqtt-owner       -     -     -      -      -      -       -        YES      YES       YES       -       -        -
+  mqtt-stranger    -     -     -      -      -      -       -        no       no        no        -       -        -
+`;
+
+/**
+ * `set` changes the table, `target` derives `sales` from another topic, and `via` calls `mesh.topic.append` at the
+ * keeper. `publish` writes to `devices`. The other columns aim at companions. A guest can derive only topics of its
+ * own mesh, and a keeper does not call itself.
+ */
+const WRITING = `
+  user             append  set  target  via  publish  toFailed  targetFailed  viaFailed  toRecords  toRetained  toSessions
+  writer           YES     no   no!     YES  YES      no        no!           no         no         no          no
+  reader           no      no   no      no   no       no        no            no         no         no          no
+  writer-reader    YES     YES  YES     YES  YES      no        no            no         no         no          no
+  keeper           YES     YES  YES     -    YES      no        no            -          no         no          no
+  other-type       no      no   no      no   no       no        no            no         no         no          no
+  no-type          no      no   no      no   no       no        no            no         no         no          no
+  guest-offer      no      no   -       no   no       no        -             no         no         no          no
+  guest-no-offer   no      no   -       no   no       no        -             no         no         no          no
+  http-exact       YES     YES  -       -    YES      no        -             -          no         no          no
+  http-reader      no      no   -       -    no       no        -             -          no         no          no
+  http-writer      YES     YES  -       -    YES      no        -             -          no         no          no
+  http-worker      no      no   -       -    no       no        -             -          no         no          no
+  http-companions  no      no   -       -    no       no        -             -          no         no          no
+  http-patterns    no      no   -       -    no       no        -             -          no         no          no
+  http-both        YES     YES  -       -    YES      no        -             -          no         no          no
+  http-star        YES     YES  -       -    YES      no        -             -          no         no          no
+  http-none        no      no   -       -    no       no        -             -          no         no          no
+  http-at-kiosk    no      no   -       -    no       no        -             -          no         no          no
+  mqtt-owner       -       -    -       -    YES      -         -             -          -          YES         -
+  mqtt-stranger    -       -    -       -    no       -         -             -          -          no          -
+`;
+
+function usersOf(shop: Shop): Record<string, Ways> {
+  const node = (name: NodeName) => waysOfNode(shop, shop[name], name);
+  // These clients are at the keeper, whose type has every right. So only their tokens limit them.
+  const client = (name: ClientName) => waysOverHttp(shop.officeUrl, shop.tokens[name]);
+  return {
+    writer: node("till"),
+    reader: node("billing"),
+    "writer-reader": node("clerk"),
+    keeper: node("office"),
+    "other-type": node("kiosk"),
+    "no-type": node("untyped"),
+    "guest-offer": node("lima"),
+    "guest-no-offer": node("oslo"),
+    "http-exact": client("exact"),
+    "http-reader": client("reader"),
+    "http-writer": client("writer"),
+    "http-worker": client("worker"),
+    "http-companions": client("companions"),
+    "http-patterns": client("patterns"),
+    "http-both": client("both"),
+    "http-star": client("star"),
+    "http-none": client("none"),
+    "http-at-kiosk": waysOverHttp(shop.kioskUrl, shop.kioskToken),
+    "mqtt-owner": waysOverMqtt(shop, "owner"),
+    "mqtt-stranger": waysOverMqtt(shop, "stranger"),
+  };
+}
+
+const REFUSALS = ["MESH_E_NOT_ADMITTED", "MESH_E_FORBIDDEN"];
+/** An attempt that takes this long hangs. The limit lets the test name its cell. */
+const HANG_MS = 70_000;
+
+const hangsAfter = (ms: number) => setTimeout(ms, "the attempt hangs", { ref: false });
+
+function cellsOf(table: string) {
+  const [head, ...rows] = table
+    .trim()
+    .split("\n")
+    .map((line) => line.trim().split(/ +/));
+  return rows
+    .flatMap(([user, ...cells], row) =>
+      cells.map((expected, column) => {
+        const way = head![column + 1]!;
+        return { user: user!, way, expected, mark: `${way.toLowerCase()}-of-${row}-end` };
+      }),
+    )
+    .filter(({ expected }) => expected !== "-");
+}
+type Cell = ReturnType<typeof cellsOf>[number];
+
+/** Resolves with `YES` or `no`, or describes what has happened instead. */
+async function outcomeOf({ office }: Shop, ways: Ways, { way, mark, expected }: Cell): Promise<string> {
+  try {
+    const seen = String(await ways[way]!({ mark, shouldWork: expected === "YES" }));
+    const target = TARGETS[way];
+    if (target !== undefined) await untilStored(office, target, mark);
+    const hasWorked = target !== undefined || seen.includes(way === "records" ? GROUP : SECRET);
+    return hasWorked ? "YES" : `neither an error nor the secret: ${seen}`;
+  } catch (error) {
+    const { code, message } = error as Error & { code: string };
+    return error instanceof Refusal || REFUSALS.includes(code) ? "no" : `${code}: ${message}`;
+  }
+}
+
+const nodes: MeshNode[] = [];
+let shop: Shop;
+beforeAll(async () => {
+  shop = await startShop(nodes);
+});
+afterAll(() => Promise.all(nodes.map((node) => node.close())));
+
+test("each kind of user reaches a topic only in the ways that the table allows", async () => {
+  const users = usersOf(shop);
+  const wrong: string[] = [];
+  const check = async (cell: Cell) => {
+    const outcome = await Promise.race([outcomeOf(shop, users[cell.user]!, cell), hangsAfter(HANG_MS)]);
+    if (outcome !== cell.expected) wrong.push(`${cell.user}, ${cell.way}: expected ${cell.expected}, got ${outcome}`);
+  };
+  // Reading comes first, so that the secret is the only event that a new group can get.
+  for (const table of [READING, WRITING])
+    await Promise.all(
+      cellsOf(table)
+        .filter(({ expected }) => expected !== "no!")
+        .map(check),
+    );
+
+  // The keeper must not store an event that it has refused.
+  for (const { user, way, mark } of cellsOf(WRITING).filter(({ expected }) => expected === "no"))
+    if ((await textsOf(shop.office, TARGETS[way]!)).includes(mark)) wrong.push(`${user}, ${way}: the event is stored`);
+  expect(wrong.sort()).toEqual([]);
+});
+
+// `derive` checks only that its node is a writer of the new topic. If the node is not a reader, the call never settles.
+test.fails.each(cellsOf(WRITING).filter(({ expected }) => expected === "no!"))(
+  "the user $user is refused on the way $way",
+  async ({ user, way, mark }) => {
+    const attempt = usersOf(shop)[user]![way]!({ mark, shouldWork: false });
+    await expect(Promise.race([attempt, hangsAfter(1_000)])).rejects.toMatchObject({ code: "MESH_E_NOT_ADMITTED" });
+  },
+);

@@ -1,0 +1,221 @@
+/** How each kind of user tries each way of rights-table.test.ts. */
+import { startConsole } from "@meshwork/console";
+import type { MeshNode } from "@meshwork/node";
+import { encodeEvent, encodeTopicGive, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import { connect, type IClientOptions } from "mqtt";
+import { onTestFinished } from "vitest";
+import { type ClientName, FAILED, RECORDS, SECRET, type Shop, SLEEPER, textsOf, untilStored } from "./rights-mesh.js";
+
+export interface Attempt {
+  /** This name is unique for the cell. An attempt that writes puts it into its event. */
+  readonly mark: string;
+  readonly shouldWork: boolean;
+}
+
+/** A way that reads resolves with what the user has seen. A way that the product refuses rejects. */
+export type Ways = Readonly<Record<string, (attempt: Attempt) => Promise<unknown>>>;
+
+/** The product has refused an attempt in another way than with MESH_E_NOT_ADMITTED or MESH_E_FORBIDDEN. */
+export class Refusal extends Error {}
+
+/** The topic that each way of writing aims at. */
+export const TARGETS: Readonly<Record<string, string>> = {
+  append: "sales",
+  set: "sales",
+  target: "sales",
+  via: "sales",
+  publish: "devices",
+  toFailed: FAILED,
+  targetFailed: FAILED,
+  viaFailed: FAILED,
+  toRecords: RECORDS,
+  toRetained: "devices.retained",
+  toSessions: "devices.sessions",
+};
+
+/** These ways differ only in their topic. */
+const plainWays = (
+  read: (topic: string) => Promise<string>,
+  append: (topic: string, attempt: Attempt) => Promise<unknown>,
+) => {
+  const ways: Record<string, Ways[string]> = {
+    read: () => read("sales"),
+    failed: () => read(FAILED),
+    records: () => read(RECORDS),
+    devices: () => read("devices"),
+    retained: () => read("devices.retained"),
+    sessions: () => read("devices.sessions"),
+  };
+  for (const way of ["append", "publish", "toFailed", "toRecords", "toRetained", "toSessions"])
+    ways[way] = (attempt) => append(TARGETS[way]!, attempt);
+  return ways;
+};
+
+/** Returns the answer's text as soon as it contains the secret, because the streams of groups never end. */
+async function ask(url: string, token: string, init: RequestInit = {}): Promise<string> {
+  const answer = await fetch(url, { ...init, headers: { authorization: `Bearer ${token}` } });
+  if (!answer.ok) {
+    const { code, message } = (await answer.json()) as { code: string; message: string };
+    throw Object.assign(new Error(message), { code });
+  }
+  let text = "";
+  for await (const part of answer.body ?? []) {
+    text += Buffer.from(part).toString();
+    if (text.includes(SECRET)) break;
+  }
+  return text;
+}
+
+/** Turns an error whose message contains this text into a refusal. */
+const refusedIf = (text: string) => (error: Error) => {
+  throw error.message.includes(text) ? new Refusal(error.message) : error;
+};
+
+/** A writer says only at the end of its time limit that no keeper has taken its event. */
+const confirmed = (shouldWork: boolean) => ({ copies: 1, timeoutMs: shouldWork ? 60_000 : 1_500 });
+const onlyForMembers = refusedIf("are for topics of the node's own mesh");
+const unconfirmed = refusedIf("at 0 of 1 keepers");
+
+/** More cells wait for a warning than `process` takes listeners without complaint. */
+const warningListeners = new Set<(warning: Error) => void>();
+process.on("warning", (warning) => {
+  for (const listen of warningListeners) listen(warning);
+});
+
+/** Rejects when the node warns that a keeper refuses a derivation. `derive` itself does not fail then, but keeps trying. */
+function untilRefused(node: MeshNode, to: string): Promise<never> {
+  const refused = new Promise<never>((_, reject) => {
+    const listen = ({ message, code }: Error & { code?: string }) => {
+      if (!message.includes(`${node.name}: ${node.mesh}/${to} does not grow`)) return;
+      if (code === "MESH_E_NOT_ADMITTED" || message.includes("only the mesh itself")) reject(new Refusal(message));
+    };
+    warningListeners.add(listen);
+    onTestFinished(() => void warningListeners.delete(listen));
+  });
+  refused.catch(() => {});
+  return refused;
+}
+
+/** The node is a member of the shop, or a guest from a linked mesh. */
+export function waysOfNode({ office, till, clerk }: Shop, node: MeshNode, name: string): Ways {
+  const mesh = "shop";
+  const isGuest = node.mesh !== mesh;
+  // Only other nodes count as copies, and the office is the only keeper.
+  const copies = node === office ? 0 : 1;
+  const append = (topic: string, { mark, shouldWork }: Attempt) =>
+    isGuest
+      ? node.append(topic, { mark }, { mesh, ...confirmed(shouldWork) }).catch(unconfirmed)
+      : node.append(topic, { mark }, { copies });
+  const deriveTo = async (to: string, { mark, shouldWork }: Attempt) => {
+    await office.append(`own.${name}`, { mark });
+    const refused = shouldWork ? undefined : untilRefused(node, to);
+    const derived = await node.derive({ from: `own.${name}`, to }, ({ json }) => json());
+    await (refused ?? untilStored(office, to, mark)).finally(() => derived.close());
+  };
+  const appendVia = (topic: string, mark: string) => {
+    const starts = encodeEvent({ body: Buffer.from(JSON.stringify({ mark })) });
+    return node.request(office.name, TOPIC_OPERATIONS.append, encodeTopicGive({ topic, starts }));
+  };
+  const firstOf = async (begin: (see: (text: string) => void) => Promise<{ close(): Promise<void> }>) => {
+    let see: (text: string) => void = () => {};
+    const seen = new Promise<string>((resolve) => {
+      see = resolve;
+    });
+    const running = await begin(see);
+    return seen.finally(() => running.close());
+  };
+  return {
+    ...plainWays((topic) => textsOf(node, topic, { mesh }), append),
+    live: async () => {
+      for await (const { text } of node.read("sales", { mesh })) return text();
+      return "";
+    },
+    table: async () => JSON.stringify([...(await node.table("sales", { mesh }))]),
+    group: ({ mark }) =>
+      firstOf((see) => node.work("sales", { group: mark, mesh }, ({ text }) => see(text()))).catch(onlyForMembers),
+    named: ({ mark }) => textsOf(node, "sales", { mesh, reader: mark }).catch(onlyForMembers),
+    source: () => {
+      const to = `copy.${name}`;
+      const refusals = isGuest ? [untilRefused(node, to)] : [];
+      return Promise.race([
+        ...refusals,
+        firstOf((see) => node.derive({ from: "sales", to, mesh }, ({ text }) => see(text()))),
+      ]);
+    },
+    console: async () => {
+      const token = "a-token-for-the-console";
+      const running = await startConsole({ node, port: 0, token });
+      return ask(`${running.url}/api/topics/events?mesh=${mesh}&topic=sales`, token).finally(() => running.close());
+    },
+    keep: async ({ shouldWork }) => {
+      const writer = node === till ? clerk : till;
+      // The node confirms an event of a topic without a rule, so the writer knows it as a keeper and reaches it.
+      await writer.append(`open.${name}`, "marker", { copies: 1 });
+      await writer.append(`vault.${name}`, SECRET, confirmed(shouldWork)).catch(unconfirmed);
+      return SECRET;
+    },
+    set: async ({ mark }) => (await node.table("sales", { mesh })).set(mark, { mark }, { copies }),
+    target: (attempt) => deriveTo("sales", attempt),
+    targetFailed: (attempt) => deriveTo(FAILED, attempt),
+    via: ({ mark }) => appendVia("sales", mark),
+    viaFailed: ({ mark }) => appendVia(FAILED, mark),
+  };
+}
+
+export function waysOverHttp(url: string, token: string): Ways {
+  const get = (path: string) => ask(url + path, token);
+  const send = (method: string, path: string, mark: string) =>
+    ask(url + path, token, { method, body: JSON.stringify({ mark }) });
+  return {
+    ...plainWays(
+      (topic) => get(`/topics/${topic}?live=0`),
+      (topic, { mark }) => send("POST", `/topics/${topic}`, mark),
+    ),
+    table: () => get("/tables/sales"),
+    group: ({ mark }) => get(`/topics/sales?group=${mark}`),
+    named: ({ mark }) => get(`/topics/sales?reader=${mark}&live=0`),
+    // A live stream has its status before the node reads. If the node itself lacks the right, the stream breaks.
+    live: () => get("/topics/sales").catch(refusedIf("terminated")),
+    set: ({ mark }) => send("PUT", `/tables/sales/${mark}`, mark),
+  };
+}
+
+const NOT_AUTHORIZED = 0x87;
+
+export function waysOverMqtt({ office, mqttUrl, tokens }: Shop, username: ClientName): Ways {
+  const logIn = async (options: IClientOptions = {}) => {
+    const login = { protocolVersion: 5, reconnectPeriod: 0, username, password: tokens[username] } as const;
+    const client = connect(mqttUrl, { ...login, ...options });
+    onTestFinished(() => void client.end(true));
+    const first = new Promise<string>((resolve) => client.once("message", (_topic, body) => resolve(String(body))));
+    const hasSession = await new Promise<boolean>((resolve, reject) =>
+      client.once("connect", ({ sessionPresent }) => resolve(sessionPresent)).on("error", reject),
+    );
+    return { client, first, hasSession };
+  };
+  const asRefusal = (error: Error & { code?: number; packet?: { granted?: number[] } }) => {
+    throw (error.packet?.granted?.[0] ?? error.code) === NOT_AUTHORIZED ? new Refusal(error.message) : error;
+  };
+  const subscribe = async (filter: string) => {
+    const { client, first } = await logIn();
+    await client.subscribeAsync(filter, { qos: 1 }).catch(asRefusal);
+    return { first };
+  };
+  const publish = async (mark: string, retain: boolean) =>
+    (await logIn()).client.publishAsync(`home/${mark}`, mark, { qos: 1, retain }).catch(asRefusal);
+  return {
+    devices: async ({ mark }) => {
+      const { first } = await subscribe(`home/${mark}`);
+      await office.append("devices", SECRET, { key: `home/${mark}` });
+      return first;
+    },
+    retained: async () => (await subscribe("home/safe")).first,
+    sessions: async () => {
+      const { first, hasSession } = await logIn(SLEEPER);
+      if (!hasSession) throw new Refusal("the hub has begun a new session");
+      return first;
+    },
+    publish: ({ mark }) => publish(mark, false),
+    toRetained: ({ mark }) => publish(mark, true),
+  };
+}
