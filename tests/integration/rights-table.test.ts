@@ -4,7 +4,6 @@
  *
  * - `YES`: the user sees the secret, or the user's event arrives at the keeper.
  * - `no`: the product refuses the attempt, and the keeper stores nothing of it.
- * - `no!`: the manual says `no`, but the product does not refuse in the proper way. The last test has these cells.
  * - `-`: this kind of user has no such way.
  */
 import { setTimeout } from "node:timers/promises";
@@ -57,7 +56,7 @@ const READING = `
  */
 const WRITING = `
   user             append  set  target  via  publish  toFailed  targetFailed  viaFailed  toRecords  toRetained  toSessions
-  writer           YES     no   no!     YES  YES      no        no!           no         no         no          no
+  writer           YES     no   no      YES  YES      no        no            no         no         no          no
   reader           no      no   no      no   no       no        no            no         no         no          no
   writer-reader    YES     YES  YES     YES  YES      no        no            no         no         no          no
   keeper           YES     YES  YES     -    YES      no        no            -          no         no          no
@@ -158,24 +157,10 @@ test("each kind of user reaches a topic only in the ways that the table allows",
     if (outcome !== cell.expected) wrong.push(`${cell.user}, ${cell.way}: expected ${cell.expected}, got ${outcome}`);
   };
   // Reading comes first, so that the secret is the only event that a new group can get.
-  for (const table of [READING, WRITING])
-    await Promise.all(
-      cellsOf(table)
-        .filter(({ expected }) => expected !== "no!")
-        .map(check),
-    );
+  for (const table of [READING, WRITING]) await Promise.all(cellsOf(table).map(check));
 
   // The keeper must not store an event that it has refused.
   for (const { user, way, mark } of cellsOf(WRITING).filter(({ expected }) => expected === "no"))
     if ((await textsOf(shop.office, TARGETS[way]!)).includes(mark)) wrong.push(`${user}, ${way}: the event is stored`);
   expect(wrong.sort()).toEqual([]);
 });
-
-// `derive` checks only that its node is a writer of the new topic. If the node is not a reader, the call never settles.
-test.fails.each(cellsOf(WRITING).filter(({ expected }) => expected === "no!"))(
-  "the user $user is refused on the way $way",
-  async ({ user, way, mark }) => {
-    const attempt = usersOf(shop)[user]![way]!({ mark, shouldWork: false });
-    await expect(Promise.race([attempt, hangsAfter(1_000)])).rejects.toMatchObject({ code: "MESH_E_NOT_ADMITTED" });
-  },
-);

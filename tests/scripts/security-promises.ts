@@ -101,12 +101,6 @@ export const TESTS_OF_PROMISES: Readonly<Record<string, readonly (readonly [path
       "without a rule, what a program appends to a companion is stored, but is not a record",
     ],
   ],
-  "forged lines": [
-    [
-      "packages/meshwork/src/terminal/clean-output.test.ts",
-      "nothing outside this directory prints by itself, or makes its own colours",
-    ],
-  ],
   "A writer": [
     [
       "packages/node/src/events/signatures.test.ts",
@@ -175,6 +169,12 @@ export const TESTS_OF_PROMISES: Readonly<Record<string, readonly (readonly [path
   noise: [
     ["packages/node/src/logging/peer-warnings.test.ts", "a peer that causes a warning a thousand times"],
     ["packages/console/src/alerts/alert-tracker.test.ts", "a thousand invented calls leave places"],
+  ],
+  "forged lines": [
+    [
+      "packages/meshwork/src/terminal/clean-output.test.ts",
+      "nothing outside this directory prints by itself, or makes its own colours",
+    ],
   ],
   "commands in names": [
     ["tests/integration/red-team.test.ts", "path traversal in names reaches no file"],

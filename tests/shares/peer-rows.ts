@@ -301,6 +301,7 @@ export const PEER_ROWS: readonly Row[] = [
   ),
   operation(TOPIC.figures, "member", () => ({ "all topics": "" })),
   operation(TOPIC.activity, "member", () => ({ "unknown topics": (n) => give(`@lima/t${n}`) })),
+  operation(TOPIC.writers, "member", () => ({ "all topics": "*" })),
   operation(TOPIC.change, "member", () => ({ "unknown topics": (n) => give(`t${n}`) })),
   operation(TOPIC.pass, "guest", () => ({ "unknown writers": () => give("@m/history", randomBytes(32)) }), {
     needs: ["history"],

@@ -81,7 +81,7 @@ export async function serveClients(node: MeshNode, options: ClientOptions): Prom
   });
   const groups = new ClientGroups({ node, clients, streams });
   const tables = new ClientTables(node);
-  const repeats = new Repeats(shares);
+  const repeats = new Repeats(shares, eventsOf(node).removals);
   const appended = new Appended();
   const routes = [
     appendRoute(node, repeats, appended),

@@ -50,7 +50,7 @@ import { addStored, Copies, type CopyGroup, endWait } from "./copies.js";
 import { Deadlines } from "./deadlines.js";
 import type { Invariant } from "./invariants.js";
 import { withChannel } from "./opening.js";
-import { Refusals } from "./refusals.js";
+import { Refusals, refusalIn } from "./refusals.js";
 import {
   type CoreEvent,
   type Decision,
@@ -364,8 +364,16 @@ export class Replicator {
   async #query(open: Open): Promise<KeeperHas> {
     const { topic, log } = this.options;
     const request = { topic, after: encodeForRequest(log.seen), live: false, isKeeper: true };
-    const channel = await open(TOPIC_OPERATIONS.read, encodeTopicRead(request));
-    return readHas(channel, log.seen.incarnations);
+    const ask = async (operation: string, body: Uint8Array) => {
+      const channel = await open(operation, body);
+      return readHas(channel, log.seen.incarnations).finally(() => channel.destroy());
+    };
+    return ask(TOPIC_OPERATIONS.read, encodeTopicRead(request)).catch((error) => {
+      if (refusalIn(error) === undefined) throw error;
+      // A node that may only write still has to learn which of its own events it may delete.
+      const starts = encodeForRequest(log.seen.onlyWriter(this.#writer));
+      return ask(TOPIC_OPERATIONS.give, encodeTopicGive({ topic, starts }));
+    });
   }
 
   async #pull(

@@ -96,11 +96,19 @@ export class TopicReader<T> {
   readonly #options: TopicReaderOptions<T>;
   readonly #replicator: Replicator;
   readonly #log: Log;
+  /** Holds the open streams, each with the id of its keeper. */
+  readonly #streams = new Map<Channel, string>();
 
   constructor(options: TopicReaderOptions<T>) {
     this.#options = options;
     this.#replicator = options.replicator;
     this.#log = options.replicator.options.log;
+  }
+
+  /** Ends the streams from nodes that are no longer keepers, because those get no new events. The reads go on elsewhere. */
+  leaveFormerKeepers(): void {
+    for (const [channel, keeper] of this.#streams)
+      if (!this.#replicator.keepers.some(({ id }) => id === keeper)) channel.destroy();
   }
 
   read(reading: Reading): AsyncGenerator<readonly T[]> {
@@ -375,7 +383,10 @@ export class TopicReader<T> {
     const onAbort = () => stop();
     signal.addEventListener("abort", onAbort);
     if (signal.aborted) stop();
+    if (live) this.#streams.set(channel, keeper);
     try {
+      // A rule may have arrived while the stream has opened.
+      if (live && !this.#replicator.keepers.some(({ id }) => id === keeper)) return;
       if (!live) channel.end();
       const { last } = reading.beginning ?? {};
       const { seen, skipped, takenEveryMs, chunks } = await answerOf(channel, reading, clock);
@@ -411,6 +422,7 @@ export class TopicReader<T> {
         }
       }
     } finally {
+      this.#streams.delete(channel);
       signal.removeEventListener("abort", onAbort);
       stop();
     }

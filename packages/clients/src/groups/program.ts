@@ -59,6 +59,12 @@ export class Program {
       },
       onLost: () => {
         this.#hasLeader = false;
+        try {
+          topic.checkReadable();
+        } catch {
+          // The program connects again, and then learns the reason.
+          stream.end();
+        }
       },
       onLeft: () => stream.end(),
     });

@@ -91,6 +91,8 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
     const mesh = textIn(query, "mesh");
     checkTopic(node, client, "read", topic, mesh);
     const handle = topics.topic(topic, mesh);
+    // A live stream sends its status before it reads.
+    handle.checkReadable();
     const name = textIn(query, "reader");
     const reader = name === undefined ? undefined : readerOf(exchange, name);
     const live = switchIn(query, "live") ?? true;

@@ -6,7 +6,7 @@
  * last `MAX_TOPICS` topics, as far as its share of `stored` allows. So no client pushes out the names of another one.
  */
 import { createHash } from "node:crypto";
-import type { Topic } from "@meshwork/events";
+import type { Events, Topic } from "@meshwork/events";
 import type { EventName } from "@meshwork/log";
 import {
   clientUser,
@@ -132,8 +132,14 @@ export class Repeats {
   /** Holds the keys of each client's last topics, the newest one last. */
   readonly #topicsOf = new Map<string, Set<string>>();
 
-  constructor(shares: Shares) {
+  readonly #stopWatching: (() => void) | undefined;
+
+  /** The names of requests go when a rule deletes their topic, because their events are not stored any more. */
+  constructor(shares: Shares, removals?: Events["removals"]) {
     this.#shares = shares;
+    this.#stopWatching = removals?.addUser(() => {
+      for (const key of [...this.#known.keys()]) if (removals.refusalOf(key) !== undefined) this.#forget(key);
+    });
   }
 
   get size(): number {
@@ -201,6 +207,7 @@ export class Repeats {
   }
 
   close(): void {
+    this.#stopWatching?.();
     for (const key of [...this.#known.keys()]) this.#forget(key);
   }
 

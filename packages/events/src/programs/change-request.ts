@@ -40,7 +40,10 @@ interface Asking extends Program {
   ): Promise<{ json(): unknown }>;
 }
 
-/** Resolves with the number of failed events that were retried or discarded. */
+/**
+ * Resolves with the number of failed events that were retried or discarded. `members` are those of a mesh in which the
+ * topic has a rule. Without them, this node writes the record itself.
+ */
 export async function changeConsumer(
   node: Asking,
   members: readonly DirectoryEntry[],
@@ -55,8 +58,8 @@ export async function changeConsumer(
       const count = (await node.request(id, TOPIC_OPERATIONS.change, body, { timeoutMs: TIMEOUT_MS })).json();
       if (typeof count === "number") return count;
     } catch (error) {
-      if ((error as MeshError).code === "MESH_E_NOT_ADMITTED") refusal = error;
-      else if ((error as MeshError).mayHaveRun === true) throw error;
+      if ((error as MeshError).mayHaveRun === true) throw error;
+      if ((error as MeshError).code !== "MESH_E_NO_SUCH_OPERATION") refusal ??= error;
     }
   }
   if (refusal !== undefined) throw refusal;
@@ -75,7 +78,9 @@ export async function serveChange(topics: Topics, program: Program, call: Shared
   const keepers = rule.keepers ?? [host.self.type];
   const isKeeper = from.id === host.self.id || (from.type !== undefined && keepers.includes(from.type));
   if (!isKeeper && !host.access.isFromAuthority(meshOf(key), from.id))
-    throw new NotOffered(`${key} has a rule, so only its keepers and the authority change its groups and readers`);
+    throw new NotOffered(
+      `${key} has a rule, so only its keepers and the authority change its groups and readers; run the command with --node and the name of a keeper, or with --mesh, --authority and --seed`,
+    );
   const { group, ...change } = changeIn(starts);
   await share.queue("topicFigures", 1);
   return Buffer.from(JSON.stringify(await apply(program, { topic, group, copies: 0 }, change)));

@@ -55,6 +55,9 @@ export class Tables {
     const topic = this.#topics.get(name, options.mesh);
     checkWritable(topic);
     this.#topics.removals.check(topic.key);
+    // The node may have got back a right whose loss has made the table fail.
+    const failed = this.#open.get(topic.key);
+    if (failed?.table.view.error?.code === "MESH_E_NOT_ADMITTED") void this.#close(topic.key, failed);
     const known = this.#open.get(topic.key);
     const shared = known ?? {
       table: new OpenTable(

@@ -48,6 +48,8 @@ export class TopicPeerHandlers {
     [TOPIC_OPERATIONS.append]: (call) => this.#appendFor(call),
     [TOPIC_OPERATIONS.status]: (call) => inTurn(call, () => this.#status.of(this.#keyIn(call.body))),
     [TOPIC_OPERATIONS.figures]: (call) => inTurn(call, () => this.#status.figures()),
+    [TOPIC_OPERATIONS.writers]: (call) =>
+      inTurn(call, () => this.#status.writerTypes(Buffer.from(call.body.subarray(0, 100)).toString(), call.share)),
     [TOPIC_OPERATIONS.activity]: async ({ body, share }) =>
       this.#serve(this.#keyIn(body), share, ({ activity }) => asJson(activity?.figures)),
     [TOPIC_OPERATIONS.pass]: (call) => this.#passOfWriter(call),
@@ -204,8 +206,11 @@ export class TopicPeerHandlers {
     if (from.guest !== undefined || !rights.isKeeper(key))
       throw new MeshError("MESH_E_REFUSED", `this node does not keep ${key} for you`);
     const isOperator = rights.ruleOf(key) !== undefined && this.#isFromAuthority(key, from);
-    const refusal = isOperator ? undefined : rights.refusalOf(key, from, "writers");
+    const refusal =
+      isOperator || from.id === this.#topics.host.self.id ? undefined : rights.refusalOf(key, from, "writers");
     if (refusal !== undefined) throw new NotOffered(refusal);
+    if (rights.ownRefusal(key, "writers") !== undefined)
+      throw new MeshError("MESH_E_REFUSED", `the rule for ${key} names no keepers, so this one may not append to it`);
     const topic = this.#topics.at(key);
     const event = this.#labelled(key, given, from);
     await reserve.check();

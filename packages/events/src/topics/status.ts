@@ -4,9 +4,18 @@
  * Owner: Events. Bound: one source each for groups, HTTP and MQTT.
  */
 import { positionToText } from "@meshwork/log";
-import { isGroupsTopic, type TopicFigures, type TopicStatus } from "@meshwork/protocol";
+import {
+  isGroupsTopic,
+  isRulePattern,
+  MeshError,
+  ownerUnder,
+  ruleFor,
+  type Share,
+  type TopicFigures,
+  type TopicStatus,
+} from "@meshwork/protocol";
 import { figuresOf, mostImportant, type TopicUsers } from "./figures/topic-figures.js";
-import { meshOf, realmOf } from "./keys.js";
+import { meshOf, nameOf } from "./keys.js";
 import type { Topics } from "./topics.js";
 
 /** Tells who uses the topic with this key. */
@@ -38,19 +47,28 @@ export class Status {
     await replica.awaitConfirmation();
     const position = positionToText(log.seen);
     const { groups = [] } = keeps ? await this.#usersOf(key) : {};
-    const status = { keeps, bytes: log.bytes, waiting: keeps ? 0 : unconfirmed.count, position, troubles, groups };
-    const isProven = keeps && this.#topics.realms.isClosed(realmOf(key));
-    return isProven ? { ...status, writerTypes: await this.#writerTypesOf(key) } : status;
+    return { keeps, bytes: log.bytes, waiting: keeps ? 0 : unconfirmed.count, position, troubles, groups };
   }
 
-  /** A rule applies to the companions, too. Readers write the records of groups, so those do not count. */
-  async #writerTypesOf(key: string): Promise<readonly string[]> {
-    const { folders, replicas, rules, passes } = this.#topics;
-    const isPart = (each: string) => each === key || (!isGroupsTopic(each) && rules.ownerOf(each) === key);
+  /** Returns the types whose events this node has in the topics that a rule for `pattern` would cover. */
+  async writerTypes(pattern: string, share: Share): Promise<readonly string[]> {
+    const { host, kept, folders, replicas, realms, passes } = this.#topics;
+    const { mesh } = host.self;
+    if (!isRulePattern(pattern)) throw new MeshError("MESH_E_BAD_ARGUMENT", "the body is not the topic of a rule");
+    if (!realms.isClosed(mesh)) return [];
+    const rules = [{ topic: pattern }, ...(host.access.rulesOf(mesh)?.rules ?? [])];
+    const isCovered = (name: string | undefined): boolean =>
+      name !== undefined && (ruleFor(rules, name)?.topic === pattern || isCovered(ownerUnder(rules, name)));
     const writers = new Set<string>();
-    for (const each of (await folders.keysIn(realmOf(key))).filter(isPart))
-      for (const writer of (await replicas.open(each)).log.held.writers) writers.add(writer);
-    return passes.typesOf(key, writers);
+    for (const key of await folders.keysIn(mesh)) {
+      await share.turn();
+      // Readers write the records of groups, so those do not count.
+      if (!kept.has(key) || isGroupsTopic(key) || !isCovered(nameOf(key))) continue;
+      // A log that cannot be opened has been reported to the operator.
+      const replica = await replicas.open(key).catch(() => undefined);
+      for (const writer of replica?.log.held.writers ?? []) writers.add(writer);
+    }
+    return passes.typesOf(mesh, writers);
   }
 
   /** Returns the figures of the topics of the node's own mesh. */

@@ -10,7 +10,7 @@ import {
   type PositionGate,
   writerOf,
 } from "@meshwork/log";
-import { MeshError, ownerOfTopic, parseTopicKey, type Share } from "@meshwork/protocol";
+import { groupOfFailed, MeshError, ownerOfTopic, parseTopicKey, type Share } from "@meshwork/protocol";
 import type { Appending } from "@meshwork/replicator";
 import type { TopicRights } from "./access/rights.js";
 import type { TopicRules } from "./access/topic-rules.js";
@@ -32,7 +32,7 @@ export interface Topic {
   readonly name: string;
   /** Whether this node is a keeper of the topic. */
   readonly isKept: boolean;
-  /** Whether the topic has the name of a companion, at this node or at a hub with another topic for its messages. */
+  /** Whether the product may store its own records in the topic. */
   readonly mayBeCompanion: boolean;
   /** The key of the topic to which this one belongs, or undefined. */
   readonly owner: string | undefined;
@@ -47,6 +47,8 @@ export interface Topic {
   gate(): Promise<PositionGate>;
   /** Like `gate`, for positions in stored events. Only a keeper has a log that it can compare them with. */
   gateOfRecords(): Promise<PositionGate>;
+  /** Throws MESH_E_NOT_ADMITTED if a rule forbids this node to read the topic. */
+  checkReadable(): void;
   /** Returns the events in batches. No batch is empty. */
   read(query: ReadQuery): AsyncIterable<readonly ReadEvent[]>;
   /** Resolves with all events that this node has or had. */
@@ -98,7 +100,7 @@ export class TopicHandle implements Topic {
   readonly key: string;
   readonly mesh: string;
   readonly name: string;
-  readonly mayBeCompanion: boolean;
+  readonly #hasCompanionName: boolean;
   readonly #parts: TopicParts;
 
   constructor(key: string, parts: TopicParts) {
@@ -106,7 +108,7 @@ export class TopicHandle implements Topic {
     this.key = key;
     this.mesh = mesh;
     this.name = name;
-    this.mayBeCompanion = ownerOfTopic(key, () => true) !== undefined;
+    this.#hasCompanionName = ownerOfTopic(key, () => true) !== undefined;
     this.#parts = parts;
   }
 
@@ -114,6 +116,15 @@ export class TopicHandle implements Topic {
     const refusal = this.#parts.rights.ownRefusal(this.key, "writers");
     if (refusal === undefined) this.#parts.appends.add(this.key, event, how, done);
     else void Promise.resolve().then(() => done(refusal, "", 0));
+  }
+
+  get mayBeCompanion(): boolean {
+    return this.#hasCompanionName && (groupOfFailed(this.key) ?? this.owner) !== undefined;
+  }
+
+  checkReadable(): void {
+    const refusal = this.#parts.rights.ownRefusal(this.key, "readers");
+    if (refusal !== undefined) throw refusal;
   }
 
   get owner(): string | undefined {

@@ -232,6 +232,7 @@ export class Topics {
       // A keeper that has refused this node is asked again at once, like a new one.
       if (replica.replicator.refusals.size > 0) replica.setKeepers([]);
       replica.setKeepers(this.keepers.of(replica.key));
+      replica.reader.leaveFormerKeepers();
     }
     // A topic may have its first allowed keeper now. If the disk is gone, the next append fails with the reason.
     for (const key of await this.folders.keys().catch(() => []))

@@ -200,9 +200,10 @@ class NewestEvents {
       // Tables ignore impossible times.
       if (key === undefined || changedAtMs > MAX_TIME_MS) this.#keep(number, 1);
       else {
-        // An event of a program must not replace one of the product's own records.
-        const name = isOfProgram ? `\0${key}` : key;
-        this.#recordChange(name, { changedAtMs, id: `${id}/${incarnation}/${n}`, batch: number });
+        // An event of a program must not replace one of the product's own records. Any event replaces that of a program.
+        const [change, ofProgram] = [{ changedAtMs, id: `${id}/${incarnation}/${n}`, batch: number }, `\0${key}`];
+        if (isOfProgram || this.#newest.has(ofProgram)) this.#recordChange(ofProgram, change);
+        if (!isOfProgram) this.#recordChange(key, change);
       }
       n++;
     }

@@ -1,5 +1,5 @@
 /** For `mesh rules`: works out the next rules from what the operator asks for, and who loses a right by them. */
-import { type Rule, ruleFor } from "@meshwork/protocol";
+import { type Rule, rightsRuleFor, ruleFor } from "@meshwork/protocol";
 import type { Member } from "./members.js";
 import type { TopicUse } from "./topic-use.js";
 
@@ -15,12 +15,19 @@ export interface RuleChange {
   readonly isCleared?: boolean | undefined;
 }
 
+/** Returns the rule that applies to a topic or pattern. A companion has the rights of its owner, and nothing else of it. */
+export function ruleBefore(rules: readonly Rule[], topic: string): Rule | undefined {
+  const rule = topic.endsWith("*") ? ruleFor(rules, topic) : rightsRuleFor(rules, topic);
+  const isInherited = rule !== undefined && rule.topic !== topic && !rule.topic.endsWith("*");
+  return isInherited ? { ...rule, isMqtt: undefined, isDeleted: undefined } : rule;
+}
+
 /**
  * Returns the next rules, sorted by topic. A new rule begins as a copy of the pattern that covered its topic, because only
  * the longest match applies: `--days` for one topic would otherwise lift the pattern's rights.
  */
 export function changedRules(rules: readonly Rule[], topic: string, change: RuleChange, use: TopicUse): Rule[] {
-  const before = ruleFor(rules, topic);
+  const before = ruleBefore(rules, topic);
   const others = rules.filter((rule) => rule.topic !== topic);
   if (change.isCleared) {
     const covering = ruleFor(others, topic);
@@ -31,7 +38,8 @@ export function changedRules(rules: readonly Rule[], topic: string, change: Rule
   const days = change.days ?? before?.days;
   const lists = { writers: listOf("writers"), readers: listOf("readers"), keepers: listOf("keepers") };
   const next = change.isDeleted
-    ? { topic, isMqtt, isDeleted: true }
+    ? // A topic such as `orders.payment.failed` can outlast `orders`, and keeps these rights.
+      { ...before, topic, days: undefined, isMqtt, isDeleted: true }
     : withHistory({ topic, ...lists, days: Number.isFinite(days) ? days : undefined, isMqtt }, before, use);
   return [...others, next].sort((a, b) => (a.topic < b.topic ? -1 : 1));
 }

@@ -26,7 +26,7 @@ export const askRules =
     (await node.request(id, RULES_OPERATION, body, { timeoutMs })).body;
 
 /** Returns the documents in the files beside the authority's, the rules first. */
-export function rulesDocumentsOf(authority: Authority): SignedBytes[] {
+function rulesDocumentsOf(authority: Authority): SignedBytes[] {
   return [new RulesFile(authority).signed ?? [], authority.revocations.pages].flat();
 }
 

@@ -1,5 +1,4 @@
 /** For `mesh rules`: finds out who keeps and has written the topics of a rule, and whether MQTT hubs use them. */
-import { askForStatus } from "@meshwork/events";
 import type { MeshNode } from "@meshwork/node";
 import {
   type DirectoryEntry,
@@ -14,9 +13,9 @@ import {
 } from "@meshwork/protocol";
 
 const ANSWER_MS = 5_000;
+/** A keeper may have to open a thousand logs before it knows their writers. */
+const WRITERS_MS = 20_000;
 const PARALLEL = 16;
-/** For a pattern, the keepers are asked about this many of its topics. */
-const MAX_TOPICS = 256;
 
 export interface TopicUse {
   /** The live members that keep one of the topics, and that the present rules allow to. */
@@ -48,25 +47,31 @@ export async function topicUseOf(
   const found = await topicsAt(node, allowed);
   const names = pattern.endsWith("*") ? [...found.names].filter((name) => ownerOfTopic(name) === undefined) : [pattern];
   const topics = names.filter((name) => isOperationName(name) && isCovered(name));
-  const keepers = allowed.filter(
-    ({ record: { keeps = [] } }) =>
-      keeps.some(isCovered) || [pattern, ...topics].some((name) => keepsTopic(keeps, name)),
-  );
   const writerTypes = new Set<string>();
-  let knowsWriters = keepers.length > 0 && topics.length <= MAX_TOPICS;
-  for (const topic of topics.slice(0, MAX_TOPICS)) {
-    const asked = keepers.filter(({ record }) => keepsTopic(record.keeps, topic));
-    const { answers, silent } = await askForStatus(node, asked, topic);
-    if (silent.length > 0) knowsWriters = false;
-    for (const { status } of answers) {
-      const types: unknown = "writerTypes" in status ? status.writerTypes : undefined;
-      if (!Array.isArray(types)) knowsWriters &&= status.bytes === 0;
-      else for (const type of types) if (typeof type === "string" && isNodeType(type)) writerTypes.add(type);
-    }
-  }
+  const keepers: DirectoryEntry[] = [];
+  let knowsWriters = true;
+  await forEachLimited(PARALLEL, allowed, async (entry) => {
+    const { keeps = [] } = entry.record;
+    if (!keeps.some(isCovered) && ![pattern, ...topics].some((name) => keepsTopic(keeps, name))) return;
+    keepers.push(entry);
+    const types = await writerTypesAt(node, entry, pattern);
+    if (types === undefined) knowsWriters = false;
+    for (const type of types ?? []) writerTypes.add(type);
+  });
+  knowsWriters &&= keepers.length > 0;
   const retained = [...found.names].flatMap((name) => /^(.+)\.retained$/.exec(name)?.[1] ?? []);
   const mqttTopics = [...new Set([...found.withHub, ...retained])].filter(isCovered).sort();
   return { keepers, writerTypes: [...writerTypes], knowsWriters, mqttTopics };
+}
+
+/** Resolves with undefined if the keeper does not answer, or runs an earlier version. */
+async function writerTypesAt(node: MeshNode, { id }: DirectoryEntry, pattern: string): Promise<string[] | undefined> {
+  try {
+    const reply = await node.request(id, TOPIC_OPERATIONS.writers, pattern, { timeoutMs: WRITERS_MS });
+    return reply.json<unknown[]>().filter((type): type is string => typeof type === "string" && isNodeType(type));
+  } catch {
+    return undefined;
+  }
 }
 
 /** Returns the names of the topics that the members keep or have, and of those on which they serve MQTT clients. */

@@ -60,10 +60,10 @@ export async function appendAtKeeper(
       refusal = error;
     }
   }
-  // The largest events do not fit into a request.
+  // The largest events do not fit into a request, and a rule can forbid a keeper to append.
   const isOther =
     refusal === undefined ||
-    ["MESH_E_NO_SUCH_OPERATION", "MESH_E_BODY_TOO_LARGE"].includes((refusal as MeshError).code);
+    ["MESH_E_NO_SUCH_OPERATION", "MESH_E_BODY_TOO_LARGE", "MESH_E_REFUSED"].includes((refusal as MeshError).code);
   if (!isOther) throw refusal;
   await node.append(topic, event, { mesh, copies: 1, key, expiresMs });
 }

@@ -30,7 +30,7 @@ import { UnusedGroups } from "./unused-groups.js";
 import type { LastWill } from "./wills.js";
 
 export interface BrokerOptions extends Pick<SystemTopicsOptions, "name" | "directory"> {
-  readonly events: Pick<Events, "clock" | "groups" | "shares" | "topic">;
+  readonly events: Pick<Events, "clock" | "groups" | "removals" | "shares" | "topic">;
   readonly topic: string;
   /** The id of this node. */
   readonly self: string;
@@ -67,6 +67,7 @@ export class Broker {
   };
   readonly #options: BrokerOptions;
   readonly #history: History;
+  readonly #stopWatching: () => void;
   readonly #startedAtMs = performance.now();
 
   private constructor(options: BrokerOptions) {
@@ -103,6 +104,8 @@ export class Broker {
     this.#history = history;
     this.dispatcher = dispatcher;
     this.shared = shared;
+    const { removals } = events;
+    this.#stopWatching = removals.addUser(() => removals.refusalOf(topic.key) && dispatcher.retained.clear());
     this.intake = new Intake({ ...options, topic, dispatcher });
     this.sessions = new SessionRegistry({
       store,
@@ -234,6 +237,7 @@ export class Broker {
   }
 
   async end(): Promise<void> {
+    this.#stopWatching();
     this.sessions.stop();
     this.shared.close();
     this.unusedGroups.close();

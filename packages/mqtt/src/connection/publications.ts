@@ -5,6 +5,7 @@
  * the 65,535 packet ids of messages with QoS 2 that the client has not released.
  */
 
+import type { MeshError } from "@meshwork/protocol";
 import { LimitError, noRoom } from "../limits.js";
 import { type Ack, type ClientPacket, PacketError, type Publish, Reason } from "../packets/packet.js";
 import { propertiesSize } from "../packets/properties.js";
@@ -153,7 +154,7 @@ export class Publications {
       this.#wakeIfFree();
     };
     const onDone = (error: unknown, n: number) => {
-      const reason = error === undefined ? Reason.success : Reason.quotaExceeded;
+      const reason = error === undefined ? Reason.success : reasonFor(error);
       if (entry !== undefined) broker.received.ended(session, packetId, entry, error === undefined ? n : undefined);
       entry?.onEnd?.(reason);
       // Clients expect their own copy of a message before its PUBACK.
@@ -212,3 +213,9 @@ export class Publications {
 
 export const tooLarge = (bytes: number): LimitError =>
   new LimitError(Reason.packetTooLarge, `the packet has more than ${bytes} bytes`, "packetBytes");
+
+/** A rule can forbid the hub to append, or delete its topic. Every other failure is a lack of room. */
+const reasonFor = (error: unknown): number =>
+  ["MESH_E_NOT_ADMITTED", "MESH_E_REFUSED"].includes((error as MeshError).code)
+    ? Reason.notAuthorized
+    : Reason.quotaExceeded;

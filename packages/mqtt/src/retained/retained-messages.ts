@@ -90,6 +90,11 @@ export class RetainedMessages {
     return this.#values.start();
   }
 
+  /** A rule has deleted the topic. */
+  clear(): void {
+    this.#values.clear();
+  }
+
   get count(): number {
     return this.#values.count;
   }

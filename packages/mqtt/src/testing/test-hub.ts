@@ -93,7 +93,7 @@ export class TestHub {
         onOwnEventsRestored: (listener) => real.onOwnEventsRestored(listener),
       };
     };
-    return { clock: events.clock, groups: events.groups, shares: events.shares, topic };
+    return { clock: events.clock, groups: events.groups, removals: events.removals, shares: events.shares, topic };
   }
 
   /** An event as a hub writes it, with labels that programs cannot choose. */

@@ -248,6 +248,11 @@ export class StoredValues {
     return true;
   }
 
+  /** Forgets all values, because their topic is deleted. */
+  clear(): void {
+    this.#latest.dropIf(() => true);
+  }
+
   #isGone(value: Value): boolean {
     return value.body === undefined || isExpired(value, this.#options.clock);
   }

@@ -108,12 +108,8 @@ test("a new rule ends the reads and the writes that it forbids, and the history 
   const events = kiosk.read("sales")[Symbol.asyncIterator]();
   await events.next();
   const ended = expect(events.next()).rejects.toMatchObject(refused());
-  const status = await billing.request(
-    office.id,
-    TOPIC_OPERATIONS.status,
-    encodeTopicGive({ topic: "sales", starts: new Uint8Array(0) }),
-  );
-  expect(status.json()).toMatchObject({ writerTypes: ["kiosk"] });
+  for (const pattern of ["sales", "*"])
+    expect((await billing.request(office.id, TOPIC_OPERATIONS.writers, pattern)).json()).toEqual(["kiosk"]);
   await sign({ ...SALES, formerWriters: ["kiosk"] });
   await ended;
   await expect(kiosk.append("sales", "new")).rejects.toMatchObject(refused());
@@ -192,4 +188,46 @@ test("an event says for whom a keeper has appended it", async () => {
 test("a keeper with lists but without a rule prints the command that signs them", async () => {
   await join("office", { keep: { sales: { writers: ["till", "boss"] } } });
   await expect.poll(warnings, SLOW).toContain("mesh rules sales --writers till,boss --keepers office");
+});
+
+test("a table opens again when its node has got the right back", async () => {
+  const office = await join("office", { keep: ["sales"] });
+  const kiosk = await join("kiosk");
+  await (await office.table("sales")).set("tea", 3);
+  const before = await kiosk.table("sales");
+  await sign(SALES);
+  await expect.poll(() => before.isCurrent, SLOW).toBe(false);
+  await sign();
+  expect((await kiosk.table("sales")).get("tea")).toBe(3);
+});
+
+test("the events of a node stay readable after it has got another type", async () => {
+  await sign(SALES, { ...SALES, topic: "snacks", writers: ["kiosk"] });
+  await join("office", { keep: ["sales", "snacks"] });
+  const dataDir = `${mesh.nodes.directory}/box`;
+  const till = await join("till", { dataDir });
+  await till.append("sales", "tea", { copies: 1 });
+  await members.pop()!.close();
+  const kiosk = await join("kiosk", { dataDir });
+  expect(kiosk.id).toBe(till.id);
+  await kiosk.append("snacks", "nuts", { copies: 1 });
+  const billing = await join("billing");
+  for (const _ of [1, 2])
+    expect([await textsOf(billing, "snacks"), await textsOf(billing, "sales")]).toEqual([["nuts"], ["tea"]]);
+});
+
+test("a live reader leaves a keeper that the rule no longer names", async () => {
+  await sign({ ...SALES, keepers: ["office", "vault"] });
+  await join("office", { keep: ["sales"] });
+  const [till, billing] = [await join("till"), await join("billing")];
+  await till.append("sales", "tea", { copies: 1 });
+  const events = billing.read("sales")[Symbol.asyncIterator]();
+  expect((await events.next()).value.text()).toBe("tea");
+  const next = events.next();
+  const vault = await join("vault", { keep: ["sales"] });
+  expect(await textsOf(vault, "sales")).toEqual(["tea"]);
+  await sign({ ...SALES, keepers: ["vault"] });
+  await till.append("sales", "milk", { copies: 1 });
+  expect((await next).value.text()).toBe("milk");
+  await events.return?.();
 });

@@ -53,7 +53,11 @@ async function healed(mesh: string, prepare: (directory: Directory) => void = ()
     }),
     transport: transport as unknown as Transport,
     addresses: { connect: transport.connect } as unknown as SeedAddresses,
-    admissions: { of: () => undefined, links: { of: () => undefined } } as unknown as MeshAdmissions,
+    admissions: {
+      of: () => undefined,
+      rulesVersionOf: () => undefined,
+      links: { of: () => undefined },
+    } as unknown as MeshAdmissions,
     charters: () => ({}) as unknown as CharterKeeper,
     gossip: () => ({ handle, neighbors: () => [] }) as unknown as GossipDriver,
     reports: () => ({ contactMismatch: mismatch, synced: () => {} }) as unknown as NodeReports,

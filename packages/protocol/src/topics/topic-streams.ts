@@ -34,6 +34,8 @@ export const TOPIC_OPERATIONS = {
   work: "mesh.topic.work",
   /** Under a rule, an operator asks a keeper to change a group or a named reader. */
   change: "mesh.topic.change",
+  /** Which types have written the topics that a new rule would cover? The rule keeps their events readable. */
+  writers: "mesh.topic.writers",
 } as const;
 
 const LENGTH_BYTES = 4;
@@ -54,8 +56,6 @@ export interface TopicStatus {
   readonly troubles?: readonly KeeperTrouble[];
   /** Of keepers. */
   readonly groups?: readonly GroupFigures[];
-  /** A keeper in a closed mesh names the types whose events it has, so that a new rule can keep them readable. */
-  readonly writerTypes?: readonly string[];
 }
 
 /** How far a group or a named reader of a topic is. */

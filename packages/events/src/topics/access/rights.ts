@@ -29,6 +29,8 @@ export type EventUse = "read" | "store" | "relay";
 
 type Types = readonly string[] | undefined;
 
+const BY_RULE = "; mesh rules shows and changes that";
+
 const isAmong = (types: Types, type: string | undefined): boolean =>
   types === undefined || (type !== undefined && types.includes(type));
 
@@ -85,13 +87,13 @@ export class TopicRights {
     const types = this.#byOption(key, right);
     if (types !== undefined && !this.#options.realms.isClosed(realmOf(key)))
       return `${key} has a list of ${right}, but its mesh is open, so no node proves its type; close the mesh or leave out the list`;
-    return whyNot(key, right, this.#byRule(key, right), type) ?? whyNot(key, right, types, type);
+    return whyNot(key, right, this.#byRule(key, right), type, BY_RULE) ?? whyNot(key, right, types, type);
   }
 
   /** Returns the error for this node's own programs, if the rule denies them the right. That needs no keeper. */
   ownRefusal(key: string, right: Right): MeshError | undefined {
     const types = this.#byRule(key, right);
-    const why = types && whyNot(key, right, types, this.#options.realms.ownTypeIn(meshOf(key)));
+    const why = types && whyNot(key, right, types, this.#options.realms.ownTypeIn(meshOf(key)), BY_RULE);
     return why === undefined ? undefined : new MeshError("MESH_E_NOT_ADMITTED", why);
   }
 
@@ -162,8 +164,8 @@ export class TopicRights {
   }
 }
 
-function whyNot(key: string, right: Right, types: Types, type: string | undefined): string | undefined {
+function whyNot(key: string, right: Right, types: Types, type: string | undefined, hint = ""): string | undefined {
   if (types === undefined || isAmong(types, type)) return undefined;
   const why = type === undefined ? "the pass of this node names no type" : `this node has the type ${type}`;
-  return `only nodes of ${types.length === 1 ? "type" : "the types"} ${types.join(", ")} are ${right} of ${key}, and ${why}`;
+  return `only nodes of ${types.length === 1 ? "type" : "the types"} ${types.join(", ")} are ${right} of ${key}, and ${why}${hint}`;
 }

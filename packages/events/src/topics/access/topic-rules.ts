@@ -3,7 +3,7 @@
  *
  * Owner: Topics. Bound: the lookups of the last `MAX_CACHED` topics.
  */
-import { DEFAULT_MQTT_TOPIC, groupOfFailed, ownerOfTopic, type Rule, ruleFor, setNewest } from "@meshwork/protocol";
+import { ownerUnder, type Rule, rightsRuleFor, setNewest } from "@meshwork/protocol";
 import type { EventsHost } from "../../host.js";
 import { meshOf, nameOf, tenantOf } from "../keys.js";
 
@@ -36,19 +36,15 @@ export class TopicRules {
   /** Returns the rule that applies to a topic. For a companion, that is the rule of its owner. */
   of(key: string): Rule | undefined {
     if (this.#cached.has(key)) return this.#cached.get(key);
-    const owner = this.ownerOf(key);
-    const rule = owner === undefined ? this.#matching(key) : this.of(owner);
+    const rule = tenantOf(key) === undefined ? rightsRuleFor(this.#in(key), nameOf(key), this.#mqttTopic) : undefined;
     setNewest(this.#cached, key, rule, MAX_CACHED);
     return rule;
   }
 
   /** Returns the key of the topic to which this one belongs, or undefined if it is not a companion. */
   ownerOf(key: string): string | undefined {
-    const owner = ownerOfTopic(key, (topic) => this.#isMqtt(topic));
-    const own = owner === undefined ? undefined : this.#matching(key);
-    if (owner === undefined || own === undefined || groupOfFailed(key) === undefined) return owner;
-    // A name such as `orders.payment.failed` is an ordinary topic if a rule names it, or covers it but not `orders`.
-    return own.topic === nameOf(key) || this.of(owner) === undefined ? undefined : owner;
+    const owner = ownerUnder(this.#in(key), nameOf(key), this.#mqttTopic);
+    return owner && `${meshOf(key)}/${owner}`;
   }
 
   /** Like `ownerOf`, but it also follows the owners of owners, and returns an ordinary topic itself. */
@@ -57,13 +53,7 @@ export class TopicRules {
     return owner === undefined ? key : this.rootOf(owner);
   }
 
-  #isMqtt(key: string): boolean {
-    const name = nameOf(key);
-    return name === DEFAULT_MQTT_TOPIC || name === this.#mqttTopic || this.#matching(key)?.isMqtt === true;
-  }
-
-  #matching(key: string): Rule | undefined {
-    if (tenantOf(key) !== undefined) return undefined;
-    return ruleFor(this.#host.access.rulesOf(meshOf(key))?.rules ?? [], nameOf(key));
+  #in(key: string): readonly Rule[] {
+    return this.#host.access.rulesOf(meshOf(key))?.rules ?? [];
   }
 }

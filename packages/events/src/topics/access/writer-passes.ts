@@ -30,6 +30,7 @@ import { WITHOUT_TYPE } from "./rule-rights.js";
 
 const FILE = ".passes";
 const MAX_WRITERS = 32_768;
+const MAX_EARLIER_PASSES = 7;
 
 export interface WriterPassesOptions {
   readonly host: EventsHost;
@@ -46,6 +47,8 @@ export class WriterPasses {
   readonly #appendedTo = new Set<string>();
   /** These passes were read from the disk, and are not verified yet. */
   readonly #unverified = new WeakSet<WriterPass>();
+  /** Holds the earlier passes of a writer by its newest one. */
+  readonly #earlier = new WeakMap<WriterPass, readonly WriterPass[]>();
   readonly #types = new WeakMap<WriterPass, readonly string[]>();
 
   constructor(options: WriterPassesOptions) {
@@ -93,18 +96,40 @@ export class WriterPasses {
     return refused.size === 0 ? admitted : admitted.filter(({ id }) => !refused.has(id));
   }
 
-  /** Whether the known pass of a writer names one of these types. */
+  /** Whether a known pass of a writer names one of these types. */
   isAmong(key: string, id: string, types: readonly string[]): boolean {
-    return this.#typesIn(this.#passOf(realmOf(key), id)).some((type) => types.includes(type));
+    return this.#allPassesOf(realmOf(key), id).some((proof) => this.#names(proof, types));
+  }
+
+  #names(proof: WriterPass, types: readonly string[]): boolean {
+    return this.#typesIn(proof).some((type) => types.includes(type));
   }
 
   /** Returns the types of these writers, which have the names that positions use. */
-  typesOf(key: string, writers: ReadonlySet<string>): readonly string[] {
-    const realm = realmOf(key);
+  typesOf(realm: string, writers: ReadonlySet<string>): readonly string[] {
     const { id: self } = this.#options.host.self;
     const ids = [self, ...this.#passesOf(realm).keys()].filter((id) => writers.has(writerOf(id)));
-    const proofs = ids.map((id) => this.#passesOf(realm).get(id) ?? this.#passOf(realm, id));
-    return [...new Set(proofs.flatMap((proof) => this.#typesIn(proof)))].sort();
+    const proofs = ids.flatMap((id) => this.#passesOf(realm).get(id) ?? this.#passOf(realm, id) ?? []);
+    const all = proofs.flatMap((proof) => [proof, ...(this.#earlier.get(proof) ?? [])]);
+    return [...new Set(all.flatMap((proof) => this.#typesIn(proof)))].sort();
+  }
+
+  /** Returns the newest pass first. */
+  #allPassesOf(realm: string, id: string): readonly WriterPass[] {
+    const newest = this.#passOf(realm, id);
+    if (newest === undefined) return [];
+    const isProven = (proof: WriterPass) =>
+      !this.#unverified.has(proof) || (this.#proves(realm, id, proof) && this.#unverified.delete(proof));
+    return [newest, ...(this.#earlier.get(newest) ?? []).filter(isProven)];
+  }
+
+  /** A node can get a pass for another type. Its earlier events still need the earlier pass. */
+  #replace(passes: Map<string, WriterPass>, id: string, proof: WriterPass): void {
+    const known = passes.get(id);
+    const all = known === undefined ? [] : [known, ...(this.#earlier.get(known) ?? [])];
+    const others = all.filter((each) => `${this.#typesIn(each)}` !== `${this.#typesIn(proof)}`);
+    if (others.length > 0) this.#earlier.set(proof, others.slice(0, MAX_EARLIER_PASSES));
+    passes.set(id, proof);
   }
 
   #typesIn(proof: WriterPass | undefined): readonly string[] {
@@ -152,7 +177,9 @@ export class WriterPasses {
   /** Returns the answer for a node that asks for a writer's pass. */
   encodedPassOf(key: string, writer: string): Uint8Array {
     const realm = realmOf(key);
-    return encodeWriterPass(this.#options.realms.isClosed(realm) ? this.#passOf(realm, writer) : undefined);
+    const all = this.#options.realms.isClosed(realm) ? this.#allPassesOf(realm, writer) : [];
+    const lists = this.#options.rights.writerLists(key, "store");
+    return encodeWriterPass(all.find((proof) => lists.every((types) => this.#names(proof, types))) ?? all[0]);
   }
 
   async #ask(key: string, keeper: KeeperRef, id: string): Promise<boolean> {
@@ -190,8 +217,11 @@ export class WriterPasses {
     if (!this.#proves(realm, id, proof)) return false;
     const { pass, charter } = proof;
     const passes = this.#passesOf(realm);
+    const known = passes.get(id);
+    const isSame = (each: WriterPass) => !this.#unverified.has(each) && Buffer.compare(each.pass, pass) === 0;
+    if (known !== undefined && [known, ...(this.#earlier.get(known) ?? [])].some(isSame)) return true;
     // The bytes are copied, because they may be views of a much larger buffer.
-    passes.set(id, { pass: pass.slice(), charter: charter?.slice() });
+    this.#replace(passes, id, { pass: pass.slice(), charter: charter?.slice() });
     dropOldest(passes, MAX_WRITERS);
     // A crash may have cut off the last line of an earlier process.
     const lineBreak = this.#appendedTo.has(realm) ? "" : "\n";
@@ -208,7 +238,12 @@ export class WriterPasses {
   }
 
   #passesOf(realm: string): Map<string, WriterPass> {
-    const passes = this.#passes.get(realm) ?? new Map(this.#load(folderOf(this.#options.host, realm)));
+    const known = this.#passes.get(realm);
+    if (known !== undefined) return known;
+    const passes = new Map<string, WriterPass>();
+    for (const [id, proof] of this.#load(folderOf(this.#options.host, realm)))
+      if (passes.has(id)) this.#replace(passes, id, proof);
+      else passes.set(id, proof);
     this.#passes.set(realm, passes);
     return passes;
   }

@@ -8,14 +8,20 @@ import {
   listItems,
   MeshError,
   type Rule,
-  ruleFor,
   toName,
 } from "@meshwork/protocol";
 import type { Command } from "commander";
 import { openAuthority } from "../../authority/find-authority.js";
 import { findSeeds } from "../../authority/find-seeds.js";
 import type { Member } from "../../authority/members.js";
-import { changedRules, type LockedOut, lockedOut, RIGHTS, type RuleChange } from "../../authority/rule-change.js";
+import {
+  changedRules,
+  type LockedOut,
+  lockedOut,
+  RIGHTS,
+  type RuleChange,
+  ruleBefore,
+} from "../../authority/rule-change.js";
 import { type Lacking, membersLackingRules } from "../../authority/rules-delivery.js";
 import { deliver, survey } from "../../authority/survey.js";
 import { type TopicUse, topicUseOf, UNKNOWN_USE } from "../../authority/topic-use.js";
@@ -145,7 +151,7 @@ async function rules(context: CommandContext, topic: string | undefined, flags: 
   const isDelivered = lacking !== undefined && lacking.length < (seen?.members.length ?? 0);
   if (!isDelivered) context.setExitCode(EXIT.unreachable);
   const file = new RulesFile(authority);
-  const shown = topic === undefined || change !== undefined ? file.rules : [ruleFor(file.rules, topic) ?? []].flat();
+  const shown = topic === undefined || change !== undefined ? file.rules : [ruleBefore(file.rules, topic) ?? []].flat();
   if (flags.json) {
     const serial = file.signed?.serial ?? 0;
     printJson(context, {
@@ -182,16 +188,21 @@ async function sign(context: CommandContext, authority: Authority, order: Order,
   const { io } = context;
   const { topic, change, use, members } = order;
   const file = new RulesFile(authority);
-  const before = ruleFor(file.rules, topic);
+  const before = ruleBefore(file.rules, topic);
   checkChange(authority, order, before);
   const next = changedRules(file.rules, topic, change, use);
-  const after = ruleFor(next, topic);
+  const after = ruleBefore(next, topic);
   if (before !== undefined && before.topic !== topic && !change.isDeleted)
     io.err(`The rule of ${topic} begins as a copy of the rule of ${before.topic}.\n`);
   if (after?.writers !== undefined && before?.writers === undefined && !use.knowsWriters)
     io.err(
       `It is not known which types have written to ${topic} so far, so readers may skip the earlier events of types that are not listed. If there are such events, run this command again while the keepers run.\n`,
     );
+  if (after?.readers !== undefined && after.keepers === undefined && !after.isDeleted)
+    io.err(`Without --keepers, any member can become a keeper of ${topic}, and then gets its new events.\n`);
+  const named = new Set([change.writers, change.readers, change.keepers].flatMap((types) => types ?? []));
+  const absent = [...named].filter((name) => !members.some(({ type }) => type === name));
+  if (members.length > 0 && absent.length > 0) io.err(`No running member has the type ${absent.join(" or ")}.\n`);
   const hubs = use.mqttTopics.filter((name) => name !== DEFAULT_MQTT_TOPIC);
   if (hubs.length > 0 && !change.isCleared && !after?.isMqtt)
     io.err(

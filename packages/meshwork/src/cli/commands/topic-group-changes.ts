@@ -1,7 +1,7 @@
 /** What an operator does with a group or named reader: `mesh topics sales --retry fraud` and its relatives. */
 import { askForStatus, changeConsumer, forEachFailed } from "@meshwork/events";
 import type { MeshNode } from "@meshwork/node";
-import { FAILED_HEADER, type GroupFigures, keepsTopic, readQuantity } from "@meshwork/protocol";
+import { FAILED_HEADER, type GroupFigures, keepsTopic, readQuantity, rightsRuleFor } from "@meshwork/protocol";
 import { type CommandContext, printJson } from "../../terminal/command.js";
 import { ReportedError, usage } from "../../terminal/failure.js";
 import { plainColumn } from "../../terminal/plain-text.js";
@@ -86,7 +86,10 @@ async function listFailed({ io }: CommandContext, node: MeshNode, change: Change
 async function changeGroup(node: MeshNode, change: Change, group: GroupFigures, command: GroupCommand) {
   const { action, topic, event, sinceMs } = command;
   const { name, kind } = group;
-  const members = node.directory.entries({ mesh: change.mesh ?? node.mesh });
+  const { mesh = node.mesh } = change;
+  // The command can run in a node of an earlier version, which knows no rules.
+  const hasRule = rightsRuleFor(node.admission.rulesOf?.(mesh)?.rules ?? [], topic) !== undefined;
+  const members = hasRule ? node.directory.entries({ mesh }) : [];
   if (action === "retry" || action === "discard") {
     const count = await changeConsumer(node, members, change, { action, kind, event });
     if (count === 0 && event !== undefined) {
