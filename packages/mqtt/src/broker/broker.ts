@@ -72,7 +72,7 @@ export class Broker {
 
   private constructor(options: BrokerOptions) {
     const { events, self, limits, expire, warn: onError } = options;
-    const { clock, groups, shares } = events;
+    const { clock, groups, removals, shares } = events;
     shares.configure("mqttSharedSubscriptions", { total: limits.sharedSubscriptions });
     shares.configure("mqttSessions", { perUser: limits.sessions });
     shares.configure("mqttRetained", { total: limits.retainedMessages });
@@ -81,8 +81,9 @@ export class Broker {
     const sessionsTopic = events.topic(sessionsTopicOf(topic.name));
     const store = new SessionStore({ clock, self, onError, topic: sessionsTopic }, shares);
     const history = new History({ ...options, topic, store });
+    const isDeleted = () => removals.refusalOf(topic.key) !== undefined;
     const dispatcher = new Dispatcher({
-      ...{ topic, clock, self, limits, shares, onError },
+      ...{ topic, clock, self, limits, shares, isDeleted, onError },
       retainedTopic: events.topic(retainedTopicOf(topic.name)),
       lifetimes: new Lifetimes(expire),
       history,
@@ -104,8 +105,7 @@ export class Broker {
     this.#history = history;
     this.dispatcher = dispatcher;
     this.shared = shared;
-    const { removals } = events;
-    this.#stopWatching = removals.addUser(() => removals.refusalOf(topic.key) && dispatcher.retained.clear());
+    this.#stopWatching = removals.addUser(() => isDeleted() && dispatcher.topicDeleted());
     this.intake = new Intake({ ...options, topic, dispatcher });
     this.sessions = new SessionRegistry({
       store,

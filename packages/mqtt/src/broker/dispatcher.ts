@@ -35,6 +35,8 @@ export interface DispatcherOptions {
   readonly history: Pick<History, "has" | "isBefore">;
   /** Returns the hub's own topics below `$SYS` that match. */
   readonly systemTopics: (filter: string) => readonly Message[];
+  /** Whether a rule has deleted the topic. */
+  readonly isDeleted: () => boolean;
   readonly onError: (error: unknown) => void;
 }
 
@@ -107,6 +109,13 @@ export class Dispatcher {
     this.feed = new Feed({ ...this.#options, signal: this.signal, prepare, onEvent: this.#offerEvent }, position);
   }
 
+  /** Forgets the retained messages and the numbers of this node's events, because the next log counts from 1 again. */
+  topicDeleted(): void {
+    this.retained.clear();
+    while (this.#passedOn.size > 0) this.#passedOn.shift();
+    this.feed?.topicDeleted();
+  }
+
   // New messages
 
   /** Counts the subscriptions that a message will be offered to. Returns 0 if the hub has no more than `few` in all. */
@@ -117,7 +126,7 @@ export class Dispatcher {
 
   /** The feed leaves out this node's event with this number. The log reports a number before readers see its event. */
   leaveOut(n: number): void {
-    this.#passedOn.push(n);
+    if (!this.#options.isDeleted()) this.#passedOn.push(n);
   }
 
   #wasPassedOn(n: number): boolean {

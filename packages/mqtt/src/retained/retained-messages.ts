@@ -93,6 +93,7 @@ export class RetainedMessages {
   /** A rule has deleted the topic. */
   clear(): void {
     this.#values.clear();
+    this.writes.clear();
   }
 
   get count(): number {

@@ -44,6 +44,11 @@ export class ValueWrites {
     queueMicrotask(() => this.#write());
   }
 
+  /** Forgets the changes that are not written yet, because their topic is deleted. */
+  clear(): void {
+    this.#unwritten.clear();
+  }
+
   #write(): void {
     const changes = [...this.#unwritten];
     clearTimeout(this.#timer);

@@ -18,6 +18,8 @@ export interface FeedOptions {
   readonly prepare: (events: readonly ReadEvent[]) => Promise<void> | undefined;
   /** Gets expired events too. */
   readonly onEvent: (event: ReadEvent) => void;
+  /** Whether a rule has deleted the topic. */
+  readonly isDeleted: () => boolean;
   readonly onError: (error: unknown) => void;
 }
 
@@ -61,12 +63,18 @@ export class Feed {
 
   /** Calls `run` when this node's event number `n` has been handed out. Call it in the order of the numbers. */
   afterOwn(n: number, run: () => void): void {
-    if (n <= this.#ownN && this.#waiting.size === 0) run();
+    if ((n <= this.#ownN && this.#waiting.size === 0) || this.#options.isDeleted()) run();
     else this.#waiting.push({ n, run });
   }
 
+  /** Ends all waits, because a rule has deleted their events. This node's next event has the number 1. */
+  topicDeleted(): void {
+    this.#passed(Number.POSITIVE_INFINITY);
+    this.#ownN = 0;
+  }
+
   readonly #take = (event: ReadEvent): void => {
-    const { self, onEvent, onError } = this.#options;
+    const { self, isDeleted, onEvent, onError } = this.#options;
     this.#last = event;
     try {
       onEvent(event);
@@ -74,7 +82,7 @@ export class Feed {
       // One bad event must not keep clients from the next events.
       onError(error);
     }
-    if (event.from.id === self) this.#passed(event.n);
+    if (event.from.id === self && !isDeleted()) this.#passed(event.n);
   };
 
   #passed(n: number): void {
