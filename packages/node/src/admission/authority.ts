@@ -175,10 +175,13 @@ export class Authority {
   #united(one: Charter, other: Charter): Partial<Charter> {
     const union = unionOf(one, other);
     const issuers = union.issuers.filter(({ id }) => !this.revocations.has(id));
-    let count = Math.min(union.revoked.length, MAX_REVOKED);
-    while (count > 0 && !this.#fits({ issuers, revoked: union.revoked.slice(0, count) })) count--;
-    this.revocations.add(union.revoked.slice(count));
-    return { issuers, revoked: union.revoked.slice(0, count) };
+    // Earlier versions know only the charter, so the removals that they already have stay in it.
+    const isInBoth = (id: string) => one.revoked.includes(id) && other.revoked.includes(id);
+    const ids = [...union.revoked].sort((a, b) => Number(isInBoth(b)) - Number(isInBoth(a)));
+    let count = Math.min(ids.length, MAX_REVOKED);
+    while (count > 0 && !this.#fits({ issuers, revoked: ids.slice(0, count) })) count--;
+    this.revocations.add(ids.slice(count));
+    return { issuers, revoked: ids.slice(0, count).sort() };
   }
 
   /** Takes over a newer charter, which another copy of this file signed. If both have signed one with the same serial, signs one with all changes. */

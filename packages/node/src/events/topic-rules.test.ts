@@ -231,3 +231,25 @@ test("a live reader leaves a keeper that the rule no longer names", async () => 
   expect((await next).value.text()).toBe("milk");
   await events.return?.();
 });
+
+test("a pattern that covers the name of failed events stops no group, and lets no keeper's program write", async () => {
+  const pattern = { topic: "sales.*", writers: ["till"] };
+  await sign(pattern);
+  const office = await join("office", { keep: ["sales"] });
+  const billing = await join("billing");
+  const got = await failingGroup(billing);
+  await billing.append("sales", "tea");
+  await expect.poll(() => textsOf(billing, "sales.fraud.failed"), SLOW).toEqual(["tea"]);
+  expect(got).toEqual(["tea"]);
+  for (const others of [[], [{ topic: "*", days: 30 }]]) {
+    await sign(pattern, ...others);
+    await expect(office.append("sales.payment.failed", "x")).rejects.toMatchObject(refused("the type office"));
+  }
+});
+
+test("a compacted topic that is only named like failed events has no share", async () => {
+  await join("office", { keep: { jobs: { bytes: 8 * 2 ** 20 }, "jobs.import.failed": { compact: true } } });
+  const till = await join("till");
+  for (const key of ["a", "b", "c", "d"])
+    expect(await till.append("jobs.import.failed", Buffer.alloc(1e6), { key, copies: 1 })).toBeGreaterThan(0);
+});

@@ -39,10 +39,10 @@ function narrowed(ofOwner: Rule, own: Rule): Rule {
     ...ofOwner,
     writers: inBoth("writers"),
     readers: inBoth("readers"),
-    // The keepers of the owner write the companion.
-    keepers: ofOwner.keepers ?? own.keepers,
+    // The keepers of the owner write the failed events, and the other keepers may hold a topic of programs.
+    keepers: ofOwner.keepers && own.keepers ? [...ofOwner.keepers, ...own.keepers] : (ofOwner.keepers ?? own.keepers),
     // The events that only the longer rule allowed stay readable.
-    formerWriters: [...inAny("formerWriters"), ...(own.writers ?? []), ...(own.keepers ?? [])],
+    formerWriters: [...inAny("formerWriters"), ...(own.writers ?? [])],
     formerKeepers: inAny("formerKeepers"),
   };
 }

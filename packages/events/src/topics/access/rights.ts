@@ -6,7 +6,14 @@
  * 2. The options `keep` and `keeperTypes`, which only this node knows. The keeper's own type may always write and read,
  *    because other keepers copy the topic from it. In an open mesh, such a list lets in no other node at all.
  */
-import { type DirectoryEntry, isGroupsTopic, MeshError, type Rule } from "@meshwork/protocol";
+import {
+  type DirectoryEntry,
+  groupOfFailed,
+  isGroupsTopic,
+  MeshError,
+  ownerOfTopic,
+  type Rule,
+} from "@meshwork/protocol";
 import type { EventsHost, Peer } from "../../host.js";
 import type { KeptSet } from "../kept-set.js";
 import { meshOf, realmOf } from "../keys.js";
@@ -48,15 +55,15 @@ export class TopicRights {
   }
 
   #kindOf(key: string): TopicKind {
-    if (this.#options.rules.ownerOf(key) === undefined) return "ordinary";
+    if ((groupOfFailed(key) ?? this.#options.rules.ownerOf(key)) === undefined) return "ordinary";
     return isGroupsTopic(key) ? "records" : "companion";
   }
 
-  #byRule(key: string, right: Right): Types {
+  #byRule(key: string, right: Right, kind?: TopicKind): Types {
     const { kept, host } = this.#options;
     const rule = this.ruleOf(key);
     if (rule?.writers === undefined && rule?.readers === undefined) return undefined;
-    return typesWith(rule, right, this.#kindOf(key), kept.has(key) ? host.self.type : undefined);
+    return typesWith(rule, right, kind ?? this.#kindOf(key), kept.has(key) ? host.self.type : undefined);
   }
 
   #byOption(key: string, right: Right): Types {
@@ -90,9 +97,20 @@ export class TopicRights {
     return whyNot(key, right, this.#byRule(key, right), type, BY_RULE) ?? whyNot(key, right, types, type);
   }
 
-  /** Returns the error for this node's own programs, if the rule denies them the right. That needs no keeper. */
+  /** Returns the error for this node, if the rule denies it the right. That needs no keeper. */
   ownRefusal(key: string, right: Right): MeshError | undefined {
-    const types = this.#byRule(key, right);
+    const refusal = this.#ownRefusalAmong(this.#byRule(key, right), key, right);
+    // A group would stand still if its leader could not set events aside, whatever a pattern says about the name.
+    const leads = refusal !== undefined && groupOfFailed(key) !== undefined && this.isKeeper(ownerOfTopic(key)!);
+    return leads ? undefined : refusal;
+  }
+
+  /** Like `ownRefusal` for appends, but without what a keeper may do for its groups. */
+  refusalOfPrograms(key: string): MeshError | undefined {
+    return this.#ownRefusalAmong(this.#byRule(key, "writers", "ordinary"), key, "writers");
+  }
+
+  #ownRefusalAmong(types: Types, key: string, right: Right): MeshError | undefined {
     const why = types && whyNot(key, right, types, this.#options.realms.ownTypeIn(meshOf(key)), BY_RULE);
     return why === undefined ? undefined : new MeshError("MESH_E_NOT_ADMITTED", why);
   }

@@ -28,7 +28,7 @@ export function typesWith(rule: Rule, right: Right, kind: TopicKind, keeperType?
 /** Returns the types whose stored events count. A keeper checks the records of groups when it first takes them. */
 export function typesThatWrote(rule: Rule, kind: TopicKind): string[] | undefined {
   const { writers, keepers = [], formerWriters = [], formerKeepers = [] } = rule;
-  if (kind === "records" || (kind === "companion" && rule.keepers === undefined)) return undefined;
+  if (kind === "records") return undefined;
   return writers && [...writers, ...keepers, ...formerWriters, ...formerKeepers];
 }
 

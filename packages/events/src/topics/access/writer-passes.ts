@@ -10,19 +10,25 @@
  * Owner: Topics. Bound: 32,768 writers of each realm.
  */
 
-import { areSigned, type Batch, type Folder, isSigned, writerOf } from "@meshwork/log";
+import { areSigned, type Batch, eventsOf, type Folder, isSigned, writerOf } from "@meshwork/log";
 import {
+  decodeEvent,
   decodePass,
   decodeWriterPass,
   dropOldest,
   encodeTopicGive,
   encodeWriterPass,
+  FAILED_HEADER,
+  groupOfFailed,
+  hasForeignHeaders,
+  type LabelledEvent,
   nodeIdToBytes,
+  ownerOfTopic,
   TOPIC_OPERATIONS,
   type WriterPass,
 } from "@meshwork/protocol";
 import type { EventsHost, KeeperRef } from "../../host.js";
-import { nameOf, realmOf } from "../keys.js";
+import { nameOf, realmOf, tenantOf } from "../keys.js";
 import { folderOf } from "../storage/topic-folders.js";
 import type { TopicRealms } from "./realms.js";
 import type { EventUse, TopicRights } from "./rights.js";
@@ -86,7 +92,7 @@ export class WriterPasses {
     const refused = new Set<string>();
     for (const id of new Set(admitted.map((batch) => batch.id))) {
       const isListed = () => lists.every((types) => this.isAmong(key, id, types));
-      if (isListed()) continue;
+      if (isListed() || this.#hasOnlySetAside(key, id, admitted)) continue;
       // The writer may have got another pass since its first one was stored.
       if (this.#learnShown(realmOf(key), id) && isListed()) continue;
       if ((await this.#ask(key, keeper, id)) && isListed()) continue;
@@ -94,6 +100,15 @@ export class WriterPasses {
       this.#report(key, keeper, id, "right");
     }
     return refused.size === 0 ? admitted : admitted.filter(({ id }) => !refused.has(id));
+  }
+
+  /** Whether these batches of a writer hold only failed events. They count from every keeper of their group's topic. */
+  #hasOnlySetAside(key: string, id: string, batches: readonly Batch[]): boolean {
+    if (groupOfFailed(key) === undefined || tenantOf(key) !== undefined) return false;
+    const keepers = this.#options.rights.pastKeepersOf(ownerOfTopic(key)!);
+    const isFailed = (event: LabelledEvent) => !hasForeignHeaders(event) && FAILED_HEADER.id in (event.headers ?? {});
+    const events = batches.flatMap((batch) => (batch.id === id ? eventsOf(batch) : []));
+    return (keepers === undefined || this.isAmong(key, id, keepers)) && events.map(decodeEvent).every(isFailed);
   }
 
   /** Whether a known pass of a writer names one of these types. */

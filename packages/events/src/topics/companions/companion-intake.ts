@@ -63,17 +63,22 @@ export class CompanionIntake {
     return listed === undefined ? keepers.of(key).some((keeper) => keeper.id === id) : rights.allowsKeeper(key, type);
   }
 
+  /** A compacted topic with a name such as `jobs.import.failed` is one that the operator has listed for programs. */
+  #hasShares(key: string): boolean {
+    return groupOfFailed(key) === undefined && this.#options.kept.limitsOf(key)?.compact === true;
+  }
+
   /** Adds the checks to the receiver of a peer's stream. */
   guarded(key: string, from: Peer, log: Log, receive: Receiver): Receiver {
     if (this.#options.rules.ownerOf(key) === undefined) return receive;
     return async (batches, store) => {
       if (this.#isKeeper(key, from)) return receive(batches, store);
-      if (groupOfFailed(key) !== undefined) await this.#options.programs.check(key).catch(asRefusal);
+      if (groupOfFailed(key) !== undefined) await this.#options.programs.checkOpen(key).catch(asRefusal);
       const allowed = this.#allowed(key, from, batches);
       const take = () => receive(allowed, store);
       const growths = (bytes: WriterBytes) =>
         allowed.map((batch) => ({ writer: batch.id, growth: bytes.growthBy(batch) }));
-      if (this.#options.kept.limitsOf(key)?.compact) return this.#withinShare(key, log, growths, take);
+      if (this.#hasShares(key)) return this.#withinShare(key, log, growths, take);
       const bytes = allowed.reduce((sum, batch) => sum + batch.bytes.length, 0);
       return this.#withinLimit(key, bytes, take);
     };
@@ -81,9 +86,9 @@ export class CompanionIntake {
 
   /** Like `guarded`, for an event that this keeper appends for a peer. All such events have this node's share. */
   async forAppend<T>(key: string, from: Peer, bytes: number, append: () => Promise<T>): Promise<T> {
-    const { rules, kept, replicas, host } = this.#options;
+    const { rules, replicas, host } = this.#options;
     if (rules.ownerOf(key) === undefined || this.#isKeeper(key, from)) return append();
-    if (!kept.limitsOf(key)?.compact) return this.#withinLimit(key, bytes, append);
+    if (!this.#hasShares(key)) return this.#withinLimit(key, bytes, append);
     const { log } = await replicas.open(key);
     return this.#withinShare(key, log, () => [{ writer: host.self.id, growth: bytes }], append);
   }

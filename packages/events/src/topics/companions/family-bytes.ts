@@ -4,7 +4,9 @@
  *
  * Owner: Topics. Bound: the open replicas.
  */
+
 import type { Log } from "@meshwork/log";
+import { groupOfFailed } from "@meshwork/protocol";
 import type { TopicRules } from "../access/topic-rules.js";
 import type { KeptSet } from "../kept-set.js";
 
@@ -25,7 +27,9 @@ export class FamilyBytes {
   sharedOwnerOf(key: string): string | undefined {
     const owner = this.#rules.rootOf(key);
     if (owner === key || this.#kept.limitsOf(owner)?.bytes === undefined) return undefined;
-    return this.#kept.limitsOf(key)?.compact || !this.#kept.names.includes(key) ? owner : undefined;
+    // Hubs list their own companions.
+    const isOfHubs = groupOfFailed(key) === undefined && this.#kept.limitsOf(key)?.compact === true;
+    return isOfHubs || !this.#kept.names.includes(key) ? owner : undefined;
   }
 
   /** Counts a log until the returned function is called. */

@@ -48,7 +48,8 @@ export class ProgramEvents {
     if (!topic.mayBeCompanion) return void topic.append(events, how, done);
     const marked = events instanceof Uint8Array ? markedAsProgram(events) : events;
     const earlier = this.#waiting.get(key);
-    if (earlier === undefined && this.#ruledOwnerOf(key) === undefined) return void topic.append(marked, how, done);
+    if (earlier === undefined && this.#options.rights.ruleOf(key) === undefined)
+      return void topic.append(marked, how, done);
     // Appends that arrive together share one check.
     const checked = (earlier ?? this.check(key)).then(() => topic.append(marked, how, done));
     this.#waiting.set(key, checked);
@@ -62,15 +63,18 @@ export class ProgramEvents {
     return { append: (...call) => this.append(topic, ...call) };
   }
 
-  #ruledOwnerOf(key: string): string | undefined {
-    const { rules, rights } = this.#options;
-    return rights.ruleOf(key) && rules.ownerOf(key);
+  /** Rejects with MESH_E_NOT_ADMITTED if the programs of this node may not append to the topic. */
+  async check(key: string): Promise<void> {
+    await this.checkOpen(key);
+    const refusal = this.#options.rights.refusalOfPrograms(key);
+    if (refusal !== undefined) throw refusal;
   }
 
-  /** Rejects with MESH_E_NOT_ADMITTED if programs may not append to the topic. */
-  async check(key: string): Promise<void> {
-    const owner = this.#ruledOwnerOf(key);
-    if (owner === undefined) return;
+  /** Like `check`, for the programs of all nodes. */
+  async checkOpen(key: string): Promise<void> {
+    const { rules, rights } = this.#options;
+    const owner = rules.ownerOf(key);
+    if (owner === undefined || rights.ruleOf(owner) === undefined) return;
     const group = groupOfFailed(key);
     if (group !== undefined && !(await this.#hasGroup(owner, group))) return;
     const why = `${key} belongs to ${owner}, which has a rule, so only the mesh itself writes there`;

@@ -137,6 +137,8 @@ async function rules(context: CommandContext, topic: string | undefined, flags: 
     io.err(
       "Another copy of the authority's file has signed other rules with the same serial, and those rules apply.\n",
     );
+  else if (own !== undefined && signed !== undefined && textOf(own.rules) !== textOf(signed.rules))
+    io.err("The mesh has newer rules than this file had. They replace each change that this file has not delivered.\n");
   let lacking: readonly Lacking[] | undefined = seen?.found.lacking;
   let losers: readonly LockedOut[] | undefined = [];
   if (topic !== undefined && change !== undefined) {
