@@ -190,3 +190,16 @@ test("a hub answers with 'not authorized' while a rule forbids its node to write
   await publish("after");
   expect(await textsOf(kiosk, "devices")).toBe("home/lamp before\nhome/lamp after");
 });
+
+test("a shared subscription goes on after its topic was deleted and cleared", async () => {
+  const mesh = await startMesh();
+  const office = await mesh.add("office", HUB);
+  const device = await connectDevice(office, addClient(office.dataDir, "lamp", { mqtt: ["home/#"] }));
+  await device.subscribeAsync("$share/checks/home/#", { qos: 1 });
+  await mesh.sign({ topic: "devices", isDeleted: true });
+  await mesh.sign();
+  await untilFree(office, "devices");
+  const received = new Promise((resolve) => device.once("message", (_topic, body) => resolve(String(body))));
+  await device.publishAsync("home/lamp", "on", { qos: 1 });
+  expect(await received).toBe("on");
+});

@@ -530,8 +530,10 @@ export class Replicator {
         addStored(group, name, n - countIn(events) + 1, end);
       }
       if (group.unnamed > 0) return;
-      if (group.names === undefined) this.#giveUp(group.wait);
-      else this.handle({ kind: "named", wait: group.wait });
+      if (group.names !== undefined) return this.handle({ kind: "named", wait: group.wait });
+      // The log refuses an event that is too large before any write begins. No later event may join the ended wait.
+      this.#copies.seal();
+      this.#giveUp(group.wait);
     };
     log.add(events, hooks?.staysUntilStored === true, onWritten, series);
   }

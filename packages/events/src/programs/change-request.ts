@@ -79,7 +79,7 @@ export async function serveChange(topics: Topics, program: Program, call: Shared
   const isKeeper = from.id === host.self.id || (from.type !== undefined && keepers.includes(from.type));
   if (!isKeeper && !host.access.isFromAuthority(meshOf(key), from.id))
     throw new NotOffered(
-      `${key} has a rule, so only its keepers and the authority change its groups and readers; run the command with --node and the name of a keeper, or with --mesh, --authority and --seed`,
+      `${key} has a rule, so only its keepers and the authority change its groups and readers; run the command with the --data-dir of a keeper, or with --mesh, --authority and --seed`,
     );
   const { group, ...change } = changeIn(starts);
   await share.queue("topicFigures", 1);

@@ -27,6 +27,7 @@ const LEAVING_MS = 1_000;
 const PARTS_MS = 60_000;
 /** While the queues of all members are full, a large message stays on the disk, and the hub looks again after this time. */
 const FULL_QUEUES_MS = 100;
+const JOIN_AGAIN_MS = 1_000;
 /** The reads with which a group begins take about this much memory. */
 const BEGINNING_BYTES = 64 * 1024;
 
@@ -103,6 +104,7 @@ export class SharedSubscriptions {
       ...{ fromNow: true, fromMs: isNew ? undefined : subscription.sinceMs },
       user: account.user,
       onJob: (job, answer) => this.#run(group, job, answer),
+      onLeft: () => void this.#joinAgain(subscription.filter, group, { ...joining, fromMs: Date.now() }),
     };
     this.#joined.set(subscription.filter, group);
     const begin = async () => {
@@ -116,6 +118,21 @@ export class SharedSubscriptions {
     const memory = account.count("overhead", BEGINNING_BYTES);
     group.begun = begin().finally(() => memory.release());
     return group;
+  }
+
+  /** A rule that deletes the topic also ends its groups. Their clients stay, so the hub waits until the name is free. */
+  async #joinAgain(filter: string, group: Group, joining: Joining): Promise<void> {
+    const { groups, topic, signal } = this.#options;
+    const isWanted = () => this.#joined.get(filter) === group && !signal.aborted;
+    while (isWanted()) {
+      await sleep(JOIN_AGAIN_MS, undefined, { ref: false });
+      try {
+        if (isWanted()) group.membership = groups.join(topic, joining);
+        return;
+      } catch {
+        // The name is still refused.
+      }
+    }
   }
 
   #run(group: Group, job: GroupJob, answer: Answer): void {

@@ -202,6 +202,8 @@ async function sign(context: CommandContext, authority: Authority, order: Order,
     );
   if (after?.readers !== undefined && after.keepers === undefined && !after.isDeleted)
     io.err(`Without --keepers, any member can become a keeper of ${topic}, and then gets its new events.\n`);
+  if (change.isCleared && before?.isDeleted)
+    io.err(`A node that has missed the deletion, or runs an earlier version, can now bring events of ${topic} back.\n`);
   const named = new Set([change.writers, change.readers, change.keepers].flatMap((types) => types ?? []));
   const absent = [...named].filter((name) => !members.some(({ type }) => type === name));
   if (members.length > 0 && absent.length > 0) io.err(`No running member has the type ${absent.join(" or ")}.\n`);
