@@ -229,9 +229,10 @@ export class Topics {
     this.readings.endForbidden();
     for (const replica of this.replicas.opened) {
       if (replica.isRemote) continue;
-      // A keeper that has refused this node is asked again at once, like a new one.
-      if (replica.replicator.refusals.size > 0) replica.setKeepers([]);
-      replica.setKeepers(this.keepers.of(replica.key));
+      const keepers = this.keepers.of(replica.key);
+      // A keeper that has refused this node is asked again at once, as if it had restarted.
+      if (replica.replicator.refusals.size > 0) replica.setKeepers(keepers.map(({ boot: _, ...keeper }) => keeper));
+      replica.setKeepers(keepers);
       replica.reader.leaveFormerKeepers();
     }
     // A topic may have its first allowed keeper now. If the disk is gone, the next append fails with the reason.

@@ -18,8 +18,9 @@ export interface RuleChange {
 /** Returns the rule that applies to a topic or pattern. A companion has the rights of its owner, and nothing else of it. */
 export function ruleBefore(rules: readonly Rule[], topic: string): Rule | undefined {
   const rule = topic.endsWith("*") ? ruleFor(rules, topic) : rightsRuleFor(rules, topic);
-  const isInherited = rule !== undefined && rule.topic !== topic && !rule.topic.endsWith("*");
-  return isInherited ? { ...rule, isMqtt: undefined, isDeleted: undefined } : rule;
+  if (rule === undefined || rule.topic === topic) return rule;
+  const own = ruleFor(rules, topic);
+  return { ...rule, days: own?.days, isMqtt: own?.isMqtt, isDeleted: undefined };
 }
 
 /**
@@ -30,8 +31,10 @@ export function changedRules(rules: readonly Rule[], topic: string, change: Rule
   const before = ruleBefore(rules, topic);
   const others = rules.filter((rule) => rule.topic !== topic);
   if (change.isCleared) {
-    const covering = ruleFor(others, topic);
-    return others.map((rule) => (rule === covering && !before?.isDeleted ? withHistory(rule, before, use) : rule));
+    const covering = [ruleFor(others, topic)?.topic, ruleBefore(others, topic)?.topic];
+    return others.map((rule) =>
+      covering.includes(rule.topic) && !before?.isDeleted ? withHistory(rule, before, use) : rule,
+    );
   }
   const isMqtt = change.isMqtt ?? before?.isMqtt;
   const listOf = (name: "writers" | "readers" | "keepers") => sorted(change[name] ?? before?.[name] ?? []);

@@ -35,7 +35,7 @@ test("the first 64 streams of a peer have large buffers, and all others still wo
   });
   const streams = [];
   for (let count = 0; count < 70; count++) streams.push(await caller.openStream(server.id, "echo"));
-  expect(buffers).toEqual([...Array(64).fill(512 * 1024), ...Array(6).fill(32 * 1024)]);
+  await expect.poll(() => buffers).toEqual([...Array(64).fill(512 * 1024), ...Array(6).fill(32 * 1024)]);
   const sent = randomBytes(3 * 1024 * 1024);
   const last = streams.pop()!;
   last.end(sent);

@@ -123,6 +123,11 @@ export class TopicRights {
     return lists.filter((types) => Array.isArray(types));
   }
 
+  /** Returns the list `writers` of the option `keep`. */
+  ownWritersOf(key: string): Types {
+    return this.#byOption(key, "writers");
+  }
+
   /** Returns the types that may have set the failed events of a topic aside, or undefined if all may. */
   pastKeepersOf(key: string): Types {
     const rule = this.ruleOf(key);

@@ -105,10 +105,14 @@ export class WriterPasses {
   /** Whether these batches of a writer hold only failed events. They count from every keeper of their group's topic. */
   #hasOnlySetAside(key: string, id: string, batches: readonly Batch[]): boolean {
     if (groupOfFailed(key) === undefined || tenantOf(key) !== undefined) return false;
-    const keepers = this.#options.rights.pastKeepersOf(ownerOfTopic(key)!);
+    const { rights } = this.#options;
+    const lists = [rights.pastKeepersOf(ownerOfTopic(key)!), rights.ownWritersOf(key)];
     const isFailed = (event: LabelledEvent) => !hasForeignHeaders(event) && FAILED_HEADER.id in (event.headers ?? {});
     const events = batches.flatMap((batch) => (batch.id === id ? eventsOf(batch) : []));
-    return (keepers === undefined || this.isAmong(key, id, keepers)) && events.map(decodeEvent).every(isFailed);
+    return (
+      lists.every((types) => types === undefined || this.isAmong(key, id, types)) &&
+      events.map(decodeEvent).every(isFailed)
+    );
   }
 
   /** Whether a known pass of a writer names one of these types. */

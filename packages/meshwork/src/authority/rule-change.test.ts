@@ -1,0 +1,29 @@
+import { type Rule, rightsRuleFor } from "@meshwork/protocol";
+import { expect, test } from "vitest";
+import { changedRules } from "./rule-change.js";
+import { UNKNOWN_USE } from "./topic-use.js";
+
+const FAILED = "orders.payment.failed";
+
+test("the first rule for a companion's name begins with the rights of its owner, but with its own days", () => {
+  const rules: Rule[] = [
+    { topic: "orders", readers: ["billing"], days: 7 },
+    { topic: "orders.*", days: 365 },
+  ];
+  const next = changedRules(rules, FAILED, { writers: ["bank"] }, UNKNOWN_USE);
+  expect(rightsRuleFor(next, FAILED)).toMatchObject({ topic: FAILED, readers: ["billing"], days: 365 });
+});
+
+test("after its own rule is cleared, the history of a companion's name stays readable", () => {
+  const rules: Rule[] = [
+    { topic: "orders", writers: ["till"] },
+    { topic: FAILED, writers: ["bank"] },
+  ];
+  const next = changedRules(rules, FAILED, { isCleared: true }, UNKNOWN_USE);
+  expect(rightsRuleFor(next, FAILED)).toMatchObject({ writers: ["till"], formerWriters: ["bank"] });
+});
+
+test("a topic that outlasts the deletion of its owner keeps its rights", () => {
+  const next = changedRules([{ topic: "*", readers: ["billing"] }], "orders", { isDeleted: true }, UNKNOWN_USE);
+  expect(rightsRuleFor(next, FAILED)).toMatchObject({ readers: ["billing"] });
+});
