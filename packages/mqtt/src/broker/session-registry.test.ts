@@ -1,5 +1,5 @@
 /** Sessions at size, while they sleep, and across restarts of their hub. */
-import { afterEach, expect, test } from "vitest";
+import { afterEach, expect, test, vi } from "vitest";
 import { Hubs } from "../testing/hubs.js";
 
 const hubs = new Hubs();
@@ -39,12 +39,17 @@ test.each([
   const texts = Array.from({ length: 2 * count }, (_, n) => `${n}`);
   await hub.node.appendAll("devices", texts, { labels: (n) => ({ key: Number(n) % 2 === 0 ? "valve" : "meter" }) });
   await (await hub.connect({ clientId: "desk" })).publishAndWait("all-are-offered", "");
-  const connecting = hub.connect({ clientId: "valve" });
-  await new Promise((resolve) => process.nextTick(resolve));
-  expect(hub.broker.sizes().mqttBehind).toBe(readers);
-  const back = await connecting;
+  const { catchUps } = hub.broker.dispatcher;
+  const add = catchUps.add.bind(catchUps);
+  let mostBehind = 0;
+  vi.spyOn(catchUps, "add").mockImplementation((session) => {
+    add(session);
+    mostBehind = Math.max(mostBehind, catchUps.size);
+  });
+  const back = await hub.connect({ clientId: "valve" });
   await hub.node.append("devices", "end", { key: "valve" });
   await expect.poll(() => back.got.at(-1)).toBe("valve end");
+  expect(mostBehind).toBe(readers);
   expect(back.got.slice(0, -1)).toEqual(texts.filter((n) => Number(n) % 2 === 0).map((n) => `valve ${n}`));
 });
 
