@@ -7,6 +7,7 @@
  *
  * Owner: the node. Bounds: those of `Admission`, one per topic.
  */
+
 import {
   Admission,
   type AdmissionMode,
@@ -20,6 +21,7 @@ import {
   isRevocationPage,
   KEY_PREFIX_DIGITS,
   LINKS_LEAD,
+  MeshError,
   type MeshLinks,
   parseName,
   type Refusal,
@@ -40,6 +42,7 @@ import {
 } from "@meshwork/transport";
 import type { Swarm } from "../config/meshes.js";
 import type { StoredMesh } from "../identity/stored-membership.js";
+import { warn } from "../logging/warn.js";
 import { bringsRevocations, LinkedMeshes } from "./linked-meshes.js";
 
 export interface MeshAdmissionsOptions {
@@ -81,7 +84,14 @@ export class MeshAdmissions implements Gatekeeper {
       this.#followed.set(mesh.mesh, { mesh, admission, pass: stored.pass });
     }
     this.links = new LinkedMeshes(topics[0]?.mesh ?? "", followed, verify, (mesh) => this.of(mesh));
-    for (const [mesh, { rules = [] }] of followed) for (const document of rules) this.offerRules(mesh, document);
+    for (const [mesh, { rules = [] }] of followed) for (const document of rules) this.#restore(mesh, document);
+  }
+
+  /** A page of revocations can be that of a linked mesh whose link has ended. */
+  #restore(mesh: string, document: Uint8Array): void {
+    if (this.offerRules(mesh, document) === "applied" || isRevocationPage(document) || !this.of(mesh)) return;
+    const why = `rules.json is damaged, so this node enforces no rules of ${mesh} until it meets a member that has them`;
+    warn(new MeshError("MESH_E_DATA_DIR", why));
   }
 
   /** `onDocument` is called when a charter or links apply that came with the hello of a peer, or from a program. */

@@ -45,7 +45,11 @@ export class RulesFile {
       return signed;
     } catch (error) {
       if (!(error instanceof RangeError)) throw error;
-      throw new MeshError("MESH_E_AUTHORITY", `the rules of ${mesh}: ${error.message}`, { cause: error });
+      throw new MeshError(
+        "MESH_E_AUTHORITY",
+        `the rules of ${mesh} are not valid, or are too many (patterns such as logs.* need fewer): ${error.message}`,
+        { cause: error },
+      );
     }
   }
 

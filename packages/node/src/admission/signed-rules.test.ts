@@ -1,4 +1,4 @@
-import { mkdtempSync } from "node:fs";
+import { mkdtempSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { type Rule, signRules } from "@meshwork/protocol";
 import { afterEach, expect, test, vi } from "vitest";
@@ -61,5 +61,22 @@ test("of two lists with the same serial the same one wins everywhere, with a war
   await expect.poll(() => issuer.admission.rulesOf()?.rules).toEqual(till.admission.rulesOf()?.rules);
   await expect.poll(() => warned.mock.calls.map(([key]) => key)).toContain("conflicting rules");
   expect(issuer.admission.rulesOf()).toEqual(till.admission.rulesOf());
+  warned.mockRestore();
+});
+
+test("a node warns if its stored rules are damaged, and gets them again", async () => {
+  mesh = new ClosedMesh();
+  sign(SALES);
+  const issuer = await mesh.issuer();
+  const [ticket, dataDir] = [issuer.admission.invite(), mkdtempSync(join(mesh.nodes.directory, "till-"))];
+  await (await mesh.join(ticket, { dataDir })).close();
+  const path = join(dataDir, "rules.json");
+  const stored = JSON.parse(readFileSync(path, "utf8"));
+  const document = Buffer.from(stored.meshes.m[0], "base64");
+  document[document.length - 1]! ^= 1;
+  writeFileSync(path, JSON.stringify({ ...stored, meshes: { m: [document.toString("base64")] } }));
+  const warned = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  await hasSerial(await mesh.join(ticket, { dataDir }), 1);
+  expect(warned.mock.calls.join()).toContain("rules.json is damaged");
   warned.mockRestore();
 });

@@ -34,15 +34,19 @@ function narrowed(ofOwner: Rule, own: Rule): Rule {
     const types = one && other ? one.filter((type) => other.includes(type)) : (one ?? other);
     return types?.length === 0 ? [NOBODY] : types;
   };
-  const inAny = (list: "formerWriters" | "formerKeepers") => [...(ofOwner[list] ?? []), ...(own[list] ?? [])];
   return {
     ...ofOwner,
     writers: inBoth("writers"),
     readers: inBoth("readers"),
     // The keepers of the owner write the failed events, and the other keepers may hold a topic of programs.
-    keepers: ofOwner.keepers && own.keepers ? [...ofOwner.keepers, ...own.keepers] : (ofOwner.keepers ?? own.keepers),
+    keepers: inAny(ofOwner.keepers, own.keepers),
     // The events that only the longer rule allowed stay readable.
-    formerWriters: [...inAny("formerWriters"), ...(own.writers ?? [])],
-    formerKeepers: inAny("formerKeepers"),
+    formerWriters: inAny(ofOwner.formerWriters, own.formerWriters, own.writers),
+    formerKeepers: inAny(ofOwner.formerKeepers, own.formerKeepers),
   };
+}
+
+function inAny(...lists: (readonly string[] | undefined)[]): string[] | undefined {
+  const types = [...new Set(lists.flatMap((list) => list ?? []))];
+  return types.length === 0 ? undefined : types;
 }

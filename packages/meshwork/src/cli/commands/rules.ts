@@ -2,6 +2,7 @@
 import { type Authority, RulesFile } from "@meshwork/node";
 import {
   DEFAULT_MQTT_TOPIC,
+  groupOfFailed,
   isNodeType,
   isReservedOperation,
   isRulePattern,
@@ -257,6 +258,8 @@ function consequencesOf(
     sentences.push(
       `No list allows ${namesOf(untyped)}, whose passes name no type. Give them new tickets: mesh invite --type TYPE`,
     );
+  if (after?.isDeleted && groupOfFailed(topic) !== undefined)
+    sentences.push(`A group that sets its failed events aside in ${topic} will stand still until you run --clear.`);
   if (after?.isDeleted && !before?.isDeleted)
     sentences.push(`Every node will delete the events of ${topic} for good, including those that it has not sent yet.`);
   if (after?.days !== undefined && after.days < (before?.days ?? Number.POSITIVE_INFINITY))
