@@ -25,7 +25,7 @@ const LARGEST_BODY = Buffer.alloc(MIB, "x");
 const hexOf = (bytes: number) => randomBytes(bytes).toString("hex");
 
 /** What stays of a topic that a peer has begun. */
-export const TOPICS = /^(topicLogs|topicTenants|pool\.(topics|stored)|topicReaders|topicHandOvers)$/;
+export const TOPICS = /^(topicLogs|topicTenants|pool\.(topics|companionTopics|stored)|topicReaders|topicHandOvers)$/;
 /** A keeper leads a few groups for a minute after their last member has left, and remembers all of them. */
 export const GROUPS = /^(groups(Led|Known)|group(Events|Bytes)|pool\.(groups|groupJobs|overhead)|topicReadings)$/;
 export const either = (...patterns: RegExp[]) => new RegExp(patterns.map(({ source }) => source).join("|"));

@@ -12,6 +12,7 @@ import {
   decodeTopicRead,
   EVENT_LIMITS,
   encodeEvent,
+  isLabelled,
   labelsForHeaders,
   MeshError,
   NotOffered,
@@ -212,15 +213,14 @@ export class TopicPeerHandlers {
     if (rights.ownRefusal(key, "writers") !== undefined)
       throw new MeshError("MESH_E_REFUSED", `the rule for ${key} names no keepers, so this one may not append to it`);
     const topic = this.#topics.at(key);
-    const event = this.#labelled(key, given, from);
     await reserve.check();
     await topic.claim(share);
-    const hold = await share.account.queue("diskQueue", event.length);
+    const hold = await share.account.queue("diskQueue", given.length);
     // The log holds a copy of the event.
-    const copy = share.account.count("memory", event.length);
-    const append = () => appendTo(programs.viewOf(topic), event);
+    const copy = share.account.count("memory", given.length);
+    const append = async () => appendTo(programs.viewOf(topic), this.#labelled(key, given, from));
     try {
-      return asJson((await intake.forAppend(key, from, event.length, append)).n);
+      return asJson((await intake.forAppend(key, from, given.length, append)).n);
     } catch (error) {
       const { code, detail } = error as MeshError;
       throw code === "MESH_E_NOT_ADMITTED" ? new NotOffered(detail) : error;
@@ -237,9 +237,9 @@ export class TopicPeerHandlers {
   /** Readers trust the type of a writer in a closed mesh, so there the event says for whom the keeper has appended it. */
   #labelled(key: string, given: Uint8Array, from: Peer): Uint8Array {
     const { body, key: name, headers, expiresAtMs, changedAtMs } = decodeEvent(given);
-    const event = { body: body && new Uint8Array(body), key: name, headers, expiresAtMs, changedAtMs };
+    const event = { body, key: name, headers, expiresAtMs, changedAtMs };
     if (!this.#topics.realms.isClosed(realmOf(key)) || this.#isFromAuthority(key, from))
-      return encodeEvent({ ...event, ...labelsForHeaders(headers) });
+      return isLabelled(given) ? encodeEvent({ ...event, ...labelsForHeaders(headers) }) : new Uint8Array(given);
     // Readers get the label as one more header.
     if (Object.keys(headers ?? {}).length >= EVENT_LIMITS.headers)
       throw new MeshError("MESH_E_REFUSED", `the event has more than ${EVENT_LIMITS.headers - 1} headers`);
