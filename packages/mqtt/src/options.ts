@@ -1,7 +1,7 @@
 /** Where devices reach a node over MQTT, from its options and variables. */
 import { isLoopback, listenAddress, type TlsFiles, tlsFiles } from "@meshwork/clients";
 import { readSwitch } from "@meshwork/node";
-import { isOperationName, listItems, MeshError, readQuantity } from "@meshwork/protocol";
+import { DEFAULT_MQTT_TOPIC, isOperationName, listItems, MeshError, readQuantity } from "@meshwork/protocol";
 import { type HubLimits, readLimits } from "./limits.js";
 import { isTopicFilter, parseShared } from "./packets/filters.js";
 
@@ -33,7 +33,6 @@ export interface MqttSettings {
   readonly expire: readonly { readonly filter: string; readonly ms: number }[];
 }
 
-const DEFAULT_TOPIC = "devices";
 /** As for `append`. */
 const MAX_COPIES = 3;
 /** MQTT counts seconds in 32 bits. */
@@ -49,7 +48,7 @@ const bad = (detail: string): MeshError => new MeshError("MESH_E_BAD_OPTION", de
 
 /** Undefined without `mqtt`. Throws MESH_E_BAD_OPTION. */
 export function mqttSettings(options: MqttOptions): MqttSettings | undefined {
-  const { mqtt, mqttCertificate, mqttKey, mqttPlain, mqttTopic = DEFAULT_TOPIC, mqttCopies = 0 } = options;
+  const { mqtt, mqttCertificate, mqttKey, mqttPlain, mqttTopic = DEFAULT_MQTT_TOPIC, mqttCopies = 0 } = options;
   if (mqtt === undefined) return undefined;
   const { ip, port } = listenAddress("mqtt", mqtt);
   const tls = tlsFiles("mqtt", mqttCertificate, mqttKey);

@@ -58,8 +58,7 @@ export class DerivedTopics {
     if (from.key === to.key) throw new MeshError("MESH_E_BAD_OPTION", `${to.key} cannot be made of itself`);
     if (!hasRoomForLease(to))
       throw new MeshError("MESH_E_BAD_OPTION", `the name ${options.to} is too long for a derived topic`);
-    const refusal = topics.rights.ownRefusal(to.key, "writers");
-    if (refusal !== undefined) throw refusal;
+    topics.rights.checkOwn(to.key, "writers");
     // The results themselves tell how far the derivation has got.
     for (const topic of [from, to]) topic.checkReadable();
     if (to.mayBeCompanion) await topics.programs.check(to.key);

@@ -120,8 +120,7 @@ export class Groups {
     checkGroupOf(this.#topics, topic, join.group);
     this.#topics.removals.check(topic.key);
     if (this.#isClosing) throw new MeshError("MESH_E_CLOSED", "the node is closing");
-    const refusal = this.#topics.rights.ownRefusal(topic.key, join.isAlone ? "writers" : "readers");
-    if (refusal !== undefined) throw refusal;
+    this.#topics.rights.checkOwn(topic.key, join.isAlone ? "writers" : "readers");
     const share = host.shares.open(user ?? host.shares.own.user);
     share.hold("memberships");
     let [settle, reject] = [(_: boolean) => {}, (_: unknown) => {}];

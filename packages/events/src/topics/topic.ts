@@ -123,8 +123,7 @@ export class TopicHandle implements Topic {
   }
 
   checkReadable(): void {
-    const refusal = this.#parts.rights.ownRefusal(this.key, "readers");
-    if (refusal !== undefined) throw refusal;
+    this.#parts.rights.checkOwn(this.key, "readers");
   }
 
   get owner(): string | undefined {

@@ -3,15 +3,8 @@ import { type Rule, rightsRuleFor, ruleFor } from "@meshwork/protocol";
 import type { Member } from "./members.js";
 import type { TopicUse } from "./topic-use.js";
 
-/** A missing field leaves that part of the rule as it is. An empty list allows every type. */
-export interface RuleChange {
-  readonly writers?: readonly string[] | undefined;
-  readonly readers?: readonly string[] | undefined;
-  readonly keepers?: readonly string[] | undefined;
-  /** `Infinity` keeps events for ever. */
-  readonly days?: number | undefined;
-  readonly isMqtt?: boolean | undefined;
-  readonly isDeleted?: boolean | undefined;
+/** A missing field leaves that part of the rule as it is. An empty list allows every type. With `days: Infinity`, events stay for ever. */
+export interface RuleChange extends Omit<Rule, "topic" | "formerWriters" | "formerKeepers"> {
   readonly isCleared?: boolean | undefined;
 }
 

@@ -25,23 +25,18 @@ export const askRules =
   async (body) =>
     (await node.request(id, RULES_OPERATION, body, { timeoutMs })).body;
 
-/** Returns the documents in the files beside the authority's, the rules first. */
-function rulesDocumentsOf(authority: Authority): SignedBytes[] {
-  return [new RulesFile(authority).signed ?? [], authority.revocations.pages].flat();
-}
-
 /** Returns whether a member now has the documents of the files. That member passes them on. */
 export async function bringRules(node: MeshNode, authority: Authority): Promise<boolean> {
   const hasPass = (id: string) => Number(node.admission.passOf(id) !== undefined);
   const members = [...node.directory.entries({ mesh: authority.mesh })].sort((a, b) => hasPass(b.id) - hasPass(a.id));
   for (const { id } of members.slice(0, ASKED)) {
     const ask = askRules(node, id);
-    const theirs = await pull(ask, rulesDocumentsOf(authority)).catch(() => undefined);
+    const theirs = await pull(ask, new RulesFile(authority).documents).catch(() => undefined);
     if (theirs === undefined) continue;
     const file = new RulesFile(authority);
     for (const document of theirs) file.adopt(document);
     authority.revocations.adopt(theirs);
-    const documents = rulesDocumentsOf(authority);
+    const documents = new RulesFile(authority).documents;
     if (documents.length === 0 || (await pushRules(ask, documents).catch(() => false))) return true;
   }
   return false;
@@ -70,9 +65,9 @@ export interface Lacking {
 
 /** Shows the rules to each member, and returns the members that do not have them afterwards, sorted by name. */
 export async function membersLackingRules(node: MeshNode, authority: Authority): Promise<Lacking[]> {
-  const { signed } = new RulesFile(authority);
+  const { signed, documents } = new RulesFile(authority);
   if (signed === undefined) return [];
-  const body = encodeRulesExchange({ has: rulesDocumentsOf(authority).map(fingerprintOf), documents: [signed.bytes] });
+  const body = encodeRulesExchange({ has: documents.map(fingerprintOf), documents: [signed.bytes] });
   const lacking: Lacking[] = [];
   await forEachLimited(PARALLEL, node.directory.entries({ mesh: authority.mesh }), async ({ id, name }) => {
     try {

@@ -73,8 +73,7 @@ function enrol(
   const waits = isFull || (mayBeOld && !file.isRevoked(id));
   const { bytes: charter } = waits ? file.charter : file.addIssuer(id);
   const links = [new LinksFile(file).signed?.bytes ?? [], known?.links ?? []].flat();
-  const signed = [new RulesFile(file).signed ?? [], file.revocations.pages].flat();
-  const rules = [...signed.map(({ bytes }) => bytes), ...(known?.rules ?? [])];
+  const rules = [...new RulesFile(file).documents.map(({ bytes }) => bytes), ...(known?.rules ?? [])];
   return { root: file.root, pass: file.issuePass(id, role, [type]), charter, links, rules, seeds: known?.seeds ?? [] };
 }
 

@@ -2,7 +2,15 @@
  * The rules of a mesh as its operator keeps them: `mesh1.rules`, beside `mesh1.authority` and with the same mode. They
  * have a file of their own, because earlier versions write the authority's file without what they do not know.
  */
-import { Admission, areRules, MeshError, type Rule, type SignedRules, signRules } from "@meshwork/protocol";
+import {
+  Admission,
+  areRules,
+  MeshError,
+  type Rule,
+  type SignedBytes,
+  type SignedRules,
+  signRules,
+} from "@meshwork/protocol";
 import { bytesField, readPrivateJson } from "../identity/private-json.js";
 import { Verifier } from "../identity/verifier.js";
 import type { Authority } from "./authority.js";
@@ -33,6 +41,11 @@ export class RulesFile {
 
   get rules(): readonly Rule[] {
     return this.signed?.rules ?? [];
+  }
+
+  /** The signed rules, and then the authority's pages of revocations. */
+  get documents(): SignedBytes[] {
+    return [this.signed ?? [], this.#authority.revocations.pages].flat();
   }
 
   /** Signs the next rules and saves them. The mesh does not know them yet. Throws MESH_E_AUTHORITY. */

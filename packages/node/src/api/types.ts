@@ -298,7 +298,7 @@ export interface AdmissionControl {
   charterOf(mesh?: string): SignedCharter | undefined;
   /** The linked meshes, and what this one offers them. Undefined if it never had a link. */
   linksOf(mesh?: string): SignedLinks | undefined;
-  /** Who may write, read and keep each topic, as the authority signed it last. Undefined if the mesh never had a rule. */
+  /** Returns the newest rules that the authority has signed for the topics. Returns undefined if the mesh never had a rule. */
   rulesOf(mesh?: string): SignedRules | undefined;
   /** Whether the mesh's authority has removed the node. The charter names only the first 180 removed nodes. */
   isRevoked(id: string, mesh?: string): boolean;

@@ -99,12 +99,12 @@ export function resolveOptions(given: NodeOptions, env: Environment) {
     tags: checkedTags(options.tags ?? pairs(readVariable(env, "MESH_TAGS"))),
     /** Topics whose events this node keeps. */
     keep: keptTopics(options.keep ?? listItems(readVariable(env, "MESH_KEEP"))),
-    /** The types of nodes that may keep topics. Empty: all nodes. */
     // The hub itself says what is wrong with the name.
     mqttTopic:
       String(options.mqttTopic ?? env.MESH_MQTT_TOPIC ?? "")
         .trim()
         .toLowerCase() || undefined,
+    /** The types of nodes that may keep topics. Empty: all nodes. */
     keeperTypes: keeperTypes(options.keeperTypes ?? listItems(readVariable(env, "MESH_KEEPER_TYPES"))),
     logger: checkedLogger(options.logger),
     sinks: isDisabled ? [] : [...consoleSink(options, env), ...(collector === undefined ? [] : [collector])],

@@ -105,6 +105,12 @@ export class TopicRights {
     return leads ? undefined : refusal;
   }
 
+  /** Like `ownRefusal`, but it throws the error. */
+  checkOwn(key: string, right: Right): void {
+    const refusal = this.ownRefusal(key, right);
+    if (refusal !== undefined) throw refusal;
+  }
+
   /** Like `ownRefusal` for appends, but without what a keeper may do for its groups. */
   refusalOfPrograms(key: string): MeshError | undefined {
     return this.#ownRefusalAmong(this.#byRule(key, "writers", "ordinary"), key, "writers");

@@ -129,8 +129,12 @@ export class WriterPasses {
     const { id: self } = this.#options.host.self;
     const ids = [self, ...this.#passesOf(realm).keys()].filter((id) => writers.has(writerOf(id)));
     const proofs = ids.flatMap((id) => this.#passesOf(realm).get(id) ?? this.#passOf(realm, id) ?? []);
-    const all = proofs.flatMap((proof) => [proof, ...(this.#earlier.get(proof) ?? [])]);
+    const all = proofs.flatMap((proof) => this.#withEarlier(proof));
     return [...new Set(all.flatMap((proof) => this.#typesIn(proof)))].sort();
+  }
+
+  #withEarlier(newest: WriterPass | undefined): readonly WriterPass[] {
+    return newest === undefined ? [] : [newest, ...(this.#earlier.get(newest) ?? [])];
   }
 
   /** Returns the newest pass first. */
@@ -144,15 +148,13 @@ export class WriterPasses {
 
   /** A node can get a pass for another type. Its earlier events still need the earlier pass. */
   #replace(passes: Map<string, WriterPass>, id: string, proof: WriterPass): void {
-    const known = passes.get(id);
-    const all = known === undefined ? [] : [known, ...(this.#earlier.get(known) ?? [])];
+    const all = this.#withEarlier(passes.get(id));
     const others = all.filter((each) => `${this.#typesIn(each)}` !== `${this.#typesIn(proof)}`);
     if (others.length > 0) this.#earlier.set(proof, others.slice(0, MAX_EARLIER_PASSES));
     passes.set(id, proof);
   }
 
-  #typesIn(proof: WriterPass | undefined): readonly string[] {
-    if (proof === undefined) return [];
+  #typesIn(proof: WriterPass): readonly string[] {
     const known = this.#types.get(proof);
     if (known !== undefined) return known;
     try {
@@ -236,9 +238,8 @@ export class WriterPasses {
     if (!this.#proves(realm, id, proof)) return false;
     const { pass, charter } = proof;
     const passes = this.#passesOf(realm);
-    const known = passes.get(id);
     const isSame = (each: WriterPass) => !this.#unverified.has(each) && Buffer.compare(each.pass, pass) === 0;
-    if (known !== undefined && [known, ...(this.#earlier.get(known) ?? [])].some(isSame)) return true;
+    if (this.#withEarlier(passes.get(id)).some(isSame)) return true;
     // The bytes are copied, because they may be views of a much larger buffer.
     this.#replace(passes, id, { pass: pass.slice(), charter: charter?.slice() });
     dropOldest(passes, MAX_WRITERS);

@@ -63,11 +63,6 @@ export class CompanionIntake {
     return listed === undefined ? keepers.of(key).some((keeper) => keeper.id === id) : rights.allowsKeeper(key, type);
   }
 
-  /** A compacted topic with a name such as `jobs.import.failed` is one that the operator has listed for programs. */
-  #hasShares(key: string): boolean {
-    return groupOfFailed(key) === undefined && this.#options.kept.limitsOf(key)?.compact === true;
-  }
-
   /** Adds the checks to the receiver of a peer's stream. */
   guarded(key: string, from: Peer, log: Log, receive: Receiver): Receiver {
     if (this.#options.rules.ownerOf(key) === undefined) return receive;
@@ -78,7 +73,7 @@ export class CompanionIntake {
       const take = () => receive(allowed, store);
       const growths = (bytes: WriterBytes) =>
         allowed.map((batch) => ({ writer: batch.id, growth: bytes.growthBy(batch) }));
-      if (this.#hasShares(key)) return this.#withinShare(key, log, growths, take);
+      if (this.#options.family.hasShares(key)) return this.#withinShare(key, log, growths, take);
       const bytes = allowed.reduce((sum, batch) => sum + batch.bytes.length, 0);
       return this.#withinLimit(key, bytes, take);
     };
@@ -88,7 +83,7 @@ export class CompanionIntake {
   async forAppend<T>(key: string, from: Peer, bytes: number, append: () => Promise<T>): Promise<T> {
     const { rules, replicas, host } = this.#options;
     if (rules.ownerOf(key) === undefined || this.#isKeeper(key, from)) return append();
-    if (!this.#hasShares(key)) return this.#withinLimit(key, bytes, append);
+    if (!this.#options.family.hasShares(key)) return this.#withinLimit(key, bytes, append);
     const { log } = await replicas.open(key);
     return this.#withinShare(key, log, () => [{ writer: host.self.id, growth: bytes }], append);
   }

@@ -28,8 +28,12 @@ export class FamilyBytes {
     const owner = this.#rules.rootOf(key);
     if (owner === key || this.#kept.limitsOf(owner)?.bytes === undefined) return undefined;
     // Hubs list their own companions.
-    const isOfHubs = groupOfFailed(key) === undefined && this.#kept.limitsOf(key)?.compact === true;
-    return isOfHubs || !this.#kept.names.includes(key) ? owner : undefined;
+    return this.hasShares(key) || !this.#kept.names.includes(key) ? owner : undefined;
+  }
+
+  /** Whether a companion holds compacted records. A compacted `jobs.import.failed` is a topic of programs instead. */
+  hasShares(key: string): boolean {
+    return groupOfFailed(key) === undefined && this.#kept.limitsOf(key)?.compact === true;
   }
 
   /** Counts a log until the returned function is called. */

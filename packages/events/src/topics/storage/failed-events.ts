@@ -5,8 +5,6 @@
 import { eventsOf, type Log, Position } from "@meshwork/log";
 import { decodeEvent, FAILED_HEADER } from "@meshwork/protocol";
 
-export const isNamedLikeFailed = (key: string): boolean => key.endsWith(".failed") && !key.includes("/mesh.groups.");
-
 /** Whether the leader of a group has written the log's oldest event. Resolves with undefined if the log is empty. */
 export async function holdsFailedEvents(log: Log): Promise<boolean | undefined> {
   for await (const [batch] of log.read(new Position())) {

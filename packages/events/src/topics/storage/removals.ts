@@ -9,12 +9,12 @@
  *
  * Owner: Topics, which ends it with `close`. Bounds: the rules of each mesh, and the topics on this disk.
  */
-import { MeshError } from "@meshwork/protocol";
+import { groupOfFailed, MeshError } from "@meshwork/protocol";
 import type { EventsHost } from "../../host.js";
 import { textOf } from "../../values/user-values.js";
 import type { TopicRules } from "../access/topic-rules.js";
 import { nameOf } from "../keys.js";
-import { holdsFailedEvents, isNamedLikeFailed } from "./failed-events.js";
+import { holdsFailedEvents } from "./failed-events.js";
 import type { Replicas } from "./replicas.js";
 import type { TopicFolders } from "./topic-folders.js";
 
@@ -91,7 +91,9 @@ export class Removals {
   #deletedWith(key: string, isFailed = this.#failed.has(key)): string | undefined {
     if (this.#deleted.has(key) || this.#pending.has(key)) return key;
     const owner = this.#options.rules.ownerOf(key);
-    return owner === undefined || (isNamedLikeFailed(key) && !isFailed) ? undefined : this.#deletedWith(owner);
+    return owner === undefined || (groupOfFailed(key) !== undefined && !isFailed)
+      ? undefined
+      : this.#deletedWith(owner);
   }
 
   #mayHoldFailed(key: string): boolean {

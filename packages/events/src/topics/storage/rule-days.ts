@@ -9,12 +9,14 @@
  *
  * Owner: a Replica, which ends it with `close`. Bound: one check at a time, and one round of questions.
  */
+
 import { Position, writerOf } from "@meshwork/log";
+import { groupOfFailed } from "@meshwork/protocol";
 import { askKeeper, type KeeperHas, type Replicator } from "@meshwork/replicator";
 import type { EventsHost } from "../../host.js";
 import { sleep } from "../../timers.js";
 import type { TopicRules } from "../access/topic-rules.js";
-import { holdsFailedEvents, isNamedLikeFailed } from "./failed-events.js";
+import { holdsFailedEvents } from "./failed-events.js";
 import { ownRuleOf } from "./own-rule.js";
 import { DAY_MS, expireEveryMs } from "./retention.js";
 
@@ -25,7 +27,7 @@ const ASK_AGAIN_MS = 250;
 /** Returns the days of a topic. `isFailed` says whether the topic holds the failed events of a group. */
 export function ruleDaysOf(host: EventsHost, rules: TopicRules, key: string, isFailed: boolean): number | undefined {
   if (rules.ownerOf(key) === undefined) return rules.of(key)?.days;
-  if (!isNamedLikeFailed(key)) return undefined;
+  if (groupOfFailed(key) === undefined) return undefined;
   return (isFailed ? rules.of(key) : ownRuleOf(host, key))?.days;
 }
 
@@ -93,7 +95,7 @@ export class RuleDays {
   async #expire(): Promise<void> {
     const { host, key, replicator, applyLimits } = this.#options;
     const { log, keeps } = replicator.options;
-    if (isNamedLikeFailed(key)) this.#holdsFailedEvents ??= await holdsFailedEvents(log);
+    if (groupOfFailed(key) !== undefined) this.#holdsFailedEvents ??= await holdsFailedEvents(log);
     this.#updateDays();
     if (this.days === undefined || this.#stop.signal.aborted) return;
     if (keeps) return applyLimits();

@@ -16,7 +16,7 @@ interface ShownGroup extends GroupFigures {
   readonly filter?: string;
 }
 
-const nameOf = ({ name, filter }: ShownGroup) => (filter === undefined ? name : filter);
+const nameOf = ({ name, filter }: ShownGroup) => filter ?? name;
 
 const COLUMNS: readonly Column<ShownGroup>[] = [
   { title: "group", cell: (group) => (group.kind === "reader" ? `${group.name} (reader)` : nameOf(group)) },
