@@ -1,3 +1,4 @@
+import { promiseHooks } from "node:v8";
 import { expect, test } from "vitest";
 import { BatchIterator } from "./batch-iterator.js";
 
@@ -11,6 +12,17 @@ test("the iterator hands out all elements once and in order, also to a program t
   const results = await Promise.all(Array.from({ length: 5 }, () => elements.next()));
   expect(results.map(({ value }) => value)).toEqual([1, 2, 3, undefined, undefined]);
   expect(results.map(({ done }) => done)).toEqual([false, false, false, true, true]);
+});
+
+test("empty batches leave no promises behind", async () => {
+  let unsettled = 0;
+  const stop = promiseHooks.createHook({ init: () => unsettled++, settled: () => unsettled-- });
+  async function* chunks() {
+    for (let count = 0; count < 5_000; count++) yield [];
+    yield [unsettled];
+  }
+  const { value } = await new BatchIterator(chunks()).next().finally(() => stop());
+  expect(value).toBeLessThan(100);
 });
 
 test("a loop that ends early also ends the source, and gets no further elements", async () => {

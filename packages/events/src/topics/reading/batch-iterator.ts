@@ -77,20 +77,27 @@ export class BatchIterator<T> implements AsyncIterableIterator<T> {
     this.#hooks.onDone?.();
     const value = take();
     if (value !== undefined) return Promise.resolve({ done: false, value });
-    const loading = this.#load().finally(() => {
-      this.#loading = undefined;
-    });
+    const loading = this.#load(take);
     this.#loading = loading;
-    return loading.then((hasEnded) => (hasEnded ? { done: true, value: undefined } : again()));
+    return loading;
   }
 
-  /** Resolves with true if the source has no further batch. */
-  async #load(): Promise<boolean> {
-    const { done, value } = await this.#source.next();
-    this.#batch = done === true ? [] : value;
-    this.#next = 0;
-    this.#taken = 0;
-    return done === true;
+  /** A reader of one key can get empty batches for months. Without a loop, each of them would leave a promise behind. */
+  async #load<R>(take: () => R | undefined): Promise<IteratorResult<R>> {
+    try {
+      for (;;) {
+        const next = await this.#source.next();
+        this.#batch = next.done === true ? [] : next.value;
+        this.#next = 0;
+        this.#taken = 0;
+        if (next.done === true) return { done: true, value: undefined };
+        const value = take();
+        if (value !== undefined) return { done: false, value };
+        this.#taken = this.#next;
+      }
+    } finally {
+      this.#loading = undefined;
+    }
   }
 
   async return(): Promise<IteratorReturnResult<undefined>> {
