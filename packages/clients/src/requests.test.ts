@@ -190,6 +190,18 @@ test("a table's value changes only if the client has seen the last one", async (
   expect([status, headers.get("mesh-current"), headers.get("mesh-missed-events")]).toEqual([404, "true", "false"]);
 });
 
+test("a change that waits for its copies does not hold up the next change of its key", async () => {
+  const path = "/tables/prices/paris/tea";
+  let isAnswered = false;
+  const waiting = ask("PUT", `${path}?copies=1&timeout=3s`, "1", { "if-none-match": "*" }).then(
+    () => (isAnswered = true),
+  );
+  await expect.poll(async () => (await ask("GET", path)).status).toBe(200);
+  expect((await ask("DELETE", path, undefined, { "if-match": "*" })).status).toBe(204);
+  expect(isAnswered).toBe(false);
+  await waiting;
+});
+
 test("the largest event can be confirmed, although its line is longer", async () => {
   await ask("POST", "/topics/large.events", '"'.repeat(1024 * 1024));
   const [event] = await eventsOf("large.events", "&reader=audit");

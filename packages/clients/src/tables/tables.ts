@@ -134,9 +134,10 @@ export class ClientTables {
     };
     const share = exchange.untilDone();
     share.hold("memory", CHANGE_BYTES + VALUE_COPIES * (text?.length ?? 0));
-    await eventsOf(this.#node).topic(params.topic!, textIn(query, "mesh")).claim(share);
+    const topic = eventsOf(this.#node).topic(params.topic!, textIn(query, "mesh"));
+    await topic.claim(share);
     let hasCopies = true;
-    const apply = async () => {
+    const apply = async (whenStored?: () => void) => {
       // A change that waits for copies is on the disk, and must not hold up the client's other events.
       const queued = await share.queue("diskQueue", CHANGE_BYTES + (text?.length ?? 0));
       if (options.copies > 0) queued.release();
@@ -144,28 +145,35 @@ export class ClientTables {
       const tag = tagOf(table, key);
       checkIfMatch(headers, key, tag);
       if (isNamed(headers, tag)) throw changed(key, tag);
-      const stored = text === undefined ? table.delete(key, options) : textsOf(table).set(key, text, options);
-      await stored.catch((error) => {
-        if (!(error instanceof MeshError && error.code === "MESH_E_TIMEOUT")) throw error;
-        hasCopies = false;
-      });
+      await textsOf(table)
+        .set(key, text, options, whenStored)
+        .catch((error) => {
+          if (!(error instanceof MeshError && error.code === "MESH_E_TIMEOUT")) throw error;
+          hasCopies = false;
+        });
     };
     const isConditional = (headers["if-match"] ?? headers["if-none-match"]) !== undefined;
-    await (isConditional ? this.#inTurn(`${params.topic} ${key}`, apply) : apply());
+    await (isConditional ? this.#inTurn(`${topic.key} ${key}`, apply) : apply());
     // Another client may have changed the key meanwhile. Its tag would let this client overwrite that change.
     await share.turn();
     const tag = textsOf(table).get(key) === (text && withoutSpaces(text)) ? tagOf(table, key) : undefined;
     answer(response, hasCopies ? 204 : 202, "", tag === undefined ? {} : { etag: tag });
   }
 
-  async #inTurn(name: string, work: () => Promise<void>): Promise<void> {
+  /** The next change of the key begins when this one is stored. It does not wait for the copies of this one. */
+  async #inTurn(name: string, work: (whenStored: () => void) => Promise<void>): Promise<void> {
     const before = this.#changing.get(name);
-    const done = (before ?? Promise.resolve()).catch(() => {}).then(work);
-    this.#changing.set(name, done);
+    let endTurn = () => {};
+    const ended = new Promise<void>((resolve) => {
+      endTurn = resolve;
+    });
+    this.#changing.set(name, ended);
     try {
-      await done;
+      await before;
+      await work(endTurn);
     } finally {
-      if (this.#changing.get(name) === done) this.#changing.delete(name);
+      endTurn();
+      if (this.#changing.get(name) === ended) this.#changing.delete(name);
     }
   }
 

@@ -163,7 +163,12 @@ export class OpenTable {
   }
 
   /** Without a body, it deletes the key. The view has the change as soon as this disk has it. */
-  async set(key: string, body: Uint8Array | undefined, options: TableSetOptions = {}): Promise<void> {
+  async set(
+    key: string,
+    body: Uint8Array | undefined,
+    options: TableSetOptions = {},
+    whenStored?: () => void,
+  ): Promise<void> {
     const host = this.#host;
     checkKey(key);
     reportUnknown(host, "set", options, ["copies", "timeoutMs", "headers"]);
@@ -178,6 +183,7 @@ export class OpenTable {
         // A closed table must not write its file any more. The next table finds the change in the log.
         if (this.#stop.signal.aborted) this.view.restore(change, body?.length ?? 0);
         else this.view.apply(change, body?.length ?? 0);
+        whenStored?.();
       };
       const topic = AS_OPERATOR in options ? this.#topic : this.#programs.viewOf(this.#topic);
       return appendTo(topic, encodeEvent({ ...labels, changedAtMs, body }), { ...copies, hooks: { onStored } });

@@ -17,8 +17,11 @@ export interface TableTexts {
   get(key: string): string | undefined;
   /** Lists the table as it is at the call. The list counts against `share`. */
   entries(share?: Share): Iterable<[key: string, text: string]>;
-  /** The caller has checked that the text is JSON. */
-  set(key: string, text: string, options?: TableSetOptions): Promise<void>;
+  /**
+   * The caller has checked that the text is JSON. Undefined deletes the key. `whenStored` is called when the table has
+   * the change, which can be long before the copies are confirmed.
+   */
+  set(key: string, text: string | undefined, options?: TableSetOptions, whenStored?: () => void): Promise<void>;
 }
 
 export class TableHandle<T> implements TopicTable<T> {
@@ -43,9 +46,9 @@ export class TableHandle<T> implements TopicTable<T> {
         share?.countOnce(list, REFERENCE_BYTES * list.length);
         return textEntries(list);
       },
-      set: async (key, text, options) => {
+      set: async (key, text, options, whenStored) => {
         this.#checkOpen();
-        await this.#table.set(key, Buffer.from(text), options);
+        await this.#table.set(key, text === undefined ? undefined : Buffer.from(text), options, whenStored);
       },
     };
   }
@@ -123,7 +126,8 @@ export function textsOf(table: TopicTable): TableTexts {
   const ofValues: TableTexts = {
     get: (key) => JSON.stringify(table.get(key)),
     entries: () => Array.from(table, ([key, value]) => [key, JSON.stringify(value)]),
-    set: (key, text, options) => table.set(key, JSON.parse(text), options),
+    set: (key, text, options) =>
+      text === undefined ? table.delete(key, options) : table.set(key, JSON.parse(text), options),
   };
   return (table as Partial<TableHandle<unknown>>)[TEXTS] ?? ofValues;
 }
