@@ -33,9 +33,9 @@ test("one client's names do not push out those of another, in the same topic or 
   const progressOf = (key: string, request = name) => repeats.inTurn(topic(key), request, shares.own, async (it) => it);
   const first = await progressOf("m/sales");
   for (let n = 0; n < 10_100; n++) await progressOf("m/sales", { client: "greedy", name: `${n}` });
-  for (let n = 0; n < 100; n++) await progressOf(`m/other${n}`, { client: "greedy", name: "x" });
+  for (let n = 0; n < 1_100; n++) await progressOf(`m/other${n}`, { client: "greedy", name: "x" });
   expect(await progressOf("m/sales")).toBe(first);
-  expect(repeats.size).toBe(65);
+  expect(repeats.size).toBe(1_001);
   repeats.close();
   await expect.poll(() => shares.sizes()["pool.stored"]).toBe(0);
 });

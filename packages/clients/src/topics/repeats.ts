@@ -22,7 +22,9 @@ import { ClientError } from "../errors.js";
 
 export const NAME_HEADER = PRODUCT_HEADER.requestName;
 const MAX_REQUESTS = 10_000;
-const MAX_TOPICS = 64;
+const MAX_TOPICS = 1_000;
+/** A client that is short of its share still keeps the names of this many topics. */
+const LEAST_TOPICS = 64;
 /** A client whose share is used up still keeps this many names in each topic. */
 const LEAST_REQUESTS = 100;
 /** A remembered request takes about this much memory besides its name. */
@@ -171,7 +173,7 @@ export class Repeats {
     const known = this.#known.get(topic.key) ?? this.#watch(topic);
     this.#known.set(topic.key, known);
     known.clients.add(client);
-    this.#noteUse(client, topic.key);
+    this.#noteUse(client, topic.key, share.isTight("stored") ? LEAST_TOPICS : MAX_TOPICS);
     if (known.requests !== undefined && !known.isStale) return known.requests;
     known.isStale = false;
     known.requests = Promise.resolve(known.requests).then((before) => this.#read(topic, share, before));
@@ -179,11 +181,11 @@ export class Repeats {
     return known.requests;
   }
 
-  #noteUse(client: string, key: string): void {
+  #noteUse(client: string, key: string, mostTopics: number): void {
     const keys = this.#topicsOf.get(client) ?? new Set();
     keys.delete(key);
     this.#topicsOf.set(client, keys.add(key));
-    if (keys.size <= MAX_TOPICS) return;
+    if (keys.size <= mostTopics) return;
     const oldest = keys.values().next().value!;
     const { clients } = this.#known.get(oldest) ?? {};
     keys.delete(oldest);
@@ -217,10 +219,9 @@ export class Repeats {
     try {
       // All clients wait for this read, so it must not wait for the room of the one that has begun it.
       for await (const { name, event } of topic.ownEvents(OWN_EVENTS, this.#shares.own)) {
-        if (!isLabelled(event)) continue;
         const turn = share.step();
         if (turn !== undefined) await turn;
-        this.#recall(known, name, event);
+        if (isLabelled(event)) this.#recall(known, name, event);
       }
     } catch (error) {
       release(known);
