@@ -47,10 +47,12 @@ export function pacedPush(channel: Channel, receive: Receiver, share: Share, log
       // More bytes than one batch can have mean that complete batches wait for the disk, so the stream pauses.
       return take(chunk) ?? (unstored.amount > MAX_BATCH_BYTES ? storing?.catch(() => {}) : undefined);
     });
-  // Events still wait for the disk after their stream has ended, so the account holds them.
   const storeInTurn = async (batches: readonly Batch[], weight: number, store: Parameters<Receiver>[1]) => {
-    const room = share.account.queue("diskQueue", weight);
-    const hold = isThenable(room) ? await room : room;
+    const room = share.queue("diskQueue", weight);
+    const granted = isThenable(room) ? await room : room;
+    // Events still wait for the disk after their stream has ended, so the account holds them from here on.
+    const hold = share.account.count("diskQueue", weight);
+    granted.release();
     try {
       if (isThenable(room)) await share.turn();
       if (isThenable(room)) share.checkOpen();

@@ -33,7 +33,9 @@ export class MessageServer {
     // Messages have no answers. A sending half that stayed open would keep the stream's share, even after the connection.
     send?.reset(0);
     // Each stream holds a message that waits for its slot. Nodes send all messages to a peer on one stream.
-    if (share.tryHold("messageStreams") === undefined) return recv.stop(0);
+    // The message also waits after its stream has ended, so the peer's account holds the slot.
+    const slot = share.account.tryHold("messageStreams");
+    if (slot === undefined) return recv.stop(0);
     try {
       for (let frame = await recv.next(); frame !== null; frame = await recv.next()) {
         const message = decodeOneWay(frame);
@@ -49,6 +51,7 @@ export class MessageServer {
     } catch {
       // The stream is lost or malformed. The transport counts the violation.
     }
+    slot.release();
     recv.stop(0);
   }
 }
