@@ -123,6 +123,10 @@ export const MQTT_ROWS: readonly Row[] = [
       const properties = { willDelayInterval: 3_600, userProperties: pairsOf(7, 8_000) };
       const will = { topic: "greedy/will", payload: Buffer.alloc(65_000), qos: 1 as const, retain: true, properties };
       const homeAssistant = bytesOf(subscribeOf(times(10_000, (n) => `greedy/sensor/${n}/state`)));
+      const matching = bytesOf(subscribeOf(MATCHING, 0));
+      const message = publishOf(0, "a/a/a/a/a/a/a/a/a/a", 0);
+      const takeover = bytesOf(connectOf(client, "taken"), ...times(2_000, () => message));
+      const shortWill = { ...will, topic: message.topic, payload: message.payload, qos: 0 as const, properties: {} };
       const logins: Record<string, (n: number) => Uint8Array> = {
         "one session with 10,000 subscriptions": (n) =>
           Buffer.concat([
@@ -130,6 +134,11 @@ export const MQTT_ROWS: readonly Row[] = [
             n === 0 ? homeAssistant : bytesOf({ type: "pingreq" }),
           ]),
         "sessions with the largest will": (n) => bytesOf(connectOf(client, `w${n}`, { will, properties: LASTING })),
+        // Each login ends the connection before it, whose messages then cannot wait for their time.
+        "takeovers behind many messages": (n) =>
+          n % 8 === 0 ? Buffer.concat([bytesOf(connectOf(client, `s${n}`)), matching]) : takeover,
+        "wills that all its connections get": (n) =>
+          Buffer.concat([bytesOf(connectOf(client, `d${n}`, { will: shortWill })), ...(n < 24 ? [matching] : [])]),
         "the most sessions": (n) => bytesOf(connectOf(client, `${n}`.padStart(1_000, "i"), { properties: LASTING })),
       };
       return Object.entries(logins).map(([name, unit]) => ({

@@ -13,6 +13,8 @@ const MAX_BODY_BYTES = 8 * 1024 * 1024;
 const CHUNK_OBJECT_BYTES = 300;
 /** Such a body takes less time than the head of its request. */
 const SHORT_BODY_BYTES = 4 * 1024;
+/** Node reads a socket until a request has 16 KiB of its body, and each read can bring 64 KiB. */
+const BODY_AHEAD_BYTES = 80 * 1024;
 /** The state of zlib takes about this much. */
 const GUNZIP_BYTES = 256 * 1024;
 /** A request's body has this time, and further time for each byte that arrives. */
@@ -68,6 +70,7 @@ function collect(message: IncomingMessage, share: Share, memory: Hold, { maxByte
     const source: Readable = gunzip ?? message;
     const chunks: Buffer[] = [];
     const startedAtMs = performance.now();
+    const ownBytes = memory.amount;
     let bytes = 0;
     let timer: NodeJS.Timeout | undefined;
     const finish = (error?: ClientError) => {
@@ -90,9 +93,11 @@ function collect(message: IncomingMessage, share: Share, memory: Hold, { maxByte
     const onData = (chunk: Buffer) => {
       bytes += chunk.length;
       chunks.push(chunk);
+      const turn = chunks.length > 1 && !source.isPaused() ? share.step() : undefined;
+      const ahead = turn === undefined ? 0 : bytesAhead(message, bytes);
       if (bytes > maxBytes) finish(tooLarge(maxBytes));
-      else if (!memory.tryResize(memory.amount + chunk.length + CHUNK_OBJECT_BYTES)) finish(noRoom(share));
-      else if (chunks.length > 1 && !source.isPaused()) pauseFor(source, share.step());
+      else if (!memory.tryResize(ownBytes + bytes + CHUNK_OBJECT_BYTES * chunks.length + ahead)) finish(noRoom(share));
+      else pauseFor(source, turn);
     };
     if (message.destroyed) return void onGone();
     source.on("data", onData).on("end", onEnd);
@@ -100,6 +105,12 @@ function collect(message: IncomingMessage, share: Share, memory: Hold, { maxByte
     gunzip?.on("error", ({ message: why }) => finish(new ClientError("MESH_E_INVALID_INPUT", `gzip: ${why}`)));
     if (hasTimeLimit && !message.complete) checkTime();
   });
+}
+
+/** Returns how much more of a body Node may take while nobody reads it. `readBytes` were read before. */
+export function bytesAhead({ headers }: IncomingMessage, readBytes = 0): number {
+  const length = Number(headers["content-length"] ?? (headers["transfer-encoding"] ? Number.POSITIVE_INFINITY : 0));
+  return Math.min(BODY_AHEAD_BYTES, Math.max(0, length - readBytes));
 }
 
 /** Stops reading the stream while its user has to wait for its time. */

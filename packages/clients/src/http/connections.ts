@@ -4,17 +4,17 @@
  *
  * Owner: the server. Bound: the pool `httpConnections`. Connections without a token give way to new ones.
  */
+
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Socket } from "node:net";
 import { clientOfAddress, OpenConnections } from "@meshwork/node/parts";
-import { addressUser, clientUser, type Hold, type Share, type Shares } from "@meshwork/protocol";
+import { addressUser, clientUser, type Hold, POOLS, type Share, type Shares } from "@meshwork/protocol";
+import { bytesAhead } from "./body.js";
 
 /** This many connections may be open without having shown a token. */
 export const MAX_STRANGERS = 2_048;
 /** The objects of a request and its answer take about this much memory. */
 const REQUEST_BYTES = 6 * 1024;
-/** Node reads a socket until a request has 16 KiB of its body, and each read can bring 64 KiB. */
-const BODY_AHEAD_BYTES = 80 * 1024;
 /** So much of a head is not counted. TLS also adds up to this much to the largest body. */
 const USUAL_HEAD_BYTES = 16 * 1024;
 /** A connection is not read while more of its requests wait. */
@@ -84,6 +84,8 @@ export class Connections {
     // A socket comes a second time if it has offered another protocol.
     if (this.#byEnd.get(end)?.socket === socket || !this.#slots.add(socket)) return;
     const connection = new Connection(socket, this.#shares.accept(addressUser(clientOfAddress(socket.remoteAddress))));
+    // A client's slot includes this memory, and a stranger has no slot.
+    connection.share.count("overhead", POOLS.httpConnections.within!.bytes);
     this.#byEnd.set(end, connection);
     this.#list(connection);
     socket.once("close", () => {
@@ -151,7 +153,7 @@ export class Connections {
     const time = isBehind && this.#joinPause(connection) ? undefined : this.#step(connection);
     if (!isBehind && time === undefined) return undefined;
     // A request also waits for its user's time if its connection has closed.
-    const hold = share.account.tryHold("memory", memoryOf(request) + firstBodyBytes(request));
+    const hold = share.account.tryHold("memory", memoryOf(request) + bytesAhead(request));
     const turn = hold && (isBehind ? behindOthers(connection, response) : time);
     if (turn === undefined) {
       dropAfterRoute(connection, hold);
@@ -172,21 +174,28 @@ export class Connections {
     const { push } = request;
     const chunks: Buffer[] = [];
     let bytes = 0;
+    let sinceMs = 0;
     const flush = () => {
       bytes = 0;
       if (chunks.length > 0) push.call(request, Buffer.concat(chunks.splice(0)));
     };
     request.push = (chunk: Buffer | null) => {
-      connection.parsedBytes = connection.socket.bytesRead;
+      if (chunk === null || chunks.length === 0) connection.parsedBytes = connection.socket.bytesRead;
       if (chunk === null) {
         flush();
         return push.call(request, null);
       }
       bytes += chunk.length;
-      // Node runs its ticks after each chunk.
-      if (chunks.push(chunk) === 1) setImmediate(flush);
-      if (chunks.length === MAX_JOINED) flush();
-      if (!this.#joinPause(connection)) void this.#step(connection);
+      const count = chunks.push(chunk);
+      if (count === 1) {
+        sinceMs = performance.now();
+        // Node runs its ticks after each chunk.
+        setImmediate(flush);
+      } else if (count === MAX_JOINED) {
+        connection.share.spend(performance.now() - sinceMs);
+        flush();
+      }
+      if ((count === 1 || count === MAX_JOINED) && !this.#joinPause(connection)) void this.#step(connection);
       return bytes + request.readableLength < request.readableHighWaterMark;
     };
   }
@@ -265,10 +274,6 @@ function behindOthers(connection: Connection, response: ServerResponse): Promise
 export function memoryOf({ url = "", rawHeaders }: IncomingMessage): number {
   return rawHeaders.reduce((sum, text) => sum + text.length + 50, REQUEST_BYTES + 2 * url.length);
 }
-
-/** Returns how much of the body Node takes before anybody reads it. */
-const firstBodyBytes = ({ headers }: IncomingMessage): number =>
-  Math.min(BODY_AHEAD_BYTES, Number(headers["content-length"] ?? (headers["transfer-encoding"] ? Infinity : 0)));
 
 function pauseAgain(this: Socket): void {
   this.pause();

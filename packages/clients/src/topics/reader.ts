@@ -50,7 +50,9 @@ export class Reader {
     this.hasPosition = position !== undefined;
     // If the record cannot be written, a later write makes up for it.
     const save = async (done: Position) => {
-      await Promise.all([files.save(done), this.#record?.save(done).catch(() => {})]);
+      const saveRecord = () => this.#record?.save(done).catch(() => {});
+      // Each of the two encodes the position, which can take a whole slice of time.
+      await Promise.all([share.turn().then(() => files.save(done)), share.turn().then(saveRecord)]);
     };
     this.cursor = new Cursor({ save, remove: () => files.remove() }, position);
   }
@@ -98,6 +100,7 @@ export class Reader {
     this.#record = store;
     const isSame = done !== undefined && this.hasPosition && areSame(done, this.cursor.position);
     if (!isSame && (done !== undefined || this.hasPosition)) await this.confirm(done ?? new Position());
+    if (!isSame) this.memory.set(memoryOf(this.cursor.position));
   }
 
   #loadLater(): void {

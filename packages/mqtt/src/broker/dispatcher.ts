@@ -96,7 +96,7 @@ export class Dispatcher {
       const changes = events.filter((event) => isRetained(event.headers) && isNew(event));
       await this.#contents.load(changes);
       for (const event of changes) {
-        const content = this.#contents.of(event);
+        const content = this.#contents.take(event);
         const message = messageOf(content);
         if (message?.retain) this.retained.take(message, retainedValue(content, event.changedAtMs, event.id));
       }
@@ -139,7 +139,7 @@ export class Dispatcher {
     const isOwn = from.id === this.#options.self;
     if ((isOwn && this.#wasPassedOn(event.n)) || this.#options.history.has(event)) return;
     if (!isOwn) this.retained.early.eventArrived(from.id, time);
-    const content = this.#contents.of(event);
+    const content = this.#contents.take(event);
     let message = messageOf(content);
     if (message?.retain) message = this.retained.take(message, retainedValue(content, changedAtMs, event.id));
     message &&= this.lifetimes.limit(message, time);
@@ -175,7 +175,7 @@ export class Dispatcher {
 
   #matchRead(event: ReadEvent, readers: ReadonlySet<Session>, offer: (session: Session, delivery: Delivery) => void) {
     const { from, time, changedAtMs } = event;
-    const content = this.#contents.of(event);
+    const content = this.#contents.take(event);
     // Most events are for other clients, and need not be decoded.
     if (!this.subscriptions.isWanted(content.key ?? "", (session) => readers.has(session))) return;
     const found = this.#options.history.has(event) ? undefined : messageOf(content);

@@ -27,6 +27,8 @@ const LEAVING_MS = 1_000;
 const PARTS_MS = 60_000;
 /** While the queues of all members are full, a large message stays on the disk, and the hub looks again after this time. */
 const FULL_QUEUES_MS = 100;
+/** A large job waits this many times while its user is short of memory. */
+const TIGHT_WAITS = 20;
 const JOIN_AGAIN_MS = 1_000;
 /** The reads with which a group begins take about this much memory. */
 const BEGINNING_BYTES = 64 * 1024;
@@ -157,6 +159,9 @@ export class SharedSubscriptions {
     const { topic, signal } = this.#options;
     const room = await account.queue("mqttLargeJobs", 2 * parts * PART_BYTES, signal);
     try {
+      // The job is safe on the disk, so messages that are arriving get the user's memory first.
+      for (let left = TIGHT_WAITS; left > 0 && !signal.aborted && account.isTight("memory"); left--)
+        await sleep(FULL_QUEUES_MS, undefined, { ref: false });
       while (members.size > 0 && !signal.aborted && [...members.keys()].every(({ outbox }) => !outbox.queue.hasRoom))
         await sleep(FULL_QUEUES_MS, undefined, { ref: false });
       return await loadLarge(topic, { id, headers }, AbortSignal.any([signal, AbortSignal.timeout(PARTS_MS)]), true);

@@ -1,5 +1,6 @@
 /**
- * The wills of clients whose connection has ended without a word, until their delay is over.
+ * The wills of clients whose connection has ended without a word, until their delay is over and their user has time.
+ * Hundreds of wills are due at once when a network fails.
  *
  * Owner: the registry, which ends it with `close`. Bound: one will for each client, and the pool `stored`.
  */
@@ -27,7 +28,8 @@ const memoryOf = ({ payload, properties }: Will): number => 1_024 + payload.leng
 
 interface Waiting {
   readonly last: LastWill;
-  readonly timer: NodeJS.Timeout;
+  /** Undefined if the will is due, and waits only for its user's time. */
+  readonly timer: NodeJS.Timeout | undefined;
   readonly memory: Hold;
 }
 
@@ -45,26 +47,34 @@ export class Wills {
     return this.#waiting.size;
   }
 
-  /** Returns whether the will has to wait. */
+  /** Returns whether the will has to wait for its delay. */
   send(last: LastWill, delayMs: number): boolean {
-    if (delayMs <= 0) {
+    const { clientId } = last;
+    const share = this.#shares.open(clientUser(userOf(clientId)));
+    const turn = delayMs > 0 ? undefined : share.step();
+    if (delayMs <= 0 && turn === undefined) {
       this.#publish(last);
       return false;
     }
     const waitMs = Math.min(delayMs, MAX_TIMER_MS);
-    const timer = setTimeout(() => {
-      this.#take(last.clientId);
-      this.send(last, delayMs - waitMs);
-    }, waitMs);
-    const memory = this.#shares.open(clientUser(userOf(last.clientId))).count("stored", memoryOf(last.will));
-    this.#waiting.set(last.clientId, { last, timer: timer.unref(), memory });
-    return true;
+    const goOn = () => this.send(this.#take(clientId)!, delayMs - waitMs);
+    const timer = delayMs > 0 ? setTimeout(goOn, waitMs).unref() : undefined;
+    const waiting = { last, timer, memory: share.count("stored", memoryOf(last.will)) };
+    this.#waiting.set(clientId, waiting);
+    void turn?.then(() => this.#waiting.get(clientId) === waiting && this.#end(clientId, false));
+    return delayMs > 0;
   }
 
   /** The client is back. If it does not resume its session, the session has ended, and the will is sent now. */
   returned(clientId: string, isResumed: boolean): void {
+    this.#end(clientId, isResumed);
+  }
+
+  /** A will that is due cannot be cancelled any more. */
+  #end(clientId: string, isCancelled: boolean): void {
+    const isDue = this.#waiting.get(clientId)?.timer === undefined;
     const last = this.#take(clientId);
-    if (last !== undefined && !isResumed) this.#publish(last);
+    if (last !== undefined && (isDue || !isCancelled)) this.#publish(last);
   }
 
   #take(clientId: string): LastWill | undefined {
@@ -76,6 +86,6 @@ export class Wills {
   }
 
   close(): void {
-    for (const clientId of [...this.#waiting.keys()]) this.#take(clientId);
+    for (const clientId of [...this.#waiting.keys()]) this.#end(clientId, true);
   }
 }

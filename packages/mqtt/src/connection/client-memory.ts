@@ -17,6 +17,8 @@ const FREE_BYTES = 2 * 1024;
 /** A walk is due when the messages have grown by this much, and by `WALK_BYTES_EACH` for each message that it visits. */
 const WALK_BYTES = 64 * 1024;
 const WALK_BYTES_EACH = 256;
+/** A client that has taken none of its messages for this long is stalled. */
+const STALLED_MS = 500;
 
 export interface MemorySource {
   /** The bytes that belong to this connection alone: unfinished packets, and encoded ones that wait to be sent. */
@@ -36,6 +38,9 @@ export class ClientMemory {
   /** `messageBytes` at the last walk, and the part of it that the shared buffers stand for. */
   #walkedBytes = 0;
   #sharedBytes = 0;
+  /** `messageBytes` at the last count, and the time at which the client has last taken a message or had none. */
+  #countedBytes = 0;
+  #movedAtMs = 0;
   #isDue = false;
   #hasChanged = false;
   #isClosed = false;
@@ -44,7 +49,7 @@ export class ClientMemory {
     this.#share = share;
     this.#source = source;
     this.#hold = share.count("memory");
-    share.mayGiveWay(giveWay);
+    share.mayGiveWay(giveWay, () => this.#countedBytes > 0 && performance.now() - this.#movedAtMs > STALLED_MS);
   }
 
   /** Call this whenever one of the source's sizes may have changed. */
@@ -67,6 +72,9 @@ export class ClientMemory {
     if (this.#isClosed) return;
     const source = this.#source;
     const messageBytes = source.messageBytes();
+    if (messageBytes > 0 && (this.#countedBytes === 0 || messageBytes < this.#countedBytes))
+      this.#movedAtMs = performance.now();
+    this.#countedBytes = messageBytes;
     const hasGrown = messageBytes - this.#walkedBytes > Math.max(WALK_BYTES, WALK_BYTES_EACH * source.messages());
     if (hasGrown || messageBytes < this.#walkedBytes / 2) this.#walk();
     const bytes = source.ownBytes() + Math.max(0, messageBytes - this.#sharedBytes);

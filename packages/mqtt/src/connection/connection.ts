@@ -32,18 +32,22 @@ import { takeAcknowledgement } from "./acknowledgements.js";
 import { ClientMemory } from "./client-memory.js";
 import { Input } from "./input.js";
 import { Output } from "./output.js";
+import { roomForPacket } from "./packet-room.js";
 import { type Peer, shown } from "./peer.js";
 import { Publications, tooLarge } from "./publications.js";
 import { Subscribing } from "./subscribing.js";
 
 const DEFAULT_RECEIVE_MAXIMUM = 65_535;
 const MAX_CLIENT_ID_BYTES = 1_024;
-/** After this time, a large packet is read without room, because those before it may come over slow lines. */
-const ROOM_MS = 3_000;
 /** The objects of a connection take about this much memory. */
 const CONNECTION_BYTES = POOLS.mqttConnections.within!.bytes;
 /** A payload of this size is written as it is, so that all its receivers share one copy. */
 const UNCOPIED_BYTES = 16 * 1024;
+/** The last packets of a connection cannot wait for their user's time. Their work is measured in deliveries. */
+const REST_WORK = 10_000;
+const PACKET_WORK = 10;
+/** A packet counts this much if too many events of its user already wait for the disk. */
+const CROWDED_PACKET_WORK = 2_500;
 
 export interface ConnectionOptions {
   readonly stream: Duplex;
@@ -96,15 +100,18 @@ export class Connection implements SessionClient {
       onChange: () => this.#memory.changed(),
       onRoom: () => this.#pumpInTurn(),
     });
-    options.framing?.onRead(() => {
-      this.#memory.changed();
-      return this.step();
-    });
+    options.framing?.onRead(
+      () => {
+        this.#memory.changed();
+        return this.step();
+      },
+      (ms) => this.#share.spend(ms),
+    );
     this.#input = new Input({
       stream,
       splitter: this.#splitter,
       step: () => this.step(),
-      roomFor: (bytes) => this.#share.queue("mqttLargePackets", bytes, AbortSignal.timeout(ROOM_MS)),
+      roomFor: (bytes) => roomForPacket(this.#share, bytes, broker.traffic),
       isTight: () => this.isTight,
       onChange: () => this.#memory.changed(),
       waitFor: (packet) => this.#waitFor(packet),
@@ -371,13 +378,21 @@ export class Connection implements SessionClient {
     this.#closeWith(error instanceof PacketError ? error.reason : Reason.unspecified);
   }
 
-  /** Ends the connection, although the client has done nothing wrong. The packets that have arrived still count. */
+  /**
+   * Ends the connection, although the client has done nothing wrong. The packets that have arrived still count, up to
+   * `REST_WORK`. The client has no answer to the others, so it sends those with QoS 1 and 2 again.
+   */
   end(reason: number, why?: string): void {
     const publications = this.#parts?.publications;
+    let workLeft = reason === Reason.serverShuttingDown ? Number.POSITIVE_INFINITY : REST_WORK;
     try {
-      // The client repeats a message with QoS 2 that it has no answer to.
-      for (const packet of publications ? this.#input.rest() : [])
+      for (const packet of publications ? this.#input.rest() : []) {
+        if (workLeft < 0) break;
+        workLeft -= this.#share.hasRoom("diskQueue") ? PACKET_WORK : CROWDED_PACKET_WORK;
+        if (packet.type === "publish") workLeft -= publications!.deliveriesFor(packet);
+        // The client repeats a message with QoS 2 that it has no answer to.
         if (!publications!.needsRecall(packet)) this.#handle(packet);
+      }
     } catch (error) {
       this.fail(error);
     }

@@ -8,7 +8,7 @@
  */
 
 import type { Duplex } from "node:stream";
-import { type Hold, isThenable } from "@meshwork/protocol";
+import type { Hold } from "@meshwork/protocol";
 import type { ClientPacket } from "../packets/packet.js";
 import type { PacketSplitter } from "../packets/packet-splitter.js";
 import { propertiesSize } from "../packets/properties.js";
@@ -26,7 +26,7 @@ export interface InputOptions {
   readonly splitter: PacketSplitter;
   /** Returns a promise if the client's user has to wait for its time. */
   readonly step: () => Promise<void> | undefined;
-  readonly roomFor: (packetBytes: number) => Hold | Promise<Hold>;
+  readonly roomFor: (packetBytes: number) => Promise<Hold>;
   /** While the user is short of memory, nothing is read behind a packet that waits. */
   readonly isTight: () => boolean;
   /** Called when `bytes` may have changed. */
@@ -153,13 +153,8 @@ export class Input {
   #reserve(): Promise<unknown> | undefined {
     const length = this.#options.splitter.unfinishedLength;
     if (length <= LARGE_BYTES || this.#room !== undefined || this.#hasEnded) return undefined;
-    const room = this.#options.roomFor(length);
-    if (!isThenable(room)) {
-      this.#room = room;
-      return undefined;
-    }
     this.isHeldBack = true;
-    return room.then((hold) => {
+    return this.#options.roomFor(length).then((hold) => {
       this.#room = hold;
       this.isHeldBack = false;
       this.heardMs = performance.now();

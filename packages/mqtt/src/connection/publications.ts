@@ -57,14 +57,19 @@ export class Publications {
     if ((packet.type === "subscribe" || packet.type === "unsubscribe") && !broker.intake.isOffered(this.#lastCount))
       return new Promise<void>((resolve) => broker.intake.afterAll(resolve));
     if (packet.type !== "publish") return undefined;
-    if (!this.#isBusy(1))
-      return this.#pace.waitFor(
-        packet.topic || (this.#aliases.get(packet.properties.topicAlias!) ?? ""),
-        sizeOf(packet),
-      );
+    if (!this.#isBusy(1)) return this.#pace.waitFor(this.#nameOf(packet), sizeOf(packet));
     return new Promise<void>((resolve) => {
       this.#wake = resolve;
     });
+  }
+
+  /** Counts the subscriptions that the message would be offered to. */
+  deliveriesFor(packet: Publish): number {
+    return this.#peer.broker.dispatcher.deliveriesFor(this.#nameOf(packet), 0);
+  }
+
+  #nameOf({ topic, properties }: Publish): string {
+    return topic || (this.#aliases.get(properties.topicAlias!) ?? "");
   }
 
   /** After a crash, the hub first looks up which messages with QoS 2 it has stored. Some clients do not mark a repeat. */

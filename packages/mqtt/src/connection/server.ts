@@ -86,7 +86,8 @@ export class Server {
       login: (connect, given) => {
         const access = logins.accessOf(incoming, connect, given);
         known.rights = access.rights();
-        if (incoming.trust(access.user)) return access;
+        // A device that replaces its own connection takes over that connection's slot.
+        if (incoming.trust(access.user, this.#byClient.has(`${access.user}/${given}`))) return access;
         throw new LimitError(Reason.serverBusy, "its user has too many connections", "connections");
       },
       onConnected: (id) => {

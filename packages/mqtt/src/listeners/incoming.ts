@@ -6,7 +6,7 @@ export interface Framing {
   /** Counts the bytes of unfinished frames, and of unsent ones. */
   readonly bufferedBytes: () => number;
   /** The listener is called for each read from the socket. The socket is not read until its promise has resolved. */
-  readonly onRead: (listener: () => Promise<void> | undefined) => void;
+  readonly onRead: (listener: () => Promise<void> | undefined, spend: (ms: number) => void) => void;
 }
 
 export interface Incoming {
@@ -25,5 +25,5 @@ export interface Incoming {
    * To be called when it has logged in, before anything else is awaited. Until then it has 10 seconds and may send 128 KiB, and it gives up its place
    * if too many others wait. Returns false if the user has too many connections.
    */
-  readonly trust: (user: string) => boolean;
+  readonly trust: (user: string, isReplacing?: boolean) => boolean;
 }

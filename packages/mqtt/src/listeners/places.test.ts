@@ -54,4 +54,5 @@ test("one user cannot take all places", async () => {
   for (const user of ["lamp", "lamp", "lamp", "lamp", "lamp", "heater", "heater", "heater", ""])
     has.push((await add()).place?.trust(user));
   expect(has).toEqual([true, true, true, true, false, true, true, false, true]);
+  expect((await add()).place?.trust("lamp", true)).toBe(true);
 });

@@ -23,7 +23,7 @@ export interface Place {
   /** Ends the connection if this stream brings too much before the login. */
   limit(stream: Duplex): void;
   /** Returns false if this user has no further place. */
-  trust(user: string): boolean;
+  trust(user: string, isReplacing?: boolean): boolean;
 }
 
 export class Places {
@@ -74,10 +74,11 @@ export class Places {
         };
         stream.on("data", count);
       },
-      trust: (user) => {
+      trust: (user, isReplacing = false) => {
         // A sensor may be gone by the time that its password is checked. Its packets still count.
         if (socket.destroyed) return true;
-        const slot = this.#shares.open(clientUser(user)).tryHold("mqttConnections");
+        const share = this.#shares.open(clientUser(user));
+        const slot = isReplacing ? share.count("mqttConnections", 1) : share.tryHold("mqttConnections");
         if (slot === undefined) return false;
         socket.once("close", () => slot.release());
         isTrusted = true;

@@ -20,6 +20,8 @@ const PONG_BYTES = 600;
 const PIECE_BYTES = 250;
 /** Libraries cut a message into fragments of at least this size. */
 const USUAL_FRAGMENT_BYTES = 4 * 1024;
+/** The library takes about this long for a frame. */
+const FRAME_MS = 0.001;
 
 /** These sockets are not read, although their streams want more. */
 const waitingForTime = new WeakSet<WebSocket>();
@@ -61,9 +63,9 @@ export function acceptWebSockets(
         isLocal: false,
         ...(client !== undefined && { client }),
         isOpenTo,
-        trust: (user) => {
+        trust: (user, isReplacing) => {
           trust();
-          return place.trust(user);
+          return place.trust(user, isReplacing);
         },
       });
       // Not the stream, which knows nothing of frames that have not arrived completely.
@@ -77,12 +79,15 @@ function framingOf(webSocket: WebSocket, socket: Socket, stream: Duplex, maxFrag
   let completeBytes = socket.bytesRead;
   let controlFrames = 0;
   let reads = 0;
+  let framesOfRead = 0;
   webSocket.on("message", () => {
+    framesOfRead++;
     // One read can bring ten thousand messages.
     if (reads > 0) completeBytes = socket.bytesRead;
     reads = 0;
   });
   const onControl = ({ length }: Buffer) => {
+    framesOfRead++;
     completeBytes += FRAME_HEAD_BYTES + length;
     if (completeBytes >= socket.bytesRead) reads = 0;
     controlFrames = webSocket.bufferedAmount > 0 ? controlFrames + 1 : 0;
@@ -96,15 +101,18 @@ function framingOf(webSocket: WebSocket, socket: Socket, stream: Duplex, maxFrag
       const pieces = reads + Math.min(maxFragments, Math.floor(unfinished / FRAME_HEAD_BYTES));
       return unfinished + PIECE_BYTES * pieces + unsent + stream.readableLength;
     },
-    onRead: (listener) =>
+    onRead: (listener, spend) =>
       socket.prependListener("data", () => {
         reads++;
+        framesOfRead = 0;
         const turn = listener();
         if (turn === undefined || waitingForTime.has(webSocket)) return;
         waitingForTime.add(webSocket);
         webSocket.pause();
         void turn.then(() => {
           waitingForTime.delete(webSocket);
+          // A read cannot be interrupted. Without paying for it now, all of a user's sockets would be read in one turn.
+          spend(FRAME_MS * framesOfRead);
           if (stream.readableLength < stream.readableHighWaterMark) webSocket.resume();
         });
       }),

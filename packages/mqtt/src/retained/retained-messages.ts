@@ -111,8 +111,8 @@ export class RetainedMessages {
   reserve(topic: string, value: Value): void {
     const { self, shares } = this.#options;
     const share = shares.open(ownerOf(self, value));
-    // A deletion is never refused, so earlier deletions have to make room for it.
-    if (value.body === undefined) return void (share.hasRoom("mqttRetained") || this.#values.sweep(topic));
+    // The deletion of a known message frees room. Any other deletion is remembered, and takes room like a message.
+    if (value.body === undefined && this.#values.lastOf(topic) !== undefined) return;
     const growth = this.#values.growthBy(topic, value);
     const [keys, bytes] = [this.#coming.has(topic) ? 0 : growth.keys, Math.max(0, growth.bytes)];
     const lacks = (pool: "mqttRetained" | "mqttRetainedBytes", amount: number) =>

@@ -109,9 +109,11 @@ export class EventContents {
     }
   }
 
-  of(event: ReadEvent): KeyedEvent {
+  /** Returns the whole message, once. A reader that waits can keep its last events in memory for long. */
+  take(event: ReadEvent): KeyedEvent {
     const { key, body, labels } = event;
     const large = key === LARGE_KEY ? this.#loaded.get(event) : undefined;
+    if (large !== undefined) this.#loaded.delete(event);
     return large ?? { key, body, headers: headersForHub(labels), expiresAtMs: labels?.expiresAtMs };
   }
 }

@@ -77,7 +77,7 @@ const TABLE = {
   mqttDeliveries: { what: "deliveries of MQTT messages that the hub has taken and not yet passed on", perUser: 20_000, total: 160_000 },
   mqttSharedSubscriptions: { what: "shared subscriptions", total: 200 },
   mqttLargePackets: { what: "bytes of large MQTT packets that are arriving (further ones wait for a few seconds)", isBytes: true, perUser: 12 * MIB, total: 256 * MIB, partOfMemory: 1 / 64 },
-  mqttLargeJobs: { what: "bytes of large messages that are being loaded for shared subscriptions", perUser: 24 * MIB, total: 192 * MIB, partOfMemory: 1 / 32, ...IN_MEMORY },
+  mqttLargeJobs: { what: "bytes of large messages that are being loaded for shared subscriptions", perUser: 16 * MIB, total: 192 * MIB, partOfMemory: 1 / 64, ...IN_MEMORY },
   mqttSessions: { what: "lasting MQTT sessions", perUser: 1_000, total: 200_000, within: { pool: "stored", bytes: 4 * KIB } },
   mqttSessionBytes: { what: "bytes of stored MQTT sessions", total: 256 * MIB, ...STORED },
   mqttRetained: { what: "retained messages", total: 200_000, within: { pool: "stored", bytes: 900 } },

@@ -6,7 +6,7 @@
  * 2. `close` gives back all that the share holds, whatever its handler does. What outlives the connection is held
  *    through `account`.
  * 3. If a user's memory is used up, its largest share that can give way is ended. So one slow connection does not
- *    stop the user's other connections.
+ *    stop the user's other connections. A stalled share counts as `STALLED_WEIGHT` times as large.
  *
  * Owner: the connection, stream or request, which ends it with `close`.
  */
@@ -39,6 +39,8 @@ interface WaitSignal {
 /** Hundreds of connections can end in one turn, and a new error for each would take most of its time. */
 const CLOSED = new MeshError("MESH_E_CANCELLED", "the connection has ended");
 
+const STALLED_WEIGHT = 16;
+
 interface Holding extends HoldOwner {
   amount: number;
 }
@@ -50,6 +52,7 @@ export class Share {
   /** Each of these functions ends or shortens a wait. */
   #waits: Set<() => void> | undefined;
   #giveWay: ((why: Error) => void) | undefined;
+  #isStalled: (() => boolean) | undefined;
   /** Holds the size of each object of `countOnce`. */
   #objects: Map<object, number> | undefined;
   #objectBytes = 0;
@@ -194,6 +197,11 @@ export class Share {
     return this.#parts.time.turn(this.user.name, this.#onWait);
   }
 
+  /** Charges time that Node itself has spent for the user. */
+  spend(ms: number): void {
+    this.#parts.time.spend(this.user.name, ms);
+  }
+
   /** What waits for time after its share has closed counts nowhere, so it should end soon. */
   readonly #onWait = (waiter: () => void, waiting: Promise<void>): void => {
     const hasten = () => this.#parts.time.hasten(this.user.name, waiter);
@@ -203,11 +211,12 @@ export class Share {
     void waiting.then(() => waits.delete(hasten));
   };
 
-  /** Lets this share give way. `end` has to free its memory. */
-  mayGiveWay(end: (why: Error) => void): void {
+  /** Lets this share give way. `end` has to free its memory. A share is stalled if its other end takes nothing. */
+  mayGiveWay(end: (why: Error) => void, isStalled?: () => boolean): void {
     if (this.#isClosed) return;
     const { yielding } = this.#parts;
     this.#giveWay = end;
+    this.#isStalled = isStalled;
     yielding.set(this.user.name, (yielding.get(this.user.name) ?? new Set()).add(this));
   }
 
@@ -215,9 +224,11 @@ export class Share {
   makeRoom(bytes = 0): boolean {
     while (!this.#isClosed && !this.hasRoom("memory", bytes)) {
       let largest: Share | undefined;
-      for (const each of this.#parts.yielding.get(this.user.name) ?? [])
-        if (each.memoryBytes >= (largest === undefined ? this.memoryBytes + bytes || 1 : largest.memoryBytes))
-          largest = each;
+      let most = this.memoryBytes + bytes || 1;
+      for (const each of this.#parts.yielding.get(this.user.name) ?? []) {
+        const weight = each.memoryBytes * (each.#isStalled?.() ? STALLED_WEIGHT : 1);
+        if (weight >= most) [largest, most] = [each, weight];
+      }
       if (largest === undefined) return false;
       const [end, why] = [largest.#giveWay!, this.refusal("memory")];
       this.#parts.onRefused(this.#parts.pools.memory);

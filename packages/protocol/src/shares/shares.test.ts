@@ -75,6 +75,25 @@ test("a user's largest connection gives way to its smaller ones, and those of ot
   expect(ended).toEqual(["page 18"]);
 });
 
+test("a stalled connection gives way before a larger one that works", () => {
+  const shares = small();
+  const ended: string[] = [];
+  for (const [name, bytes] of [
+    ["stalled", 4 * MIB],
+    ["working", 18 * MIB],
+    ["small", 9 * MIB],
+  ] as const) {
+    const share = shares.open(clientUser("hub"));
+    share.count("memory", bytes);
+    share.mayGiveWay(
+      () => ended.push(name),
+      () => name === "stalled",
+    );
+  }
+  shares.open(clientUser("hub")).hold("memory", 2 * MIB);
+  expect(ended).toEqual(["stalled"]);
+});
+
 test("an object counts once for a user, until its last share forgets it", () => {
   const shares = small();
   const [one, other, message] = [shares.open(clientUser("a")), shares.open(clientUser("a")), {}];

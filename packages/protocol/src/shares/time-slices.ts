@@ -109,6 +109,12 @@ export class TimeSlices {
     });
   }
 
+  /** Charges work that no step could cover, because Node has done it between its callbacks. */
+  spend(user: string, spentMs: number): void {
+    const nowMs = this.#clock.nowMs();
+    this.#debit(this.#accounts.get(user) ?? this.#open(user, nowMs), spentMs, nowMs);
+  }
+
   /** Lets this work go before the user's other work, if it still waits. */
   hasten(user: string, waiter: () => void): void {
     const account = this.#accounts.get(user);
@@ -140,8 +146,11 @@ export class TimeSlices {
   #charge(nowMs: number): void {
     const account = this.#running;
     if (account === undefined) return;
-    const spentMs = nowMs - this.#sinceMs;
     this.#running = undefined;
+    this.#debit(account, nowMs - this.#sinceMs, nowMs);
+  }
+
+  #debit(account: Account, spentMs: number, nowMs: number): void {
     account.leftMs = Math.max(-MAX_DEBT_MS, leftAt(account, nowMs) - spentMs);
     account.atMs = nowMs;
     if (account === this.#holder) this.#usedMs += spentMs;

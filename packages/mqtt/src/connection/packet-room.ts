@@ -1,0 +1,16 @@
+/** Makes a large packet wait before it is read, so that a burst of them slows their senders down and ends no connection. */
+import type { Hold, Share } from "@meshwork/protocol";
+
+/** If the hub receives little for this long, the packets before this one come over slow connections, and it stops waiting. */
+const WAIT_MS = 3_000;
+const MAX_WAITS = 10;
+
+/** Resolves when the packet may be read. `traffic` counts what the hub has received. */
+export async function roomForPacket(share: Share, bytes: number, traffic: { readonly bytesIn: number }): Promise<Hold> {
+  for (let waits = 1; ; waits++) {
+    const { bytesIn } = traffic;
+    const room = await share.queue("mqttLargePackets", bytes, AbortSignal.timeout(WAIT_MS));
+    const isQueueMoving = room.amount === 0 && traffic.bytesIn - bytesIn >= bytes;
+    if (!isQueueMoving || waits === MAX_WAITS || share.isClosed) return room;
+  }
+}
