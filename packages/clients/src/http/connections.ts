@@ -14,7 +14,7 @@ import { bytesAhead } from "./body.js";
 /** This many connections may be open without having shown a token. */
 export const MAX_STRANGERS = 2_048;
 /** The objects of a request and its answer take about this much memory. */
-const REQUEST_BYTES = 6 * 1024;
+const REQUEST_BYTES = 7 * 1024;
 /** So much of a head is not counted. TLS also adds up to this much to the largest body. */
 const USUAL_HEAD_BYTES = 16 * 1024;
 /** A connection is not read while more of its requests wait. */

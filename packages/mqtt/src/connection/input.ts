@@ -16,8 +16,8 @@ import { FILTER_BYTES } from "./subscribing.js";
 
 const MAX_AHEAD_BYTES = 256 * 1024;
 const LARGE_BYTES = 128 * 1024;
-/** Node reads a paused socket once more, and tells nobody. */
-const READ_BYTES = 64 * 1024;
+/** Node reads a paused socket until it holds 16 KiB or more, and tells nobody. Each read can bring 64 KiB. */
+const READ_BYTES = 80 * 1024;
 /** A chunk takes about this much memory besides its bytes. */
 const CHUNK_OBJECT_BYTES = 200;
 

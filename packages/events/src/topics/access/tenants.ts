@@ -70,7 +70,14 @@ export class Tenants {
   ): Promise<T> {
     const { rate, running } = await this.#of(realmOf(key));
     const refund = eventsPerSecond && (await rate.enter(events, eventsPerSecond, signal));
-    await running.acquire();
+    const turn = running.acquire();
+    // No pool counts the events of a stream that has ended, so they must not wait here.
+    if (turn !== undefined)
+      await unlessAborted(turn, signal).catch((error) => {
+        void turn.then(() => running.release());
+        if (refund) refund();
+        throw error;
+      });
     try {
       return await work();
     } catch (error) {
