@@ -44,13 +44,13 @@ function randomText(random: Random, names: number): string {
   return Buffer.from([1, ends.length, ...ends.flat()]).toString("base64url");
 }
 
-test("a cursor refuses a position that would make it lose events, until it is reset", async () => {
+test("a cursor whose incarnation follows itself loses no events to a further confirmation", async () => {
   // The incarnation of the first position follows itself. The second position names another incarnation.
   const [cyclic, other] = ["AQEBAQEBAQEBAQsKAQEBAQEBAgEBAQEBAQ", "AQEBAQEBAQEBAQYGAgICAgIC"];
   const cursor = new Cursor(NO_STORE);
   await cursor.confirm(positionFromText(cyclic));
-  await expect(cursor.confirm(positionFromText(other))).rejects.toBeInstanceOf(DecodeError);
-  expect(positionToText(cursor.position)).toBe(cyclic);
+  await cursor.confirm(positionFromText(other));
+  for (const text of [cyclic, other]) expect(cursor.position.contains(positionFromText(text))).toBe(true);
   await cursor.reset();
   await cursor.confirm(positionFromText(other));
   expect(positionToText(cursor.position)).toBe(other);

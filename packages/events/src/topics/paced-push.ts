@@ -16,15 +16,15 @@ const PORTION_WEIGHT = 2 * 2 ** 20;
 const SIGNATURE_WEIGHT = 16 * 1024;
 /** Placing a batch among several incarnations compares it with each branch, and walks their lineages. */
 const BRANCH_WEIGHT = 1_024;
-const INCARNATION_WEIGHT = 200;
+const STEP_WEIGHT = 200;
 
 function weightOf(seen: Position, batch: Batch, previous: Batch | undefined): number {
   const { writer, incarnation, before, bytes } = batch;
   const ends = seen.endsOf(writer);
   const weight = bytes.length + (previous === undefined || previous.hash === before ? 0 : SIGNATURE_WEIGHT);
   if (ends.length === 1 && ends[0]!.incarnation === incarnation) return weight;
-  const steps = Math.min(POSITION_LIMITS.incarnations, seen.incarnations.countOf(writer) * ends.length);
-  return weight + BRANCH_WEIGHT * ends.length + INCARNATION_WEIGHT * steps;
+  const steps = Math.min(POSITION_LIMITS.incarnations, seen.incarnations.chainCountOf(writer) * ends.length);
+  return weight + BRANCH_WEIGHT * ends.length + STEP_WEIGHT * steps;
 }
 
 /** Returns the next portion, which has at least one batch. */

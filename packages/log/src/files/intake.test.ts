@@ -17,7 +17,8 @@ test("a late restart is refused if it would join many branches to a lineage that
   const seen = new Position();
   const link = batchOf(nameOf(20_000), { from: 20_000, previous: nameOf(19_999) });
   const { writer } = link;
-  for (let n = 2; n < 20_000; n++) seen.incarnations.learn(writer, nameOf(n), { from: n, previous: nameOf(n - 1) });
+  // Origins that arrive in reverse order form no chain, so a walk takes a step for each of them.
+  for (let n = 19_999; n >= 2; n--) seen.incarnations.learn(writer, nameOf(n), { from: n, previous: nameOf(n - 1) });
   for (let branch = 30_001; branch <= 30_010; branch++) {
     seen.incarnations.learn(writer, nameOf(branch), { from: 20_001, previous: link.incarnation });
     seen.add(writer, nameOf(branch), 20_001);

@@ -6,13 +6,37 @@
  * events before the point where they fork. The lineage of an incarnation is the incarnation itself and all incarnations
  * before it on its branch.
  *
- * Owner: a log, which needs about 100 bytes for each process that wrote events. The incarnations that a reader's
- * position names are kept in a separate instance, which is dropped with the reader.
+ * A walk along a lineage takes one step for each chain (`origin-table.ts`), and not for each incarnation.
+ *
+ * Owner: a log. The incarnations that a reader's position names are kept in a separate instance, which is dropped with
+ * the reader.
  */
+import { OriginTable } from "./origin-table.js";
+
 export interface Origin {
   readonly from: number;
   /** The incarnation that wrote the event before `from`. Undefined if `from` is 1. */
   readonly previous: string | undefined;
+}
+
+/**
+ * Lists incarnations as numbers, latest first, each with the number of its first event. If the list does not reach back
+ * to event 1, `names` ends with one more incarnation, whose first event is not listed.
+ */
+export interface Lineage {
+  readonly names: number[];
+  readonly froms: number[];
+}
+
+/** The part of a chain that belongs to a lineage. It consists of the entries `start` to `end`. */
+interface Chain {
+  /** Undefined if the origin of `oldest` is unknown. */
+  readonly table: OriginTable | undefined;
+  readonly start: number;
+  readonly end: number;
+  readonly oldest: number;
+  /** The first event of `oldest`, or 0 if that is unknown. */
+  readonly from: number;
 }
 
 /**
@@ -21,53 +45,121 @@ export interface Origin {
  */
 const MAX_ADOPTED = 20_000;
 
-/** Walking this many steps along a lineage costs less than building an index of the lineage. */
-const FEW_STEPS = 4;
+const numberOf = (incarnation: string): number => Number.parseInt(incarnation, 16);
+const halfOf = (half: number): string => half.toString(16).padStart(6, "0");
+/** V8 formats two small integers faster than one large number. */
+export const incarnationOf = (name: number): string => halfOf(Math.floor(name / 2 ** 24)) + halfOf(name % 2 ** 24);
 
 export class Incarnations {
-  /**
-   * Caches the lineage that was queried last. `lasts` maps each of its incarnations to that incarnation's last number
-   * on the lineage. One entry is enough, because most readers follow one lineage, however often the writer has
-   * restarted.
-   */
-  #lineage:
-    | { readonly writer: string; readonly incarnation: string; readonly lasts: ReadonlyMap<string, number> }
-    | undefined;
-  readonly #origins = new Map<string, Map<string, Origin>>();
-  readonly #known: Incarnations | undefined;
+  #tables = new Map<string, OriginTable>();
+  #known: Incarnations | undefined;
 
   /** Lookups try `known` first. This instance never changes `known`. */
   constructor(known?: Incarnations) {
     this.#known = known;
   }
 
+  /** Lets a reader's instance use what a log knows instead of copying it. Does nothing if it already uses another one. */
+  relyOn(log: Incarnations): void {
+    if (log !== this) this.#known ??= log;
+  }
+
+  /** Moves all origins from `other` into this instance, which must be empty. */
+  takeOver(other: Incarnations): void {
+    [this.#tables, other.#tables] = [other.#tables, this.#tables];
+    other.#known = this;
+  }
+
   /** Counts the incarnations that are stored here, and not in `known`. */
   get ownCount(): number {
     let count = 0;
-    for (const origins of this.#origins.values()) count += origins.size;
+    for (const { length } of this.#tables.values()) count += length;
     return count;
   }
 
   /** Counts the incarnations of one writer that are stored here. */
   countOf(writer: string): number {
-    return this.#origins.get(writer)?.size ?? 0;
+    return this.#tables.get(writer)?.length ?? 0;
+  }
+
+  /** No walk along a lineage of this writer takes more steps here than this number. */
+  chainCountOf(writer: string): number {
+    return this.#tables.get(writer)?.chainCount ?? 0;
+  }
+
+  /** Whether the origin of the incarnation is known. */
+  knows(writer: string, incarnation: string): boolean {
+    return this.#tableWith(writer, numberOf(incarnation)) !== undefined;
   }
 
   originOf(writer: string, incarnation: string): Origin | undefined {
-    return this.#known?.originOf(writer, incarnation) ?? this.#origins.get(writer)?.get(incarnation);
+    const { table, end } = this.#chainOf(writer, numberOf(incarnation));
+    const previous = table?.previousAt(end);
+    return table && { from: table.fromAt(end), previous: previous === undefined ? undefined : incarnationOf(previous) };
+  }
+
+  #tableWith(writer: string, name: number): OriginTable | undefined {
+    const known = this.#known === undefined ? undefined : this.#known.#tableWith(writer, name);
+    const own = known ?? this.#tables.get(writer);
+    return known !== undefined || (own?.indexOf(name) ?? -1) >= 0 ? own : undefined;
+  }
+
+  /** Wrong origins could form a cycle. So an incarnation counts as unknown unless it begins below the event `below`. */
+  #chainOf(writer: string, name: number, below = Number.POSITIVE_INFINITY): Chain {
+    const table = this.#tableWith(writer, name);
+    const end = table?.indexOf(name) ?? -1;
+    if (table === undefined || table.fromAt(end) >= below)
+      return { table: undefined, start: -1, end: -1, oldest: name, from: 0 };
+    const start = table.chainStartOf(end);
+    return { table, start, end, oldest: table.nameAt(start), from: table.fromAt(start) };
+  }
+
+  /** Returns undefined if the chain reaches event 1, or is unknown. */
+  #before(writer: string, { table, start, from }: Chain): Chain | undefined {
+    const previous = table?.previousAt(start);
+    return previous === undefined ? undefined : this.#chainOf(writer, previous, from);
+  }
+
+  #oldestChain(writer: string, name: number): Chain {
+    let chain = this.#chainOf(writer, name);
+    for (let next: Chain | undefined = chain; next !== undefined; next = this.#before(writer, next)) chain = next;
+    return chain;
+  }
+
+  /** Returns the incarnation at which a lineage stops being known, or undefined if nothing can be added to the lineage. */
+  #firstUnknown(writer: string, name: number): number | undefined {
+    const { oldest } = this.#oldestChain(writer, name);
+    return this.#tableWith(writer, oldest) === undefined ? oldest : undefined;
   }
 
   /** Records an origin, such as one that the writer has signed. It replaces any origin that this instance stored. */
-  learn(writer: string, incarnation: string, origin: Origin): void {
-    const known = this.#origins.get(writer)?.get(incarnation);
-    if (known !== undefined && known.from === origin.from && known.previous === origin.previous) return;
-    if (this.#lineage?.writer === writer) this.#lineage = undefined;
-    let origins = this.#origins.get(writer);
-    if (origins === undefined) {
-      origins = new Map();
-      this.#origins.set(writer, origins);
-    }
-    origins.set(incarnation, origin);
+  learn(writer: string, incarnation: string, { from, previous }: Origin): void {
+    const [name, before] = [numberOf(incarnation), previous === undefined ? undefined : numberOf(previous)];
+    const table = this.#ownTable(writer);
+    const index = table.indexOf(name);
+    if (index < 0) table.append(name, from, before);
+    else if (table.fromAt(index) !== from || table.previousAt(index) !== before)
+      this.#tables.set(writer, table.with(index, from, before));
+  }
+
+  #ownTable(writer: string): OriginTable {
+    const table = this.#tables.get(writer) ?? new OriginTable();
+    if (table.length === 0) this.#tables.set(writer, table);
+    return table;
+  }
+
+  /** Records those origins of a lineage that are not known yet. */
+  learnLineage(writer: string, { names, froms }: Lineage): void {
+    if (froms.length === 0 || this.#firstUnknown(writer, names[0]!) === undefined) return;
+    const isAllNew = !this.#knowsWriter(writer);
+    for (let at = froms.length - 1; at >= 0; at--)
+      if (isAllNew || this.#tableWith(writer, names[at]!) === undefined)
+        this.#ownTable(writer).append(names[at]!, froms[at]!, names[at + 1]);
+  }
+
+  #knowsWriter(writer: string): boolean {
+    if (this.#tables.has(writer)) return true;
+    return this.#known === undefined ? false : this.#known.#knowsWriter(writer);
   }
 
   /**
@@ -76,68 +168,82 @@ export class Incarnations {
    */
   adopt(others: Incarnations, writer: string, incarnation: string, mayLearn?: () => boolean): void {
     if (others === this || others === this.#known) return;
-    for (const [each, origin] of others.line(writer, incarnation)) {
-      if ((this.#origins.get(writer)?.size ?? 0) >= MAX_ADOPTED) return;
-      if (this.originOf(writer, each) !== undefined) continue;
-      if (mayLearn?.() === false) return;
-      this.learn(writer, each, origin);
+    let room = MAX_ADOPTED - this.countOf(writer);
+    const isWanted = (name: number) => {
+      if (room <= 0 || this.#tableWith(writer, name) !== undefined) return false;
+      const isAllowed = mayLearn?.() !== false;
+      room = isAllowed ? room - 1 : 0;
+      return isAllowed;
+    };
+    for (let name = this.#firstUnknown(writer, numberOf(incarnation)); name !== undefined; ) {
+      const lineage = others.#lineageOf(writer, name, isWanted);
+      if (lineage.froms.length === 0) return;
+      this.learnLineage(writer, lineage);
+      name = this.#firstUnknown(writer, name);
     }
   }
 
-  /** Yields the lineage of an incarnation, latest first, as far as it is known. */
-  *line(writer: string, incarnation: string): Generator<[incarnation: string, origin: Origin]> {
-    let next: string | undefined = incarnation;
-    // Wrong origins could form a cycle. The first numbers must decrease along a lineage, which guarantees an end.
-    let below = Number.POSITIVE_INFINITY;
-    while (next !== undefined) {
-      const origin = this.originOf(writer, next);
-      if (origin === undefined || origin.from >= below) return;
-      yield [next, origin];
-      below = origin.from;
-      next = origin.previous;
+  /** Returns a lineage as far as it is known, and as far as `isWanted` wants the origins of its incarnations. */
+  lineageOf(writer: string, incarnation: string, isWanted: (name: number, from: number) => boolean): Lineage {
+    return this.#lineageOf(writer, numberOf(incarnation), isWanted);
+  }
+
+  #lineageOf(writer: string, latest: number, isWanted: (name: number, from: number) => boolean): Lineage {
+    const lineage: Lineage = { names: [], froms: [] };
+    for (let chain: Chain | undefined = this.#chainOf(writer, latest); chain; chain = this.#before(writer, chain)) {
+      const { table, start, end, oldest } = chain;
+      if (table === undefined) lineage.names.push(oldest);
+      for (let index = end; table !== undefined && index >= start; index--) {
+        lineage.names.push(table.nameAt(index));
+        if (!isWanted(table.nameAt(index), table.fromAt(index))) return lineage;
+        lineage.froms.push(table.fromAt(index));
+      }
     }
+    return lineage;
+  }
+
+  /** Counts the steps of a walk along the lineage of an incarnation. */
+  stepsOf(writer: string, incarnation: string): number {
+    let steps = 0;
+    let chain: Chain | undefined = this.#chainOf(writer, numberOf(incarnation));
+    for (; chain?.table !== undefined; chain = this.#before(writer, chain)) steps++;
+    return steps;
+  }
+
+  /** Returns the oldest incarnation of a lineage whose name is known. */
+  oldestOf(writer: string, incarnation: string): string {
+    return incarnationOf(this.#oldestChain(writer, numberOf(incarnation)).oldest);
+  }
+
+  /** Returns the incarnation of a lineage that has written event `n`, or undefined if that is unknown. */
+  incarnationAt(writer: string, incarnation: string, n: number): string | undefined {
+    let chain: Chain | undefined = this.#chainOf(writer, numberOf(incarnation));
+    while (chain !== undefined && chain.from > n) chain = this.#before(writer, chain);
+    if (chain?.table === undefined) return undefined;
+    const { table, start, end } = chain;
+    return incarnationOf(table.nameAt(lastWhere(start, end, (index) => table.fromAt(index) <= n)));
   }
 
   /**
    * Compares two branches: one ends with event `n` of `incarnation`, the other with event `otherN` of `other`. Returns
-   * the number of the last event that is on both branches, or 0 if they share no event.
+   * the number of the last event that is on both branches, or 0 if they share no event. `others` knows the lineage of
+   * `other`.
    */
-  shared(writer: string, incarnation: string, n: number, other: string, otherN: number): number {
-    if (incarnation === other) return Math.min(n, otherN);
-    let steps = 0;
-    // Fast path: `other` usually follows shortly after `incarnation`.
-    for (const [, { from, previous }] of this.line(writer, other)) {
-      if (previous === incarnation) return Math.min(n, from - 1, otherN);
-      if (++steps >= FEW_STEPS) break;
-    }
-    const lastOnLineage = this.#lastsOf(writer, incarnation).get(other);
-    if (lastOnLineage !== undefined) return Math.min(n, lastOnLineage, otherN);
-    const branch = this.branch(writer, other, otherN);
-    for (const [each, last] of this.branch(writer, incarnation, n)) {
-      const same = branch.get(each);
-      if (same !== undefined) return Math.min(same, last);
+  shared(writer: string, incarnation: string, n: number, other: string, otherN: number, others: Incarnations = this) {
+    let last = Math.min(n, otherN);
+    if (incarnation === other) return last;
+    let own: Chain | undefined = this.#chainOf(writer, numberOf(incarnation));
+    let theirs: Chain | undefined = others.#chainOf(writer, numberOf(other));
+    while (own !== undefined && theirs !== undefined) {
+      // If the two chains have no incarnation in common, the branches fork before the chain that begins later.
+      const isOwnLater: boolean = own.from >= theirs.from;
+      const fork = isOwnLater ? forkOf(own, theirs) : forkOf(theirs, own);
+      if (fork !== undefined) return Math.min(last, fork);
+      last = Math.min(last, Math.max(own.from, theirs.from) - 1);
+      if (isOwnLater) own = this.#before(writer, own);
+      else theirs = others.#before(writer, theirs);
     }
     return 0;
-  }
-
-  #lastsOf(writer: string, incarnation: string): ReadonlyMap<string, number> {
-    if (this.#lineage?.writer !== writer || this.#lineage.incarnation !== incarnation)
-      this.#lineage = { writer, incarnation, lasts: this.branch(writer, incarnation, Number.POSITIVE_INFINITY) };
-    return this.#lineage.lasts;
-  }
-
-  /**
-   * Returns the branch that ends with event `n` of this incarnation. The map holds each incarnation on the branch,
-   * latest first, with its last number on the branch.
-   */
-  branch(writer: string, incarnation: string, n: number): Map<string, number> {
-    const branch = new Map<string, number>([[incarnation, n]]);
-    for (const [each, { from, previous }] of this.line(writer, incarnation)) {
-      if (n < from) branch.delete(each);
-      n = Math.min(n, from - 1);
-      if (previous !== undefined) branch.set(previous, n);
-    }
-    return branch;
   }
 
   /**
@@ -145,13 +251,42 @@ export class Incarnations {
    * lineage reaches either event 1 or an incarnation that the log knows.
    */
   isClear(writer: string, incarnation: string): boolean {
-    const isInLog = (each: string) => this.#known?.originOf(writer, each) !== undefined;
-    if (isInLog(incarnation)) return true;
-    let previous: string | undefined = incarnation;
-    for (const [, origin] of this.line(writer, incarnation)) {
-      previous = origin.previous;
-      if (previous === undefined || isInLog(previous)) return true;
-    }
-    return false;
+    if (this.#oldestChain(writer, numberOf(incarnation)).table !== undefined) return true;
+    const log = this.#known;
+    const isInLog = (name: number) => log !== undefined && log.#tableWith(writer, name) !== undefined;
+    return isInLog(this.lineageOf(writer, incarnation, (name) => !isInLog(name)).names.at(-1)!);
   }
+}
+
+/**
+ * Returns the last event that two chains can share, or undefined if they have no incarnation in common. `later` does not
+ * begin before `earlier`.
+ */
+function forkOf(later: Chain, earlier: Chain): number | undefined {
+  const [{ table, start, end }, other] = [later, earlier.table];
+  if (table === undefined) return later.oldest === earlier.oldest ? Number.POSITIVE_INFINITY : undefined;
+  if (other === undefined) {
+    const index = table.indexOf(earlier.oldest);
+    return index < start || index > end ? undefined : lastEventOf(later, index);
+  }
+  const there = other === table ? start : other.indexOf(later.oldest);
+  if (there < earlier.start || there > earlier.end) return undefined;
+  const isSame = (step: number) => table.nameAt(start + step) === other.nameAt(there + step);
+  const steps = lastWhere(0, Math.min(end - start, earlier.end - there), isSame);
+  return Math.min(lastEventOf(later, start + steps), lastEventOf(earlier, there + steps));
+}
+
+/** Returns the last event of an incarnation that belongs to the lineage of the chain's end. */
+const lastEventOf = ({ table, end }: Chain, index: number): number =>
+  index < end ? table!.fromAt(index + 1) - 1 : Number.POSITIVE_INFINITY;
+
+/** Finds the last number for which a condition holds. It has to hold for `low`, and for no number after one that fails. */
+function lastWhere(low: number, high: number, holds: (index: number) => boolean): number {
+  if (holds(high)) return high;
+  while (low < high) {
+    const middle = Math.ceil((low + high) / 2);
+    if (holds(middle)) low = middle;
+    else high = middle - 1;
+  }
+  return low;
 }

@@ -13,7 +13,7 @@
  */
 import { DecodeError } from "@meshwork/protocol";
 import { Gaps } from "./gaps.js";
-import { Incarnations } from "./incarnations.js";
+import { Incarnations, incarnationOf, type Lineage } from "./incarnations.js";
 import { type End, Position } from "./position.js";
 import type { Range } from "./ranges.js";
 
@@ -23,6 +23,7 @@ export const INCARNATION_BYTES = 6;
 /** A batch stores an event number in six bytes. */
 export const MAX_NUMBER = 2 ** 48 - 1;
 const NAMED_INCARNATIONS = 3;
+const COMPARED_BRANCHES = 32;
 const VERSION = 1;
 /** For comparison, a position of 10,000 writers takes 0.5 MB. */
 const MAX_TEXT_LENGTH = 16 * 1024 * 1024;
@@ -35,7 +36,7 @@ export const POSITION_LIMITS = {
    * an earlier version also gets one for each restart without its disk.
    */
   branches: 10_000,
-  /** The maximum number of incarnations of one writer, summed over the lineages of all its branches. */
+  /** The maximum number of incarnations of one writer, and of the steps along the lineages of all its branches. */
   incarnations: 100_000,
 } as const;
 const TEXT = /^[A-Za-z0-9_-]*$/;
@@ -58,8 +59,15 @@ export function bytesOfPosition(given: Uint8Array | string): Uint8Array {
   return Buffer.from(given, "base64url");
 }
 
-/** `namedIncarnations` is the maximum number of incarnations that are listed for each branch. */
-export function encodePosition(position: Position, namedIncarnations: number = NAMED_INCARNATIONS): Uint8Array {
+/**
+ * `namedIncarnations` is the maximum number of incarnations that are listed for each branch. Beyond the usual three, the
+ * list of a branch stops where it meets an earlier list, or the events in `receiverHas`.
+ */
+export function encodePosition(
+  position: Position,
+  namedIncarnations: number = NAMED_INCARNATIONS,
+  receiverHas?: Position,
+): Uint8Array {
   const bytes: number[] = [VERSION];
   const writers = [...position.writers].sort();
   pushNumber(
@@ -68,18 +76,34 @@ export function encodePosition(position: Position, namedIncarnations: number = N
   );
   for (const writer of writers) {
     const ends = position.endsOf(writer);
-    for (const end of ends.length === 1
-      ? ends
-      : ends.toSorted((one, other) => (one.incarnation < other.incarnation ? -1 : 1)))
-      pushEnd(bytes, writer, end, lineageOf(position.incarnations, writer, end.incarnation, namedIncarnations));
+    const listed = ends.length > 1 ? new Set<number>() : undefined;
+    for (const end of listed ? ends.toSorted((one, other) => (one.incarnation < other.incarnation ? -1 : 1)) : ends) {
+      const knownN = receiverHas === undefined ? 0 : lastSharedWith(receiverHas, position, writer, end);
+      let count = 0;
+      const isWanted = (name: number, from: number) => {
+        if (++count >= namedIncarnations && from > 1) return false;
+        if (count < NAMED_INCARNATIONS || from === 1) return true;
+        if (from <= knownN || listed?.has(name)) return false;
+        listed?.add(name);
+        return true;
+      };
+      pushEnd(bytes, writer, end, position.incarnations.lineageOf(writer, end.incarnation, isWanted));
+    }
   }
   return new Uint8Array(bytes);
 }
 
-function pushEnd(bytes: number[], writer: string, { n, gaps }: End, lineage: ReturnType<typeof lineageOf>): void {
+/** Looks only at a few of the receiver's branches, because a longer list of incarnations does no harm. */
+function lastSharedWith(receiver: Position, { incarnations }: Position, writer: string, end: End): number {
+  const sharedBy = ({ incarnation, n }: End) =>
+    incarnations.shared(writer, end.incarnation, end.n, incarnation, n, receiver.incarnations);
+  return Math.max(0, ...receiver.endsOf(writer).slice(0, COMPARED_BRANCHES).map(sharedBy));
+}
+
+function pushEnd(bytes: number[], writer: string, { n, gaps }: End, { names, froms }: Lineage): void {
   pushHex(bytes, writer);
   pushNumber(bytes, n);
-  pushNumber(bytes, lineage.names.length * 4 + (lineage.hasEarlier ? 2 : 0) + (gaps.length > 0 ? 1 : 0));
+  pushNumber(bytes, names.length * 4 + (froms.length < names.length ? 2 : 0) + (gaps.length > 0 ? 1 : 0));
   if (gaps.length > 0) pushNumber(bytes, gaps.length);
   let after = 0;
   for (const [first, last] of gaps.ranges()) {
@@ -87,22 +111,11 @@ function pushEnd(bytes: number[], writer: string, { n, gaps }: End, lineage: Ret
     pushNumber(bytes, last - first);
     after = last;
   }
-  lineage.names.forEach((name, index) => {
-    pushHex(bytes, name);
-    if (index < lineage.names.length - 1) pushNumber(bytes, lineage.froms[index]!);
+  names.forEach((name, index) => {
+    const [high, low] = [Math.floor(name / 2 ** 24), name % 2 ** 24];
+    bytes.push(high >> 16, (high >> 8) & 255, high & 255, low >> 16, (low >> 8) & 255, low & 255);
+    if (index < names.length - 1) pushNumber(bytes, froms[index]!);
   });
-}
-
-function lineageOf(incarnations: Incarnations, writer: string, incarnation: string, most: number) {
-  const names = [incarnation];
-  const froms: number[] = [];
-  for (const [, { from, previous }] of incarnations.line(writer, incarnation)) {
-    if (previous === undefined) return { names, froms, hasEarlier: false };
-    if (names.length >= most) break;
-    froms.push(from);
-    names.push(previous);
-  }
-  return { names, froms, hasEarlier: true };
 }
 
 /** Describes an end before its gaps and incarnations are decoded. `branches` counts its writer's ends up to this one. */
@@ -150,9 +163,7 @@ export function decodePosition(
   }
   if (reader.at < bytes.length) throw new DecodeError("bytes after the position", reader.at);
   for (const [writer, branches] of isOwn ? [] : ends) {
-    // A single lineage that only these bytes describe has no more steps than incarnations.
-    const isPlain = branches.size === 1 && known === undefined;
-    const steps = isPlain ? incarnations.countOf(writer) : countSteps(incarnations, writer, branches.keys());
+    const steps = Math.max(incarnations.countOf(writer), countSteps(incarnations, writer, branches.keys()));
     if (steps > POSITION_LIMITS.incarnations) throw new DecodeError("a writer with too many branches");
   }
   return new Position(
@@ -188,13 +199,15 @@ export function areDecodable(incarnations: Incarnations, writer: string, ends: r
 }
 
 /**
- * Counts the incarnations along the lineages of a writer's branches. Comparing positions walks these lineages, and a
+ * Counts the steps along the lineages of a writer's branches. Comparing positions walks these lineages, and a
  * few bytes could describe very many long lineages, so callers limit this count.
  */
 function countSteps(incarnations: Incarnations, writer: string, branches: Iterable<string>): number {
   let steps = 0;
-  for (const incarnation of branches)
-    for (const _ of incarnations.line(writer, incarnation)) if (++steps > POSITION_LIMITS.incarnations) return steps;
+  for (const incarnation of branches) {
+    steps += incarnations.stepsOf(writer, incarnation);
+    if (steps > POSITION_LIMITS.incarnations) break;
+  }
   return steps;
 }
 
@@ -219,21 +232,18 @@ function readLineage(
   hasEarlier: boolean,
 ): string {
   if (count === 0) throw new DecodeError("an end without a start", reader.at);
-  const latest = reader.hex(INCARNATION_BYTES);
-  let incarnation = latest;
-  let below = Number.POSITIVE_INFINITY;
-  for (let left = count - 1; left > 0; left--) {
+  const names = [reader.incarnation()];
+  const froms: number[] = [];
+  for (let left = count - 1, below = Number.POSITIVE_INFINITY; left > 0; left--) {
     const from = reader.positive();
-    const previous = reader.hex(INCARNATION_BYTES);
+    names.push(reader.incarnation());
     if (from === 1 || from >= below) throw new DecodeError("starts out of order", reader.at);
-    if (incarnations.originOf(writer, incarnation) === undefined)
-      incarnations.learn(writer, incarnation, { from, previous });
+    froms.push(from);
     below = from;
-    incarnation = previous;
   }
-  if (!hasEarlier && incarnations.originOf(writer, incarnation) === undefined)
-    incarnations.learn(writer, incarnation, { from: 1, previous: undefined });
-  return latest;
+  if (!hasEarlier) froms.push(1);
+  incarnations.learnLineage(writer, { names, froms });
+  return incarnationOf(names[0]!);
 }
 
 function pushHex(bytes: number[], hex: string): void {
@@ -269,9 +279,18 @@ class Reader {
   }
 
   hex(length: number): string {
+    return this.#bytes.toString("hex", this.#skip(length), this.at);
+  }
+
+  incarnation(): number {
+    return this.#bytes.readUIntBE(this.#skip(INCARNATION_BYTES), INCARNATION_BYTES);
+  }
+
+  /** Returns the offset of the skipped bytes. */
+  #skip(length: number): number {
     if (this.at + length > this.#bytes.length) throw new DecodeError("the position is cut off", this.#bytes.length);
     this.at += length;
-    return this.#bytes.toString("hex", this.at - length, this.at);
+    return this.at - length;
   }
 
   number(): number {

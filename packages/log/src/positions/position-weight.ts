@@ -22,7 +22,7 @@ const FREE_INCARNATIONS = 3;
 const INCARNATION_WEIGHT = 1 / 4;
 /** A position in a string comes from a program, and may be merged with others. That walks each lineage for each branch. */
 const PROGRAMS_INCARNATION_WEIGHT = 10;
-/** Comparing two branches walks their lineages. Up to this length, that costs no more than the comparison itself. */
+/** Comparing two branches walks their lineages. Up to this many steps, that costs no more than the comparison itself. */
 const SHORT_LINEAGE = 10;
 
 /** The heaviest position that a log was given. The simulator checks that honest programs stay far below the margin. */
@@ -56,12 +56,8 @@ export function weightOf(position: Position, logged: Incarnations = position.inc
     const ends = position.endsOf(writer);
     let steps = 0;
     for (const { incarnation } of ends.length > 1 ? ends : []) {
-      let oldest: string | undefined = incarnation;
-      for (const [, { previous }] of position.incarnations.line(writer, incarnation)) {
-        oldest = previous;
-        steps++;
-      }
-      for (const _ of oldest === undefined ? [] : logged.line(writer, oldest)) steps++;
+      steps += position.incarnations.stepsOf(writer, incarnation);
+      steps += logged.stepsOf(writer, position.incarnations.oldestOf(writer, incarnation));
     }
     const gaps = ends.reduce((sum, end) => sum + end.gaps.length, 0);
     weight += weightOfWriter(ends.length, gaps, steps / ends.length);

@@ -3,7 +3,7 @@ import fc from "fast-check";
 import { expect, test } from "vitest";
 import { Incarnations } from "./incarnations.js";
 import { Position } from "./position.js";
-import { positionFromText, positionToText } from "./position-text.js";
+import { decodePosition, encodePosition, positionFromText, positionToText } from "./position-text.js";
 import { rangeWork } from "./ranges.js";
 
 const WRITER = "aaaaaaaaaaaaaaaa";
@@ -65,6 +65,71 @@ test("a position is a set of events, whatever the order, the forks and the gaps"
       expect(contentOf(read, events).sort()).toEqual([...one].sort());
     }),
   );
+});
+
+test("two branches are compared correctly in whatever order and in whatever layers their origins became known", () => {
+  fc.assert(
+    fc.property(fc.nat(), (seed) => {
+      const random = new Random(seed);
+      const runs: { name: string; from: number; last: number; path: string[] }[] = [];
+      while (runs.length < 40) {
+        const previous = random.chance(0.05)
+          ? undefined
+          : random.chance(0.8)
+            ? runs.at(-1)
+            : runs[random.int(runs.length + 1)];
+        const from = previous === undefined ? 1 : random.intBetween(previous.from, previous.last) + 1;
+        const [name, last] = [incarnationOf(runs.length * 2 ** 40), from + random.int(3)];
+        const path = [...(previous?.path.slice(0, from - 1) ?? []), ...Array(last - from + 1).fill(name)];
+        runs.push({ name, from, last, path });
+      }
+      const log = new Incarnations();
+      const reader = new Incarnations(log);
+      const learn = (into: Incarnations, { name, from, path }: (typeof runs)[number]) =>
+        into.learn(WRITER, name, { from, previous: path[from - 2] });
+      for (const run of runs) learn(reader, run);
+      for (const run of random.chance(0.5) ? random.sample(runs, 20) : runs.slice(10, 30)) learn(log, run);
+      const copy = new Incarnations();
+      for (let count = 0; count < 30; count++) {
+        const [one, other] = [random.pick(runs), random.pick(runs)];
+        const fork = one.path.findIndex((name, at) => name !== other.path[at]);
+        for (const { name } of [one, other]) copy.adopt(reader, WRITER, name);
+        for (const [own, theirs] of [
+          [reader, reader],
+          [copy, copy],
+          [copy, reader],
+        ] as const)
+          expect(own.shared(WRITER, one.name, one.last, other.name, other.last, theirs)).toBe(
+            fork < 0 ? one.last : fork,
+          );
+        const n = random.intBetween(1, one.last);
+        expect(reader.incarnationAt(WRITER, one.name, n)).toBe(one.path[n - 1]);
+      }
+    }),
+  );
+});
+
+test("an encoded position lists each incarnation once, and none that its receiver has", () => {
+  const position = new Position();
+  const learn = (n: number, from: number) =>
+    position.incarnations.learn(WRITER, incarnationOf(n), {
+      from,
+      previous: from > 1 ? incarnationOf(from - 1) : undefined,
+    });
+  for (let n = 1; n <= 10_000; n++) learn(n, n);
+  const receiver = new Position(position.incarnations);
+  receiver.add(WRITER, incarnationOf(9_000), 1, 9_000);
+  position.add(WRITER, incarnationOf(10_000), 1, 10_000);
+  for (let branch = 1; branch <= 50; branch++) {
+    learn(20_000 + branch, 9_000 + branch);
+    position.add(WRITER, incarnationOf(20_000 + branch), 1, 9_000 + branch);
+  }
+  const whole = encodePosition(position, Number.POSITIVE_INFINITY);
+  expect(whole.length).toBeLessThan(90_000);
+  expect(decodePosition(whole).distinctCount).toBe(10_050);
+  const short = encodePosition(position, Number.POSITIVE_INFINITY, receiver);
+  expect(short.length).toBeLessThan(11_000);
+  expect(receiver.countDistinctLacking(decodePosition(short))).toBe(1_050);
 });
 
 test("events that were passed over are counted once, and are gaps until they turn up", () => {

@@ -21,6 +21,13 @@ export interface End {
   readonly gaps: Gaps;
 }
 
+/** The branch that ends with event `n` of an incarnation. `incarnations` knows its lineage. */
+interface Branch {
+  readonly incarnations: Incarnations;
+  readonly incarnation: string;
+  readonly n: number;
+}
+
 /** Up to this many ends, checking each end costs less than building an index. */
 const FEW_ENDS = 8;
 /**
@@ -73,10 +80,14 @@ export class Position {
       const shared = this.incarnations.shared(writer, end.incarnation, end.n, incarnation, last);
       return lackedBy(end, shared, first, last);
     }
-    return this.#missing(writer, this.incarnations.branch(writer, incarnation, last), first, last);
+    return this.#missing(writer, this.#branch(incarnation, last), first, last);
   }
 
-  #missing(writer: string, branch: ReadonlyMap<string, number>, first: number, last: number): Ranges {
+  #branch(incarnation: string, n: number): Branch {
+    return { incarnations: this.incarnations, incarnation, n };
+  }
+
+  #missing(writer: string, branch: Branch, first: number, last: number): Ranges {
     let missing: Ranges = first > last ? [] : [[first, last]];
     for (const end of this.#relatives(writer, branch))
       missing = intersect(missing, lackedBy(end, this.#shared(writer, end, branch), first, last));
@@ -87,37 +98,25 @@ export class Position {
    * Returns the ends that may share events with a branch. If a writer has many branches, most of them began again at
    * event 1 after a lost disk, and share nothing.
    */
-  #relatives(writer: string, branch: ReadonlyMap<string, number>): readonly End[] {
+  #relatives(writer: string, { incarnations, incarnation }: Branch): readonly End[] {
     const ends = this.endsOf(writer);
     if (ends.length <= FEW_ENDS) return ends;
     let family = families.get(ends);
     if (family === undefined) {
-      const isRoot = ({ incarnation }: End) => {
-        const origin = this.incarnations.originOf(writer, incarnation);
-        return origin !== undefined && origin.previous === undefined;
-      };
+      const isRoot = (end: End) => this.incarnations.originOf(writer, end.incarnation)?.from === 1;
       family = {
         roots: new Map(ends.filter(isRoot).map((end) => [end.incarnation, end])),
         others: ends.filter((end) => !isRoot(end)),
       };
       families.set(ends, family);
     }
-    const { roots, others } = family;
-    return [...others, ...[...branch.keys()].flatMap((incarnation) => roots.get(incarnation) ?? [])];
+    const root = family.roots.get(incarnations.oldestOf(writer, incarnation));
+    return root === undefined ? family.others : [...family.others, root];
   }
 
   /** Returns the number of the last event that an end's branch shares with `branch`, or 0 if they share no event. */
-  #shared(writer: string, end: End, branch: ReadonlyMap<string, number>): number {
-    const own = branch.get(end.incarnation);
-    if (own !== undefined) return Math.min(own, end.n);
-    // The walk ends where the two branches meet, which is usually long before the end of the lineage.
-    let { n } = end;
-    for (const [, { from, previous }] of this.incarnations.line(writer, end.incarnation)) {
-      n = Math.min(n, from - 1);
-      const same = previous === undefined ? undefined : branch.get(previous);
-      if (same !== undefined) return Math.min(same, n);
-    }
-    return 0;
+  #shared(writer: string, end: End, { incarnations, incarnation, n }: Branch): number {
+    return this.incarnations.shared(writer, end.incarnation, end.n, incarnation, n, incarnations);
   }
 
   /**
@@ -164,7 +163,7 @@ export class Position {
     const ends = this.endsOf(writer);
     if (ends.length <= 1)
       return ends.map((end) => this.incarnations.shared(writer, end.incarnation, end.n, incarnation, n));
-    const branch = this.incarnations.branch(writer, incarnation, n);
+    const branch = this.#branch(incarnation, n);
     const relatives = new Set(this.#relatives(writer, branch));
     return ends.map((end) => (relatives.has(end) ? this.#shared(writer, end, branch) : 0));
   }
@@ -187,7 +186,7 @@ export class Position {
   }
 
   #join(writer: string, added: End): number {
-    const branch = this.incarnations.branch(writer, added.incarnation, added.n);
+    const branch = this.#branch(added.incarnation, added.n);
     const isWhole = ({ incarnation, n, gaps }: End) =>
       incarnation === added.incarnation && n >= added.n && gaps.length === 0;
     if (this.#relatives(writer, branch).some(isWhole)) return 0;
@@ -221,7 +220,7 @@ export class Position {
   removeAll(other: Position): void {
     for (const writer of other.writers) {
       const ends = this.endsOf(writer).map((end) => {
-        const branch = this.incarnations.branch(writer, end.incarnation, end.n);
+        const branch = this.#branch(end.incarnation, end.n);
         const removed = subtract([[1, end.n]], other.#missing(writer, branch, 1, end.n));
         return removed.length === 0 ? end : { ...end, gaps: Gaps.of(unite(end.gaps.ranges(), removed)) };
       });
@@ -234,6 +233,27 @@ export class Position {
     const rest = this.copy();
     rest.removeAll(other);
     return rest;
+  }
+
+  /**
+   * Returns the same events without gaps at the ends. A string names only the last incarnations of an end, so a reader
+   * could not relate the events in a long gap to it.
+   */
+  trimmed(): Position {
+    const { incarnations } = this;
+    const trimmed = new Position(incarnations);
+    for (const [writer, ends] of this.#ends) {
+      if (ends.every(({ n, gaps }) => gaps.around(n) === undefined)) {
+        trimmed.#ends.set(writer, ends);
+        continue;
+      }
+      for (const end of ends) {
+        const n = (end.gaps.around(end.n)?.[0] ?? end.n + 1) - 1;
+        const incarnation = incarnations.incarnationAt(writer, end.incarnation, n);
+        if (n > 0) trimmed.#join(writer, incarnation ? { incarnation, n, gaps: end.gaps.without(n + 1, end.n) } : end);
+      }
+    }
+    return trimmed;
   }
 
   /** Returns the events that both positions have. */

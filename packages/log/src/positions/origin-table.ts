@@ -1,0 +1,97 @@
+/**
+ * Stores the origins of one writer's incarnations, as numbers in one array. A box that restarts three times a day has a
+ * thousand incarnations after a year, and objects would take six times as much memory.
+ *
+ * Entries that follow each other in the array and in the writer's log form a chain. A writer whose disk was never
+ * restored has one chain, so comparing two of its incarnations takes one step, however many lie between them.
+ *
+ * Owner: an instance of `Incarnations`. Each entry takes about 35 bytes, and 12 more once an old one is searched.
+ */
+import { randomInt } from "node:crypto";
+
+/** An entry consists of the name, the number of the first event, and a link. */
+const FIELDS = 3;
+/** A link from 0 on is the index of the chain's first entry. That entry holds `NO_PREVIOUS - 1 - previous` instead. */
+const NO_PREVIOUS = -1;
+/** Nearly all searches are for one of the latest incarnations, and need no hash table. */
+const RECENT = 8;
+/** Writers choose their names, so they must not know which names collide. */
+const [LOW_FACTOR, HIGH_FACTOR] = [2 * randomInt(2 ** 30) + 1, 2 * randomInt(2 ** 30) + 1];
+
+export class OriginTable {
+  chainCount = 0;
+  #fields: number[] = [];
+  /** A hash table with open addressing. Each slot holds the index of an entry plus 1, or 0. */
+  #slots: Int32Array | undefined;
+
+  get length(): number {
+    return this.#fields.length / FIELDS;
+  }
+
+  nameAt(index: number): number {
+    return this.#fields[FIELDS * index]!;
+  }
+
+  fromAt(index: number): number {
+    return this.#fields[FIELDS * index + 1]!;
+  }
+
+  /** Returns the index of the first entry of this entry's chain. */
+  chainStartOf(index: number): number {
+    const link = this.#fields[FIELDS * index + 2]!;
+    return link < 0 ? index : link;
+  }
+
+  previousAt(index: number): number | undefined {
+    const link = this.#fields[FIELDS * index + 2]!;
+    if (link >= 0) return this.nameAt(index - 1);
+    return link === NO_PREVIOUS ? undefined : NO_PREVIOUS - 1 - link;
+  }
+
+  /** Returns -1 if the table lacks the name. */
+  indexOf(name: number): number {
+    const { length } = this;
+    for (let index = length - 1; index >= Math.max(0, length - RECENT); index--)
+      if (this.nameAt(index) === name) return index;
+    if (length <= RECENT) return -1;
+    this.#slots ??= this.#hashAll();
+    return this.#slots[this.#slotOf(this.#slots, name)]! - 1;
+  }
+
+  /** The table must not have the name yet. Append a lineage from its oldest incarnation on, so that it becomes one chain. */
+  append(name: number, from: number, previous: number | undefined): void {
+    const last = this.length - 1;
+    const goesOn = last >= 0 && previous === this.nameAt(last) && from > this.fromAt(last);
+    const link = goesOn ? this.chainStartOf(last) : NO_PREVIOUS - 1 - (previous ?? -1);
+    if (!goesOn) this.chainCount++;
+    // Most tables have one entry, and `push` would reserve room for several more.
+    if (last < 0) this.#fields = [name, from, link];
+    else this.#fields.push(name, from, link);
+    if (this.#slots === undefined) return;
+    if (2 * this.length > this.#slots.length) this.#slots = undefined;
+    else this.#slots[this.#slotOf(this.#slots, name)] = this.length;
+  }
+
+  /** Returns a table in which one entry has another origin. Only a writer that contradicts itself causes that. */
+  with(changed: number, from: number, previous: number | undefined): OriginTable {
+    const table = new OriginTable();
+    for (let index = 0; index < this.length; index++)
+      if (index === changed) table.append(this.nameAt(index), from, previous);
+      else table.append(this.nameAt(index), this.fromAt(index), this.previousAt(index));
+    return table;
+  }
+
+  #hashAll(): Int32Array {
+    const slots = new Int32Array(2 ** Math.ceil(Math.log2(2 * this.length + RECENT)));
+    for (let index = 0; index < this.length; index++) slots[this.#slotOf(slots, this.nameAt(index))] = index + 1;
+    return slots;
+  }
+
+  /** Returns the slot that holds the name, or the free slot in which it belongs. */
+  #slotOf(slots: Int32Array, name: number): number {
+    const hash = Math.imul(name | 0, LOW_FACTOR) + Math.imul((name / 2 ** 32) | 0, HIGH_FACTOR);
+    let slot = hash >>> (Math.clz32(slots.length) + 1);
+    while (slots[slot] !== 0 && this.nameAt(slots[slot]! - 1) !== name) slot = (slot + 1) % slots.length;
+    return slot;
+  }
+}
