@@ -10,6 +10,7 @@
  * Owner: the caller that opened the log, who ends it with `close`. The caller makes sure that no other process uses the
  * directory.
  */
+
 import { randomBytes } from "node:crypto";
 import { invariant, isLabelled, likelyKeyOf, MeshError, type Verify } from "@meshwork/protocol";
 import {
@@ -33,17 +34,23 @@ import { Arrivals, CommitQueue, type Queued } from "./files/commit-queue.js";
 import type { Confirmed } from "./files/confirmed-expiry.js";
 import { sequenceOf } from "./files/file-names.js";
 import { Intake, type MayGrow } from "./files/intake.js";
+import { type Beginning, leftOut } from "./files/left-out.js";
 import type { Damage } from "./files/log-file.js";
 import { LogFiles, type LogFilesOptions } from "./files/log-files.js";
-import { type Beginning, type LogSource, leftOut, type ReadOptions, readLog } from "./files/read-log.js";
+import { type LogSource, type ReadOptions, readLog } from "./files/read-log.js";
 import { Turns } from "./files/turns.js";
+import { IndexCache } from "./indexes/index-cache.js";
+import { Incarnations } from "./positions/incarnations.js";
 import type { End, Position } from "./positions/position.js";
 import { INCARNATION_BYTES, MAX_NUMBER } from "./positions/position-text.js";
 import { gateOf, type PositionGate } from "./positions/position-weight.js";
 import { countOf } from "./positions/ranges.js";
-import { type Clock, REAL_CLOCK } from "./time/clock.js";
+import { REAL_CLOCK } from "./time/clock.js";
 
 const MAX_FILE_BYTES = 64 * 1024 * 1024;
+/** A search reads at least one block. With smaller blocks, the index of a topic with many writers would be larger. */
+const INDEX_BLOCK_BYTES = 256 * 1024;
+const LEAST_BLOCKS = 8;
 const MAX_WAITING_BYTES = 64 * 1024 * 1024;
 /** If many nodes have written within `RECENT_MS`, even an urgent write waits `GATHER_MS` for further events. */
 const RECENT_MS = 100;
@@ -57,7 +64,7 @@ const LAZY_MS = 100;
  */
 const MAX_KEYS = 12;
 
-export interface LogOptions extends Partial<Pick<LogFilesOptions, "keeps" | "maxFileBytes" | "now" | "onDamage">> {
+export interface LogOptions extends Partial<Omit<LogFilesOptions, "disk">> {
   readonly disk: Disk;
   readonly topic: string;
   /** The id of the node that appends to this log. */
@@ -65,7 +72,6 @@ export interface LogOptions extends Partial<Pick<LogFilesOptions, "keeps" | "max
   readonly sign: (message: Uint8Array) => Uint8Array;
   /** The log uses this function to find signatures that the disk damaged shortly before a crash. */
   readonly verify?: Verify | undefined;
-  readonly clock?: Clock;
   readonly randomIncarnation?: () => string;
   /** Called when the node `id` was cloned together with its memory, and both clones write events. */
   readonly onCopied?: (id: string) => void;
@@ -174,6 +180,8 @@ export class Log implements PositionGate {
       keeps: undefined,
       verify: undefined,
       maxFileBytes: MAX_FILE_BYTES,
+      indexBlockBytes: Math.min(INDEX_BLOCK_BYTES, (given.maxFileBytes ?? MAX_FILE_BYTES) / LEAST_BLOCKS),
+      indexCache: new IndexCache(),
       now: Date.now,
       clock: REAL_CLOCK,
       randomIncarnation: () => randomBytes(INCARNATION_BYTES).toString("hex"),
@@ -183,6 +191,7 @@ export class Log implements PositionGate {
     };
     const { disk, topic, id, sign, verify } = options;
     const logDisk = {
+      known: new Incarnations(),
       list: () => disk.list(),
       create: (name: string, content: Uint8Array) => disk.create(name, content),
       open: (name: string) => disk.open(name),
@@ -480,10 +489,9 @@ export class Log implements PositionGate {
   /** `asked` is what the log had seen when the reader asked. Events that arrive later are never left out. */
   async #leftOut(beginning: Beginning, asked: Position): Promise<Position> {
     for (let seen = asked; ; seen = this.seen.copy()) {
-      const { all, disk } = this.#files;
-      const files = all.map((file) => ({ ...file }));
+      const { all, disk, indexes } = this.#files;
       try {
-        const left = await leftOut(disk, files, beginning, seen);
+        const left = await leftOut({ disk, files: [...all], indexes }, beginning, seen);
         if (seen !== asked) left.removeAll(seen.without(asked));
         return left;
       } catch (error) {
@@ -504,6 +512,7 @@ export class Log implements PositionGate {
   readonly #source: LogSource = {
     disk: () => this.#files.disk,
     files: () => this.#files.all,
+    indexes: () => this.#files.indexes,
     held: () => this.held,
     isClosed: () => this.#isClosed,
     listeners: this.#listeners,

@@ -3,7 +3,7 @@ import { encodePosition, Incarnations, Position } from "@meshwork/log";
 import { encodeTopicGive, encodeTopicRead, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { readHas } from "./channel.js";
 import { withChannel } from "./opening.js";
-import { encodeForRequest, type Replicator } from "./replicator.js";
+import type { Replicator } from "./replicator.js";
 import type { KeeperHas } from "./topic-core.js";
 
 const ANSWER_MS = 5_000;
@@ -21,7 +21,7 @@ export async function askKeeper(
   const end = new AbortController();
   const cancel = deadlines.after(ANSWER_MS, () => end.abort());
   try {
-    const read = () => encodeTopicRead({ topic, after: encodeForRequest(log.seen), live: false, isKeeper: true });
+    const read = () => encodeTopicRead({ topic, after: encodePosition(log.seen), live: false, isKeeper: true });
     const opening =
       about === "all events"
         ? network.open(keeper, TOPIC_OPERATIONS.read, read())

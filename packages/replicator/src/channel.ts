@@ -10,6 +10,7 @@ import {
   Incarnations,
   joined,
   type Log,
+  POSITION_LIMITS,
   Position,
   QUESTION,
 } from "@meshwork/log";
@@ -43,19 +44,28 @@ export interface Network {
 
 /** How many of a writer's incarnations are listed on a lane. No keeper should ever be this many incarnations behind. */
 export const NAMED_INCARNATIONS = 10_000;
-/** Lists all incarnations of a writer. Positions for programs list only the last few. */
-export const ALL_INCARNATIONS: number = Number.POSITIVE_INFINITY;
+/** An answer lists at most this many incarnations, in about 10 MB. Other nodes refuse an answer of 16 MB. */
+const MAX_LISTED = 1_000_000;
+
+/**
+ * Encodes a position with the incarnations that the receiver needs to relate it to its own events. Positions for
+ * programs list only the last few incarnations.
+ */
+export function encodeWithLineages(position: Position, receiverHas?: Position): Uint8Array {
+  const ends = [...position.writers].reduce((sum, writer) => sum + position.endsOf(writer).length, 0);
+  return encodePosition(position, Math.min(POSITION_LIMITS.incarnations / 2, MAX_LISTED / ends), receiverHas);
+}
 
 /**
  * Encodes which events this log has, of one writer or of all writers. A writer can get this message after each of its
  * events, so its deleted events are rounded up to one range instead of hundreds. That is safe, because a writer queries
  * the exact state of all writers before it deletes anything.
+ *
+ * Without `receiverHas`, the receiver already knows the lineages.
  */
-export function encodeHas(log: Log, writer?: string, incarnations?: number): TopicSeen {
-  const position = encodePosition(
-    writer === undefined ? log.seen : log.seen.onlyWriter(writer),
-    writer ? incarnations : ALL_INCARNATIONS,
-  );
+export function encodeHas(log: Log, writer?: string, receiverHas?: Position): TopicSeen {
+  const seen = writer === undefined ? log.seen : log.seen.onlyWriter(writer);
+  const position = receiverHas === undefined ? encodePosition(seen) : encodeWithLineages(seen, receiverHas);
   if (log.deleted.writerCount === 0) return { position };
   const deleted = writer === undefined ? log.deleted : upToLast(log.deleted, writer);
   return deleted.count === 0 ? { position } : { position, deleted: encodePosition(deleted) };
@@ -179,8 +189,7 @@ export function adoptIncarnationsOf(
 ): void {
   const { incarnations } = log.seen;
   for (const { writer, incarnation } of batches)
-    if (incarnations.originOf(writer, incarnation) === undefined)
-      adoptLineages(log, theirs, writer, [incarnation], mayLearn);
+    if (!incarnations.knows(writer, incarnation)) adoptLineages(log, theirs, writer, [incarnation], mayLearn);
 }
 
 const MAX_BYTES = 64 * 1024;

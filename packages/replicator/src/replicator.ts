@@ -303,7 +303,7 @@ export class Replicator {
     const { topic, id, log, clock } = this.options;
     const pushesAll = has !== undefined;
     const offered = pushesAll ? log.seen : log.seen.onlyWriter(this.#writer);
-    const incarnations = encodeForRequest(offered);
+    const incarnations = encodeForRequest(offered, this.#core.toldBy(keeper));
     const channel = await open(TOPIC_OPERATIONS.give, encodeTopicGive({ topic, starts: incarnations }));
     let own: Position | undefined;
     let mayWaitMs = 0;
@@ -321,7 +321,7 @@ export class Replicator {
     const ended = readSeen(channel, (seen: TopicSeen) => {
       const theirs = decodeHas(seen, log.seen.incarnations);
       // A node that was restored from an old backup does not know its own later incarnations. Only the keeper's first
-      // answer lists them all.
+      // answer lists them.
       if (own === undefined) adoptIncarnations(log, theirs.seen);
       own = theirs.seen;
       mayWaitMs = seen.mayWaitMs ?? 0;
@@ -363,7 +363,7 @@ export class Replicator {
   /** Asks a keeper which events it has, of all writers. */
   async #query(open: Open): Promise<KeeperHas> {
     const { topic, log } = this.options;
-    const request = { topic, after: encodeForRequest(log.seen), live: false, isKeeper: true };
+    const request = { topic, after: encodePosition(log.seen), live: false, isKeeper: true };
     const ask = async (operation: string, body: Uint8Array) => {
       const channel = await open(operation, body);
       return readHas(channel, log.seen.incarnations).finally(() => channel.destroy());
@@ -398,7 +398,7 @@ export class Replicator {
     let refusal: MeshError | undefined;
     await readAnswer(channel, {
       seen: (seen) => {
-        const has = decodeHas(seen, new Incarnations());
+        const has = decodeHas(seen, log.seen.incarnations);
         theirs = has.seen;
         adoptIncarnations(log, theirs);
         onReport(has);
@@ -716,11 +716,11 @@ const NO_ANSWER_CODES: readonly (string | undefined)[] = [
 type Open = (operation: string, body: Uint8Array) => Promise<Channel>;
 
 /**
- * Encodes a position with up to `NAMED_INCARNATIONS` incarnations of each branch. If that is too large for a request,
- * only the last few incarnations are listed. The keeper answers with all the incarnations that it knows.
+ * Encodes a position with up to `NAMED_INCARNATIONS` incarnations of each branch, back to those that the keeper has. If
+ * that is too large for a request, only the last few incarnations are listed.
  */
-export function encodeForRequest(position: Position): Uint8Array {
-  const bytes = encodePosition(position, NAMED_INCARNATIONS);
+export function encodeForRequest(position: Position, keeperHas?: Position): Uint8Array {
+  const bytes = encodePosition(position, NAMED_INCARNATIONS, keeperHas);
   return bytes.length <= MAX_REQUEST_BYTES ? bytes : encodePosition(position);
 }
 

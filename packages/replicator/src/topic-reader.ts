@@ -11,6 +11,7 @@
  */
 
 import {
+  addSpan,
   type Batch,
   type Beginning,
   type Clock,
@@ -22,6 +23,7 @@ import {
   type Pacing,
   Position,
   type ReadOffset,
+  type Span,
   writerOf,
 } from "@meshwork/log";
 import { encodeTaken, encodeTopicRead, MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
@@ -30,7 +32,7 @@ import { openedUnlessAborted } from "./opening.js";
 import { countEvents, FEW_EVENTS, inPortions, portionsOf } from "./portions.js";
 import { readerRefusalIn } from "./refusals.js";
 import type { Replicator } from "./replicator.js";
-import { type TopicServer, wantedBy } from "./topic-server.js";
+import type { TopicServer } from "./topic-server.js";
 
 const PAUSE_MS = 500;
 /** A node's directory fills within this time, so a reader waits this long before it assumes that there is no keeper. */
@@ -178,7 +180,8 @@ export class TopicReader<T> {
   /** Reads this node's own log. */
   async *readDisk(reading: Reading): AsyncGenerator<readonly T[]> {
     const log = this.#log;
-    const { position, live, signal, seenBefore, offset, share, pool } = reading;
+    const { position, live, signal, seenBefore, offset, share, pool, key } = reading;
+    position.incarnations.relyOn(log.seen.incarnations);
     const beginning = this.#beginningNow(reading);
     if (beginning !== undefined) {
       const left = await log.leftOut({ ...beginning, share, signal });
@@ -187,7 +190,11 @@ export class TopicReader<T> {
     }
     const session = position.rebasedOn(new Incarnations(log.seen.incarnations));
     const clarify = (writer: string) => this.#replicator.clarify(session, writer, signal);
-    for await (const batches of log.read(session, { live, signal, clarify, offset, share, pool })) {
+    const onSkipped = (events: readonly Span[]) => {
+      learnIncarnations(position, log.seen, events);
+      for (const span of events) addSpan(position, span);
+    };
+    for await (const batches of log.read(session, { live, signal, clarify, offset, share, pool, key, onSkipped })) {
       learnIncarnations(position, log.seen, batches);
       if (share === undefined || countEvents(batches) <= FEW_EVENTS) yield this.#options.eventsOf(batches, reading);
       else yield* inPortions(batches, reading, (portion) => this.#options.eventsOf(portion, reading));
@@ -276,18 +283,24 @@ export class TopicReader<T> {
   }
 
   /**
-   * Reads all events that match the key filter, and returns the last ones. One keeper alone cannot select them, because
-   * it cannot tell which of another keeper's last events match.
+   * Returns the newest events that match the key filter. A keeper knows only which events have arrived last, and a
+   * writer that was offline brings old events late. But no wanted event is older than the oldest of that many matches.
    */
   async *#readLastOfKey(reading: Reading, last: number): AsyncGenerator<readonly T[]> {
-    let found: readonly T[] = [];
-    const beginning = { ...reading.beginning, last: undefined };
+    const arrivedLast = await this.#newestOf({ ...reading, position: reading.position.copy() }, last);
+    if (last === 0) return;
+    const sinceMs = arrivedLast.length < last ? reading.beginning?.sinceMs : this.#options.timeOf(arrivedLast[0]!);
+    yield await this.#newestOf({ ...reading, beginning: sinceMs === undefined ? undefined : { sinceMs } }, last);
+  }
+
+  /** Reads from all keepers, and returns the events with the latest times. */
+  async #newestOf(reading: Reading, count: number): Promise<readonly T[]> {
     const { timeOf } = this.#options;
-    // A keeper that is asked later can have older events.
-    for await (const events of this.#readAll({ ...reading, beginning }))
+    let found: readonly T[] = [];
+    for await (const events of this.#readAll(reading))
       if (events.length > 0)
-        found = [...found, ...events].sort((one, other) => timeOf(one) - timeOf(other)).slice(-last);
-    if (last > 0) yield found;
+        found = [...found, ...events].sort((one, other) => timeOf(one) - timeOf(other)).slice(-count);
+    return found;
   }
 
   async *#query(
@@ -476,8 +489,7 @@ export class TopicReader<T> {
   #beginningNow({ beginning, askedAtMs, live, key }: Reading, travelMs = 0): Beginning | undefined {
     const askedMsAgo = Math.ceil(this.#replicator.options.clock.nowMs() - askedAtMs + travelMs);
     if (beginning === undefined) return undefined;
-    const isWanted = wantedBy(key);
-    return live ? { ...beginning, askedMsAgo, isWanted } : { ...beginning, isWanted };
+    return live ? { ...beginning, askedMsAgo, key } : { ...beginning, key };
   }
 
   #pause(signal: AbortSignal): Promise<void> {
@@ -618,9 +630,9 @@ async function* atMost<T>(
  * Copies the incarnations of these batches, and their predecessors, from `known` to the position. A position lists the
  * last incarnations of each writer, including those whose events the reader never got.
  */
-function learnIncarnations(position: Position, known: Position, batches: readonly Batch[]): void {
+function learnIncarnations(position: Position, known: Position, batches: readonly Span[]): void {
   for (const { writer, incarnation } of batches) {
-    if (position.incarnations.originOf(writer, incarnation) === undefined)
+    if (!position.incarnations.knows(writer, incarnation))
       position.incarnations.adopt(known.incarnations, writer, incarnation);
   }
 }

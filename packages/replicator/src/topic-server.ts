@@ -6,16 +6,19 @@
  */
 
 import {
+  addSpan,
   type Batch,
   BatchSplitter,
   encodeLeftOut,
   encodePosition,
-  eventsOf,
+  Incarnations,
   joined,
+  labelledEventsOf,
   MAX_WRITERS,
   memoryOf,
   Position,
   QUESTION,
+  type Span,
   writerOf,
 } from "@meshwork/log";
 import {
@@ -31,12 +34,11 @@ import {
   type TopicRead,
 } from "@meshwork/protocol";
 import {
-  ALL_INCARNATIONS,
   adoptIncarnations,
   adoptIncarnationsOf,
   type Channel,
   encodeHas,
-  NAMED_INCARNATIONS,
+  encodeWithLineages,
   sendSeen,
 } from "./channel.js";
 import { GrowthBudget } from "./growth-budget.js";
@@ -141,12 +143,12 @@ export class TopicServer {
     const mayGrow = this.#growth.forStream(from);
     adoptIncarnations(log, theirs, () => mayGrow("incarnation"));
     let mayWaitMs = 0;
-    const confirm = (incarnations?: number) => {
+    const confirm = (writerHas?: Position) => {
       const before = mayWaitMs;
       mayWaitMs = this.#liveReaders > 0 ? 0 : MAY_WAIT_MS;
       // If events may wait at their writer, they need not wake this node either. Only a question does.
       if (mayWaitMs !== before) channel.wakeOnlyFor?.(mayWaitMs === 0 ? undefined : QUESTION.readUInt32BE());
-      const { position, deleted } = encodeHas(log, writer, incarnations);
+      const { position, deleted } = encodeHas(log, writer, writerHas);
       return sendSeen(channel, deleted === undefined ? { position, mayWaitMs } : { position, deleted, mayWaitMs });
     };
     const hurry = () => void confirm()?.catch(() => {});
@@ -154,7 +156,7 @@ export class TopicServer {
     this.#writers.add(hurry);
     this.#channels.add(channel);
     try {
-      await confirm(NAMED_INCARNATIONS);
+      await confirm(theirs);
       let refusal: unknown;
       /**
        * Chunks are numbered as they arrive. All chunks up to the number `wanted` are urgent, including those that have
@@ -265,7 +267,7 @@ export class TopicServer {
   ): Promise<void> {
     const { topic: _, after, live, isKeeper, looks, key, client: __, ...since } = request;
     const isWanted = wantedBy(key);
-    const beginning = { ...since, isWanted, signal, share };
+    const beginning = { ...since, key, signal, share };
     const { log } = this.#replicator.options;
     share?.checkOpen();
     const position = log.admit(after, log.seen.incarnations);
@@ -275,7 +277,7 @@ export class TopicServer {
     const skipped = isPartial ? await log.leftOut(beginning) : undefined;
     if (skipped !== undefined) position.merge(skipped);
     await share?.turn();
-    const has = isKeeper ? encodeHas(log) : { position: encodePosition(log.seen) };
+    const has = isKeeper ? encodeHas(log, undefined, position) : { position: encodePosition(log.seen) };
     await sendSeen(channel, {
       ...has,
       ...(dropped !== undefined && { dropped }),
@@ -285,13 +287,13 @@ export class TopicServer {
     const { onStart, onFile = () => {}, onSent } = isKeeper || looks ? {} : hooks;
     onStart?.(position);
     const clarify = (writer: string) => this.#replicator.clarify(position, writer, signal);
-    const leftOut = new LeftOut();
+    const leftOut = new LeftOut(log.seen.incarnations);
     const send = async (parts: readonly Uint8Array[]) => {
       const isFull = channel.write(joined(parts));
       if (isFull !== undefined) await isFull;
     };
     const sendWanted = async (found: readonly Batch[], isWanted: (event: Uint8Array) => boolean) => {
-      for (let at = 0; at < found.length; at += SLICE_BATCHES) {
+      for (let at = 0; at === 0 || at < found.length; at += SLICE_BATCHES) {
         const batches = leftOut.without(found.slice(at, at + SLICE_BATCHES), isWanted);
         const parts = batches.map(({ bytes }) => bytes);
         if (leftOut.isDue) parts.unshift(leftOut.take());
@@ -299,7 +301,8 @@ export class TopicServer {
         if (batches.length > 0) onSent?.(batches);
       }
     };
-    for await (const found of log.read(position, { live, signal, clarify, onFile, share })) {
+    const onSkipped = (events: readonly Span[], bytes: number) => leftOut.add(events, bytes);
+    for await (const found of log.read(position, { live, signal, clarify, onFile, share, key, onSkipped })) {
       if (isWanted !== undefined) await sendWanted(found, isWanted);
       else if (found.length > 0) {
         await send(found.map(({ bytes }) => bytes));
@@ -321,7 +324,7 @@ export class TopicServer {
   incarnations(body: Uint8Array): Uint8Array {
     const { log } = this.#replicator.options;
     const [writer = ""] = log.admit(decodeTopicGive(body).starts).writers;
-    return encodePosition(log.seen.onlyWriter(writer), ALL_INCARNATIONS);
+    return encodeWithLineages(log.seen.onlyWriter(writer));
   }
 }
 
@@ -329,7 +332,7 @@ export class TopicServer {
  * Returns a test for whether an event matches the key filter. Without a filter it returns undefined: all events are
  * wanted.
  */
-export function wantedBy(key: string | undefined): ((event: Uint8Array) => boolean) | undefined {
+function wantedBy(key: string | undefined): ((event: Uint8Array) => boolean) | undefined {
   if (key === undefined) return undefined;
   const matches = keyMatcher(key);
   return (event) => matches(keyOf(event));
@@ -340,16 +343,24 @@ export function wantedBy(key: string | undefined): ((event: Uint8Array) => boole
  * its signature covers all of its events.
  */
 class LeftOut {
-  #events = new Position();
   bytes = 0;
+  readonly #known: Incarnations;
+  #events: Position;
+
+  constructor(known: Incarnations) {
+    this.#known = known;
+    this.#events = new Position(new Incarnations(known));
+  }
+
+  add(events: readonly Span[], bytes: number): void {
+    for (const span of events) addSpan(this.#events, span);
+    this.bytes += bytes;
+  }
 
   without(batches: readonly Batch[], isWanted: (event: Uint8Array) => boolean): Batch[] {
     return batches.filter((batch) => {
-      if (eventsOf(batch).some(isWanted)) return true;
-      const { writer, incarnation, origin, first, last } = batch;
-      this.#events.incarnations.learn(writer, incarnation, origin);
-      this.#events.add(writer, incarnation, first, last);
-      this.bytes += batch.bytes.length;
+      if (labelledEventsOf(batch).some(isWanted)) return true;
+      this.add([batch], batch.bytes.length);
       return false;
     });
   }
@@ -360,7 +371,7 @@ class LeftOut {
 
   take(): Buffer {
     const message = encodeLeftOut(this.#events);
-    this.#events = new Position();
+    this.#events = new Position(new Incarnations(this.#known));
     this.bytes = 0;
     return message;
   }

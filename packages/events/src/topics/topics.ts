@@ -7,6 +7,7 @@
  * Owner: Events, which ends it with `close`.
  */
 
+import { IndexCache } from "@meshwork/log";
 import { type MeshError, setNewest } from "@meshwork/protocol";
 import type { KeepLimits } from "../api/types.js";
 import type { EventsHost } from "../host.js";
@@ -74,6 +75,7 @@ export class Topics {
   readonly programs: ProgramEvents;
   readonly intake: CompanionIntake;
   readonly #linked: LinkedTopics;
+  readonly #indexCache = new IndexCache();
   readonly #parts: TopicParts;
   /** Caches topics of the node's own mesh by name, because every append needs one. */
   readonly #handles = new Map<string, Topic>();
@@ -109,6 +111,7 @@ export class Topics {
     const keepers = new Keepers(host, rights, (name) => void this.#keepersChanged(name));
     const context: ReplicaContext = {
       ...{ host, kept, realms, rules, family, passes, folders, keepers, fileBytes },
+      indexCache: this.#indexCache,
       ownBytes: ownBytesOn(host.diskAt("")),
       receiverOf: (key, keeper) => receivers.forKeeper(key, keeper),
       onOwnEventsRestored: (key) => replicas.ownEventsRestored(key),
@@ -256,6 +259,7 @@ export class Topics {
     const { opened } = this.replicas;
     return {
       topicLogs: opened.length,
+      topicIndexBytes: this.#indexCache.bytes,
       topicClaims: this.claims.size,
       topicHeldBytes: this.host.shares.pool("memory").taken,
       topicReadings: this.readings.size,

@@ -19,7 +19,7 @@
  * The signature covers the topic and the hash.
  */
 import { hash as digest } from "node:crypto";
-import { DecodeError, type Verify } from "@meshwork/protocol";
+import { DecodeError, FIRST_LABEL_BYTE, type Verify } from "@meshwork/protocol";
 import type { Origin } from "../positions/incarnations.js";
 import { Position } from "../positions/position.js";
 import {
@@ -208,6 +208,17 @@ export function eventsOf({ bytes, first, last, skipped = 0 }: Batch): Buffer[] {
     const length = bytes.readUInt32BE(at);
     if (n >= first) events.push(new BufferView(buffer, byteOffset + at + LENGTH_BYTES, length));
     at += LENGTH_BYTES + length;
+  }
+  return events;
+}
+
+/** Returns the events of a whole batch that may have labels. It creates no object for the other events. */
+export function labelledEventsOf({ bytes }: Batch): Buffer[] {
+  const events: Buffer[] = [];
+  for (let at = HEAD_BYTES + LENGTH_BYTES, length = 0; at < bytes.length; at += length + LENGTH_BYTES) {
+    length = bytes.readUInt32BE(at - LENGTH_BYTES);
+    if (length > 0 && bytes[at] === FIRST_LABEL_BYTE)
+      events.push(new BufferView(bytes.buffer, bytes.byteOffset + at, length));
   }
   return events;
 }

@@ -29,6 +29,16 @@ export interface DiskFile {
   close(): Promise<void>;
 }
 
+/** Opens a file, runs `work` with it, and closes it again. */
+export async function withFile<T>(disk: Pick<Disk, "open">, name: string, work: (file: DiskFile) => Promise<T>) {
+  const file = await disk.open(name);
+  try {
+    return await work(file);
+  } finally {
+    await file.close();
+  }
+}
+
 /**
  * With this flag, Linux syncs as part of each write. A separate sync call would need another trip through the thread
  * pool, which takes 80 µs. On macOS, the flag does not flush the data to the physical disk.

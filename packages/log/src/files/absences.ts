@@ -50,7 +50,7 @@ export class Absences {
       if (!names.includes(name)) return undefined;
       const file = await disk.open(name);
       try {
-        return (await readFileHead(file))?.before;
+        return (await readFileHead(file, disk.known))?.before;
       } finally {
         await file.close();
       }

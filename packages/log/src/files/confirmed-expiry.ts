@@ -6,6 +6,7 @@
  * 2. The events are too old by this node's clock, and the keeper has deleted them. Without this condition, a writer
  *    that has fallen silent would keep its last events for ever.
  */
+import type { Indexes } from "../indexes/indexes.js";
 import { Incarnations } from "../positions/incarnations.js";
 import type { Position } from "../positions/position.js";
 import type { Snapshot } from "./losses.js";
@@ -29,6 +30,7 @@ interface Ages {
 /** Counts the oldest files that may go. `endsLastFile` means that the log should begin a new file. */
 export async function countExpired(
   { disk, files, seen }: Snapshot,
+  indexes: Indexes,
   { maxAgeMs, nowMs, newestMs }: Ages,
   confirmed: Confirmed,
 ): Promise<{ readonly count: number; readonly endsLastFile: boolean }> {
@@ -37,7 +39,7 @@ export async function countExpired(
   const ageOf = (timeMs: number) => Math.min(nowMs, newestMs) - timeMs;
   let count = 0;
   for (const [index, file] of files.entries()) {
-    const times = await timesOf(disk, file, nowMs);
+    const times = await timesOf({ disk, indexes }, file, nowMs);
     const isOld =
       // A file that has only events from the future goes together with a later file.
       times === undefined ||

@@ -1,4 +1,5 @@
 /** One file of a log consists of a head, followed by batches. */
+
 import { createHash } from "node:crypto";
 import { DecodeError } from "@meshwork/protocol";
 import {
@@ -11,6 +12,7 @@ import {
   MAX_BATCH_BYTES,
 } from "../batches/batch.js";
 import type { Disk, DiskFile } from "../disk/disk.js";
+import type { Incarnations } from "../positions/incarnations.js";
 import type { Position } from "../positions/position.js";
 import { decodePosition, encodePosition } from "../positions/position-text.js";
 import { MAX_BUFFERED_SUMS, SignatureSums, SumsWriter, sumsOf } from "./signature-sums.js";
@@ -38,6 +40,8 @@ export interface Damage {
 
 /** The operations that a log needs to read its files. */
 export interface LogDisk extends Pick<Disk, "open"> {
+  /** The incarnations of the log. The positions in heads use them, so that they need no copies of their own. */
+  readonly known?: Incarnations | undefined;
   /** Verifies a signature that does not match its checksum, because either of the two may be the damaged one. */
   readonly isSigned?: ((batch: Batch) => boolean) | undefined;
   /** Replaces a damaged signature if this node wrote the batch. Returns undefined for a batch of another node. */
@@ -58,36 +62,45 @@ export class OpenLogFile {
   readonly #disk: LogDisk;
   readonly #name: string;
   readonly #file: DiskFile;
-  /** Undefined if the head is damaged. */
+  /** Undefined if the head is damaged, or was not read. */
   readonly head: FileHead | undefined;
-  #sums: Promise<SignatureSums | undefined> | undefined;
+  /** The offset of the first batch. */
+  readonly firstBatchAt: number;
+  #sums: SignatureSums | undefined;
+  /** `#sums` covers the batches from this offset on. */
+  #sumsFrom = Number.POSITIVE_INFINITY;
 
-  private constructor(disk: LogDisk, name: string, file: DiskFile, head: FileHead | undefined) {
+  private constructor(disk: LogDisk, name: string, file: DiskFile, head: FileHead | number | undefined) {
     this.#disk = disk;
     this.#name = name;
     this.#file = file;
-    this.head = head;
+    this.head = typeof head === "number" ? undefined : head;
+    this.firstBatchAt = typeof head === "number" ? head : (head?.length ?? 0);
   }
 
-  static async open(disk: LogDisk, name: string): Promise<OpenLogFile> {
+  /** A head can have megabytes. It is not read if the caller knows at which offset its batches begin. */
+  static async open(disk: LogDisk, name: string, firstBatchAt?: number): Promise<OpenLogFile> {
     const file = await disk.open(name);
     try {
-      return new OpenLogFile(disk, name, file, await readFileHead(file));
+      return new OpenLogFile(disk, name, file, firstBatchAt ?? (await readFileHead(file, disk.known)));
     } catch (error) {
       await file.close();
       throw error;
     }
   }
 
-  /** The offset of the first batch. */
-  get firstBatchAt(): number {
-    return this.head?.length ?? 0;
-  }
-
   /** Reads some batches, beginning at the offset `at`. Reads nothing at or after the offset `end`. */
   async read(at: number, end: number, pace?: ChunkPace): Promise<ReadBatches> {
-    this.#sums ??= SignatureSums.read(this.#disk, this.#name);
-    const sums = await this.#sums;
+    if (at < this.#sumsFrom) {
+      this.#sums = await SignatureSums.read(this.#disk, this.#name, async () => {
+        const size = await this.#file.size();
+        // A search that goes backwards would read the checksums again for each of its steps.
+        this.#sumsFrom = Number.isFinite(this.#sumsFrom) ? at - 3 * (size - at) : at;
+        return size - this.#sumsFrom;
+      });
+      if (this.#sums === undefined) this.#sumsFrom = 0;
+    }
+    const sums = this.#sums;
     // The hash of a batch does not cover its signature.
     const validate = (offset: number, batch: Batch) =>
       sums?.isDamaged(offset, batch) === true && this.#disk.isSigned?.(batch) !== true
@@ -122,10 +135,6 @@ export class OpenLogFile {
 
   size(): Promise<number> {
     return this.#file.size();
-  }
-
-  modifiedMs(): Promise<number> {
-    return this.#file.modifiedMs();
   }
 
   async truncate(size: number): Promise<void> {
@@ -189,10 +198,12 @@ async function dropForeignSums(disk: Disk, name: string): Promise<SignatureSums 
 export async function completeSums(disk: Disk & LogDisk, name: string): Promise<void> {
   const lastAt = (await dropForeignSums(disk, name))?.lastAt ?? -1;
   const added: [number, Batch][] = [];
-  await withLogFile(disk, name, async (file) => {
-    const take = (batch: Batch, at: number) => void (at > lastAt && added.push([at, batch]));
-    await file.readAll(await file.size(), take, Math.max(file.firstBatchAt, lastAt));
-  });
+  const file = await OpenLogFile.open(disk, name, lastAt < 0 ? undefined : lastAt);
+  try {
+    await file.readAll(await file.size(), (batch, at) => void (at > lastAt && added.push([at, batch])));
+  } finally {
+    await file.close();
+  }
   const writer = new SumsWriter(disk, name);
   for (const [index, [at, batch]] of added.entries())
     writer.add(at, batch, index < added.length - MAX_BUFFERED_SUMS || disk.isSigned?.(batch) !== false);
@@ -211,7 +222,7 @@ interface FileHead {
 
 /**
  * Encodes the head with which each file of a log begins. The head lists the events that the log had seen before this
- * file, so recovery and readers need no index.
+ * file, so recovery needs no earlier file.
  *
  *   offset  bytes  field
  *        0      4  marker
@@ -230,7 +241,7 @@ export function encodeFileHead(before: Position): Buffer {
 }
 
 /** Returns undefined if the head is incomplete or damaged. */
-export async function readFileHead(file: DiskFile): Promise<FileHead | undefined> {
+export async function readFileHead(file: DiskFile, known?: Incarnations): Promise<FileHead | undefined> {
   const fixed = await file.read(0, FIXED_BYTES);
   if (fixed.length < FIXED_BYTES || !fixed.subarray(0, 4).equals(MARKER)) return undefined;
   const length = fixed.readUInt32BE(4);
@@ -238,7 +249,7 @@ export async function readFileHead(file: DiskFile): Promise<FileHead | undefined
   const position = await file.read(FIXED_BYTES, length - FIXED_BYTES);
   if (!hashOf(position).equals(fixed.subarray(8))) return undefined;
   try {
-    return { before: decodePosition(position, undefined, true), length };
+    return { before: decodePosition(position, known, true), length };
   } catch (error) {
     if (error instanceof DecodeError) return undefined;
     throw error;

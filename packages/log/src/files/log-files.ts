@@ -8,6 +8,8 @@
 import { invariant } from "@meshwork/protocol";
 import { type Batch, joined } from "../batches/batch.js";
 import type { Disk, DiskFile } from "../disk/disk.js";
+import type { IndexCache } from "../indexes/index-cache.js";
+import { Indexes, indexHeadOf } from "../indexes/indexes.js";
 import { Incarnations } from "../positions/incarnations.js";
 import { Position } from "../positions/position.js";
 import type { Clock } from "../time/clock.js";
@@ -28,6 +30,9 @@ const CHECK_MS = 1_000;
 export interface LogFilesOptions {
   readonly disk: Disk & LogDisk;
   readonly maxFileBytes: number;
+  /** An index describes its file in blocks of this size. */
+  readonly indexBlockBytes: number;
+  readonly indexCache: IndexCache;
   /** Which events of other nodes this node keeps. Undefined for a node that only writes. */
   readonly keeps: "everything" | "within limits" | undefined;
   readonly now: () => number;
@@ -39,7 +44,8 @@ export interface LogFilesOptions {
 export class LogFiles {
   readonly #options: LogFilesOptions;
   /** The events that are or were on this disk. */
-  readonly seen = new Position();
+  readonly seen: Position;
+  readonly indexes: Indexes;
   #files: LogFile[] = [];
   /** The last file, open for writing. Undefined while the log has no file that it can append to. */
   #current: DiskFile | undefined;
@@ -64,7 +70,10 @@ export class LogFiles {
   #checkedAtMs: number;
 
   private constructor(options: LogFilesOptions) {
+    const { disk, indexBlockBytes: blockBytes, indexCache: cache } = options;
     this.#options = options;
+    this.seen = new Position(disk.known);
+    this.indexes = new Indexes({ disk, blockBytes, cache, onDamage: (damage) => this.report(damage) });
     this.#checkedAtMs = options.clock.nowMs();
   }
 
@@ -77,7 +86,13 @@ export class LogFiles {
     await log.#removeReplaced().catch(() => {});
     const last = current.at(-1);
     if (last !== undefined) await completeSums(disk, last);
-    const { files, canContinue, damage, incomplete, newestMs } = await recover(disk, log.seen, options.now());
+    const { files, canContinue, damage, incomplete, newestMs } = await recover(
+      disk,
+      log.seen,
+      log.indexes,
+      options.now(),
+    );
+    await log.indexes.removeOrphans(files);
     log.#files = files;
     log.#newestMs = newestMs;
     log.#absences = await Absences.read(disk, files);
@@ -94,6 +109,8 @@ export class LogFiles {
     }
     for (const each of damage) log.report(each);
     for (const file of incomplete) log.report({ file, at: 0, bytes: 0 }, true);
+    // A box that is switched off without a warning never closes its logs.
+    if (damage.length === 0) log.indexes.checkpoint();
     return log;
   }
 
@@ -165,6 +182,7 @@ export class LogFiles {
     let at = entry.size;
     for (const batch of batches) {
       this.#sums?.add(at, batch);
+      this.indexes.add(batch, at);
       at += batch.bytes.length;
     }
     entry.size = newest.read.next;
@@ -178,7 +196,9 @@ export class LogFiles {
 
   /** The last file, or undefined if it cannot take more batches. */
   get #ready(): DiskFile | undefined {
-    const isFull = this.#beginsFile || (this.#files.at(-1)?.size ?? 0) >= this.#options.maxFileBytes;
+    const [size, { maxFileBytes }] = [this.#files.at(-1)?.size ?? 0, this.#options];
+    // After many restarts of writers, the head alone can be larger than a small file.
+    const isFull = this.#beginsFile || (size >= maxFileBytes && size >= 2 * this.indexes.headBytes);
     return isFull ? undefined : this.#current;
   }
 
@@ -189,11 +209,14 @@ export class LogFiles {
     const last = this.#files.at(-1);
     await this.#finish();
     if (last === undefined) await this.#absences.begin();
+    else this.indexes.seal(last.size);
     const name = nextName(last?.name);
     const head = encodeFileHead(this.seen);
+    const indexHead = indexHeadOf(this.seen, head.length);
     this.#current = await disk.create(name, head);
     // Checksums may be left over from a file of the same name that somebody has deleted.
     await disk.remove(sumsOf(name)).catch(() => {});
+    this.indexes.begin(name, indexHead);
     this.#sums = new SumsWriter(disk, name);
     this.#files.push({ name, size: head.length });
     this.#beginsFile = false;
@@ -249,7 +272,10 @@ export class LogFiles {
       // An earlier scan of this file has already reported the events that do not count as seen.
       const lost = isKnown ? all.sharedWith(snapshot.seen) : all;
       this.#scanned.add(file);
-      if (lost.count > 0) await this.#exclusively(() => this.#lose(lost));
+      if (lost.count === 0) return lost;
+      await this.#exclusively(() => this.#lose(lost));
+      // The index would count the lost events among the last ones. The log may have written the file until now.
+      if (this.#files.at(-1)?.name !== file) void this.indexes.remove(file);
       return lost;
     };
     // The scan can fail, because the file may be deleted in the meantime.
@@ -295,7 +321,10 @@ export class LogFiles {
       this.#current = again;
     }
     this.#files = this.#files.filter((file) => !gone.includes(file));
-    for (const { name, size } of gone) this.report({ file: name, at: 0, bytes: size });
+    for (const { name, size } of gone) {
+      void this.indexes.remove(name);
+      this.report({ file: name, at: 0, bytes: size });
+    }
   }
 
   /** Reads all files and resolves with the damage found. By then, the destroyed events count as missing. */
@@ -352,13 +381,12 @@ export class LogFiles {
   }
 
   async #expire(maxAgeMs: number): Promise<void> {
-    const { disk, now } = this.#options;
-    const nowMs = now();
+    const nowMs = this.#options.now();
     const ageOf = (timeMs: number) => Math.min(nowMs, this.#newestMs) - timeMs;
     let expired = 0;
     let hasYoungFile = false;
     for (const [index, file] of this.#files.slice(0, -1).entries()) {
-      const times = await timesOf(disk, file, nowMs);
+      const times = await timesOf(this, file, nowMs);
       if (times === undefined) continue;
       hasYoungFile = ageOf(times.newestMs) <= maxAgeMs;
       if (hasYoungFile) break;
@@ -370,7 +398,7 @@ export class LogFiles {
     // a full disk has left, must not prevent that.
     const last = this.#files.at(-1);
     if (last === undefined || hasYoungFile) return;
-    const times = await timesOf(disk, last, nowMs);
+    const times = await timesOf(this, last, nowMs);
     if (times !== undefined && ageOf(times.oldestMs) > maxAgeMs / 2) this.#beginsFile = true;
   }
 
@@ -380,7 +408,7 @@ export class LogFiles {
       const { disk, now } = this.#options;
       const log = snapshotOf(disk, this.#files, this.seen);
       const ages = { maxAgeMs, nowMs: now(), newestMs: this.#newestMs };
-      const { count, endsLastFile } = await countExpired(log, ages, confirmed);
+      const { count, endsLastFile } = await countExpired(log, this.indexes, ages, confirmed);
       if (endsLastFile) await this.#exclusively(() => this.#beginFileAfter(log.files.at(-1)!));
       for (const { name, size } of log.files.slice(0, count)) {
         const [oldest, next] = this.#files;
@@ -471,6 +499,7 @@ export class LogFiles {
       await removeLogFile(this.#options.disk, name).catch((error) => {
         if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
       });
+      void this.indexes.remove(name);
       this.#replaced.shift();
     }
   }
@@ -479,6 +508,7 @@ export class LogFiles {
     // Remove the file from the list first, so that readers no longer try to open it.
     const [file, ...left] = this.#files;
     this.#files = left;
+    void this.indexes.remove(file!.name);
     await this.#absences.deleteOldest(file!, left);
   }
 
@@ -487,6 +517,9 @@ export class LogFiles {
     await this.#deleting;
     await this.#repair;
     await this.#exclusively(() => this.#finish());
+    await this.indexes.close();
+    // An index that was being built may have found damage.
+    await this.#repair;
   }
 }
 

@@ -19,7 +19,7 @@ export interface Snapshot {
 }
 
 export function snapshotOf(disk: LogDisk, files: readonly LogFile[], seen: Position): Snapshot {
-  return { disk, files: files.map((file) => ({ ...file })), seen: seen.rebasedOn(new Incarnations()) };
+  return { disk, files: files.map((file) => ({ ...file })), seen: seen.rebasedOn(new Incarnations(disk.known)) };
 }
 
 /**

@@ -1,19 +1,15 @@
 /** Reads a log from a position, in the order in which its events arrived. */
 
-import { type Batch, eventsOf } from "../batches/batch.js";
+import type { Batch } from "../batches/batch.js";
+import type { Indexes } from "../indexes/indexes.js";
+import { hashOfFilter } from "../indexes/key-hashes.js";
+import type { Span } from "../indexes/spans.js";
 import type { Position } from "../positions/position.js";
 import { sequenceOf } from "./file-names.js";
-import {
-  type ChunkPace,
-  type Damage,
-  type LogDisk,
-  type LogFile,
-  OpenLogFile,
-  type ReadBatches,
-  withLogFile,
-} from "./log-file.js";
+import { type FilePart, KeySkips } from "./key-skips.js";
+import { type Damage, type LogDisk, type LogFile, OpenLogFile, type ReadBatches } from "./log-file.js";
 import { type Pacing, ReadPace } from "./read-pace.js";
-import { beforeOldest } from "./recovery.js";
+import { type Place, seek } from "./seek.js";
 
 export interface ReadOptions extends Pacing {
   /** If true, the read waits for further events instead of ending. */
@@ -26,6 +22,12 @@ export interface ReadOptions extends Pacing {
    * incarnation, the reader may get duplicates, but loses no event.
    */
   readonly clarify?: (writer: string) => Promise<void>;
+  /**
+   * The read may skip events whose keys do not match this filter. It adds them to the position, passes them to
+   * `onSkipped`, and yields an empty list. The caller still has to filter the batches that it gets.
+   */
+  readonly key?: string | undefined;
+  readonly onSkipped?: (events: readonly Span[], bytes: number) => void;
   /** Called with the name of each file before the file's events are read. */
   readonly onFile?: (name: string) => void;
   /**
@@ -43,6 +45,7 @@ export interface ReadOffset {
 export interface LogSource {
   disk(): LogDisk;
   files(): readonly LogFile[];
+  indexes(): Indexes;
   /** Returns the events that are on this disk now. */
   held(): Position;
   isClosed(): boolean;
@@ -97,20 +100,10 @@ class Changes {
  */
 export async function* readLog(source: LogSource, position: Position, options: ReadOptions): AsyncGenerator<Batch[]> {
   const { live = false, signal, unsynced = false, offset = {} } = options;
-  const clarified = new Set<string>();
+  const indexes = source.indexes();
+  const hash = hashOfFilter(options.key);
   const isOver = () => source.isClosed() || signal?.aborted === true;
-  /** One call for each writer is enough, because events from this log never make a position unclear. */
-  const clarify = async (writer: string) => {
-    clarified.add(writer);
-    if (!position.isClear(writer)) await options.clarify?.(writer);
-  };
-  const isNew = ({ writer, incarnation, origin, first, last }: Batch) => {
-    if (position.incarnations.originOf(writer, incarnation) === undefined)
-      position.incarnations.learn(writer, incarnation, origin);
-    if (position.missing(writer, incarnation, first, last).length === 0) return false;
-    position.add(writer, incarnation, first, last);
-    return true;
-  };
+  const progress = new Progress(source, position, options);
   const pace = new ReadPace(options);
   const newIn = async (read: ReadBatches, name: string, at: number) => {
     const turn = pace.afterChunk(read.batches);
@@ -118,41 +111,37 @@ export async function* readLog(source: LogSource, position: Position, options: R
     if (read.damagedBytes > 0) source.report({ file: name, at, bytes: read.damagedBytes });
     offset.file = name;
     offset.at = at;
-    const batches: Batch[] = [];
-    for (const batch of read.batches) {
-      const { writer } = batch;
-      if (!clarified.has(writer)) await clarify(writer);
-      if (isNew(batch)) batches.push(batch);
-    }
-    return { batches, next: read.next };
+    return { batches: await progress.add(read.batches, read.next - at), next: read.next };
   };
-  let entry =
-    source.files().find((file) => file.name === offset.file) ?? (await firstUnread(source, position, options));
+  const resumed = source.files().find((file) => file.name === offset.file);
+  let place = resumed ? { file: resumed, at: offset.at || undefined } : await progress.firstUnread();
   let gone: LogFile | undefined;
   const changes = new Changes(source, signal);
+  // Files may have been deleted in the meantime, so the next one is found by its sequence number.
+  const placeFrom = (isNext: (sequence: string) => boolean): Place | undefined => {
+    const file = source.files().find(({ name }) => isNext(sequenceOf(name)));
+    return file && { file, at: undefined };
+  };
   try {
     while (!isOver()) {
-      if (entry === undefined) {
+      if (place === undefined) {
         if (!live) return;
-        await changes.next();
-        entry = source.files()[0];
+        if (source.files().length === 0) await changes.next();
+        place = placeFrom(() => true);
         continue;
       }
+      const entry: LogFile = place.file;
       const { name } = entry;
+      const skips = hash === undefined ? undefined : new KeySkips(indexes, entry, hash);
+      let at: number | undefined = place.at ?? (await indexes.known(entry))?.firstBatchAt;
+      let file: OpenLogFile | undefined;
+      let batches: Batch[];
       options.onFile?.(name);
-      const file = await OpenLogFile.open(source.disk(), name).catch(async (error: unknown) => {
-        if (!source.files().includes(entry!)) return;
-        if ((error as NodeJS.ErrnoException).code !== "ENOENT" || gone === entry) throw error;
-        gone = entry;
-        await source.checkFiles();
-      });
-      if (file === undefined) {
-        entry = source.files().find((each) => sequenceOf(each.name) >= sequenceOf(name));
-        continue;
-      }
+      place = undefined;
       try {
-        let at = (offset.file === name && offset.at) || file.firstBatchAt;
-        let batches: Batch[];
+        // A reader of some keys skips most files without opening them.
+        if (at === undefined || skips === undefined) file = await OpenLogFile.open(source.disk(), name, at);
+        at ??= file!.firstBatchAt;
         while (!isOver()) {
           const { newest, size } = entry;
           const isInMemory = newest?.at === at && (unsynced || newest.read.next <= size);
@@ -166,17 +155,50 @@ export async function* readLog(source: LogSource, position: Position, options: R
             else await changes.next();
             continue;
           }
+          if (!isInMemory && progress.shouldSeek) {
+            const ahead: Place | undefined = await progress.firstUnread();
+            if (ahead?.file === entry) at = Math.max(at, ahead.at ?? 0);
+            else if (ahead !== undefined && sequenceOf(ahead.file.name) > sequenceOf(name)) place = ahead;
+            if (place !== undefined) break;
+            continue;
+          }
+          const part: FilePart = isInMemory || skips === undefined ? { end: size } : await skips.from(at);
+          if (part.spans !== undefined) {
+            await pace.turn();
+            const skipped = await progress.add(part.spans, part.end - at);
+            if (skipped.length > 0) options.onSkipped?.(skipped, part.end - at);
+            at = part.end;
+            batches = [];
+            if (skipped.length > 0) yield batches;
+            continue;
+          }
           if (isInMemory) pace.release();
-          else if (options.share !== undefined) await pace.beforeChunk(size - at);
+          else {
+            file ??= await OpenLogFile.open(source.disk(), name, at);
+            if (options.share !== undefined) await pace.beforeChunk(size - at);
+          }
           if (isOver()) return;
-          ({ batches, next: at } = await newIn(isInMemory ? newest.read : await file.read(at, size, pace), name, at));
+          ({ batches, next: at } = await newIn(
+            isInMemory ? newest.read : await file!.read(at, part.end, pace),
+            name,
+            at,
+          ));
           if (batches.length > 0) yield batches;
         }
+      } catch (error) {
+        if (isOver()) return;
+        if (source.files().includes(entry)) {
+          if ((error as NodeJS.ErrnoException).code !== "ENOENT" || gone === entry) throw error;
+          gone = entry;
+          await source.checkFiles();
+        } else if (file !== undefined && (error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
+        // A compaction gives its new files the sequence numbers of old ones.
+        place = placeFrom((sequence) => sequence >= sequenceOf(name));
+        continue;
       } finally {
-        await file.close();
-        // Find the next file by its sequence number, because files may have been deleted in the meantime.
-        entry = source.files().find((each) => sequenceOf(each.name) > sequenceOf(name));
+        await file?.close();
       }
+      place ??= placeFrom((sequence) => sequence > sequenceOf(name));
     }
   } finally {
     pace.release();
@@ -184,121 +206,54 @@ export async function* readLog(source: LogSource, position: Position, options: R
   }
 }
 
-/**
- * Returns the file in which a reader begins: the last file such that the reader has all earlier events that this log
- * still holds. Uses binary search, because a keeper can have thousands of files.
- */
-async function firstUnread(source: LogSource, position: Position, { share }: Pacing): Promise<LogFile | undefined> {
-  const candidates = [...source.files()];
-  if (candidates.length < 2) return candidates[0];
-  const held = source.held();
-  // Only events that the log still holds matter. The reader cannot get any other events here.
-  const hasRead = (before: Position) => position.contains(before.sharedWith(held));
-  let low = 0;
-  let high = candidates.length - 1;
-  while (low < high) {
-    const middle = Math.ceil((low + high) / 2);
-    const before = await headOf(source, candidates[middle]!.name);
-    await share?.turn();
-    if (before !== undefined && hasRead(before)) low = middle;
-    else high = middle - 1;
+/** Adds what a read finds to its position, and notices when the read goes through events that its reader already has. */
+class Progress {
+  readonly #source: LogSource;
+  readonly #position: Position;
+  readonly #options: ReadOptions;
+  readonly #clarified = new Set<string>();
+  /** The bytes without new events since the last new event. */
+  #idleBytes = 0;
+  /** This amount doubles with each search, so that a reader with many gaps does not search after each of them. */
+  #seekAfterBytes: number;
+
+  constructor(source: LogSource, position: Position, options: ReadOptions) {
+    this.#source = source;
+    this.#position = position;
+    this.#options = options;
+    this.#seekAfterBytes = source.indexes().blockBytes / 2;
   }
-  return candidates[low];
-}
 
-/** Returns undefined if the file's head is damaged or the file was deleted. The reader then begins earlier. */
-function headOf(source: LogSource, name: string): Promise<Position | undefined> {
-  return withLogFile(source.disk(), name, async ({ head }) => head?.before).catch(() => undefined);
-}
-
-export interface Beginning extends Pacing {
-  /** The reader begins with the last events, and this is how many it wants. */
-  readonly last?: number | undefined;
-  /** The reader wants only events since this time, by their writers' clocks. The value is a Unix time in ms. */
-  readonly sinceMs?: number | undefined;
-  /** How long ago the program asked to read. Events that have arrived since then are never left out. */
-  readonly askedMsAgo?: number | undefined;
-  /** Only events that pass this filter count towards `last`. By default, all events count. */
-  readonly isWanted?: ((event: Uint8Array) => boolean) | undefined;
-  /** This signal aborts when the reader has gone. The search then ends with an error. */
-  readonly signal?: AbortSignal | undefined;
-}
-
-/** Writers' clocks may be ahead by this much. */
-const MAX_AHEAD_MS = 3_600_000;
-
-/**
- * Finds the beginning for a reader that wants only the last events, or only the events since a time. Returns the events
- * that the reader skips. The search goes from the newest file back to the oldest file that is needed. `seen` holds all
- * events in these files and before them.
- *
- * A laptop that was offline pushes old events late, so a file with only old events can follow a file with newer events.
- * A file without events since `sinceMs` therefore ends the search only if the file was also last written before that
- * time.
- */
-export async function leftOut(
-  disk: LogDisk,
-  files: readonly LogFile[],
-  beginning: Beginning,
-  seen: Position,
-): Promise<Position> {
-  const { last = Number.POSITIVE_INFINITY, sinceMs = 0, isWanted } = beginning;
-  const isNew = ({ timeMs }: Batch) => timeMs >= sinceMs;
-  const countOf = (batch: Batch) => (isWanted ? wantedIndexesOf(batch, isWanted).length : sizeOf(batch));
-  let wanted = 0;
-  let first = files.length;
-  for (let index = files.length - 1; index >= 0 && wanted < last; index--) {
-    let found = 0;
-    const { modifiedMs } = await readFile(disk, files[index]!, beginning, (batch) => {
-      if (isNew(batch)) found += countOf(batch);
-    });
-    wanted += found;
-    if (found > 0) first = index;
-    else if (modifiedMs < sinceMs - MAX_AHEAD_MS) break;
+  get shouldSeek(): boolean {
+    return this.#idleBytes >= this.#seekAfterBytes;
   }
-  if (first === files.length) return seen;
-  let surplus = Math.max(0, wanted - last);
-  const position = (await beforeOldest(disk, files.slice(first))).rebasedOn(seen.incarnations);
-  for (const file of files.slice(first)) {
-    await readFile(disk, file, beginning, (batch) => {
-      const { writer, incarnation } = batch;
-      let count = sizeOf(batch);
-      if (isNew(batch)) {
-        const wantedHere = countOf(batch);
-        if (surplus < wantedHere) count = isWanted ? wantedIndexesOf(batch, isWanted)[surplus]! : surplus;
-        surplus = Math.max(0, surplus - wantedHere);
-      }
-      const next = batch.first + count;
-      if (count > 0) position.add(writer, incarnation, batch.first, next - 1);
-      // The position can already contain the wanted rest of the batch, if the log once lost these events and pulled
-      // them again. Remove them from the position, so that the reader gets them.
-      const isLeftOut = next <= batch.last && position.missing(writer, incarnation, next, batch.last).length === 0;
-      if (isLeftOut) position.remove(writer, incarnation, next, batch.last);
-    });
+
+  firstUnread(): Promise<Place | undefined> | Place | undefined {
+    const source = this.#source;
+    const files = source.files();
+    this.#idleBytes = 0;
+    this.#seekAfterBytes *= 2;
+    if (this.#position.writerCount === 0) return files[0] && { file: files[0], at: undefined };
+    // Only events that the log still holds matter. The reader cannot get any other events here.
+    const unread = source.held().without(this.#position);
+    return seek({ disk: source.disk(), files, indexes: source.indexes() }, unread, this.#options);
   }
-  return position;
-}
 
-const sizeOf = ({ first, last }: Batch): number => last - first + 1;
-
-/** Returns the indexes of the wanted events within a batch. */
-const wantedIndexesOf = (batch: Batch, isWanted: (event: Uint8Array) => boolean): number[] =>
-  eventsOf(batch).flatMap((event, index) => (isWanted(event) ? [index] : []));
-
-/** Throws as soon as the signal of the read has aborted. */
-function readFile(disk: LogDisk, { name, size }: LogFile, pacing: Pacing, take: (batch: Batch) => void) {
-  const pace = new ReadPace(pacing);
-  const untilAborted: ChunkPace = {
-    beforeChunk: (bytes) => pace.beforeChunk(bytes).then(() => pacing.signal?.throwIfAborted()),
-    get chunkBytes() {
-      return pace.chunkBytes;
-    },
-    turn: () => pace.turn(),
-    afterChunk: (batches) => pace.afterChunk(batches),
-  };
-  pacing.signal?.throwIfAborted();
-  return withLogFile(disk, name, async (file) => {
-    await file.readAll(size, take, file.firstBatchAt, untilAborted).finally(() => pace.release());
-    return { before: file.head?.before, modifiedMs: await file.modifiedMs() };
-  });
+  /** Returns those of the batches or spans that have an event that the position has lacked. They take `bytes` in the log. */
+  async add<T extends Span>(found: readonly T[], bytes: number): Promise<T[]> {
+    const position = this.#position;
+    const added: T[] = [];
+    for (const each of found) {
+      const { writer, incarnation, origin, first, last } = each;
+      // One call for each writer is enough, because events from this log never make a position unclear.
+      if (!this.#clarified.has(writer) && this.#clarified.add(writer) && !position.isClear(writer))
+        await this.#options.clarify?.(writer);
+      if (!position.incarnations.knows(writer, incarnation)) position.incarnations.learn(writer, incarnation, origin);
+      if (position.missing(writer, incarnation, first, last).length === 0) continue;
+      position.add(writer, incarnation, first, last);
+      added.push(each);
+    }
+    this.#idleBytes = added.length > 0 ? 0 : this.#idleBytes + bytes;
+    return added;
+  }
 }

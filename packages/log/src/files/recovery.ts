@@ -1,16 +1,29 @@
 /**
  * Recovery finds out from the files alone which events a log has seen. It reads all batches only of the newest file
- * with an intact head and of the files after it. Normally that is a single file.
+ * with an intact head and of the files after it. Normally that is a single file, and the checkpoint of its index stands
+ * for all but its last blocks.
  *
  * An incomplete end of the last file is cut off, because its events were never confirmed. A bad batch that is followed
  * by an intact batch is damage. The intact batches stay, and the missing events become a gap, so that the node pulls
  * them from other nodes.
  */
-import { BATCH_MARKER, type Batch, batchLength, decodeBatch, MAX_BATCH_BYTES } from "../batches/batch.js";
-import type { Disk, DiskFile } from "../disk/disk.js";
+
+import {
+  BATCH_BYTES,
+  BATCH_MARKER,
+  type Batch,
+  batchLength,
+  decodeBatch,
+  HEAD_BYTES,
+  MAX_BATCH_BYTES,
+} from "../batches/batch.js";
+import { type Disk, type DiskFile, withFile } from "../disk/disk.js";
+import { type Indexes, indexHeadOf } from "../indexes/indexes.js";
+import { type Span, SpanList, spanDecoder } from "../indexes/spans.js";
 import { Position } from "../positions/position.js";
 import { logNames, nextName, sequenceOf } from "./file-names.js";
 import { type Damage, type LogDisk, type LogFile, OpenLogFile, readFileHead, withLogFile } from "./log-file.js";
+import type { IndexedLog } from "./seek.js";
 
 export interface Recovered {
   readonly files: LogFile[];
@@ -23,10 +36,11 @@ export interface Recovered {
   readonly newestMs: number;
 }
 
-/** Adds the events that the log has seen to `seen`, which must be empty. */
+/** Adds the events that the log has seen to `seen`, which must be empty. Begins the index of the last file. */
 export async function recover(
   disk: LogDisk & Pick<Disk, "list" | "remove">,
   seen: Position,
+  indexes: Indexes,
   nowMs: number,
 ): Promise<Recovered> {
   const { current: names } = await logNames(disk);
@@ -34,34 +48,47 @@ export async function recover(
   const files: LogFile[] = [];
   const damage: Damage[] = [];
   const incomplete: string[] = [];
-  let canContinue = false;
+  const canContinue = newest.head !== undefined && newest.index === names.length - 1;
   let newestMs = 0;
-  const take = (batch: Batch) => {
+  const noteTime = (timeMs: number) => {
+    if (timeMs <= nowMs) newestMs = Math.max(newestMs, timeMs);
+  };
+  const take = (batch: Batch, at: number) => {
     recordBatch(seen, batch);
-    if (batch.timeMs <= nowMs) newestMs = Math.max(newestMs, batch.timeMs);
+    indexes.add(batch, at);
+    noteTime(batch.timeMs);
+  };
+  /** Resolves with the offset up to which the checkpoint covers the file. */
+  const resume = async (name: string, size: number) => {
+    const checkpoint = await indexes.checkpointOf(name, size);
+    indexes.begin(name, newest.head!, checkpoint);
+    if (checkpoint === undefined) return undefined;
+    const spans = new SpanList();
+    for (const block of checkpoint.blocks) {
+      spans.addEncoded(block.spans);
+      noteTime(block.newestMs);
+    }
+    for (const span of spanDecoder(checkpoint.authors)(spans.encode())) recordBatch(seen, span);
+    return checkpoint.blocks.at(-1)?.end;
   };
   for (const [index, name] of names.entries()) {
     const expected = nextName(names[index - 1]);
     if (index > 0 && sequenceOf(name) !== sequenceOf(expected)) incomplete.push(expected);
-    if (index < newest) {
-      const file = await disk.open(name);
-      try {
+    if (index < newest.index) {
+      await withFile(disk, name, async (file) => {
         const size = await file.size();
         files.push({ name, size });
         if (!(await endsWhole(file, size))) incomplete.push(name);
-      } finally {
-        await file.close();
-      }
+      });
       continue;
     }
-    const file = await OpenLogFile.open(disk, name);
+    const file = await OpenLogFile.open(disk, name, index === newest.index ? newest.head?.firstBatchAt : undefined);
     try {
       const size = await file.size();
-      const found = await file.readAll(size, take);
+      const found = await file.readAll(size, take, canContinue ? await resume(name, size) : undefined);
       damage.push(...found.damage.map((each) => ({ ...each, file: name })));
       files.push({ name, size });
       if (index < names.length - 1) continue;
-      canContinue = file.head !== undefined;
       files[index] = { name, size: found.end };
       if (found.end < size) await file.truncate(found.end);
     } finally {
@@ -73,25 +100,24 @@ export async function recover(
   return { files, canContinue, damage, incomplete, newestMs };
 }
 
-/**
- * Finds the newest file with an intact head, merges that head into `seen`, and returns the file's index. Returns 0 if
- * no file has an intact head.
- */
-async function newestHead(disk: LogDisk, names: readonly string[], seen: Position): Promise<number> {
+/** Finds the newest file with an intact head, and merges that head into `seen`. Without such a file, the index is 0. */
+async function newestHead(disk: LogDisk, names: readonly string[], seen: Position) {
   for (let index = names.length - 1; index >= 0; index--) {
-    const before = await withLogFile(disk, names[index]!, async ({ head }) => head?.before);
-    if (before === undefined) continue;
-    seen.merge(before);
-    return index;
+    const head = await withLogFile(disk, names[index]!, async (file) => file.head);
+    if (head === undefined) continue;
+    seen.incarnations.takeOver(head.before.incarnations);
+    seen.merge(head.before);
+    return { index, head: indexHeadOf(head.before, head.length) };
   }
-  return 0;
+  return { index: 0, head: undefined };
 }
 
-const TAIL_BYTES = 64 * 1024;
+/** Most batches are smaller than the first of these sizes. */
+const TAIL_BYTES = [4 * 1024, BATCH_BYTES + HEAD_BYTES, MAX_BATCH_BYTES];
 
 /** Whether a file ends with a whole batch or holds only its head. An interrupted copy of a file can end anywhere. */
 async function endsWhole(file: DiskFile, size: number): Promise<boolean> {
-  for (const length of [TAIL_BYTES, MAX_BATCH_BYTES]) {
+  for (const length of TAIL_BYTES) {
     const tail = await file.read(Math.max(0, size - length), length);
     for (let at = tail.lastIndexOf(BATCH_MARKER); at >= 0; at = at > 0 ? tail.lastIndexOf(BATCH_MARKER, at - 1) : -1) {
       if (isBatch(tail.subarray(at))) return true;
@@ -126,7 +152,7 @@ export function checkFile(
   });
 }
 
-export function recordBatch(seen: Position, { writer, incarnation, origin, first, last }: Batch): void {
+export function recordBatch(seen: Position, { writer, incarnation, origin, first, last }: Span): void {
   seen.incarnations.learn(writer, incarnation, origin);
   seen.add(writer, incarnation, first, last);
 }
@@ -147,11 +173,13 @@ export async function beforeOldest(disk: LogDisk, files: readonly LogFile[]): Pr
  * not count, because a single such event would keep all other events from expiring. Returns undefined if no event of
  * the file counts.
  */
-export function timesOf(
-  disk: LogDisk,
+export async function timesOf(
+  { disk, indexes }: Pick<IndexedLog, "disk" | "indexes">,
   { name, size }: LogFile,
   nowMs: number,
 ): Promise<{ oldestMs: number; newestMs: number } | undefined> {
+  const index = await indexes.of({ name, size });
+  if (index.newestMs <= nowMs) return index.count > 0 ? index : undefined;
   return withLogFile(disk, name, async (file) => {
     let [oldestMs, newestMs] = [Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
     await file.readAll(size, ({ timeMs }) => {

@@ -8,7 +8,7 @@
  * Files written by earlier versions have no checksums. In those files, the log does not notice a damaged signature, and
  * readers leave the event out.
  */
-import type { Batch } from "../batches/batch.js";
+import { type Batch, HEAD_BYTES } from "../batches/batch.js";
 import type { Disk } from "../disk/disk.js";
 
 const ENTRY_BYTES = 12;
@@ -27,11 +27,15 @@ export class SignatureSums {
     this.#bytes = bytes;
   }
 
-  static async read(disk: Pick<Disk, "open">, name: string): Promise<SignatureSums | undefined> {
+  /** Reads only as many of the last checksums as the last `tailBytes` of the log's file can have. Both files may grow. */
+  static async read(disk: Pick<Disk, "open">, name: string, tailBytes = async () => Number.POSITIVE_INFINITY) {
     const file = await disk.open(sumsOf(name)).catch(() => undefined);
     if (file === undefined) return undefined;
     try {
-      return new SignatureSums(await file.read(0, await file.size()));
+      const size = await file.size();
+      const from =
+        ENTRY_BYTES * Math.max(0, Math.floor(size / ENTRY_BYTES) - Math.ceil((await tailBytes()) / HEAD_BYTES));
+      return new SignatureSums(await file.read(from, size - from));
     } finally {
       await file.close();
     }
@@ -58,9 +62,9 @@ export class SignatureSums {
 
   /** Whether the signature of this batch has changed on the disk. This is fastest if batches are checked in order. */
   isDamaged(at: number, { bytes }: Batch): boolean {
-    // The search resumes where the previous search ended, unless the batch lies before that. New batches lie after the
-    // last checksum, and searching all entries for each of them would take longer than all other work of a reader.
-    if (this.#next > 0 && this.#batchOffsetOf(this.#next - ENTRY_BYTES) >= at) this.#next = 0;
+    // The search resumes where the previous search ended. Searching all entries for each batch would take longer than
+    // all other work of a reader.
+    while (this.#next > 0 && this.#batchOffsetOf(this.#next - ENTRY_BYTES) >= at) this.#next -= ENTRY_BYTES;
     while (this.#batchOffsetOf(this.#next) < at) this.#next += ENTRY_BYTES;
     if (this.#batchOffsetOf(this.#next) !== at) return false;
     // If the hash differs, the checksum belongs to another batch. That happens after a backup was restored.

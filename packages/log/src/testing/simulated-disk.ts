@@ -33,6 +33,7 @@ export class SimulatedDisk implements Disk {
   failsNextWrite = false;
   writes = 0;
   reads = 0;
+  readBytes = 0;
 
   constructor(random: Random, files: ReadonlyMap<string, Uint8Array> = new Map()) {
     this.#random = random;
@@ -143,6 +144,7 @@ export class SimulatedDisk implements Disk {
       read: async (from, length) => {
         await this.#operate();
         this.reads++;
+        this.readBytes += Math.min(length, Math.max(0, content.bytes.length - from));
         return Buffer.from(content.bytes.subarray(from, from + length));
       },
       write: async (bytes, at) => {

@@ -49,8 +49,7 @@ export function newEvents(
   const events: ReadEvent[] = [];
   for (const batch of batches) {
     const { id, writer, incarnation, origin } = batch;
-    if (position.incarnations.originOf(writer, incarnation) === undefined)
-      position.incarnations.learn(writer, incarnation, origin);
+    if (!position.incarnations.knows(writer, incarnation)) position.incarnations.learn(writer, incarnation, origin);
     const missing = position.missing(writer, incarnation, batch.first, batch.last);
     if (missing.length === 0) continue;
     const bodies = eventsOf(batch);
@@ -152,8 +151,7 @@ export class ReadEvent implements TopicEvent {
   /** Adds only this event to a position. */
   addTo(position: Position): void {
     const { writer, incarnation, origin } = this.#run.batch;
-    if (position.incarnations.originOf(writer, incarnation) === undefined)
-      position.incarnations.learn(writer, incarnation, origin);
+    if (!position.incarnations.knows(writer, incarnation)) position.incarnations.learn(writer, incarnation, origin);
     position.add(writer, incarnation, this.n);
   }
 

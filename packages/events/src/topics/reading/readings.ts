@@ -125,7 +125,9 @@ export class Readings {
     for (const { key: read, position } of this.#running.values()) if (read === key && position) seen.merge(position);
     seen.merge(this.#finished.get(key) ?? new Position());
     const replica = await this.#options.replicas.existing(key);
-    if (replica !== undefined) seen.merge(replica.log.seen);
+    if (replica === undefined) return seen;
+    seen.incarnations.relyOn(replica.log.seen.incarnations);
+    seen.merge(replica.log.seen);
     return seen;
   }
 

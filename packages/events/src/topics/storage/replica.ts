@@ -5,7 +5,7 @@
  */
 
 import { join } from "node:path";
-import { INCARNATION_BYTES, type Log, Position, writerOf } from "@meshwork/log";
+import { INCARNATION_BYTES, type IndexCache, type Log, Position, writerOf } from "@meshwork/log";
 import { type KeeperTrouble, type MeshError, parseTopicKey } from "@meshwork/protocol";
 import { type Keeper, type Receiver, Replicator, TopicReader, TopicServer } from "@meshwork/replicator";
 import type { KeepLimits } from "../../api/types.js";
@@ -39,6 +39,7 @@ export interface ReplicaContext {
   /** A node that does not keep a topic stores this many bytes of it until a keeper has the events. */
   readonly ownBytes: number;
   readonly fileBytes: number | undefined;
+  readonly indexCache: IndexCache;
   readonly receiverOf: (key: string, keeper: KeeperRef) => Receiver;
   readonly onOwnEventsRestored: (key: string) => void;
 }
@@ -84,6 +85,7 @@ export class Replica {
       randomIncarnation: () => Buffer.from(host.random.bytes(INCARNATION_BYTES)).toString("hex"),
       keeps: wanted !== undefined && hasDays ? "within limits" : wanted,
       maxFileBytes: fileBytes,
+      indexCache: context.indexCache,
       onDamage: ({ file }, lost) => {
         const all = damaged.get(file) ?? new Position();
         all.merge(lost);

@@ -1,0 +1,44 @@
+/** Tells a reader of some keys which parts of a file it need not read. Owner: one read of one file. */
+import { type Blocks, mayHaveKey } from "../indexes/file-index.js";
+import type { Indexes } from "../indexes/indexes.js";
+import { type Span, spanDecoder } from "../indexes/spans.js";
+import type { LogFile } from "./log-file.js";
+
+/** The bytes up to `end` have to be read, unless `spans` lists their events. None of these events has a wanted key. */
+export interface FilePart {
+  readonly end: number;
+  readonly spans?: readonly Span[];
+}
+
+export class KeySkips {
+  readonly #indexes: Indexes;
+  readonly #file: LogFile;
+  readonly #hash: number;
+  #blocks: Blocks["blocks"] = [];
+  #spansOf: (spans: Buffer) => Span[] = () => [];
+
+  constructor(indexes: Indexes, file: LogFile, hash: number) {
+    this.#indexes = indexes;
+    this.#file = file;
+    this.#hash = hash;
+  }
+
+  /** Describes the file from the offset `at` on. A part that is skipped can begin before `at`. */
+  async from(at: number): Promise<FilePart> {
+    const { size } = this.#file;
+    // A live reader gets a few batches at a time, and reading them costs less than asking the index.
+    if (size - at < this.#indexes.blockBytes / 8) return { end: size };
+    if (at >= (this.#blocks.at(-1)?.end ?? 0)) {
+      const index = await this.#indexes.of(this.#file);
+      const { summary } = index;
+      if (summary !== undefined && !(await summary.mayHaveKey(this.#hash)))
+        return { end: this.#file.size, spans: await summary.spans() };
+      const { authors, blocks } = await index.blocks();
+      this.#blocks = blocks;
+      this.#spansOf = spanDecoder(authors);
+    }
+    const block = this.#blocks.find(({ end }) => end > at);
+    if (block === undefined) return { end: size };
+    return mayHaveKey(block, this.#hash) ? { end: block.end } : { end: block.end, spans: this.#spansOf(block.spans) };
+  }
+}

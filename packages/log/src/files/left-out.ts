@@ -1,0 +1,187 @@
+/**
+ * Finds the beginning for a reader that wants only the last events, or only the events since a time.
+ *
+ * The search goes back from the end of the log, and takes the wanted events out of all that the log has seen. It reads
+ * a block only if the index cannot tell which of the block's events are wanted.
+ */
+import { keyMatcher, keyOf } from "@meshwork/protocol";
+import { type Batch, eventsOf } from "../batches/batch.js";
+import { withFile } from "../disk/disk.js";
+import { type Block, type Extent, type FileIndex, mayHaveKey } from "../indexes/file-index.js";
+import { hashOfFilter } from "../indexes/key-hashes.js";
+import { removeSpans, type Span, spanDecoder } from "../indexes/spans.js";
+import type { Position } from "../positions/position.js";
+import { type ChunkPace, type LogFile, OpenLogFile } from "./log-file.js";
+import { type Pacing, ReadPace } from "./read-pace.js";
+import type { IndexedLog } from "./seek.js";
+
+export interface Beginning extends Pacing {
+  /** The reader begins with the last events, and this is how many it wants. */
+  readonly last?: number | undefined;
+  /** The reader wants only events since this time, by their writers' clocks. The value is a Unix time in ms. */
+  readonly sinceMs?: number | undefined;
+  /** How long ago the program asked to read. Events that have arrived since then are never left out. */
+  readonly askedMsAgo?: number | undefined;
+  /** Only events whose keys match this filter count towards `last`. By default, all events count. */
+  readonly key?: string | undefined;
+  /** This signal aborts when the reader has gone. The search then ends with an error. */
+  readonly signal?: AbortSignal | undefined;
+}
+
+/** Writers' clocks may be ahead by this much. */
+const MAX_AHEAD_MS = 3_600_000;
+/** If more parts lie between two wanted events, the reader's position gets a gap there. */
+const MAX_PASSED = 512;
+
+/** Returns the events that the reader skips. `seen` holds all events of the log at the moment of the call. */
+export function leftOut(log: IndexedLog, beginning: Beginning, seen: Position): Promise<Position> {
+  return new Search(log, beginning, seen).run();
+}
+
+/** Lists the events of these writers in a part of the log. */
+type Passed = (writers: ReadonlySet<string>) => readonly Span[] | Promise<readonly Span[]>;
+
+class Search {
+  readonly #log: IndexedLog;
+  readonly #beginning: Beginning;
+  readonly #sinceMs: number;
+  readonly #matches: ((key: string | undefined) => boolean) | undefined;
+  readonly #hash: number | undefined;
+  readonly #left: Position;
+  /** How many more events the reader wants. */
+  #wanted: number;
+  /** With a key filter, these writers have wanted events. */
+  readonly #writers = new Set<string>();
+  /**
+   * The parts with other keys that lie after the next wanted event. The reader does not skip the events of `#writers` in
+   * them, because its position would get a gap for each wanted event.
+   */
+  readonly #passed: Passed[] = [];
+
+  constructor(log: IndexedLog, beginning: Beginning, seen: Position) {
+    const { last = Number.POSITIVE_INFINITY, sinceMs = 0, key } = beginning;
+    this.#log = log;
+    this.#beginning = beginning;
+    this.#sinceMs = sinceMs;
+    this.#matches = key === undefined ? undefined : keyMatcher(key);
+    this.#hash = hashOfFilter(key);
+    this.#left = seen.copy();
+    this.#wanted = last;
+  }
+
+  async run(): Promise<Position> {
+    const { disk, files, indexes } = this.#log;
+    for (const file of files.toReversed()) {
+      if (this.#wanted <= 0) break;
+      const index = await indexes.of(file);
+      await this.#pause();
+      if (index.newestMs >= this.#sinceMs) await this.#searchFile(file, index);
+      // A laptop that was offline pushes old events late, so a file with only old events can follow a file with newer ones.
+      else if ((await withFile(disk, file.name, (open) => open.modifiedMs())) < this.#sinceMs - MAX_AHEAD_MS) break;
+    }
+    return this.#left.trimmed();
+  }
+
+  async #pause(): Promise<void> {
+    const { share, signal } = this.#beginning;
+    await share?.turn();
+    signal?.throwIfAborted();
+  }
+
+  #pass(part: Passed): void {
+    if (this.#passed.length < MAX_PASSED) this.#passed.push(part);
+  }
+
+  #isAllWanted({ oldestMs, count }: Extent): boolean {
+    return this.#matches === undefined && oldestMs >= this.#sinceMs && count <= this.#wanted;
+  }
+
+  #take(spans: readonly Span[], count: number): void {
+    removeSpans(this.#left, spans);
+    this.#wanted -= count;
+  }
+
+  async #searchFile(file: LogFile, index: FileIndex): Promise<void> {
+    const [{ summary }, hash] = [index, this.#hash];
+    if (summary !== undefined && this.#isAllWanted(index)) return this.#take(await summary.spans(), index.count);
+    if (summary !== undefined && hash !== undefined && !(await summary.mayHaveKey(hash)))
+      return this.#pass((writers) => summary.spans(writers));
+    const { authors, blocks } = await index.blocks();
+    const spansOf = spanDecoder(authors);
+    let otherKeys: Buffer[] = [];
+    const pass = () => {
+      const lists = otherKeys;
+      otherKeys = [];
+      if (lists.length > 0) this.#pass((writers) => lists.flatMap(spanDecoder(authors, writers)));
+    };
+    let open: OpenLogFile | undefined;
+    try {
+      for (const block of blocks.toReversed()) {
+        if (this.#wanted <= 0) return;
+        if (block.newestMs < this.#sinceMs) continue;
+        if (hash !== undefined && !mayHaveKey(block, hash)) {
+          otherKeys.push(block.spans);
+          continue;
+        }
+        await this.#pause();
+        pass();
+        if (this.#isAllWanted(block)) this.#take(spansOf(block.spans), block.count);
+        else {
+          open ??= await OpenLogFile.open(this.#log.disk, file.name, index.firstBatchAt);
+          await this.#searchBlock(open, block, (writers) => spanDecoder(authors, writers)(block.spans));
+        }
+      }
+      pass();
+    } finally {
+      await open?.close();
+    }
+  }
+
+  async #searchBlock(file: OpenLogFile, { at, end, oldestMs }: Block, whole: Passed): Promise<void> {
+    const matches = this.#matches;
+    const batches: { readonly span: Span; readonly indexes: readonly number[] | undefined }[] = [];
+    const note = (batch: Batch) => {
+      const { writer, incarnation, origin, first, last, timeMs } = batch;
+      if (timeMs < this.#sinceMs) return;
+      const indexes = matches && eventsOf(batch).flatMap((event, index) => (matches(keyOf(event)) ? index : []));
+      batches.push({ span: { writer, incarnation, origin, first, last }, indexes });
+    };
+    const pace = new ReadPace(this.#beginning);
+    await file.readAll(end, note, at, untilAborted(pace, this.#beginning.signal)).finally(() => pace.release());
+    if (batches.every(({ indexes }) => indexes?.length === 0))
+      return oldestMs < this.#sinceMs ? undefined : this.#pass(whole);
+    let otherKeys: Span[] = [];
+    for (const { span, indexes } of batches.toReversed()) {
+      if (this.#wanted <= 0) break;
+      const count = indexes?.length ?? span.last - span.first + 1;
+      if (count === 0) {
+        otherKeys.push(span);
+        continue;
+      }
+      const surplus = Math.max(0, count - this.#wanted);
+      const first = span.first + (indexes?.[surplus] ?? surplus);
+      this.#writers.add(span.writer);
+      const between = otherKeys.filter(({ writer }) => this.#writers.has(writer));
+      otherKeys = [];
+      for (const passed of this.#passed.splice(0)) {
+        removeSpans(this.#left, await passed(this.#writers));
+        await this.#pause();
+      }
+      // Only the oldest wanted batch can begin with events that the reader skips.
+      this.#take([...between, { ...span, first: count < this.#wanted ? span.first : first }], count);
+    }
+    if (otherKeys.length > 0) this.#pass((writers) => otherKeys.filter(({ writer }) => writers.has(writer)));
+  }
+}
+
+/** Makes a read throw as soon as the signal has aborted. */
+function untilAborted(pace: ReadPace, signal: AbortSignal | undefined): ChunkPace {
+  return {
+    beforeChunk: (bytes) => pace.beforeChunk(bytes).then(() => signal?.throwIfAborted()),
+    get chunkBytes() {
+      return pace.chunkBytes;
+    },
+    turn: () => pace.turn(),
+    afterChunk: (batches) => pace.afterChunk(batches),
+  };
+}

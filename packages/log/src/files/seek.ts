@@ -1,0 +1,88 @@
+/** Finds the place in a log at which a reader has to begin. */
+import type { Indexes } from "../indexes/indexes.js";
+import { removeSpans, spanDecoder } from "../indexes/spans.js";
+import type { Position } from "../positions/position.js";
+import { decodePosition } from "../positions/position-text.js";
+import { type LogDisk, type LogFile, withLogFile } from "./log-file.js";
+import type { Pacing } from "./read-pace.js";
+
+/** What a search needs of a log. */
+export interface IndexedLog {
+  readonly disk: LogDisk;
+  readonly files: readonly LogFile[];
+  readonly indexes: Indexes;
+}
+
+export interface Place {
+  readonly file: LogFile;
+  /** Undefined stands for the file's first batch. */
+  readonly at: number | undefined;
+}
+
+/**
+ * Returns a place before which the log has none of the `unread` events. These have to be events that the log holds at
+ * the moment of the call. Returns undefined if the log has no file.
+ */
+export async function seek(log: IndexedLog, unread: Position, pacing: Pacing): Promise<Place | undefined> {
+  const files = [...log.files];
+  const last = files.at(-1);
+  if (last === undefined) return undefined;
+  const { newest, size } = last;
+  if (unread.count === 0) return { file: last, at: size };
+  if (newest !== undefined && newest.at < size) {
+    const earlier = unread.copy();
+    removeSpans(earlier, newest.read.batches);
+    if (earlier.count === 0) return { file: last, at: newest.at };
+  }
+  const file = await firstFileWith({ ...log, files }, unread, pacing);
+  // The read itself finds out why a file cannot be opened.
+  const at = await firstBlockWith(log, file, unread, pacing).catch(() => undefined);
+  return { file, at };
+}
+
+/** Uses binary search, because a keeper can have thousands of files. It tries the last file first, which most readers need. */
+async function firstFileWith(log: IndexedLog, unread: Position, { share }: Pacing): Promise<LogFile> {
+  const { files } = log;
+  let low = 0;
+  let high = files.length - 1;
+  for (let middle = high; low < high; middle = Math.ceil((low + high) / 2)) {
+    const before = await headOf(log, files[middle]!).catch(() => undefined);
+    await share?.turn();
+    if (before !== undefined && unread.without(before).count === unread.count) low = middle;
+    else high = middle - 1;
+  }
+  return files[low]!;
+}
+
+/** Returns undefined if the file's head is damaged. The reader then begins earlier. */
+async function headOf({ disk, indexes }: IndexedLog, file: LogFile): Promise<Position | undefined> {
+  const before = await (await indexes.known(file))?.before();
+  if (before === undefined) return withLogFile(disk, file.name, async ({ head }) => head?.before);
+  return before.length === 0 ? undefined : decodePosition(before, disk.known, true);
+}
+
+/** Goes back from the file's end until it has passed all unread events of the file, so it costs less than reading them. */
+async function firstBlockWith({ indexes }: IndexedLog, file: LogFile, unread: Position, { share }: Pacing) {
+  const { size } = file;
+  const index = await indexes.of(file);
+  const writers = new Set([...unread.writers].filter((writer) => unread.onlyWriter(writer).count > 0));
+  const { authors, blocks } = await index.blocks();
+  const spansOf = spanDecoder(authors, writers);
+  const later = unread.copy();
+  removeSpans(later, spansOf(blocks[0]?.spans ?? Buffer.alloc(0)));
+  if (later.count < unread.count) return index.firstBatchAt;
+  if (index.summary !== undefined) removeSpans(later, await index.summary.spans(writers));
+  const laterCount = index.summary === undefined ? 0 : later.count;
+  const left = unread.copy();
+  let at = size;
+  for (let number = blocks.length - 1, count = left.count; number > 0 && count > laterCount; number--) {
+    const turn = share?.step();
+    if (turn !== undefined) await turn;
+    const spans = spansOf(blocks[number]!.spans);
+    if (spans.length === 0) continue;
+    removeSpans(left, spans);
+    if (left.count < count) at = Math.min(at, blocks[number]!.at);
+    count = left.count;
+  }
+  return at;
+}

@@ -1,0 +1,57 @@
+/**
+ * The index of a log's file cuts the file into blocks of whole batches. For each block, it knows the events, the range
+ * of their times and the hashes of their keys. It knows the same for the whole file. So a search by position, time or
+ * key reads only the blocks that it needs.
+ *
+ * An index holds nothing that its file lacks. A missing or damaged index is built again.
+ */
+import { hasHash } from "./key-hashes.js";
+import type { Span } from "./spans.js";
+
+/** Times are those of the writers' clocks. Without events, `oldestMs` is greater than `newestMs`. */
+export interface Extent {
+  readonly count: number;
+  readonly oldestMs: number;
+  readonly newestMs: number;
+}
+
+export interface Block extends Extent {
+  /** The block consists of the bytes from `at` up to `end`. They can include damaged bytes. */
+  readonly at: number;
+  readonly end: number;
+  readonly spans: Buffer;
+  /** Undefined if the block has too many keys to list them. */
+  readonly keys: Buffer | undefined;
+}
+
+export interface Blocks {
+  readonly authors: Buffer;
+  readonly blocks: readonly Block[];
+}
+
+export interface FileIndex extends Extent {
+  readonly firstBatchAt: number;
+  /** Resolves with the file's head as a position that names only its ends. It is empty if the head is damaged. */
+  before(): Promise<Buffer>;
+  blocks(): Promise<Blocks>;
+  /** Only a stored index has a summary. Without it, a search goes through the blocks. */
+  readonly summary?: Summary;
+}
+
+/** Answers for the whole file without its blocks. */
+export interface Summary {
+  spans(writers?: ReadonlySet<string>): Promise<Span[]>;
+  mayHaveKey(hash: number): Promise<boolean>;
+}
+
+export const mayHaveKey = ({ keys }: Block, hash: number): boolean => keys === undefined || hasHash(keys, hash);
+
+export function extentOf(blocks: readonly Extent[]): Extent {
+  let [count, oldestMs, newestMs] = [0, Number.POSITIVE_INFINITY, Number.NEGATIVE_INFINITY];
+  for (const block of blocks) {
+    count += block.count;
+    oldestMs = Math.min(oldestMs, block.oldestMs);
+    newestMs = Math.max(newestMs, block.newestMs);
+  }
+  return { count, oldestMs, newestMs };
+}

@@ -1,0 +1,97 @@
+/**
+ * Builds the index of a file from its batches, while they are written or read.
+ *
+ * Owner: `Indexes`. Bound: the index of one file, which is about a twentieth of the file if each block has 300 writers
+ * and keys.
+ */
+import { likelyKeyOf } from "@meshwork/protocol";
+import { type Batch, labelledEventsOf } from "../batches/batch.js";
+import { type Block, type Blocks, extentOf, type FileIndex } from "./file-index.js";
+import { addKeyHashes, encodeHashes } from "./key-hashes.js";
+import { AuthorList, SpanList } from "./spans.js";
+
+/** A block lists one hash for this many of its bytes at most. Otherwise tiny events could double the size of a log. */
+const BYTES_PER_HASH = 32;
+const LEAST_HASHES = 64;
+
+/** What the index needs of a file's head. */
+export interface IndexHead {
+  readonly firstBatchAt: number;
+  readonly before: Buffer;
+}
+
+class OpenBlock {
+  readonly at: number;
+  readonly spans = new SpanList();
+  keys: Set<number> | undefined = new Set();
+  count = 0;
+  oldestMs = Number.POSITIVE_INFINITY;
+  newestMs = Number.NEGATIVE_INFINITY;
+
+  constructor(at: number) {
+    this.at = at;
+  }
+
+  until(end: number): Block {
+    const { at, count, oldestMs, newestMs, spans, keys } = this;
+    return { at, end, count, oldestMs, newestMs, spans: spans.encode(), keys: keys && encodeHashes(keys) };
+  }
+}
+
+export class IndexBuilder {
+  readonly head: IndexHead;
+  /** The index covers the file up to this offset. */
+  end: number;
+  readonly #blockBytes: number;
+  readonly #authors: AuthorList;
+  readonly #blocks: Block[];
+  #open: OpenBlock;
+
+  /** `earlier` holds the blocks that a stored index already has. */
+  constructor(head: IndexHead, blockBytes: number, earlier?: Blocks) {
+    this.head = head;
+    this.#blockBytes = blockBytes;
+    this.#authors = new AuthorList(earlier?.authors);
+    this.#blocks = [...(earlier?.blocks ?? [])];
+    this.end = this.#blocks.at(-1)?.end ?? head.firstBatchAt;
+    this.#open = new OpenBlock(this.end);
+  }
+
+  add(batch: Batch, at: number): void {
+    const { first, last, timeMs, bytes } = batch;
+    const open = this.#open;
+    open.spans.add(this.#authors.indexOf(batch), first, last);
+    open.count += last - first + 1;
+    open.oldestMs = Math.min(open.oldestMs, timeMs);
+    open.newestMs = Math.max(open.newestMs, timeMs);
+    this.#addKeys(batch);
+    this.end = at + bytes.length;
+    if (this.end - open.at < this.#blockBytes) return;
+    this.#blocks.push(open.until(this.end));
+    this.#open = new OpenBlock(this.end);
+  }
+
+  #addKeys(batch: Batch): void {
+    const { keys } = this.#open;
+    if (keys === undefined) return;
+    for (const event of labelledEventsOf(batch)) {
+      const key = likelyKeyOf(event);
+      if (key !== undefined) addKeyHashes(key, keys);
+      if (keys.size <= LEAST_HASHES + this.#blockBytes / BYTES_PER_HASH) continue;
+      this.#open.keys = undefined;
+      return;
+    }
+  }
+
+  /** Returns the blocks as they are now. Later batches do not change them. */
+  get content(): Blocks {
+    const open = this.#open.count > 0 ? [this.#open.until(this.end)] : [];
+    return { authors: this.#authors.encoded, blocks: [...this.#blocks, ...open] };
+  }
+
+  snapshot(): FileIndex {
+    const { content, head } = this;
+    const { firstBatchAt } = head;
+    return { ...extentOf(content.blocks), firstBatchAt, before: async () => head.before, blocks: async () => content };
+  }
+}

@@ -1,0 +1,33 @@
+/**
+ * Keeps the parts of index files that were read last. All logs of a node can share one cache.
+ *
+ * Owner: whoever opens the logs. Bound: `MAX_BYTES`. A log removes its parts when it closes.
+ */
+const MAX_BYTES = 8 * 2 ** 20;
+/** An entry takes about this much memory besides its bytes. */
+const ENTRY_BYTES = 300;
+
+export class IndexCache {
+  bytes = 0;
+  /** Holds the parts of each index by their offsets. The index that was used last comes last. */
+  readonly #parts = new Map<object, Map<number, Buffer>>();
+
+  get(index: object, at: number): Buffer | undefined {
+    const parts = this.#parts.get(index);
+    if (parts !== undefined && this.#parts.delete(index)) this.#parts.set(index, parts);
+    return parts?.get(at);
+  }
+
+  set(index: object, at: number, part: Buffer): void {
+    const parts = this.#parts.get(index) ?? new Map<number, Buffer>();
+    if (parts.has(at)) return;
+    this.#parts.set(index, parts.set(at, part));
+    this.bytes += ENTRY_BYTES + part.length;
+    while (this.bytes > MAX_BYTES) this.forget(this.#parts.keys().next().value!);
+  }
+
+  forget(index: object): void {
+    for (const { length } of this.#parts.get(index)?.values() ?? []) this.bytes -= ENTRY_BYTES + length;
+    this.#parts.delete(index);
+  }
+}

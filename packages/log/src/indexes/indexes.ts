@@ -1,0 +1,206 @@
+/**
+ * The indexes of a log's files.
+ *
+ * 1. The index of the file that is being written grows in memory. It is stored when the file is full.
+ * 2. A checkpoint stores that index earlier, without its last blocks, so that the next start reads only those.
+ * 3. A file without an index, such as one of an earlier version, gets it when a search first needs it.
+ * 4. The log works without stored indexes, so a failed write is ignored.
+ *
+ * Owner: LogFiles, which ends it with `close`. Bounds: one header for each file, and the cache.
+ */
+import { MeshError } from "@meshwork/protocol";
+import type { Batch } from "../batches/batch.js";
+import type { Disk } from "../disk/disk.js";
+import { type Damage, type LogDisk, type LogFile, withLogFile } from "../files/log-file.js";
+import type { Position } from "../positions/position.js";
+import { encodePosition } from "../positions/position-text.js";
+import type { Blocks, FileIndex } from "./file-index.js";
+import { IndexBuilder, type IndexHead } from "./index-builder.js";
+import type { IndexCache } from "./index-cache.js";
+import { decodeHeader, encodeIndex, HEADER_BYTES, type Header, indexNameOf } from "./index-format.js";
+import { fingerprintOf, readHeader, StoredIndex } from "./stored-index.js";
+
+/** A start reads at least this many blocks, because the end of a file is where a crash leaves damage. */
+const CHECKED_BLOCKS = 16;
+
+export interface IndexesOptions {
+  readonly disk: Disk & LogDisk;
+  readonly blockBytes: number;
+  readonly cache: IndexCache;
+  /** Gets the damage that is found while an index is built. */
+  readonly onDamage: (damage: Damage) => void;
+}
+
+/** Returns what an index needs of a file's head. `before` is undefined if the head is damaged. */
+export function indexHeadOf(before: Position | undefined, firstBatchAt: number): IndexHead {
+  return { firstBatchAt, before: before ? Buffer.from(encodePosition(before, 1).buffer) : Buffer.alloc(0) };
+}
+
+export class Indexes {
+  readonly blockBytes: number;
+  readonly #options: IndexesOptions;
+  /** `storedBlocks` counts the blocks of the last checkpoint. */
+  #current: { readonly name: string; readonly builder: IndexBuilder; storedBlocks: number } | undefined;
+  /** Holds what is known about the index of each full file. Undefined means that the file has none. */
+  readonly #known = new Map<string, Promise<FileIndex | undefined>>();
+  readonly #building = new Map<string, Promise<FileIndex>>();
+  /** This promise chain serializes builds, and all changes of index files. */
+  #working: Promise<unknown> = Promise.resolve();
+  #isClosed = false;
+
+  constructor(options: IndexesOptions) {
+    this.#options = options;
+    this.blockBytes = options.blockBytes;
+  }
+
+  /** Resolves with the blocks of a file's checkpoint. The file has `size` bytes now. */
+  async checkpointOf(name: string, size: number): Promise<Blocks | undefined> {
+    const header = await readHeader(this.#options.disk, name);
+    if (header === undefined || header.size > size) return undefined;
+    const index = new StoredIndex(header, { ...this.#options, name, rebuild: () => Promise.reject() });
+    const stored = await index.blocks().catch(() => undefined);
+    index.close();
+    // The index is that of a full file if the process has died before it could begin the next one.
+    const isFull = header.size === size;
+    return stored && (isFull ? { ...stored, blocks: stored.blocks.slice(0, -CHECKED_BLOCKS) } : stored);
+  }
+
+  /** The log goes on writing this file. The caller passes all further batches to `add`. */
+  begin(name: string, head: IndexHead, checkpoint?: Blocks): void {
+    const builder = new IndexBuilder(head, this.blockBytes, checkpoint);
+    this.#current = { name, builder, storedBlocks: checkpoint?.blocks.length ?? 0 };
+  }
+
+  add(batch: Batch, at: number): void {
+    this.#current?.builder.add(batch, at);
+  }
+
+  /** The size of the head of the file that is being written. */
+  get headBytes(): number {
+    return this.#current?.builder.head.firstBatchAt ?? 0;
+  }
+
+  /** Nothing more is written to the current file, which has `size` bytes. */
+  seal(size: number): void {
+    const current = this.#current;
+    this.#current = undefined;
+    if (current === undefined) return;
+    const { name, builder } = current;
+    const inMemory = Promise.resolve(builder.snapshot());
+    this.#known.set(name, inMemory);
+    void this.#inTurn(async () => {
+      if (this.#known.get(name) !== inMemory) return;
+      const header = await this.#store(name, builder.head, builder.content, size);
+      if (this.#known.get(name) === inMemory) this.#remember({ name, size }, header);
+    });
+  }
+
+  /** Stores the current file's index, if that spares the next start enough. */
+  checkpoint(): void {
+    const current = this.#current;
+    if (current === undefined) return;
+    const { authors, blocks: all } = current.builder.content;
+    const blocks = all.slice(0, -CHECKED_BLOCKS);
+    if (blocks.length < current.storedBlocks + CHECKED_BLOCKS / 4) return;
+    current.storedBlocks = blocks.length;
+    void this.#inTurn(() => this.#store(current.name, current.builder.head, { authors, blocks }, blocks.at(-1)!.end));
+  }
+
+  /** Resolves with undefined if the file has no index yet. The index of the current file is that of the call's moment. */
+  known(file: LogFile): Promise<FileIndex | undefined> {
+    const { name, size } = file;
+    if (this.#current?.name === name) return Promise.resolve(this.#current.builder.snapshot());
+    const load = async () => {
+      const header = await readHeader(this.#options.disk, name);
+      return header?.size === size ? this.#stored(file, header) : undefined;
+    };
+    const known = this.#known.get(name) ?? load();
+    this.#known.set(name, known);
+    return known;
+  }
+
+  /** Like `known`, but it builds a missing index. Rejects if the file is gone. */
+  async of(file: LogFile): Promise<FileIndex> {
+    return (await this.known(file)) ?? this.#build(file);
+  }
+
+  #build(file: LogFile): Promise<FileIndex> {
+    const { name } = file;
+    const building = this.#building.get(name) ?? this.#inTurn(() => this.#read(file));
+    this.#building.set(name, building);
+    return building.finally(() => this.#building.get(name) === building && this.#building.delete(name));
+  }
+
+  async #read({ name, size }: LogFile): Promise<FileIndex> {
+    const { disk, onDamage } = this.#options;
+    const builder = await withLogFile(disk, name, async (file) => {
+      const builder = new IndexBuilder(indexHeadOf(file.head?.before, file.firstBatchAt), this.blockBytes);
+      const { damage, end } = await file.readAll(size, (batch, at) => {
+        if (this.#isClosed) throw new MeshError("MESH_E_CLOSED", "the log has closed");
+        builder.add(batch, at);
+      });
+      for (const each of end < size ? [...damage, { at: end, bytes: size - end }] : damage)
+        onDamage({ ...each, file: name });
+      return builder;
+    });
+    this.#remember({ name, size }, await this.#store(name, builder.head, builder.content, size));
+    return builder.snapshot();
+  }
+
+  async #store(name: string, head: IndexHead, content: Blocks, size: number): Promise<Header | undefined> {
+    const { disk } = this.#options;
+    try {
+      const fingerprint = await fingerprintOf(disk, name, content.blocks.at(-1)?.at ?? 0, size);
+      const bytes = encodeIndex(head, content, size, fingerprint);
+      await (await disk.create(indexNameOf(name), bytes)).close();
+      return decodeHeader(bytes.subarray(0, HEADER_BYTES));
+    } catch {
+      await disk.remove(indexNameOf(name)).catch(() => {});
+      return undefined;
+    }
+  }
+
+  #stored(file: LogFile, header: Header): StoredIndex {
+    return new StoredIndex(header, { ...this.#options, name: file.name, rebuild: () => this.#build(file) });
+  }
+
+  #remember(file: LogFile, header: Header | undefined): void {
+    this.#forget(file.name);
+    this.#known.set(file.name, Promise.resolve(header && this.#stored(file, header)));
+  }
+
+  #forget(name: string): void {
+    void this.#known.get(name)?.then((index) => index instanceof StoredIndex && index.close());
+    this.#known.delete(name);
+  }
+
+  /** Call this when a file is deleted, or has lost events. */
+  remove(name: string): Promise<void> {
+    if (this.#current?.name === name) this.#current = undefined;
+    this.#forget(name);
+    return this.#inTurn(async () => {
+      await this.#options.disk.remove(indexNameOf(name)).catch(() => {});
+      this.#forget(name);
+    });
+  }
+
+  /** An earlier version deletes files without their indexes. */
+  async removeOrphans(files: readonly LogFile[]): Promise<void> {
+    const wanted = new Set(files.map(({ name }) => indexNameOf(name)));
+    for (const name of await this.#options.disk.list())
+      if (name.endsWith(".index") && !wanted.has(name)) await this.#options.disk.remove(name).catch(() => {});
+  }
+
+  #inTurn<T>(work: () => Promise<T>): Promise<T> {
+    const done = this.#working.then(work);
+    this.#working = done.catch(() => {});
+    return done;
+  }
+
+  async close(): Promise<void> {
+    this.checkpoint();
+    this.#isClosed = true;
+    await this.#working;
+    for (const name of [...this.#known.keys()]) this.#forget(name);
+  }
+}

@@ -1,0 +1,48 @@
+/**
+ * A Bloom filter of the key hashes of one file. All four bits of a hash lie in one word, so a search reads one page of
+ * the filter, however many keys the file has. About one search in a hundred finds a hash that the file lacks.
+ */
+import { HASH_BYTES } from "./key-hashes.js";
+
+const WORD_BYTES = 4;
+/** A filter is halved while at most this part of its bits would be set. */
+const MAX_FILL = 0.3;
+
+function bitsOf(hash: number): number {
+  const mixed = Math.imul(hash, 0x9e3779b1);
+  // A shift uses only the low five bits of its distance.
+  return (1 << (mixed >>> 27)) | (1 << (mixed >>> 22)) | (1 << (mixed >>> 17)) | (1 << (mixed >>> 12));
+}
+
+/** `lists` holds the hashes of each block. The size of the filter is a power of two. */
+export function filterOf(lists: readonly Buffer[]): Buffer {
+  const count = lists.reduce((sum, { length }) => sum + length / HASH_BYTES, 0);
+  let words = new Int32Array(2 ** Math.ceil(Math.log2(count / 2 + 1)));
+  for (const hashes of lists) {
+    for (let at = 0; at < hashes.length; at += HASH_BYTES) {
+      const hash = hashes.readUInt32BE(at);
+      words[hash % words.length]! |= bitsOf(hash);
+    }
+  }
+  // Most keys occur in many blocks, so the filter is usually far too large at first.
+  while (words.length > 1) {
+    const all = words;
+    const half = all.subarray(all.length / 2).map((word, at) => word | all[at]!);
+    if (half.reduce((sum, word) => sum + countBits(word), 0) > MAX_FILL * 32 * half.length) break;
+    words = half;
+  }
+  const filter = Buffer.allocUnsafeSlow(WORD_BYTES * words.length);
+  for (let at = 0; at < words.length; at++) filter.writeInt32BE(words[at]!, WORD_BYTES * at);
+  return filter;
+}
+
+function countBits(word: number): number {
+  let count = 0;
+  for (let rest = word; rest !== 0; rest &= rest - 1) count++;
+  return count;
+}
+
+/** Returns the offset of the word that holds a hash, in a filter of this size. */
+export const wordOffsetOf = (hash: number, filterBytes: number): number => (WORD_BYTES * hash) % filterBytes;
+
+export const isInWord = (hash: number, word: number): boolean => (word & bitsOf(hash)) === bitsOf(hash);

@@ -1,0 +1,48 @@
+/**
+ * An index knows keys only by their hashes. It holds the hash of each key, and of the key's first levels, so it also
+ * serves filters such as `berlin/#`. The hashes are stored in files, so this function must never change.
+ */
+
+/** The beginnings of a key are hashed up to this many levels. */
+const MAX_LEVELS = 4;
+const SLASH = "/".charCodeAt(0);
+/** These two numbers define FNV-1a. */
+const [OFFSET_BASIS, PRIME] = [0x811c9dc5, 0x01000193];
+
+/** V8 stores 30 bits without an object. */
+const finish = (state: number): number => (state ^ (state >>> 15)) & 0x3fffffff;
+
+function hashKey(key: string, beginnings?: Set<number>): number {
+  let state = OFFSET_BASIS;
+  for (let at = 0, levels = 0; at < key.length; at++) {
+    const code = key.charCodeAt(at);
+    if (code === SLASH && ++levels <= MAX_LEVELS) beginnings?.add(finish(state));
+    state = Math.imul(state ^ code, PRIME);
+  }
+  return finish(state);
+}
+
+export function addKeyHashes(key: string, hashes: Set<number>): void {
+  hashes.add(hashKey(key, hashes));
+}
+
+/** Returns a hash that every matching key has. Returns undefined if the filter begins with a wildcard. */
+export function hashOfFilter(filter: string | undefined): number | undefined {
+  if (filter === undefined) return undefined;
+  const levels = filter.split("/");
+  const wild = levels.findIndex((level) => level === "+" || level === "#");
+  if (wild === 0) return undefined;
+  return hashKey(wild < 0 ? filter : levels.slice(0, Math.min(wild, MAX_LEVELS)).join("/"));
+}
+
+export const HASH_BYTES = 4;
+
+export function encodeHashes(hashes: ReadonlySet<number>): Buffer {
+  const bytes = Buffer.allocUnsafeSlow(HASH_BYTES * hashes.size);
+  let at = 0;
+  for (const hash of hashes) at = bytes.writeUInt32BE(hash, at);
+  return bytes;
+}
+
+/** It can also find the hash across two others. Like a collision, that only costs a read. */
+export const hasHash = (hashes: Buffer, hash: number): boolean => hashes.includes(encodeHashes(new Set([hash])));
