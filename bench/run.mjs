@@ -1,7 +1,7 @@
 /**
  * `npm run bench [-- NAME…|all] [--check] [--json] [--out FILE]` measures on this machine, prints a table and writes JSON. Run nothing
- * beside it. It shows missed limits and goals; with `--check` it fails if a limit is missed. `--NAME NUMBER` sets an option that a
- * benchmark exports, such as `membership --kills 30`.
+ * beside it. It shows missed limits and goals; with `--check` it fails if a limit is missed. `--NAME VALUE` sets an option that a
+ * benchmark exports, such as `membership --kills 30`. The value is a whole number, unless the benchmark's `optionTypes` says otherwise.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { commitOf, machineOf } from "@meshwork/chaos";
@@ -11,6 +11,7 @@ const BENCHMARKS = ["boot", "idle", "request", "change"];
 /** These take minutes each, and run only if they are named. */
 const LONG = [
   "admission",
+  "age",
   "backbone",
   "card",
   "clients",
@@ -31,9 +32,14 @@ const LONG = [
   "transport",
   "wire",
 ];
+/** An option's `parse` returns undefined if the word is not a valid value. */
+const WHOLE_NUMBER = {
+  expected: "a whole number",
+  parse: (word) => (Number.isInteger(Number(word)) && Number(word) >= 0 ? Number(word) : undefined),
+};
 
 if (process.argv.includes("--help") || process.argv.includes("-h")) {
-  process.stdout.write(`Usage: npm run bench -- [NAME…|all] [--check] [--json] [--out FILE] [--OPTION NUMBER]
+  process.stdout.write(`Usage: npm run bench -- [NAME…|all] [--check] [--json] [--out FILE] [--OPTION VALUE]
 
 Measures on this machine. Run nothing beside it.
 
@@ -52,8 +58,14 @@ const report = new Report("bench", flags);
 const measured = {};
 const benchmarks = new Map();
 for (const name of names.length > 0 ? names : BENCHMARKS) benchmarks.set(name, await import(`./${name}.mjs`));
-for (const option of options.keys()) {
-  if (![...benchmarks.values()].some(({ options = {} }) => option in options)) usage(`nobody here takes --${option}`);
+for (const [option, word] of options) {
+  const taker = [...benchmarks.values()].find(({ options = {} }) => option in options);
+  if (taker === undefined) usage(`nobody here takes --${option}`);
+  const type = taker.optionTypes?.[option] ?? WHOLE_NUMBER;
+  options.set(
+    option,
+    (word === undefined ? undefined : type.parse(word)) ?? usage(`--${option} takes ${type.expected}`),
+  );
 }
 for (const [name, benchmark] of benchmarks) {
   const own = Object.keys(benchmark.options ?? {}).filter((option) => options.has(option));
@@ -100,11 +112,8 @@ function parse(words) {
   for (let i = 0; i < words.length; i++) {
     const word = words[i];
     if (word === "--check") check = true;
-    else if (word.startsWith("--")) {
-      const value = Number(words[++i]);
-      if (!Number.isInteger(value) || value < 0) usage(`${word} takes a whole number`);
-      options.set(word.slice(2), value);
-    } else if (word === "all") names.push(...BENCHMARKS, ...LONG);
+    else if (word.startsWith("--")) options.set(word.slice(2), words[++i]);
+    else if (word === "all") names.push(...BENCHMARKS, ...LONG);
     else if ([...BENCHMARKS, ...LONG].includes(word)) names.push(word);
     else usage(`unknown benchmark ${JSON.stringify(word)}; there are ${[...BENCHMARKS, ...LONG, "all"].join(", ")}`);
   }

@@ -19,3 +19,8 @@ export function memory(pid) {
 export function threads(pid) {
   return Number(/^Threads:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/status`, "utf8"))?.[1] ?? 0);
 }
+
+/** Counts the bytes that the process has got from `read` calls, whether the page cache or the disk has supplied them. */
+export function bytesRead(pid) {
+  return Number(/^rchar:\s+(\d+)/m.exec(readFileSync(`/proc/${pid}/io`, "utf8"))?.[1] ?? 0);
+}

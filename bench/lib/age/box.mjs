@@ -1,0 +1,48 @@
+/**
+ * Measures what it costs a box to start, and to append one reading after a pause.
+ *
+ * Each sample needs a pause of its own. Several boxes of each size therefore wait at the same time, and then append one
+ * after the other. They share a keeper, and each box has its own topic.
+ */
+import { temporaryDirectory } from "../../../tests/kit/leftovers.mjs";
+import { Hosts } from "../../../tests/kit/node-hosts.mjs";
+import { sleep } from "../../../tests/kit/wait.mjs";
+import { fillBox, READING } from "./history.mjs";
+import { MeasuredNode, mediansOf } from "./measured-node.mjs";
+
+const BOXES_PER_SIZE = 3;
+/** A writer closes its push stream after 30 s without events (`IDLE_MS` in `replicator.ts`). */
+const PAUSE_MS = 33_000;
+
+/** Resolves with the size and the costs for each name in `sizes`. */
+export async function measureBoxes(sizes) {
+  const keeperDir = temporaryDirectory();
+  // The sizes take turns, so that a keeper that is still warming up does not slow down only one size.
+  const boxes = Array.from({ length: BOXES_PER_SIZE }, (_, index) =>
+    Object.entries(sizes).map(([name, size]) => ({ size, topic: `${name}-${index}`, dataDir: temporaryDirectory() })),
+  ).flat();
+  for (const box of boxes) await fillBox({ ...box, keeperDir });
+  const hosts = new Hosts();
+  try {
+    const keep = boxes.map(({ topic }) => topic);
+    const keeper = await MeasuredNode.start(hosts, { type: "office", dataDir: keeperDir, keep });
+    const append = ({ node, topic }) => node.measure("append", { topic, bytes: READING.length });
+    for (const box of boxes) {
+      box.node = await MeasuredNode.start(
+        hosts,
+        { type: "box", dataDir: box.dataDir, seeds: [keeper.seed] },
+        box.topic,
+      );
+      await append(box);
+    }
+    await sleep(PAUSE_MS);
+    for (const box of boxes) {
+      const { ms, readKB } = await append(box);
+      box.costs = { ...box.node.startCosts, appendMs: ms, appendReadKB: readKB };
+    }
+    const costsOf = (size) => mediansOf(boxes.filter((box) => box.size === size).map(({ costs }) => costs));
+    return Object.fromEntries(Object.entries(sizes).map(([name, size]) => [name, { size, costs: costsOf(size) }]));
+  } finally {
+    await hosts.stop();
+  }
+}

@@ -1,0 +1,76 @@
+/** Compares the costs of each grown size with the costs of the usual size, as ratios, as goals and as a table. */
+import { round } from "../stats.mjs";
+import { GROWTH } from "./sizes.mjs";
+
+const LABELS = {
+  memoryMB: "memory after the start, MB",
+  memoryAfterReadsMB: "memory after all reads, MB",
+  startMs: "start until a read answers, ms",
+  last10Ms: "last: 10, ms",
+  sinceMs: "since, ms",
+  activeKeyFirstMs: "active key, first call, ms",
+  activeKeyFirstReadKB: "active key, first call, kB read",
+  activeKeyMs: "active key, repeated, ms",
+  activeKeyReadKB: "active key, repeated, kB read",
+  silentKeyFirstMs: "silent key, first call, ms",
+  silentKeyFirstReadKB: "silent key, first call, kB read",
+  silentKeyMs: "silent key, repeated, ms",
+  silentKeyReadKB: "silent key, repeated, kB read",
+  appendMs: "append after a pause, ms",
+  appendReadKB: "append after a pause, kB read",
+};
+/** These factors grow with age alone, so they must not make a cost grow by more than `MAX_RATIO`. */
+const AGE_FACTORS = ["events", "restarts"];
+const MAX_RATIO = 2;
+/** The ratios of these costs are judged. The first call for a key is a single sample, so its time is only shown. */
+const JUDGED = ["memoryMB", "startMs", "last10Ms", "sinceMs", "activeKeyMs", "silentKeyMs", "appendMs"];
+const KEY_READS = ["activeKeyFirstReadKB", "activeKeyReadKB", "silentKeyFirstReadKB", "silentKeyReadKB"];
+const MAX_KEY_READ_KB = 20_000;
+
+const mapValues = (object, change) =>
+  Object.fromEntries(Object.entries(object).map(([name, value]) => [name, change(value, name)]));
+
+/** Rounds the costs of each size, and adds their ratios to each size except the usual one. */
+export function withRatios(measured) {
+  const ratiosOf = (costs) => mapValues(costs, (value, cost) => round(value / measured.usual.costs[cost], 2));
+  return mapValues(measured, ({ size, costs }, name) => ({
+    size,
+    costs: mapValues(costs, (value) => round(value, 1)),
+    ...(name !== "usual" && { ratios: ratiosOf(costs) }),
+  }));
+}
+
+export function goalsOf(figures) {
+  const goals = [];
+  for (const [role, sizes] of Object.entries(figures))
+    for (const factor of AGE_FACTORS.filter((each) => each in sizes))
+      for (const cost of JUDGED.filter((each) => each in sizes.usual.costs))
+        goals.push({
+          id: `a ${role} with ${GROWTH} × the ${factor} needs ≤ ${MAX_RATIO} × as much: ${LABELS[cost]}`,
+          ok: sizes[factor].ratios[cost] <= MAX_RATIO,
+        });
+  const { size, costs } = figures.keeper.events ?? figures.keeper.usual;
+  goals.push({
+    id: `the newest event of a key among ${size.events} is found by reading ≤ ${MAX_KEY_READ_KB / 1_000} MB`,
+    ok: KEY_READS.every((cost) => costs[cost] <= MAX_KEY_READ_KB),
+  });
+  return goals;
+}
+
+/** Returns the lines of a table for each role, with a row for each cost and a column for each size. */
+export function tableOfAges(figures) {
+  const line = (label, cells) => label.padEnd(34) + cells.map((cell) => cell.padStart(22)).join("");
+  const headingOf = (name) => (name === "usual" ? name : `${GROWTH} × ${name}`);
+  return Object.entries(figures).flatMap(([role, sizes]) => {
+    const cellsOf = (cost) =>
+      Object.values(sizes).map(
+        ({ costs, ratios }) => `${costs[cost]}${ratios ? ` (${ratios[cost].toFixed(2)} ×)` : ""}`,
+      );
+    const shown = Object.keys(LABELS).filter((cost) => cost in sizes.usual.costs);
+    return [
+      "",
+      line(role, Object.keys(sizes).map(headingOf)),
+      ...shown.map((cost) => line(LABELS[cost], cellsOf(cost))),
+    ];
+  });
+}

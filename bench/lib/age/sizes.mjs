@@ -1,0 +1,30 @@
+/** The histories that the benchmark compares: a usual one, and one for each factor that has grown. */
+export const FACTORS = ["events", "writers", "restarts", "keys"];
+export const GROWTH = 10;
+
+const scaled = (count, scale) => Math.max(1, Math.round(count * scale));
+
+/**
+ * `restarts` counts the incarnations of each writer. Each incarnation needs an event, so the product of writers and
+ * restarts must shrink as much as the events do. Both therefore shrink by the square root of the scale.
+ */
+export function keeperSizes(scale, factors) {
+  const root = Math.sqrt(scale);
+  const [writers, restarts, keys] = [300, 100, 300].map((count) => scaled(count, root));
+  const events = Math.max(scaled(2_000_000, scale), GROWTH * writers * restarts);
+  return withGrown({ events, writers, restarts, keys }, factors);
+}
+
+/** A box is the only writer of its log, and its readings have no keys. Only its events and restarts can grow. */
+export function boxSizes(scale, factors) {
+  const restarts = scaled(100, scale);
+  return withGrown({ events: Math.max(scaled(10_000, scale), GROWTH * restarts), restarts }, factors);
+}
+
+function withGrown(usual, factors) {
+  const grown = FACTORS.filter((factor) => factor in usual && factors.includes(factor)).map((factor) => [
+    factor,
+    { ...usual, [factor]: GROWTH * usual[factor] },
+  ]);
+  return { usual, ...Object.fromEntries(grown) };
+}
