@@ -26,7 +26,7 @@ import {
   type Span,
   writerOf,
 } from "@meshwork/log";
-import { encodeTaken, encodeTopicRead, MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import { DecodeError, encodeTaken, encodeTopicRead, MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { type Channel, Chunks, readAnswer } from "./channel.js";
 import { openedUnlessAborted } from "./opening.js";
 import { countEvents, FEW_EVENTS, inPortions, portionsOf } from "./portions.js";
@@ -100,6 +100,8 @@ export class TopicReader<T> {
   readonly #log: Log;
   /** Holds the open streams, each with the id of its keeper. */
   readonly #streams = new Map<Channel, string>();
+  /** Checking hashes is two fifths of a keeper's work for a read. So only this node checks them, until one is wrong. */
+  #hasSeenDamage = false;
 
   constructor(options: TopicReaderOptions<T>) {
     this.#options = options;
@@ -390,7 +392,9 @@ export class TopicReader<T> {
     const { topic, network, clock } = this.#replicator.options;
     const openedAtMs = clock.nowMs();
     const request = { topic, after: encodePosition(position), live, isKeeper: false, looks, key, client };
-    const body = encodeTopicRead({ ...request, ...this.#beginningNow(reading, travelMs) });
+    // A second attempt would count the last events anew.
+    const unchecked = !this.#hasSeenDamage && reading.beginning?.last === undefined;
+    const body = encodeTopicRead({ ...request, unchecked, ...this.#beginningNow(reading, travelMs) });
     const channel = await openedUnlessAborted(network.open(keeper, TOPIC_OPERATIONS.read, body), signal);
     let stop = () => channel.destroy();
     const onAbort = () => stop();
@@ -434,6 +438,11 @@ export class TopicReader<T> {
           else yield* inPortions(proven, reading, eventsOf);
         }
       }
+    } catch (error) {
+      if (!unchecked || !(error instanceof DecodeError)) throw error;
+      this.#hasSeenDamage = true;
+      channel.destroy();
+      yield* this.#readFrom(keeper, reading, onAnswer, travelMs);
     } finally {
       this.#streams.delete(channel);
       signal.removeEventListener("abort", onAbort);

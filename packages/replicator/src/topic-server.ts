@@ -265,7 +265,7 @@ export class TopicServer {
     hooks: ReaderHooks,
     share: Share | undefined,
   ): Promise<void> {
-    const { topic: _, after, live, isKeeper, looks, key, client: __, ...since } = request;
+    const { topic: _, after, live, isKeeper, looks, key, client: __, unchecked: isUnchecked, ...since } = request;
     const isWanted = wantedBy(key);
     const beginning = { ...since, key, signal, share };
     const { log } = this.#replicator.options;
@@ -302,7 +302,10 @@ export class TopicServer {
       }
     };
     const onSkipped = (events: readonly Span[], bytes: number) => leftOut.add(events, bytes);
-    for await (const found of log.read(position, { live, signal, clarify, onFile, share, key, onSkipped })) {
+    // The keeper has to look into the batches for a reader of some keys.
+    const unchecked = isUnchecked === true && key === undefined;
+    const options = { live, signal, clarify, onFile, share, key, onSkipped, unchecked };
+    for await (const found of log.read(position, options)) {
       if (isWanted !== undefined) await sendWanted(found, isWanted);
       else if (found.length > 0) {
         await send(found.map(({ bytes }) => bytes));

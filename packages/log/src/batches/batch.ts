@@ -137,10 +137,19 @@ export function signAgain(topic: string, { bytes }: Batch, sign: (message: Uint8
  * memory with `bytes`.
  */
 export function decodeBatch(bytes: Buffer): Batch {
+  const batch = decodeUnchecked(bytes);
+  if (isDamaged(batch)) throw new DecodeError("a damaged batch", 0);
+  if (countEvents(bytes) !== batch.last - batch.first + 1) throw new DecodeError("a wrong count of events", AT.first);
+  return batch;
+}
+
+export const isDamaged = ({ bytes, hash }: Batch): boolean => hashOf(bytes) !== hash;
+
+/** Like `decodeBatch`, but it looks only at the head. Use the result only to pass its bytes to somebody who checks them. */
+export function decodeUnchecked(bytes: Buffer): Batch {
   if (batchLength(bytes) !== bytes.length) throw new DecodeError("a batch of another length", AT.length);
   const hex = (at: number, length: number) => bytes.toString("hex", at, at + length);
   const hash = hex(AT.hash, HASH_BYTES);
-  if (hashOf(bytes) !== hash) throw new DecodeError("a damaged batch", 0);
   const id = hex(AT.id, 32);
   const from = bytes.readUIntBE(AT.from, 6);
   const previous = hex(AT.previous, INCARNATION_BYTES);
@@ -149,7 +158,6 @@ export function decodeBatch(bytes: Buffer): Batch {
   if (from === 0 || (from === 1) !== (previous === NO_INCARNATION))
     throw new DecodeError("a start without origin", AT.from);
   if (first < from || count === 0 || first + count > MAX_NUMBER) throw new DecodeError("impossible numbers", AT.first);
-  if (countEvents(bytes) !== count) throw new DecodeError("a wrong count of events", AT.first);
   return {
     bytes,
     id,

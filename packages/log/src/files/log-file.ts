@@ -90,7 +90,7 @@ export class OpenLogFile {
   }
 
   /** Reads some batches, beginning at the offset `at`. Reads nothing at or after the offset `end`. */
-  async read(at: number, end: number, pace?: ChunkPace): Promise<ReadBatches> {
+  async read(at: number, end: number, pace?: ChunkPace, decode = decodeBatch): Promise<ReadBatches> {
     if (at < this.#sumsFrom) {
       this.#sums = await SignatureSums.read(this.#disk, this.#name, async () => {
         const size = await this.#file.size();
@@ -106,7 +106,7 @@ export class OpenLogFile {
       sums?.isDamaged(offset, batch) === true && this.#disk.isSigned?.(batch) !== true
         ? this.#disk.resign?.(batch)
         : batch;
-    return readBatches(this.#file, at, end, validate, pace);
+    return readBatches(this.#file, at, end, validate, pace, decode);
   }
 
   /**
@@ -298,13 +298,14 @@ async function readBatches(
   end: number,
   validate: Validate = (_, batch) => batch,
   pace?: ChunkPace,
+  decode = decodeBatch,
 ): Promise<ReadBatches> {
   const chunk = await file.read(at, Math.min(pace?.chunkBytes ?? CHUNK_BYTES, end - at));
   await pace?.turn();
   const batches: Batch[] = [];
   let used = 0;
   for (;;) {
-    const found = wholeBatch(chunk.subarray(used));
+    const found = wholeBatch(chunk.subarray(used), decode);
     const batch = found && validate(at + used, found);
     if (batch === undefined) break;
     batches.push(batch);
@@ -323,10 +324,10 @@ async function readBatches(
 }
 
 /** Returns the batch at the beginning of `bytes`, or undefined if that batch is damaged or incomplete. */
-function wholeBatch(bytes: Buffer): Batch | undefined {
+function wholeBatch(bytes: Buffer, decode = decodeBatch): Batch | undefined {
   try {
     const length = batchLength(bytes);
-    return length === undefined || length > bytes.length ? undefined : decodeBatch(bytes.subarray(0, length));
+    return length === undefined || length > bytes.length ? undefined : decode(bytes.subarray(0, length));
   } catch (error) {
     if (error instanceof DecodeError) return undefined;
     throw error;

@@ -1,6 +1,6 @@
 /** Reads a log from a position, in the order in which its events arrived. */
 
-import type { Batch } from "../batches/batch.js";
+import { type Batch, decodeBatch, decodeUnchecked, isDamaged } from "../batches/batch.js";
 import type { Indexes } from "../indexes/indexes.js";
 import { hashOfFilter } from "../indexes/key-hashes.js";
 import type { Span } from "../indexes/spans.js";
@@ -28,6 +28,8 @@ export interface ReadOptions extends Pacing {
    */
   readonly key?: string | undefined;
   readonly onSkipped?: (events: readonly Span[], bytes: number) => void;
+  /** If true, the read can yield damaged batches. The caller passes their bytes on to somebody who checks their hashes. */
+  readonly unchecked?: boolean | undefined;
   /** Called with the name of each file before the file's events are read. */
   readonly onFile?: (name: string) => void;
   /**
@@ -105,13 +107,18 @@ export async function* readLog(source: LogSource, position: Position, options: R
   const isOver = () => source.isClosed() || signal?.aborted === true;
   const progress = new Progress(source, position, options);
   const pace = new ReadPace(options);
+  const decode = options.unchecked ? decodeUnchecked : decodeBatch;
   const newIn = async (read: ReadBatches, name: string, at: number) => {
     const turn = pace.afterChunk(read.batches);
     if (turn !== undefined) await turn;
     if (read.damagedBytes > 0) source.report({ file: name, at, bytes: read.damagedBytes });
     offset.file = name;
     offset.at = at;
-    return { batches: await progress.add(read.batches, read.next - at), next: read.next };
+    const batches = await progress.add(read.batches, read.next - at);
+    if (!options.unchecked || batches.length === read.batches.length) return { batches, next: read.next };
+    // Damage can make a batch look like one that the reader has. Such a batch has to reach the reader's check too.
+    const added = new Set(batches);
+    return { batches: read.batches.filter((batch) => added.has(batch) || isDamaged(batch)), next: read.next };
   };
   const resumed = source.files().find((file) => file.name === offset.file);
   let place = resumed ? { file: resumed, at: offset.at || undefined } : await progress.firstUnread();
@@ -179,7 +186,7 @@ export async function* readLog(source: LogSource, position: Position, options: R
           }
           if (isOver()) return;
           ({ batches, next: at } = await newIn(
-            isInMemory ? newest.read : await file!.read(at, part.end, pace),
+            isInMemory ? newest.read : await file!.read(at, part.end, pace, decode),
             name,
             at,
           ));

@@ -1,8 +1,10 @@
 /** A program reads a topic at a keeper whose real file is damaged. */
+
 import { openSync, readdirSync, readFileSync, writeSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, expect, test } from "vitest";
 import type { MeshNode } from "../api/types.js";
+import { eventsOf } from "../runtime/of-node.js";
 import { MemoryNodes } from "../testing/memory-nodes.js";
 
 const nodes = new MemoryNodes();
@@ -24,4 +26,23 @@ test("the first read is complete, although it is the first to notice the damage"
   const file = join(directory, readdirSync(directory).find((name) => name.endsWith(".log"))!);
   writeSync(openSync(file, "r+"), "X", readFileSync(file).indexOf("event 20"));
   expect(await textsOf(archive)).toEqual(events);
+});
+
+test.each([
+  ["an event", 0],
+  ["the number of an event", -15],
+])("a reader at another node gets all other events if the keeper's disk has damaged %s", async (name, shift) => {
+  const topic = `readings${-shift}`;
+  const keeper = await nodes.start("keeper", { keep: [topic] });
+  const desk = await nodes.start("desk");
+  await desk.joined({ type: "keeper" });
+  const events = Array.from({ length: 50 }, (_, n) => `event ${n + 10}`);
+  for (const event of events) await keeper.append(topic, event);
+  const directory = join(keeper.dataDir, "topics", "m", topic);
+  const file = join(directory, readdirSync(directory).find((each) => each.endsWith(".log"))!);
+  writeSync(openSync(file, "r+"), "\x01", readFileSync(file).indexOf("event 20") + shift);
+  const texts: string[] = [];
+  for await (const { text } of desk.read(topic, { live: false })) texts.push(text());
+  expect(texts, name).toEqual(events.filter((event) => event !== "event 20"));
+  await expect.poll(async () => (await eventsOf(keeper).topic(topic).position()).count).toBe(49);
 });

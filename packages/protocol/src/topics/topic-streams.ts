@@ -224,6 +224,8 @@ export interface TopicRead {
   readonly key?: string | undefined;
   /** The program beside the node that reads, such as `delivery`. Earlier versions take the node itself for the reader. */
   readonly client?: string | undefined;
+  /** The keeper need not check the hashes of the batches, because the reader asks again without this flag if one is wrong. */
+  readonly unchecked?: boolean | undefined;
 }
 
 export interface TopicCompare {
@@ -270,6 +272,7 @@ const REQUEST = new Message({
   key: optional(text(9, MAX_KEY_BYTES, "key", isKeyFilter, "the filter for keys is not valid")),
   client: optional(printableText(10, MAX_CLIENT_BYTES, "client")),
   source: optional(text(11, MAX_SOURCE_BYTES, "source")),
+  unchecked: optional(flag(12)),
 });
 const PASS = new Message({
   pass: bytes(1, MAX_PASS_BYTES, "pass"),
@@ -305,7 +308,7 @@ export function decodeTopicCompare(content: Uint8Array): TopicCompare {
 export function encodeTopicRead({ after, ...read }: TopicRead): Uint8Array {
   const isSet = (flag: boolean | undefined) => flag || undefined;
   const flags = { live: isSet(read.live), isKeeper: isSet(read.isKeeper), looks: isSet(read.looks) };
-  return REQUEST.encode({ ...read, position: after, ...flags });
+  return REQUEST.encode({ ...read, position: after, ...flags, unchecked: isSet(read.unchecked) });
 }
 
 export function decodeTopicRead(content: Uint8Array): TopicRead {
