@@ -1,0 +1,184 @@
+/**
+ * A schedule in which one writer restarts very often, and gets an old backup of its disk back from time to time.
+ *
+ * Two keepers take the writer's events, and restart in turns. A reader stores its position at long intervals. At the
+ * end, a new keeper replaces both keepers, and the reader resumes from each position that it has ever stored.
+ */
+import { backUp, listEachOther, restore, textsOf } from "./topic-helpers.js";
+import { VirtualMesh } from "./virtual-mesh.js";
+import type { VirtualNode } from "./virtual-node.js";
+
+const TOPIC = "sales";
+const WRITER = "till";
+const KEEPERS = ["office-1", "office-2"] as const;
+/** The files are small, so that the lineage of the writer spans many files. */
+const MACHINE = { fileBytes: 64 * 1024 };
+const KEEPER = { ...MACHINE, keep: [TOPIC] };
+const KEEPER_RESTARTS = 20;
+const CHECKPOINTS = 10;
+const BACKUPS_PER_RESTORE = 5;
+/** This share of the writer's processes waits for a keeper. The other processes end before they have found one. */
+const WAITING_SHARE = 0.2;
+const COPY_TIMEOUT_MS = 120_000;
+
+export interface RestartsOptions {
+  readonly seed: number;
+  readonly restarts: number;
+  readonly restores: number;
+}
+
+export interface RestartsReport {
+  /** The number of events that must not be lost. */
+  readonly confirmed: number;
+  /** The number of events whose number `n` an earlier event has, too. Only restored backups cause such events. */
+  readonly repeatedNumbers: number;
+  /** The number of events on the writer's longest branch. */
+  readonly longestBranch: number;
+  /** Each entry names a read that lost or duplicated events. */
+  readonly faults: readonly string[];
+}
+
+/** What the reader has stored at one moment. */
+interface Checkpoint {
+  readonly position: string;
+  readonly texts: readonly string[];
+}
+
+export async function runRestarts(options: RestartsOptions): Promise<RestartsReport> {
+  let report: RestartsReport | undefined;
+  await VirtualMesh.test(async (mesh) => {
+    report = await new Schedule(mesh).run(options);
+  }, options.seed);
+  return report!;
+}
+
+class Schedule {
+  readonly #mesh: VirtualMesh;
+  readonly #confirmed: string[] = [];
+  /** These events may be only on the writer's disk, so a restored backup may erase them. */
+  #unconfirmed: string[] = [];
+  readonly #backups: Map<string, Uint8Array>[] = [];
+  readonly #checkpoints: Checkpoint[] = [{ position: "", texts: [] }];
+  readonly #numbers = new Set<number>();
+  readonly #faults: string[] = [];
+
+  constructor(mesh: VirtualMesh) {
+    this.#mesh = mesh;
+  }
+
+  async run({ restarts, restores }: RestartsOptions): Promise<RestartsReport> {
+    const mesh = this.#mesh;
+    for (const name of KEEPERS) mesh.start(name, KEEPER);
+    let restored = 0;
+    for (let round = 1; round <= restarts; round++) {
+      /** Whether something is due that happens so many times, at even intervals, before the last round. */
+      const isDue = (times: number) => round < restarts && (round * (times + 1)) % restarts <= times;
+      await this.#runWriter(round, round === restarts || mesh.random.chance(WAITING_SHARE));
+      if (isDue(restores)) await this.#restoreBackup(++restored === restores);
+      if (round === 1 || isDue(BACKUPS_PER_RESTORE * restores)) await this.#backUp();
+      if (isDue(KEEPER_RESTARTS)) await this.#restartKeeper();
+      if (isDue(CHECKPOINTS)) await this.#readOn();
+    }
+    await this.#readOn();
+    await this.#replaceKeepers();
+    await this.#resumeFromEachCheckpoint();
+    return {
+      confirmed: this.#confirmed.length,
+      repeatedNumbers: this.#checkpoints.at(-1)!.texts.length - this.#numbers.size,
+      longestBranch: Math.max(...this.#numbers),
+      faults: this.#faults,
+    };
+  }
+
+  /** A copy of the process's last event confirms all earlier events on the writer's disk, because they are pushed first. */
+  async #runWriter(round: number, waitsForCopy: boolean): Promise<void> {
+    const writer = this.#mesh.start(WRITER, MACHINE);
+    const count = this.#mesh.random.intBetween(1, 2);
+    for (let index = 1; index <= count; index++) {
+      const text = `${round}.${index}`;
+      const copies = waitsForCopy && index === count ? 1 : 0;
+      await writer.append(TOPIC, text, { copies, timeoutMs: COPY_TIMEOUT_MS });
+      this.#unconfirmed.push(text);
+    }
+    if (waitsForCopy) this.#confirmed.push(...this.#unconfirmed.splice(0));
+    await this.#end(writer);
+  }
+
+  /** Ends a process in one of three ways: it closes, it is killed, or its machine loses power. */
+  async #end(node: VirtualNode): Promise<void> {
+    const { random } = this.#mesh;
+    if (random.chance(0.1)) await node.close();
+    else node.crash({ losesPower: random.chance(0.5) });
+  }
+
+  /** Only the first backup and the newest backup are kept. */
+  async #backUp(): Promise<void> {
+    this.#backups.splice(1, 1, await backUp(this.#mesh, WRITER, TOPIC));
+  }
+
+  /** A restore uses the newest backup, so that the lineages become long. Only the last restore uses the first backup. */
+  async #restoreBackup(isLast: boolean): Promise<void> {
+    const backup = this.#backups.at(isLast ? 0 : -1)!;
+    await restore(this.#mesh, WRITER, TOPIC, backup);
+    this.#unconfirmed = [];
+  }
+
+  async #restartKeeper(): Promise<void> {
+    const name = this.#mesh.random.pick(KEEPERS);
+    await this.#end(this.#nodeOf(name));
+    this.#mesh.start(name);
+  }
+
+  /** The reader starts, continues from its last position, and stores a new position. */
+  async #readOn(): Promise<void> {
+    const reader = this.#mesh.start("desk");
+    await listEachOther(this.#mesh, reader, ...KEEPERS.map((name) => this.#nodeOf(name)));
+    const last = this.#checkpoints.at(-1)!;
+    const texts = [...last.texts];
+    let { position } = last;
+    for await (const event of reader.read(TOPIC, { after: position, live: false })) {
+      texts.push(event.text());
+      position = event.position;
+      this.#numbers.add(event.n);
+    }
+    this.#check(`the read up to checkpoint ${this.#checkpoints.length}`, texts);
+    this.#checkpoints.push({ position, texts });
+    await reader.close();
+  }
+
+  /** The writer stays switched off, so the new keeper gets all events from the old keepers. */
+  async #replaceKeepers(): Promise<void> {
+    const keeper = this.#mesh.start("office-3", KEEPER);
+    const { length } = this.#checkpoints.at(-1)!.texts;
+    await this.#mesh.sleep(60_000);
+    const copied = await textsOf(keeper, TOPIC, { from: "disk" });
+    this.#check("the disk of the new keeper", copied);
+    if (copied.length < length) this.#faults.push(`the new keeper has ${copied.length} of ${length} events`);
+    for (const name of KEEPERS) await this.#nodeOf(name).close();
+    // After a restart, the new keeper knows only what its own files say about the writer's lineages.
+    await keeper.close();
+    this.#mesh.start("office-3");
+  }
+
+  async #resumeFromEachCheckpoint(): Promise<void> {
+    for (const [index, { position, texts }] of this.#checkpoints.entries()) {
+      // Each read uses a new process, which has learned nothing from the earlier reads.
+      const reader = this.#mesh.start("desk");
+      const rest = await textsOf(reader, TOPIC, { after: position });
+      this.#check(`the read from checkpoint ${index} at the new keeper`, [...texts, ...rest]);
+      await reader.close();
+    }
+  }
+
+  /** Records a fault unless `texts` holds each confirmed event, and holds no event twice. */
+  #check(what: string, texts: readonly string[]): void {
+    const distinct = new Set(texts);
+    const lost = this.#confirmed.filter((text) => !distinct.has(text));
+    if (lost.length > 0) this.#faults.push(`${what} lacks ${lost.length} confirmed events, first ${lost[0]}`);
+    if (distinct.size < texts.length) this.#faults.push(`${what} duplicates ${texts.length - distinct.size} events`);
+  }
+
+  #nodeOf(name: string): VirtualNode {
+    return this.#mesh.machine(name).node!;
+  }
+}
