@@ -16,6 +16,10 @@ export const INVARIANTS = [
   "clarify-incarnations",
   "unique-incarnation",
   "reclaim-deleted",
+  "hold-back-confirmed",
+  "release-when-needed",
+  "adopt-deleted",
+  "complete-when-stalled",
 ] as const;
 
 export type Invariant = (typeof INVARIANTS)[number];

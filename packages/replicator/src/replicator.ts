@@ -32,8 +32,10 @@ import {
   encodeTopicRead,
   MeshError,
   TOPIC_OPERATIONS,
+  type TopicLimits,
   type TopicSeen,
 } from "@meshwork/protocol";
+import { CatchUp } from "./catch-up.js";
 import {
   adoptIncarnations,
   adoptIncarnationsOf,
@@ -49,6 +51,7 @@ import {
 import { addStored, Copies, type CopyGroup, endWait } from "./copies.js";
 import { Deadlines } from "./deadlines.js";
 import type { Invariant } from "./invariants.js";
+import { decodeLimits } from "./limits.js";
 import { withChannel } from "./opening.js";
 import { Refusals, refusalIn } from "./refusals.js";
 import {
@@ -92,6 +95,8 @@ export interface ReplicatorOptions {
   readonly id: string;
   readonly log: Log;
   readonly keeps: boolean;
+  /** Returns the limits by which this keeper deletes events now, or undefined if it has none. */
+  readonly limits?: (() => TopicLimits | undefined) | undefined;
   /** The keepers are in a linked mesh. */
   readonly isRemote: boolean;
   /** How many bytes of the topic this node may store if it is not a keeper. */
@@ -157,6 +162,7 @@ export class Replicator {
   readonly #waits = new Map<Wait, (answer: Answer) => void>();
   readonly refusals = new Refusals();
   readonly deadlines: Deadlines;
+  readonly catchUp: CatchUp;
   #keepers: readonly Keeper[] = [];
   #cancelTick = () => {};
   #tickAtMs = Number.POSITIVE_INFINITY;
@@ -178,6 +184,7 @@ export class Replicator {
     options.log.onAppended = () => this.#changed();
     this.#writer = writerOf(options.id);
     this.#core = new TopicCore({ ...options, self: this.#writer });
+    this.catchUp = new CatchUp({ ...options, self: this.#writer, onAdopted: () => this.handle({ kind: "changed" }) });
     this.handle({ kind: "tick" });
   }
 
@@ -221,6 +228,7 @@ export class Replicator {
   keepersAre(keepers: readonly Keeper[]): void {
     this.refusals.keepersChange(this.#keepers, keepers);
     this.#keepers = keepers;
+    this.catchUp.keepersAre(keepers);
     this.handle({ kind: "keepers", keepers });
   }
 
@@ -328,7 +336,7 @@ export class Replicator {
       // The keeper allows no delay once somebody reads live there, so the gathered events are sent now.
       if (mayWaitMs === 0) void outbox.flush()?.catch(() => {});
       if (log.leaveCopiedIncarnation(own)) this.options.onCopied();
-      onReport(theirs);
+      onReport({ ...theirs, isCatchingUp: seen.isCatchingUp });
       onAnswer();
     }).then(() => {
       if (own === undefined) throw new Error("the keeper did not answer");
@@ -340,9 +348,12 @@ export class Replicator {
     const position = (has ?? log.seen)
       .rebasedOn(new Incarnations(log.seen.incarnations))
       .withWriter(this.#writer, own!);
+    // The stream stays open while events are held back, because the keeper says on it when it is complete.
+    if (this.#core.holdsBack(keeper)) return ended;
     let cancelIdle = clock.after(IDLE_MS, () => end.abort());
     try {
       for await (const batches of log.read(position, { live: !pushesAll, unsynced: true, signal: end.signal })) {
+        if (this.#core.holdsBack(keeper)) break;
         const offers = pushesAll ? batches : batches.filter((batch) => batch.id === id);
         if (offers.length === 0) continue;
         // If the keeper left out events, this disk may have damaged a signature unnoticed. So they are signed again.
@@ -356,7 +367,7 @@ export class Replicator {
       cancelIdle();
     }
     await outbox.flush();
-    channel.end();
+    if (!this.#core.holdsBack(keeper)) channel.end();
     await ended;
   }
 
@@ -383,12 +394,16 @@ export class Replicator {
     onReport: (theirs: KeeperHas) => void,
   ): Promise<void> {
     const { topic, log, network, receiverOf } = this.options;
+    const steps = this.catchUp.beginPull(keeper);
     if (!isMismatchKnown) {
       const seen = log.seen.copy();
       const digest = digestOf(seen);
       const theirs = await network.request(keeper, TOPIC_OPERATIONS.compare, encodeTopicCompare({ topic, digest }));
       // A digest does not show which events the keeper has deleted, so no event counts as held.
-      if (digest.equals(theirs)) return onReport({ seen, held: new Position() });
+      if (digest.equals(theirs)) {
+        onReport({ seen, held: new Position() });
+        return steps.onEnd();
+      }
     }
     const request = { topic, after: encodePosition(log.seen), live: false, isKeeper: true };
     const channel = await open(TOPIC_OPERATIONS.read, encodeTopicRead(request));
@@ -402,6 +417,7 @@ export class Replicator {
         theirs = has.seen;
         adoptIncarnations(log, theirs);
         onReport(has);
+        steps.onAnswer({ ...has, limits: decodeLimits(seen) });
         return undefined;
       },
       take: (batches) =>
@@ -409,10 +425,12 @@ export class Replicator {
           adoptIncarnationsOf(log, theirs, admitted);
           const why = await this.store(admitted);
           refusal ??= why;
+          if (why === undefined) steps.onStored(admitted);
         }),
     });
     // The refusal is thrown only at the end, so that the batches after a refused batch are still stored.
     if (refusal !== undefined) throw refusal;
+    steps.onEnd();
   }
 
   /**
@@ -633,13 +651,19 @@ export class Replicator {
     this.handle({ kind: "trimmed", isEnough: log.bytes <= FULL_SHARE * maxOwnBytes });
   }
 
+  /** Pulls from all keepers. A keeper with a new limit then adopts what the other keepers have deleted. */
+  catchUpAgain(): void {
+    this.catchUp.beginAgain();
+    this.handle({ kind: "lost" });
+  }
+
   /**
    * Handles events that this disk has lost. Other keepers may have them, and so may their writers. The writers believe
    * that this keeper still has the events, so it sends them its digest.
    */
   lost(events: Position): void {
     const { topic, log, keeps, network, writerAt } = this.options;
-    this.handle({ kind: "lost" });
+    this.catchUpAgain();
     if (!keeps) return;
     const body = encodeTopicCompare({ topic, digest: digestOf(log.seen) });
     for (const writer of events.writers) {
@@ -699,6 +723,7 @@ export class Replicator {
     for (const end of this.#waits.values()) end({ isMet: false, keeper: undefined });
     this.#waits.clear();
     this.deadlines.fireAll();
+    this.catchUp.stop();
   }
 }
 

@@ -12,9 +12,9 @@
  * | closes, or has stopped keeping the topic | everything | nothing |
  *
  * Suppose a keeper loses its disk. It restarts with a new boot nonce, so the other nodes forget what it had
- * (invariant 1). Each writer opens a push lane to the keeper, learns that the keeper has nothing, and pushes the events
- * that are still on the writer's disk (2). The keeper also compares its log with those of the other keepers, and pulls
- * the rest (3).
+ * (invariant 1). The keeper compares its log with those of the other keepers, and pulls what they have (3). Each writer
+ * opens a push lane to the keeper (2), and waits until these pulls are over (`hold-back.ts`). It then pushes the events
+ * that the keeper still lacks.
  *
  * These invariants hold after each event. Their names are the entries of `INVARIANTS` in invariants.ts.
  *
@@ -38,6 +38,7 @@
 
 import type { EventName, Position } from "@meshwork/log";
 import { invariant } from "@meshwork/protocol";
+import { HoldBack, type Need } from "./hold-back.js";
 import type { Invariant } from "./invariants.js";
 
 export interface Keeper {
@@ -56,6 +57,8 @@ export interface KeeperHas {
   readonly seen: Position;
   /** The events that are on the keeper's disk now. */
   readonly held: Position;
+  /** Whether the keeper is still pulling from other keepers. It tells that only on a push lane. */
+  readonly isCatchingUp?: boolean | undefined;
 }
 
 /**
@@ -91,7 +94,7 @@ export type CoreEvent =
   | { readonly kind: "keepers"; readonly keepers: readonly Keeper[] }
   /** The log has new events. */
   | { readonly kind: "changed" }
-  /** The log has lost events. */
+  /** The log has lost events, or has another reason to pull from all keepers at once. */
   | { readonly kind: "lost" }
   /** A keeper has sent a digest that differs from the digest of this node's log. */
   | { readonly kind: "digest-mismatch"; readonly keeper: string }
@@ -184,6 +187,7 @@ interface View {
   askedAtMs: number;
   queriedAtMs: number;
   readonly lanes: Readonly<Record<LaneKind, Lane>>;
+  readonly holdBack: HoldBack;
 }
 
 /** What `mesh topics NAME` shows of a keeper. */
@@ -216,7 +220,8 @@ const SEARCH_AGAIN_MS = 60_000;
 export class TopicCore {
   readonly #options: TopicCoreOptions;
   readonly #views = new Map<string, View>();
-  readonly #waits = new Set<Wait>();
+  /** Holds each wait with the time at which it began. */
+  readonly #waits = new Map<Wait, number>();
   /**
    * For each `everything` wait, the keepers from which this node still has to pull. Only a lane with a number higher
    * than `above` counts, because it opened after the wait began.
@@ -244,9 +249,11 @@ export class TopicCore {
     this.#nextAtMs = NEVER;
     this.#record(event, nowMs);
     for (const view of this.#views.values()) this.#decide(view, nowMs);
-    for (const wait of this.#waits)
+    for (const wait of this.#waits.keys())
       if (mayEnd(event, wait) || nowMs >= wait.untilMs) this.#answer(wait, nowMs);
       else this.#isDue(wait.untilMs, nowMs);
+    // Only the waits that remain can release events.
+    for (const view of this.#views.values()) if (view.holdBack.isActive) this.#holdBack(view, nowMs);
     if (this.#isDue(this.#searchAtMs, nowMs)) this.#search(nowMs);
     const decisions = this.#decisions;
     this.#decisions = [];
@@ -256,6 +263,11 @@ export class TopicCore {
   /** Whether a program waits for a keeper. If so, events are sent without delay. */
   get isAwaited(): boolean {
     return this.#waits.size > 0;
+  }
+
+  /** Whether the open push lane to this keeper has to send nothing. The core replaces the lane when that changes. */
+  holdsBack(keeper: string): boolean {
+    return this.#views.get(keeper)?.holdBack.isHolding === true;
   }
 
   get states(): readonly KeeperState[] {
@@ -299,7 +311,7 @@ export class TopicCore {
     const view = this.#views.get(event.keeper);
     if (view === undefined) return;
     if (event.kind === "digest-mismatch") this.#digestMismatch(view, nowMs);
-    else if (event.kind === "reported") this.#reported(view, event.lane, event.has);
+    else if (event.kind === "reported") this.#reported(view, event.lane, event.has, nowMs);
     else if (event.kind === "sent") view.isAsked = false;
     else this.#ended(view, event.lane, event.error, nowMs);
   }
@@ -312,6 +324,7 @@ export class TopicCore {
     // past those events, so the push has to begin again.
     if (view.lanes.push.isOpen) this.#decisions.push({ kind: "cancel", keeper: view.keeper.id, lane: "push" });
     view.lanes.push.isOpen = false;
+    view.holdBack.ended();
     Object.assign(view, { has: undefined, knowsAll: false });
   }
 
@@ -337,12 +350,14 @@ export class TopicCore {
     // new process, whose first answer can arrive before the news of the restart.
     for (const lane of LANES) view.lanes[lane].isOpen = known.lanes[lane].isOpen;
     view.isAsked = false;
+    // A lane that holds events back sends nothing more, so it cannot stay.
+    if (known.holdBack.isHolding) this.#cancelPush(view);
     if (this.#omits("trust-only-answers")) Object.assign(view, { has: known.has, knowsAll: known.knowsAll });
     this.#views.set(keeper.id, this.#omits("isolate-failures") ? { ...view, lanes: known.lanes } : view);
   }
 
   #begin(wait: Wait, nowMs: number): void {
-    this.#waits.add(wait);
+    this.#waits.set(wait, nowMs);
     if (wait.kind === "space") this.#fullAtMs = Math.min(this.#fullAtMs, nowMs);
     if (wait.kind !== "everything") return;
     this.#pendingPulls.set(wait, { above: this.#lanesOpened, keepers: new Set(this.#views.keys()) });
@@ -365,14 +380,20 @@ export class TopicCore {
   }
 
   #trimmed(isEnough: boolean, nowMs: number): void {
-    const isAwaited = [...this.#waits].some(({ kind }) => kind === "space");
+    const isAwaited = [...this.#waits.keys()].some(({ kind }) => kind === "space");
     // The keepers may soon have more events, and then this node can delete more.
     this.#fullAtMs = isAwaited && !isEnough ? nowMs + SPACE_MS : NEVER;
     this.#noSpaceUntilMs = isEnough ? nowMs : nowMs + NO_SPACE_MS;
   }
 
-  #reported(view: View, lane: LaneKind, has: KeeperHas): void {
-    const { self } = this.#options;
+  #reported(view: View, lane: LaneKind, has: KeeperHas, nowMs: number): void {
+    const { self, keeps } = this.#options;
+    // Keepers hold nothing back from each other, because the incomplete one would pull the same events.
+    if (lane === "push" && !keeps && !view.pushesAll && !this.#omits("hold-back-confirmed")) {
+      const { isCatchingUp = false, seen } = has;
+      const before = isCatchingUp ? view.lastReported?.onlyWriter(self) : undefined;
+      view.holdBack.answered(isCatchingUp, before !== undefined && !seen.contains(before), nowMs);
+    }
     const known = view.has;
     // On a push lane, the keeper reports only this node's events.
     const isPartial = lane === "push" && known !== undefined;
@@ -392,6 +413,7 @@ export class TopicCore {
   #ended(view: View, kind: LaneKind, error: string | undefined, nowMs: number): void {
     const lane = view.lanes[kind];
     lane.isOpen = false;
+    if (kind === "push") view.holdBack.ended();
     // The keeper's last answers covered only this node's events, so what it has of other writers is unknown again.
     if (kind === "push" && view.pushesAll) view.knowsAll = false;
     // A keeper leaves out events that it does not accept. Pushing them again at once would not help, so such a push
@@ -422,11 +444,11 @@ export class TopicCore {
 
   /** Decides which lanes to this keeper open. No lane is opened anywhere else. */
   #decide(view: View, nowMs: number): void {
-    const { lanes, keeper } = view;
+    const { lanes } = view;
     const offersAll = this.#offersAll;
     if (lanes.push.isOpen && offersAll && !view.pushesAll) {
-      this.#decisions.push({ kind: "cancel", keeper: keeper.id, lane: "push" });
-      lanes.push.isOpen = false;
+      this.#cancelPush(view);
+      view.holdBack.ended();
     }
     const isFull = this.#fullAtMs > view.queriedAtMs && this.#fullAtMs !== NEVER && this.#isDue(this.#fullAtMs, nowMs);
     if (isFull || (offersAll && !view.knowsAll)) this.#open(view, "query", nowMs);
@@ -435,6 +457,37 @@ export class TopicCore {
     const wantsAll = this.#options.keeps && !this.#isClosing;
     if (wantsAll && !view.isInSync) this.#open(view, "pull", nowMs);
     if (!view.isAsked && lanes.push.isOpen) this.#ask(view, nowMs);
+  }
+
+  #cancelPush({ keeper, lanes }: View): void {
+    if (lanes.push.isOpen) this.#decisions.push({ kind: "cancel", keeper: keeper.id, lane: "push" });
+    lanes.push.isOpen = false;
+  }
+
+  #holdBack(view: View, nowMs: number): void {
+    const { holdBack } = view;
+    const wasHolding = holdBack.isHolding;
+    const mayRelease = !this.#omits("release-when-needed");
+    const others = [...this.#views.values()]
+      .filter((other) => other !== view)
+      .map((other) => ({
+        confirmed: other.lastReported?.onlyWriter(this.#options.self),
+        isAnswering: other.has !== undefined,
+        isComplete: !other.holdBack.isIncomplete,
+      }));
+    this.#isDue(holdBack.decide(view.lastReported!, others, mayRelease ? this.#needs : [], nowMs), nowMs);
+    if (!wasHolding || holdBack.isHolding) return;
+    // The keeper has pulled events in the meantime. A new lane begins with what the keeper has now.
+    this.#cancelPush(view);
+    this.#decide(view, nowMs);
+  }
+
+  /** The waits for which a keeper has to get this node's events. */
+  get #needs(): Need[] {
+    return [...this.#waits].flatMap(([wait, sinceMs]) => {
+      if (wait.kind === "keeper" || wait.kind === "everything") return [];
+      return { sinceMs, untilMs: wait.untilMs, keepers: wait.kind === "copies" ? wait.count : 1 };
+    });
   }
 
   #open(view: View, kind: LaneKind, nowMs: number): void {
@@ -572,6 +625,7 @@ function newView(keeper: Keeper, nowMs: number): View {
     askedAtMs: nowMs,
     queriedAtMs: Number.NEGATIVE_INFINITY,
     lanes: { query: lane(), push: lane(), pull: lane() },
+    holdBack: new HoldBack(),
   };
 }
 

@@ -42,6 +42,7 @@ import {
   sendSeen,
 } from "./channel.js";
 import { GrowthBudget } from "./growth-budget.js";
+import { encodeLimits } from "./limits.js";
 import { digestOf, type Receiver, type Replicator } from "./replicator.js";
 
 /** Writers may gather events for this long while nobody reads live at this keeper. */
@@ -86,8 +87,6 @@ export interface ReaderHooks {
 export interface TopicServerOptions {
   /** Whether a limit deletes the oldest events now, even if they hold the newest value of a key. */
   readonly dropsEvents?: () => boolean;
-  /** Returns a promise if writers have to wait before they learn what this keeper has. */
-  readonly beforePush?: () => Promise<void> | undefined;
 }
 
 export class TopicServer {
@@ -136,22 +135,31 @@ export class TopicServer {
   /** `theirs` is the position with which the writer has opened the stream, as `Log.admit` has decoded it. */
   async acceptPush(channel: Channel, theirs: Position, from: string, receive: Receiver): Promise<void> {
     const { log, omit } = this.#replicator.options;
-    const waiting = this.#options.beforePush?.();
+    const { catchUp } = this.#replicator;
+    // A node that offers no events only asks what this keeper has.
+    const waiting = theirs.writerCount > 0 ? catchUp.beforePush() : undefined;
     if (waiting !== undefined) await waiting;
     if (this.#endedBy !== undefined) throw this.#endedBy;
     const writer = writerOf(from);
     const mayGrow = this.#growth.forStream(from);
     adoptIncarnations(log, theirs, () => mayGrow("incarnation"));
     let mayWaitMs = 0;
+    let isCatchingUp = !catchUp.isComplete;
     const confirm = (writerHas?: Position) => {
       const before = mayWaitMs;
       mayWaitMs = this.#liveReaders > 0 ? 0 : MAY_WAIT_MS;
       // If events may wait at their writer, they need not wake this node either. Only a question does.
       if (mayWaitMs !== before) channel.wakeOnlyFor?.(mayWaitMs === 0 ? undefined : QUESTION.readUInt32BE());
       const { position, deleted } = encodeHas(log, writer, writerHas);
-      return sendSeen(channel, deleted === undefined ? { position, mayWaitMs } : { position, deleted, mayWaitMs });
+      const seen = deleted === undefined ? { position, mayWaitMs } : { position, deleted, mayWaitMs };
+      return sendSeen(channel, isCatchingUp ? { ...seen, isCatchingUp } : seen);
     };
     const hurry = () => void confirm()?.catch(() => {});
+    const onComplete = () => {
+      isCatchingUp = false;
+      hurry();
+    };
+    const stopWaiting = isCatchingUp ? catchUp.whenComplete(onComplete) : undefined;
     const splitter = new BatchSplitter({ isFromKeeper: false });
     this.#writers.add(hurry);
     this.#channels.add(channel);
@@ -205,6 +213,7 @@ export class TopicServer {
       if (refusal !== undefined) throw refusal;
       channel.end();
     } finally {
+      stopWaiting?.();
       this.#writers.delete(hurry);
       this.#channels.delete(channel);
       splitter.discard();
@@ -280,6 +289,7 @@ export class TopicServer {
     const has = isKeeper ? encodeHas(log, undefined, position) : { position: encodePosition(log.seen) };
     await sendSeen(channel, {
       ...has,
+      ...(isKeeper && encodeLimits(this.#replicator.options.limits?.())),
       ...(dropped !== undefined && { dropped }),
       ...(skipped !== undefined && { skipped: encodePosition(skipped) }),
       ...(live && !isKeeper && { takenEveryMs: TAKEN_EVERY_MS }),

@@ -241,6 +241,14 @@ export interface WriterPass {
   readonly charter?: Uint8Array | undefined;
 }
 
+/** The limits by which a keeper deletes events. */
+export interface TopicLimits {
+  /** If the keeper compacts, this is how long it keeps the old values of keys. */
+  readonly maxAgeMs?: number | undefined;
+  readonly maxBytes?: number | undefined;
+  readonly compacts: boolean;
+}
+
 /** What a keeper has on disk. */
 export interface TopicSeen {
   readonly position: Uint8Array;
@@ -257,6 +265,12 @@ export interface TopicSeen {
    * for the last 0 events is told. Keepers that compact, have no such limit, or are of earlier versions do not tell.
    */
   readonly dropped?: number;
+  /** Tells a writer that the keeper is still pulling from other keepers. Earlier versions count as complete. */
+  readonly isCatchingUp?: boolean;
+  /** These three fields tell another keeper the `TopicLimits`. A keeper without limits leaves all of them out. */
+  readonly maxAgeMs?: number;
+  readonly maxBytes?: number;
+  readonly compacts?: boolean;
 }
 
 const isKeptName = (topic: string) => parseKeptName(topic) !== undefined;
@@ -285,6 +299,10 @@ const SEEN = new Message({
   mayWaitMs: optional(uint(4)),
   takenEveryMs: optional(uint(5)),
   dropped: optional(uint(6)),
+  isCatchingUp: optional(flag(7)),
+  maxAgeMs: optional(uint(8)),
+  maxBytes: optional(uint(9)),
+  compacts: optional(flag(10)),
 });
 
 export function encodeTopicGive({ topic, starts, source }: TopicGive): Uint8Array {

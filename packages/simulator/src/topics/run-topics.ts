@@ -8,10 +8,12 @@
  *   twice, unless no keeper that it reached could place its position (docs/topic-logs.md).
  * - Nobody has deleted the last copy, and no copy was confirmed before it was on a keeper's disk.
  * - If nothing changes, nobody sends anything. And without faults, everything is quick.
+ * - A new keeper gets the history from other keepers, and does not get what they have deleted (`new-keepers.ts`).
  */
 import type { Invariant } from "@meshwork/replicator";
 import { applyFault, pickWeights, replaceDisks } from "./faults.js";
 import { checkHealthyMesh } from "./healthy-mesh.js";
+import { checkNewKeepers } from "./new-keepers.js";
 import { createSimulation, type Simulation } from "./simulation.js";
 import { Failure, type TopicWorld } from "./topic-world.js";
 import { nameOf } from "./trace.js";
@@ -42,6 +44,7 @@ export async function runTopics({ seed, omit, traced }: TopicsOptions): Promise<
   const faults: Record<string, number> = {};
   addMachines(world);
   for (const machine of machines) void processes.start(machine);
+  const growing = createSimulation(seed, omit, traced);
   let failure: string | undefined;
   try {
     for (let step = 0; step < STEPS; step++) {
@@ -51,11 +54,12 @@ export async function runTopics({ seed, omit, traced }: TopicsOptions): Promise<
     }
     await checkRecovery(simulation);
     await checkHealthyMesh(simulation);
+    await checkNewKeepers(growing, seed);
   } catch (error) {
     failure = error instanceof Failure ? error.message : ((error as Error).stack ?? String(error));
   }
   const read = machines.reduce((sum, { valuesRead }) => sum + valuesRead.length, 0);
-  return { failure, confirmed: ledger.confirmed, read, faults, trace: trace.lines };
+  return { failure, confirmed: ledger.confirmed, read, faults, trace: [...trace.lines, ...growing.world.trace.lines] };
 }
 
 /** Keepers are named 01, 02 and 03, writers 0b, 0c and so on, readers 65 and 66. */

@@ -3,6 +3,7 @@
 import {
   type Batch,
   type EventName,
+  eventsOf,
   Incarnations,
   isSigned,
   Log,
@@ -24,6 +25,7 @@ import {
   Replicator,
   TopicServer,
 } from "@meshwork/replicator";
+import { valueIn } from "./event-ledger.js";
 
 const START_MS = 1_700_000_000_000;
 const KEEPER_FILE_BYTES = 3_000;
@@ -58,6 +60,8 @@ export interface MachineOptions {
   readonly isRemote: boolean;
   /** A keeper deletes the oldest events above this size. */
   readonly maxBytes?: number | undefined;
+  /** A writer deletes confirmed events above this size. */
+  readonly maxOwnBytes?: number;
 }
 
 /** What the world does for a process. */
@@ -92,6 +96,10 @@ export class TopicMachine {
   boots = 0;
   startedAtMs = 0;
   writeMs = 1;
+  /** Each chunk that the machine pulls from another keeper takes this long. */
+  pullMs = 0;
+  /** Holds the values of the events that writers have pushed to this machine. */
+  readonly pushedValues = new Set<string>();
   /** Its disk is too full for events of others. */
   refuses = false;
   clockAheadMs = 0;
@@ -132,7 +140,7 @@ export class TopicMachine {
   }
 
   async #open(topic: string, life: Life, random: Random, around: Surroundings): Promise<Running> {
-    const { id, isRemote, maxBytes } = this.options;
+    const { id, isRemote, maxBytes, maxOwnBytes = WRITER_BYTES } = this.options;
     const { clock, omit } = around;
     const { keeps } = this;
     const wants: LogOptions["keeps"] = maxBytes === undefined ? "everything" : "within limits";
@@ -164,7 +172,8 @@ export class TopicMachine {
       clock,
       omit,
       random: random.next,
-      maxOwnBytes: WRITER_BYTES,
+      maxOwnBytes,
+      limits: () => (maxBytes === undefined ? undefined : { maxBytes, compacts: false }),
       network: around.networkOf(this, topic, life),
       receiverOf: (keeper) => this.receiverOf(topic, keeper, around),
       onStored: () => {
@@ -187,6 +196,9 @@ export class TopicMachine {
       if (this.refuses) throw new MeshError("MESH_E_OVERLOADED", "the disk is full");
       const other = machineAt(giver);
       if (other.options.isRemote) await clock.sleep(GUEST_MS * batches.length);
+      if (other.options.role === "writer")
+        for (const batch of batches) for (const event of eventsOf(batch)) this.pushedValues.add(valueIn(event));
+      else if (this.pullMs > 0) await clock.sleep(this.pullMs);
       const admitted: Batch[] = [];
       for (const batch of batches) {
         if (!isSigned(topic, batch, testVerify)) continue;

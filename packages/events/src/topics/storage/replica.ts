@@ -22,7 +22,7 @@ import type { KeptSet } from "../kept-set.js";
 import { meshOf, nameOf, tenantOf } from "../keys.js";
 import { newEvents, type ReadEvent } from "../reading/read-event.js";
 import { fileBytesFor } from "./file-sizes.js";
-import { Retention } from "./retention.js";
+import { Retention, topicLimitsOf } from "./retention.js";
 import { RuleDays, ruleDaysOf } from "./rule-days.js";
 import type { TopicFolders } from "./topic-folders.js";
 
@@ -119,7 +119,7 @@ export class Replica {
       limits && new Retention({ log, limits, ruleDays, partOf, fileBytes, clock: host.clock, onShortHistory });
     this.replicator = this.#createReplicator();
     this.ruleDays = new RuleDays({
-      ...{ host, rules, key, replicator: this.replicator, isCompacted: limits?.compact === true },
+      ...{ host, rules, key, replicator: this.replicator },
       applyLimits: () => this.#retention?.apply(),
     });
     this.server = new TopicServer(this.replicator, {
@@ -128,7 +128,6 @@ export class Replica {
         limits !== undefined &&
         !limits.compact &&
         ((limits.bytes ?? limits.days ?? ruleDays()) !== undefined || log.deleted.count > 0),
-      beforePush: () => this.ruleDays.joining,
     });
     this.reader = this.#createReader();
     this.unconfirmed = new Unconfirmed(this.replicator, host.clock);
@@ -148,6 +147,7 @@ export class Replica {
       id: self.id,
       log,
       keeps: this.limits !== undefined,
+      limits: () => this.limits && topicLimitsOf(this.limits, this.ruleDays.expectedDays),
       isRemote,
       network: host.network,
       maxOwnBytes: ownBytes,

@@ -4,6 +4,7 @@
  * Owner: a Replica. Bound: one deletion at a time.
  */
 import type { Clock, Log } from "@meshwork/log";
+import type { TopicLimits } from "@meshwork/protocol";
 import type { KeepLimits } from "../../api/types.js";
 
 export const DAY_MS = 86_400_000;
@@ -13,6 +14,23 @@ const EXPIRE_EVERY_MS = 3_600_000;
 /** A rule with less than a day is checked more often, so that its events do not stay much longer than it says. */
 export const expireEveryMs = (ruleDays = Number.POSITIVE_INFINITY): number =>
   Math.min(EXPIRE_EVERY_MS, (ruleDays * DAY_MS) / 8);
+
+/** Returns the days that apply. The days of `keep` can only narrow those of a signed rule. */
+function daysOf({ days, compact }: KeepLimits, ruleDays: number | undefined): number | undefined {
+  // A compacting keeper without `days` of its own keeps no old values at all.
+  if (compact && days === undefined) return 0;
+  return ruleDays === undefined ? days : Math.min(ruleDays, days ?? ruleDays);
+}
+
+/** Returns the limits in the form in which keepers compare them, or undefined if the keeper deletes nothing. */
+export function topicLimitsOf(limits: KeepLimits, ruleDays: number | undefined): TopicLimits | undefined {
+  const whole = (value: number | undefined) => value && Math.min(Math.ceil(value), Number.MAX_SAFE_INTEGER);
+  const days = daysOf(limits, ruleDays);
+  const compacts = limits.compact === true;
+  const maxBytes = compacts ? undefined : whole(limits.bytes);
+  if (days === undefined && maxBytes === undefined) return undefined;
+  return { maxAgeMs: whole(days && days * DAY_MS), maxBytes, compacts };
+}
 
 export interface RetentionOptions {
   readonly log: Log;
@@ -49,9 +67,8 @@ export class Retention {
     const { bytes: all, compact } = limits;
     const bytes = all === undefined ? Number.POSITIVE_INFINITY : (this.#options.partOf?.(all) ?? all);
     const ruleDays = this.#options.ruleDays?.();
-    const days = ruleDays === undefined ? limits.days : Math.min(ruleDays, limits.days ?? ruleDays);
-    // A compacting keeper without `days` of its own keeps no old values at all.
-    if (compact) return void this.#compact(limits.days === undefined ? 0 : days);
+    const days = daysOf(limits, ruleDays);
+    if (compact) return void this.#compact(days);
     const isLate = clock.nowMs() - this.#expiredAtMs >= expireEveryMs(ruleDays);
     const isDue = days !== undefined && (isLate || days !== this.#expiredDays);
     if (log.bytes <= bytes && !isDue) return;

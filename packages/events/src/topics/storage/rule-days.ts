@@ -3,26 +3,19 @@
  *
  * 1. A keeper expires events through its `Retention`, which asks for `days`.
  * 2. A writer asks a keeper what it has, and then expires the files that the keeper has confirmed.
- * 3. A new keeper counts as deleted what other keepers have deleted and none of them holds. Writers wait meanwhile,
- *    because they would push these events again.
- * 4. The records of groups, retained messages and sessions never expire.
+ * 3. The records of groups, retained messages and sessions never expire.
  *
  * Owner: a Replica, which ends it with `close`. Bound: one check at a time, and one round of questions.
  */
 
-import { Position, writerOf } from "@meshwork/log";
+import { type Position, writerOf } from "@meshwork/log";
 import { groupOfFailed } from "@meshwork/protocol";
 import { askKeeper, type KeeperHas, type Replicator } from "@meshwork/replicator";
 import type { EventsHost } from "../../host.js";
-import { sleep } from "../../timers.js";
 import type { TopicRules } from "../access/topic-rules.js";
 import { holdsFailedEvents } from "./failed-events.js";
 import { ownRuleOf } from "./own-rule.js";
 import { DAY_MS, expireEveryMs } from "./retention.js";
-
-/** A new keeper lets writers wait this long for keepers that do not answer. A dead keeper is unlisted by then. */
-const NEW_KEEPER_MS = 20_000;
-const ASK_AGAIN_MS = 250;
 
 /** Returns the days of a topic. `isFailed` says whether the topic holds the failed events of a group. */
 export function ruleDaysOf(host: EventsHost, rules: TopicRules, key: string, isFailed: boolean): number | undefined {
@@ -36,7 +29,6 @@ export interface RuleDaysOptions {
   readonly rules: TopicRules;
   readonly key: string;
   readonly replicator: Replicator;
-  readonly isCompacted: boolean;
   /** Lets a keeper apply its limits. */
   readonly applyLimits: () => void;
 }
@@ -49,47 +41,40 @@ export class RuleDays {
   readonly #stop = new AbortController();
   /** Undefined until the log of a topic with such a name has an event. */
   #holdsFailedEvents: boolean | undefined;
-  #isNewKeeper: boolean;
   #expiredAtMs = Number.NEGATIVE_INFINITY;
   #checking: Promise<void> | undefined;
-  #joining: Promise<void> | undefined;
 
   constructor(options: RuleDaysOptions) {
-    const { log, keeps } = options.replicator.options;
     this.replicator = options.replicator;
     this.#options = options;
-    // A compacting keeper wants the newest value of each key, even if other keepers have deleted it.
-    this.#isNewKeeper = keeps && !options.isCompacted && !this.#hasOthers(log.seen);
+    this.days = ruleDaysOf(options.host, options.rules, options.key, false);
   }
 
-  /** Resolves when this keeper knows which events it does not want. Undefined if there is nothing to wait for. */
-  get joining(): Promise<void> | undefined {
-    return this.#joining;
+  /** Like `days`, but a topic without events counts as one of failed events if it has such a name. */
+  get expectedDays(): number | undefined {
+    const { host, rules, key } = this.#options;
+    return ruleDaysOf(host, rules, key, this.#holdsFailedEvents !== false);
   }
 
   /** Call this when the replica has opened, when the rules have changed, and every few seconds. */
   check(): void {
-    const { host, rules, key } = this.#options;
+    const { rules, key } = this.#options;
     if (this.#stop.signal.aborted) return;
     this.#updateDays();
     if (this.days === undefined && rules.of(key)?.days === undefined) return;
-    if (this.#isNewKeeper && ruleDaysOf(host, rules, key, true) !== undefined) {
-      this.#isNewKeeper = false;
-      this.#joining = this.#attempt(this.#forgoDeleted(), () => (this.#joining = undefined));
-    }
-    this.#checking ??= this.#attempt(this.#expire(), () => (this.#checking = undefined));
-  }
-
-  /** The disk may be full. A later check deletes what has expired. */
-  #attempt(work: Promise<void>, onEnd: () => void): Promise<void> {
-    return work.catch(() => {}).finally(onEnd);
+    // The disk may be full. A later check deletes what has expired.
+    this.#checking ??= this.#expire()
+      .catch(() => {})
+      .finally(() => (this.#checking = undefined));
   }
 
   #updateDays(): void {
     const { host, rules, key } = this.#options;
     const days = ruleDaysOf(host, rules, key, this.#holdsFailedEvents === true);
     if (days !== this.days) this.#expiredAtMs = Number.NEGATIVE_INFINITY;
+    const isTighter = days !== undefined && days < (this.days ?? Number.POSITIVE_INFINITY);
     this.days = days;
+    if (isTighter && this.replicator.options.keeps) this.replicator.catchUpAgain();
   }
 
   async #expire(): Promise<void> {
@@ -122,29 +107,9 @@ export class RuleDays {
     return [...writers].some((writer) => writer !== own);
   }
 
-  /** Gives up nothing unless all listed keepers answer, because a silent keeper may still hold the events. */
-  async #forgoDeleted(): Promise<void> {
-    const { replicator } = this;
-    const { log, clock, mayFindKeepers } = replicator.options;
-    const { signal } = this.#stop;
-    for (const untilMs = clock.nowMs() + NEW_KEEPER_MS; !signal.aborted && clock.nowMs() < untilMs; ) {
-      const { keepers } = replicator;
-      const isListComplete = !mayFindKeepers();
-      const answers = await Promise.all(keepers.map(({ id }) => askKeeper(replicator, id, "all events")));
-      if (isListComplete && keepers === replicator.keepers && answers.every((has) => has !== undefined)) {
-        const deleted = new Position();
-        for (const { seen } of answers) deleted.merge(seen);
-        for (const { held } of answers) deleted.removeAll(held);
-        await log.forgo(deleted);
-        return replicator.handle({ kind: "changed" });
-      }
-      await sleep(clock, ASK_AGAIN_MS, signal);
-    }
-  }
-
   /** Stop the replicator first, which ends the questions to keepers. */
   async close(): Promise<void> {
     this.#stop.abort();
-    await Promise.all([this.#checking, this.#joining]);
+    await this.#checking;
   }
 }

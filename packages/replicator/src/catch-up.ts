@@ -1,0 +1,200 @@
+/**
+ * Knows whether a keeper is complete, which means that it has pulled from all other keepers since it started or lost
+ * events. Writers hold confirmed events back until then (`hold-back.ts`).
+ *
+ * - `adopt-deleted`: Before a keeper is complete, it counts as deleted what the other keepers have deleted, unless its
+ *   own limits are wider. Otherwise writers would bring these events back.
+ * - `complete-when-stalled`: A keeper also counts as complete if its pulls have brought nothing for `STALLED_MS`. The
+ *   writers may have the only copies that it can reach.
+ *
+ * Owner: a replicator, which ends it with `stop`. Bound: one answer of each keeper until this keeper is complete, and
+ * one listener for each push stream.
+ */
+import type { Batch, Clock, Log } from "@meshwork/log";
+import type { TopicLimits } from "@meshwork/protocol";
+import type { Invariant } from "./invariants.js";
+import { deletedForAll, type KeeperAnswer } from "./limits.js";
+import type { Keeper } from "./topic-core.js";
+
+/** After this time, an unreachable keeper is no longer a member of the mesh. */
+const STALLED_MS = 20_000;
+/** A new keeper lets a writer wait this long for its first answer. It is half the default timeout of an append. */
+const ADOPTION_MS = 5_000;
+/** Nothing reports when the directory is complete, so the keeper checks at this interval while writers wait. */
+const CHECK_MS = 250;
+
+export interface CatchUpOptions {
+  readonly log: Log;
+  /** This node's name in positions. */
+  readonly self: string;
+  readonly keeps: boolean;
+  readonly clock: Clock;
+  readonly mayFindKeepers: () => boolean;
+  readonly limits?: (() => TopicLimits | undefined) | undefined;
+  /** Called when further events count as deleted. */
+  readonly onAdopted: () => void;
+  readonly omit?: Invariant | undefined;
+}
+
+export class CatchUp {
+  readonly #options: CatchUpOptions;
+  /** Holds each listed keeper, and whether a pull from it has ended without an error. */
+  #isPulled = new Map<string, boolean>();
+  /** The answer of a keeper stays if that keeper leaves, because its deletions still count. */
+  readonly #answers = new Map<string, KeeperAnswer>();
+  /** Whether there are answers whose deleted events the log has not adopted yet. */
+  #mustAdopt = false;
+  #isAdopting = false;
+  /** A keeper is new if it had no events of other writers when it started. */
+  #isNew: boolean;
+  /** When a pull last brought events. Undefined until a keeper is listed or a writer asks. */
+  #progressAtMs: number | undefined;
+  /** Counts the calls of `beginAgain`. A pull counts only if it has begun after the last call. */
+  #round = 0;
+  readonly #listeners = new Set<() => void>();
+  #cancelCheck: (() => void) | undefined;
+  #isStopped = false;
+
+  constructor(options: CatchUpOptions) {
+    this.#options = options;
+    this.#isNew = [...options.log.seen.writers].every((writer) => writer === options.self);
+  }
+
+  get isComplete(): boolean {
+    const { keeps, clock, omit } = this.#options;
+    if (!keeps || this.#isStopped || (this.#hasPulledAll && !this.#mustAdopt && !this.#isAdopting)) return true;
+    this.#progressAtMs ??= clock.nowMs();
+    return clock.nowMs() - this.#progressAtMs >= STALLED_MS && omit !== "complete-when-stalled";
+  }
+
+  get #hasPulledAll(): boolean {
+    return !this.#options.mayFindKeepers() && [...this.#isPulled.values()].every(Boolean);
+  }
+
+  get #haveAllAnswered(): boolean {
+    const hasAnswered = ([id, isPulled]: [string, boolean]) => isPulled || this.#answers.has(id);
+    return !this.#options.mayFindKeepers() && [...this.#isPulled].every(hasAnswered);
+  }
+
+  keepersAre(keepers: readonly Keeper[]): void {
+    if (!this.#options.keeps) return;
+    if (keepers.some(({ id }) => !this.#isPulled.has(id))) this.#progressAtMs = this.#options.clock.nowMs();
+    this.#isPulled = new Map(keepers.map(({ id }) => [id, this.#isPulled.get(id) ?? false]));
+    this.#check();
+  }
+
+  /** Call this when the log has lost events or has got a new limit, and then pull from all keepers. */
+  beginAgain(): void {
+    this.#round++;
+    for (const id of this.#isPulled.keys()) this.#isPulled.set(id, false);
+    this.#progressAtMs = undefined;
+  }
+
+  /** Returns the functions with which a pull that begins now reports its steps. */
+  beginPull(keeper: string) {
+    const round = this.#round;
+    const step = (record: () => void) => {
+      if (this.#isPulled.get(keeper) !== false) return;
+      record();
+      this.#check();
+    };
+    return {
+      onAnswer: (answer: KeeperAnswer): void =>
+        step(() => {
+          this.#answers.set(keeper, answer);
+          this.#mustAdopt = true;
+        }),
+      onStored: (batches: readonly Batch[]): void =>
+        step(() => {
+          if (batches.length > 0) this.#progressAtMs = this.#options.clock.nowMs();
+        }),
+      onEnd: (): void => step(() => this.#isPulled.set(keeper, round === this.#round)),
+    };
+  }
+
+  /** Calls `listener` once, when this keeper is complete. Returns a function that cancels the call. */
+  whenComplete(listener: () => void): () => void {
+    return this.#when(() => this.isComplete, listener);
+  }
+
+  /**
+   * Returns a promise while a new keeper with limits does not know yet which events it does not want. A push has to
+   * wait for it, because writers of earlier versions hold nothing back.
+   */
+  beforePush(): Promise<void> | undefined {
+    const { limits, clock } = this.#options;
+    const knows = () => this.isComplete || (this.#haveAllAnswered && !this.#mustAdopt && !this.#isAdopting);
+    if (!this.#isNew || limits?.()?.compacts !== false || knows()) return undefined;
+    const untilMs = clock.nowMs() + ADOPTION_MS;
+    return new Promise((resolve) => this.#when(() => knows() || clock.nowMs() >= untilMs, resolve));
+  }
+
+  #when(isMet: () => boolean, then: () => void): () => void {
+    const cancel = () => {
+      this.#listeners.delete(listener);
+      this.#schedule();
+    };
+    const listener = () => {
+      if (!isMet()) return;
+      cancel();
+      then();
+    };
+    this.#listeners.add(listener);
+    this.#schedule();
+    return cancel;
+  }
+
+  #schedule(): void {
+    if (this.#listeners.size > 0 && !this.#isStopped)
+      this.#cancelCheck ??= this.#options.clock.after(CHECK_MS, () => {
+        this.#cancelCheck = undefined;
+        this.#check();
+      });
+    else {
+      this.#cancelCheck?.();
+      this.#cancelCheck = undefined;
+    }
+  }
+
+  #check(): void {
+    if (this.#mustAdopt && !this.#isAdopting && !this.#isStopped) this.#adopt();
+    if (this.#hasPulledAll && !this.#mustAdopt && !this.#isAdopting) {
+      this.#answers.clear();
+      this.#isNew &&= this.#isPulled.size === 0;
+    }
+    for (const listener of [...this.#listeners]) listener();
+    this.#schedule();
+  }
+
+  #adopt(): void {
+    const { log, limits, onAdopted, omit } = this.#options;
+    const own = omit === "adopt-deleted" ? undefined : limits?.();
+    // A silent keeper may still hold the events. A compacting keeper also needs the newer values of their keys first.
+    if (!(own?.compacts ? this.#hasPulledAll : this.#haveAllAnswered)) return;
+    this.#mustAdopt = false;
+    const hasNewerValues = ({ held }: KeeperAnswer) => !own?.compacts || log.seen.contains(held);
+    const answers = [...this.#answers.values()].map((answer) =>
+      hasNewerValues(answer) ? answer : { ...answer, limits: undefined },
+    );
+    const deleted = deletedForAll(own, answers);
+    if (log.seen.contains(deleted)) return;
+    this.#isAdopting = true;
+    log.forgo(deleted).then(
+      () => {
+        this.#isAdopting = false;
+        onAdopted();
+        this.#check();
+      },
+      () => {
+        // The disk may be full, or the topic may have no folder before its first event. The next check tries again.
+        this.#isAdopting = false;
+        this.#mustAdopt = true;
+      },
+    );
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#check();
+  }
+}
