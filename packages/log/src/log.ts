@@ -224,6 +224,16 @@ export class Log implements PositionGate {
     return this.#files.deleted;
   }
 
+  /** The events that this log has lost at some time and has not deleted since. They may have come back. */
+  get lost(): Position {
+    return this.#files.lost;
+  }
+
+  /** Returns the age that `expire` assumes for an event with this time. */
+  ageOf(timeMs: number): number {
+    return this.#files.ageOf(timeMs);
+  }
+
   /** The events that are on this disk now. */
   get held(): Position {
     return this.deleted.writerCount === 0 ? this.seen : this.seen.without(this.deleted);

@@ -14,11 +14,12 @@ import type { Batch, Clock, Log } from "@meshwork/log";
 import type { TopicLimits } from "@meshwork/protocol";
 import type { Invariant } from "./invariants.js";
 import { deletedForAll, type KeeperAnswer } from "./limits.js";
+import { ReturningEvents } from "./returning-events.js";
 import type { Keeper } from "./topic-core.js";
 
 /** After this time, an unreachable keeper is no longer a member of the mesh. */
 const STALLED_MS = 20_000;
-/** A new keeper lets a writer wait this long for its first answer. It is half the default timeout of an append. */
+/** A new keeper lets a writer wait this long for its first answer. A healthy keeper answers far sooner. */
 const ADOPTION_MS = 5_000;
 /** Nothing reports when the directory is complete, so the keeper checks at this interval while writers wait. */
 const CHECK_MS = 250;
@@ -38,6 +39,7 @@ export interface CatchUpOptions {
 
 export class CatchUp {
   readonly #options: CatchUpOptions;
+  readonly #returning: ReturningEvents;
   /** Holds each listed keeper, and whether a pull from it has ended without an error. */
   #isPulled = new Map<string, boolean>();
   /** The answer of a keeper stays if that keeper leaves, because its deletions still count. */
@@ -57,6 +59,7 @@ export class CatchUp {
 
   constructor(options: CatchUpOptions) {
     this.#options = options;
+    this.#returning = new ReturningEvents(options.log);
     this.#isNew = [...options.log.seen.writers].every((writer) => writer === options.self);
   }
 
@@ -103,6 +106,7 @@ export class CatchUp {
         step(() => {
           this.#answers.set(keeper, answer);
           this.#mustAdopt = true;
+          if (this.#options.limits?.()?.maxAgeMs !== undefined) this.#returning.add(answer.seen);
         }),
       onStored: (batches: readonly Batch[]): void =>
         step(() => {
@@ -127,6 +131,12 @@ export class CatchUp {
     if (!this.#isNew || limits?.()?.compacts !== false || knows()) return undefined;
     const untilMs = clock.nowMs() + ADOPTION_MS;
     return new Promise((resolve) => this.#when(() => knows() || clock.nowMs() >= untilMs, resolve));
+  }
+
+  /** Returns those of the pushed batches that this keeper wants. */
+  wantedOf(batches: readonly Batch[]): readonly Batch[] | Promise<readonly Batch[]> {
+    const { limits, omit } = this.#options;
+    return limits === undefined || omit === "adopt-deleted" ? batches : this.#returning.withoutExpired(batches, limits);
   }
 
   #when(isMet: () => boolean, then: () => void): () => void {

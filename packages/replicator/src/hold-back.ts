@@ -7,9 +7,8 @@
  * new events as usual.
  *
  * - `hold-back-confirmed`: A writer pushes nothing to an incomplete keeper that lacks events which another keeper has
- *   confirmed.
- * - `release-when-needed`: The writer pushes nevertheless if no other keeper answers, or if a program has waited for
- *   `AWAITED_MS`.
+ *   confirmed. If no other keeper answers, the writer waits only for `ANSWERS_MS`.
+ * - `release-when-needed`: The writer pushes nevertheless if a program has waited for `AWAITED_MS`.
  *
  * Owner: a TopicCore, which has one for each keeper and drops it when that keeper leaves or restarts.
  */

@@ -13,7 +13,11 @@ const KEYS = 1_000;
 /** A keeper gets one event of each of these writers, in chunks of their own. */
 async function given(ids: readonly string[], store: Replicator["store"]) {
   const log = await openLog(new SimulatedDisk());
-  const server = new TopicServer({ options: { log }, store, catchUp: { isComplete: true } } as unknown as Replicator);
+  const server = new TopicServer({
+    options: { log },
+    store,
+    catchUp: { isComplete: true, wantedOf: (batches: unknown) => batches },
+  } as unknown as Replicator);
   const head = {
     incarnation: "a1".repeat(6),
     origin: { from: 1, previous: undefined },

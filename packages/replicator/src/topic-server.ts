@@ -26,6 +26,7 @@ import {
   decodeTopicGive,
   decodeTopicRead,
   invariant,
+  isThenable,
   keyMatcher,
   keyOf,
   MeshError,
@@ -194,7 +195,9 @@ export class TopicServer {
           const store = async (admitted: readonly Batch[]) => {
             const storable = admitted.filter((batch) => batch.writer === writer || this.#hasSlotFor(batch));
             adoptIncarnationsOf(log, theirs, storable, () => mayGrow("incarnation"));
-            const why = await this.#replicator.store(storable, number <= wanted || this.#liveReaders > 0, mayGrow);
+            const found = catchUp.wantedOf(storable);
+            const toStore = isThenable(found) ? await found : found;
+            const why = await this.#replicator.store(toStore, number <= wanted || this.#liveReaders > 0, mayGrow);
             refusal ??= why;
           };
           storing = accepted++ === stored ? receive(batches, store) : storing.then(() => receive(batches, store));

@@ -142,6 +142,14 @@ export class LogFiles {
     return this.#absences.deleted;
   }
 
+  get lost(): Position {
+    return this.#absences.lost;
+  }
+
+  ageOf(timeMs: number): number {
+    return Math.min(this.#options.now(), this.#newestMs) - timeMs;
+  }
+
   #exclusively<T>(work: () => Promise<T>): Promise<T> {
     const done = this.#writing.then(work);
     this.#writing = done.catch(() => {});
