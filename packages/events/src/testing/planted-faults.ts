@@ -3,6 +3,7 @@
  * rule that it takes away, and replaces one method until the returned function is called.
  */
 import { intersect, Log, Position } from "@meshwork/log";
+import { TopicCore } from "@meshwork/replicator";
 import { Progress } from "../derived/progress.js";
 import { type CoreJob, GroupCore } from "../groups/group-core.js";
 import { GroupLeader } from "../groups/group-leader.js";
@@ -86,7 +87,14 @@ export const PLANTED_FAULTS = {
       const { log, keeps } = days.replicator.options;
       if (!keeps && days.days !== undefined) log.expire(days.days * 86_400_000).catch(() => {});
     }),
-  "forgo-deleted": () => replace(Log, "forgo", () => async () => {}),
+  "forgo-deleted": () => {
+    // A keeper also leaves out returning events because of their age.
+    const restores = [replace(Log, "forgo", () => async () => {}), replace(Log, "ageOf", () => () => 0)];
+    return () => {
+      for (const restore of restores) restore();
+    };
+  },
+  "hold-back-confirmed": () => replace(TopicCore, "holdsBack", () => () => false),
   "remove-files": () => replace(TopicFolders, "remove", () => async () => {}),
   "refuse-deleted": () => replace(Removals, "refusalOf", () => () => undefined),
   "spare-lookalikes": () =>

@@ -80,6 +80,8 @@ test.each<Rule>([
   ["keepers-expire", "days/stays-at-keeper", 1, rules],
   ["writers-expire", "days/stays-at-writer", 1, rules],
   ["forgo-deleted", "days/back-at-new-keeper", 1, rules],
+  ["forgo-deleted", "replacement/deleted-returned", 2, { programs: [] }],
+  ["hold-back-confirmed", "replacement/uploaded-again", 2, { programs: [] }],
   ["expire-only-old", "days/young-lost", 1, rules],
   ["expire-only-confirmed", "days/unconfirmed-lost", 1, { ...rules, faults: ["split", "stop"], keepers: 1 }],
   ["remove-files", "deletion/left-on-disk", 1, rules],

@@ -23,6 +23,8 @@ export const JUDGES = {
   days: ["stays-at-keeper", "stays-at-writer", "back-at-new-keeper", "young-lost", "unconfirmed-lost"],
   /** A deleted topic leaves every disk, stays refused, and does not come back. It takes no other events with it. */
   deletion: ["left-on-disk", "not-refused", "came-back", "took-others"],
+  /** A new keeper gets the history from other keepers, and does not get what their limits have deleted. */
+  replacement: ["uploaded-again", "deleted-returned", "newest-lost"],
   /** Each promise settles, no error ends a process, and no timer, stream or file outlives `close`. */
   ends: ["unsettled", "uncaught", "left-open"],
   /** No single step costs more than a fixed amount of work, and no position comes near to being refused. */

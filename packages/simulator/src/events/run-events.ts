@@ -16,6 +16,7 @@ import { RECOVERY_MS } from "./history.js";
 import { isKnown } from "./known-failures.js";
 import type { Plan } from "./plan.js";
 import { Readers } from "./readers.js";
+import { replaceKeeper } from "./replacement.js";
 import { Tables } from "./tables.js";
 import { Workers } from "./workers.js";
 import { TOPICS, World } from "./world.js";
@@ -66,6 +67,7 @@ export async function runEvents({ seed, omit, traced, plan }: EventsOptions): Pr
       .runUntil(play(world, faults), MAX_RUN_MS)
       .catch((error) => world.find("ends/unsettled", `the schedule has not ended: ${stackOf(error)}`)),
   );
+  if (seed % 4 === 2) await replaceKeeper(world, seed).catch(onUncaught);
   restore?.();
   if (weighed.heaviest > MAX_WEIGHT) world.find("bounded/heavy-position", `a position weighs ${weighed.heaviest}`);
   for (const { error } of uncaught) onUncaught(error);

@@ -48,6 +48,7 @@ export class Processes {
         for (const other of machines)
           if (other !== machine && other.keeps && other.running !== undefined)
             machine.view.set(other.options.address, other.asKeeper);
+        machine.isIntroduced = true;
         machine.keepersAre();
       });
     }

@@ -93,6 +93,8 @@ export class TopicMachine {
   running: ReadonlyMap<string, Running> | undefined;
   /** The keepers that its directory lists. */
   view = new Map<string, Keeper>();
+  /** Whether its process has received the whole directory. News of single keepers can arrive earlier. */
+  isIntroduced = false;
   boots = 0;
   startedAtMs = 0;
   writeMs = 1;
@@ -129,6 +131,7 @@ export class TopicMachine {
     this.life = life;
     this.boots++;
     this.view = new Map();
+    this.isIntroduced = this.options.isRemote;
     await around.onStart(this);
     if (!life.isAlive) return false;
     const running = new Map<string, Running>();
@@ -179,7 +182,7 @@ export class TopicMachine {
       onStored: () => {
         if (maxBytes !== undefined && log.bytes > maxBytes) void log.trim(maxBytes).catch(() => {});
       },
-      mayFindKeepers: () => this.view.size === 0,
+      mayFindKeepers: () => this.view.size === 0 || !this.isIntroduced,
       lastSeen: () => [],
       search: () => around.search(this, topic, life),
       writerAt: around.writerAt,

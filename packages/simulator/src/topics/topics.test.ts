@@ -22,7 +22,7 @@ test.each(Array.from({ length: SCHEDULES / GROUP }, (_, group) => group * GROUP 
  * The invariants that `topic-core.ts` and docs/topic-logs.md name, each with a schedule that needs it. If the code changes, another one may need it,
  * so the search goes on from there.
  */
-const NEEDED_BY = [8, 2, 1, 3, 1, 5, 4, 1, 1, 1, 4, 2, 24, 4, 1, 15, 5];
+const NEEDED_BY = [8, 2, 1, 3, 1, 5, 4, 1, 1, 1, 105, 2, 112, 4, 1, 15, 5];
 const MOST_SEEDS = 50;
 
 test.each(NEEDED_BY.map((seed, index) => [INVARIANTS[index]!, seed] as const))(
