@@ -1,7 +1,7 @@
 import { mkdtempSync, readdirSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
-import { KEEPERS_WORD, positionFromText, positionToText } from "@meshwork/log";
+import { KEEPERS_WORD, positionFromText } from "@meshwork/log";
 import { MeshError, Shares } from "@meshwork/protocol";
 import { expect, onTestFinished, test } from "vitest";
 import { Readers } from "./readers.js";
@@ -9,13 +9,9 @@ import { Readers } from "./readers.js";
 const READER = { client: "till", topic: "shop/sales", name: "billing" };
 
 test.each([
-  ["would lack events of the first one", "AQEBAQEBAQEBAQsKAQEBAQEBAgEBAQEBAQ", "AQEBAQEBAQEBAQYGAgICAgIC"],
-  [
-    "could not be read after a restart",
-    "AQEBAQEBAQEBAQINAQIAAwMDAwMDAwICAgICAgIDAwMDAwM",
-    "AQEBAQEBAQEBAQILAQIAAwMDAwMDDQICAgICAg",
-  ],
-])("a second position is refused if the cursor then %s", async (_, first, second) => {
+  ["follows itself", "AQEBAQEBAQEBAQsKAQEBAQEBAgEBAQEBAQ", "AQEBAQEBAQEBAQYGAgICAgIC"],
+  ["has two origins", "AQEBAQEBAQEBAQINAQIAAwMDAwMDAwICAgICAgIDAwMDAwM", "AQEBAQEBAQEBAQILAQIAAwMDAwMDDQICAgICAg"],
+])("a reader can be read after a restart and loses no events if an incarnation %s", async (_, first, second) => {
   const directory = mkdtempSync(join(tmpdir(), "meshwork-readers-"));
   onTestFinished(() => rmSync(directory, { recursive: true }));
   const open = () =>
@@ -28,11 +24,8 @@ test.each([
     });
   const readers = open();
   await readers.confirm(READER, positionFromText(first), KEEPERS_WORD);
-  const stored = positionToText(await readers.positionOf(READER));
-  await expect(readers.confirm(READER, positionFromText(second), KEEPERS_WORD)).rejects.toMatchObject({
-    code: "MESH_E_INVALID_INPUT",
-  });
-  expect(positionToText(await open().positionOf(READER))).toBe(stored);
+  await readers.confirm(READER, positionFromText(second), KEEPERS_WORD);
+  expect((await open().positionOf(READER))!.contains(positionFromText(first))).toBe(true);
 });
 
 test("the files of a reader go when a rule deletes its topic", async () => {
