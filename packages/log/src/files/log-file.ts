@@ -18,6 +18,8 @@ import { decodePosition, encodePosition } from "../positions/position-text.js";
 import { MAX_BUFFERED_SUMS, SignatureSums, SumsWriter, sumsOf } from "./signature-sums.js";
 
 const MAX_UNMATCHED_SUMS = 16;
+/** The checksums of a whole file can take 4 MB. Those for this many of its bytes take at most 300 kB. */
+const SUMS_WINDOW_BYTES = 4 * 2 ** 20;
 
 export interface LogFile {
   readonly name: string;
@@ -67,7 +69,7 @@ export class OpenLogFile {
   /** The offset of the first batch. */
   readonly firstBatchAt: number;
   #sums: SignatureSums | undefined;
-  /** `#sums` covers the batches from this offset on. */
+  /** `#sums` covers the batches in `SUMS_WINDOW_BYTES` from this offset on. */
   #sumsFrom = Number.POSITIVE_INFINITY;
 
   private constructor(disk: LogDisk, name: string, file: DiskFile, head: FileHead | number | undefined) {
@@ -91,14 +93,9 @@ export class OpenLogFile {
 
   /** Reads some batches, beginning at the offset `at`. Reads nothing at or after the offset `end`. */
   async read(at: number, end: number, pace?: ChunkPace, decode = decodeBatch): Promise<ReadBatches> {
-    if (at < this.#sumsFrom) {
-      this.#sums = await SignatureSums.read(this.#disk, this.#name, async () => {
-        const size = await this.#file.size();
-        // A search that goes backwards would read the checksums again for each of its steps.
-        this.#sumsFrom = Number.isFinite(this.#sumsFrom) ? at - 3 * (size - at) : at;
-        return size - this.#sumsFrom;
-      });
-      if (this.#sums === undefined) this.#sumsFrom = 0;
+    if (at < this.#sumsFrom || at + CHUNK_BYTES > this.#sumsFrom + SUMS_WINDOW_BYTES) {
+      this.#sums = await SignatureSums.read(this.#disk, this.#name, at, at + SUMS_WINDOW_BYTES);
+      this.#sumsFrom = at;
     }
     const sums = this.#sums;
     // The hash of a batch does not cover its signature.

@@ -12,6 +12,8 @@ import { type Batch, HEAD_BYTES } from "../batches/batch.js";
 import type { Disk } from "../disk/disk.js";
 
 const ENTRY_BYTES = 12;
+/** Reading this many entries costs about as much as one step of a search. */
+const FEW_ENTRIES = 2_048;
 /** The maximum number of checksums that wait in memory, for each file that is being written. */
 export const MAX_BUFFERED_SUMS = 512;
 const SIGNATURE = { from: 8, to: 72 } as const;
@@ -27,15 +29,21 @@ export class SignatureSums {
     this.#bytes = bytes;
   }
 
-  /** Reads only as many of the last checksums as the last `tailBytes` of the log's file can have. Both files may grow. */
-  static async read(disk: Pick<Disk, "open">, name: string, tailBytes = async () => Number.POSITIVE_INFINITY) {
+  /** Reads at least the checksums of the batches that begin at the offsets `from` to `to`. */
+  static async read(disk: Pick<Disk, "open">, name: string, from = 0, to = Number.POSITIVE_INFINITY) {
     const file = await disk.open(sumsOf(name)).catch(() => undefined);
     if (file === undefined) return undefined;
     try {
       const size = await file.size();
-      const from =
-        ENTRY_BYTES * Math.max(0, Math.floor(size / ENTRY_BYTES) - Math.ceil((await tailBytes()) / HEAD_BYTES));
-      return new SignatureSums(await file.read(from, size - from));
+      let [low, high] = [0, Math.floor(size / ENTRY_BYTES)];
+      while (from > 0 && high - low > FEW_ENTRIES) {
+        const middle = Math.floor((low + high) / 2);
+        const entry = await file.read(ENTRY_BYTES * middle, ENTRY_BYTES);
+        if (entry.length === ENTRY_BYTES && entry.readUInt32BE() < from) low = middle;
+        else high = middle;
+      }
+      const wantedBytes = ENTRY_BYTES * (FEW_ENTRIES + Math.ceil((to - from) / HEAD_BYTES) + 1);
+      return new SignatureSums(await file.read(ENTRY_BYTES * low, Math.min(wantedBytes, size - ENTRY_BYTES * low)));
     } finally {
       await file.close();
     }
