@@ -80,6 +80,17 @@ function upToLast(position: Position, writer: string): Position {
   return new Position(position.incarnations, new Map(ends.length > 0 ? [[writer, ends]] : []));
 }
 
+/** Encodes the events that a reader skips, with the incarnations back to the first event that it gets of each writer. */
+export function encodeSkipped(skipped: Position, seen: Position): Uint8Array {
+  const wanted = seen.without(skipped);
+  const endsBefore = (writer: string) =>
+    wanted
+      .endsOf(writer)
+      .map(({ incarnation, gaps }) => ({ incarnation, n: gaps.around(1)?.[1] ?? 0, gaps: Gaps.NONE }));
+  const before = [...wanted.writers].map((writer) => [writer, endsBefore(writer)] as const);
+  return encodeWithLineages(skipped, new Position(seen.incarnations, before));
+}
+
 /** `incarnations` are the incarnations that this node knows. */
 export function decodeHas({ position, deleted }: TopicSeen, incarnations: Incarnations): KeeperHas {
   const seen = decodePosition(position, incarnations);

@@ -69,6 +69,8 @@ const IDLE_MS = 30_000;
 /** How long a node that has no events of its own waits for a keeper that may have some of them. */
 const RESUME_WAIT_MS = 1_000;
 const MAX_REQUEST_BYTES = 256 * 1024;
+/** A node lists this many incarnations of each branch to a keeper that has not answered yet. */
+const FIRST_NAMED = 100;
 /**
  * Both numbers are shares of `maxOwnBytes`. Above `TRIMMED_SHARE`, a writer begins to delete events that a keeper
  * holds, so that appends need not wait for space. Above `FULL_SHARE`, it also deletes events that the keeper once had
@@ -311,7 +313,9 @@ export class Replicator {
     const { topic, id, log, clock } = this.options;
     const pushesAll = has !== undefined;
     const offered = pushesAll ? log.seen : log.seen.onlyWriter(this.#writer);
-    const incarnations = encodeForRequest(offered, this.#core.toldBy(keeper));
+    const told = this.#core.toldBy(keeper);
+    // A keeper learns the incarnations of all events that it gets, and usually lacks only the last few.
+    const incarnations = told ? encodeForRequest(offered, told) : encodeForRequest(offered, undefined, FIRST_NAMED);
     const channel = await open(TOPIC_OPERATIONS.give, encodeTopicGive({ topic, starts: incarnations }));
     let own: Position | undefined;
     let mayWaitMs = 0;
@@ -741,11 +745,11 @@ const NO_ANSWER_CODES: readonly (string | undefined)[] = [
 type Open = (operation: string, body: Uint8Array) => Promise<Channel>;
 
 /**
- * Encodes a position with up to `NAMED_INCARNATIONS` incarnations of each branch, back to those that the keeper has. If
+ * Encodes a position with up to `named` incarnations of each branch, back to those that the keeper has. If
  * that is too large for a request, only the last few incarnations are listed.
  */
-export function encodeForRequest(position: Position, keeperHas?: Position): Uint8Array {
-  const bytes = encodePosition(position, NAMED_INCARNATIONS, keeperHas);
+export function encodeForRequest(position: Position, keeperHas?: Position, named = NAMED_INCARNATIONS): Uint8Array {
+  const bytes = encodePosition(position, named, keeperHas);
   return bytes.length <= MAX_REQUEST_BYTES ? bytes : encodePosition(position);
 }
 

@@ -11,7 +11,6 @@ import {
   BatchSplitter,
   encodeLeftOut,
   encodePosition,
-  Incarnations,
   joined,
   labelledEventsOf,
   MAX_WRITERS,
@@ -39,6 +38,7 @@ import {
   adoptIncarnationsOf,
   type Channel,
   encodeHas,
+  encodeSkipped,
   encodeWithLineages,
   sendSeen,
 } from "./channel.js";
@@ -294,13 +294,13 @@ export class TopicServer {
       ...has,
       ...(isKeeper && encodeLimits(this.#replicator.options.limits?.())),
       ...(dropped !== undefined && { dropped }),
-      ...(skipped !== undefined && { skipped: encodePosition(skipped) }),
+      ...(skipped !== undefined && { skipped: encodeSkipped(skipped, log.seen) }),
       ...(live && !isKeeper && { takenEveryMs: TAKEN_EVERY_MS }),
     });
     const { onStart, onFile = () => {}, onSent } = isKeeper || looks ? {} : hooks;
     onStart?.(position);
     const clarify = (writer: string) => this.#replicator.clarify(position, writer, signal);
-    const leftOut = new LeftOut(log.seen.incarnations);
+    const leftOut = new LeftOut(key === undefined ? new Position() : position);
     const send = async (parts: readonly Uint8Array[]) => {
       const isFull = channel.write(joined(parts));
       if (isFull !== undefined) await isFull;
@@ -360,12 +360,13 @@ function wantedBy(key: string | undefined): ((event: Uint8Array) => boolean) | u
  */
 class LeftOut {
   bytes = 0;
-  readonly #known: Incarnations;
+  /** The events with which the reader has begun, and those that it was told of. */
+  readonly #told: Position;
   #events: Position;
 
-  constructor(known: Incarnations) {
-    this.#known = known;
-    this.#events = new Position(new Incarnations(known));
+  constructor(position: Position) {
+    this.#told = position.copy();
+    this.#events = new Position(position.incarnations);
   }
 
   add(events: readonly Span[], bytes: number): void {
@@ -386,8 +387,9 @@ class LeftOut {
   }
 
   take(): Buffer {
-    const message = encodeLeftOut(this.#events);
-    this.#events = new Position(new Incarnations(this.#known));
+    const message = encodeLeftOut(this.#events, this.#told);
+    this.#told.merge(this.#events);
+    this.#events = new Position(this.#told.incarnations);
     this.bytes = 0;
     return message;
   }

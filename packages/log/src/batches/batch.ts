@@ -27,6 +27,7 @@ import {
   encodePosition,
   INCARNATION_BYTES,
   MAX_NUMBER,
+  POSITION_LIMITS,
   WRITER_BYTES,
 } from "../positions/position-text.js";
 
@@ -288,9 +289,12 @@ const MAX_LEFT_OUT_BYTES = 1024 * 1024;
 /**
  * Encodes the item that tells a reader of some keys which events were left out. The item is sent between batches.
  * Returns an empty buffer if the position is too long; the reader may then be offered these events again.
+ *
+ * The item lists the incarnations back to those in `readerHas`. Otherwise the reader would take them for a new branch.
  */
-export function encodeLeftOut(events: Position): Buffer {
-  const position = encodePosition(events);
+export function encodeLeftOut(events: Position, readerHas?: Position): Buffer {
+  const related = encodePosition(events, readerHas && POSITION_LIMITS.incarnations / 2, readerHas);
+  const position = related.length > MAX_LEFT_OUT_BYTES ? encodePosition(events) : related;
   if (position.length > MAX_LEFT_OUT_BYTES) return Buffer.alloc(0);
   const length = Buffer.alloc(4);
   length.writeUInt32BE(position.length);

@@ -53,8 +53,8 @@ class Search {
   /** With a key filter, these writers have wanted events. */
   readonly #writers = new Set<string>();
   /**
-   * The parts with other keys that lie after the next wanted event. The reader does not skip the events of `#writers` in
-   * them, because its position would get a gap for each wanted event.
+   * The parts with other keys that the search has passed since its last wanted event. If it finds another one, the reader
+   * does not skip the events of `#writers` in these parts, because its position would get a gap for each wanted event.
    */
   readonly #passed: Passed[] = [];
 
@@ -89,7 +89,7 @@ class Search {
   }
 
   #pass(part: Passed): void {
-    if (this.#passed.length < MAX_PASSED) this.#passed.push(part);
+    if (this.#writers.size > 0 && this.#passed.length < MAX_PASSED) this.#passed.push(part);
   }
 
   #isAllWanted({ oldestMs, count }: Extent): boolean {
