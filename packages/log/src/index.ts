@@ -3,6 +3,7 @@ export * from "./batches/event-packer.js";
 export * from "./disk/disk.js";
 export * from "./disk/folder.js";
 export { makeDirectory } from "./disk/make-directory.js";
+export { isNoSpace } from "./disk/no-space.js";
 export { inspectLog, type LogSummary } from "./files/inspect.js";
 export { MAX_WRITERS, type MayGrow } from "./files/intake.js";
 export type { Beginning } from "./files/left-out.js";

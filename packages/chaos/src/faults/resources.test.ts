@@ -25,7 +25,7 @@ async function fillDiskOf(lostBy: number) {
 test("disk-full: a node that survives the full disk is killed, even if another fault separates some witnesses from it", async () => {
   const { did, injected } = await fillDiskOf(3);
   await injected;
-  expect(did).toEqual(["settled", "filled", "killed", "started"]);
+  expect(did).toEqual(["settled", "filled", "killed"]);
 });
 
 test("disk-full: a node that disappears before it is killed fails the fault", async () => {

@@ -12,7 +12,7 @@ export const diskFull = labFault({
   needs: ["namespaces", "filesystem"],
   endsProcess: true,
   expects:
-    "the node stays listed while it runs; once killed it disappears, because it refuses to start (MESH_E_DATA_DIR); with free space it returns under its name",
+    "the node stays listed while it runs; once killed it disappears; it starts on the full disk and returns under its name",
   withinMs: CRASH_KNOWN_MS,
   prepare: async ({ cluster, injector, pick }) => {
     const [target] = pick(1) as [ClusterNode];
@@ -32,22 +32,20 @@ export const diskFull = labFault({
         // In a soak, another fault may separate some witnesses from the node.
         if (lost.filter((lostAtMs) => lostAtMs !== undefined).length > witnesses.length / 2)
           throw new Error("most witnesses dropped the node while it should have kept running on the full disk");
-        const atMs = await target.crash();
-        refusal = await cluster.restart(target).then(
-          () => undefined,
-          (error: { code?: unknown }) => error.code,
-        );
-        return atMs;
+        return target.crash();
       },
       detect: gone,
       revert: async () => {
+        if (!target.isRunning)
+          await cluster
+            .restart(target)
+            .catch((error: Error & { code?: unknown }) => (refusal = error.code ?? error.message));
         await injector.emptyDisk(host);
         if (!target.isRunning) await cluster.restart(target);
         await cluster.release(target);
       },
       verifyHealed: async () => {
-        if (refusal !== "MESH_E_DATA_DIR")
-          return `the start on the full disk ended with ${refusal ?? "success"} instead of MESH_E_DATA_DIR`;
+        if (refusal !== undefined) return `the start on the full disk ended with ${refusal}`;
         return target.name === name ? undefined : `the node came back as ${target.name}, not ${name}`;
       },
       excuses: (_, id) => id === target.id,

@@ -92,6 +92,8 @@ const readMark = (dataDir: string): string | undefined =>
   attempt(() => readFileSync(join(dataDir, "ticket"), "utf8").trim());
 
 function writeMark(dataDir: string, mark: string): void {
+  // A restart must not need room on the disk.
+  if (readMark(dataDir) === mark) return;
   try {
     makeDirectory(dataDir, 0o700);
     writeFileSync(join(dataDir, "ticket"), `${mark}\n`, { mode: 0o600 });

@@ -5,13 +5,14 @@
 import { once } from "node:events";
 import { chmodSync, existsSync, symlinkSync } from "node:fs";
 import { createServer, type Server, type Socket } from "node:net";
+import { isNoSpace } from "@meshwork/log";
 import { listNode, unlistNode } from "./running-list.js";
 import { isTooLong, removeSocket, shortPathFor, socketOf } from "./socket.js";
 
 /** How often the node looks for its socket, which takes 10 µs. */
 const CHECK_MS = 5_000;
 
-/** Throws if the directory cannot hold a socket. */
+/** Throws if the directory cannot hold a socket. On a disk that is only full, the socket appears when there is room. */
 export async function listenForCommands(
   dataDir: string,
   onConnection: (socket: Socket) => void,
@@ -19,7 +20,10 @@ export async function listenForCommands(
 ): Promise<{ close(): void }> {
   const path = socketOf(dataDir);
   const isFile = process.platform !== "win32";
-  let server = await listen(path, onConnection);
+  let server = await listen(path, onConnection).catch((error) => {
+    if (!isNoSpace(error)) throw error;
+    return undefined;
+  });
   listNode(dataDir, process.env);
   let isClosed = false;
   let isBusy = false;
@@ -29,7 +33,7 @@ export async function listenForCommands(
     isBusy = true;
     try {
       // Closing a server removes the file of its name, so the old one goes first. Its connections stay.
-      server.close();
+      server?.close();
       server = await listen(path, onConnection);
       if (isClosed) close();
     } catch {
@@ -43,7 +47,7 @@ export async function listenForCommands(
     isClosed = true;
     clearInterval(timer);
     unlistNode(dataDir, process.env);
-    server.close();
+    server?.close();
     if (isTooLong(path)) removeSocket(path);
   };
   return { close };

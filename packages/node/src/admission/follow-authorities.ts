@@ -5,6 +5,7 @@
  * 2. What the node has stored, if it is of the same authority as the ticket.
  * 3. The ticket, which the node redeems.
  */
+import { isNoSpace } from "@meshwork/log";
 import { isNodeId, MAX_ISSUERS, MeshError, type Ticket } from "@meshwork/protocol";
 import type { Swarm } from "../config/meshes.js";
 import type { ResolvedOptions } from "../config/options.js";
@@ -53,7 +54,13 @@ export async function followAuthorities(
     if (!followed.has(mesh))
       throw new MeshError("MESH_E_AUTHORITY", `${path} is for ${mesh}, and the node is not in it`);
   }
-  if (followed.size > 0) writeMembership(dataDir, { mesh: ownMesh, type, addresses: [], meshes: followed });
+  try {
+    if (followed.size > 0) writeMembership(dataDir, { mesh: ownMesh, type, addresses: [], meshes: followed });
+  } catch (error) {
+    // The running node writes the file when there is room. Only a new authority cannot wait, because the next start would not follow it.
+    const isKnown = [...followed].every(([mesh, { root }]) => stored.get(mesh)?.root === root);
+    if (!isKnown || !isNoSpace(error)) throw error;
+  }
   return followed;
 }
 
@@ -66,8 +73,8 @@ function enrol(
   known: StoredMesh | undefined,
   mayBeOld: boolean,
 ): StoredMesh {
-  file.revocations.adopt(known?.rules ?? []);
-  if (known?.charter !== undefined) file.adopt(known.charter);
+  evenIfFull(() => file.revocations.adopt(known?.rules ?? []));
+  evenIfFull(() => known?.charter && file.adopt(known.charter));
   // With all places taken, the node is an ordinary member. It could not start otherwise.
   const isFull = file.charter.issuers.length >= MAX_ISSUERS;
   const waits = isFull || (mayBeOld && !file.isRevoked(id));
@@ -75,6 +82,15 @@ function enrol(
   const links = [new LinksFile(file).signed?.bytes ?? [], known?.links ?? []].flat();
   const rules = [...new RulesFile(file).documents.map(({ bytes }) => bytes), ...(known?.rules ?? [])];
   return { root: file.root, pass: file.issuePass(id, role, [type]), charter, links, rules, seeds: known?.seeds ?? [] };
+}
+
+/** The authority adopts a document before it saves it. The data directory keeps the document, so a later start saves it. */
+function evenIfFull(adopt: () => void): void {
+  try {
+    adopt();
+  } catch (error) {
+    if (!isNoSpace(error)) throw error;
+  }
 }
 
 /**

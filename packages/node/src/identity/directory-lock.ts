@@ -2,13 +2,21 @@
  * Allows only one process at a time to use a node's data directory. The file `lock` names that process by pid and start time, so that the lock of a
  * killed process is stale even if another one has its pid: after a reboot, or in a restarted container.
  *
+ * A start needs no free byte and no free inode for the lock. The file of a released or stale lock stays as `lock.spare`, and on a full disk the next
+ * process overwrites that file and renames it.
+ *
  * Processes in two containers do not see each other. If they share a directory, the mesh notices the duplicate, and the later node stops.
  */
 import { randomBytes } from "node:crypto";
-import { readFileSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
+import { isNoSpace } from "@meshwork/log";
 import { MeshError } from "@meshwork/protocol";
 import { isRunning, ownMark, type ProcessMark, parseMark } from "@meshwork/telemetry/process";
+import { SOCKETS_FILE } from "../network/last-sockets.js";
+import { overwrite } from "./write-private-file.js";
+
+const SPARE_FILE = "lock.spare";
 
 const pathOf = (dataDir: string): string => join(dataDir, "lock");
 
@@ -19,20 +27,50 @@ export function takeLock(dataDir: string) {
   const text = `${JSON.stringify({ ...ownMark(), nonce: randomBytes(8).toString("hex") })}\n`;
   /** Whether the file is still there. Somebody may have removed or replaced the directory. */
   const isHeld = () => readIfThere(path) === text;
-  /** Removes the file, unless it is another one. */
-  const release = () => (isHeld() ? rmSync(path, { force: true }) : undefined);
+  /** Gives up the file, unless it is another one. */
+  const release = () => (isHeld() ? retire(dataDir) : undefined);
   for (let attempt = 0; ; attempt++) {
     try {
-      writeFileSync(path, text, { flag: "wx", mode: 0o600 });
+      create(dataDir, text);
       return { path, isHeld, release };
     } catch (error) {
       if ((error as NodeJS.ErrnoException).code !== "EEXIST") throw error;
       const owner = ownerIn(readIfThere(path) ?? "");
       if (owner !== undefined) throw inUse(dataDir, owner);
       if (attempt > 0) throw error;
-      rmSync(path, { force: true });
+      retire(dataDir);
     }
   }
+}
+
+/** Throws EEXIST if there is a lock. */
+function create(dataDir: string, text: string): void {
+  const path = pathOf(dataDir);
+  try {
+    writeFileSync(path, text, { flag: "wx", mode: 0o600 });
+  } catch (error) {
+    if (!isNoSpace(error)) throw error;
+    // Earlier versions leave no spare file. A node can do without its last sockets.
+    const spare = [SPARE_FILE, SOCKETS_FILE].map((name) => join(dataDir, name)).find((file) => existsSync(file));
+    if (spare === undefined) throw error;
+    overwrite(spare, Buffer.from(text));
+    const owner = ownerIn(readIfThere(path) ?? "");
+    if (owner !== undefined) throw inUse(dataDir, owner);
+    renameSync(spare, path);
+    // Two processes may have overwritten the spare file at the same time.
+    if (readIfThere(path) !== text) throw error;
+  }
+}
+
+/** An empty lock, which a full disk can leave, owns no block of the disk and is useless as a spare file. */
+function retire(dataDir: string): void {
+  const path = pathOf(dataDir);
+  try {
+    if (readIfThere(path)) return void renameSync(path, join(dataDir, SPARE_FILE));
+  } catch {
+    // The lock has to go, even if no spare file stays.
+  }
+  rmSync(path, { force: true });
 }
 
 export function inUse(dataDir: string, owner: ProcessMark): MeshError {

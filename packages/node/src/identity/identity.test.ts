@@ -18,7 +18,13 @@ import { Verifier } from "./verifier.js";
 
 vi.mock("node:fs", async (original) => {
   const fs = await original<typeof import("node:fs")>();
-  return { ...fs, openSync: vi.fn(fs.openSync), rmSync: vi.fn(fs.rmSync), fsyncSync: vi.fn(fs.fsyncSync) };
+  return {
+    ...fs,
+    openSync: vi.fn(fs.openSync),
+    rmSync: vi.fn(fs.rmSync),
+    fsyncSync: vi.fn(fs.fsyncSync),
+    renameSync: vi.fn(fs.renameSync),
+  };
 });
 // Test files share their modules. This file needs its own copy of identity.js, which uses the mocked file system above, and discards it at the end.
 vi.resetModules();
@@ -53,7 +59,7 @@ test("a new identity is saved with mode 0600, and the next start has the same id
   const second = loadIdentity(dir);
   expect(second).toMatchObject({ minted: false, generation: 2, id: first.id });
   second.release();
-  expect(readdirSync(dir)).toEqual(["identity.json"]);
+  expect(readdirSync(dir)).toEqual(["identity.json", "lock.spare"]);
 });
 
 test("a signature is valid only for the signer's id and the signed message", () => {
@@ -156,7 +162,7 @@ test("if its directory is removed, a running node says so once, and writes its k
   expect(readFileSync(join(dir, "identity.json"), "utf8")).toBe(content);
   expect(codeOf(() => loadIdentity(dir))).toBe("MESH_E_DUPLICATE_IDENTITY");
   identity.release();
-  expect(readdirSync(dir)).toEqual(["identity.json"]);
+  expect(readdirSync(dir)).toEqual(["identity.json", "lock.spare"]);
 });
 
 test("single files that disappear are written again", async () => {
@@ -181,7 +187,7 @@ test("a running node never writes into a directory that another node has got", (
     identity.nextGeneration();
     expect(() => identity.holdDirectory()).toThrow(expect.objectContaining({ code: "MESH_E_DATA_DIR" }));
     expect(readFileSync(join(dir, "identity.json"), "utf8")).toBe(content);
-    expect(readdirSync(dir)).toEqual(isRunning ? ["identity.json", "lock"] : ["identity.json"]);
+    expect(readdirSync(dir)).toEqual(["identity.json", isRunning ? "lock" : "lock.spare"]);
     if (isRunning) other.release();
   }
   expect(warned.mock.calls).toEqual([[expect.stringContaining("another node"), { code: "MESH_E_DATA_DIR" }]]);
@@ -199,6 +205,7 @@ test("release retries a pending write once more, and succeeds even if the disk f
   expect(vi.getTimerCount()).toBe(0);
   const next = loadIdentity(dir);
   expect(next.generation).toBe(8);
+  vi.mocked(renameSync).mockImplementation(failing("EROFS"));
   vi.mocked(rmSync).mockImplementation(failing("EROFS"));
   next.release();
   expect(warned.mock.calls.at(-1)).toEqual([expect.stringContaining("EROFS"), { code: "MESH_E_DATA_DIR" }]);
@@ -211,10 +218,23 @@ test.each(["ERR_ACCESS_DENIED", "EINVAL"])("a node starts where fsync answers %s
   expect(loadIdentity(dir).generation).toBe(2);
 });
 
-test("a node does not start if its generation cannot be written", () => {
+test("a start on a full disk changes the generation in place", () => {
   const dir = temporary();
   loadIdentity(dir).release();
   vi.mocked(fsyncSync).mockImplementationOnce(failing("ENOSPC"));
+  loadIdentity(dir).release();
+  expect(loadIdentity(dir).generation).toBe(3);
+});
+
+test("a new node does not start if a full disk cannot store its key", () => {
+  vi.mocked(fsyncSync).mockImplementationOnce(failing("ENOSPC"));
+  expect(codeOf(() => loadIdentity(temporary()))).toBe("MESH_E_DATA_DIR");
+});
+
+test("a node does not start if a broken disk cannot store its generation", () => {
+  const dir = temporary();
+  loadIdentity(dir).release();
+  vi.mocked(fsyncSync).mockImplementationOnce(failing("EIO"));
   expect(codeOf(() => loadIdentity(dir))).toBe("MESH_E_DATA_DIR");
-  expect(readdirSync(dir)).toEqual(["identity.json"]);
+  expect(readdirSync(dir)).toEqual(["identity.json", "lock.spare"]);
 });

@@ -4,7 +4,9 @@
  *
  * - Both are in `identity.json` (mode 0600, in a directory with 0700), or the key is in a file of its own (stored-identity.ts). The file is written under a
  *   temporary name, synced and renamed, so that a crash leaves either the old file or the new one.
- * - A node does not start if the file cannot be written. A running node that needs a new generation keeps it in memory and retries the write.
+ * - A node does not start if the file cannot be written, unless the disk is only full and already has the key. The start then changes the
+ *   generation in place, which needs no room. If even that fails, the node goes on as a running node does.
+ * - A running node that needs a new generation keeps it in memory and retries the write.
  * - If that write never succeeds, the next start uses a generation that the mesh considers old. The mesh then tells the node the latest one, and the
  *   node takes a higher one (own-record.ts in `protocol`).
  * - A damaged file is an error and is never overwritten, because the node would lose its name with the key. The same applies to the key of another node.
@@ -12,7 +14,7 @@
  * - `lock` names the running owner (directory-lock.ts). With two processes under one identity, peers would reach either of them.
  */
 import { access } from "node:fs/promises";
-import { makeDirectory } from "@meshwork/log";
+import { isNoSpace, makeDirectory } from "@meshwork/log";
 import { allSettled, MeshError } from "@meshwork/protocol";
 import { warn } from "../logging/warn.js";
 import { takeLock } from "./directory-lock.js";
@@ -20,7 +22,7 @@ import { RetriedWrite } from "./retried-write.js";
 import { privateKeyOf, publicIdOf } from "./secret-key.js";
 import { signerOf } from "./signatures.js";
 import { storedIdentity } from "./stored-identity.js";
-import { writePrivateFile } from "./write-private-file.js";
+import { overwrite, writePrivateFile } from "./write-private-file.js";
 
 export type Identity = ReturnType<typeof loadIdentity>;
 
@@ -42,10 +44,20 @@ export function loadIdentity(dataDir: string, keyFile?: string) {
         if (!lock.isHeld()) lock = takeLock(dataDir);
         writePrivateFile(path, stored.contentOf(generation));
       });
-    write();
     const later = new RetriedWrite(write, (error) =>
       warnOfDisk(error, `key and generation ${generation} are kept in memory until they can be written`),
     );
+    try {
+      write();
+    } catch (error) {
+      if (minted || !isNoSpace(error)) throw error;
+      try {
+        // The file is smaller than a sector and its key stays the same, so a crash cannot damage the key.
+        overwrite(path, Buffer.from(`${JSON.stringify(stored.contentOf(generation))}\n`));
+      } catch {
+        later.run();
+      }
+    }
     const looking = setInterval(async () => {
       // Asynchronous, because a network file system may hang.
       const found = await allSettled([access(path), access(lock.path)]);

@@ -57,7 +57,7 @@ function replace(path: string, bytes: Uint8Array): void {
 }
 
 /** Does not empty the file first, so that a full disk leaves the old content. */
-function overwrite(path: string, bytes: Uint8Array): void {
+export function overwrite(path: string, bytes: Uint8Array): void {
   write(path, constants.O_WRONLY, bytes);
 }
 

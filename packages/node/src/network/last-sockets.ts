@@ -5,11 +5,11 @@
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 
-const FILE = "sockets.json";
+export const SOCKETS_FILE = "sockets.json";
 
 export function lastSockets(dataDir: string): string[] {
   try {
-    const { sockets } = JSON.parse(readFileSync(join(dataDir, FILE), "utf8"));
+    const { sockets } = JSON.parse(readFileSync(join(dataDir, SOCKETS_FILE), "utf8"));
     return Array.isArray(sockets) ? sockets.filter((socket) => typeof socket === "string") : [];
   } catch {
     return [];
@@ -17,8 +17,10 @@ export function lastSockets(dataDir: string): string[] {
 }
 
 export function rememberSockets(dataDir: string, sockets: readonly string[]): void {
+  // A write empties the file first, and a full disk may not take the content again.
+  if (lastSockets(dataDir).join() === sockets.join()) return;
   try {
-    writeFileSync(join(dataDir, FILE), `${JSON.stringify({ version: 1, sockets })}\n`, { mode: 0o600 });
+    writeFileSync(join(dataDir, SOCKETS_FILE), `${JSON.stringify({ version: 1, sockets })}\n`, { mode: 0o600 });
   } catch {
     // Others then need a seed, discovery or the new address.
   }

@@ -106,6 +106,8 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
   try {
     const keyPath = resolved.secretKeyFile ?? join(resolved.dataDir, "identity.json");
     const minted = resolved.secretKeyFile === undefined && !isReadable(keyPath);
+    // On a full disk, the lock may take the place of this file.
+    const sockets = lastSockets(resolved.dataDir);
     const identity: Identity = await boot.step(
       minted ? SPAN.bootIdentityMinted : SPAN.bootIdentityLoaded,
       { [ATTR.path]: keyPath },
@@ -134,7 +136,7 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
           alpns: [ALPN_MESHWORK],
           relays: usesRelays(resolved.bind, resolved.network),
           relayCertificates: resolved.network.relayCertificates,
-          lastSockets: lastSockets(resolved.dataDir),
+          lastSockets: sockets,
           ...bind,
         }));
       if (hooks.bindEndpoint === undefined) rememberSockets(resolved.dataDir, created.boundAddresses());
