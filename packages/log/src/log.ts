@@ -38,6 +38,7 @@ import { type Beginning, leftOut } from "./files/left-out.js";
 import type { Damage } from "./files/log-file.js";
 import { LogFiles, type LogFilesOptions } from "./files/log-files.js";
 import { type LogSource, type ReadOptions, readLog } from "./files/read-log.js";
+import { isNoInode, withSpareRoom } from "./files/spare-room.js";
 import { Turns } from "./files/turns.js";
 import { IndexCache } from "./indexes/index-cache.js";
 import { Incarnations } from "./positions/incarnations.js";
@@ -193,7 +194,10 @@ export class Log implements PositionGate {
     const logDisk = {
       known: new Incarnations(),
       list: () => disk.list(),
-      create: (name: string, content: Uint8Array) => disk.create(name, content),
+      create: (name: string, content: Uint8Array) =>
+        name.endsWith(".log")
+          ? withSpareRoom(disk, () => disk.create(name, content), isNoInode)
+          : disk.create(name, content),
       open: (name: string) => disk.open(name),
       remove: (name: string) => disk.remove(name),
       isSigned: verify && ((batch: Batch) => isSigned(topic, batch, verify)),
@@ -557,7 +561,16 @@ export class Log implements PositionGate {
    * Positions remember deleted events, so the node does not pull them again. Resolves with the number of deleted files.
    */
   trim(maxBytes: number, keptElsewhere?: Position): Promise<number> {
-    return this.#files.trim(maxBytes, keptElsewhere);
+    return withSpareRoom(this.#options.disk, () => this.#files.trim(maxBytes, keptElsewhere));
+  }
+
+  /** Begins a new file, because a log never deletes or compacts its newest file. */
+  beginFile(): Promise<void> {
+    return withSpareRoom(this.#options.disk, () => this.#files.beginFile());
+  }
+
+  get newestFileBytes(): number {
+    return this.#files.all.at(-1)?.size ?? 0;
   }
 
   /** Deletes the oldest files whose events are all older than `maxAgeMs`. */
@@ -580,10 +593,11 @@ export class Log implements PositionGate {
    * stay, and so do events that are not older than `minAgeMs`. Nothing changes if little space would be freed.
    *
    * Resolves with the remaining size of the log, not counting events that arrived during the compaction. If only a part
-   * of the full files could be compacted, resolves with `compactedBytes`.
+   * of the full files could be compacted, resolves with `compactedBytes`. That also happens if the new files would
+   * need more than `roomBytes` of the disk.
    */
-  compact(minAgeMs = 0): Promise<number> {
-    return this.#files.compact(minAgeMs);
+  compact(minAgeMs = 0, roomBytes = Number.POSITIVE_INFINITY): Promise<number> {
+    return withSpareRoom(this.#options.disk, () => this.#files.compact(minAgeMs, roomBytes));
   }
 
   /** The total size of the files that compactions have written. */

@@ -156,6 +156,7 @@ export class Absences {
 
   /** Deletes the oldest file. `left` holds the files that remain. */
   async deleteOldest(file: LogFile, left: readonly LogFile[]): Promise<void> {
+    let isLostStored = true;
     if (this.#lost.count > 0) {
       // Lost events may have come back into this file. They are deleted on purpose now, so they stop counting as lost.
       const found = new Position();
@@ -164,11 +165,13 @@ export class Absences {
         found.add(writer, incarnation, first, last);
       });
       this.#lost = this.#lost.without(found);
-      await this.#store(LOST, this.#lost);
+      // A full disk may have no room for the record until the file is gone.
+      await this.#store(LOST, this.#lost).catch(() => (isLostStored = false));
     }
     // Update `deleted` before the file is removed, because other nodes may ask at any time what the log still has.
     await this.#update(left);
     await removeLogFile(this.#disk, file.name);
+    if (!isLostStored) await this.#store(LOST, this.#lost);
     // Store the record last, because a full disk has no room until the file is gone. After a crash between the two
     // steps, a keeper pulls the events of this file once more.
     await this.#store(DELETED, this.deleted);

@@ -35,19 +35,26 @@ export interface Compaction extends Decided {
 /**
  * Reads the whole log and plans a compaction. Returns undefined if a compaction is not worthwhile. A batch for which
  * `isYoung` returns true always stays.
+ *
+ * The old files go only after the new files are written. If the new files would need more than `roomBytes`, the plan
+ * therefore covers fewer files, but at least the oldest file.
  */
 export async function planCompaction(
   disk: LogDisk,
   files: readonly LogFile[],
   isYoung: (batch: Batch) => boolean,
   onDamage: (damage: Damage) => void,
+  roomBytes = Number.POSITIVE_INFINITY,
+  maxFiles = files.length - 1,
 ): Promise<Compaction | undefined> {
   const newest = new NewestEvents();
+  /** Holds for each file that may go the number of candidates up to its end. */
+  const ends: number[] = [];
   let [count, before]: [number, Position | undefined] = [0, undefined];
   for (const [index, file] of files.entries()) {
     // A file can be compacted only if the next file has an intact head, which tells what the log had seen up to there.
     // The newest file has no next file, so it is never compacted.
-    const mayGo = count === index && newest.count < MAX_BATCHES && index < files.length - 1;
+    const mayGo = count === index && newest.count < MAX_BATCHES && index < maxFiles;
     const next = mayGo ? await withLogFile(disk, files[index + 1]!.name, async ({ head }) => head?.before) : undefined;
     if (next !== undefined) [count, before] = [index + 1, next];
     const { size, name } = file;
@@ -57,11 +64,17 @@ export async function planCompaction(
       ),
     );
     for (const each of damage) onDamage({ ...each, file: name });
+    if (next !== undefined) ends.push(newest.count);
   }
   if (before === undefined) return undefined;
   const decided = newest.decide();
   const { found, staying } = decided.bytes;
   if (found - staying < MIN_SHARE * found) return undefined;
+  if (staying > roomBytes && count > 1) {
+    const fitting = newest.countWithin(roomBytes);
+    const fewer = Math.max(1, ends.filter((end) => end <= fitting).length);
+    return planCompaction(disk, files, isYoung, onDamage, Number.POSITIVE_INFINITY, fewer);
+  }
   return { ...decided, files: files.slice(0, count), before, isPart: count < files.length - 1 };
 }
 
@@ -262,6 +275,16 @@ class NewestEvents {
     const isSame = (batch: number, { first, last, bytes: { length } }: Batch) =>
       this.#firsts[batch] === first && this.#lasts[batch] === last && this.#bytes[batch] === length;
     return { count: this.count, bytes, found, staying, stays, isSame };
+  }
+
+  /** Returns how many of the first candidates leave at most `bytes` behind. Call this after `decide`. */
+  countWithin(bytes: number): number {
+    let sum = 0;
+    for (const [batch, length] of this.#bytes.entries()) {
+      if (this.#staying[batch]! > 0) sum += length;
+      if (sum > bytes) return batch;
+    }
+    return this.count;
   }
 
   /** Returns the ranges of batches that could be dropped, by writer. */

@@ -95,6 +95,9 @@ export class LogFiles {
     await log.indexes.removeOrphans(files);
     log.#files = files;
     log.#newestMs = newestMs;
+    // A full disk can leave a last file without events. Ages then count from the newest event of the file before it.
+    if (newestMs === 0 && files.length > 1)
+      log.#newestMs = (await timesOf(log, files.at(-2)!, options.now()))?.newestMs ?? 0;
     log.#absences = await Absences.read(disk, files);
     log.seen.merge(log.#absences.forgone);
     if (canContinue) {
@@ -428,6 +431,11 @@ export class LogFiles {
     });
   }
 
+  /** Begins a new file, so that the file before it can be deleted or compacted. */
+  beginFile(): Promise<void> {
+    return this.#exclusively(async () => this.#files.at(-1) && this.#beginFileAfter(this.#files.at(-1)!));
+  }
+
   async #beginFileAfter({ name }: LogFile): Promise<void> {
     if (this.#isClosed || this.#files.at(-1)?.name !== name) return;
     this.#beginsFile = true;
@@ -455,11 +463,11 @@ export class LogFiles {
    * Deletes each batch in which every event is older than `minAgeMs` and is superseded by a newer event with the same
    * key. The newest file is never changed.
    */
-  compact(minAgeMs: number): Promise<number> {
-    return this.#delete(() => this.#compact(minAgeMs));
+  compact(minAgeMs: number, roomBytes: number): Promise<number> {
+    return this.#delete(() => this.#compact(minAgeMs, roomBytes));
   }
 
-  async #compact(minAgeMs: number): Promise<number> {
+  async #compact(minAgeMs: number, roomBytes: number): Promise<number> {
     await this.#removeReplaced();
     const { bytes } = this;
     const { disk, now } = this.#options;
@@ -468,7 +476,13 @@ export class LogFiles {
       if (this.#isClosed) throw new Error("the log has closed");
       return minAgeMs > 0 && nowMs - timeMs <= minAgeMs;
     };
-    const compaction = await planCompaction(disk, [...this.#files], isYoung, (damage) => this.report(damage));
+    const compaction = await planCompaction(
+      disk,
+      [...this.#files],
+      isYoung,
+      (damage) => this.report(damage),
+      roomBytes,
+    );
     if (compaction === undefined) return bytes;
     // Wait until the events that damage has destroyed are recorded as lost. After the compaction, the log could not
     // tell them from deleted events.
