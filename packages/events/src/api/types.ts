@@ -12,6 +12,11 @@ export interface KeepLimits {
    * as long. Default: no limit.
    */
   readonly days?: number | undefined;
+  /**
+   * What the keeper does when the topic's disk is nearly full: it refuses new events, or it deletes the oldest events
+   * to make room for them. Default: "refuse", except for the messages of an MQTT hub.
+   */
+  readonly whenFull?: "refuse" | "delete" | undefined;
   /** For `@acme/*`: how many topics the linked mesh may have here. Default 100. */
   readonly topics?: number | undefined;
   /** For topics of linked meshes: the mesh's writers wait above this rate. Default: no limit. */

@@ -9,6 +9,7 @@
 import type { Folder } from "@meshwork/log";
 import type { HostClock } from "../host.js";
 import { checkedJson, checkedLine, jsonOfLine } from "../state/checked-line.js";
+import { checkFloor } from "../topics/storage/disk-space.js";
 
 const FLUSH_MS = 100;
 /** The position is written only at this interval, because it is long if the topic has many writers. */
@@ -150,11 +151,14 @@ export class TableFile {
     if (this.#isStale || this.#bytes > 1.5 * table.bytes() + SPARE_BYTES) {
       // A new file needs a position, so the rewrite waits for the next one.
       if (progress === undefined) return;
+      await checkFloor(folder, table.bytes());
       this.#bytes = 0;
       await folder.replaceText(name, this.#partsOf(table.changes(), progress));
       this.#isStale = false;
       return;
     }
+    const bytes = changes.reduce((sum, { key, text }) => sum + key.length + (text?.length ?? 0), 0);
+    await checkFloor(folder, bytes);
     await folder.appendText(name, this.#partsOf(changes, progress));
   }
 

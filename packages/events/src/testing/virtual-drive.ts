@@ -103,7 +103,6 @@ export class VirtualDrive {
       open: async (name) => counted(await disk().open(name), life),
       remove: async (name) => (life.isAlive && found()?.texts.delete(name) ? undefined : disk().remove(name)),
       space: async () => space(),
-      spaceSync: space,
       readText: (name) => later(() => readText(name)),
       readTextSync: readText,
       replaceText: (name, text) => whole(text).then((all) => later(() => replaceText(name, all))),

@@ -44,8 +44,8 @@ export class KeptSet {
   wantedOf(key: string): LogOptions["keeps"] {
     const limits = this.limitsOf(key);
     if (limits === undefined) return undefined;
-    const { bytes, days, compact } = limits;
-    return bytes === undefined && days === undefined && !compact ? "everything" : "within limits";
+    const { bytes, days, compact, whenFull } = limits;
+    return (bytes ?? days) === undefined && !compact && whenFull !== "delete" ? "everything" : "within limits";
   }
 
   /** The keys and patterns that the operator has listed. */

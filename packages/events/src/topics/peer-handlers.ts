@@ -124,7 +124,7 @@ export class TopicPeerHandlers {
     await this.#serve(key, share, async (replica) => {
       const stopCheckingOffer = from.guest && this.#checkOffer(from, name, channel);
       // A keeper without space gets no new events, so its live readers move to another keeper.
-      const stopRedirecting = reserve.onShort(() => {
+      const stopRedirecting = reserve.onShort(replica, () => {
         if (live && keepers.of(key).length > 0)
           channel.reset(new MeshError("MESH_E_OVERLOADED", "this keeper takes no events now, others do"));
       });
@@ -213,7 +213,7 @@ export class TopicPeerHandlers {
     if (rights.ownRefusal(key, "writers") !== undefined)
       throw new MeshError("MESH_E_REFUSED", `the rule for ${key} names no keepers, so this one may not append to it`);
     const topic = this.#topics.at(key);
-    await reserve.check();
+    await reserve.check(key);
     await topic.claim(share);
     const hold = await share.account.queue("diskQueue", given.length);
     // The log holds a copy of the event.

@@ -28,8 +28,8 @@ import { meshOf, realmOf } from "./keys.js";
 import { Readings } from "./reading/readings.js";
 import { Appends } from "./storage/appends.js";
 import { Claims } from "./storage/claims.js";
-import { DiskReserve, TenantShare } from "./storage/disk-space.js";
-import { ownBytesOn } from "./storage/file-sizes.js";
+import { DiskReserve } from "./storage/disk-reserve.js";
+import { diskOf, lacksInodes, reserveOf, TenantShare } from "./storage/disk-space.js";
 import { handOver } from "./storage/hand-over.js";
 import { Removals, TopicDeleted } from "./storage/removals.js";
 import { Replica, type ReplicaContext } from "./storage/replica.js";
@@ -96,7 +96,6 @@ export class Topics {
     const folders = new TopicFolders(host, realms);
     const tenants = new Tenants({ host, realms, folders });
     const linked = new LinkedTopics({ host, realms, folders });
-    const reserve = new DiskReserve(host);
     const share = new TenantShare(host, (realm) => replicas.bytesIn(realm));
     const replicas: Replicas = new Replicas({
       folders,
@@ -106,20 +105,21 @@ export class Topics {
       refusalOf: (key) => this.removals.refusalOf(key),
       isCompanion: (key) => rules.ownerOf(key) !== undefined,
     });
+    const reserve = new DiskReserve(host, replicas);
     this.removals = new Removals({ host, rules, folders, replicas, onRemoved: () => void this.#openForRules() });
     const receivers = new Receivers({ host, kept, realms, rights, passes, tenants, reserve, share, replicas });
     const keepers = new Keepers(host, rights, (name) => void this.#keepersChanged(name));
     const context: ReplicaContext = {
       ...{ host, kept, realms, rules, family, passes, folders, keepers, fileBytes },
       indexCache: this.#indexCache,
-      ownBytes: ownBytesOn(host.diskAt("")),
+      onShort: (space) => void reserve.makeRoom(space),
       receiverOf: (key, keeper) => receivers.forKeeper(key, keeper),
       onOwnEventsRestored: (key) => replicas.ownEventsRestored(key),
     };
     const readings = new Readings({ host, kept, rights, tenants, linked, replicas });
     this.#parts = {
       self: host.self.id,
-      appends: new Appends(replicas, linked),
+      appends: new Appends(replicas, linked, reserve),
       readings,
       replicas,
       kept,
@@ -184,8 +184,18 @@ export class Topics {
     // The limit of a topic also counts those of its companions that nobody uses now.
     for (const key of keys) if (this.family.sharedOwnerOf(key) !== undefined) this.#openToPush(key);
     for (const key of keys) if (this.realms.isRemote(key) || this.keepers.of(key).length > 0) this.#openToPush(key);
+    void this.#openOnShortDisks(keys);
     if (this.removals.isBusy || this.host.access.meshes.some((mesh) => this.host.access.rulesOf(mesh)))
       this.#applyRules();
+  }
+
+  /** A topic that is kept by a pattern opens only when somebody uses it. On a short disk, its limits cannot wait. */
+  async #openOnShortDisks(keys: readonly string[]): Promise<void> {
+    for (const key of keys) {
+      if (this.kept.wantedOf(key) !== "within limits" || this.replicas.ready(key) !== undefined) continue;
+      const space = await diskOf(this.host, key).space();
+      if (space !== undefined && (space.freeBytes < reserveOf(space) || lacksInodes(space))) this.#openToPush(key);
+    }
   }
 
   #applyRules(): void {

@@ -1,6 +1,6 @@
 /** A directory of a node's data. It holds the files of a log and small text files, and reports its disk's space. */
-import { appendFileSync, readFileSync, renameSync, type StatsFs, statfsSync, writeFileSync } from "node:fs";
-import { readFile, rename, rmdir, statfs, writeFile } from "node:fs/promises";
+import { appendFileSync, readFileSync, renameSync, rmSync, type StatsFs, writeFileSync } from "node:fs";
+import { readFile, rename, rm, rmdir, statfs, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type Disk, NodeDisk, PRIVATE_FOLDER } from "./disk.js";
 import { makeDirectory } from "./make-directory.js";
@@ -8,6 +8,10 @@ import { makeDirectory } from "./make-directory.js";
 export interface DiskSpace {
   readonly freeBytes: number;
   readonly sizeBytes: number;
+  /** The number of free inodes. Undefined if the file system has no fixed number of them. */
+  readonly freeFiles?: number;
+  /** The file system reserves these further bytes for root. Undefined if the process runs as another user. */
+  readonly rootBytes?: number;
 }
 
 /** A long text comes in parts, so that it need not lie in memory as a whole. */
@@ -26,7 +30,6 @@ export interface Folder extends Disk {
   unmake(): Promise<void>;
   /** Resolves with undefined if the file system does not report its space. */
   space(): Promise<DiskSpace | undefined>;
-  spaceSync(): DiskSpace | undefined;
   readText(name: string): Promise<string>;
   readTextSync(name: string): string;
   /** Also creates the folder if it is missing. */
@@ -58,14 +61,6 @@ export class NodeFolder extends NodeDisk implements Folder {
     return statfs(this.path).then(spaceIn, () => undefined);
   }
 
-  spaceSync(): DiskSpace | undefined {
-    try {
-      return spaceIn(statfsSync(this.path));
-    } catch {
-      return undefined;
-    }
-  }
-
   readText(name: string): Promise<string> {
     return readFile(join(this.path, name), "utf8");
   }
@@ -77,14 +72,25 @@ export class NodeFolder extends NodeDisk implements Folder {
   async replaceText(name: string, text: Text): Promise<void> {
     const file = join(this.path, name);
     this.make();
-    await writeFile(`${file}.new`, text, PRIVATE_FILE);
-    await rename(`${file}.new`, file);
+    try {
+      await writeFile(`${file}.new`, text, PRIVATE_FILE);
+      await rename(`${file}.new`, file);
+    } catch (error) {
+      // A part of the text would otherwise hold the last bytes of a full disk.
+      await rm(`${file}.new`, { force: true }).catch(() => {});
+      throw error;
+    }
   }
 
   replaceTextSync(name: string, text: string): void {
     const file = join(this.path, name);
-    writeFileSync(`${file}.new`, text, PRIVATE_FILE);
-    renameSync(`${file}.new`, file);
+    try {
+      writeFileSync(`${file}.new`, text, PRIVATE_FILE);
+      renameSync(`${file}.new`, file);
+    } catch (error) {
+      rmSync(`${file}.new`, { force: true });
+      throw error;
+    }
   }
 
   appendText(name: string, text: Text): Promise<void> {
@@ -97,6 +103,8 @@ export class NodeFolder extends NodeDisk implements Folder {
 }
 
 /** Some file systems, such as those of the kernel, have no size. */
-function spaceIn({ blocks, bavail, bsize }: StatsFs): DiskSpace | undefined {
-  return blocks === 0 ? undefined : { freeBytes: bavail * bsize, sizeBytes: blocks * bsize };
+function spaceIn({ blocks, bavail, bfree, bsize, files, ffree }: StatsFs): DiskSpace | undefined {
+  if (blocks === 0) return undefined;
+  const space = { freeBytes: bavail * bsize, sizeBytes: blocks * bsize, ...(files > 0 && { freeFiles: ffree }) };
+  return process.geteuid?.() === 0 ? { ...space, rootBytes: (bfree - bavail) * bsize } : space;
 }

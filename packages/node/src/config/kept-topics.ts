@@ -15,6 +15,7 @@ const LIMITS = [
   "bytes",
   "days",
   "compact",
+  "whenFull",
   "topics",
   "eventsPerSecond",
   "writers",
@@ -31,11 +32,17 @@ export function keptTopics(keep: NonNullable<NodeOptions["keep"]> | string): Rea
     if (typeof limits !== "object" || limits === null)
       throw bad(`${name} is ${describe(limits)}; it must be an object such as { days: 30 }`);
     warnOfUnknown(`keep.${name}`, Object.keys(limits), LIMITS);
-    const { bytes, days, compact, topics, eventsPerSecond, writers, readers } = limits;
+    const { bytes, days, compact, whenFull, topics, eventsPerSecond, writers, readers } = limits;
     checkTypes(name, { writers, readers });
     if (days !== undefined && !(days > 0)) throw bad(`${name}.days is ${describe(days)}; it must be a number above 0`);
     if (compact !== undefined && typeof compact !== "boolean")
       throw bad(`${name}.compact is ${describe(compact)}; it must be true or false`);
+    if (whenFull !== undefined && whenFull !== "refuse" && whenFull !== "delete")
+      throw bad(`${name}.whenFull is ${describe(whenFull)}; it must be "refuse" or "delete"`);
+    if (compact && whenFull === "delete")
+      throw bad(
+        `${name} has compact and whenFull: "delete"; the newest value of each key stays, so leave out one of them`,
+      );
     if (compact && bytes !== undefined)
       throw bad(
         `${name} has compact and bytes; the newest value of each key stays whatever its size, so leave out one of them`,

@@ -124,5 +124,5 @@ test("a node uses a part of its real disk for events that wait for a keeper", as
   expect(maxBytes).toBeGreaterThan(2 ** 20);
   expect(maxBytes).toBeLessThanOrEqual(2 ** 30);
   // A folder of unknown size does not throw. Events then use their upper limit.
-  expect(new NodeFolder("/nowhere/at/all").spaceSync()).toBeUndefined();
+  expect(await new NodeFolder("/nowhere/at/all").space()).toBeUndefined();
 });

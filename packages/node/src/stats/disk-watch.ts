@@ -46,7 +46,8 @@ export class DiskWatch {
   }
 
   async #look(): Promise<void> {
-    this.#figures = await new NodeFolder(this.#directory).space();
+    const space = await new NodeFolder(this.#directory).space();
+    this.#figures = space && { freeBytes: space.freeBytes, sizeBytes: space.sizeBytes };
   }
 
   async #try(): Promise<void> {

@@ -10,7 +10,8 @@ import type { EventsHost, KeeperRef } from "../../host.js";
 import type { KeptSet } from "../kept-set.js";
 import { realmOf, tenantOf } from "../keys.js";
 import type { SharedCall } from "../peer-share.js";
-import type { DiskReserve, TenantShare } from "../storage/disk-space.js";
+import type { DiskReserve } from "../storage/disk-reserve.js";
+import type { TenantShare } from "../storage/disk-space.js";
 import type { Replicas } from "../storage/replicas.js";
 import type { TopicRealms } from "./realms.js";
 import type { TopicRights } from "./rights.js";
@@ -99,7 +100,7 @@ export class Receivers {
   #spaceCheckOf(key: string): () => Promise<void> | undefined {
     const { reserve, share, kept } = this.#options;
     const hasShare = tenantOf(key) !== undefined && kept.limitsOf(key)?.bytes === undefined;
-    if (hasShare) return () => reserve.check().then(() => share.check(realmOf(key)));
-    return () => (reserve.isKnownEnough ? undefined : reserve.check());
+    if (hasShare) return () => Promise.resolve(reserve.check(key)).then(() => share.check(realmOf(key)));
+    return () => reserve.check(key);
   }
 }

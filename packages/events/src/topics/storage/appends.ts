@@ -1,21 +1,27 @@
 /**
- * Hands events to the replica of their topic, and keeps them in order while the replica opens.
+ * Hands events to the replica of their topic, and keeps them in order while the replica opens, or while the node
+ * makes room on a tight disk.
  *
- * Owner: Topics. Bound: one counter for each topic that is opening.
+ * Owner: Topics. Bound: one counter for each topic whose appends wait.
  */
 import type { Appended, PackedEvents } from "@meshwork/log";
 import type { Appending } from "@meshwork/replicator";
 import type { LinkedTopics } from "../access/linked-topics.js";
+import type { DiskReserve } from "./disk-reserve.js";
 import type { Replica } from "./replica.js";
 import type { Replicas } from "./replicas.js";
 
 export class Appends {
   readonly #replicas: Replicas;
   readonly #linked: LinkedTopics;
+  readonly #reserve: DiskReserve;
   /** Counts the appends that wait until their topic is open, by the topic's key. */
   readonly #waiting = new Map<string, number>();
+  /** The last round of deletions for which an append has waited. */
+  #room: Promise<void> | undefined;
 
-  constructor(replicas: Replicas, linked: LinkedTopics) {
+  constructor(replicas: Replicas, linked: LinkedTopics, reserve: DiskReserve) {
+    this.#reserve = reserve;
     this.#replicas = replicas;
     this.#linked = linked;
   }
@@ -23,7 +29,8 @@ export class Appends {
   add(key: string, events: Uint8Array | PackedEvents, how: Appending, done: Appended): void {
     // An append that arrives while earlier ones wait has to wait, too.
     const replica = this.#waiting.has(key) ? undefined : this.#replicas.ready(key);
-    if (replica !== undefined) return void replica.replicator.add(events, how, done);
+    const waitsForRoom = replica?.space.isTight && this.#reserve.makeRoom(replica.space) !== undefined;
+    if (replica !== undefined && !waitsForRoom) return void replica.replicator.add(events, how, done);
     this.#count(key, 1);
     this.#open(key).then(
       ({ replicator }) => {
@@ -46,6 +53,10 @@ export class Appends {
   async #open(key: string): Promise<Replica> {
     const checking = this.#linked.checkWritable(key);
     if (checking !== undefined) await checking;
-    return this.#replicas.open(key);
+    const replica = await this.#replicas.open(key);
+    // An append that needs no room must not overtake the appends that still wait for it.
+    if (replica.space.isTight) this.#room = this.#reserve.makeRoom(replica.space) ?? this.#room;
+    await this.#room;
+    return replica;
   }
 }

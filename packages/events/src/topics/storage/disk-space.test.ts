@@ -1,7 +1,7 @@
 import { expect, test } from "vitest";
 import type { EventsHost } from "../../host.js";
 import type { Notice } from "../../notices.js";
-import { DiskReserve, TenantShare } from "./disk-space.js";
+import { checkReserve, diskOf, TenantShare } from "./disk-space.js";
 
 const MIB = 1024 ** 2;
 
@@ -18,34 +18,20 @@ function machineWith(freeMib: number, sizeMib: number) {
 }
 
 test("a keeper leaves 1 GiB of a disk free, or a tenth of a small disk", async () => {
-  const reported: Notice[] = [];
-  const isEnough = async (freeMib: number, sizeMib: number) => {
-    const { host, notices } = machineWith(freeMib, sizeMib);
-    const outcome = await new DiskReserve(host).check().then(
+  const isEnough = (freeMib: number, sizeMib: number) =>
+    checkReserve(diskOf(machineWith(freeMib, sizeMib).host, "shop/sales")).then(
       () => true,
       ({ code }) => code,
     );
-    reported.push(...notices);
-    return outcome;
-  };
   expect([await isEnough(1_025, 100_000), await isEnough(1_000, 100_000)]).toEqual([true, "MESH_E_OVERLOADED"]);
   expect([await isEnough(60, 500), await isEnough(40, 500)]).toEqual([true, "MESH_E_OVERLOADED"]);
-  expect(reported.map(({ kind }) => kind)).toEqual(["cannot-keep", "cannot-keep"]);
 });
 
-test("space is known to be enough only for a second after a check has passed", async () => {
-  const machine = machineWith(60, 500);
-  const reserve = new DiskReserve(machine.host);
-  expect(reserve.isKnownEnough).toBe(false);
-  await reserve.check();
-  expect(reserve.isKnownEnough).toBe(true);
-  machine.nowMs = 1_000;
-  expect(reserve.isKnownEnough).toBe(false);
-  machine.freeMib = 40;
-  const checking = reserve.check();
-  expect(reserve.isKnownEnough).toBe(false);
-  await expect(checking).rejects.toMatchObject({ code: "MESH_E_OVERLOADED" });
-  expect(reserve.isKnownEnough).toBe(false);
+test("a topic without a folder lies on the disk of its nearest parent", async () => {
+  const sizes: Record<string, number> = { "": 1, "topics/shop": 2, "topics/shop/sales": 3 };
+  const diskAt = (path: string) => ({ path, space: async () => sizes[path] && { sizeBytes: sizes[path] } });
+  const sizeOf = async (key: string) => (await diskOf({ diskAt } as unknown as EventsHost, key).space())?.sizeBytes;
+  expect(await Promise.all(["shop/sales", "shop/new", "farm/new"].map(sizeOf))).toEqual([3, 2, 1]);
 });
 
 test("a linked mesh without a limit stores as much as is free, and then only its own events are refused", async () => {

@@ -1,88 +1,54 @@
 /**
- * A node leaves a reserve of disk space to other programs. Below the reserve it takes no events or files from other
- * nodes, and their writers keep them for later.
+ * How much of a disk a node leaves free. The reserve is for other programs: below it, the node takes no events or files
+ * from other nodes. The floor is for the node itself: below it, the node also refuses its own events.
  */
-import type { Folder } from "@meshwork/log";
+import type { DiskSpace, Folder } from "@meshwork/log";
 import { MeshError } from "@meshwork/protocol";
 import type { EventsHost } from "../../host.js";
 
 const RESERVE_BYTES = 1024 ** 3;
 /** A small disk needs only this share as its reserve. */
 const RESERVE_SHARE = 0.1;
+const FLOOR_BYTES = 16 * 1024 ** 2;
+const FLOOR_SHARE = 0.02;
+const MIN_FREE_FILES = 8;
 /** The result of a check is reused for this long. */
-const CHECK_MS = 1_000;
+export const CHECK_MS = 1_000;
 
-const mib = (bytes: number) => `${Math.floor(bytes / 1024 ** 2)} MiB`;
+export type MeasuredFolder = Pick<Folder, "path" | "space">;
 
-/** Rejects with MESH_E_OVERLOADED if the disk would lack its reserve after this many further bytes. */
-export async function checkReserve(folder: Pick<Folder, "path" | "space">, bytes = 0): Promise<void> {
-  const space = await folder.space();
-  // If the file system does not tell its space, a failed write shows when it is full.
-  if (space === undefined) return;
-  const { freeBytes, sizeBytes } = space;
-  const reserve = Math.min(RESERVE_BYTES, RESERVE_SHARE * sizeBytes);
-  if (freeBytes - bytes >= reserve) return;
-  const needed = bytes === 0 ? "" : ` of which ${mib(bytes)} are needed,`;
-  const why = `${mib(freeBytes)} are free in ${folder.path},${needed} and a node leaves ${mib(reserve)}`;
-  throw new MeshError("MESH_E_OVERLOADED", why);
+export const mib = (bytes: number) => `${Math.floor(bytes / 1024 ** 2)} MiB`;
+export const reserveOf = ({ sizeBytes }: DiskSpace): number => Math.min(RESERVE_BYTES, RESERVE_SHARE * sizeBytes);
+export const floorOf = ({ sizeBytes }: DiskSpace): number => Math.min(FLOOR_BYTES, FLOOR_SHARE * sizeBytes);
+export const lacksInodes = ({ freeFiles = MIN_FREE_FILES }: DiskSpace): boolean => freeFiles < MIN_FREE_FILES;
+
+/** Returns the folder of a topic or realm. While that folder does not exist, its nearest parent tells the space. */
+export function diskOf(host: Pick<EventsHost, "diskAt">, key: string): MeasuredFolder {
+  const spaceAt = async (path: string): Promise<DiskSpace | undefined> => {
+    const space = await host.diskAt(path).space();
+    return space !== undefined || path === "" ? space : spaceAt(path.slice(0, Math.max(0, path.lastIndexOf("/"))));
+  };
+  return { path: host.diskAt(`topics/${key}`).path, space: () => spaceAt(`topics/${key}`) };
 }
 
-/** Watches the reserve of the node's data directory. Owner: Topics. Bound: one listener for each stream of a reader. */
-export class DiskReserve {
-  readonly #host: EventsHost;
-  readonly #listeners = new Set<() => void>();
-  #checkedAtMs = Number.NEGATIVE_INFINITY;
-  #checking: Promise<void> = Promise.resolve();
-  #passed: Promise<void> | undefined;
-  #isShort = false;
+/** Rejects with MESH_E_OVERLOADED if the disk would lack its reserve after this many further bytes. */
+export async function checkReserve(folder: MeasuredFolder, bytes = 0): Promise<void> {
+  const space = await folder.space();
+  // If the file system does not tell its space, a failed write shows when it is full.
+  if (space !== undefined && space.freeBytes - bytes < reserveOf(space)) throw reserveError(folder.path, space, bytes);
+}
 
-  constructor(host: EventsHost) {
-    this.#host = host;
-  }
+/** Rejects if this many further bytes would take from the floor. Call this before writing a file that only saves time. */
+export async function checkFloor(folder: MeasuredFolder, bytes: number): Promise<void> {
+  const space = await folder.space();
+  if (space !== undefined && space.freeBytes + (space.rootBytes ?? 0) - bytes < floorOf(space))
+    throw new MeshError("MESH_E_DATA_DIR", `${mib(space.freeBytes)} are free in ${folder.path}`);
+}
 
-  /** Whether the last call of `watch` found too little space. */
-  get isShort(): boolean {
-    return this.#isShort;
-  }
-
-  /** Whether `check` would resolve without asking the disk again. */
-  get isKnownEnough(): boolean {
-    return this.#passed === this.#checking && this.#host.clock.nowMs() - this.#checkedAtMs < CHECK_MS;
-  }
-
-  /** Rejects with MESH_E_OVERLOADED if the disk has too little space. */
-  check(): Promise<void> {
-    const nowMs = this.#host.clock.nowMs();
-    if (nowMs - this.#checkedAtMs >= CHECK_MS) {
-      this.#checkedAtMs = nowMs;
-      const checking = checkReserve(this.#host.diskAt(""));
-      this.#checking = checking;
-      checking.then(
-        () => (this.#passed = checking),
-        (error) => this.#host.report({ kind: "cannot-keep", error }),
-      );
-    }
-    return this.#checking;
-  }
-
-  /** A keeper calls this regularly. While it lacks space it gets no new events, so other keepers lead the groups. */
-  async watch(): Promise<void> {
-    const isShort = await this.check().then(
-      () => false,
-      () => true,
-    );
-    if (isShort === this.#isShort) return;
-    this.#isShort = isShort;
-    this.#host.members.setServesGroups(!isShort);
-    if (isShort) for (const listener of [...this.#listeners]) listener();
-  }
-
-  /** Calls the listener when space becomes short, and at once if it is. Returns a function that removes it. */
-  onShort(listener: () => void): () => void {
-    if (this.#isShort) listener();
-    this.#listeners.add(listener);
-    return () => this.#listeners.delete(listener);
-  }
+export function reserveError(path: string, space: DiskSpace, bytes = 0): MeshError {
+  const needed = bytes === 0 ? "" : ` of which ${mib(bytes)} are needed,`;
+  const why = `${mib(space.freeBytes)} are free in ${path},${needed} and a node leaves ${mib(reserveOf(space))}`;
+  return new MeshError("MESH_E_OVERLOADED", why);
 }
 
 /**
@@ -113,7 +79,7 @@ export class TenantShare {
   }
 
   async #check(realm: string): Promise<void> {
-    const space = await this.#host.diskAt("").space();
+    const space = await diskOf(this.#host, realm).space();
     if (space === undefined) return;
     const bytes = await this.#bytesIn(realm);
     if (bytes <= space.freeBytes) return;

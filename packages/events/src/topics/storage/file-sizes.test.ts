@@ -15,8 +15,8 @@ test.each<[string, number, object | undefined, number]>([
 });
 
 test("a node uses a quarter of its disk for events that wait for a keeper, and at most 1 GiB", () => {
-  const diskOf = (mib: number) => ({ spaceSync: () => ({ freeBytes: 0, sizeBytes: mib * MIB }) });
+  const diskOf = (mib: number) => ({ freeBytes: 0, sizeBytes: mib * MIB });
   expect(ownBytesOn(diskOf(100))).toBe(25 * MIB);
   expect(ownBytesOn(diskOf(100_000))).toBe(1024 * MIB);
-  expect(ownBytesOn({ spaceSync: () => undefined })).toBe(1024 * MIB);
+  expect(ownBytesOn(undefined)).toBe(1024 * MIB);
 });

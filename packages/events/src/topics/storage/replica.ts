@@ -6,7 +6,7 @@
 
 import { join } from "node:path";
 import { INCARNATION_BYTES, type IndexCache, type Log, Position, writerOf } from "@meshwork/log";
-import { type KeeperTrouble, type MeshError, parseTopicKey } from "@meshwork/protocol";
+import { type KeeperTrouble, MeshError, parseTopicKey } from "@meshwork/protocol";
 import { type Keeper, type Receiver, Replicator, TopicReader, TopicServer } from "@meshwork/replicator";
 import type { KeepLimits } from "../../api/types.js";
 import type { EventsHost, KeeperRef } from "../../host.js";
@@ -21,10 +21,13 @@ import type { Keepers } from "../keepers.js";
 import type { KeptSet } from "../kept-set.js";
 import { meshOf, nameOf, tenantOf } from "../keys.js";
 import { newEvents, type ReadEvent } from "../reading/read-event.js";
-import { fileBytesFor } from "./file-sizes.js";
+import { diskOf, lacksInodes } from "./disk-space.js";
+import { dropConfirmed } from "./drop-confirmed.js";
+import { fileBytesFor, ownBytesOn } from "./file-sizes.js";
 import { Retention, topicLimitsOf } from "./retention.js";
 import { RuleDays, ruleDaysOf } from "./rule-days.js";
 import type { TopicFolders } from "./topic-folders.js";
+import { TopicSpace } from "./topic-space.js";
 
 /** All replicas of a node share this context. */
 export interface ReplicaContext {
@@ -36,12 +39,20 @@ export interface ReplicaContext {
   readonly passes: WriterPasses;
   readonly folders: TopicFolders;
   readonly keepers: Keepers;
-  /** A node that does not keep a topic stores this many bytes of it until a keeper has the events. */
-  readonly ownBytes: number;
   readonly fileBytes: number | undefined;
   readonly indexCache: IndexCache;
   readonly receiverOf: (key: string, keeper: KeeperRef) => Receiver;
+  /** Called when a topic finds its disk below the reserve. */
+  readonly onShort: (space: TopicSpace) => void;
   readonly onOwnEventsRestored: (key: string) => void;
+}
+
+interface Opened {
+  readonly key: string;
+  readonly log: Log;
+  readonly space: TopicSpace;
+  readonly damaged: ReadonlyMap<string, Position>;
+  readonly fileBytes: number;
 }
 
 /** Events that a keeper confirms within this time do not count as waiting. */
@@ -61,53 +72,64 @@ export class Replica {
   /** Undefined if this node does not keep the topic. */
   readonly activity: TopicActivity | undefined;
   readonly ruleDays: RuleDays;
+  readonly space: TopicSpace;
   readonly #context: ReplicaContext;
   readonly #retention: Retention | undefined;
   /** Holds the events that each damaged file has lost since the log was opened. */
   readonly #damaged: ReadonlyMap<string, Position>;
   readonly #leaveFamily: () => void;
   #isClosed = false;
+  /** The largest size that the log has had since it was opened. */
+  #peakBytes: number;
   /** The linked mesh has said since this time that it does not offer the topic. */
   #refusedAtMs = Number.POSITIVE_INFINITY;
   #refusal: MeshError | undefined;
 
   static async open(key: string, context: ReplicaContext): Promise<Replica> {
-    const { host, kept, folders, ownBytes, fileBytes = fileBytesFor(ownBytes, kept.limitsOf(key)) } = context;
+    const { host, kept, folders, onShort } = context;
+    let replica: Replica | undefined;
+    const freedBytes = () => (replica === undefined ? 0 : replica.#freedBytes);
+    const space = new TopicSpace({ folder: diskOf(host, key), clock: host.clock, freedBytes, onShort });
+    await space.measure();
+    const hasFewInodes = space.last !== undefined && lacksInodes(space.last);
+    const { fileBytes = fileBytesFor(ownBytesOn(space.last), kept.limitsOf(key), hasFewInodes) } = context;
     const { id, sign, verify } = host.self;
     const wanted = kept.wantedOf(key);
     const hasDays = ruleDaysOf(host, context.rules, key, true) !== undefined;
     const damaged = new Map<string, Position>();
-    let replica: Replica | undefined;
-    const log = await folders.openLog(key, {
-      ...{ id, sign, verify },
-      clock: host.clock,
-      now: host.clock.wallMs,
-      randomIncarnation: () => Buffer.from(host.random.bytes(INCARNATION_BYTES)).toString("hex"),
-      keeps: wanted !== undefined && hasDays ? "within limits" : wanted,
-      maxFileBytes: fileBytes,
-      indexCache: context.indexCache,
-      onDamage: ({ file }, lost) => {
-        const all = damaged.get(file) ?? new Position();
-        all.merge(lost);
-        damaged.set(file, all);
-        host.report({ kind: "damaged-file", topic: key, file: join(folders.of(key).path, file) });
-        replica?.replicator.lost(lost);
+    const log = await folders.openLog(
+      key,
+      {
+        ...{ id, sign, verify },
+        clock: host.clock,
+        now: host.clock.wallMs,
+        randomIncarnation: () => Buffer.from(host.random.bytes(INCARNATION_BYTES)).toString("hex"),
+        keeps: wanted !== undefined && hasDays ? "within limits" : wanted,
+        maxFileBytes: fileBytes,
+        indexCache: context.indexCache,
+        onDamage: ({ file }, lost) => {
+          const all = damaged.get(file) ?? new Position();
+          all.merge(lost);
+          damaged.set(file, all);
+          host.report({ kind: "damaged-file", topic: key, file: join(folders.of(key).path, file) });
+          replica?.replicator.lost(lost);
+        },
+        onCopied: (writer) => host.report({ kind: "copied-machine", topic: key, writer }),
       },
-      onCopied: (writer) => host.report({ kind: "copied-machine", topic: key, writer }),
-    });
-    replica = new Replica({ key, log, damaged, fileBytes }, context);
+      (disk) => space.guard(disk),
+    );
+    replica = new Replica({ key, log, space, damaged, fileBytes }, context);
     return replica;
   }
 
-  private constructor(
-    { key, log, damaged, fileBytes }: { key: string; log: Log; damaged: Map<string, Position>; fileBytes: number },
-    context: ReplicaContext,
-  ) {
+  private constructor({ key, log, space, damaged, fileBytes }: Opened, context: ReplicaContext) {
     const { host, kept, realms, rules, folders, keepers } = context;
     const limits = kept.limitsOf(key);
     const onShortHistory = () => host.report({ kind: "short-history", topic: key, mainWriter: this.#mainWriter() });
     this.key = key;
     this.log = log;
+    this.space = space;
+    this.#peakBytes = log.bytes;
     this.limits = limits;
     this.isRemote = realms.isRemote(key);
     this.#context = context;
@@ -115,8 +137,20 @@ export class Replica {
     const partOf = (bytes: number) => context.family.limitOf(key, bytes);
     this.#leaveFamily = context.family.add(key, log);
     const ruleDays = () => this.ruleDays.days;
+    const onDeletedForRoom = () => this.#reportDeletion();
     this.#retention =
-      limits && new Retention({ log, limits, ruleDays, partOf, fileBytes, clock: host.clock, onShortHistory });
+      limits &&
+      new Retention({
+        log,
+        limits,
+        ruleDays,
+        partOf,
+        fileBytes,
+        space,
+        clock: host.clock,
+        onShortHistory,
+        onDeletedForRoom,
+      });
     this.replicator = this.#createReplicator();
     this.ruleDays = new RuleDays({
       ...{ host, rules, key, replicator: this.replicator },
@@ -135,11 +169,36 @@ export class Replica {
     log.onOwnEventsRestored = () => context.onOwnEventsRestored(key);
     if (!this.isRemote) this.setKeepers(keepers.of(key));
     this.ruleDays.check();
+    // The operator may have lowered a limit, and a full disk takes no event that would apply it.
+    if (space.isShort || this.#retention?.isOverLimit) this.#retention?.apply();
+  }
+
+  /** The log may fill this many bytes although its disk is short, because it has freed them itself. */
+  get #freedBytes(): number {
+    return this.#retention?.isAtLimit ? Number.POSITIVE_INFINITY : this.#peakBytes - this.log.bytes;
+  }
+
+  /** Deletes what may be deleted, if the topic's disk is short of space. Resolves with true if the log has shrunk. */
+  async makeRoom(): Promise<boolean> {
+    const { log, space } = this;
+    await space.measure();
+    if (this.#isClosed || !space.isShort) return false;
+    const before = log.bytes;
+    this.#peakBytes = Math.max(this.#peakBytes, before);
+    if (this.#retention !== undefined) await this.#retention.makeRoom();
+    else if (space.isTight) await dropConfirmed(this.replicator);
+    return log.bytes < before;
+  }
+
+  #reportDeletion(): void {
+    const { host, folders } = this.#context;
+    const why = `the disk of ${folders.of(this.key).path} is nearly full, so the node has deleted the oldest events of ${this.key} before their time`;
+    host.report({ kind: "cannot-keep", error: new MeshError("MESH_E_DATA_DIR", why) });
   }
 
   #createReplicator(): Replicator {
     const { key, log, isRemote } = this;
-    const { host, keepers, ownBytes, receiverOf } = this.#context;
+    const { host, keepers, receiverOf } = this.#context;
     const { self, members } = host;
     return new Replicator({
       topic: nameOf(key),
@@ -150,11 +209,14 @@ export class Replica {
       limits: () => this.limits && topicLimitsOf(this.limits, this.ruleDays.expectedDays),
       isRemote,
       network: host.network,
-      maxOwnBytes: ownBytes,
+      maxOwnBytes: ownBytesOn(this.space.last),
       clock: host.clock,
       random: host.random.next,
       receiverOf: (keeper) => receiverOf(key, this.#keeperRef(keeper)),
-      onStored: () => this.#retention?.apply(),
+      onStored: () => {
+        this.#peakBytes = Math.max(this.#peakBytes, log.bytes);
+        this.#retention?.apply();
+      },
       mayFindKeepers: () => (isRemote ? this.isSearching : !members.knows(meshOf(key))),
       lastSeen: () => keepers.lastSeen(key),
       search: () => void this.search(),

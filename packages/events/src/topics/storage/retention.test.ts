@@ -7,6 +7,7 @@ import { eventually, listEachOther, textsOf } from "../../testing/topic-helpers.
 import { VirtualMesh } from "../../testing/virtual-mesh.js";
 import type { VirtualNode } from "../../testing/virtual-node.js";
 import { Retention } from "./retention.js";
+import { TopicSpace } from "./topic-space.js";
 
 test("a keeper reports when new events push out all earlier events within a day", async () => {
   const [clock, id, fileBytes] = [new VirtualClock(), testId(1), 10_000];
@@ -15,7 +16,10 @@ test("a keeper reports when new events push out all earlier events within a day"
   const run = async () => {
     const log = await Log.open({ ...options, maxFileBytes: fileBytes });
     const onShortHistory = vi.fn();
-    const retention = new Retention({ log, limits: { bytes: 80_000 }, fileBytes, clock, onShortHistory });
+    const folder = { path: "sales", space: async () => undefined };
+    const space = new TopicSpace({ folder, clock, freedBytes: () => 0, onShort: () => {} });
+    const hooks = { onShortHistory, onDeletedForRoom: () => {} };
+    const retention = new Retention({ log, limits: { bytes: 80_000 }, fileBytes, clock, space, ...hooks });
     const fill = async (files: number) => {
       for (let file = 0; file < files; file++) {
         await log.append(Buffer.alloc(fileBytes));

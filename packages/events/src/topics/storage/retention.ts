@@ -6,10 +6,19 @@
 import type { Clock, Log } from "@meshwork/log";
 import type { TopicLimits } from "@meshwork/protocol";
 import type { KeepLimits } from "../../api/types.js";
+import { reserveOf } from "./disk-space.js";
+import { MAX_FILE_BYTES } from "./file-sizes.js";
+import type { TopicSpace } from "./topic-space.js";
 
 export const DAY_MS = 86_400_000;
 /** Each check for expired events reads the oldest file of the log. */
 const EXPIRE_EVERY_MS = 3_600_000;
+/** With `whenFull: "delete"`, a topic is never trimmed to a lower limit than this. */
+const MIN_KEPT_BYTES = 8 * 1024 ** 2;
+/** A compaction plans with this share of the free space, because its files also have heads and checksums. */
+const COMPACTION_SHARE = 0.8;
+/** On a short disk, a compaction begins when the log has grown by this factor, or the free space has doubled. */
+const SHORT_GROWTH = 1.125;
 
 /** A rule with less than a day is checked more often, so that its events do not stay much longer than it says. */
 export const expireEveryMs = (ruleDays = Number.POSITIVE_INFINITY): number =>
@@ -41,6 +50,9 @@ export interface RetentionOptions {
   readonly partOf?: (bytes: number) => number;
   readonly fileBytes: number;
   readonly clock: Clock;
+  readonly space: TopicSpace;
+  /** Called when `whenFull: "delete"` has deleted events that the other limits would have kept. */
+  readonly onDeletedForRoom: () => void;
   /** Called when new events fill the limit `bytes` within a day, so that no event is kept for longer. */
   readonly onShortHistory: () => void;
 }
@@ -53,6 +65,8 @@ export class Retention {
   /** The days that the last check for expired events has applied. */
   #expiredDays: number | undefined;
   #compactedBytes: number;
+  /** The size of the log and the free space after the last compaction on a short disk. */
+  #squeezed = { bytes: 0, writableBytes: 0 };
   #running: Promise<void> | undefined;
 
   constructor(options: RetentionOptions) {
@@ -60,15 +74,29 @@ export class Retention {
     this.#compactedBytes = options.log.compactedBytes;
   }
 
+  /** The limit `bytes` allows this log this size now. */
+  get #maxBytes(): number {
+    const { limits, partOf } = this.#options;
+    return limits.bytes === undefined ? Number.POSITIVE_INFINITY : (partOf?.(limits.bytes) ?? limits.bytes);
+  }
+
+  get isOverLimit(): boolean {
+    return this.#options.log.bytes > this.#maxBytes;
+  }
+
+  /** Whether the log has reached its limit `bytes`, so that it only replaces old files with new files. */
+  get isAtLimit(): boolean {
+    const { log } = this.#options;
+    return this.#maxBytes - log.bytes <= MAX_FILE_BYTES && log.deleted.writerCount > 0;
+  }
+
   /** Call this when the log has grown. An idle log needs no deletion, because ages count from its newest event. */
   apply(): void {
     if (this.#running !== undefined) return;
     const { log, limits, clock } = this.#options;
-    const { bytes: all, compact } = limits;
-    const bytes = all === undefined ? Number.POSITIVE_INFINITY : (this.#options.partOf?.(all) ?? all);
     const ruleDays = this.#options.ruleDays?.();
-    const days = daysOf(limits, ruleDays);
-    if (compact) return void this.#compact(days);
+    const [bytes, days] = [this.#maxBytes, daysOf(limits, ruleDays)];
+    if (limits.compact) return void this.#compact(days);
     const isLate = clock.nowMs() - this.#expiredAtMs >= expireEveryMs(ruleDays);
     const isDue = days !== undefined && (isLate || days !== this.#expiredDays);
     if (log.bytes <= bytes && !isDue) return;
@@ -80,6 +108,68 @@ export class Retention {
       this.#expiredDays = days;
       await log.expire(days * DAY_MS);
     });
+  }
+
+  /** Call this when the disk is short of space. The log may not grow then, so no new event would apply its limits. */
+  async makeRoom(): Promise<void> {
+    await this.#running;
+    this.apply();
+    await this.#running;
+    if (this.#running === undefined) this.#run(() => (this.#options.limits.compact ? this.#squeeze() : this.#shed()));
+    await this.#running;
+  }
+
+  async #shed(): Promise<void> {
+    const { log, limits, space, onDeletedForRoom } = this.#options;
+    await this.#trimTo(this.#maxBytes);
+    if (limits.whenFull !== "delete") return;
+    await space.measure();
+    if (space.last === undefined || !space.isShort) return;
+    const before = log.bytes;
+    // The reserve is for other programs, and the topic may hold as much as they may.
+    await log.trim(Math.max(log.bytes - space.lackingBytes, MIN_KEPT_BYTES, reserveOf(space.last)));
+    await space.measure();
+    if (space.isTight) await this.#trimTo(Math.max(log.bytes - space.tightBytes, MIN_KEPT_BYTES));
+    if (log.bytes < before) onDeletedForRoom();
+  }
+
+  /** A file that was written under a higher limit can exceed the limit alone. The next event would delete it, too. */
+  async #trimTo(bytes: number): Promise<void> {
+    const { log, fileBytes } = this.#options;
+    await log.trim(bytes);
+    if (log.bytes <= Math.max(bytes, fileBytes)) return;
+    await log.beginFile();
+    await log.trim(bytes);
+  }
+
+  /** Compacts without waiting until the log has doubled. Each compaction frees room for a larger one. */
+  async #squeeze(): Promise<void> {
+    const { log, limits, space, fileBytes } = this.#options;
+    const last = this.#squeezed;
+    const hasChanged = log.bytes > SHORT_GROWTH * last.bytes || space.writableBytes > 2 * last.writableBytes;
+    if (!hasChanged || log.bytes <= fileBytes) return;
+    try {
+      if (log.newestFileBytes >= fileBytes) await log.beginFile().catch(() => {});
+      for (let before = Number.POSITIVE_INFINITY; log.bytes <= before - fileBytes / 4; ) {
+        before = log.bytes;
+        await this.#compactOnce(daysOf(limits, this.#options.ruleDays?.()));
+      }
+    } finally {
+      await space.measure();
+      this.#squeezed = { bytes: log.bytes, writableBytes: space.writableBytes };
+    }
+  }
+
+  async #compactOnce(days = 0): Promise<void> {
+    const { log, space } = this.#options;
+    // If this compaction fails, the next one waits until the log has doubled.
+    this.#compactedBytes = log.bytes;
+    await space.measure();
+    const roomBytes = COMPACTION_SHARE * space.writableBytes;
+    const before = log.bytes;
+    const left = await log.compact(days * DAY_MS, roomBytes);
+    // A compaction that lacks room and frees nothing must not begin again at once.
+    this.#compactedBytes = roomBytes < before && log.bytes >= before ? before : left;
   }
 
   /** A deletion that fails is tried again after a later event. */
@@ -101,11 +191,7 @@ export class Retention {
     if (!isDue()) return;
     this.#run(async () => {
       // Many events can arrive during a compaction, and no later event may come to start the next one.
-      while (isDue()) {
-        // If this compaction fails, the next one waits until the log has doubled.
-        this.#compactedBytes = log.bytes;
-        this.#compactedBytes = await log.compact(days * DAY_MS);
-      }
+      while (isDue()) await this.#compactOnce(days);
     });
   }
 

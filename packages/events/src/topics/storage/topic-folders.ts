@@ -1,5 +1,5 @@
 /** The folders of topics, below `topics` in a node's data directory. The path of each folder is the topic's key. */
-import { type Folder, Log, type LogOptions } from "@meshwork/log";
+import { type Disk, type Folder, Log, type LogOptions } from "@meshwork/log";
 import { isTopicName, MeshError } from "@meshwork/protocol";
 import type { EventsHost } from "../../host.js";
 import { textOf } from "../../values/user-values.js";
@@ -25,10 +25,10 @@ export class TopicFolders {
     return folderOf(this.#host, key);
   }
 
-  async openLog(key: string, options: Omit<LogOptions, "disk" | "topic">): Promise<Log> {
+  async openLog(key: string, options: Omit<LogOptions, "disk" | "topic">, guard: (disk: Disk) => Disk): Promise<Log> {
     const topic = this.#realms.signedNameOf(key);
     if (await this.has(key)) this.checkOwner(key, "MESH_E_DATA_DIR");
-    return this.#withPathInError(key, (disk) => Log.open({ ...options, disk, topic }));
+    return this.#withPathInError(key, (disk) => Log.open({ ...options, disk: guard(disk), topic }));
   }
 
   /** Creates the folder before the topic's first event. Rejects with MESH_E_DATA_DIR. */

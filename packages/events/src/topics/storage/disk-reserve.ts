@@ -1,0 +1,119 @@
+/**
+ * Watches the disks of a node's topics. When a disk is short of space, the topics on it delete what they may delete. If
+ * that is not enough, they refuse the events of other nodes, whose writers keep them for later.
+ *
+ * Owner: Topics. Bounds: one round of deletions at a time, and one listener for each stream of a reader.
+ */
+import { allSettled, type MeshError } from "@meshwork/protocol";
+import type { EventsHost } from "../../host.js";
+import { CHECK_MS, checkReserve, diskOf, reserveError } from "./disk-space.js";
+import type { Replica } from "./replica.js";
+import type { Replicas } from "./replicas.js";
+import type { TopicSpace } from "./topic-space.js";
+
+/** `watch` measures this many topics in turn, besides those that have readers or lack space. */
+const WATCHED_TOPICS = 32;
+
+export class DiskReserve {
+  readonly #host: EventsHost;
+  readonly #replicas: Replicas;
+  readonly #listeners = new Set<{ readonly replica: Replica; readonly listener: () => void }>();
+  #round: Promise<void> | undefined;
+  /** After a round that has freed nothing, the next round waits until this time. */
+  #nextRoundAtMs = Number.NEGATIVE_INFINITY;
+  /** Like `#nextRoundAtMs`, for a tight disk. Topics may delete more then, so the other pause does not apply. */
+  #nextTightRoundAtMs = Number.NEGATIVE_INFINITY;
+  #watched = 0;
+  #isShort = false;
+
+  constructor(host: EventsHost, replicas: Replicas) {
+    this.#host = host;
+    this.#replicas = replicas;
+  }
+
+  /** Whether the last call of `watch` found a kept topic that takes no events. */
+  get isShort(): boolean {
+    return this.#isShort;
+  }
+
+  /** Rejects with MESH_E_OVERLOADED if the topic's disk has too little space. Returns undefined if it is known to have enough. */
+  check(key: string): Promise<void> | undefined {
+    const space = this.#replicas.ready(key)?.space;
+    if (space?.isFresh && !space.isShort) return undefined;
+    return this.#check(key).catch((error: MeshError) => {
+      if (error.code === "MESH_E_OVERLOADED") this.#host.report({ kind: "cannot-keep", error });
+      throw error;
+    });
+  }
+
+  async #check(key: string): Promise<void> {
+    const folder = diskOf(this.#host, key);
+    const { space } = this.#replicas.ready(key) ?? (await this.#replicas.existing(key)) ?? {};
+    if (space === undefined) return checkReserve(folder);
+    if (!space.isFresh) await space.measure();
+    if (space.isTight || !space.takesCopies) await this.makeRoom(space);
+    if (!space.takesCopies) throw reserveError(folder.path, space.last!);
+  }
+
+  /**
+   * Lets all topics on short disks delete what they may, because one topic can hold the room that another one needs.
+   * Never rejects. Returns undefined if a round has just freed nothing.
+   */
+  makeRoom({ isTight }: TopicSpace): Promise<void> | undefined {
+    const dueAtMs = isTight ? this.#nextTightRoundAtMs : this.#nextRoundAtMs;
+    if (this.#host.clock.nowMs() >= dueAtMs) this.#round ??= this.#runRound(isTight);
+    return this.#round;
+  }
+
+  async #runRound(isTight: boolean): Promise<void> {
+    const { opened } = this.#replicas;
+    const outcomes = await allSettled(opened.map((replica) => replica.makeRoom()));
+    if (outcomes.some((outcome) => outcome.status === "fulfilled" && outcome.value))
+      await allSettled(opened.filter(({ space }) => space.isShort).map(({ space }) => space.measure()));
+    else {
+      this.#nextRoundAtMs = this.#host.clock.nowMs() + CHECK_MS;
+      if (isTight) this.#nextTightRoundAtMs = this.#nextRoundAtMs;
+    }
+    this.#round = undefined;
+  }
+
+  /** A keeper calls this regularly. While it lacks space it gets no new events, so other keepers lead the groups. */
+  async watch(): Promise<void> {
+    const kept = this.#replicas.opened.filter(({ limits }) => limits !== undefined);
+    const first = this.#watched < kept.length ? this.#watched : 0;
+    this.#watched = first + WATCHED_TOPICS;
+    const due = new Set([
+      ...kept.slice(first, this.#watched),
+      ...kept.filter(({ space }) => space.isShort),
+      ...[...this.#listeners].map(({ replica }) => replica),
+    ]);
+    await allSettled([...due].map(({ space }) => space.measure()));
+    const short = kept.find(({ space }) => space.isShort);
+    if (short !== undefined) await this.makeRoom(short.space);
+    for (const { replica, listener } of [...this.#listeners]) if (!replica.space.takesCopies) listener();
+    const refusal = await this.#refusalAmong(kept);
+    if (refusal !== undefined) this.#host.report({ kind: "cannot-keep", error: refusal });
+    if ((refusal !== undefined) === this.#isShort) return;
+    this.#isShort = refusal !== undefined;
+    this.#host.members.setServesGroups(!this.#isShort);
+  }
+
+  async #refusalAmong(kept: readonly Replica[]): Promise<MeshError | undefined> {
+    // A keeper of a pattern may have no topic yet.
+    if (kept.length === 0)
+      return checkReserve(diskOf(this.#host, "")).then(
+        () => undefined,
+        (error: MeshError) => error,
+      );
+    const short = kept.find(({ space }) => !space.takesCopies);
+    return short && reserveError(diskOf(this.#host, short.key).path, short.space.last!);
+  }
+
+  /** Calls the listener whenever the topic is found to take no events. Returns a function that removes the listener. */
+  onShort(replica: Replica, listener: () => void): () => void {
+    const entry = { replica, listener };
+    if (this.#isShort && !replica.space.takesCopies) listener();
+    this.#listeners.add(entry);
+    return () => this.#listeners.delete(entry);
+  }
+}

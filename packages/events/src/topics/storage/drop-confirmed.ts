@@ -1,0 +1,23 @@
+/** A node that only writes a topic frees a tight disk by deleting the events that a keeper holds. */
+import { askKeeper, type Replicator } from "@meshwork/replicator";
+
+/** A smaller log is not worth a question to the keepers. */
+const MIN_BYTES = 256 * 1024;
+
+/** Asks all keepers at once, and goes on with the first answer, so that a silent keeper delays no append. */
+export async function dropConfirmed(replicator: Replicator): Promise<void> {
+  const { log } = replicator.options;
+  if (log.bytes < MIN_BYTES || replicator.keepers.length === 0) return;
+  const dropAfterAnswer = async (keeper: string) => {
+    const has = await askKeeper(replicator, keeper, "own events");
+    if (has === undefined) throw new Error(`${keeper} has not answered`);
+    await log.trim(0, has.held);
+    if (log.bytes < MIN_BYTES) return;
+    if (!has.held.rebasedOn(log.seen.incarnations).contains(log.held)) throw new Error(`${keeper} lacks events`);
+    // A log deletes only whole files, and never its newest file.
+    await log.beginFile();
+    await log.trim(0, has.held);
+  };
+  // The events stay if no keeper has them.
+  await Promise.any(replicator.keepers.map(({ id }) => dropAfterAnswer(id))).catch(() => {});
+}

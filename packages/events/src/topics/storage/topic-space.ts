@@ -1,0 +1,138 @@
+/**
+ * Decides whether one topic may grow, by the free space of the disk on which its folder lies.
+ *
+ * 1. Below the reserve, the topic takes no events from other nodes.
+ * 2. Below the floor, it takes no events at all. The floor stays for the node's small files and for compactions.
+ * 3. A topic may fill again what it has freed itself, down to `LAST_BYTES`. So a limit that the operator has lowered
+ *    helps even if other programs have taken the rest of the disk.
+ *
+ * Owner: a Replica.
+ */
+import type { Clock, Disk, DiskFile, DiskSpace } from "@meshwork/log";
+import { CHECK_MS, floorOf, lacksInodes, type MeasuredFolder, mib, reserveOf } from "./disk-space.js";
+
+const LAST_BYTES = 256 * 1024;
+/** A disk is tight below this many floors. That leaves time to delete something before appends fail. */
+const TIGHT_FLOORS = 4;
+/** A topic writes this share of its room before it measures again, because other topics write to the same disk. */
+const UNMEASURED_SHARE = 1 / 8;
+
+export interface TopicSpaceOptions {
+  readonly folder: MeasuredFolder;
+  readonly clock: Pick<Clock, "nowMs">;
+  /** Returns how many bytes the topic has freed and not filled again. */
+  readonly freedBytes: () => number;
+  /** Called when a write finds the disk below its reserve. */
+  readonly onShort: (space: TopicSpace) => void;
+}
+
+export class TopicSpace {
+  readonly #options: TopicSpaceOptions;
+  /** Undefined if the file system does not tell its space. A failed write then shows when the disk is full. */
+  #space: DiskSpace | undefined;
+  #measuredAtMs = Number.NEGATIVE_INFINITY;
+  /** The topic may write this many bytes before it measures again. */
+  #unmeasuredBytes = 0;
+
+  constructor(options: TopicSpaceOptions) {
+    this.#options = options;
+  }
+
+  /** The result of the last measurement. */
+  get last(): DiskSpace | undefined {
+    return this.#space;
+  }
+
+  get isFresh(): boolean {
+    return this.#options.clock.nowMs() - this.#measuredAtMs < CHECK_MS;
+  }
+
+  /** This process can still write this many bytes to the disk. */
+  get writableBytes(): number {
+    return (this.#space?.freeBytes ?? Number.POSITIVE_INFINITY) + (this.#space?.rootBytes ?? 0);
+  }
+
+  /** The disk lacks this many bytes of its reserve. */
+  get lackingBytes(): number {
+    return this.#space === undefined ? 0 : Math.max(0, reserveOf(this.#space) - this.#space.freeBytes);
+  }
+
+  /** Whether the disk is close to its floor, or has nearly no inodes left. */
+  get isTight(): boolean {
+    return this.tightBytes > 0;
+  }
+
+  /** The disk is tight until this many bytes are freed. */
+  get tightBytes(): number {
+    if (this.#space === undefined) return 0;
+    // The deletion of any file frees inodes.
+    const forInodes = lacksInodes(this.#space) ? 1 : 0;
+    return Math.max(forInodes, TIGHT_FLOORS * floorOf(this.#space) - this.writableBytes);
+  }
+
+  /** Whether the topics on this disk should delete what they may. */
+  get isShort(): boolean {
+    return this.lackingBytes > 0 || this.isTight;
+  }
+
+  /** Whether the topic takes events from other nodes. */
+  get takesCopies(): boolean {
+    return this.lackingBytes === 0 || this.#refillBytes > 0;
+  }
+
+  get #refillBytes(): number {
+    return Math.min(this.#options.freedBytes(), this.writableBytes - LAST_BYTES);
+  }
+
+  get #roomBytes(): number {
+    if (this.#space === undefined) return Number.POSITIVE_INFINITY;
+    const aboveFloor = this.writableBytes - floorOf(this.#space);
+    return this.isTight ? Math.max(aboveFloor, this.#refillBytes) : aboveFloor;
+  }
+
+  async measure(): Promise<void> {
+    this.#space = await this.#options.folder.space();
+    this.#measuredAtMs = this.#options.clock.nowMs();
+    this.#unmeasuredBytes = UNMEASURED_SHARE * (this.writableBytes - (this.#space ? floorOf(this.#space) : 0));
+  }
+
+  /**
+   * Returns a disk that refuses events below the floor, as a full disk would. All events pass here, whichever way they
+   * have entered the node. New files are not checked, because deletions and compactions need them.
+   */
+  guard(disk: Disk): Disk {
+    const guarded = (name: string, file: DiskFile) => (name.endsWith(".log") ? this.#guardFile(file) : file);
+    return {
+      list: () => disk.list(),
+      create: async (name, content) => guarded(name, await disk.create(name, content)),
+      open: async (name) => guarded(name, await disk.open(name)),
+      remove: (name) => disk.remove(name),
+    };
+  }
+
+  #guardFile(file: DiskFile): DiskFile {
+    return {
+      size: () => file.size(),
+      modifiedMs: () => file.modifiedMs(),
+      read: (from, length) => file.read(from, length),
+      truncate: (size) => file.truncate(size),
+      close: () => file.close(),
+      write: (bytes, at) => {
+        this.#unmeasuredBytes -= bytes.length;
+        // Fast path: nearly every write is covered by the last measurement.
+        if (this.#unmeasuredBytes >= 0 && this.isFresh) return file.write(bytes, at);
+        return this.#admit(bytes.length).then(() => file.write(bytes, at));
+      },
+    };
+  }
+
+  async #admit(bytes: number): Promise<void> {
+    await this.measure();
+    this.#unmeasuredBytes -= bytes;
+    if (this.isShort) this.#options.onShort(this);
+    if (bytes <= this.#roomBytes) return;
+    const { folder } = this.#options;
+    const why = `no space left for events: ${mib(this.writableBytes)} are free in ${folder.path}, which the node needs for its other files; set a limit for the topic, or free some space`;
+    throw new Error(why);
+  }
+}
