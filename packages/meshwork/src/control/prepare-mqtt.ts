@@ -33,7 +33,7 @@ export async function prepareMqtt(options: NodeOptions): Promise<PreparedMqtt | 
   const { topic, limits } = mqttSettings(given)!;
   // Sleeping clients get every message, so only the newest values of the other two may replace earlier ones.
   const own = {
-    [topic]: { days: Math.max(MESSAGE_DAYS, limits.sessionDays) },
+    [topic]: { days: Math.max(MESSAGE_DAYS, limits.sessionDays), whenFull: "delete" as const },
     ...Object.fromEntries(valueTopicsOf(topic).map((name) => [name, { compact: true }])),
   };
   return {
