@@ -2,7 +2,9 @@
  * `mesh console`: page and API about the meshes of a node that runs here, or of one that the console starts for itself. It starts no other
  * processes. The data directory keeps port and tokens for the next start.
  */
+
 import { join } from "node:path";
+import { isNoSpace } from "@meshwork/log";
 import { awaitHandover, type MeshNode } from "@meshwork/node";
 import { ownMark } from "@meshwork/telemetry/process";
 import { removeConsoleFile, writeConsoleFile } from "../console-client/console-file.js";
@@ -47,12 +49,22 @@ export async function openConsole(options: OpenOptions, { env, bundleUrl, node: 
   onOpening?.(close);
   try {
     const { node } = await service.start();
-    saveAccess(nodeDir, { port, ...tokens });
-    writeConsoleFile(consoleFile, { url, ...tokens, ...ownMark() });
+    evenIfFull(() => saveAccess(nodeDir, { port, ...tokens }));
+    evenIfFull(() => writeConsoleFile(consoleFile, { url, ...tokens, ...ownMark() }));
     return { node, url, token, close };
   } catch (error) {
     await service.close("the console could not start");
     throw error;
+  }
+}
+
+/** An operator needs the console most when a disk is full. Without its files, commands do not find the console. */
+function evenIfFull(write: () => void): void {
+  try {
+    write();
+  } catch (error) {
+    if (!isNoSpace(error)) throw error;
+    process.emitWarning((error as Error).message, { code: "MESH_E_DATA_DIR" });
   }
 }
 
