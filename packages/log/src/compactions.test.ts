@@ -67,3 +67,24 @@ test("results of a derived topic stay until a later event settles them", async (
   expect(log.held.count).toBeGreaterThan(20);
   await log.close();
 });
+
+test("a read that a compaction overtakes gets all events that stay", async () => {
+  const disk = new SimulatedDisk(new Random(1));
+  const log = await openLog(disk, { maxFileBytes: 10_000 });
+  const fileCount = async () => (await disk.list()).filter((name) => name.endsWith(".log")).length;
+  const staying: number[] = [];
+  // The compaction moves events of the sixth file into the replacement of the fifth one, which the reader has open.
+  for (let files = 0; files < 8; files = await fileCount()) {
+    const stays = files >= 6 || (files === 5 && staying.length < 5);
+    const { n } = await log.append(encodeEvent({ key: stays ? `${staying.length}` : "old", body: Buffer.alloc(200) }));
+    if (stays) staying.push(n);
+  }
+  const got: number[] = [];
+  let file = "";
+  for await (const batches of log.read(new Position(), { onFile: (name) => (file = name) })) {
+    got.push(...batches.map(({ first }) => first));
+    if (file === "0000000005.log") await log.compact();
+  }
+  expect(log.compactedBytes).toBeGreaterThan(0);
+  expect(got.filter((n) => staying.includes(n))).toEqual(staying);
+});

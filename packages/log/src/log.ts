@@ -502,7 +502,7 @@ export class Log implements PositionGate {
 
   /** `asked` is what the log had seen when the reader asked. Events that arrive later are never left out. */
   async #leftOut(beginning: Beginning, asked: Position): Promise<Position> {
-    for (let seen = asked; ; seen = this.seen.copy()) {
+    for (let seen = asked, failures = 0; ; seen = this.seen.copy()) {
       const { all, disk, indexes } = this.#files;
       try {
         const left = await leftOut({ disk, files: [...all], indexes }, beginning, seen);
@@ -510,7 +510,9 @@ export class Log implements PositionGate {
         return left;
       } catch (error) {
         // If files were deleted during the search, try again with the current files.
-        if ((error as NodeJS.ErrnoException).code !== "ENOENT" || all === this.#files.all) throw error;
+        if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
+        await this.#files.checkMissing();
+        if (all.every((file) => this.#files.all.includes(file)) && ++failures > 1) throw error;
       }
     }
   }

@@ -283,10 +283,10 @@ export class LogFiles {
       // An earlier scan of this file has already reported the events that do not count as seen.
       const lost = isKnown ? all.sharedWith(snapshot.seen) : all;
       this.#scanned.add(file);
-      if (lost.count === 0) return lost;
-      await this.#exclusively(() => this.#lose(lost));
-      // The index would count the lost events among the last ones. The log may have written the file until now.
-      if (this.#files.at(-1)?.name !== file) void this.indexes.remove(file);
+      await this.#exclusively(async () => {
+        await this.#dropIndex(file);
+        if (lost.count > 0) await this.#lose(lost);
+      });
       return lost;
     };
     // The scan can fail, because the file may be deleted in the meantime.
@@ -294,6 +294,13 @@ export class LogFiles {
     this.#repair = found.then((lost) => {
       if (lost.count > 0 || !(isGuess || isKnown)) this.#options.onDamage(damage, lost);
     });
+  }
+
+  /** An index that was built before a file changed names other events than the file has. */
+  async #dropIndex(name: string): Promise<void> {
+    // The index of the last file can be built again only when that file has stopped growing.
+    this.#beginsFile ||= this.#files.at(-1)?.name === name;
+    await this.indexes.remove(name);
   }
 
   async #lose(events: Position): Promise<void> {

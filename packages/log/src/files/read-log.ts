@@ -124,17 +124,12 @@ export async function* readLog(source: LogSource, position: Position, options: R
   let place = resumed ? { file: resumed, at: offset.at || undefined } : await progress.firstUnread();
   let gone: LogFile | undefined;
   const changes = new Changes(source, signal);
-  // Files may have been deleted in the meantime, so the next one is found by its sequence number.
-  const placeFrom = (isNext: (sequence: string) => boolean): Place | undefined => {
-    const file = source.files().find(({ name }) => isNext(sequenceOf(name)));
-    return file && { file, at: undefined };
-  };
   try {
     while (!isOver()) {
       if (place === undefined) {
         if (!live) return;
         if (source.files().length === 0) await changes.next();
-        place = placeFrom(() => true);
+        place = beginningOf(source.files()[0]);
         continue;
       }
       const entry: LogFile = place.file;
@@ -199,19 +194,22 @@ export async function* readLog(source: LogSource, position: Position, options: R
           gone = entry;
           await source.checkFiles();
         } else if (file !== undefined && (error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
-        // A compaction gives its new files the sequence numbers of old ones.
-        place = placeFrom((sequence) => sequence >= sequenceOf(name));
+        place = await progress.firstUnread();
         continue;
       } finally {
         await file?.close();
       }
-      place ??= placeFrom((sequence) => sequence > sequenceOf(name));
+      // A compaction moves events into files with lower sequence numbers, so a reader whose file is gone searches anew.
+      const index = source.files().indexOf(entry);
+      place ??= index < 0 ? await progress.firstUnread() : beginningOf(source.files()[index + 1]);
     }
   } finally {
     pace.release();
     changes.close();
   }
 }
+
+const beginningOf = (file: LogFile | undefined): Place | undefined => file && { file, at: undefined };
 
 /** Adds what a read finds to its position, and notices when the read goes through events that its reader already has. */
 class Progress {
@@ -240,7 +238,7 @@ class Progress {
     const files = source.files();
     this.#idleBytes = 0;
     this.#seekAfterBytes *= 2;
-    if (this.#position.writerCount === 0) return files[0] && { file: files[0], at: undefined };
+    if (this.#position.writerCount === 0) return beginningOf(files[0]);
     // Only events that the log still holds matter. The reader cannot get any other events here.
     const unread = source.held().without(this.#position);
     return seek({ disk: source.disk(), files, indexes: source.indexes() }, unread, this.#options);

@@ -11,7 +11,7 @@ import { addKeyHashes, encodeHashes } from "./key-hashes.js";
 import { AuthorList, SpanList } from "./spans.js";
 
 /** A block lists one hash for this many of its bytes at most. Otherwise tiny events could double the size of a log. */
-const BYTES_PER_HASH = 32;
+const BYTES_PER_HASH = 16;
 const LEAST_HASHES = 64;
 
 /** What the index needs of a file's head. */

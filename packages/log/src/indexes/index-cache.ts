@@ -20,7 +20,8 @@ export class IndexCache {
 
   set(index: object, at: number, part: Buffer): void {
     const parts = this.#parts.get(index) ?? new Map<number, Buffer>();
-    if (parts.has(at)) return;
+    // One large part would push out those of all other files.
+    if (parts.has(at) || part.length > MAX_BYTES / 3) return;
     this.#parts.set(index, parts.set(at, part));
     this.bytes += ENTRY_BYTES + part.length;
     while (this.bytes > MAX_BYTES) this.forget(this.#parts.keys().next().value!);

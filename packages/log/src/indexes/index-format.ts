@@ -20,7 +20,17 @@ export const FINGERPRINT_BYTES = 16;
 export const SUM_BYTES = 8;
 export const PAGE_BYTES = 1_024;
 const PARTS = ["before", "authors", "spans", "blocks", "filter"] as const;
-const NUMBERS = ["size", "firstBatchAt", "lastBlockAt", "count", "oldestMs", "newestMs", ...PARTS] as const;
+const NUMBERS = [
+  "size",
+  "firstBatchAt",
+  "lastBlockAt",
+  "damageAt",
+  "damageEnd",
+  "count",
+  "oldestMs",
+  "newestMs",
+  ...PARTS,
+] as const;
 const NUMBERS_AT = MARKER.length + FINGERPRINT_BYTES;
 export const HEADER_BYTES = NUMBERS_AT + 8 * NUMBERS.length + SUM_BYTES;
 const BLOCK_NUMBERS = ["at", "end", "count", "oldestMs", "newestMs"] as const;
@@ -29,11 +39,19 @@ const ANY_KEY = -1;
 
 export type PartName = (typeof PARTS)[number];
 
-/** The index covers the first `size` bytes of its file. Each part's name stands for the size of that part. */
-export interface Header extends Extent, Readonly<Record<PartName, number>> {
+/** Describes the bytes of a log's file from which an index was built. */
+export interface Coverage {
+  /** The index covers this many of the file's first bytes. */
   readonly size: number;
-  readonly firstBatchAt: number;
   readonly lastBlockAt: number;
+  /** All damage that the file had lies between these two offsets. */
+  readonly damageAt: number;
+  readonly damageEnd: number;
+}
+
+/** Each part's name stands for the size of that part. */
+export interface Header extends Coverage, Extent, Readonly<Record<PartName, number>> {
+  readonly firstBatchAt: number;
   readonly fingerprint: string;
   /** The checksum of the header, as hex digits. */
   readonly sum: string;
@@ -50,7 +68,12 @@ export function checked(salt: string, part: Buffer): Buffer | undefined {
   return sumOf(salt, content).equals(part.subarray(-SUM_BYTES)) ? content : undefined;
 }
 
-export function encodeIndex(head: IndexHead, { authors, blocks }: Blocks, size: number, fingerprint: string): Buffer {
+export function encodeIndex(
+  head: IndexHead,
+  { authors, blocks }: Blocks,
+  coverage: Coverage,
+  fingerprint: string,
+): Buffer {
   const spans = new SpanList();
   for (const block of blocks) spans.addEncoded(block.spans);
   const keys = blocks.flatMap((block) => block.keys ?? []);
@@ -58,7 +81,7 @@ export function encodeIndex(head: IndexHead, { authors, blocks }: Blocks, size: 
   const parts = [head.before, authors, spans.encode(), Buffer.concat(blocks.flatMap(encodeBlock))];
   const [before, ofAuthors, ofSpans, ofBlocks] = parts.map(({ length }) => length) as [number, number, number, number];
   const numbers = {
-    ...{ size, firstBatchAt: head.firstBatchAt, lastBlockAt: blocks.at(-1)?.at ?? 0, ...extentOf(blocks) },
+    ...{ ...coverage, firstBatchAt: head.firstBatchAt, ...extentOf(blocks) },
     ...{ before, authors: ofAuthors, spans: ofSpans, blocks: ofBlocks, filter: filter.length },
   };
   const header = Buffer.concat([MARKER, Buffer.from(fingerprint, "hex"), doublesOf(NUMBERS, numbers)]);

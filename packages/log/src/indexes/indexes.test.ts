@@ -214,3 +214,42 @@ test("the index of another file with the same name and size is not believed", as
   expect(await search(log, { key: "a", last: 100 })).toHaveLength(8);
   await log.close();
 });
+
+test("an index that was built from a damaged file is not believed when the file is restored", async () => {
+  const { disk, open } = await longLog(200_000);
+  const [name, intact] = ["0000000002.log", Buffer.from(disk.bytesOf("0000000002.log"))];
+  const index = Buffer.from(disk.bytesOf("0000000002.index"));
+  disk.damage(name, 100_000);
+  await disk.remove("0000000002.index");
+  const damaged = await open();
+  for (let count = 0; count < 2; count++) await damaged.leftOut({ sinceMs: 1 }).then(() => damaged.countLosses());
+  await damaged.close();
+  await disk.create(name, intact);
+  const log = await open();
+  await search(log, { key: "none", last: 1 });
+  expect(disk.bytesOf("0000000002.index")).toEqual(index);
+  await log.close();
+});
+
+test("a loss that a full disk cannot record is found again at the next start", async () => {
+  const { disk, open } = await longLog(10_000_000);
+  const first = await open();
+  disk.capacityBytes = 0;
+  disk.damage("0000000001.log", 100_000);
+  await first.check();
+  expect(await search(first, { last: 19_990 })).toHaveLength(19_990);
+  disk.capacityBytes = Number.POSITIVE_INFINITY;
+  await first.close();
+  const log = await open();
+  await log.countLosses();
+  expect(log.seen.count).toBe(20_000);
+  await log.close();
+});
+
+test("a search goes on without a file that somebody has deleted", async () => {
+  const { disk, open } = await longLog(200_000);
+  const log = await open();
+  for (const ending of ["log", "index"]) await disk.remove(`0000000002.${ending}`);
+  expect(await search(log, { key: "truck/0", last: 1 })).toHaveLength(1);
+  await log.close();
+});

@@ -6,7 +6,8 @@
  * 3. A file without an index, such as one of an earlier version, gets it when a search first needs it.
  * 4. The log works without stored indexes, so a failed write is ignored.
  *
- * Owner: LogFiles, which ends it with `close`. Bounds: one header for each file, and the cache.
+ * Owner: LogFiles, which ends it with `close`. Bounds: one header for each file, `MAX_UNSTORED` whole indexes, and
+ * the cache.
  */
 import { MeshError } from "@meshwork/protocol";
 import type { Batch } from "../batches/batch.js";
@@ -22,6 +23,7 @@ import { fingerprintOf, readHeader, StoredIndex } from "./stored-index.js";
 
 /** A start reads at least this many blocks, because the end of a file is where a crash leaves damage. */
 const CHECKED_BLOCKS = 16;
+const MAX_UNSTORED = 4;
 
 export interface IndexesOptions {
   readonly disk: Disk & LogDisk;
@@ -43,6 +45,8 @@ export class Indexes {
   #current: { readonly name: string; readonly builder: IndexBuilder; storedBlocks: number } | undefined;
   /** Holds what is known about the index of each full file. Undefined means that the file has none. */
   readonly #known = new Map<string, Promise<FileIndex | undefined>>();
+  /** Names the files whose indexes are only in memory, because the disk is full. */
+  readonly #unstored: string[] = [];
   readonly #building = new Map<string, Promise<FileIndex>>();
   /** This promise chain serializes builds, and all changes of index files. */
   #working: Promise<unknown> = Promise.resolve();
@@ -91,7 +95,7 @@ export class Indexes {
     void this.#inTurn(async () => {
       if (this.#known.get(name) !== inMemory) return;
       const header = await this.#store(name, builder.head, builder.content, size);
-      if (this.#known.get(name) === inMemory) this.#remember({ name, size }, header);
+      if (this.#known.get(name) === inMemory) this.#remember({ name, size }, header, builder.snapshot());
     });
   }
 
@@ -133,25 +137,33 @@ export class Indexes {
 
   async #read({ name, size }: LogFile): Promise<FileIndex> {
     const { disk, onDamage } = this.#options;
-    const builder = await withLogFile(disk, name, async (file) => {
+    const { builder, damage } = await withLogFile(disk, name, async (file) => {
       const builder = new IndexBuilder(indexHeadOf(file.head?.before, file.firstBatchAt), this.blockBytes);
       const { damage, end } = await file.readAll(size, (batch, at) => {
         if (this.#isClosed) throw new MeshError("MESH_E_CLOSED", "the log has closed");
         builder.add(batch, at);
       });
-      for (const each of end < size ? [...damage, { at: end, bytes: size - end }] : damage)
-        onDamage({ ...each, file: name });
-      return builder;
+      return { builder, damage: end < size ? [...damage, { at: end, bytes: size - end }] : damage };
     });
-    this.#remember({ name, size }, await this.#store(name, builder.head, builder.content, size));
-    return builder.snapshot();
+    const snapshot = builder.snapshot();
+    this.#remember({ name, size }, await this.#store(name, builder.head, builder.content, size, damage), snapshot);
+    for (const each of damage) onDamage({ ...each, file: name });
+    return snapshot;
   }
 
-  async #store(name: string, head: IndexHead, content: Blocks, size: number): Promise<Header | undefined> {
+  async #store(
+    name: string,
+    head: IndexHead,
+    content: Blocks,
+    size: number,
+    damage: readonly Omit<Damage, "file">[] = [],
+  ) {
     const { disk } = this.#options;
+    const [first = { at: 0 }, last = { at: 0, bytes: 0 }] = [damage[0], damage.at(-1)];
+    const lastBlockAt = content.blocks.at(-1)?.at ?? 0;
+    const coverage = { size, lastBlockAt, damageAt: first.at, damageEnd: last.at + last.bytes };
     try {
-      const fingerprint = await fingerprintOf(disk, name, content.blocks.at(-1)?.at ?? 0, size);
-      const bytes = encodeIndex(head, content, size, fingerprint);
+      const bytes = encodeIndex(head, content, coverage, await fingerprintOf(disk, name, coverage));
       await (await disk.create(indexNameOf(name), bytes)).close();
       return decodeHeader(bytes.subarray(0, HEADER_BYTES));
     } catch {
@@ -164,9 +176,11 @@ export class Indexes {
     return new StoredIndex(header, { ...this.#options, name: file.name, rebuild: () => this.#build(file) });
   }
 
-  #remember(file: LogFile, header: Header | undefined): void {
+  /** `header` is undefined if the index could not be stored. The last few of such indexes stay in memory. */
+  #remember(file: LogFile, header: Header | undefined, snapshot: FileIndex): void {
     this.#forget(file.name);
-    this.#known.set(file.name, Promise.resolve(header && this.#stored(file, header)));
+    this.#known.set(file.name, Promise.resolve(header === undefined ? snapshot : this.#stored(file, header)));
+    if (header === undefined && this.#unstored.push(file.name) > MAX_UNSTORED) this.#forget(this.#unstored.shift()!);
   }
 
   #forget(name: string): void {

@@ -36,10 +36,11 @@ export function filterOf(lists: readonly Buffer[]): Buffer {
   return filter;
 }
 
+/** Adds the bits up in pairs, then in fours, and then in bytes (Warren, "Hacker's Delight", chapter 5). */
 function countBits(word: number): number {
-  let count = 0;
-  for (let rest = word; rest !== 0; rest &= rest - 1) count++;
-  return count;
+  const pairs = word - ((word >>> 1) & 0x55555555);
+  const fours = (pairs & 0x33333333) + ((pairs >>> 2) & 0x33333333);
+  return Math.imul((fours + (fours >>> 4)) & 0x0f0f0f0f, 0x01010101) >>> 24;
 }
 
 /** Returns the offset of the word that holds a hash, in a filter of this size. */

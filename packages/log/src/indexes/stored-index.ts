@@ -5,6 +5,7 @@ import { type Disk, withFile } from "../disk/disk.js";
 import type { Blocks, FileIndex, Summary } from "./file-index.js";
 import type { IndexCache } from "./index-cache.js";
 import {
+  type Coverage,
   checked,
   decodeBlocks,
   decodeHeader,
@@ -21,16 +22,24 @@ import { isInWord, wordOffsetOf } from "./key-filter.js";
 import { type Span, spanDecoder } from "./spans.js";
 
 const TAIL_BYTES = 512;
+const PORTION_BYTES = 2 ** 20;
 
 /**
  * Somebody can replace a log's file with another one of the same name, for example from a backup. The fingerprint
- * covers the hashes of the file's head and of one of its last batches, and its last bytes.
+ * covers the hashes of the file's head and of one of its last batches, and its last bytes. It also covers the damage
+ * that the file had, because an intact copy has more events.
  */
-export function fingerprintOf(disk: Pick<Disk, "open">, name: string, lastBlockAt: number, size: number) {
+export function fingerprintOf(
+  disk: Pick<Disk, "open">,
+  name: string,
+  { size, lastBlockAt, damageAt, damageEnd }: Coverage,
+) {
   return withFile(disk, name, async (file) => {
     const hash = createHash("sha256");
     for (const at of [0, lastBlockAt]) hash.update(await file.read(at, Math.min(HEAD_BYTES, size - at)));
     hash.update(await file.read(Math.max(0, size - TAIL_BYTES), Math.min(size, TAIL_BYTES)));
+    for (let at = damageAt; at < damageEnd; at += PORTION_BYTES)
+      hash.update(await file.read(at, Math.min(PORTION_BYTES, damageEnd - at)));
     return hash.digest("hex").slice(0, 2 * FINGERPRINT_BYTES);
   });
 }
@@ -39,7 +48,7 @@ export function fingerprintOf(disk: Pick<Disk, "open">, name: string, lastBlockA
 export async function readHeader(disk: Pick<Disk, "open">, name: string): Promise<Header | undefined> {
   try {
     const header = decodeHeader(await withFile(disk, indexNameOf(name), (file) => file.read(0, HEADER_BYTES)));
-    const fingerprint = header && (await fingerprintOf(disk, name, header.lastBlockAt, header.size));
+    const fingerprint = header && (await fingerprintOf(disk, name, header));
     return fingerprint === header?.fingerprint ? header : undefined;
   } catch {
     return undefined;
