@@ -1,7 +1,9 @@
 /** Logs of keepers that forget old values. */
+
 import { encodeEvent, settlingKeyOf } from "@meshwork/protocol";
 import { Random } from "@meshwork/protocol/testing";
 import { expect, test } from "vitest";
+import { Position } from "./positions/position.js";
 import { runCompactions } from "./testing/compactions.js";
 import { SimulatedDisk } from "./testing/simulated-disk.js";
 import { openLog, readEvents } from "./testing/test-log.js";
