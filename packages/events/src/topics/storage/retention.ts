@@ -36,7 +36,8 @@ export function topicLimitsOf(limits: KeepLimits, ruleDays: number | undefined):
   const whole = (value: number | undefined) => value && Math.min(Math.ceil(value), Number.MAX_SAFE_INTEGER);
   const days = daysOf(limits, ruleDays);
   const compacts = limits.compact === true;
-  const maxBytes = compacts ? undefined : whole(limits.bytes);
+  // A full disk can make such a keeper delete at any size, so keepers with a fixed size must not adopt its deletions.
+  const maxBytes = compacts ? undefined : limits.whenFull === "delete" ? 1 : whole(limits.bytes);
   if (days === undefined && maxBytes === undefined) return undefined;
   return { maxAgeMs: whole(days && days * DAY_MS), maxBytes, compacts };
 }

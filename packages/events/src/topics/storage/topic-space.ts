@@ -9,7 +9,7 @@
  * Owner: a Replica.
  */
 import type { Clock, Disk, DiskFile, DiskSpace } from "@meshwork/log";
-import { CHECK_MS, floorOf, lacksInodes, type MeasuredFolder, mib, reserveOf } from "./disk-space.js";
+import { CHECK_MS, checkFloor, floorOf, lacksInodes, type MeasuredFolder, mib, reserveOf } from "./disk-space.js";
 
 const LAST_BYTES = 256 * 1024;
 /** A disk is tight below this many floors. That leaves time to delete something before appends fail. */
@@ -98,13 +98,16 @@ export class TopicSpace {
 
   /**
    * Returns a disk that refuses events below the floor, as a full disk would. All events pass here, whichever way they
-   * have entered the node. New files are not checked, because deletions and compactions need them.
+   * have entered the node. Of new files, only indexes are checked, because deletions and compactions need the others.
    */
   guard(disk: Disk): Disk {
     const guarded = (name: string, file: DiskFile) => (name.endsWith(".log") ? this.#guardFile(file) : file);
     return {
       list: () => disk.list(),
-      create: async (name, content) => guarded(name, await disk.create(name, content)),
+      create: async (name, content) => {
+        if (name.endsWith(".index")) await checkFloor(this.#options.folder, content.length);
+        return guarded(name, await disk.create(name, content));
+      },
       open: async (name) => guarded(name, await disk.open(name)),
       remove: (name) => disk.remove(name),
     };
