@@ -38,6 +38,7 @@ import { type Beginning, leftOut } from "./files/left-out.js";
 import type { Damage } from "./files/log-file.js";
 import { LogFiles, type LogFilesOptions } from "./files/log-files.js";
 import { type LogSource, type ReadOptions, readLog } from "./files/read-log.js";
+import { timesOf } from "./files/recovery.js";
 import { isNoInode, withSpareRoom } from "./files/spare-room.js";
 import { Turns } from "./files/turns.js";
 import { IndexCache } from "./indexes/index-cache.js";
@@ -231,6 +232,13 @@ export class Log implements PositionGate {
   /** The events that this log has lost at some time and has not deleted since. They may have come back. */
   get lost(): Position {
     return this.#files.lost;
+  }
+
+  /** Resolves with the time of the newest event in the file that `trim` deletes next, or with 0 if that is unknown. */
+  async nextTrimmedMs(): Promise<number> {
+    const [file] = this.#files.all;
+    const times = file && (await timesOf(this.#files, file, this.#options.now()).catch(() => undefined));
+    return times?.newestMs ?? 0;
   }
 
   /** Returns the age that `expire` assumes for an event with this time. */

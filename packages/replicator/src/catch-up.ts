@@ -106,7 +106,7 @@ export class CatchUp {
         step(() => {
           this.#answers.set(keeper, answer);
           this.#mustAdopt = true;
-          if (this.#options.limits?.()?.maxAgeMs !== undefined) this.#returning.add(answer.seen);
+          if (this.#options.limits?.()?.compacts === false) this.#returning.add(answer);
         }),
       onStored: (batches: readonly Batch[]): void =>
         step(() => {
@@ -133,10 +133,15 @@ export class CatchUp {
     return new Promise((resolve) => this.#when(() => knows() || clock.nowMs() >= untilMs, resolve));
   }
 
-  /** Returns those of the pushed batches that this keeper wants. */
-  wantedOf(batches: readonly Batch[]): readonly Batch[] | Promise<readonly Batch[]> {
+  /** Returns those of the batches that this keeper wants. Pulled events have not expired at the other keeper. */
+  wantedOf(
+    batches: readonly Batch[],
+    way: "pushed" | "pulled" = "pushed",
+  ): readonly Batch[] | Promise<readonly Batch[]> {
     const { limits, omit } = this.#options;
-    return limits === undefined || omit === "adopt-deleted" ? batches : this.#returning.withoutExpired(batches, limits);
+    if (limits === undefined || omit === "adopt-deleted") return batches;
+    const withoutAge = () => limits() && { ...limits()!, maxAgeMs: undefined };
+    return this.#returning.withoutOld(batches, way === "pushed" ? limits : withoutAge);
   }
 
   #when(isMet: () => boolean, then: () => void): () => void {

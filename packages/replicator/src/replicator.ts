@@ -427,7 +427,7 @@ export class Replicator {
       take: (batches) =>
         receive(batches, async (admitted) => {
           adoptIncarnationsOf(log, theirs, admitted);
-          const why = await this.store(admitted);
+          const why = await this.store(await this.catchUp.wantedOf(admitted, "pulled"));
           refusal ??= why;
           if (why === undefined) steps.onStored(admitted);
         }),

@@ -3,45 +3,69 @@
  * keeper that has tighter limits or is of an earlier version, so writers push those events again. Each batch then
  * shows its age.
  *
+ * The limit `bytes` deletes the files that have arrived first. So at that limit, old events that another keeper has
+ * deleted are left out too, because they would push out newer events.
+ *
  * Only an event that some keeper once had is left out. An event that arrives for the first time is stored however old
  * it is, because its writer may have been offline or may have a wrong clock.
  *
- * Owner: a CatchUp. Bound: one position.
+ * Owner: a CatchUp. Bound: two positions.
  */
-import { type Batch, type Log, Position } from "@meshwork/log";
+
+import { addSpan, type Batch, type Log, Position } from "@meshwork/log";
 import type { TopicLimits } from "@meshwork/protocol";
+import type { KeeperHas } from "./topic-core.js";
+
+/** Other writers may be storing events at the same time, so a log counts as full a little early. */
+const FULL_SHARE = 0.75;
 
 export class ReturningEvents {
   readonly #log: Log;
   readonly #seenElsewhere = new Position();
+  readonly #deletedElsewhere = new Position();
 
   constructor(log: Log) {
     this.#log = log;
   }
 
   /** Records the events that another keeper has or once had. */
-  add(seen: Position): void {
-    if (!this.#log.seen.contains(seen)) this.#seenElsewhere.merge(seen);
+  add({ seen, held }: KeeperHas): void {
+    if (this.#log.seen.contains(seen)) return;
+    this.#seenElsewhere.merge(seen);
+    if (held !== seen) this.#deletedElsewhere.merge(seen.without(held));
   }
 
-  /** Returns the pushed batches to store. If some are too old, it resolves when the log counts them as deleted. */
-  withoutExpired(
+  /** Returns the batches to store. If some are too old, it resolves when the log counts them as deleted. */
+  withoutOld(
     batches: readonly Batch[],
     limits: () => TopicLimits | undefined,
   ): readonly Batch[] | Promise<readonly Batch[]> {
-    const known = [this.#seenElsewhere, this.#log.lost];
+    const log = this.#log;
     // Fast path: most keepers have never lacked an event.
-    if (known.every(({ writerCount }) => writerCount === 0)) return batches;
-    const { maxAgeMs, compacts } = limits() ?? {};
-    if (maxAgeMs === undefined || compacts) return batches;
-    const expired = new Position();
-    const young = batches.filter(({ writer, incarnation, origin, first, last, timeMs }) => {
-      const wasKept = (events: Position) => events.missing(writer, incarnation, first, last).length === 0;
-      if (this.#log.ageOf(timeMs) <= maxAgeMs || !known.some(wasKept)) return true;
-      expired.incarnations.learn(writer, incarnation, origin);
-      expired.add(writer, incarnation, first, last);
-      return false;
+    if (this.#seenElsewhere.writerCount === 0 && log.lost.writerCount === 0) return batches;
+    const { maxAgeMs = Number.POSITIVE_INFINITY, maxBytes = Number.POSITIVE_INFINITY, compacts } = limits() ?? {};
+    const returning = compacts
+      ? []
+      : batches.filter((batch) => has(this.#seenElsewhere, batch) || has(log.lost, batch));
+    if (returning.length === 0) return batches;
+    const isExpired = ({ timeMs }: Batch) => log.ageOf(timeMs) > maxAgeMs;
+    const bytes = batches.reduce((sum, batch) => sum + batch.bytes.length, log.bytes);
+    if (bytes <= FULL_SHARE * maxBytes) return this.#without(batches, returning.filter(isExpired));
+    return log.nextTrimmedMs().then((trimmedMs) => {
+      const isOld = (batch: Batch) =>
+        isExpired(batch) || (batch.timeMs <= trimmedMs && has(this.#deletedElsewhere, batch));
+      return this.#without(batches, returning.filter(isOld));
     });
-    return young.length === batches.length ? batches : this.#log.forgo(expired).then(() => young);
+  }
+
+  #without(batches: readonly Batch[], old: readonly Batch[]): readonly Batch[] | Promise<readonly Batch[]> {
+    if (old.length === 0) return batches;
+    const events = new Position();
+    for (const batch of old) addSpan(events, batch);
+    const leftOut = new Set(old);
+    return this.#log.forgo(events).then(() => batches.filter((batch) => !leftOut.has(batch)));
   }
 }
+
+const has = (events: Position, { writer, incarnation, first, last }: Batch): boolean =>
+  events.missing(writer, incarnation, first, last).length === 0;

@@ -84,6 +84,8 @@ export interface TopicReaderOptions<T> {
   readonly eventsOf: (batches: readonly Batch[], reading: Reading) => readonly T[];
   /** Returns the time at which the event was appended, in ms. */
   readonly timeOf: (event: T) => number;
+  /** Returns the event's number, which orders the events that a writer has appended in the same ms. */
+  readonly numberOf?: (event: T) => number;
   /** Returns the batches without those that the keeper cannot prove to be authentic. */
   readonly prove: (keeper: string, batches: readonly Batch[]) => Promise<readonly Batch[]>;
   /** Tells whether this node knows the members of the mesh, and whether it is the only member. */
@@ -120,7 +122,9 @@ export class TopicReader<T> {
     if (this.#replicator.options.keeps && (reading.live || this.#hasEnough(last))) return this.#readKept(reading);
     if (reading.live) return this.#follow(reading);
     if (last === undefined) return this.#readAll(reading);
-    return reading.key === undefined ? this.#readLast(reading, last) : this.#readLastOfKey(reading, last);
+    return reading.key === undefined
+      ? this.#readLast(reading, last)
+      : this.#readLastOfKey(reading, last, (each) => this.#readAll(each));
   }
 
   /**
@@ -152,9 +156,12 @@ export class TopicReader<T> {
       const losses = await log.countLosses();
       await this.#pullAll(reading);
       const wanted = log.held.copy();
+      const { last } = reading.beginning ?? {};
+      if (last !== undefined && reading.key !== undefined)
+        return yield* this.#readLastOfKey(reading, last, (each) => this.readDisk(each));
       yield* atMost(reading, this.readDisk(reading));
       // A second pass would return more than the last events that the program asked for.
-      if (reading.beginning?.last !== undefined) return;
+      if (last !== undefined) return;
       const read = reading.position.rebasedOn(new Incarnations(log.seen.incarnations));
       const hasAll = read.contains(wanted);
       if (hasAll && (await log.countLosses()) === losses) return;
@@ -288,20 +295,23 @@ export class TopicReader<T> {
    * Returns the newest events that match the key filter. A keeper knows only which events have arrived last, and a
    * writer that was offline brings old events late. But no wanted event is older than the oldest of that many matches.
    */
-  async *#readLastOfKey(reading: Reading, last: number): AsyncGenerator<readonly T[]> {
-    const arrivedLast = await this.#newestOf({ ...reading, position: reading.position.copy() }, last);
+  async *#readLastOfKey(
+    reading: Reading,
+    last: number,
+    read: (reading: Reading) => AsyncGenerator<readonly T[]>,
+  ): AsyncGenerator<readonly T[]> {
+    const arrivedLast = await this.#newestOf(read({ ...reading, position: reading.position.copy() }), last);
     if (last === 0) return;
     const sinceMs = arrivedLast.length < last ? reading.beginning?.sinceMs : this.#options.timeOf(arrivedLast[0]!);
-    yield await this.#newestOf({ ...reading, beginning: sinceMs === undefined ? undefined : { sinceMs } }, last);
+    yield await this.#newestOf(read({ ...reading, beginning: sinceMs === undefined ? undefined : { sinceMs } }), last);
   }
 
-  /** Reads from all keepers, and returns the events with the latest times. */
-  async #newestOf(reading: Reading, count: number): Promise<readonly T[]> {
-    const { timeOf } = this.#options;
+  /** Returns the events with the latest times. */
+  async #newestOf(all: AsyncGenerator<readonly T[]>, count: number): Promise<readonly T[]> {
+    const { timeOf, numberOf = () => 0 } = this.#options;
+    const byAge = (one: T, other: T) => timeOf(one) - timeOf(other) || numberOf(one) - numberOf(other);
     let found: readonly T[] = [];
-    for await (const events of this.#readAll(reading))
-      if (events.length > 0)
-        found = [...found, ...events].sort((one, other) => timeOf(one) - timeOf(other)).slice(-count);
+    for await (const events of all) if (events.length > 0) found = [...found, ...events].sort(byAge).slice(-count);
     return found;
   }
 

@@ -72,3 +72,33 @@ test("a new compacting keeper does not get the old values that another one has d
     expect(left.length).toBeLessThan(40);
     expect(await addArchive(mesh, { compact: true }, office, till)).toEqual(left.sort());
   }));
+
+test("deleted events that return to a keeper with more bytes do not push out the newest events", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", { keep: { sales: { bytes: 8_000 } }, fileBytes: 1_000 });
+    const till = mesh.start("till");
+    for (let n = 0; n < 200; n++) {
+      await mesh.sleep(10);
+      await till.append("sales", `${n}`, { copies: 1 });
+    }
+    const left = await onDisk(office);
+    expect(left).not.toContain("100");
+    const archive = mesh.start("archive", { keep: { sales: { bytes: 16_000 } }, fileBytes: 2_000 });
+    await listEachOther(mesh, archive, office, till);
+    await mesh.sleep(30_000);
+    expect(await onDisk(archive)).toEqual(expect.arrayContaining(left));
+  }));
+
+test("the newest event of a key is found although older ones have reached the keeper later", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", { keep: { sales: { bytes: 2_000 } }, fileBytes: 500 });
+    const till = mesh.start("till");
+    for (let n = 0; n < 30; n++) await till.append("sales", `${n}`, { key: "tea", copies: 1 });
+    const archive = mesh.start("archive", { keep: { sales: {} } });
+    await listEachOther(mesh, archive, office, till);
+    await mesh.sleep(30_000);
+    expect((await onDisk(archive)).at(-1)).not.toBe("29");
+    await office.close();
+    for (const node of [archive, till])
+      expect(await textsOf(node, "sales", { key: "tea", last: 2 })).toEqual(["28", "29"]);
+  }));

@@ -236,6 +236,7 @@ export class Replica {
       server: this.server,
       eventsOf: (batches, reading) => newEvents(topic, batches, reading, host),
       timeOf: ({ time }) => time,
+      numberOf: ({ n }) => n,
       prove: (keeper, batches) => passes.readable(key, this.#keeperRef(keeper), batches),
       mesh: () => {
         // This node has no directory of a linked mesh to wait for. It searches for the keepers there.
