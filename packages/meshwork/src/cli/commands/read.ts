@@ -3,8 +3,9 @@
 import type { TopicEvent } from "@meshwork/node";
 import { FAILED_HEADER } from "@meshwork/protocol";
 import type { Command } from "commander";
-import { type CommandContext, examples, printJson, quantity } from "../../terminal/command.js";
+import { type CommandContext, examples, quantity } from "../../terminal/command.js";
 import { plainColumn } from "../../terminal/plain-text.js";
+import { EventPrinter } from "../event-printer.js";
 import { type NodeFlags, useNode, withNode } from "../node-access.js";
 import { untilKept } from "../topic-keepers.js";
 
@@ -14,7 +15,8 @@ const QUIET_MS = 6_000;
 interface ReadFlags extends NodeFlags {
   readonly last?: number;
   readonly since?: number;
-  readonly after?: string;
+  readonly after?: readonly string[];
+  readonly positions?: boolean;
   readonly follow?: boolean;
   readonly key?: string;
 }
@@ -24,7 +26,12 @@ export function addRead(program: Command, context: CommandContext): void {
     .argument("<topic>", "name of the topic")
     .option("-n, --last <events>", "only so many of the last events", quantity("whole", 0, Number.MAX_SAFE_INTEGER))
     .option("--since <time>", "only events of this time, such as 10m", quantity("time"))
-    .option("--after <position>", "only events after this position, which --json prints with each event")
+    .option(
+      "--after <position>",
+      "only events after this position, which --json prints; repeat it to add marks",
+      collect,
+    )
+    .option("--positions", "with --json: print the position with each event, even if many writers make it long")
     .option("-f, --follow", "keep printing new events until Ctrl+C")
     .option("--key <filter>", "only events with these keys: + stands for one level, # at the end for all that follow")
     .addHelpText(
@@ -49,16 +56,17 @@ export function addRead(program: Command, context: CommandContext): void {
           key,
           ...(last !== undefined && { last }),
           ...(since !== undefined && { since: Date.now() - since }),
-          ...(after !== undefined && { after }),
+          ...(after !== undefined && { after: after.length === 1 ? after[0]! : after }),
         });
         // A node reads nothing before a keeper has what the node itself appended. With full disks, that can take long.
         const quiet = setTimeout(
           () => io.err(`no events yet; \`mesh topics ${topic}\` shows whether some wait for a keeper\n`),
           QUIET_MS,
         );
+        const printer = new EventPrinter((text) => io.out(text), flags.positions === true);
         const print = (event: TopicEvent) => {
           if (event.missed > 0) io.err(`${event.missed} events of ${nameOf(event)} are missing here\n`);
-          if (flags.json) printJson(context, lineOf(event));
+          if (flags.json) printer.add(event);
           else
             io.out(
               `${new Date(event.time).toISOString()}  ${nameOf(event)}  ${keyOf(event)}${event.text()}${errorOf(event)}\n`,
@@ -73,11 +81,14 @@ export function addRead(program: Command, context: CommandContext): void {
         } catch (error) {
           if (!signal.aborted) throw error;
         } finally {
+          printer.end();
           clearTimeout(quiet);
         }
       });
     });
 }
+
+const collect = (value: string, earlier: readonly string[] = []) => [...earlier, value];
 
 const nameOf = ({ from }: TopicEvent) => from.name ?? from.id.slice(0, 6);
 
@@ -87,22 +98,4 @@ const keyOf = ({ key }: TopicEvent) => (key === undefined ? "" : `${plainColumn(
 function errorOf({ headers }: TopicEvent): string {
   const error = headers[FAILED_HEADER.error];
   return error === undefined ? "" : `  (${error})`;
-}
-
-function lineOf(event: TopicEvent) {
-  const { topic, key, headers, from, n, id, time, missed, position, body } = event;
-  return {
-    topic,
-    ...(key !== undefined && { key }),
-    ...(Object.keys(headers).length > 0 && { headers }),
-    from: from.name ?? null,
-    writer: from.id,
-    n,
-    id,
-    time,
-    missed,
-    text: event.text(),
-    bytes: body.length,
-    position,
-  };
 }

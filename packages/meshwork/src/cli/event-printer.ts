@@ -1,0 +1,73 @@
+/**
+ * Prints events as the lines of `mesh read --json`. A short position stands on every line. A position of many writers
+ * would take most of the output, so it stands only on these lines, and all other lines have the event's `mark`:
+ *
+ * 1. The first line.
+ * 2. The last line before the command waits for further events, and the last line of all.
+ * 3. A line that follows ten times as much output as the last position had.
+ *
+ * Owner: the command, which ends it with `end`. Bound: one event.
+ */
+import type { TopicEvent } from "@meshwork/node";
+
+/** A position of ten writers is at most about this long. */
+const SHORT_POSITION_CHARS = 520;
+const CHARS_PER_POSITION_CHAR = 10;
+
+export class EventPrinter {
+  readonly #out: (text: string) => void;
+  readonly #hasAllPositions: boolean;
+  /** This event is not printed yet, because it needs a position if it turns out to be the last one. */
+  #held: TopicEvent | undefined;
+  #positionChars = 0;
+  #charsSincePosition = 0;
+
+  constructor(out: (text: string) => void, hasAllPositions: boolean) {
+    this.#out = out;
+    this.#hasAllPositions = hasAllPositions;
+  }
+
+  add(event: TopicEvent): void {
+    if (this.#held !== undefined) this.#print(this.#held, false);
+    this.#held = event;
+    if (!event.more || this.#isPositionDue) this.end();
+  }
+
+  /** Prints the event that is held back, with its position. */
+  end(): void {
+    if (this.#held !== undefined) this.#print(this.#held, true);
+    this.#held = undefined;
+  }
+
+  get #isPositionDue(): boolean {
+    if (this.#hasAllPositions || this.#positionChars <= SHORT_POSITION_CHARS) return true;
+    return this.#charsSincePosition >= CHARS_PER_POSITION_CHAR * this.#positionChars;
+  }
+
+  #print(event: TopicEvent, needsPosition: boolean): void {
+    // A command can run in a node of an earlier version, whose events have no mark.
+    const mark = needsPosition ? undefined : event.mark;
+    const position = mark === undefined ? event.position : undefined;
+    const line = `${JSON.stringify({ ...fieldsOf(event), position, mark })}\n`;
+    this.#positionChars = position?.length ?? this.#positionChars;
+    this.#charsSincePosition = position === undefined ? this.#charsSincePosition + line.length : 0;
+    this.#out(line);
+  }
+}
+
+function fieldsOf(event: TopicEvent) {
+  const { topic, key, headers, from, n, id, time, missed, body } = event;
+  return {
+    topic,
+    ...(key !== undefined && { key }),
+    ...(Object.keys(headers).length > 0 && { headers }),
+    from: from.name ?? null,
+    writer: from.id,
+    n,
+    id,
+    time,
+    missed,
+    text: event.text(),
+    bytes: body.length,
+  };
+}
