@@ -31,6 +31,7 @@ import { serveChange } from "./programs/change-request.js";
 import { readNamed } from "./programs/named-reader.js";
 import { type ReadClient, readTopic } from "./programs/read.js";
 import { work } from "./programs/work.js";
+import { othersReadIncrements } from "./state/increments.js";
 import { Tables } from "./tables/tables.js";
 import { TopicPeerHandlers } from "./topics/peer-handlers.js";
 import { withShare } from "./topics/peer-share.js";
@@ -46,6 +47,8 @@ const mapValues = <T, U>(record: Readonly<Record<string, T>>, map: (value: T) =>
 
 export class Events {
   readonly clock: HostClock;
+  /** Tells whether this node may store a cursor in the mesh as increments now. */
+  readonly mayIncrement: () => boolean;
   readonly shares: Shares;
   readonly groups: Groups;
   readonly peerHandlers: PeerHandlers;
@@ -58,6 +61,7 @@ export class Events {
     const topics = new Topics(host, options);
     const groups = new Groups(topics);
     this.clock = host.clock;
+    this.mayIncrement = () => othersReadIncrements(host);
     this.shares = host.shares;
     this.groups = groups;
     this.#topics = topics;

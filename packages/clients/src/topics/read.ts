@@ -95,6 +95,8 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
     handle.checkReadable();
     const name = textIn(query, "reader");
     const reader = name === undefined ? undefined : readerOf(exchange, name);
+    const hasOnlyMarks = switchIn(query, "marks") ?? false;
+    if (hasOnlyMarks && reader === undefined) throw new ClientError("MESH_E_INVALID_INPUT", "marks needs a reader");
     const live = switchIn(query, "live") ?? true;
     const sinceMs = timeIn(query, "since", Date.now());
     const last = quantityIn(query, "last", "whole");
@@ -134,7 +136,7 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
     if (live) stream.begin();
     if (firstId !== undefined) await stream.write(`id: ${firstId}\n\n`);
     await sendEvents(stream, {
-      hasMarks: reader !== undefined,
+      marks: hasOnlyMarks ? "only" : reader === undefined ? "none" : "between",
       check: checkOfEvents(node, client, "read", topic, mesh),
       isRelative: "last" in beginning && beginning.last !== undefined,
       openShare: () => topics.shares.open(share.user),
@@ -163,6 +165,10 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
         "All events of a topic, one JSON line for each, and then live ones. An empty line each 15 s tells that the connection lives. With `Accept: text/event-stream`, the same as server-sent events.",
       query: {
         reader: { about: "A name under which the mesh remembers how far this client has read." },
+        marks: {
+          about: "With 1, each event of a named reader has a short `mark` instead of a `position`. Confirm each event.",
+          type: "boolean",
+        },
         after: { about: "The `position` of the last event that the program has handled." },
         last: { about: "Begin with so many of the last events.", type: "integer" },
         since: { about: "Only events since then: 10m, 2026-12-24, 2026-12-24T08:00:00Z, or Unix time in s or ms." },

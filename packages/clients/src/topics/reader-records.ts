@@ -23,7 +23,9 @@ function meshNameOf({ client, name }: Pick<CursorName, "client" | "name">): stri
 }
 
 export interface ReaderRecord {
-  readonly store: Pick<RecordStore, "save" | "remove">;
+  readonly store: Pick<RecordStore, "save" | "remove" | "finish">;
+  /** The next load of the reader takes this store, so that it can go on with increments. */
+  readonly inner: RecordStore;
   /** Undefined if the mesh does not know the reader. */
   readonly done: Position | undefined;
   readonly epoch: Epoch;
@@ -37,10 +39,11 @@ export type LoadRecord = (
   timeoutMs: number,
   signal: AbortSignal,
   share: Share,
+  earlier?: RecordStore,
 ) => Promise<ReaderRecord | undefined>;
 
-export function readerRecords(events: Pick<Events, "topic" | "clock">, ownMesh: string): LoadRecord {
-  return async (name, timeoutMs, signal, share) => {
+export function readerRecords(events: Pick<Events, "topic" | "clock" | "mayIncrement">, ownMesh: string): LoadRecord {
+  return async (name, timeoutMs, signal, share, earlier) => {
     const [mesh, topic = "", ofLinkedMesh] = name.topic.split("/");
     const inMesh = meshNameOf(name);
     if (mesh !== ownMesh || ofLinkedMesh !== undefined || !isOperationName(groupsTopicOf(topic))) return undefined;
@@ -53,6 +56,7 @@ export function readerRecords(events: Pick<Events, "topic" | "clock">, ownMesh: 
         key: recordKey("reader", inMesh),
         clock: events.clock,
         timeoutMs: COPY_MS,
+        mayIncrement: events.mayIncrement,
       },
       get copies() {
         return performance.now() >= waitsAfterMs ? 1 : 0;
@@ -70,6 +74,7 @@ export function readerRecords(events: Pick<Events, "topic" | "clock">, ownMesh: 
       return store.load({ from: "disk", signal, share });
     });
     signal.throwIfAborted();
+    if (earlier !== undefined) store.succeed(earlier);
     const save = async (done: Position) => {
       await records.claim(share);
       await store.save(done).catch(goOn);
@@ -79,7 +84,8 @@ export function readerRecords(events: Pick<Events, "topic" | "clock">, ownMesh: 
       await store.remove().catch(goOn);
     };
     return {
-      store: { save, remove },
+      store: { save, remove, finish: () => store.finish() },
+      inner: store,
       done: known?.done,
       epoch: { deletedMs: store.deletedMs, rewinds: known?.rewinds ?? 0 },
       isCurrent,

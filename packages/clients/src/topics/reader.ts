@@ -4,7 +4,7 @@
  *
  * Owner: Readers. Bound: one position.
  */
-import { Cursor, type CursorFiles, type Epoch } from "@meshwork/events";
+import { Cursor, type CursorFiles, type Epoch, type RecordStore } from "@meshwork/events";
 import { memoryOf, Position } from "@meshwork/log";
 import { type Hold, MeshError, type Share } from "@meshwork/protocol";
 import type { LoadRecord, ReaderRecord } from "./reader-records.js";
@@ -33,6 +33,7 @@ export class Reader {
   users = 0;
   readonly #options: ReaderOptions;
   #record: ReaderRecord["store"] | undefined;
+  #lastStore: RecordStore | undefined;
   #loading: Promise<void> | undefined;
   #wasLoaded = false;
   #isOfThisNode = false;
@@ -74,7 +75,10 @@ export class Reader {
     const { loadRecord, signal, warn } = this.#options;
     const { name } = this.files;
     const timeoutMs = this.hasPosition ? KNOWN_MS : NEW_MS;
-    const record = this.#isOfThisNode ? undefined : await loadRecord(name, timeoutMs, signal, this.share);
+    const record = this.#isOfThisNode
+      ? undefined
+      : await loadRecord(name, timeoutMs, signal, this.share, this.#lastStore);
+    this.#lastStore = record?.inner;
     this.#wasLoaded = true;
     if (record === undefined) return;
     this.#isInMesh = record.done !== undefined || !record.isCurrent;
@@ -108,11 +112,16 @@ export class Reader {
     if (!this.#isClosed) this.#timer = setTimeout(() => this.load().catch(() => {}), AGAIN_MS).unref();
   }
 
-  close(): Promise<void> {
+  async close(): Promise<void> {
     this.#isClosed = true;
     this.share.close();
     clearTimeout(this.#timer);
-    return this.cursor.idle();
+    await this.cursor.idle();
+  }
+
+  /** Call this after `close` if the reader stays. It leaves the cursor in the form that earlier versions read. */
+  async finish(): Promise<void> {
+    await Promise.all([this.files.finish().catch(() => {}), this.#record?.finish()]);
   }
 
   /** Resolves when the mesh was asked at least once. */

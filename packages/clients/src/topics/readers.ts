@@ -137,7 +137,7 @@ export class Readers {
   async close(): Promise<void> {
     this.#stopWatching?.();
     this.#end.abort(new MeshError("MESH_E_CLOSED", "the node is closing"));
-    await Promise.all([...this.#readers.values()].map((reader) => reader.close()));
+    await Promise.all([...this.#readers.values()].map((reader) => reader.close().then(() => reader.finish())));
   }
 }
 

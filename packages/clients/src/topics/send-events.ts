@@ -16,9 +16,14 @@ const SHORT_ID_CHARS = 500;
 /** A read that had to give up its memory begins again after this time, and up to twice as much. */
 const PAUSE_MS = 500;
 
+/**
+ * A named reader confirms an event with its `position` or its `mark`. With "between", the events between two positions
+ * have a mark. With "only", each event has a mark and none has a position.
+ */
+export type Marks = "none" | "between" | "only";
+
 export interface Sending {
-  /** Whether each event has its mark, so that a named reader can confirm it. */
-  readonly hasMarks: boolean;
+  readonly marks: Marks;
   /** Whether the first read begins at a point that moves, such as the last events. It cannot be repeated then. */
   readonly isRelative: boolean;
   readonly check?: EventCheck | undefined;
@@ -33,7 +38,7 @@ export interface Sending {
  */
 export async function sendEvents(
   stream: EventStream,
-  { hasMarks, isRelative, check, openShare, read }: Sending,
+  { marks, isRelative, check, openShare, read }: Sending,
 ): Promise<void> {
   let reached: Position | undefined;
   while (!stream.signal.aborted) {
@@ -49,7 +54,7 @@ export async function sendEvents(
     if (reached !== undefined || !isRelative) mayGiveWay();
     try {
       const events = read(reached, end.signal, share);
-      const isComplete = await sendUntilSlow(check ? checked(events, check) : events, stream, hasMarks, share, onSent);
+      const isComplete = await sendUntilSlow(check ? checked(events, check) : events, stream, marks, share, onSent);
       if (isComplete && !end.signal.aborted) return;
     } catch (error) {
       if (stream.signal.aborted || !end.signal.aborted) throw error;
@@ -74,11 +79,12 @@ async function* checked(events: AsyncIterable<TopicEvent>, check: EventCheck): A
 async function sendUntilSlow(
   events: AsyncIterable<TopicEvent>,
   stream: EventStream,
-  hasMarks: boolean,
+  marks: Marks,
   share: Share,
   onSent: (reached: Position) => void,
 ): Promise<boolean> {
   const iterator = events[Symbol.asyncIterator]();
+  const hasIds = stream.format === "sse" && marks !== "only";
   let idChars = 0;
   /** This is a function of its own, so that no variable holds an old event while the next one is awaited. */
   const nextPortion = async () => {
@@ -87,8 +93,8 @@ async function sendUntilSlow(
     while (last?.more !== false && text.length < PORTION_CHARS) {
       const { done, value: event } = await iterator.next();
       if (done) break;
-      const place = !event.more ? "position" : hasMarks ? "mark" : "none";
-      const id = stream.format === "sse" && (!event.more || idChars <= SHORT_ID_CHARS) ? event.position : undefined;
+      const place = !event.more && marks !== "only" ? "position" : marks === "none" ? "none" : "mark";
+      const id = hasIds && (!event.more || idChars <= SHORT_ID_CHARS) ? event.position : undefined;
       idChars = id?.length ?? idChars;
       text += framed(lineOf(event, place), stream.format, id);
       stream.events++;

@@ -456,5 +456,6 @@ export class GroupLeader {
     const hasGrace = [...this.#members.values()].some(({ graceMs }) => graceMs);
     if (this.#backlog !== undefined && (this.#hasChanged || this.#runningStored > 0 || hasGrace))
       await this.#options.source.save(this.#stateNow(false), 0).catch(() => {});
+    await this.#options.source.finish?.();
   }
 }

@@ -2,6 +2,7 @@
 import { Incarnations, Position, type ReadOffset, writerOf } from "@meshwork/log";
 import { failedTopicOf, groupsTopicOf, MeshError, type Share } from "@meshwork/protocol";
 import { GroupPosition } from "../state/group-position.js";
+import { othersReadIncrements } from "../state/increments.js";
 import type { MemberRef } from "../state/record-format.js";
 import { RecordStore } from "../state/record-store.js";
 import { GroupRecords, recordKey } from "../state/records.js";
@@ -48,6 +49,7 @@ export class TopicSource implements GroupSource {
       key: recordKey(kind, group),
       clock: topics.host.clock,
       copies: 0,
+      mayIncrement: () => othersReadIncrements(topics.host),
     });
   }
 
@@ -106,6 +108,10 @@ export class TopicSource implements GroupSource {
 
   save(state: GroupState, running: number): Promise<number> {
     return this.#store.saveGroup({ ...state, running });
+  }
+
+  finish(): Promise<void> {
+    return this.#store.finish();
   }
 
   read(after: Position, signal: AbortSignal): AsyncGenerator<LeaderJob> {

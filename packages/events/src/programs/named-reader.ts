@@ -12,6 +12,7 @@ import type { ReadTopicOptions } from "../api/types.js";
 import { checkGroupOf } from "../groups/groups.js";
 import { Cursor } from "../state/cursor.js";
 import { backOff } from "../state/follow.js";
+import { othersReadIncrements } from "../state/increments.js";
 import { RecordStore } from "../state/record-store.js";
 import { recordKey } from "../state/records.js";
 import { unlessAborted } from "../timers.js";
@@ -48,6 +49,11 @@ interface NamedRead {
   readonly calledAtMs: number;
 }
 
+interface Opened {
+  readonly cursor: Cursor;
+  readonly store: RecordStore;
+}
+
 export function readNamed(
   topics: Topics,
   name: string,
@@ -75,9 +81,11 @@ async function* batchesOf(
   const query = checkedQuery(topics.host, options);
   const forgetSignal = onAbort(query.signal, (reason) => end.abort(reason));
   const forgetNode = topics.readings.endWithNode(end, query);
+  let opened: Opened | undefined;
   try {
-    const cursor = await waitForCursor({ ...read, query });
-    if (cursor === undefined) return;
+    opened = await waitForCursor({ ...read, query });
+    if (opened === undefined) return;
+    const { cursor } = opened;
     const rest = { ...query, last: undefined, after: cursor.position, signal: end.signal };
     for await (const batch of topics.readings.batches(topic.key, rest)) {
       for (const event of batch) event.done = () => cursor.confirm(event.reached);
@@ -86,11 +94,13 @@ async function* batchesOf(
   } finally {
     forgetSignal();
     forgetNode();
+    // A confirmation may be waiting for a keeper, and the end of the loop must not wait for it.
+    void opened?.cursor.idle().then(() => opened?.store.finish());
   }
 }
 
 /** A live reader waits until its keepers answer. It resolves with undefined if its loop ends meanwhile. */
-async function waitForCursor(read: NamedRead): Promise<Cursor | undefined> {
+async function waitForCursor(read: NamedRead): Promise<Opened | undefined> {
   const { signal } = read.end;
   for (;;) {
     try {
@@ -105,7 +115,7 @@ async function waitForCursor(read: NamedRead): Promise<Cursor | undefined> {
   }
 }
 
-async function openCursor(read: NamedRead): Promise<Cursor> {
+async function openCursor(read: NamedRead): Promise<Opened> {
   const { topics, topic, reader, query } = read;
   const { signal } = read.end;
   const timeoutMs = query.live ? undefined : query.timeoutMs;
@@ -117,16 +127,17 @@ async function openCursor(read: NamedRead): Promise<Cursor> {
     // A confirmation has to reach a keeper. If this node is a keeper, its own disk is enough.
     copies: topics.kept.has(topic.key) ? 0 : 1,
     timeoutMs: query.live ? RECORD_AGAIN_MS : undefined,
+    mayIncrement: () => othersReadIncrements(topics.host),
   });
   const known = await store.load({ timeoutMs, signal });
   const cursor = new Cursor({ save: (done) => save(read, store, done), remove: () => store.remove() }, known?.done);
-  if (known !== undefined || query.last !== 0) return cursor;
+  if (known !== undefined || query.last !== 0) return { cursor, store };
   const end = await endAtCall(read, { timeoutMs, signal, includeExpired: true });
   // If the loop has ended, the reads may have stopped early without an error.
   signal.throwIfAborted();
   // The program may end before its first event. The stored cursor keeps it from missing what arrives meanwhile.
   await cursor.confirm(end);
-  return cursor;
+  return { cursor, store };
 }
 
 /** Resolves with the events that a new reader with `last: 0` leaves out. */

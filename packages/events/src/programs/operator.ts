@@ -5,13 +5,15 @@ import { FAILED_HEADER, failedTopicOf, groupsTopicOf, isEventId, MeshError } fro
 import type { ReadTopicOptions, TableOptions, TopicEvent, TopicEvents, TopicTable } from "../api/types.js";
 import { isFailedEvent } from "../groups/jobs.js";
 import { GroupPosition } from "../state/group-position.js";
-import { type RecordContent, recordToJson } from "../state/record-format.js";
-import { GroupRecords, type RecordKind, recordKey } from "../state/records.js";
+import { type RecordContent, type RecordDraft, recordToJson } from "../state/record-format.js";
+import { GroupRecords, type RecordKind, recordKey, withIncrements } from "../state/records.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 import { INCLUDE_EXPIRED } from "./read.js";
 
 /** With this option, a change of a table is a record. A command has its own copy of this module, so the symbol is shared. */
 export const AS_OPERATOR: unique symbol = Symbol.for("meshwork.asOperator");
+/** A group or reader of a topic with many writers has up to 256 further keys for its increments. */
+const MAX_RECORD_KEYS = 1_000_000;
 const WITH_EXPIRED = { [INCLUDE_EXPIRED]: true };
 
 export interface Program {
@@ -99,7 +101,7 @@ function read(node: Program, topic: string, { mesh }: GroupChange, options: Read
 }
 
 async function withRecords<T>(node: Program, change: GroupChange, use: (records: Records) => Promise<T>): Promise<T> {
-  const table = await node.table(groupsTopicOf(change.topic), { mesh: change.mesh });
+  const table = await node.table(groupsTopicOf(change.topic), { mesh: change.mesh, maxKeys: MAX_RECORD_KEYS });
   try {
     if (!table.isCurrent)
       throw new MeshError("MESH_E_TIMEOUT", `a keeper of ${change.topic} does not answer, so nothing was changed`);
@@ -132,12 +134,12 @@ class Records {
 
   async sum(kind: RecordKind): Promise<GroupRecords> {
     const { topic, group } = this.#change;
-    const [key, records] = [recordKey(kind, group), new GroupRecords()];
+    const [key, records] = [withIncrements(recordKey(kind, group)), new GroupRecords()];
     for await (const event of read(this.#node, groupsTopicOf(topic), this.#change, { key })) records.add(event);
     return records;
   }
 
-  set(kind: RecordKind, content: Parameters<typeof recordToJson>[0]): Promise<void> {
+  set(kind: RecordKind, content: RecordDraft): Promise<void> {
     const { group } = this.#change;
     return this.#table.set(recordKey(kind, group), recordToJson(content), this.#options);
   }

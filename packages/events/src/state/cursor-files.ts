@@ -1,11 +1,13 @@
 /**
- * Stores a cursor on this node, in two small files. Each write replaces the older file, so a crash at any moment leaves
- * the other file whole.
+ * Stores a cursor on this node, in two small files. The first line of a file holds the whole cursor, and further lines
+ * hold increments. A write adds an increment to the newer file, or replaces the older file. So a crash at any moment
+ * can damage only the line that is being written.
  */
 import { createHash } from "node:crypto";
 import { type Disk, type Position, positionFromText, positionToText } from "@meshwork/log";
 import { checkedLine, parseCheckedLine } from "./checked-line.js";
 import type { CursorStore } from "./cursor.js";
+import { changedWriters, IncrementBudget, onlyWriters } from "./increments.js";
 
 /** A position of 10,000 writers has about this length. A file cannot hold a much longer one. */
 export const MAX_POSITION_CHARS = 1024 * 1024;
@@ -25,9 +27,23 @@ export interface Epoch {
 
 interface Content extends CursorName {
   readonly epoch?: Epoch | undefined;
-  /** Counts the writes. The file with the higher count is the newer one. */
+  /** Counts the writes of the whole cursor. The file with the higher count is the newer one. */
   readonly turn: number;
   readonly position: string;
+}
+
+interface Increment {
+  /** The turn of the file's first line. A line with another turn is left over from an earlier use of the file. */
+  readonly turn: number;
+  readonly more: string;
+}
+
+/** Describes the newer file. */
+interface Written {
+  readonly position: Position;
+  readonly epoch: Epoch | undefined;
+  readonly bytes: number;
+  readonly budget: IncrementBudget;
 }
 
 export interface StoredCursor {
@@ -41,6 +57,8 @@ export class CursorFiles implements CursorStore {
   epoch: Epoch | undefined;
   readonly #disk: Disk;
   #turn: number;
+  /** Undefined if the next write has to store the whole cursor. */
+  #written: Written | undefined;
 
   constructor(disk: Disk, { client, topic, name }: CursorName, turn = 0, epoch?: Epoch) {
     this.epoch = epoch;
@@ -51,7 +69,7 @@ export class CursorFiles implements CursorStore {
 
   /** Returns all cursors of a folder, and the number of files of which no whole counterpart is left. */
   static async loadAll(disk: Disk): Promise<{ readonly cursors: readonly StoredCursor[]; readonly lost: number }> {
-    const newest = new Map<string, Content>();
+    const newest = new Map<string, FileContent>();
     const damaged: string[] = [];
     for (const file of await disk.list()) {
       const stem = file.replace(/\.\d$/, "");
@@ -61,28 +79,61 @@ export class CursorFiles implements CursorStore {
     }
     const cursors = [...newest.values()].map((content) => ({
       files: new CursorFiles(disk, content, content.turn, content.epoch),
-      position: positionFromText(content.position),
+      position: sumOf(content),
     }));
     return { cursors, lost: damaged.filter((stem) => !newest.has(stem)).length };
   }
 
   async save(position: Position): Promise<void> {
+    const [before, now] = [this.#written, position.copy()];
+    // After a failed write, the end of the file may hold anything.
+    this.#written = undefined;
+    this.#written = (before && (await this.#addIncrement(before, now))) ?? (await this.#writeWhole(now));
+  }
+
+  /** Call this when no write runs any more. Earlier versions read only the first line, so it writes the whole cursor. */
+  async finish(): Promise<void> {
+    const written = this.#written;
+    this.#written = undefined;
+    if (written !== undefined && written.budget.count > 0) await this.#writeWhole(written.position, written.epoch);
+  }
+
+  /** Resolves with undefined if the whole cursor has to be written. */
+  async #addIncrement(before: Written, position: Position): Promise<Written | undefined> {
+    const { epoch, bytes, budget } = before;
+    if (!budget.hasRoom() || JSON.stringify(epoch) !== JSON.stringify(this.epoch)) return undefined;
+    const more = positionToText(onlyWriters(position, changedWriters(before.position, position)));
+    const line = Buffer.from(checkedLine({ turn: this.#turn, more } satisfies Increment));
+    if (!budget.spend(line.length)) return undefined;
+    const file = await this.#disk.open(this.#fileOf(this.#turn)).catch(() => undefined);
+    if (file === undefined) return undefined;
+    await file.write(line, bytes).finally(() => file.close());
+    return { ...before, position, bytes: bytes + line.length };
+  }
+
+  async #writeWhole(position: Position, epoch = this.epoch): Promise<Written> {
     const turn = this.#turn + 1;
-    const content: Content = { ...this.name, epoch: this.epoch, turn, position: positionToText(position) };
+    const content: Content = { ...this.name, epoch, turn, position: positionToText(position) };
     const line = Buffer.from(checkedLine(content));
-    const name = `${this.#stem}.${turn % 2}`;
+    const name = this.#fileOf(turn);
     const existing = await this.#disk.open(name).catch(() => undefined);
     const file = existing ?? (await this.#disk.create(name, line));
     try {
-      // The rest of a longer, earlier line stays in the file, behind the line break.
+      // The rest of the earlier lines stays in the file, behind the line break.
       await existing?.write(line, 0);
     } finally {
       await file.close();
     }
     this.#turn = turn;
+    return { position, epoch, bytes: line.length, budget: new IncrementBudget(line.length) };
+  }
+
+  #fileOf(turn: number): string {
+    return `${this.#stem}.${turn % 2}`;
   }
 
   async remove(): Promise<void> {
+    this.#written = undefined;
     const start = `${this.#stem}.`;
     for (const file of await this.#disk.list()) if (file.startsWith(start)) await this.#disk.remove(file);
   }
@@ -93,12 +144,25 @@ export class CursorFiles implements CursorStore {
   }
 }
 
-async function contentOf(disk: Disk, name: string): Promise<Content | undefined> {
+type FileContent = Content & { readonly increments: readonly string[] };
+
+async function contentOf(disk: Disk, name: string): Promise<FileContent | undefined> {
   const file = await disk.open(name);
   try {
-    const text = (await file.read(0, Math.min(await file.size(), 2 * MAX_POSITION_CHARS))).toString();
-    return parseCheckedLine(text.slice(0, Math.max(0, text.indexOf("\n"))));
+    const text = (await file.read(0, Math.min(await file.size(), 3 * MAX_POSITION_CHARS))).toString();
+    const [first = "", ...others] = text.split("\n").slice(0, -1);
+    const content = parseCheckedLine<Content>(first);
+    const lines = others.map((line) => parseCheckedLine<Increment>(line));
+    return (
+      content && { ...content, increments: lines.flatMap((line) => (line?.turn === content.turn ? line.more : [])) }
+    );
   } finally {
     await file.close();
   }
+}
+
+function sumOf({ position, increments }: FileContent): Position {
+  const sum = positionFromText(position);
+  for (const increment of increments) sum.merge(positionFromText(increment));
+  return sum;
 }

@@ -39,6 +39,12 @@ export class GroupPosition {
     return [...this.parked.values()].reduce((sum, { behind }) => sum + behind, 0);
   }
 
+  /** Returns a group position with the same parked keys, in which `change` has replaced each position. */
+  map(change: (position: Position) => Position): GroupPosition {
+    const parked = [...this.parked].map(([key, { done, behind }]) => [key, { done: change(done), behind }] as const);
+    return new GroupPosition(change(this.rest), parked);
+  }
+
   /** Adds events that are done whatever their key is. */
   addAll(done: Position): void {
     for (const position of this.#all) position.merge(done);

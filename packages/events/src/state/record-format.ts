@@ -42,7 +42,10 @@ export interface RecordContent {
   readonly attempts: readonly JobAttempts[];
 }
 
-export function recordToJson(content: Partial<RecordContent> & Pick<RecordContent, "position">): object {
+/** A record that is to be written. A named reader has only a position. */
+export type RecordDraft = Partial<RecordContent> & Pick<RecordContent, "position">;
+
+export function recordToJson(content: RecordDraft): object {
   const {
     begunMs,
     deletedMs = 0,

@@ -6,11 +6,13 @@ import type { Position } from "@meshwork/log";
 import { encodeEvent, MAX_TIME_MS, MeshError, nextChangeTime, type Share } from "@meshwork/protocol";
 import type { HostClock } from "../host.js";
 import type { ReadQuery } from "../topics/reading/query.js";
+import type { ReadEvent } from "../topics/reading/read-event.js";
 import { appendTo, type Topic, WITHOUT_COPIES } from "../topics/topic.js";
 import type { CursorStore } from "./cursor.js";
 import { GroupPosition } from "./group-position.js";
-import { type RecordContent, recordToJson } from "./record-format.js";
-import { type GroupRecord, GroupRecords } from "./records.js";
+import { RecordChain } from "./record-chain.js";
+import type { RecordDraft } from "./record-format.js";
+import { type GroupRecord, GroupRecords, incrementKey, withIncrements } from "./records.js";
 
 export interface RecordStoreOptions {
   /** The topic that holds the records, such as `mesh.groups.sales`. */
@@ -23,6 +25,8 @@ export interface RecordStoreOptions {
   readonly copies: number;
   /** A write fails if the copies take longer than this. Default 10,000. */
   readonly timeoutMs?: number | undefined;
+  /** Tells before each write whether it may be an increment. Without this function, each record is whole. */
+  readonly mayIncrement?: () => boolean;
 }
 
 export class RecordStore implements CursorStore {
@@ -31,11 +35,16 @@ export class RecordStore implements CursorStore {
   readonly #options: RecordStoreOptions;
   /** The time of the latest known record. The next record needs a later time, or compaction would drop it. */
   #latestMs = 0;
+  /** The time of the last whole record that this store has written. */
+  #wholeAtMs = 0;
   #begunMs = 0;
   #rewinds = 0;
   #found = new GroupRecords();
   /** `load` has read the records up to this position. */
   #loaded: Position | undefined;
+  /** The records that this store has written since its last whole one. Undefined if the next record has to be whole. */
+  #chain: RecordChain | undefined;
+  #isFinished = false;
 
   constructor(options: RecordStoreOptions) {
     this.#options = options;
@@ -46,7 +55,7 @@ export class RecordStore implements CursorStore {
     const { records, key, topic } = this.#options;
     const found = new GroupRecords(await topic?.gateOfRecords());
     this.#found = found;
-    for await (const events of records.read({ ...query, key })) {
+    for await (const events of records.read({ ...query, key: withIncrements(key) })) {
       for (const event of events) found.add(event);
       this.recordsSeen(found.latestMs);
       this.#loaded = events.at(-1)!.reached;
@@ -58,6 +67,12 @@ export class RecordStore implements CursorStore {
     return known;
   }
 
+  /** Call this after `load`. If the newest record is from the earlier store, this store adds increments to it. */
+  succeed(earlier: RecordStore): void {
+    if (earlier.#latestMs === this.#latestMs) this.#chain = earlier.#chain;
+    earlier.#chain = undefined;
+  }
+
   /**
    * Returns what others store under this key after `load`, as it arrives. Rejects if somebody deletes or rewinds the
    * group or reader, because this store's records no longer count then.
@@ -65,13 +80,15 @@ export class RecordStore implements CursorStore {
   async *later(self: string, signal: AbortSignal, share?: Share): AsyncGenerator<GroupRecord> {
     const { records, key } = this.#options;
     const found = this.#found;
-    const query = { key, after: this.#loaded, live: true, includeExpired: true, signal, share };
+    const query = { key: withIncrements(key), after: this.#loaded, live: true, includeExpired: true, signal, share };
     for await (const events of records.read(query)) {
-      // An operator's command can run on this node, too. Its record is later than all that this store has written.
-      const foreign = events.filter(
-        ({ from, changedAtMs, body }) => from.id !== self || changedAtMs > this.#latestMs || body.length === 0,
-      );
+      // An operator's command can run on this node, too. Its record is later than this store's whole records.
+      const isCommand = (event: ReadEvent) =>
+        event.key === key && (event.changedAtMs > this.#wholeAtMs || event.body.length === 0);
+      const foreign = events.filter((event) => event.from.id !== self || isCommand(event));
       for (const event of foreign) found.add(event);
+      // A compaction may replace this store's records with the foreign ones.
+      if (foreign.length > 0) this.#chain = undefined;
       this.recordsSeen(found.latestMs);
       const record = found.get(key);
       if (found.deletedAtMs(key) >= this.#begunMs || (record?.rewinds ?? 0) > this.#rewinds)
@@ -90,28 +107,50 @@ export class RecordStore implements CursorStore {
   }
 
   /** Resolves with the size of the record. */
-  async saveGroup(content: Partial<RecordContent> & Pick<RecordContent, "position">): Promise<number> {
-    const json = recordToJson({
-      ...content,
-      begunMs: this.#begunMs,
-      deletedMs: this.deletedMs,
-      rewinds: this.#rewinds,
-    });
-    const body = Buffer.from(JSON.stringify(json));
-    await this.#append((changedAtMs) => encodeEvent({ key: this.#options.key, changedAtMs, body }));
+  async saveGroup(content: RecordDraft): Promise<number> {
+    const { key, mayIncrement } = this.#options;
+    const state = { ...content, begunMs: this.#begunMs, deletedMs: this.deletedMs, rewinds: this.#rewinds };
+    const increment = !this.#isFinished && mayIncrement?.() ? this.#chain?.extend(state) : undefined;
+    const { body, slot, chain } = increment ?? RecordChain.begin(state);
+    // If the append fails, nobody knows whether the record is stored, so no increment may build on it.
+    this.#chain = undefined;
+    const atMs = this.#takeTime();
+    if (slot === undefined) this.#wholeAtMs = atMs;
+    await this.#append(slot === undefined ? key : incrementKey(key, slot), body, atMs);
+    if (this.#latestMs === atMs) this.#chain = chain;
     return body.length;
   }
 
+  /**
+   * Call this when the consumer stops in order. Earlier versions read only whole records, so it stores the increments as
+   * a whole record, and makes all later records whole. It waits only for this disk, and never rejects, because the
+   * increments are stored anyway.
+   */
+  async finish(): Promise<void> {
+    const chain = this.#chain;
+    this.#isFinished = true;
+    this.#chain = undefined;
+    if (!chain?.hasIncrements) return;
+    // The record gets the time of the last increment, so it loses against a rewind or another node's record since then.
+    this.#wholeAtMs = this.#latestMs;
+    await this.#append(this.#options.key, RecordChain.begin(chain.state).body, this.#latestMs, 0).catch(() => {});
+  }
+
   async remove(): Promise<void> {
-    await this.#append((changedAtMs) => encodeEvent({ key: this.#options.key, body: undefined, changedAtMs }));
+    this.#chain = undefined;
+    await this.#append(this.#options.key, undefined, this.#takeTime());
     this.deletedMs = this.#latestMs;
     this.#begunMs = this.#nextTime();
   }
 
-  async #append(encode: (changedAtMs: number) => Uint8Array): Promise<void> {
-    const { records, copies, timeoutMs = WITHOUT_COPIES.timeoutMs } = this.#options;
+  async #append(key: string, body: Uint8Array | undefined, changedAtMs: number, copies = this.#options.copies) {
+    const { records, timeoutMs = WITHOUT_COPIES.timeoutMs } = this.#options;
+    await appendTo(records, encodeEvent({ key, body, changedAtMs }), { copies, timeoutMs });
+  }
+
+  #takeTime(): number {
     this.#latestMs = this.#nextTime();
-    await appendTo(records, encode(this.#latestMs), { copies, timeoutMs });
+    return this.#latestMs;
   }
 
   #nextTime(): number {

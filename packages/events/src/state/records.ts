@@ -8,6 +8,7 @@
  * | `alone/<hash>` | the leader of a lease | the nodes that hold the lease or wait for it |
  * | `again/fraud` | `mesh topics --retry` | the failed events that have to run again, and those that are discarded |
  * | `reader/billing` | the node that reads | the events that are done |
+ * | `reader/billing/7`, `group/fraud/7` | the writer of the whole record | an increment (`record-chain.ts`) |
  *
  * An event without a body deletes the group or reader. What a program appends to the topic is not a record.
  */
@@ -15,6 +16,7 @@
 import { KEEPERS_WORD, type Position, type PositionGate } from "@meshwork/log";
 import { isGroupName } from "@meshwork/protocol";
 import type { ReadEvent } from "../topics/reading/read-event.js";
+import { MAX_INCREMENTS } from "./increments.js";
 import { type RecordContent, recordFromJson } from "./record-format.js";
 
 export { type RecordKind, recordKey } from "@meshwork/protocol";
@@ -28,11 +30,25 @@ export interface GroupRecord extends RecordContent {
   readonly changedAtMs: number;
 }
 
-const isRecordKey = (key: string): boolean => isGroupName(/^(?:group|alone|again|reader)\/(.*)$/s.exec(key)?.[1] ?? "");
+interface Increment extends RecordContent {
+  readonly atMs: number;
+  readonly changedAtMs: number;
+}
+
+const KEY = /^((?:group|alone|again|reader)\/([^/]*))(?:\/(0|[1-9]\d*))?$/;
+
+export const incrementKey = (key: string, slot: number): string => `${key}/${slot}`;
+/** Returns a filter that matches the key of a record and the keys of its increments. */
+export const withIncrements = (key: string): string => `${key}/#`;
 
 /** Adds records up, by their key. Owner: whoever reads the records. Bound: the keys that keepers hold. */
 export class GroupRecords {
   readonly #records = new Map<string, GroupRecord>();
+  /**
+   * Holds the increments that are not added to their record yet, by the record's key and by their slot. Adding them
+   * walks all writers, so it waits until somebody asks for the record.
+   */
+  readonly #increments = new Map<string, Map<number, Increment>>();
   /** Holds the time at which each key was deleted. */
   readonly #deletedAtMs = new Map<string, number>();
   /** Holds the time of the latest event of each key that was not a valid record. */
@@ -47,20 +63,25 @@ export class GroupRecords {
   }
 
   get(key: string): GroupRecord | undefined {
+    this.#addIncrements(key);
     return this.#records.get(key);
   }
 
   /**
    * Like `get`, for the consumer itself. Compaction keeps only the newest event of a key, even if that event is not a
    * valid record. The consumer then resumes at the first event, because beginning anew at "now" would lose events.
+   * It does the same if a keeper has only increments, and lacks their whole record.
    */
   toResume(key: string): GroupRecord | undefined {
-    const [known, atMs = 0] = [this.#records.get(key), this.#unreadableAtMs.get(key)];
+    const known = this.get(key);
+    const orphans = [...(this.#increments.get(key)?.values() ?? [])];
+    const atMs = Math.max(this.#unreadableAtMs.get(key) ?? 0, ...orphans.map(({ begunMs }) => begunMs));
     const empty = atMs > this.deletedAtMs(key) ? recordFromJson({ done: "" }, atMs) : undefined;
     return known ?? (empty && { ...empty, done: empty.position.common, atMs, changedAtMs: atMs });
   }
 
   entries(): IterableIterator<[string, GroupRecord]> {
+    for (const key of [...this.#increments.keys()]) this.#addIncrements(key);
     return this.#records.entries();
   }
 
@@ -74,26 +95,76 @@ export class GroupRecords {
   }
 
   add(event: ReadEvent): void {
-    const { key, changedAtMs } = event;
-    if (key === undefined || event.labels?.isOfProgram || !isRecordKey(key)) return;
+    const { changedAtMs } = event;
+    const [, key, name = "", slot] = KEY.exec(event.key ?? "") ?? [];
+    if (key === undefined || event.labels?.isOfProgram || !isGroupName(name)) return;
     this.latestMs = Math.max(this.latestMs, changedAtMs);
+    if (slot !== undefined) return void this.#keepIncrement(key, Number(slot), event);
     if (event.labels?.body === undefined) return void this.#delete(key, changedAtMs);
     const found = recordFromJson(jsonIn(event), changedAtMs, this.#gate);
     if (found === undefined)
       return void this.#unreadableAtMs.set(key, Math.max(changedAtMs, this.#unreadableAtMs.get(key) ?? 0));
     if (found.begunMs <= Math.max(found.deletedMs, this.deletedAtMs(key))) return;
     if (found.deletedMs > 0) this.#delete(key, found.deletedMs);
-    const known = this.#records.get(key);
+    const known = this.get(key);
+    if (known === undefined) this.#dropIncrementsUpTo(key, changedAtMs);
     if (found.rewinds < (known?.rewinds ?? 0)) return;
     const earlier = known?.rewinds === found.rewinds ? known : undefined;
     const atMs = earlier === undefined || showsProgress(found, earlier) ? event.time : earlier.atMs;
     if (earlier !== undefined) addUp(found, earlier);
-    // Many light records can add up to a heavy one.
-    if (![found.position.rest, found.again].every(this.#gate.admits)) return;
+    if (!this.#admits(found)) return;
     // A keeper that was away can bring an old record late. Its members are not the group's members any more.
     const newest = earlier !== undefined && earlier.changedAtMs > changedAtMs ? earlier : { ...found, changedAtMs };
     const { position, skipped, again } = found;
     this.#records.set(key, { ...newest, position, skipped, again, done: position.common, atMs });
+  }
+
+  #keepIncrement(key: string, slot: number, event: ReadEvent): void {
+    const { changedAtMs, time: atMs } = event;
+    const found = slot < MAX_INCREMENTS ? recordFromJson(jsonIn(event), changedAtMs, this.#gate) : undefined;
+    if (found === undefined) return;
+    if (this.#increments.get(key)?.has(slot)) this.#addIncrements(key);
+    const slots = this.#increments.get(key) ?? new Map<number, Increment>();
+    this.#increments.set(key, slots.set(slot, { ...found, atMs, changedAtMs }));
+  }
+
+  /** A compaction leaves increments of earlier chains behind. The whole record that has replaced theirs contains them. */
+  #dropIncrementsUpTo(key: string, atMs: number): void {
+    const slots = this.#increments.get(key);
+    for (const [slot, { changedAtMs }] of slots ?? []) if (changedAtMs <= atMs) slots!.delete(slot);
+  }
+
+  /** Increments wait while their key has no whole record, because a keeper can bring that record later. */
+  #addIncrements(key: string): void {
+    const [known, slots] = [this.#records.get(key), this.#increments.get(key)];
+    if (known === undefined || slots === undefined) return;
+    this.#increments.delete(key);
+    let sum: Increment | undefined;
+    for (const next of [...slots.values()].sort((one, other) => one.changedAtMs - other.changedAtMs)) {
+      if (!this.#belongsTo(key, known, next)) continue;
+      if (sum !== undefined) addProgress(next, sum);
+      if (!this.#admits(next)) return;
+      sum = next;
+    }
+    if (sum === undefined) return;
+    const hasProgress = !known.position.contains(sum.position) || !known.again.contains(sum.again);
+    addProgress(sum, known);
+    if (!this.#admits(sum)) return;
+    const { position, again } = sum;
+    const { running, attempts, changedAtMs } = sum.changedAtMs > known.changedAtMs ? sum : known;
+    const atMs = hasProgress ? sum.atMs : known.atMs;
+    this.#records.set(key, { ...known, position, again, done: position.common, running, attempts, changedAtMs, atMs });
+  }
+
+  /** The increments of a deleted or rewound predecessor stay in the topic until their slots are used again. */
+  #belongsTo(key: string, known: GroupRecord, { rewinds, begunMs, changedAtMs }: Increment): boolean {
+    if (rewinds !== known.rewinds || begunMs <= this.deletedAtMs(key)) return false;
+    return begunMs === known.begunMs || changedAtMs > known.begunMs;
+  }
+
+  /** Many light records can add up to a heavy one. */
+  #admits({ position, again }: RecordContent): boolean {
+    return [position.rest, again].every(this.#gate.admits);
   }
 
   /** A deletion can arrive after the records of the group that began after it. Those records stay. */
@@ -108,6 +179,10 @@ function addUp(found: RecordContent, earlier: RecordContent): void {
   const [onlyFound, onlyEarlier] = [found.skipped.without(earlier.skipped), earlier.skipped.without(found.skipped)];
   if (onlyEarlier.count > 0) earlier.position.removeAll(onlyEarlier);
   if (onlyFound.count > 0) for (const events of [found.position, found.skipped]) events.removeAll(onlyFound);
+  addProgress(found, earlier);
+}
+
+function addProgress(found: RecordContent, earlier: RecordContent): void {
   found.position.merge(earlier.position);
   found.again.merge(earlier.again);
 }

@@ -10,6 +10,7 @@ import { GroupLeader } from "../groups/group-leader.js";
 import { GroupMemory } from "../groups/group-memory.js";
 import { TopicSource } from "../groups/topic-source.js";
 import { Cursor } from "../state/cursor.js";
+import { IncrementBudget } from "../state/increments.js";
 import { LatestValues } from "../state/latest-values.js";
 import { Appends } from "../topics/storage/appends.js";
 import { Removals } from "../topics/storage/removals.js";
@@ -41,6 +42,17 @@ const changeJobs = (change: <Job extends CoreJob>(job: Job) => Job | undefined):
     const job = change(event.job);
     return job === undefined ? [] : handle({ ...event, job });
   });
+
+/** A simulated topic has too few writers for increments. With this change, `count` of them follow each whole cursor. */
+export function forceIncrements(count: number): Restore {
+  const restores = [
+    replace(IncrementBudget, "hasRoom", (_, budget) => () => budget.count < count),
+    replace(IncrementBudget, "spend", (_, budget) => () => ++budget.count > 0),
+  ];
+  return () => {
+    for (const restore of restores) restore();
+  };
+}
 
 export const PLANTED_FAULTS = {
   "hand-out-every-job": () => changeJobs((job) => (job.id.endsWith("/7") ? undefined : job)),

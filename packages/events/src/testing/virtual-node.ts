@@ -69,7 +69,14 @@ export class VirtualNode {
     });
     const keeping = keep.size > 0 && { keeps: [...keep.keys()], servesGroups: true };
     // Events read no other field of a record in an open mesh.
-    const record: object = { id, generation, bootNonce: generation, startedAtMs: wallMs(), ...keeping };
+    const record: object = {
+      id,
+      generation,
+      bootNonce: generation,
+      startedAtMs: wallMs(),
+      readsIncrements: true,
+      ...keeping,
+    };
     const times = { receivedAtMs: 0, firstSeenAtMs: 0 };
     this.closing = new Promise((resolve) => {
       this.#resolveClosing = () => resolve(undefined);

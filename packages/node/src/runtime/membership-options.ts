@@ -82,6 +82,7 @@ function ownDescription(
       framesReceived: received,
       ...(credential === undefined ? {} : { credential }),
       ...labels.current,
+      readsIncrements: true,
       // Its mesh has an authority, which can link it with others.
       ...(admissions.of(options.mesh) !== undefined && { admitsGuests: true }),
       ...(relayUrl !== undefined && options.network.relay !== undefined && { servesRelay: true }),

@@ -52,6 +52,7 @@ test("records and envelopes", () => {
     topics: ["prices", "news"],
     keeps: ["*", "sales"],
     servesGroups: true,
+    readsIncrements: true,
     admitsGuests: true,
     servesRelay: true,
   });

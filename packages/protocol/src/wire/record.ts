@@ -68,6 +68,8 @@ export interface NodeRecord {
   readonly keeps?: readonly string[];
   /** The node also keeps what belongs to these topics (companions.ts), and can hand out the work of groups. Earlier versions do not. */
   readonly servesGroups?: boolean;
+  /** The node reads the increments of groups and named readers. Earlier versions read only whole records. */
+  readonly readsIncrements?: true;
   /** The node lets in guests of linked meshes. Earlier versions of closed meshes do not. */
   readonly admitsGuests?: true;
   /** The relay in `relayUrl` is the node's own. */
@@ -143,6 +145,7 @@ const RECORD = new Message({
   servesRelay: optional(flag(26)),
   keepsAll: optional(flag(27)),
   servesGroups: optional(flag(28)),
+  readsIncrements: optional(flag(29)),
 });
 
 /**
@@ -194,6 +197,7 @@ function slim(fields: ReturnType<typeof RECORD.read>): NodeRecord {
     ...(topics === undefined ? {} : { topics: topics.slice() }),
     ...(keeps === undefined ? {} : { keeps: keeps.slice() }),
     ...(fields.servesGroups ? { servesGroups: true } : {}),
+    ...(fields.readsIncrements ? { readsIncrements: true } : {}),
     ...(admitsGuests ? { admitsGuests } : {}),
     ...(servesRelay ? { servesRelay } : {}),
   };

@@ -2,7 +2,7 @@
  * One random schedule of programs and faults on the real code of `@meshwork/events`. The programs use only the public
  * calls. After the faults, the mesh heals and the judges of `findings.ts` speak. Then all nodes close.
  */
-import { PLANTED_FAULTS, type PlantedFault } from "@meshwork/events/testing";
+import { forceIncrements, PLANTED_FAULTS, type PlantedFault } from "@meshwork/events/testing";
 import { rangeWork, WEIGHT_MARGIN, weighed } from "@meshwork/log";
 import { failedTopicOf, groupsTopicOf } from "@meshwork/protocol";
 import { Authority } from "./authority.js";
@@ -62,6 +62,8 @@ export async function runEvents({ seed, omit, traced, plan }: EventsOptions): Pr
   weighed.heaviest = 0;
   const onUncaught = (error: unknown) => world.find("ends/uncaught", stackOf(error));
   const restore = omit && PLANTED_FAULTS[omit]();
+  // Two of three schedules store cursors as increments, in short chains or in long ones.
+  const restoreIncrements = forceIncrements([0, 3, 40][seed % 3]!);
   await catchingRejections(onUncaught, () =>
     clock
       .runUntil(play(world, faults), MAX_RUN_MS)
@@ -69,6 +71,7 @@ export async function runEvents({ seed, omit, traced, plan }: EventsOptions): Pr
   );
   if (seed % 4 === 2) await replaceKeeper(world, seed).catch(onUncaught);
   restore?.();
+  restoreIncrements();
   if (weighed.heaviest > MAX_WEIGHT) world.find("bounded/heavy-position", `a position weighs ${weighed.heaviest}`);
   for (const { error } of uncaught) onUncaught(error);
   const { findings, trace } = world;

@@ -1,0 +1,77 @@
+/**
+ * An increment is the part of a cursor that has changed since the last write. It holds all confirmed events of the
+ * writers that have moved on, so adding it twice or too late does no harm.
+ */
+import { Position } from "@meshwork/log";
+import type { EventsHost } from "../host.js";
+
+/** Each increment of a record takes a key of its own, and keepers hold the newest event of each key. */
+export const MAX_INCREMENTS = 256;
+/** An increment is not worth a second format below this size. About twenty writers make a cursor this large. */
+const SMALL_BYTES = 1_024;
+/** The head of a batch, its signature and the key of an event take about this much. */
+const OVERHEAD_BYTES = 256;
+
+/**
+ * Decides how many increments may follow a whole cursor. Together they may be as large as that cursor, so on average a
+ * write costs twice its increment.
+ */
+export class IncrementBudget {
+  /** The number of increments since the whole cursor. */
+  count = 0;
+  #leftBytes: number;
+
+  constructor(wholeBytes: number) {
+    this.#leftBytes = wholeBytes < SMALL_BYTES ? 0 : wholeBytes;
+  }
+
+  /** Whether it is worth computing an increment. */
+  hasRoom(): boolean {
+    return this.count < MAX_INCREMENTS && this.#leftBytes > OVERHEAD_BYTES;
+  }
+
+  /** Counts an increment. Returns false if the whole cursor has to be written instead. */
+  spend(bytes: number): boolean {
+    this.count++;
+    this.#leftBytes -= bytes + OVERHEAD_BYTES;
+    return this.#leftBytes >= 0;
+  }
+}
+
+/** Returns the writers of `now` whose events differ from those in `before`. */
+export function changedWriters(before: Position, now: Position): string[] {
+  const changed: string[] = [];
+  for (const writer of now.writers) if (!areSame(before.endsOf(writer), now.endsOf(writer))) changed.push(writer);
+  return changed;
+}
+
+type Ends = ReturnType<Position["endsOf"]>;
+
+function areSame(ends: Ends, others: Ends): boolean {
+  if (ends === others) return true;
+  if (ends.length !== others.length) return false;
+  const byIncarnation = new Map(others.map((end) => [end.incarnation, end]));
+  return ends.every(({ incarnation, n, gaps }) => {
+    const other = byIncarnation.get(incarnation);
+    return other?.n === n && (other.gaps === gaps || `${other.gaps.ranges()}` === `${gaps.ranges()}`);
+  });
+}
+
+/** Returns a position that holds only the events of these writers. */
+export function onlyWriters(position: Position, writers: Iterable<string>): Position {
+  const ends = [...writers].map((writer) => [writer, position.endsOf(writer)] as const);
+  return new Position(
+    position.incarnations,
+    ends.filter(([, each]) => each.length > 0),
+  );
+}
+
+/**
+ * Whether the nodes that may resume from this node's records can read increments. These are the keepers, which lead
+ * groups and show figures, and the nodes of this node's type, to which its program can move.
+ */
+export function othersReadIncrements({ members, self }: Pick<EventsHost, "members" | "self">): boolean {
+  return members
+    .entries(self.mesh)
+    .every(({ type, record }) => record.readsIncrements || (type !== self.type && !record.keeps?.length));
+}

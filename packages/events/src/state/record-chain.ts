@@ -1,0 +1,73 @@
+/**
+ * Encodes the successive states of a group or reader as a chain: a whole record, and then increments.
+ *
+ * 1. A chain begins with a whole record. The next chain begins when `IncrementBudget` is used up, or when the members,
+ *    the parked keys or the skipped events change.
+ * 2. Each increment of a chain has a slot of its own, which is a part of its key. So a compaction keeps all of them.
+ * 3. The next chain uses the same slots again. Its whole record comes first, and contains the increments that it replaces.
+ * 4. An increment leaves out the skipped events, because another leader of the group may not have skipped them.
+ *
+ * Owner: a RecordStore. Bound: one copy of the last state.
+ */
+import { Position } from "@meshwork/log";
+import { changedWriters, IncrementBudget, onlyWriters } from "./increments.js";
+import { type RecordDraft, recordToJson } from "./record-format.js";
+
+export interface EncodedRecord {
+  readonly body: Uint8Array;
+  /** Undefined for a whole record. */
+  readonly slot?: number;
+  /** The chain goes on with this object when the record is stored. */
+  readonly chain: RecordChain;
+}
+
+export class RecordChain {
+  /** A copy of the state that the chain's records add up to. */
+  readonly state: RecordDraft;
+  readonly #budget: IncrementBudget;
+
+  private constructor(state: RecordDraft, budget: IncrementBudget) {
+    const { position, skipped, again } = state;
+    const copies = { ...(skipped && { skipped: skipped.copy() }), ...(again && { again: again.copy() }) };
+    this.state = { ...state, ...copies, position: position.map((each) => each.copy()) };
+    this.#budget = budget;
+  }
+
+  static begin(state: RecordDraft): EncodedRecord {
+    const body = bodyOf(state);
+    return { body, chain: new RecordChain(state, new IncrementBudget(body.length)) };
+  }
+
+  get hasIncrements(): boolean {
+    return this.#budget.count > 0;
+  }
+
+  /** Returns undefined if the state needs a whole record. Call it only once, and go on with the returned chain. */
+  extend(state: RecordDraft): EncodedRecord | undefined {
+    const budget = this.#budget;
+    if (!budget.hasRoom() || !hasSameFrame(this.state, state)) return undefined;
+    const body = bodyOf(incrementOf(this.state, state));
+    const slot = budget.count;
+    return budget.spend(body.length) ? { body, slot, chain: new RecordChain(state, budget) } : undefined;
+  }
+}
+
+const NONE = new Position();
+
+const bodyOf = (state: RecordDraft): Uint8Array => Buffer.from(JSON.stringify(recordToJson(state)));
+
+/** Whether two states agree in everything that an increment cannot change. */
+function hasSameFrame(before: RecordDraft, now: RecordDraft): boolean {
+  const frameOf = ({ begunMs, deletedMs, rewinds, members, position }: RecordDraft) =>
+    JSON.stringify([begunMs, deletedMs, rewinds, members, [...position.parked.keys()]]);
+  return frameOf(before) === frameOf(now) && changedWriters(before.skipped ?? NONE, now.skipped ?? NONE).length === 0;
+}
+
+function incrementOf(before: RecordDraft, now: RecordDraft): RecordDraft {
+  const { members: _, skipped = NONE, again = NONE, ...fields } = now;
+  const keys = [undefined, ...now.position.parked.keys()];
+  const writers = new Set(keys.flatMap((key) => changedWriters(before.position.of(key), now.position.of(key))));
+  const position = now.position.map((each) => onlyWriters(each, writers));
+  position.removeAll(onlyWriters(skipped, writers));
+  return { ...fields, position, again: onlyWriters(again, changedWriters(before.again ?? NONE, again)) };
+}
