@@ -10,7 +10,24 @@
  */
 import { type ChangeStamp, isLaterChange, MAX_TIME_MS, nextChangeTime } from "@meshwork/protocol";
 
+/** The part of a `Map` that a reader of values needs. */
+export interface ReadonlyValueMap<Change> extends Iterable<[key: string, change: Change]> {
+  readonly size: number;
+  has(key: string): boolean;
+  get(key: string): Change | undefined;
+  keys(): IterableIterator<string>;
+  values(): IterableIterator<Change>;
+}
+
+export interface ValueMap<Change> extends ReadonlyValueMap<Change> {
+  set(key: string, change: Change): void;
+  delete(key: string): void;
+  clear(): void;
+}
+
 export interface LatestValuesOptions<Change> {
+  /** An empty map that holds the values. By default it is a `Map`. */
+  readonly values?: ValueMap<Change>;
   readonly isDeletion: (change: Change) => boolean;
   readonly bytesOf: (key: string, change: Change) => number;
   /** Beyond this number, the oldest tombstone goes. */
@@ -21,16 +38,17 @@ export interface LatestValuesOptions<Change> {
 
 export class LatestValues<Change extends ChangeStamp> {
   readonly #options: LatestValuesOptions<Change>;
-  readonly #values = new Map<string, Change>();
+  readonly #values: ValueMap<Change>;
   readonly #tombstones = new Map<string, Change>();
   #bytes = 0;
 
   constructor(options: LatestValuesOptions<Change>) {
     this.#options = options;
+    this.#values = options.values ?? new Map();
   }
 
   /** Holds the keys that have a value. */
-  get values(): ReadonlyMap<string, Change> {
+  get values(): ReadonlyValueMap<Change> {
     return this.#values;
   }
 
@@ -54,8 +72,9 @@ export class LatestValues<Change extends ChangeStamp> {
   }
 
   /** Like `changes`, without the keys. */
-  winners(): Change[] {
-    return [...this.#values.values(), ...this.#tombstones.values()];
+  *winners(): Generator<Change> {
+    yield* this.#values.values();
+    yield* this.#tombstones.values();
   }
 
   /** Returns a time for a change that has to win. Returns undefined if the key's last change has the highest time. */
@@ -98,6 +117,13 @@ export class LatestValues<Change extends ChangeStamp> {
     this.#values.delete(key);
     this.#tombstones.delete(key);
     this.#count(-1, key, known);
+  }
+
+  /** Forgets all keys at once. It does not call `onCount`. */
+  clear(): void {
+    this.#values.clear();
+    this.#tombstones.clear();
+    this.#bytes = 0;
   }
 
   /** Makes room by forgetting keys. */

@@ -14,7 +14,21 @@ export function jsonTextOf(body: Uint8Array): string {
 }
 
 /** Takes valid JSON, and removes the white space outside its strings. */
-export const withoutSpaces = (json: string): string => (/\s/.test(json) ? json.replace(STRING_OR_SPACE, "$1") : json);
+export const withoutSpaces = (json: string): string => (hasSpaces(json) ? json.replace(STRING_OR_SPACE, "$1") : json);
+
+const [SPACE, QUOTE, BACKSLASH] = [0x20, 0x22, 0x5c] as const;
+
+/** Whether valid JSON has white space outside its strings. Unlike a replacement, this loop allocates nothing. */
+function hasSpaces(json: string): boolean {
+  let isInString = false;
+  for (let at = 0; at < json.length; at++) {
+    const code = json.charCodeAt(at);
+    if (code === QUOTE) isInString = !isInString;
+    else if (code === BACKSLASH) at++;
+    else if (code <= SPACE && !isInString) return true;
+  }
+  return false;
+}
 
 /** Each call returns a new copy, so that a program cannot change the table's value. */
 export const parsed = <T>(text: string | undefined): T | undefined =>

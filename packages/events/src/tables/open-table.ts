@@ -19,6 +19,7 @@ import type { Topics } from "../topics/topics.js";
 import { checkedCopies, checkedLabels, checkedTimeout, checkKey, reportUnknown } from "../values/arguments.js";
 import { CatchUp } from "./catch-up.js";
 import { jsonTextOf } from "./json-text.js";
+import { ReadGarbage } from "./read-garbage.js";
 import { type TableLimits, TableView } from "./table-view.js";
 
 type Opening = Pick<TableOptions, "from" | "timeoutMs">;
@@ -33,6 +34,7 @@ export class OpenTable {
   readonly #share: Share | undefined;
   readonly #stop = new AbortController();
   readonly #catchUp: CatchUp;
+  readonly #garbage = new ReadGarbage();
   /** The view has all changes up to this position. */
   #position = new Position();
   /** Whether the view has once caught up with the mesh. */
@@ -83,12 +85,11 @@ export class OpenTable {
 
   /** A table that has once caught up is filled from this disk. Any other table also needs the keepers. */
   async #fill({ from, timeoutMs }: Opening): Promise<void> {
-    const { changes, position, wasComplete, missedAt } = await this.view.file.read();
-    for (const change of changes) {
-      const turn = this.#share?.step();
-      if (turn !== undefined) await turn;
+    let hasChanges = false;
+    const { position, wasComplete, missedAt } = await this.view.file.read((change) => {
+      hasChanges = true;
       this.view.restore(change, change.text?.length ?? 0);
-    }
+    });
     this.#position = positionFromText(position ?? "");
     this.#isComplete = wasComplete && position !== undefined;
     this.#catchUp.missedAt = missedAt;
@@ -99,7 +100,7 @@ export class OpenTable {
       await this.#catchUp.read(checkedTimeout(timeoutMs));
     } catch (error) {
       // If the file was complete and is damaged now, its old values are better than none.
-      if (!wasComplete || changes.length === 0 || this.#stop.signal.aborted) throw error;
+      if (!wasComplete || !hasChanges || this.#stop.signal.aborted) throw error;
     }
   }
 
@@ -120,8 +121,8 @@ export class OpenTable {
   }
 
   async #read(query: Pick<ReadQuery, "from" | "timeoutMs">, onProgress?: () => void): Promise<void> {
-    for await (const events of this.#topic.read({ ...this.#query, ...query })) {
-      this.#take(events);
+    for await (const [last] of this.#topic.read({ ...this.#query, ...query, isLazy: true })) {
+      this.#take(last!.withEarlier(), last!, true);
       onProgress?.();
     }
   }
@@ -129,7 +130,7 @@ export class OpenTable {
   async #follow(): Promise<void> {
     // The read has already reported the errors that an operator can do something about.
     const take = (events: readonly ReadEvent[]) => {
-      this.#take(events);
+      this.#take(events, events.at(-1)!);
       this.#catchUp.onEvents();
     };
     await follow(this.#topic, this.#query, take, { clock: this.#host.clock }).catch((refusal) => this.fail(refusal));
@@ -142,18 +143,19 @@ export class OpenTable {
   }
 
   /** Throws if the table has closed or failed. A table that has failed ends its reads. */
-  #take(events: readonly ReadEvent[]): void {
+  #take(events: Iterable<ReadEvent>, last: ReadEvent, isHistory = false): void {
     this.#stop.signal.throwIfAborted();
     for (const event of events) {
       const { key, body, labels, changedAtMs } = event;
       if (key === undefined || isReservedKey(key)) continue;
       const text = labels?.body === undefined ? undefined : jsonTextOf(body);
       this.view.apply({ key, changedAtMs, id: event.id, text }, body.length);
+      if (isHistory) this.#garbage.add(body.length);
     }
     if (this.view.error !== undefined) this.#stop.abort(this.view.error);
     this.#stop.signal.throwIfAborted();
     // The live read and an attempt to catch up can run at the same time, and each has its own position.
-    this.#position.merge(events.at(-1)!.reached);
+    this.#position.merge(last.reached);
     this.#recordProgress();
   }
 

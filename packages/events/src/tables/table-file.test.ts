@@ -1,10 +1,16 @@
 import { expect, test } from "vitest";
 import { VirtualMesh, type VirtualNode } from "../testing/index.js";
+import type { Change } from "./table-file.js";
 import { TableView } from "./table-view.js";
 
 const FILE = "prices.table";
 const viewOf = ({ host }: VirtualNode) => new TableView(host, "shop/prices", { maxKeys: 1_000, maxBytes: 1e6 });
 const filesOf = (mesh: VirtualMesh) => mesh.machine("till").drive.textsAt("tables/shop");
+
+async function readFile(node: VirtualNode) {
+  const changes: Change[] = [];
+  return { ...(await viewOf(node).file.read((change) => changes.push(change))), changes };
+}
 
 test("a table is read from its file, and loses its position if any line is damaged", () =>
   VirtualMesh.test(async (mesh) => {
@@ -16,15 +22,15 @@ test("a table is read from its file, and loses its position if any line is damag
     }
     first.file.setProgress({ position: "here", isComplete: true });
     await first.file.close();
-    expect(await viewOf(till).file.read()).toMatchObject({ position: "here", changes: { length: 5 } });
+    expect(await readFile(till)).toMatchObject({ position: "here", changes: { length: 5 } });
     filesOf(mesh).set(FILE, `${filesOf(mesh).get(FILE)}12ab {"key":"k`);
-    expect(await viewOf(till).file.read()).toMatchObject({ position: undefined, changes: { length: 5 } });
+    expect(await readFile(till)).toMatchObject({ position: undefined, changes: { length: 5 } });
     const text = filesOf(mesh).get(FILE)!;
     for (let at = 0; at < text.length; at++) {
       const bytes = Buffer.from(text);
       bytes[at]! ^= 1;
       filesOf(mesh).set(FILE, bytes.toString());
-      const { changes, position } = await viewOf(till).file.read();
+      const { changes, position } = await readFile(till);
       expect(position).toBeUndefined();
       for (const { key, text } of changes) expect(key).toBe(`k${JSON.parse(text!).n}`);
     }
@@ -43,7 +49,7 @@ test("the file of a table that changes often stays small", () =>
       await view.file.close();
     }
     expect(filesOf(mesh).get(FILE)!.length).toBeLessThan(1.1 * 1024 * 1024);
-    const { changes, position } = await viewOf(till).file.read();
+    const { changes, position } = await readFile(till);
     expect([changes.at(-1)?.text, position]).toEqual(["999", "39"]);
   }));
 
@@ -62,6 +68,6 @@ test("the next write restores the changes that a failed write has lost", () =>
     await set("tea", 2);
     mesh.machine("till").drive.setFull(false);
     await set("milk", 3);
-    const { changes, position } = await viewOf(till).file.read();
+    const { changes, position } = await readFile(till);
     expect([position, ...changes.map(({ text }) => text)]).toEqual(["3", "2", "3"]);
   }));

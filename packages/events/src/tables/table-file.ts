@@ -10,12 +10,15 @@ import type { Folder } from "@meshwork/log";
 import type { HostClock } from "../host.js";
 import { checkedJson, checkedLine, jsonOfLine } from "../state/checked-line.js";
 import { checkFloor } from "../topics/storage/disk-space.js";
+import { linesOf } from "./file-lines.js";
+import { ChangeList } from "./packed-changes.js";
 
 const FLUSH_MS = 100;
 /** The position is written only at this interval, because it is long if the topic has many writers. */
 const POSITION_MS = 5_000;
 const SPARE_BYTES = 1024 * 1024;
-const PART_CHARS = 256 * 1024;
+/** A longer part would outlive collections of young objects, and stay in memory as garbage. */
+const PART_CHARS = 16 * 1024;
 
 export interface Change {
   readonly key: string;
@@ -41,7 +44,6 @@ interface Progress {
 }
 
 export interface StoredTable {
-  readonly changes: readonly Change[];
   /** Undefined if the table has read nothing yet, or if a line is damaged. */
   readonly position: string | undefined;
   /** Whether the table has once caught up. It stays true if a line is damaged. */
@@ -58,7 +60,7 @@ export interface TableFileOptions {
   /** Returns about how large a file with only the winning changes would be. */
   readonly bytes: () => number;
   /** Returns the winning change of each key. */
-  readonly changes: () => readonly Change[];
+  readonly changes: () => ChangeList;
 }
 
 export class TableFile {
@@ -67,7 +69,7 @@ export class TableFile {
   /** The file is incomplete or damaged, so it is rewritten with the next position. */
   #isStale = true;
   #isDiscarded = false;
-  #waiting: Change[] = [];
+  #waiting = new ChangeList();
   #progress: Progress | undefined;
   #progressAtMs = Number.NEGATIVE_INFINITY;
   #cancelFlush: (() => void) | undefined;
@@ -77,32 +79,33 @@ export class TableFile {
     this.#options = options;
   }
 
-  /** Resolves with an empty table if there is no file. */
-  async read(): Promise<StoredTable> {
+  /** Calls `onChange` with each change in the file. A missing file counts as an empty table. */
+  async read(onChange: (change: Change) => void): Promise<StoredTable> {
     const { folder, name, step } = this.#options;
-    const text = await folder.readText(name).catch(() => "");
-    const changes: Change[] = [];
-    let position: string | undefined;
+    let progress: Progress | undefined;
     let wasComplete = false;
-    let missedAt: string | undefined;
     let isDamaged = false;
-    for (let at = 0, end = 0; at < text.length; at = end + 1) {
-      const turn = step?.();
-      if (turn !== undefined) await turn;
-      end = text.indexOf("\n", at);
-      if (end < 0) end = text.length;
-      if (end === at) continue;
-      const found = contentOf(text.slice(at, end));
-      if (found === undefined) isDamaged = true;
-      else if ("position" in found) {
-        position = found.position;
-        missedAt = found.missedAt;
-        wasComplete ||= found.isComplete;
-      } else changes.push(found);
+    this.#bytes = 0;
+    try {
+      for await (const lines of linesOf(folder, name)) {
+        for (const line of lines) {
+          const turn = step?.();
+          if (turn !== undefined) await turn;
+          if (line === "") continue;
+          this.#bytes += line.length + 1;
+          const found = contentOf(line);
+          if (found === undefined) isDamaged = true;
+          else if ("position" in found) {
+            progress = found;
+            wasComplete ||= found.isComplete;
+          } else onChange(found);
+        }
+      }
+    } catch {
+      isDamaged = true;
     }
-    this.#bytes = text.length;
-    this.#isStale = isDamaged || text === "";
-    return { changes, position: isDamaged ? undefined : position, wasComplete, missedAt };
+    this.#isStale = isDamaged || this.#bytes === 0;
+    return { position: isDamaged ? undefined : progress?.position, wasComplete, missedAt: progress?.missedAt };
   }
 
   addChange(change: Change): void {
@@ -132,7 +135,7 @@ export class TableFile {
     this.#cancelFlush = undefined;
     const nowMs = this.#options.clock.nowMs();
     const changes = this.#waiting;
-    this.#waiting = [];
+    this.#waiting = new ChangeList();
     const isDue = isLast || nowMs - this.#progressAtMs >= POSITION_MS;
     const progress = isDue ? this.#progress : undefined;
     if (isDue) this.#progress = undefined;
@@ -145,7 +148,7 @@ export class TableFile {
       });
   }
 
-  async #write(changes: readonly Change[], progress: Progress | undefined): Promise<void> {
+  async #write(changes: ChangeList, progress: Progress | undefined): Promise<void> {
     const { folder, name, ...table } = this.#options;
     if (this.#isDiscarded || (changes.length === 0 && progress === undefined)) return;
     if (this.#isStale || this.#bytes > 1.5 * table.bytes() + SPARE_BYTES) {
@@ -157,13 +160,12 @@ export class TableFile {
       this.#isStale = false;
       return;
     }
-    const bytes = changes.reduce((sum, { key, text }) => sum + key.length + (text?.length ?? 0), 0);
-    await checkFloor(folder, bytes);
+    await checkFloor(folder, changes.bytes);
     await folder.appendText(name, this.#partsOf(changes, progress));
   }
 
   /** Yields the lines a few at a time, and adds them to the size of the file. */
-  async *#partsOf(changes: readonly Change[], progress: Progress | undefined): AsyncGenerator<string> {
+  async *#partsOf(changes: ChangeList, progress: Progress | undefined): AsyncGenerator<string> {
     let part = "";
     for (const change of changes) {
       const turn = this.#options.step?.();
@@ -197,7 +199,7 @@ function contentOf(line: string): Change | Progress | undefined {
   // No key or id has the mark, because its quotes would be escaped there. The value of an earlier line can have it.
   const at = json.indexOf(TEXT_MARK);
   if (at >= 0 && json.indexOf('"value":') === at + TEXT_MARK.indexOf('"value":'))
-    // A slice of a string would keep the whole file in memory.
+    // A slice of a string would keep its whole part of the file in memory.
     return {
       ...JSON.parse(`${json.slice(0, at)}}`),
       text: Buffer.from(json.slice(at + TEXT_MARK.length, -1)).toString(),

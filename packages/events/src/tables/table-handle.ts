@@ -10,7 +10,8 @@ import type { TableView } from "./table-view.js";
 /** A command has its own copy of this module, so the symbol is a shared one. */
 const TEXTS: unique symbol = Symbol.for("meshwork.tableTexts");
 
-const REFERENCE_BYTES = 8;
+/** A list takes this much for each change. */
+const REFERENCE_BYTES = 16;
 
 /** A table's values as JSON texts, for programs that are not written in JavaScript. */
 export interface TableTexts {
@@ -132,7 +133,7 @@ export function textsOf(table: TopicTable): TableTexts {
   return (table as Partial<TableHandle<unknown>>)[TEXTS] ?? ofValues;
 }
 
-function* textEntries(changes: readonly Change[]): Generator<[key: string, text: string]> {
+function* textEntries(changes: Iterable<Change>): Generator<[key: string, text: string]> {
   for (const change of changes) yield [change.key, change.text!];
 }
 

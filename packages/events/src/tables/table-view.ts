@@ -7,9 +7,11 @@
 
 import { type Hold, isThenable, MeshError, type Share } from "@meshwork/protocol";
 import type { EventsHost } from "../host.js";
-import { LatestValues } from "../state/latest-values.js";
+import { LatestValues, type ReadonlyValueMap } from "../state/latest-values.js";
 import { realmOf } from "../topics/keys.js";
 import { memoryOfText } from "./json-text.js";
+import { ChangeList, type HeldChange, heldChange } from "./packed-changes.js";
+import { PackedValues } from "./packed-values.js";
 import { type Change, TableFile } from "./table-file.js";
 
 export interface TableLimits {
@@ -22,44 +24,40 @@ export interface TableLimits {
 /** A line of the file has about this many bytes besides its value. */
 const LINE_BYTES = 200;
 
-/** An entry takes about this much memory besides its key and its value. */
+/** An entry takes at most this much memory besides its key and its value. */
 const ENTRY_BYTES = 330;
 
 type Listener = (key: string, text: string | undefined) => void;
-
-interface Entry extends Change {
-  /** The size of the value. */
-  readonly bytes: number;
-}
 
 export class TableView {
   readonly file: TableFile;
   readonly #host: Pick<EventsHost, "clock" | "report">;
   readonly #topic: string;
   readonly #limits: TableLimits;
-  readonly #latest: LatestValues<Entry>;
+  readonly #latest: LatestValues<HeldChange>;
   /** Holds the time of the last change of each key that is being stored. */
   readonly #pending = new Map<string, number>();
   readonly #listeners = new Set<Listener>();
   readonly #memory: Hold | undefined;
   #memoryBytes = 0;
-  #list: readonly Change[] | undefined;
+  #list: ChangeList | undefined;
   #error: MeshError | undefined;
 
   /** `topic` is the key of the table's topic. */
-  constructor(host: Pick<EventsHost, "clock" | "diskAt" | "report">, topic: string, limits: TableLimits) {
+  constructor(host: Pick<EventsHost, "clock" | "diskAt" | "random" | "report">, topic: string, limits: TableLimits) {
     const realm = realmOf(topic);
     this.#host = host;
     this.#topic = topic;
     this.#limits = limits;
     this.#memory = limits.share?.count("stored");
     this.#latest = new LatestValues({
-      isDeletion: ({ text }) => text === undefined,
+      values: new PackedValues(host.random.next() * 2 ** 32),
+      isDeletion: ({ isDeletion }) => isDeletion,
       bytesOf: (_, { bytes }) => bytes,
       maxTombstones: limits.maxKeys,
-      onCount: (count, { key, text = "" }) => {
+      onCount: (count, change) => {
         this.#list = undefined;
-        if (this.#memory !== undefined) this.#memoryBytes += count * memoryOf(key, text);
+        if (this.#memory !== undefined) this.#memoryBytes += count * memoryOf(change.key, change.text ?? "");
       },
     });
     this.file = new TableFile({
@@ -68,19 +66,19 @@ export class TableView {
       clock: host.clock,
       step: () => limits.share?.step(),
       bytes: () => this.#latest.bytes + LINE_BYTES * this.size,
-      changes: () => this.#latest.winners(),
+      changes: () => new ChangeList(this.#latest.winners()),
     });
   }
 
   /** Throws if the table has failed. */
-  get values(): ReadonlyMap<string, Change> {
+  get values(): ReadonlyValueMap<Change> {
     this.check();
     return this.#latest.values;
   }
 
   /** Returns the values as they are now. Callers share one list until the next change. Throws if the table has failed. */
-  list(): readonly Change[] {
-    this.#list ??= [...this.values.values()];
+  list(): ChangeList {
+    this.#list ??= new ChangeList(this.values.values());
     return this.#list;
   }
 
@@ -105,9 +103,7 @@ export class TableView {
 
   /** Takes a change that the file already has. Returns whether it wins. `bytes` is the size of its value. */
   restore(change: Change, bytes: number): boolean {
-    // With a spread, V8 gives each entry a hidden class of its own, which takes more memory than the entry.
-    const { key, changedAtMs, id, text } = change;
-    if (this.hasFailed || this.#latest.apply(key, { key, changedAtMs, id, text, bytes }) !== "applied") return false;
+    if (this.hasFailed || this.#latest.apply(change.key, heldChange(change, bytes)) !== "applied") return false;
     const { maxKeys, maxBytes } = this.#limits;
     if (this.#latest.values.size > maxKeys) this.#exceeds(`${maxKeys} keys`);
     if (this.#latest.bytes > maxBytes) this.#exceeds(`${maxBytes} bytes`);
@@ -118,7 +114,7 @@ export class TableView {
   /** Takes a new change. If it wins, it goes to the file and to the listeners. */
   apply(change: Change, bytes: number): void {
     if (!this.restore(change, bytes)) return;
-    this.file.addChange(change);
+    this.file.addChange(this.#latest.lastOf(change.key)!);
     for (const listener of [...this.#listeners]) {
       const onError = (error: unknown) => this.#host.report({ kind: "listener-threw", error });
       try {
@@ -150,7 +146,8 @@ export class TableView {
   /** From now on, every use of the table throws this error. */
   fail(error: MeshError): void {
     this.#error ??= error;
-    this.#latest.dropIf(() => true);
+    this.#latest.clear();
+    this.#list = undefined;
     this.#memory?.release();
     this.file.discard();
   }

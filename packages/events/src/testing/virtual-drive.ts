@@ -100,7 +100,10 @@ export class VirtualDrive {
         return [...(await disk().list()), ...directory.texts.keys(), ...directory.children];
       },
       create: async (name, content) => counted(await disk().create(name, content), life),
-      open: async (name) => counted(await disk().open(name), life),
+      open: async (name) => {
+        const text = found()?.texts.get(name);
+        return counted(await (text === undefined ? disk().open(name) : later(() => textFileOf(text))), life);
+      },
       remove: async (name) => (life.isAlive && found()?.texts.delete(name) ? undefined : disk().remove(name)),
       space: async () => space(),
       readText: (name) => later(() => readText(name)),
@@ -111,6 +114,19 @@ export class VirtualDrive {
       appendTextSync: appendText,
     };
   }
+}
+
+/** A text file can be opened only for reading. */
+function textFileOf(text: string): DiskFile {
+  const bytes = Buffer.from(text);
+  return {
+    size: async () => bytes.length,
+    modifiedMs: async () => 0,
+    read: async (from, length) => bytes.subarray(from, from + length),
+    write: async () => fail("EBADF"),
+    truncate: async () => fail("EBADF"),
+    close: async () => {},
+  };
 }
 
 /** Counts the file among the open files of its process, until it is closed. */

@@ -11,6 +11,12 @@ export interface ReadQuery extends Pacing {
   /** The read returns only events whose keys match this filter. */
   readonly key?: string | undefined;
   readonly includeExpired?: boolean | undefined;
+  /**
+   * With this field, each batch holds only its last event, whose `withEarlier` yields all events of the batch. The
+   * objects of a long read then die young, and the heap stays small. It works only without `key`, `last` and `sinceMs`,
+   * and includes expired events.
+   */
+  readonly isLazy?: boolean | undefined;
   /** A live read waits for further events. It ends without an error when its signal aborts or the node closes. */
   readonly live?: boolean | undefined;
   /** With "disk", the read asks no other node. */

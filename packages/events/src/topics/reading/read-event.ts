@@ -18,6 +18,7 @@ import type { Reading } from "@meshwork/replicator";
 import type { TopicEvent } from "../../api/types.js";
 import type { EventsHost, HostClock } from "../../host.js";
 import { readersOf } from "../../values/user-values.js";
+import type { ReadQuery } from "./query.js";
 
 /** A run consists of consecutive events of one batch that the reader lacked. */
 interface Run {
@@ -30,6 +31,12 @@ interface Run {
   readonly last: number;
 }
 
+export interface EventReading extends Reading, Pick<ReadQuery, "isLazy"> {}
+
+/** A lazy read decodes a batch in steps of at least this many events. Each step walks the batch from its beginning. */
+const MIN_LAZY_EVENTS = 32;
+const MAX_LAZY_STEPS = 32;
+
 const NO_HEADERS = Object.freeze({});
 const EMPTY = new Uint8Array(0);
 
@@ -40,7 +47,12 @@ const EMPTY = new Uint8Array(0);
 export function newEvents(
   topic: string,
   batches: readonly Batch[],
-  { position, key, includeExpired = false }: Pick<Reading, "position" | "key" | "includeExpired">,
+  {
+    position,
+    key,
+    includeExpired = false,
+    isLazy,
+  }: Pick<EventReading, "position" | "key" | "includeExpired" | "isLazy">,
   { members, clock }: Pick<EventsHost, "members" | "clock">,
 ): ReadEvent[] {
   const isKeyWanted = key === undefined ? undefined : keyMatcher(key);
@@ -52,16 +64,19 @@ export function newEvents(
     if (!position.incarnations.knows(writer, incarnation)) position.incarnations.learn(writer, incarnation, origin);
     const missing = position.missing(writer, incarnation, batch.first, batch.last);
     if (missing.length === 0) continue;
-    const bodies = eventsOf(batch);
+    const bodies = isLazy ? [] : eventsOf(batch);
     const from = { id, name: members.byId(id)?.name };
     for (const [first, last] of missing) {
       const lacking = position.add(writer, incarnation, first, last);
       const run = { topic, from, batch, positions, index: runs.length, first, last };
       runs.push(run);
+      if (isLazy) continue;
       // With a filter, a gap does not mean a loss: the keeper skips events with other keys, and says so later.
       addEvents(events, run, bodies, key === undefined ? lacking : 0, isKeyWanted, includeExpired ? undefined : clock);
     }
   }
+  const lastRun = isLazy ? runs.at(-1) : undefined;
+  if (lastRun !== undefined) events.push(...eventsBetween(lastRun, lastRun.last, lastRun.last));
   // A program may store its results only at an event without `more`. An event that can expire before its turn may
   // never be delivered, so the event before it gets no `more` either.
   for (let at = events.length - 1; at >= 0; at--) {
@@ -91,6 +106,15 @@ function addEvents(
       continue;
     events.push(new ReadEvent(run, n, labels === undefined ? bytes : (labels.body ?? EMPTY), labels, missed));
     missed = 0;
+  }
+}
+
+function* eventsBetween(run: Run, first: number, last: number): Generator<ReadEvent> {
+  const { batch } = run;
+  let n = first;
+  for (const bytes of eventsOf({ ...batch, first, last, skipped: (batch.skipped ?? 0) + first - batch.first })) {
+    const labels = isLabelled(bytes) ? decodeEvent(bytes) : undefined;
+    yield new ReadEvent(run, n++, labels === undefined ? bytes : (labels.body ?? EMPTY), labels, 0);
   }
 }
 
@@ -148,6 +172,15 @@ export class ReadEvent implements TopicEvent {
     return `${id}/${incarnation}/${this.n}`;
   }
 
+  /** Yields all events of the batch that this event stands for in a read with `isLazy`. Their `missed` is 0. */
+  *withEarlier(): Generator<ReadEvent> {
+    for (const run of this.#run.positions.runs) {
+      const step = Math.max(MIN_LAZY_EVENTS, Math.ceil((run.last - run.first) / MAX_LAZY_STEPS));
+      for (let first = run.first; first <= run.last; first += step)
+        yield* eventsBetween(run, first, Math.min(run.last, first + step - 1));
+    }
+  }
+
   /** Adds only this event to a position. */
   addTo(position: Position): void {
     const { writer, incarnation, origin } = this.#run.batch;
@@ -199,7 +232,7 @@ async function notNamed(): Promise<never> {
 /** Computes the position after any event of some runs. */
 class Positions {
   readonly #before: Position;
-  readonly #runs: readonly Run[];
+  readonly runs: readonly Run[];
   /** Caches the position after event `#n` of run `#run`, because most programs ask in order. */
   #current: Position | undefined;
   #run = 0;
@@ -207,7 +240,7 @@ class Positions {
 
   constructor(before: Position, runs: readonly Run[]) {
     this.#before = before;
-    this.#runs = runs;
+    this.runs = runs;
   }
 
   after(run: number, n: number): Position {
@@ -216,13 +249,13 @@ class Positions {
       this.#run = 0;
       this.#n = 0;
     }
-    for (; this.#run < run; this.#run++, this.#n = 0) this.#addUpTo(this.#current, this.#runs[this.#run]!.last);
+    for (; this.#run < run; this.#run++, this.#n = 0) this.#addUpTo(this.#current, this.runs[this.#run]!.last);
     this.#addUpTo(this.#current, n);
     return this.#current;
   }
 
   #addUpTo(position: Position, last: number): void {
-    const { batch, first } = this.#runs[this.#run]!;
+    const { batch, first } = this.runs[this.#run]!;
     const next = Math.max(first, this.#n + 1);
     if (next <= last) position.add(batch.writer, batch.incarnation, next, last);
     this.#n = last;

@@ -19,7 +19,7 @@ import { TopicDeleted } from "../storage/removals.js";
 import type { Replicas } from "../storage/replicas.js";
 import { BatchIterator } from "./batch-iterator.js";
 import type { ReadQuery } from "./query.js";
-import { isExpired, type ReadEvent } from "./read-event.js";
+import { type EventReading, isExpired, type ReadEvent } from "./read-event.js";
 
 const DEFAULT_TIMEOUT_MS = 30_000;
 const MAX_REMEMBERED = 100;
@@ -158,11 +158,12 @@ export class Readings {
       if (from !== "disk")
         running.key = await this.#options.linked.keyToRead(named, signal, live ? Number.POSITIVE_INFINITY : timeoutMs);
       if (running.key !== named) seenBefore &&= await this.#seenNow(running.key);
-      const reading: Reading = {
+      const reading: EventReading = {
         ...{ position, seenBefore, askedAtMs, live, timeoutMs, signal, untaken },
         beginning: last === undefined && sinceMs === undefined ? undefined : { last, sinceMs },
         key: query.key,
         includeExpired: query.includeExpired,
+        isLazy: query.isLazy,
         offset: query.offset,
         share: query.share,
         pool: query.pool,

@@ -1,0 +1,180 @@
+/**
+ * Lays out the changes of a table as bytes in slabs, outside the JavaScript heap. As strings and objects, a value of 200
+ * bytes takes 450, and the garbage collector keeps about as much again in reserve.
+ *
+ * The bytes of a change never change. So a list of changes stays valid while its table moves on.
+ */
+import type { Change } from "./table-file.js";
+
+export interface HeldChange extends Change {
+  /** The size of the value in its event. */
+  readonly bytes: number;
+  readonly isDeletion: boolean;
+}
+
+/** A longer value stays a string. It would leave large parts of slabs empty, and its overhead does not matter. */
+const MAX_PACKED_CHARS = 4_096;
+
+/** The offsets of the fields of a change. The value follows the key. */
+const AT = { kind: 0, changedAtMs: 1, n: 9, bytes: 15, source: 17, keyBytes: 19, textBytes: 21, key: 23 } as const;
+const N_BYTES = AT.bytes - AT.n;
+const MAX_FIELD = 0xffff;
+/** The id of an event consists of its source, which names the writer and its incarnation, and of its number. */
+const EVENT_ID = /^[0-9a-f]{64}\/[0-9a-f]{12}\/[1-9]\d{0,13}$/;
+/** The offsets of the fields of a source. */
+const SOURCE_AT = { kind: 0, node: 1, incarnation: 33 } as const;
+const SOURCE_BYTES = 39;
+/** The first byte tells whether a source or a change begins there. */
+const KIND = { source: 1, change: 2 } as const;
+/** UTF-8 cannot hold half of a surrogate pair. */
+const HALF_PAIR = /\p{Surrogate}/u;
+
+export const heldChange = ({ key, changedAtMs, id, text }: Change, bytes: number): HeldChange => ({
+  key,
+  changedAtMs,
+  id,
+  text,
+  bytes,
+  isDeletion: text === undefined,
+});
+
+/** Returns the most bytes that the change takes in a slab, or undefined if it has to stay an object. */
+export function packedSizeOf({ key, id, text, bytes }: HeldChange): number | undefined {
+  if (text === undefined || key.length + text.length > MAX_PACKED_CHARS || bytes > MAX_FIELD) return undefined;
+  if (!EVENT_ID.test(id) || HALF_PAIR.test(key)) return undefined;
+  return SOURCE_BYTES + AT.key + Buffer.byteLength(key) + Buffer.byteLength(text);
+}
+
+/** A slab is filled once. Consecutive changes of one source share the bytes of that source. */
+export class Slab {
+  readonly bytes: Buffer;
+  filledBytes = 0;
+  #source = "";
+  #sourceAt = 0;
+
+  /** A slab has at most 64 KiB, so that two bytes can hold an offset. */
+  constructor(size: number) {
+    this.bytes = Buffer.allocUnsafeSlow(size);
+  }
+
+  /** Returns the offset of the change. The caller has checked with `packedSizeOf` that it fits. */
+  add({ key, changedAtMs, id, text = "", bytes: valueBytes }: HeldChange): number {
+    const { bytes } = this;
+    const slash = id.lastIndexOf("/");
+    const source = id.slice(0, slash);
+    if (source !== this.#source) {
+      this.#source = source;
+      this.#sourceAt = this.filledBytes;
+      bytes[this.#sourceAt + SOURCE_AT.kind] = KIND.source;
+      bytes.write(source.replace("/", ""), this.#sourceAt + SOURCE_AT.node, "hex");
+      this.filledBytes += SOURCE_BYTES;
+    }
+    const at = this.filledBytes;
+    const keyBytes = bytes.write(key, at + AT.key);
+    const textBytes = bytes.write(text, at + AT.key + keyBytes);
+    bytes[at + AT.kind] = KIND.change;
+    bytes.writeDoubleLE(changedAtMs, at + AT.changedAtMs);
+    bytes.writeUIntLE(Number(id.slice(slash + 1)), at + AT.n, N_BYTES);
+    bytes.writeUInt16LE(valueBytes, at + AT.bytes);
+    bytes.writeUInt16LE(this.#sourceAt, at + AT.source);
+    bytes.writeUInt16LE(keyBytes, at + AT.keyBytes);
+    bytes.writeUInt16LE(textBytes, at + AT.textBytes);
+    this.filledBytes += AT.key + keyBytes + textBytes;
+    return at;
+  }
+
+  /** Yields all changes that were added. */
+  *changes(): Generator<PackedChange> {
+    for (let from = 0; from < this.filledBytes; ) {
+      const change = new PackedChange(this, this.bytes[from] === KIND.source ? from + SOURCE_BYTES : from);
+      yield change;
+      from += change.size;
+    }
+  }
+}
+
+/** Reads the fields of a change from its slab. */
+export class PackedChange implements HeldChange {
+  readonly slab: Slab;
+  readonly at: number;
+
+  constructor(slab: Slab, at: number) {
+    this.slab = slab;
+    this.at = at;
+  }
+
+  get key(): string {
+    const from = this.at + AT.key;
+    return this.slab.bytes.toString("utf8", from, from + this.#field(AT.keyBytes));
+  }
+
+  get changedAtMs(): number {
+    return this.slab.bytes.readDoubleLE(this.at + AT.changedAtMs);
+  }
+
+  get id(): string {
+    const { bytes } = this.slab;
+    const from = this.#field(AT.source);
+    const node = bytes.toString("hex", from + SOURCE_AT.node, from + SOURCE_AT.incarnation);
+    const incarnation = bytes.toString("hex", from + SOURCE_AT.incarnation, from + SOURCE_BYTES);
+    return `${node}/${incarnation}/${bytes.readUIntLE(this.at + AT.n, N_BYTES)}`;
+  }
+
+  get text(): string {
+    const from = this.at + AT.key + this.#field(AT.keyBytes);
+    return this.slab.bytes.toString("utf8", from, from + this.#field(AT.textBytes));
+  }
+
+  get bytes(): number {
+    return this.#field(AT.bytes);
+  }
+
+  get isDeletion(): boolean {
+    return false;
+  }
+
+  /** The number of bytes that the change takes in its slab, with its source if it is the first change of that source. */
+  get size(): number {
+    const sourceBytes = this.#field(AT.source) === this.at - SOURCE_BYTES ? SOURCE_BYTES : 0;
+    return sourceBytes + AT.key + this.#field(AT.keyBytes) + this.#field(AT.textBytes);
+  }
+
+  #field(offset: number): number {
+    return this.slab.bytes.readUInt16LE(this.at + offset);
+  }
+}
+
+/** A list of changes that needs nothing on the heap for a packed change. Owner: whoever fills it. */
+export class ChangeList implements Iterable<Change> {
+  length = 0;
+  /** About how large the keys and values are. */
+  bytes = 0;
+  /** Holds the slabs of the packed changes, and each other change itself. Consecutive changes share their slab. */
+  readonly #holders: (Slab | Change)[] = [];
+  /** Holds two numbers for each change: the index of its holder, and its offset in a slab. */
+  #addresses = new Uint32Array(8);
+
+  constructor(changes: Iterable<Change> = []) {
+    for (const change of changes) this.push(change);
+  }
+
+  push(change: Change): void {
+    const [holder, at] = change instanceof PackedChange ? [change.slab, change.at] : [change, 0];
+    this.bytes += change instanceof PackedChange ? change.size : change.key.length + (change.text?.length ?? 0);
+    if (holder !== this.#holders.at(-1)) this.#holders.push(holder);
+    if (2 * this.length === this.#addresses.length) {
+      const full = this.#addresses;
+      this.#addresses = new Uint32Array(2 * full.length);
+      this.#addresses.set(full);
+    }
+    this.#addresses[2 * this.length] = this.#holders.length - 1;
+    this.#addresses[2 * this.length++ + 1] = at;
+  }
+
+  *[Symbol.iterator](): Generator<Change> {
+    for (let index = 0; index < this.length; index++) {
+      const holder = this.#holders[this.#addresses[2 * index]!]!;
+      yield holder instanceof Slab ? new PackedChange(holder, this.#addresses[2 * index + 1]!) : holder;
+    }
+  }
+}
