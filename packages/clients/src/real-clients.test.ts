@@ -226,3 +226,12 @@ test("positions of an earlier version carry over, and two readers of one name st
   await expect.poll(() => desk.texts("old", "&reader=mail")).toEqual(["c"]);
   expect(await (await upgraded("lima", a)).texts("old", "&reader=mail")).toEqual(["b", "c"]);
 });
+
+test("a named reader that asks for marks gets no positions, and confirms with the marks", async () => {
+  await desk.node.appendAll("marked", ["a", "b"]);
+  const events = await desk.events("marked", "&reader=billing&marks=1");
+  expect(events.map(({ mark, position }) => [typeof mark, position])).toEqual(Array(2).fill(["string", undefined]));
+  await desk.ask("PUT", "/topics/marked/readers/billing", JSON.stringify(events[1]));
+  expect(await desk.texts("marked", "&reader=billing")).toEqual([]);
+  expect((await desk.ask("GET", "/topics/marked?marks=1")).status).toBe(400);
+});

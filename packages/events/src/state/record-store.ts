@@ -37,6 +37,8 @@ export class RecordStore implements CursorStore {
   #latestMs = 0;
   /** The time of the last whole record that this store has written. */
   #wholeAtMs = 0;
+  /** The time of the newest whole record that `load` has found. */
+  #loadedWholeAtMs = 0;
   #begunMs = 0;
   #rewinds = 0;
   #found = new GroupRecords();
@@ -56,7 +58,10 @@ export class RecordStore implements CursorStore {
     const found = new GroupRecords(await topic?.gateOfRecords());
     this.#found = found;
     for await (const events of records.read({ ...query, key: withIncrements(key) })) {
-      for (const event of events) found.add(event);
+      for (const event of events) {
+        found.add(event);
+        if (event.key === key) this.#loadedWholeAtMs = Math.max(this.#loadedWholeAtMs, event.changedAtMs);
+      }
       this.recordsSeen(found.latestMs);
       this.#loaded = events.at(-1)!.reached;
     }
@@ -67,9 +72,12 @@ export class RecordStore implements CursorStore {
     return known;
   }
 
-  /** Call this after `load`. If the newest record is from the earlier store, this store adds increments to it. */
+  /** Call this after `load`. If the newest records are from the earlier store, this store goes on with their chain. */
   succeed(earlier: RecordStore): void {
-    if (earlier.#latestMs === this.#latestMs) this.#chain = earlier.#chain;
+    if (earlier.#latestMs === this.#latestMs && earlier.#wholeAtMs === this.#loadedWholeAtMs) {
+      this.#chain = earlier.#chain;
+      this.#wholeAtMs = earlier.#wholeAtMs;
+    }
     earlier.#chain = undefined;
   }
 
