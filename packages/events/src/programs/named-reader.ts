@@ -94,7 +94,8 @@ async function* batchesOf(
   } finally {
     forgetSignal();
     forgetNode();
-    // A confirmation may be waiting for a keeper, and the end of the loop must not wait for it.
+    await opened?.store.finish();
+    // A confirmation may still be waiting for a keeper, and the end of the loop must not wait for it.
     void opened?.cursor.idle().then(() => opened?.store.finish());
   }
 }
