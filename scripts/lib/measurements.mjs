@@ -162,6 +162,37 @@ const ROWS = {
     ],
     ["from `append` to a live reader at the keeper: p50, p99", "% and %2 ms", "arrivalMs.p50", "arrivalMs.p99"],
   ],
+  age: [
+    ...[
+      ["a keeper's memory after its start", "MB", "memoryMB"],
+      ["its start, until a read answers", "ms", "startMs"],
+      ["`last: 10`", "ms", "last10Ms"],
+      ["`since`, with 1,000 new events", "ms", "sinceMs"],
+      ["the newest event of an active key, from another node", "ms", "activeKeyMs"],
+      ["the newest event of a key that fell silent at the beginning", "ms", "silentKeyMs"],
+    ].map(([what, unit, cost], at) => [
+      at === 0 ? `${what}; the ratios at ten times the events, the restarts, the writers and the keys` : what,
+      `% ${unit}; %2, %3, %4 and %5`,
+      `keeper.usual.costs.${cost}`,
+      ...["events", "restarts", "writers", "keys"].map((factor) => `keeper.${factor}.ratios.${cost}`),
+    ]),
+    [
+      "what the keeper reads for the silent key among 20 million events: first call, later calls",
+      "% and %2 kB",
+      "keeper.events.costs.silentKeyFirstReadKB",
+      "keeper.events.costs.silentKeyReadKB",
+    ],
+    ...[
+      ["a box's memory after its start; the ratios at ten times the events and the restarts", "MB", "memoryMB"],
+      ["its start, until a read answers", "ms", "startMs"],
+      ["one `append` with a copy after a pause", "ms", "appendMs"],
+    ].map(([what, unit, cost]) => [
+      what,
+      `% ${unit}; %2 and %3`,
+      `box.usual.costs.${cost}`,
+      ...["events", "restarts"].map((factor) => `box.${factor}.ratios.${cost}`),
+    ]),
+  ],
   kafka: [
     [
       "`appendAll`: events of 200 B a second, stored by the writer, and also by a keeper",
@@ -282,6 +313,8 @@ export function measurementsPage({ node, machine, measured }, networks) {
     ),
     "",
     "Payload is what a node counts itself. It leaves out acknowledgements and the headers of QUIC, UDP and IP, so only `wire` tells what a metered connection would bill.",
+    "",
+    "In `age`, a keeper of the usual size has 2 million events of 200 bytes from 300 writers, with 100 restarts each and 300 keys. A box has 10,000 events and 100 restarts. One factor grows at a time, and the logs lie in the page cache.",
     "",
     ...comparisonLines(measured),
     "",

@@ -22,6 +22,8 @@ export interface EventsHost {
   readonly tracing: EventTracing;
   /** A program has begun a loop over events. The host calls back if the client for which the loop reads has left. */
   readonly onClientGone: (callback: () => void) => void;
+  /** A table has copied this many bytes out of the buffers of a long read, so the host may free those buffers. */
+  readonly onBytesCopied?: (bytes: number) => void;
   readonly report: (notice: Notice) => void;
 }
 

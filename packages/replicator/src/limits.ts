@@ -27,7 +27,7 @@ export function decodeLimits({ maxAgeMs, maxBytes, compacts = false }: TopicSeen
  * Whether a keeper with the limits `own` deletes everything that a keeper with the limits `theirs` deletes. Each of
  * their limits may be the one that has deleted an event, so each needs an own limit that is at least as tight.
  */
-export function deletesAsMuch(own: TopicLimits | undefined, theirs: TopicLimits | undefined): boolean {
+function deletesAsMuch(own: TopicLimits | undefined, theirs: TopicLimits | undefined): boolean {
   if (own === undefined || theirs === undefined || own.compacts !== theirs.compacts) return false;
   const isAsTight = (limit: "maxAgeMs" | "maxBytes") =>
     (own[limit] ?? Number.POSITIVE_INFINITY) <= (theirs[limit] ?? Number.POSITIVE_INFINITY);

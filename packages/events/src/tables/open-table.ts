@@ -19,7 +19,6 @@ import type { Topics } from "../topics/topics.js";
 import { checkedCopies, checkedLabels, checkedTimeout, checkKey, reportUnknown } from "../values/arguments.js";
 import { CatchUp } from "./catch-up.js";
 import { jsonTextOf } from "./json-text.js";
-import { ReadGarbage } from "./read-garbage.js";
 import { type TableLimits, TableView } from "./table-view.js";
 
 type Opening = Pick<TableOptions, "from" | "timeoutMs">;
@@ -34,7 +33,6 @@ export class OpenTable {
   readonly #share: Share | undefined;
   readonly #stop = new AbortController();
   readonly #catchUp: CatchUp;
-  readonly #garbage = new ReadGarbage();
   /** The view has all changes up to this position. */
   #position = new Position();
   /** Whether the view has once caught up with the mesh. */
@@ -150,7 +148,7 @@ export class OpenTable {
       if (key === undefined || isReservedKey(key)) continue;
       const text = labels?.body === undefined ? undefined : jsonTextOf(body);
       this.view.apply({ key, changedAtMs, id: event.id, text }, body.length);
-      if (isHistory) this.#garbage.add(body.length);
+      if (isHistory) this.#host.onBytesCopied?.(body.length);
     }
     if (this.view.error !== undefined) this.#stop.abort(this.view.error);
     this.#stop.signal.throwIfAborted();

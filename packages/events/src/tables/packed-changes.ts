@@ -4,7 +4,7 @@
  *
  * The bytes of a change never change. So a list of changes stays valid while its table moves on.
  */
-import type { Change } from "./table-file.js";
+import type { Change } from "./change.js";
 
 export interface HeldChange extends Change {
   /** The size of the value in its event. */

@@ -1,8 +1,8 @@
 import { Random } from "@meshwork/protocol/testing";
 import { expect, test } from "vitest";
+import type { Change } from "./change.js";
 import { ChangeList, type HeldChange, heldChange } from "./packed-changes.js";
 import { PackedValues } from "./packed-values.js";
-import type { Change } from "./table-file.js";
 
 const idOf = (writer: number, n: number) => `${String(writer).repeat(64)}/0123456789ab/${n}`;
 const fieldsOf = (change?: Change) => change && [change.key, change.changedAtMs, change.id, change.text];

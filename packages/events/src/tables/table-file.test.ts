@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { VirtualMesh, type VirtualNode } from "../testing/index.js";
-import type { Change } from "./table-file.js";
+import type { Change } from "./change.js";
 import { TableView } from "./table-view.js";
 
 const FILE = "prices.table";

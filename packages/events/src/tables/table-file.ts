@@ -6,10 +6,12 @@
  * Owner: a TableView, which ends it with `close`. Bounds: the changes of `FLUSH_MS` in memory, and on the disk 1.5
  * times the table plus 1 MiB.
  */
+
 import type { Folder } from "@meshwork/log";
 import type { HostClock } from "../host.js";
 import { checkedJson, checkedLine, jsonOfLine } from "../state/checked-line.js";
 import { checkFloor } from "../topics/storage/disk-space.js";
+import type { Change } from "./change.js";
 import { linesOf } from "./file-lines.js";
 import { ChangeList } from "./packed-changes.js";
 
@@ -19,15 +21,6 @@ const POSITION_MS = 5_000;
 const SPARE_BYTES = 1024 * 1024;
 /** A longer part would outlive collections of young objects, and stay in memory as garbage. */
 const PART_CHARS = 16 * 1024;
-
-export interface Change {
-  readonly key: string;
-  readonly changedAtMs: number;
-  /** The id of the event. */
-  readonly id: string;
-  /** The value as JSON. Undefined deletes the key. */
-  readonly text: string | undefined;
-}
 
 /** Earlier versions have written the parsed value, and also its text if JSON would change it. */
 type EarlierChange = Omit<Change, "text"> & { readonly value?: unknown; readonly text?: string };

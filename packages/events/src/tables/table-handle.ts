@@ -2,9 +2,9 @@
 import { MeshError, type Share } from "@meshwork/protocol";
 import type { TableSetOptions, TopicTable } from "../api/types.js";
 import { describe, toBody } from "../values/user-values.js";
+import type { Change } from "./change.js";
 import { parsed } from "./json-text.js";
 import type { OpenTable } from "./open-table.js";
-import type { Change } from "./table-file.js";
 import type { TableView } from "./table-view.js";
 
 /** A command has its own copy of this module, so the symbol is a shared one. */

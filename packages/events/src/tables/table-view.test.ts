@@ -2,7 +2,7 @@
 import { Random } from "@meshwork/protocol/testing";
 import { expect, test } from "vitest";
 import { VirtualMesh } from "../testing/index.js";
-import type { Change } from "./table-file.js";
+import type { Change } from "./change.js";
 import { TableView } from "./table-view.js";
 
 const HOUR_MS = 3_600_000;

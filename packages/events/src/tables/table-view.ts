@@ -9,10 +9,11 @@ import { type Hold, isThenable, MeshError, type Share } from "@meshwork/protocol
 import type { EventsHost } from "../host.js";
 import { LatestValues, type ReadonlyValueMap } from "../state/latest-values.js";
 import { realmOf } from "../topics/keys.js";
+import type { Change } from "./change.js";
 import { memoryOfText } from "./json-text.js";
 import { ChangeList, type HeldChange, heldChange } from "./packed-changes.js";
 import { PackedValues } from "./packed-values.js";
-import { type Change, TableFile } from "./table-file.js";
+import { TableFile } from "./table-file.js";
 
 export interface TableLimits {
   readonly maxKeys: number;

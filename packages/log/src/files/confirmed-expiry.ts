@@ -6,9 +6,10 @@
  * 2. The events are too old by this node's clock, and the keeper has deleted them. Without this condition, a writer
  *    that has fallen silent would keep its last events for ever.
  */
-import type { Indexes } from "../indexes/indexes.js";
+
 import { Incarnations } from "../positions/incarnations.js";
 import type { Position } from "../positions/position.js";
+import type { Indexes } from "./indexes.js";
 import type { Snapshot } from "./losses.js";
 import { isKept, timesOf } from "./recovery.js";
 

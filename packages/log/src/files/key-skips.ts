@@ -1,7 +1,7 @@
 /** Tells a reader of some keys which parts of a file it need not read. Owner: one read of one file. */
 import { type Blocks, mayHaveKey } from "../indexes/file-index.js";
-import type { Indexes } from "../indexes/indexes.js";
 import { type Span, spanDecoder } from "../indexes/spans.js";
+import type { Indexes } from "./indexes.js";
 import type { LogFile } from "./log-file.js";
 
 /** The bytes up to `end` have to be read, unless `spans` lists their events. None of these events has a wanted key. */

@@ -1,11 +1,11 @@
 /** Reads a log from a position, in the order in which its events arrived. */
 
 import { type Batch, decodeBatch, decodeUnchecked, isDamaged } from "../batches/batch.js";
-import type { Indexes } from "../indexes/indexes.js";
 import { hashOfFilter } from "../indexes/key-hashes.js";
 import type { Span } from "../indexes/spans.js";
 import type { Position } from "../positions/position.js";
 import { sequenceOf } from "./file-names.js";
+import type { Indexes } from "./indexes.js";
 import { type FilePart, KeySkips } from "./key-skips.js";
 import { type Damage, type LogDisk, type LogFile, OpenLogFile, type ReadBatches } from "./log-file.js";
 import { type Pacing, ReadPace } from "./read-pace.js";

@@ -18,10 +18,10 @@ import {
   MAX_BATCH_BYTES,
 } from "../batches/batch.js";
 import { type Disk, type DiskFile, withFile } from "../disk/disk.js";
-import { type Indexes, indexHeadOf } from "../indexes/indexes.js";
 import { type Span, SpanList, spanDecoder } from "../indexes/spans.js";
 import { Position } from "../positions/position.js";
 import { logNames, nextName, sequenceOf } from "./file-names.js";
+import { type Indexes, indexHeadOf } from "./indexes.js";
 import { type Damage, type LogDisk, type LogFile, OpenLogFile, readFileHead, withLogFile } from "./log-file.js";
 import type { IndexedLog } from "./seek.js";
 

@@ -1,8 +1,9 @@
 /** Finds the place in a log at which a reader has to begin. */
-import type { Indexes } from "../indexes/indexes.js";
+
 import { removeSpans, spanDecoder } from "../indexes/spans.js";
 import type { Position } from "../positions/position.js";
 import { decodePosition } from "../positions/position-text.js";
+import type { Indexes } from "./indexes.js";
 import { type LogDisk, type LogFile, withLogFile } from "./log-file.js";
 import type { Pacing } from "./read-pace.js";
 

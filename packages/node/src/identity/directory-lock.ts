@@ -13,7 +13,7 @@ import { join } from "node:path";
 import { isNoSpace } from "@meshwork/log";
 import { MeshError } from "@meshwork/protocol";
 import { isRunning, ownMark, type ProcessMark, parseMark } from "@meshwork/telemetry/process";
-import { SOCKETS_FILE } from "../network/last-sockets.js";
+import { SOCKETS_FILE } from "./last-sockets.js";
 import { overwrite } from "./write-private-file.js";
 
 const SPARE_FILE = "lock.spare";

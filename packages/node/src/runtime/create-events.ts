@@ -1,4 +1,5 @@
 /** Builds the host on which a node's events run, and routes the calls of other nodes to them. */
+
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { Events, type EventsHost } from "@meshwork/events";
@@ -11,6 +12,7 @@ import { channelOf } from "../events/channels.js";
 import { HOST_CLOCK } from "../events/clock.js";
 import { onBrowserGone, watchHttpRequests } from "../events/http-clients.js";
 import { showNotice } from "../events/notices.js";
+import { ReadGarbage } from "../limits/read-garbage.js";
 import type { OwnLabels } from "../mesh/own-labels.js";
 import type { Handlers } from "../messages/handlers.js";
 import type { ByteStreams } from "../streams/byte-streams.js";
@@ -62,6 +64,7 @@ function hostOf(parts: NodeParts, links: EventsLinks): EventsHost {
     access: accessOf(parts, links),
     tracing: tracingOf(parts),
     onClientGone: onBrowserGone,
+    onBytesCopied: new ReadGarbage().add,
     report: (notice) => showNotice(reporter, notice),
   };
 }

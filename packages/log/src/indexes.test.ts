@@ -2,15 +2,15 @@
 import { encodeEvent, keyMatcher } from "@meshwork/protocol";
 import { Random } from "@meshwork/protocol/testing";
 import { expect, test } from "vitest";
-import { type Batch, encodeBatch, NO_HASH, writerOf } from "../batches/batch.js";
-import type { Beginning } from "../files/left-out.js";
-import type { Log, LogOptions } from "../log.js";
-import { Incarnations } from "../positions/incarnations.js";
-import type { Position } from "../positions/position.js";
-import { positionFromText, positionToText } from "../positions/position-text.js";
-import { SimulatedDisk } from "../testing/simulated-disk.js";
-import { openLog, testId, testSign } from "../testing/test-log.js";
-import { IndexCache } from "./index-cache.js";
+import { type Batch, encodeBatch, NO_HASH, writerOf } from "./batches/batch.js";
+import type { Beginning } from "./files/left-out.js";
+import { IndexCache } from "./indexes/index-cache.js";
+import type { Log, LogOptions } from "./log.js";
+import { Incarnations } from "./positions/incarnations.js";
+import type { Position } from "./positions/position.js";
+import { positionFromText, positionToText } from "./positions/position-text.js";
+import { SimulatedDisk } from "./testing/simulated-disk.js";
+import { openLog, testId, testSign } from "./testing/test-log.js";
 
 interface Event {
   readonly name: string;

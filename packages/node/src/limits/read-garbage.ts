@@ -6,7 +6,7 @@
  * does not return that memory to the system afterwards, because the table's slabs lie in between. For 100,000 values of
  * 200 bytes, that adds 18 MB to the process.
  *
- * Owner: an OpenTable, which counts only the reads with which it catches up.
+ * Owner: a node. Its tables count only the reads with which they catch up.
  */
 import { getHeapStatistics } from "node:v8";
 
@@ -20,8 +20,8 @@ const MAX_HEAP_BYTES = 64 * MIB;
 export class ReadGarbage {
   #bytes = 0;
 
-  /** Counts bytes that the table has copied out of the read's buffers. */
-  add(bytes: number): void {
+  /** Counts bytes that a table has copied out of the read's buffers. */
+  readonly add = (bytes: number): void => {
     this.#bytes += bytes;
     if (this.#bytes < COLLECT_AFTER_BYTES) return;
     this.#bytes = 0;
@@ -32,5 +32,5 @@ export class ReadGarbage {
     } catch {
       // The process has a limit on its address space. V8 then collects at its own pace.
     }
-  }
+  };
 }

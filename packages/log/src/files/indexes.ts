@@ -12,14 +12,14 @@
 import { MeshError } from "@meshwork/protocol";
 import type { Batch } from "../batches/batch.js";
 import type { Disk } from "../disk/disk.js";
-import { type Damage, type LogDisk, type LogFile, withLogFile } from "../files/log-file.js";
+import type { Blocks, FileIndex } from "../indexes/file-index.js";
+import { IndexBuilder, type IndexHead } from "../indexes/index-builder.js";
+import type { IndexCache } from "../indexes/index-cache.js";
+import { decodeHeader, encodeIndex, HEADER_BYTES, type Header, indexNameOf } from "../indexes/index-format.js";
+import { fingerprintOf, readHeader, StoredIndex } from "../indexes/stored-index.js";
 import type { Position } from "../positions/position.js";
 import { encodePosition } from "../positions/position-text.js";
-import type { Blocks, FileIndex } from "./file-index.js";
-import { IndexBuilder, type IndexHead } from "./index-builder.js";
-import type { IndexCache } from "./index-cache.js";
-import { decodeHeader, encodeIndex, HEADER_BYTES, type Header, indexNameOf } from "./index-format.js";
-import { fingerprintOf, readHeader, StoredIndex } from "./stored-index.js";
+import { type Damage, type LogDisk, type LogFile, withLogFile } from "./log-file.js";
 
 /** A start reads at least this many blocks, because the end of a file is where a crash leaves damage. */
 const CHECKED_BLOCKS = 16;
