@@ -11,7 +11,8 @@ export interface KeeperAnswer extends KeeperHas {
 
 /** Returns the fields of a `TopicSeen` that tell these limits. */
 export function encodeLimits(limits: TopicLimits | undefined): Partial<TopicSeen> {
-  const { maxAgeMs, maxBytes, compacts } = limits ?? {};
+  const { maxAgeMs, compacts, deletesWhenFull } = limits ?? {};
+  const maxBytes = deletesWhenFull ? 1 : limits?.maxBytes;
   return {
     ...(maxAgeMs !== undefined && { maxAgeMs }),
     ...(maxBytes !== undefined && { maxBytes }),

@@ -243,6 +243,8 @@ export interface WriterPass {
 
 /** The limits by which a keeper deletes events. */
 export interface TopicLimits {
+  /** A full disk can make this keeper delete at any size. It tells other keepers a `maxBytes` of 1 instead. */
+  readonly deletesWhenFull?: boolean;
   /** If the keeper compacts, this is how long it keeps the old values of keys. */
   readonly maxAgeMs?: number | undefined;
   readonly maxBytes?: number | undefined;

@@ -7,6 +7,7 @@
 
 import { BATCH_MARKER, batchLength, decodeBatch, eventsOf, isSigned } from "@meshwork/log";
 import { type SimulatedDisk, testVerify } from "@meshwork/log/testing";
+import { valueIn } from "./event-value.js";
 import type { TopicMachine } from "./topic-machine.js";
 import type { TopicWorld } from "./topic-world.js";
 import { nameOf } from "./trace.js";
@@ -127,8 +128,6 @@ export class EventLedger {
     this.#deletions.delete(deletion);
   }
 }
-
-export const valueIn = (event: Uint8Array): string => Buffer.from(event).toString("latin1").split(" ", 1)[0]!;
 
 /**
  * Which events can be read from a disk, whatever its log thinks. Each event begins with a value of its own.

@@ -1,7 +1,8 @@
 /** A reader of a topic, as a node gives it to a program, with only what the simulation needs of each event. */
+
 import { type Batch, eventsOf, Position } from "@meshwork/log";
 import { TopicReader } from "@meshwork/replicator";
-import { valueIn } from "./event-ledger.js";
+import { valueIn } from "./event-value.js";
 import type { Running } from "./topic-machine.js";
 
 export interface ReadEvent {

@@ -1,8 +1,9 @@
 /** What must hold without faults: events are confirmed, read and passed on quickly, also after keepers have refused some or lost their disks. */
+
 import { eventsOf, isSigned, Position } from "@meshwork/log";
 import { testVerify } from "@meshwork/log/testing";
-import { valueIn } from "./event-ledger.js";
 import { readWhole } from "./event-reader.js";
+import { valueIn } from "./event-value.js";
 import { copyOf } from "./faults.js";
 import type { Simulation } from "./simulation.js";
 import type { TopicMachine } from "./topic-machine.js";

@@ -2,7 +2,7 @@
  * What the manual promises when keepers are added to a healthy mesh or replaced (docs/topic-logs.md, "Between nodes").
  * Each schedule runs one of these stories in a mesh of its own, so that it knows exactly who has which event.
  */
-import { valueIn } from "./event-ledger.js";
+import { valueIn } from "./event-value.js";
 import type { Simulation } from "./simulation.js";
 import type { TopicMachine } from "./topic-machine.js";
 import { nameOf } from "./trace.js";

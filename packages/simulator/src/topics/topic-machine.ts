@@ -25,7 +25,7 @@ import {
   Replicator,
   TopicServer,
 } from "@meshwork/replicator";
-import { valueIn } from "./event-ledger.js";
+import { valueIn } from "./event-value.js";
 
 const START_MS = 1_700_000_000_000;
 const KEEPER_FILE_BYTES = 3_000;

@@ -29,7 +29,8 @@ export class Appends {
   add(key: string, events: Uint8Array | PackedEvents, how: Appending, done: Appended): void {
     // An append that arrives while earlier ones wait has to wait, too.
     const replica = this.#waiting.has(key) ? undefined : this.#replicas.ready(key);
-    const waitsForRoom = replica?.space.isTight && this.#reserve.makeRoom(replica.space) !== undefined;
+    const isMakingRoom = replica?.space.isTight && this.#reserve.makeRoom(replica.space) !== undefined;
+    const waitsForRoom = isMakingRoom && replica.space.isNearFloor;
     if (replica !== undefined && !waitsForRoom) return void replica.replicator.add(events, how, done);
     this.#count(key, 1);
     this.#open(key).then(
@@ -55,7 +56,7 @@ export class Appends {
     if (checking !== undefined) await checking;
     const replica = await this.#replicas.open(key);
     // An append that needs no room must not overtake the appends that still wait for it.
-    if (replica.space.isTight) this.#room = this.#reserve.makeRoom(replica.space) ?? this.#room;
+    if (replica.space.isNearFloor) this.#room = this.#reserve.makeRoom(replica.space) ?? this.#room;
     await this.#room;
     return replica;
   }

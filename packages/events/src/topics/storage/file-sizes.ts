@@ -4,7 +4,7 @@ import type { KeepLimits } from "../../api/types.js";
 
 const MAX_OWN_BYTES = 1024 ** 3;
 const MAX_OWN_SHARE = 0.25;
-export const MAX_FILE_BYTES = 64 * 1024 ** 2;
+const MAX_FILE_BYTES = 64 * 1024 ** 2;
 /** A file begins with a position, which can have 400 kB. */
 const MIN_FILE_BYTES = 1024 ** 2;
 /** A compaction leaves the newest file as it is, so this many bytes of old values can stay. */

@@ -175,7 +175,7 @@ export class Replica {
 
   /** The log may fill this many bytes although its disk is short, because it has freed them itself. */
   get #freedBytes(): number {
-    return this.#retention?.isAtLimit ? Number.POSITIVE_INFINITY : this.#peakBytes - this.log.bytes;
+    return Math.max(this.#retention?.bytesAtLimit ?? 0, this.#peakBytes - this.log.bytes);
   }
 
   /** Deletes what may be deleted, if the topic's disk is short of space. Resolves with true if the log has shrunk. */

@@ -7,7 +7,6 @@ import type { Clock, Log } from "@meshwork/log";
 import type { TopicLimits } from "@meshwork/protocol";
 import type { KeepLimits } from "../../api/types.js";
 import { reserveOf } from "./disk-space.js";
-import { MAX_FILE_BYTES } from "./file-sizes.js";
 import type { TopicSpace } from "./topic-space.js";
 
 export const DAY_MS = 86_400_000;
@@ -36,10 +35,14 @@ export function topicLimitsOf(limits: KeepLimits, ruleDays: number | undefined):
   const whole = (value: number | undefined) => value && Math.min(Math.ceil(value), Number.MAX_SAFE_INTEGER);
   const days = daysOf(limits, ruleDays);
   const compacts = limits.compact === true;
-  // A full disk can make such a keeper delete at any size, so keepers with a fixed size must not adopt its deletions.
-  const maxBytes = compacts ? undefined : limits.whenFull === "delete" ? 1 : whole(limits.bytes);
+  const maxBytes = compacts ? undefined : whole(limits.bytes);
   if (days === undefined && maxBytes === undefined) return undefined;
-  return { maxAgeMs: whole(days && days * DAY_MS), maxBytes, compacts };
+  return {
+    maxAgeMs: whole(days && days * DAY_MS),
+    maxBytes,
+    compacts,
+    ...(limits.whenFull === "delete" && { deletesWhenFull: true }),
+  };
 }
 
 export interface RetentionOptions {
@@ -85,10 +88,11 @@ export class Retention {
     return this.#options.log.bytes > this.#maxBytes;
   }
 
-  /** Whether the log has reached its limit `bytes`, so that it only replaces old files with new files. */
-  get isAtLimit(): boolean {
-    const { log } = this.#options;
-    return this.#maxBytes - log.bytes <= MAX_FILE_BYTES && log.deleted.writerCount > 0;
+  /** A log that has reached its limit `bytes` only replaces old files with new files. It may grow by this much meanwhile. */
+  get bytesAtLimit(): number {
+    const { log, fileBytes } = this.#options;
+    const left = this.#maxBytes - log.bytes;
+    return left <= 2 * fileBytes && log.deleted.writerCount > 0 ? left + fileBytes : 0;
   }
 
   /** Call this when the log has grown. An idle log needs no deletion, because ages count from its newest event. */
@@ -121,14 +125,15 @@ export class Retention {
   }
 
   async #shed(): Promise<void> {
-    const { log, limits, space, onDeletedForRoom } = this.#options;
+    const { log, limits, space, fileBytes, onDeletedForRoom } = this.#options;
     await this.#trimTo(this.#maxBytes);
     if (limits.whenFull !== "delete") return;
     await space.measure();
     if (space.last === undefined || !space.isShort) return;
     const before = log.bytes;
-    // The reserve is for other programs, and the topic may hold as much as they may.
-    await log.trim(Math.max(log.bytes - space.lackingBytes, MIN_KEPT_BYTES, reserveOf(space.last)));
+    // The reserve is for other programs, and the topic may hold as much as they may. A trim can end a file below its limit.
+    const keptBytes = Math.max(MIN_KEPT_BYTES, reserveOf(space.last)) + fileBytes;
+    await log.trim(Math.max(log.bytes - space.lackingBytes, keptBytes));
     await space.measure();
     if (space.isTight) await this.#trimTo(Math.max(log.bytes - space.tightBytes, MIN_KEPT_BYTES));
     if (log.bytes < before) onDeletedForRoom();

@@ -62,6 +62,11 @@ export class TopicSpace {
     return this.tightBytes > 0;
   }
 
+  /** Whether appends should wait for deletions. On a disk that is only just tight, those run in the background. */
+  get isNearFloor(): boolean {
+    return this.#space !== undefined && (lacksInodes(this.#space) || this.writableBytes < 2 * floorOf(this.#space));
+  }
+
   /** The disk is tight until this many bytes are freed. */
   get tightBytes(): number {
     if (this.#space === undefined) return 0;

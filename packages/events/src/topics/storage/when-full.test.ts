@@ -1,0 +1,40 @@
+/** Keepers with `whenFull: "delete"`, beside other keepers. */
+import { expect, test } from "vitest";
+import { VirtualMesh } from "../../testing/index.js";
+
+const MIB = 1024 ** 2;
+const EVENT = Buffer.alloc(200_000, "a");
+const YIELDING = { keep: { sales: { bytes: 60 * MIB, whenFull: "delete" } } } as const;
+type Node = ReturnType<VirtualMesh["start"]>;
+
+async function countOnDisk(node: Node): Promise<number> {
+  let count = 0;
+  for await (const events of node.events.topic("sales").read({ from: "disk" })) count += events.length;
+  return count;
+}
+
+async function append(node: Node, count: number): Promise<void> {
+  for (let n = 0; n < count; n++) await node.append("sales", EVENT, { copies: 1 });
+}
+
+test("a keeper gets back what a keeper with a tighter limit has deleted", () =>
+  VirtualMesh.test(async (mesh) => {
+    const tight = mesh.start("tight", { keep: { sales: { bytes: 8 * MIB } } });
+    await append(mesh.start("till"), 100);
+    const wide = mesh.start("wide", YIELDING);
+    await mesh.sleep(120_000);
+    expect(await countOnDisk(tight)).toBeLessThan(100);
+    expect(await countOnDisk(wide)).toBe(100);
+  }));
+
+test("a keeper with room does not adopt what an equal keeper has deleted for a full disk", () =>
+  VirtualMesh.test(async (mesh) => {
+    const full = mesh.start("full", YIELDING);
+    await append(mesh.start("till"), 100);
+    mesh.machine("full").drive.space = { freeBytes: 60 * MIB, sizeBytes: 100_000 * MIB };
+    await mesh.sleep(60_000);
+    const healthy = mesh.start("healthy", YIELDING);
+    await mesh.sleep(120_000);
+    expect(await countOnDisk(full)).toBeLessThan(100);
+    expect(await countOnDisk(healthy)).toBe(100);
+  }));
