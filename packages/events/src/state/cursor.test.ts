@@ -119,6 +119,14 @@ describe.each([
       expectPosition((await machine.restart()).position, "c1-1");
     }));
 
+  test("rule 1: a reset also counts if a confirmation follows before it is stored", () =>
+    run(async (machine) => {
+      const cursor = await openCursor(machine);
+      await Promise.all([cursor.confirm(positionOf("a1-4")), cursor.confirm(positionOf("a1-5"))]);
+      await Promise.all([cursor.confirm(positionOf("a1-6")), cursor.reset(), cursor.confirm(positionOf("b1-1"))]);
+      expectPosition((await machine.restart()).position, "b1-1");
+    }));
+
   test("rule 2: one write runs at a time, and confirmations that arrive meanwhile share the next write", () =>
     run(async (machine, mesh) => {
       const { store } = await machine.restart();

@@ -22,10 +22,18 @@ export class Cursor {
   readonly #write: SharedWrite;
   /** Undefined after a reset, until the next confirmation. */
   #position: Position | undefined;
+  /** A store adds positions up, so a reset has to reach it even if a confirmation follows before the next write. */
+  #resets = 0;
+  #storedResets = 0;
 
   constructor(store: CursorStore, position = new Position()) {
     this.#position = position;
-    this.#write = new SharedWrite(() => (this.#position === undefined ? store.remove() : store.save(this.#position)));
+    this.#write = new SharedWrite(async () => {
+      const [resets, position] = [this.#resets, this.#position];
+      if (resets > this.#storedResets) await store.remove();
+      this.#storedResets = resets;
+      if (position !== undefined) await store.save(position);
+    });
   }
 
   /** Contains all confirmations, also those that are not stored yet. The caller must not change it. */
@@ -54,6 +62,7 @@ export class Cursor {
   /** Moves the cursor back to the topic's beginning, and removes it from its store. */
   reset(): Promise<void> {
     this.#position = undefined;
+    this.#resets++;
     return this.#write.request();
   }
 
