@@ -3,7 +3,7 @@
  * killed process is stale even if another one has its pid: after a reboot, or in a restarted container.
  *
  * A start needs no free byte and no free inode for the lock. The file of a released or stale lock stays as `lock.spare`, and on a full disk the next
- * process overwrites that file and renames it.
+ * process renames that file and overwrites it.
  *
  * Processes in two containers do not see each other. If they share a directory, the mesh notices the duplicate, and the later node stops.
  */
@@ -52,13 +52,30 @@ function create(dataDir: string, text: string): void {
     if (!isNoSpace(error)) throw error;
     // Earlier versions leave no spare file. A node can do without its last sockets.
     const spare = [SPARE_FILE, SOCKETS_FILE].map((name) => join(dataDir, name)).find((file) => existsSync(file));
-    if (spare === undefined) throw error;
-    overwrite(spare, Buffer.from(text));
-    const owner = ownerIn(readIfThere(path) ?? "");
-    if (owner !== undefined) throw inUse(dataDir, owner);
-    renameSync(spare, path);
-    // Two processes may have overwritten the spare file at the same time.
+    // Only one process can rename the spare file, so nobody else writes into this process's lock.
+    const own = `${path}.${randomBytes(4).toString("hex")}`;
+    if (spare === undefined || !tryRename(spare, own)) throw error;
+    try {
+      overwrite(own, Buffer.from(text));
+      // The failed write may have left an empty lock.
+      const owner = ownerIn(readIfThere(path) ?? "");
+      if (owner !== undefined) throw inUse(dataDir, owner);
+      renameSync(own, path);
+    } catch (failure) {
+      tryRename(own, join(dataDir, SPARE_FILE));
+      throw failure;
+    }
+    // Another process may have taken the other spare file at the same time.
     if (readIfThere(path) !== text) throw error;
+  }
+}
+
+function tryRename(from: string, to: string): boolean {
+  try {
+    renameSync(from, to);
+    return true;
+  } catch {
+    return false;
   }
 }
 
