@@ -35,8 +35,9 @@ import type { Confirmed } from "./files/confirmed-expiry.js";
 import { sequenceOf } from "./files/file-names.js";
 import { Intake, type MayGrow } from "./files/intake.js";
 import { type Beginning, leftOut } from "./files/left-out.js";
-import type { Damage } from "./files/log-file.js";
+import type { Damage, LogDisk } from "./files/log-file.js";
 import { LogFiles, type LogFilesOptions } from "./files/log-files.js";
+import { ReadHandles } from "./files/read-handles.js";
 import { type LogSource, type ReadOptions, readLog } from "./files/read-log.js";
 import { timesOf } from "./files/recovery.js";
 import { isNoInode, withSpareRoom } from "./files/spare-room.js";
@@ -156,13 +157,17 @@ export class Log implements PositionGate {
    * until a write succeeds. Otherwise keepers would go on storing events that a full disk refuses.
    */
   #pushesEarly = true;
+  readonly #handles: ReadHandles;
+  readonly #readDisk: LogDisk;
   readonly #listeners = new Set<() => void>();
   readonly #arrivals = new Arrivals();
   readonly #turns = new Turns(MAX_WAITING_BYTES);
   #isClosed = false;
 
-  private constructor(options: Required<LogOptions>, files: LogFiles) {
+  private constructor(options: Required<LogOptions>, files: LogFiles, handles: ReadHandles) {
     this.#options = options;
+    this.#handles = handles;
+    this.#readDisk = { ...files.disk, open: (name) => handles.open(name) };
     this.#files = files;
     this.#queue = new CommitQueue({
       maxGroupBytes: MAX_BATCH_BYTES - HEAD_BYTES,
@@ -192,6 +197,7 @@ export class Log implements PositionGate {
       ...given,
     };
     const { disk, topic, id, sign, verify } = options;
+    const handles = new ReadHandles(disk, options.clock);
     const logDisk = {
       known: new Incarnations(),
       list: () => disk.list(),
@@ -200,11 +206,14 @@ export class Log implements PositionGate {
           ? withSpareRoom(disk, () => disk.create(name, content), isNoInode)
           : disk.create(name, content),
       open: (name: string) => disk.open(name),
-      remove: (name: string) => disk.remove(name),
+      remove: (name: string) => {
+        handles.expire(name);
+        return disk.remove(name);
+      },
       isSigned: verify && ((batch: Batch) => isSigned(topic, batch, verify)),
       resign: (batch: Batch) => (batch.id === id ? signAgain(topic, batch, sign) : undefined),
     };
-    return new Log(options, await LogFiles.open({ ...options, disk: logDisk }));
+    return new Log(options, await LogFiles.open({ ...options, disk: logDisk }), handles);
   }
 
   /** Called when events of this node are on disk: once for each write, and before `append` resolves. */
@@ -534,7 +543,7 @@ export class Log implements PositionGate {
   }
 
   readonly #source: LogSource = {
-    disk: () => this.#files.disk,
+    disk: () => this.#readDisk,
     files: () => this.#files.all,
     indexes: () => this.#files.indexes,
     held: () => this.held,
@@ -628,6 +637,7 @@ export class Log implements PositionGate {
     this.#isClosed = true;
     await this.#queue.drain();
     await this.#files.close();
+    this.#handles.close();
     this.#notify();
   }
 }

@@ -1,0 +1,84 @@
+/**
+ * Closes deleted files that readers still hold open. A disk gets the bytes of a deleted file back only when its last
+ * handle has closed, and a paused reader can hold its file for days.
+ *
+ * Owner: a Log. Bound: one handle for each read, and one timer for each deleted file that a read is in.
+ */
+import type { Disk, DiskFile } from "../disk/disk.js";
+import type { Clock } from "../time/clock.js";
+
+/** A reader that is at work has this long to finish a file that was deleted. */
+export const DELETED_FILE_GRACE_MS = 5_000;
+
+export class ReadHandles {
+  readonly #disk: Pick<Disk, "open">;
+  readonly #clock: Clock;
+  readonly #open = new Set<ReadHandle>();
+
+  constructor(disk: Pick<Disk, "open">, clock: Clock) {
+    this.#disk = disk;
+    this.#clock = clock;
+  }
+
+  async open(name: string): Promise<DiskFile> {
+    const handle: ReadHandle = new ReadHandle(name, await this.#disk.open(name), () => this.#open.delete(handle));
+    this.#open.add(handle);
+    return handle;
+  }
+
+  /** Call this when a file has been deleted. */
+  expire(name: string): void {
+    for (const handle of this.#open) if (handle.name === name) handle.expire(this.#clock);
+  }
+
+  close(): void {
+    for (const handle of this.#open) handle.cancelExpiry();
+  }
+}
+
+/** After it has expired, each operation fails as it would for a file that does not exist. */
+class ReadHandle implements DiskFile {
+  readonly name: string;
+  readonly #file: DiskFile;
+  readonly #onClose: () => void;
+  #running: Promise<unknown> | undefined;
+  #closing: Promise<void> | undefined;
+  cancelExpiry = () => {};
+
+  constructor(name: string, file: DiskFile, onClose: () => void) {
+    this.name = name;
+    this.#file = file;
+    this.#onClose = onClose;
+  }
+
+  size = () => this.#use(() => this.#file.size());
+  modifiedMs = () => this.#use(() => this.#file.modifiedMs());
+  read = (from: number, length: number) => this.#use(() => this.#file.read(from, length));
+  write = (bytes: Uint8Array, at: number) => this.#use(() => this.#file.write(bytes, at));
+  truncate = (size: number) => this.#use(() => this.#file.truncate(size));
+
+  expire(clock: Clock): void {
+    this.cancelExpiry();
+    this.cancelExpiry = clock.after(DELETED_FILE_GRACE_MS, () => void this.close().catch(() => {}));
+  }
+
+  close(): Promise<void> {
+    this.cancelExpiry();
+    this.#onClose();
+    const close = () => this.#file.close();
+    this.#closing ??= this.#running?.then(close, close) ?? close();
+    return this.#closing;
+  }
+
+  /** A read runs one operation at a time. */
+  async #use<T>(operation: () => Promise<T>): Promise<T> {
+    if (this.#closing !== undefined) throw Object.assign(new Error(`${this.name} was deleted`), { code: "ENOENT" });
+    const running = operation();
+    this.#running = running;
+    try {
+      return await running;
+    } finally {
+      this.#running = undefined;
+    }
+  }
+}
