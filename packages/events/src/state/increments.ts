@@ -7,7 +7,7 @@ import type { EventsHost } from "../host.js";
 
 /** Each increment of a record takes a key of its own, and keepers hold the newest event of each key. */
 export const MAX_INCREMENTS = 256;
-/** An increment is not worth a second format below this size. About twenty writers make a cursor this large. */
+/** An increment is not worth a second format below this size. About fifty writers make a cursor this large. */
 const SMALL_BYTES = 1_024;
 /** The head of a batch, its signature and the key of an event take about this much. */
 const OVERHEAD_BYTES = 256;

@@ -74,3 +74,10 @@ test.each([
   [number(null), "-"],
   [number(0), "0"],
 ])("%s", (shown, expected) => expect(shown).toBe(expected));
+
+test("one huge cell does not widen the other lines, however many there are", () => {
+  const rows = Array.from({ length: 130_000 }, (_, n) => (n === 0 ? "x".repeat(1_000_000) : "a"));
+  const column = { title: "T", cell: (row: string) => row };
+  const lines = table([column, column], rows).split("\n");
+  expect([lines[1]!.length, lines[2], lines.length]).toEqual([2_000_002, "a  a", 130_002]);
+});

@@ -1,6 +1,9 @@
-/** Formats tables for terminals and pipes, with columns as wide as their widest cell. */
+/** Formats tables for terminals and pipes, with aligned columns. */
 import { stripVTControlCharacters } from "node:util";
 import { ownLines, plainColumn, plainText } from "./plain-text.js";
+
+/** A wider cell sticks out of its column. Otherwise one huge cell would make every line as long as itself. */
+const MAX_ALIGNED_WIDTH = 200;
 
 export interface Column<Row> {
   readonly title: string;
@@ -16,10 +19,10 @@ export function table<Row>(columns: readonly Column<Row>[], rows: readonly Row[]
       columns.map(({ cell }, index) => (index < columns.length - 1 ? plainColumn : plainText)(cell(row))),
     ),
   ];
-  const widths = columns.map((_, index) => Math.max(...cells.map((line) => visibleLength(line[index] ?? ""))));
+  const widths = columns.map((_, index) => alignedWidth(cells.map((line) => visibleLength(line[index] ?? ""))));
   const lines = cells.map((line) => {
     const padded = line.map((cell, index) => {
-      const spaces = " ".repeat((widths[index] ?? 0) - visibleLength(cell));
+      const spaces = " ".repeat(Math.max(0, (widths[index] ?? 0) - visibleLength(cell)));
       return columns[index]?.align === "right" ? spaces + cell : cell + spaces;
     });
     return cut(padded.join("  ").trimEnd(), width);
@@ -29,9 +32,12 @@ export function table<Row>(columns: readonly Column<Row>[], rows: readonly Row[]
 
 /** Returns a `label  value` line for each entry, with aligned values. */
 export function pairs(entries: readonly (readonly [label: string, value: string])[]): string {
-  const width = Math.max(0, ...entries.map(([label]) => label.length));
+  const width = alignedWidth(entries.map(([label]) => label.length));
   return ownLines(entries.map(([label, value]) => `${plainText(`${label.padEnd(width)}  ${value}`)}\n`).join(""));
 }
+
+const alignedWidth = (widths: readonly number[]): number =>
+  widths.reduce((widest, width) => (width > MAX_ALIGNED_WIDTH ? widest : Math.max(widest, width)), 0);
 
 export function visibleLength(text: string): number {
   return [...stripVTControlCharacters(text)].length;
