@@ -67,7 +67,7 @@ const LAZY_MS = 100;
  */
 const MAX_KEYS = 12;
 
-export interface LogOptions extends Partial<Omit<LogFilesOptions, "disk">> {
+export interface LogOptions extends Partial<Omit<LogFilesOptions, "disk" | "onMissing">> {
   readonly disk: Disk;
   readonly topic: string;
   /** The id of the node that appends to this log. */
@@ -213,7 +213,11 @@ export class Log implements PositionGate {
       isSigned: verify && ((batch: Batch) => isSigned(topic, batch, verify)),
       resign: (batch: Batch) => (batch.id === id ? signAgain(topic, batch, sign) : undefined),
     };
-    return new Log(options, await LogFiles.open({ ...options, disk: logDisk }), handles);
+    return new Log(
+      options,
+      await LogFiles.open({ ...options, disk: logDisk, onMissing: (name) => handles.expire(name) }),
+      handles,
+    );
   }
 
   /** Called when events of this node are on disk: once for each write, and before `append` resolves. */
@@ -637,8 +641,8 @@ export class Log implements PositionGate {
     this.#isClosed = true;
     await this.#queue.drain();
     await this.#files.close();
-    this.#handles.close();
     this.#notify();
+    await this.#handles.close();
   }
 }
 

@@ -39,6 +39,8 @@ export interface LogFilesOptions {
   readonly clock: Clock;
   /** Called after damage was found, once the destroyed events count as missing. */
   readonly onDamage: (damage: Damage, lost: Position) => void;
+  /** Called for each file that somebody else has deleted. */
+  readonly onMissing: (name: string) => void;
 }
 
 export class LogFiles {
@@ -340,6 +342,7 @@ export class LogFiles {
     }
     this.#files = this.#files.filter((file) => !gone.includes(file));
     for (const { name, size } of gone) {
+      this.#options.onMissing(name);
       void this.indexes.remove(name);
       this.report({ file: name, at: 0, bytes: size });
     }

@@ -52,8 +52,9 @@ test("a reader that goes on in time finishes a deleted file", async () => {
   expect([position.count, timers.size]).toEqual([60, 0]);
 });
 
-test("no timer outlives the log", async () => {
-  const { log, timers } = await pausedInDeletedFile();
+test("no timer and no handle outlives the log", async () => {
+  const { log, open, timers, reading } = await pausedInDeletedFile();
   await log.close();
-  expect(timers.size).toBe(0);
+  expect([timers.size, open.size]).toEqual([0, 0]);
+  expect((await reading.next()).done).toBe(true);
 });

@@ -4,6 +4,7 @@
  *
  * Owner: a Log. Bound: one handle for each read, and one timer for each deleted file that a read is in.
  */
+import { allSettled } from "@meshwork/protocol";
 import type { Disk, DiskFile } from "../disk/disk.js";
 import type { Clock } from "../time/clock.js";
 
@@ -31,8 +32,8 @@ export class ReadHandles {
     for (const handle of this.#open) if (handle.name === name) handle.expire(this.#clock);
   }
 
-  close(): void {
-    for (const handle of this.#open) handle.cancelExpiry();
+  async close(): Promise<void> {
+    await allSettled([...this.#open].map((handle) => handle.close()));
   }
 }
 
@@ -43,7 +44,7 @@ class ReadHandle implements DiskFile {
   readonly #onClose: () => void;
   #running: Promise<unknown> | undefined;
   #closing: Promise<void> | undefined;
-  cancelExpiry = () => {};
+  #cancelExpiry = () => {};
 
   constructor(name: string, file: DiskFile, onClose: () => void) {
     this.name = name;
@@ -58,12 +59,12 @@ class ReadHandle implements DiskFile {
   truncate = (size: number) => this.#use(() => this.#file.truncate(size));
 
   expire(clock: Clock): void {
-    this.cancelExpiry();
-    this.cancelExpiry = clock.after(DELETED_FILE_GRACE_MS, () => void this.close().catch(() => {}));
+    this.#cancelExpiry();
+    this.#cancelExpiry = clock.after(DELETED_FILE_GRACE_MS, () => void this.close().catch(() => {}));
   }
 
   close(): Promise<void> {
-    this.cancelExpiry();
+    this.#cancelExpiry();
     this.#onClose();
     const close = () => this.#file.close();
     this.#closing ??= this.#running?.then(close, close) ?? close();
