@@ -8,7 +8,7 @@
  * Processes in two containers do not see each other. If they share a directory, the mesh notices the duplicate, and the later node stops.
  */
 import { randomBytes } from "node:crypto";
-import { existsSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
+import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { isNoSpace } from "@meshwork/log";
 import { MeshError } from "@meshwork/protocol";
@@ -51,9 +51,11 @@ function create(dataDir: string, text: string): void {
   } catch (error) {
     if (!isNoSpace(error)) throw error;
     // Earlier versions leave no spare file. A node can do without its last sockets.
-    const spare = [SPARE_FILE, SOCKETS_FILE].map((name) => join(dataDir, name)).find((file) => existsSync(file));
+    const spare = [SPARE_FILE, ...strandedIn(dataDir), SOCKETS_FILE]
+      .map((name) => join(dataDir, name))
+      .find((file) => existsSync(file));
     // Only one process can rename the spare file, so nobody else writes into this process's lock.
-    const own = `${path}.${randomBytes(4).toString("hex")}`;
+    const own = `${path}.${process.pid}`;
     if (spare === undefined || !tryRename(spare, own)) throw error;
     try {
       overwrite(own, Buffer.from(text));
@@ -68,6 +70,14 @@ function create(dataDir: string, text: string): void {
     // Another process may have taken the other spare file at the same time.
     if (readIfThere(path) !== text) throw error;
   }
+}
+
+/** Returns the spare files that processes had claimed when they were killed. */
+function strandedIn(dataDir: string): string[] {
+  return readdirSync(dataDir).filter((name) => {
+    const pid = Number(/^lock\.(\d+)$/.exec(name)?.[1] ?? 0);
+    return pid > 0 && !isRunning({ pid });
+  });
 }
 
 function tryRename(from: string, to: string): boolean {
