@@ -9,10 +9,13 @@ export interface KeeperAnswer extends KeeperHas {
   readonly limits: TopicLimits | undefined;
 }
 
+/** A keeper that deletes for a full disk tells this as its `maxBytes`, which no fixed limit is as tight as. */
+const ANY_SIZE = 1;
+
 /** Returns the fields of a `TopicSeen` that tell these limits. */
 export function encodeLimits(limits: TopicLimits | undefined): Partial<TopicSeen> {
   const { maxAgeMs, compacts, deletesWhenFull } = limits ?? {};
-  const maxBytes = deletesWhenFull ? 1 : limits?.maxBytes;
+  const maxBytes = deletesWhenFull ? ANY_SIZE : limits?.maxBytes;
   return {
     ...(maxAgeMs !== undefined && { maxAgeMs }),
     ...(maxBytes !== undefined && { maxBytes }),
@@ -32,7 +35,8 @@ function deletesAsMuch(own: TopicLimits | undefined, theirs: TopicLimits | undef
   if (own === undefined || theirs === undefined || own.compacts !== theirs.compacts) return false;
   const isAsTight = (limit: "maxAgeMs" | "maxBytes") =>
     (own[limit] ?? Number.POSITIVE_INFINITY) <= (theirs[limit] ?? Number.POSITIVE_INFINITY);
-  return isAsTight("maxAgeMs") && isAsTight("maxBytes");
+  const bothYield = own.deletesWhenFull === true && theirs.maxBytes === ANY_SIZE;
+  return isAsTight("maxAgeMs") && (bothYield || isAsTight("maxBytes"));
 }
 
 /** Returns the events that none of the keepers holds, and that one of them has deleted as `own` would. */

@@ -36,12 +36,13 @@ export function topicLimitsOf(limits: KeepLimits, ruleDays: number | undefined):
   const days = daysOf(limits, ruleDays);
   const compacts = limits.compact === true;
   const maxBytes = compacts ? undefined : whole(limits.bytes);
-  if (days === undefined && maxBytes === undefined) return undefined;
+  const deletesWhenFull = !compacts && limits.whenFull === "delete";
+  if (days === undefined && maxBytes === undefined && !deletesWhenFull) return undefined;
   return {
     maxAgeMs: whole(days && days * DAY_MS),
     maxBytes,
     compacts,
-    ...(limits.whenFull === "delete" && { deletesWhenFull: true }),
+    ...(deletesWhenFull && { deletesWhenFull }),
   };
 }
 

@@ -27,14 +27,21 @@ test("a keeper gets back what a keeper with a tighter limit has deleted", () =>
     expect(await countOnDisk(wide)).toBe(100);
   }));
 
-test("a keeper with room does not adopt what an equal keeper has deleted for a full disk", () =>
+test.each([
+  { old: { whenFull: "delete" }, next: { whenFull: "delete" }, getsBack: false },
+  { old: { whenFull: "delete", days: 30 }, next: { whenFull: "delete", days: 30 }, getsBack: false },
+  { old: YIELDING.keep.sales, next: YIELDING.keep.sales, getsBack: false },
+  { old: YIELDING.keep.sales, next: { bytes: 60 * MIB }, getsBack: true },
+] as const)("after $old has deleted for a full disk, $next gets those events: $getsBack", ({ old, next, getsBack }) =>
   VirtualMesh.test(async (mesh) => {
-    const full = mesh.start("full", YIELDING);
+    const full = mesh.start("full", { keep: { sales: old } });
     await append(mesh.start("till"), 100);
     mesh.machine("full").drive.space = { freeBytes: 60 * MIB, sizeBytes: 100_000 * MIB };
     await mesh.sleep(60_000);
-    const healthy = mesh.start("healthy", YIELDING);
+    const healthy = mesh.start("healthy", { keep: { sales: next } });
     await mesh.sleep(120_000);
-    expect(await countOnDisk(full)).toBeLessThan(100);
-    expect(await countOnDisk(healthy)).toBe(100);
-  }));
+    const left = await countOnDisk(full);
+    expect(left).toBeLessThan(100);
+    expect(await countOnDisk(healthy)).toBe(getsBack ? 100 : left);
+  }),
+);
