@@ -6,7 +6,7 @@ function print(count: number, positionChars: number, { waitsAfter = -1, hasAllPo
   const lines: { n: number; position?: string; mark?: string }[] = [];
   const printer = new EventPrinter((text) => lines.push(JSON.parse(text)), hasAllPositions);
   for (let n = 0; n < count; n++) {
-    const fields = { n, from: { id: "a" }, headers: {}, body: [], text: () => "x".repeat(200) };
+    const fields = { n, from: { id: "a" }, headers: {}, body: Buffer.alloc(200, "x"), text: () => "x".repeat(200) };
     const places = { position: "p".repeat(positionChars), mark: "m", more: n !== waitsAfter };
     printer.add({ ...fields, ...places } as unknown as TopicEvent);
     if (n === waitsAfter) expect(lines.at(-1)).toMatchObject({ n, position: places.position });
@@ -31,4 +31,18 @@ test("long positions recur, and take about a tenth of a long output", () => {
   const lines = print(5_000, 10_000);
   const share = (10_000 * lines.filter(({ position }) => position).length) / JSON.stringify(lines).length;
   expect(share).toBeCloseTo(0.1, 1);
+});
+
+test.each([
+  { hex: "68c3a4", isDeletion: false, added: {} },
+  { hex: "ff00fe", isDeletion: false, added: { base64: "/wD+" } },
+  { hex: "f09f98", isDeletion: false, added: { base64: "8J+Y" } },
+  { hex: "efbbbf61", isDeletion: false, added: { base64: "77u/YQ==" } },
+  { hex: "", isDeletion: true, added: { isDeletion: true } },
+])("the line of the body '$hex' has $added", ({ hex, isDeletion, added }) => {
+  const lines: Record<string, unknown>[] = [];
+  const body = Buffer.from(hex, "hex");
+  const event = { from: {}, headers: {}, body, isDeletion, text: () => new TextDecoder().decode(body), position: "p" };
+  new EventPrinter((text) => lines.push(JSON.parse(text)), false).add(event as unknown as TopicEvent);
+  expect({ base64: lines[0]!.base64, isDeletion: lines[0]!.isDeletion }).toEqual(added);
 });

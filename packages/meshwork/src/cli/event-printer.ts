@@ -8,7 +8,9 @@
  *
  * Owner: the command, which ends it with `end`. Bound: one event.
  */
+
 import type { TopicEvent } from "@meshwork/node";
+import { bodyFields } from "./body-fields.js";
 
 /** A position of ten writers is at most about this long. */
 const SHORT_POSITION_CHARS = 520;
@@ -56,7 +58,7 @@ export class EventPrinter {
 }
 
 function fieldsOf(event: TopicEvent) {
-  const { topic, key, headers, from, n, id, time, missed, body } = event;
+  const { topic, key, headers, from, n, id, time, missed } = event;
   return {
     topic,
     ...(key !== undefined && { key }),
@@ -67,7 +69,7 @@ function fieldsOf(event: TopicEvent) {
     id,
     time,
     missed,
-    text: event.text(),
-    bytes: body.length,
+    ...(event.isDeletion && { isDeletion: true }),
+    ...bodyFields(event),
   };
 }

@@ -1,7 +1,9 @@
 /** `mesh subscribe TOPIC`: prints the messages of a topic as they come. */
+
 import type { MeshNode, TopicMessage } from "@meshwork/node";
 import type { Command } from "commander";
 import { type CommandContext, examples, printJson, quantity } from "../../terminal/command.js";
+import { bodyFields } from "../body-fields.js";
 import { type NodeFlags, useNode, withNode } from "../node-access.js";
 
 export function addSubscribe(program: Command, context: CommandContext): void {
@@ -39,6 +41,6 @@ export function addSubscribe(program: Command, context: CommandContext): void {
 const nameOf = ({ from }: TopicMessage) => from.name ?? from.id?.slice(0, 6) ?? "another program";
 
 function lineOf(message: TopicMessage) {
-  const { topic, from, missed, body } = message;
-  return { topic, from: from.name ?? null, id: from.id ?? null, missed, text: message.text(), bytes: body.length };
+  const { topic, from, missed } = message;
+  return { topic, from: from.name ?? null, id: from.id ?? null, missed, ...bodyFields(message) };
 }
