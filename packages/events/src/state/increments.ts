@@ -53,7 +53,7 @@ function areSame(ends: Ends, others: Ends): boolean {
   const byIncarnation = new Map(others.map((end) => [end.incarnation, end]));
   return ends.every(({ incarnation, n, gaps }) => {
     const other = byIncarnation.get(incarnation);
-    return other?.n === n && (other.gaps === gaps || `${other.gaps.ranges()}` === `${gaps.ranges()}`);
+    return other?.n === n && other.gaps.equals(gaps);
   });
 }
 

@@ -201,7 +201,7 @@ export class TopicPeerHandlers {
 
   /** This keeper appends for a member without a disk. Otherwise each run of that member would be a new writer. */
   async #appendFor({ body, from, share }: SharedCall): Promise<Uint8Array> {
-    const { realms, rights, reserve, programs, intake } = this.#topics;
+    const { realms, rights, reserve, replicas, programs, intake } = this.#topics;
     const { topic: name, starts: given } = decodeTopicGive(body);
     const key = realms.keyOf(name);
     if (from.guest !== undefined || !rights.isKeeper(key))
@@ -213,6 +213,9 @@ export class TopicPeerHandlers {
     if (rights.ownRefusal(key, "writers") !== undefined)
       throw new MeshError("MESH_E_REFUSED", `the rule for ${key} names no keepers, so this one may not append to it`);
     const topic = this.#topics.at(key);
+    // The place is held until the append ends, because the append opens the log.
+    if (replicas.ready(key) === undefined) await share.queue("topicOpenings", 1);
+    share.checkOpen();
     await reserve.check(key);
     await topic.claim(share);
     const hold = await share.account.queue("diskQueue", given.length);

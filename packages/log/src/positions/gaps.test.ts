@@ -31,3 +31,10 @@ test("gaps behave like a list of ranges, and a change leaves the earlier sets as
     }),
   );
 });
+
+test("two sets are equal if they have the same gaps, however they were built", () => {
+  const built = Gaps.NONE.with(8, 9).with(2, 2).with(4, 5);
+  const same = Gaps.NONE.with(2, 9).without(3, 3).without(6, 7);
+  const shifted = Gaps.NONE.with(2, 3).with(5, 5).with(8, 9);
+  expect([same, shifted, Gaps.NONE].map((other) => built.equals(other))).toEqual([true, false, false]);
+});

@@ -56,8 +56,25 @@ export class Gaps {
   /** Returns the parts of the gaps that lie between `first` and `last`. Without arguments, it returns all gaps. */
   ranges(first = 1, last = Number.POSITIVE_INFINITY): Range[] {
     const found: Range[] = [];
-    if (first <= last) collect(this.#root, first, last, found);
+    if (first <= last) visit(this.#root, first, last, (from, to) => found.push([from, to]));
     return found;
+  }
+
+  /** Calls `take` for each gap, in order. Unlike `ranges`, it builds no list. */
+  each(take: Take): void {
+    visit(this.#root, 1, Number.POSITIVE_INFINITY, take);
+  }
+
+  equals(other: Gaps): boolean {
+    if (this.#root === other.#root) return true;
+    if (this.length !== other.length || this.count !== other.count) return false;
+    const bounds: number[] = [];
+    this.each((first, last) => bounds.push(first, last));
+    let [at, isSame] = [0, true];
+    other.each((first, last) => {
+      isSame &&= bounds[at++] === first && bounds[at++] === last;
+    });
+    return isSame;
   }
 
   /** Returns the number of events in the gaps, up to and including event `n`. */
@@ -97,12 +114,14 @@ function build(ranges: Ranges, from: number, to: number): Tree {
   return nodeOf(build(ranges, from, middle), range[0], range[1], build(ranges, middle + 1, to));
 }
 
-function collect(tree: Tree, first: number, last: number, found: Range[]): void {
+type Take = (first: number, last: number) => void;
+
+function visit(tree: Tree, first: number, last: number, take: Take): void {
   if (tree === undefined) return;
   rangeWork.steps++;
-  if (first < tree.first) collect(tree.left, first, last, found);
-  if (first <= tree.last && last >= tree.first) found.push([Math.max(first, tree.first), Math.min(last, tree.last)]);
-  if (last > tree.last) collect(tree.right, first, last, found);
+  if (first < tree.first) visit(tree.left, first, last, take);
+  if (first <= tree.last && last >= tree.first) take(Math.max(first, tree.first), Math.min(last, tree.last));
+  if (last > tree.last) visit(tree.right, first, last, take);
 }
 
 /** Takes the numbers `first` to `last` out of a tree. With `isGap`, it puts them back as one range. */

@@ -106,11 +106,11 @@ function pushEnd(bytes: number[], writer: string, { n, gaps }: End, { names, fro
   pushNumber(bytes, names.length * 4 + (froms.length < names.length ? 2 : 0) + (gaps.length > 0 ? 1 : 0));
   if (gaps.length > 0) pushNumber(bytes, gaps.length);
   let after = 0;
-  for (const [first, last] of gaps.ranges()) {
+  gaps.each((first, last) => {
     pushNumber(bytes, first - after);
     pushNumber(bytes, last - first);
     after = last;
-  }
+  });
   names.forEach((name, index) => {
     const [high, low] = [Math.floor(name / 2 ** 24), name % 2 ** 24];
     bytes.push(high >> 16, (high >> 8) & 255, high & 255, low >> 16, (low >> 8) & 255, low & 255);

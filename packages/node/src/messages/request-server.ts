@@ -81,7 +81,8 @@ export class RequestServer {
     } catch {
       // The stream is lost or malformed, so its callers are gone. The transport closes it and counts the violation.
       recv.stop(0);
-      for (const run of served.runs.all()) run.abort(new MeshError("MESH_E_UNREACHABLE", "the stream was lost"));
+      const lost = new MeshError("MESH_E_UNREACHABLE", "the stream was lost");
+      for (const run of served.runs.all()) run.abort(lost);
       send.reset(0);
     }
   }
