@@ -24,7 +24,8 @@ export const delayMsOf = (will: Will, expirySeconds: number): number =>
   1_000 * Math.min(will.properties.willDelayInterval ?? 0, expirySeconds);
 
 /** The payload keeps its whole packet in memory, and the properties are there once more as strings. */
-const memoryOf = ({ payload, properties }: Will): number => 1_024 + payload.length + 3 * propertiesSize(properties);
+export const memoryOfWill = ({ payload, properties }: Will): number =>
+  1_024 + payload.length + 3 * propertiesSize(properties);
 
 interface Waiting {
   readonly last: LastWill;
@@ -59,7 +60,7 @@ export class Wills {
     const waitMs = Math.min(delayMs, MAX_TIMER_MS);
     const goOn = () => this.send(this.#take(clientId)!, delayMs - waitMs);
     const timer = delayMs > 0 ? setTimeout(goOn, waitMs).unref() : undefined;
-    const waiting = { last, timer, memory: share.count("stored", memoryOf(last.will)) };
+    const waiting = { last, timer, memory: share.count("stored", memoryOfWill(last.will)) };
     this.#waiting.set(clientId, waiting);
     void turn?.then(() => this.#waiting.get(clientId) === waiting && this.#end(clientId, false));
     return delayMs > 0;

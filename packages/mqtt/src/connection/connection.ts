@@ -8,6 +8,7 @@
 import type { Duplex } from "node:stream";
 import { clientUser, POOLS, type Share, type User } from "@meshwork/protocol";
 import type { Broker } from "../broker/broker.js";
+import { memoryOfWill } from "../broker/wills.js";
 import { type Fault, noRoom } from "../limits.js";
 import type { Framing } from "../listeners/incoming.js";
 import { unanswered } from "../packets/decode.js";
@@ -262,6 +263,11 @@ export class Connection implements SessionClient {
     const expirySeconds = Math.min(wantedSeconds, this.#longestSeconds);
     const share = broker.shares.open(clientUser(access.user));
     broker.store.checkRoom(share, clientId, expirySeconds > 0, will);
+    // A will of an ordinary size is never refused, so that a device can always take over its own connection.
+    const willBytes = will === undefined ? 0 : memoryOfWill(will);
+    if (willBytes > CONNECTION_BYTES && !share.hasRoom("overhead", willBytes))
+      throw noRoom(share, "overhead", willBytes);
+    share.count("overhead", willBytes);
     onConnected(clientId);
     this.#memory.close();
     this.#share = share;
