@@ -44,11 +44,13 @@ export function lineOf(
 }
 
 /** JSON allows these characters in a string, but Python and Java take them for the end of a line. */
-const LINE_BREAKS = /[\u0085\u2028\u2029]/g;
+const LINE_BREAKS = { "\u0085": "\\u0085", "\u2028": "\\u2028", "\u2029": "\\u2029" };
+const ESCAPES = Object.entries(LINE_BREAKS);
 
 /** As it travels. A browser that connects again sends the last `id` by itself. */
 export function framed(json: string, format: Format, position: string | undefined): string {
-  const line = json.replace(LINE_BREAKS, (char) => `\\u${char.charCodeAt(0).toString(16).padStart(4, "0")}`);
+  let line = json;
+  for (const [char, escaped] of ESCAPES) if (line.includes(char)) line = line.replaceAll(char, escaped);
   if (format === "lines") return `${line}\n`;
   return position === undefined ? `data: ${line}\n\n` : `id: ${position}\ndata: ${line}\n\n`;
 }

@@ -70,7 +70,8 @@ export class EventStream {
   async write(text: string): Promise<boolean> {
     this.begin();
     this.#isQuiet = false;
-    const hasRoom = this.#response.write(text);
+    // Node would go through a string twice: to count its bytes, and to encode it.
+    const hasRoom = this.#response.write(Buffer.from(text));
     this.#onWritten();
     if (hasRoom) return true;
     this.#stuckSinceMs = performance.now();

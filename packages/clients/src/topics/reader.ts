@@ -14,6 +14,8 @@ const KNOWN_MS = 2_000;
 const NEW_MS = 5_000;
 /** If no keeper has answered, the reader asks again after this time. */
 const AGAIN_MS = 10_000;
+/** A position that takes this much memory is written to the file first, and then to the record. */
+const HEAVY_BYTES = 4 * 1024 ** 2;
 
 export interface ReaderOptions {
   readonly loadRecord: LoadRecord;
@@ -53,7 +55,9 @@ export class Reader {
     const save = async (done: Position) => {
       const saveRecord = () => this.#record?.save(done).catch(() => {});
       // Each of the two encodes the position, which can take a whole slice of time.
-      await Promise.all([share.turn().then(() => files.save(done)), share.turn().then(saveRecord)]);
+      const file = share.turn().then(() => files.save(done));
+      if (memoryOf(done) > HEAVY_BYTES) await file;
+      await Promise.all([file, share.turn().then(saveRecord)]);
     };
     this.cursor = new Cursor({ save, remove: () => files.remove() }, position);
   }

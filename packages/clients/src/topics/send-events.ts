@@ -93,6 +93,8 @@ async function sendUntilSlow(
     while (last?.more !== false && text.length < PORTION_CHARS) {
       const { done, value: event } = await iterator.next();
       if (done) break;
+      // The line of a large event can take several slices, so it must not follow other readers' lines in one turn.
+      if (event.body.length > PORTION_CHARS) await share.turn();
       const place = !event.more && marks !== "only" ? "position" : marks === "none" ? "none" : "mark";
       const id = hasIds && (!event.more || idChars <= SHORT_ID_CHARS) ? event.position : undefined;
       idChars = id?.length ?? idChars;
