@@ -160,8 +160,14 @@ export class ByteStreams {
       await this.#refuse(send, { outcome: "overloaded", message: (error as MeshError).detail! });
       return stream.recv.stop(0);
     }
-    await send.write(encodeReply({ requestId: OPENING_ID, outcome: "ok" }));
     await share.turn();
+    if (this.#closing) {
+      share.close();
+      await this.#refuse(send, { outcome: "refused", message: "the node is closing" });
+      return stream.recv.stop(0);
+    }
+    // Nothing may be awaited between this answer and the handler, or a closing node would not wait for the stream.
+    send.tryWrite(encodeReply({ requestId: OPENING_ID, outcome: "ok" }));
     await this.#serve(handler, stream, request, send, share);
   }
 
