@@ -64,7 +64,9 @@ async function untilNextMs(): Promise<number> {
 
 test("profiles are taken one at a time with a pause, and show the busiest function and the traffic in the meantime", async () => {
   // Another test file may have profiled this process just now. If not, this question begins a pause.
-  await sleep((await untilNextMs()) || (await untilNextMs()));
+  const waitMs = (await untilNextMs()) || (await untilNextMs());
+  // A timer can fire a little early.
+  for (const atMs = performance.now() + waitMs; performance.now() < atMs; ) await sleep(atMs - performance.now());
   const burning = setInterval(() => burnInHere(30), 15);
   const controller = new AbortController();
   const taking = server({ profiling: "mesh", boundAddresses: () => ["0.0.0.0:4000"] })(orderOf("member"));

@@ -70,7 +70,7 @@ test.each<Rule>([
   ["await-previous-members", "repeats/ran-twice", 20, { ...workers, faults: ["crash"], keepers: 2 }],
   ["report-finished-jobs", "repeats/ran-twice", 37, { ...workers, faults: ["crash", "disconnect"] }],
   ["wait-for-lost-member", "repeats/ran-twice", 40, { ...workers, faults: ["disconnect"] }],
-  ["read-ahead", "blocking/free-key-waits", 48, workers],
+  ["read-ahead", "blocking/free-key-waits", 3, { ...workers, hotShare: 0.5, keyShare: 1, slowShare: 0.3 }],
   ["later-time-wins", "tables/differ", 2, { programs: ["tables"], faults: ["split", "clock"], tableLimits: {} }],
   ["store-confirmations", "cursors/moved-back", 1, { programs: ["readers"] }],
   ["confirm-only-what-was-read", "cursors/skipped", 1, { programs: ["readers"] }],
