@@ -253,7 +253,7 @@ class Progress {
       // One call for each writer is enough, because events from this log never make a position unclear.
       if (!this.#clarified.has(writer) && this.#clarified.add(writer) && !position.isClear(writer))
         await this.#options.clarify?.(writer);
-      if (!position.incarnations.knows(writer, incarnation)) position.incarnations.learn(writer, incarnation, origin);
+      position.incarnations.learnIfUnknown(writer, incarnation, origin);
       if (position.missing(writer, incarnation, first, last).length === 0) continue;
       position.add(writer, incarnation, first, last);
       added.push(each);

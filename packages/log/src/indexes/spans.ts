@@ -16,7 +16,7 @@ type Author = Omit<Span, "first" | "last">;
 
 /** Adds events to a position that may not know their incarnation yet. */
 export function addSpan(position: Position, { writer, incarnation, origin, first, last }: Span): void {
-  if (!position.incarnations.knows(writer, incarnation)) position.incarnations.learn(writer, incarnation, origin);
+  position.incarnations.learnIfUnknown(writer, incarnation, origin);
   position.add(writer, incarnation, first, last);
 }
 

@@ -142,6 +142,11 @@ export class Incarnations {
       this.#tables.set(writer, table.with(index, from, before));
   }
 
+  /** Leaves a known incarnation as it is, so that a position holds no copy of what its log knows. */
+  learnIfUnknown(writer: string, incarnation: string, origin: Origin): void {
+    if (!this.knows(writer, incarnation)) this.learn(writer, incarnation, origin);
+  }
+
   #ownTable(writer: string): OriginTable {
     const table = this.#tables.get(writer) ?? new OriginTable();
     if (table.length === 0) this.#tables.set(writer, table);

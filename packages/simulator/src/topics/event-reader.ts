@@ -39,7 +39,7 @@ function newEvents(batches: readonly Batch[], position: Position): ReadEvent[] {
   const found: ReadEvent[] = [];
   for (const batch of batches) {
     const { writer, incarnation, first, origin } = batch;
-    if (!position.incarnations.knows(writer, incarnation)) position.incarnations.learn(writer, incarnation, origin);
+    position.incarnations.learnIfUnknown(writer, incarnation, origin);
     let n = first;
     for (const event of eventsOf(batch)) {
       if (position.missing(writer, incarnation, n, n).length > 0) found.push({ writer, value: valueIn(event) });

@@ -61,7 +61,7 @@ export function newEvents(
   const events: ReadEvent[] = [];
   for (const batch of batches) {
     const { id, writer, incarnation, origin } = batch;
-    if (!position.incarnations.knows(writer, incarnation)) position.incarnations.learn(writer, incarnation, origin);
+    position.incarnations.learnIfUnknown(writer, incarnation, origin);
     const missing = position.missing(writer, incarnation, batch.first, batch.last);
     if (missing.length === 0) continue;
     const bodies = isLazy ? [] : eventsOf(batch);
@@ -184,7 +184,7 @@ export class ReadEvent implements TopicEvent {
   /** Adds only this event to a position. */
   addTo(position: Position): void {
     const { writer, incarnation, origin } = this.#run.batch;
-    if (!position.incarnations.knows(writer, incarnation)) position.incarnations.learn(writer, incarnation, origin);
+    position.incarnations.learnIfUnknown(writer, incarnation, origin);
     position.add(writer, incarnation, this.n);
   }
 
