@@ -198,9 +198,11 @@ export function runLinkAcceptance(name: string, setup: () => LinkHarness): void 
     test("a reader that does not read blocks the writer of its own stream only", async () => {
       const { out, in: inbound, send, recv } = await uni();
       const chunk = filled(65_536, 1);
+      // The native library takes 1.5 MiB without a reader: its window, and what it reads and writes ahead.
+      const chunks = 64;
       let written = 0;
       const writing = (async () => {
-        for (let i = 0; i < 24; i++) {
+        for (let i = 0; i < chunks; i++) {
           await send.write(chunk);
           written += 1;
         }
@@ -210,8 +212,8 @@ export function runLinkAcceptance(name: string, setup: () => LinkHarness): void 
       await other.write(Uint8Array.of(7));
       await other.finish();
       expect(await readAll(must(await inbound.acceptUni()))).toEqual(Buffer.of(7));
-      expect(written).toBeLessThan(24);
-      expect((await readAll(recv)).length).toBe(24 * chunk.length);
+      expect(written).toBeLessThan(chunks);
+      expect((await readAll(recv)).length).toBe(chunks * chunk.length);
       await writing;
     });
 
