@@ -56,6 +56,20 @@ test("busy users get equal time, however many connections they have, and no turn
   expect(Math.abs(one.done - ofMany)).toBeLessThan(3 * SLICE_MS);
 });
 
+test("a step that overruns its slice is followed by a turn without a slice", async () => {
+  const loop = new Loop();
+  const share = loop.shares.open(clientUser("a"));
+  void (async () => {
+    for (let count = 0; count < 10; count++, loop.nowMs += 3 * SLICE_MS) {
+      const turn = share.step();
+      if (turn !== undefined) await turn;
+    }
+  })();
+  const lengths: number[] = [];
+  for (let n = 0; n < 4; n++) lengths.push(await loop.turn());
+  expect(lengths).toEqual([0, 3 * SLICE_MS, 0, 3 * SLICE_MS]);
+});
+
 test("an ordinary request does not wait for busy users", async () => {
   const loop = new Loop();
   for (let n = 0; n < 20; n++) loop.work(`busy ${n}`, 1_000);

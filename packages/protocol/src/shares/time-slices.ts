@@ -5,7 +5,8 @@
  * 1. Each user has a token bucket of time. A user with time in its bucket runs at once.
  * 2. All users in debt together get one slice in each turn of the event loop. A user that is alone gets every slice.
  * 3. The waiting user with the least debt gets the next slice.
- * 4. Node accepts only one connection in each turn. So after each slice, new connections get turns without a slice,
+ * 4. What a slice overruns is taken from the next slice, because one turn can hold the end of a slice and the next one.
+ * 5. Node accepts only one connection in each turn. So after each slice, new connections get turns without a slice,
  *    for up to the time of a slice.
  *
  * Owner: Shares. Bound: an account goes when its bucket is full and nothing waits, once there are `SWEEP_FROM` accounts.
@@ -177,8 +178,8 @@ export class TimeSlices {
     const isHurried = this.#hasNewConnection && nowMs - (this.#hurriedSinceMs ?? nowMs) < SLICE_MS;
     this.#hasNewConnection = false;
     this.#hurriedSinceMs = isHurried ? (this.#hurriedSinceMs ?? nowMs) : undefined;
-    this.#usedMs = isHurried ? SLICE_MS : 0;
-    if (this.#queued.size > 0) this.#awaitTurn();
+    this.#usedMs = isHurried ? SLICE_MS : Math.min(SLICE_MS, Math.max(0, this.#usedMs - SLICE_MS));
+    if (this.#queued.size > 0 || this.#usedMs > 0) this.#awaitTurn();
     this.#resumeNext();
   };
 
