@@ -70,6 +70,14 @@ test("a step that overruns its slice is followed by a turn without a slice", asy
   expect(lengths).toEqual([0, 3 * SLICE_MS, 0, 3 * SLICE_MS]);
 });
 
+test("a step that overruns the user's bucket uses up the slice", () => {
+  const loop = new Loop();
+  const share = loop.shares.open(clientUser("a"));
+  expect(share.step()).toBeUndefined();
+  loop.nowMs += 3 * SLICE_MS;
+  expect(share.step()).toBeInstanceOf(Promise);
+});
+
 test("an ordinary request does not wait for busy users", async () => {
   const loop = new Loop();
   for (let n = 0; n < 20; n++) loop.work(`busy ${n}`, 1_000);

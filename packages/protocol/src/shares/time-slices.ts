@@ -3,7 +3,8 @@
  * user until the next `step`, or until the running callback and its promises have ended.
  *
  * 1. Each user has a token bucket of time. A user with time in its bucket runs at once.
- * 2. All users in debt together get one slice in each turn of the event loop. A user that is alone gets every slice.
+ * 2. All time beyond the buckets comes from one slice in each turn of the event loop. A user that is alone gets every
+ *    slice.
  * 3. The waiting user with the least debt gets the next slice.
  * 4. What a slice overruns is taken from the next slice, because one turn can hold the end of a slice and the next one.
  * 5. Node accepts only one connection in each turn. So after each slice, new connections get turns without a slice,
@@ -152,9 +153,12 @@ export class TimeSlices {
   }
 
   #debit(account: Account, spentMs: number, nowMs: number): void {
-    account.leftMs = Math.max(-MAX_DEBT_MS, leftAt(account, nowMs) - spentMs);
+    const leftMs = leftAt(account, nowMs);
+    account.leftMs = Math.max(-MAX_DEBT_MS, leftMs - spentMs);
     account.atMs = nowMs;
-    if (account === this.#holder) this.#usedMs += spentMs;
+    if (spentMs <= leftMs) return;
+    this.#usedMs += spentMs - Math.max(0, leftMs);
+    this.#awaitTurn();
   }
 
   readonly #onEnd = (): void => {
