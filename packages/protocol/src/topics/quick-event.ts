@@ -19,6 +19,7 @@ const TAG = {
 const MAX_TEXT = 250;
 const MAX_HEADERS = 8;
 const CHUNK = 0x80;
+const UTF8 = new TextDecoder("utf-8", { fatal: false, ignoreBOM: true });
 /** As large as Node's pool for small buffers. A kept event keeps no more than this in memory. */
 const POOL_BYTES = 8_192;
 const MAX_POOLED_BYTES = 1_024;
@@ -167,9 +168,14 @@ export function quickKey(bytes: Uint8Array, from: number): string | undefined {
     reader.at++;
     reader.at = reader.end();
   }
-  if (bytes[reader.at++] !== TAG.key) return undefined;
+  if (reader.isBroken || bytes[reader.at++] !== TAG.key) return undefined;
+  const keyAt = reader.at;
   const key = reader.text();
-  return reader.isBroken ? undefined : key;
+  if (!reader.isBroken) return key;
+  // The index of a log needs the key of each event, also if the key is long or not in ASCII.
+  const again = new Reader(bytes, keyAt);
+  const end = again.end();
+  return again.isBroken ? undefined : UTF8.decode(bytes.subarray(again.at, end));
 }
 
 /** Undefined if the table has to read it. The body refers to `bytes`. */
