@@ -60,13 +60,27 @@ export const letsMessagesWait = ({ qos, earlier, filter }: Subscribed | StoredSu
   Math.max(qos, earlier?.qos ?? 0) > 0 && parseShared(filter) === undefined;
 
 export class Mailboxes {
-  readonly subscriptions = new Subscriptions<Mailbox>();
+  readonly #subscriptions = new Subscriptions<Mailbox>();
+  /** The newest mailbox is indexed only when it is needed, because a client that takes over its session empties it at once. */
+  #unindexed: Mailbox | undefined;
   readonly #boxes = new Map<string, Mailbox>();
   readonly #shares: Shares;
   #bytes = 0;
 
   constructor(shares: Shares) {
     this.#shares = shares;
+  }
+
+  get subscriptions(): Subscriptions<Mailbox> {
+    this.#index();
+    return this.#subscriptions;
+  }
+
+  #index(): void {
+    const box = this.#unindexed;
+    if (box === undefined) return;
+    this.#unindexed = undefined;
+    for (const subscription of box.subscriptions) this.#subscriptions.add(box, subscription);
   }
 
   sizes(): Record<string, number> {
@@ -97,7 +111,8 @@ export class Mailboxes {
     const box: Mailbox = { clientId, subscriptions, since: followed, until: undefined, ...content };
     this.#bytes += box.bytes;
     this.#boxes.set(clientId, box);
-    for (const subscription of subscriptions) this.subscriptions.add(box, subscription);
+    this.#index();
+    this.#unindexed = box;
   }
 
   offer(message: Message, origin: Origin, event: ReadEvent): void {
@@ -125,7 +140,8 @@ export class Mailboxes {
     this.#boxes.delete(clientId);
     this.#bytes -= box?.bytes ?? 0;
     box?.memory.release();
-    for (const subscription of box?.subscriptions ?? []) this.subscriptions.remove(subscription);
+    if (box === this.#unindexed) this.#unindexed = undefined;
+    else for (const subscription of box?.subscriptions ?? []) this.#subscriptions.remove(subscription);
   }
 
   /** Removes the mailbox. `stored` is the position in the session's record. */

@@ -86,6 +86,8 @@ export class Connection implements SessionClient {
   #maximumPacketSize = Number.POSITIVE_INFINITY;
   #silenceMs = Number.POSITIVE_INFINITY;
   #excusedUntilMs = 0;
+  /** The CONNECT of a client that has already left. It is handled only if another packet needs the session. */
+  #lateConnect: Connect | undefined;
   #isLoginPrepared = false;
   #isClosed = false;
   #hasSaidGoodbye = false;
@@ -203,6 +205,11 @@ export class Connection implements SessionClient {
   // What the client sends
 
   #waitFor(packet: ClientPacket): Promise<unknown> | undefined {
+    const late = packet.type === "pingreq" ? undefined : this.#lateConnect;
+    if (late !== undefined) {
+      this.#lateConnect = undefined;
+      this.#connect(late);
+    }
     const parts = this.#parts;
     if (parts !== undefined)
       return parts.subscribing.waitFor(packet) ?? parts.publications.waitFor(packet) ?? this.#output.untilTaken();
@@ -214,7 +221,13 @@ export class Connection implements SessionClient {
   #handle(packet: ClientPacket): void {
     const parts = this.#parts;
     this.#options.broker.traffic.packetsIn++;
-    if (packet.type === "connect") return void this.#connect(packet);
+    if (packet.type === "connect") {
+      // To resume a session and to end it again would take much time, and change nothing.
+      if (this.#options.stream.destroyed && !packet.cleanStart && packet.will === undefined) this.#lateConnect = packet;
+      else this.#connect(packet);
+      return;
+    }
+    if (this.#lateConnect !== undefined) return;
     if (parts === undefined) throw new PacketError(Reason.protocolError, "the first packet is not a CONNECT");
     switch (packet.type) {
       case "publish":
@@ -421,6 +434,7 @@ export class Connection implements SessionClient {
     this.#isClosed = true;
     this.#input.stop();
     this.#output.end();
+    this.#parts?.publications.close();
     this.#memory.close();
     onEnd();
     if (session === undefined) return;

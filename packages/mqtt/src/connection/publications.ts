@@ -46,7 +46,11 @@ export class Publications {
   /** The memory of the client's messages that are not stored, confirmed or released yet, and of its topic aliases. */
   get bytes(): number {
     const open = this.#confirmations.size + this.#peer.session.received.size;
-    return 2 * this.#pace.unstoredBytes + OPEN_BYTES * open + this.#aliasBytes;
+    return this.#pace.memoryBytes + OPEN_BYTES * open + this.#aliasBytes;
+  }
+
+  close(): void {
+    this.#pace.close();
   }
 
   /** Returns a promise if the packet has to wait. */

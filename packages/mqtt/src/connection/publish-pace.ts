@@ -11,6 +11,9 @@ import type { Broker } from "../broker/broker.js";
 const STEP_BYTES = 8 * 1024;
 /** A message with up to this many subscriptions counts only by its bytes. */
 const FEW_DELIVERIES = 8;
+/** Each client gets its own copy of a message of up to 16 KiB. Copying this many bytes takes as long as a delivery. */
+const DELIVERY_BYTES = 1024;
+const MAX_WEIGHT = 16;
 
 export class PublishPace {
   unstoredBytes = 0;
@@ -20,6 +23,8 @@ export class PublishPace {
   /** The room that the next message has got. The connection's share holds it until the message is taken. */
   #forBytes: Hold | undefined;
   #forDeliveries: Hold | undefined;
+  /** Counts the memory of the unstored messages after the connection has ended. */
+  #leftBehind: Hold | undefined;
 
   constructor(share: Share, broker: Broker) {
     this.#share = share;
@@ -38,7 +43,8 @@ export class PublishPace {
     const deliveries =
       this.#forDeliveries === undefined ? this.#broker.dispatcher.deliveriesFor(topic, FEW_DELIVERIES) : 0;
     if (deliveries <= FEW_DELIVERIES) return undefined;
-    const room = this.#share.queue("mqttDeliveries", deliveries);
+    const weight = Math.min(MAX_WEIGHT, Math.ceil(bytes / DELIVERY_BYTES));
+    const room = this.#share.queue("mqttDeliveries", weight * deliveries);
     if (isThenable(room)) return room.then((hold) => (this.#forDeliveries = hold));
     this.#forDeliveries = room;
     return undefined;
@@ -48,6 +54,17 @@ export class PublishPace {
   count(bytes: number): void {
     this.unstoredBytes += bytes;
     this.#unstored.set(this.unstoredBytes - (this.unstoredBytes % STEP_BYTES));
+    this.#leftBehind?.set(this.memoryBytes);
+  }
+
+  /** A message that waits for the disk lies in memory twice: as it has arrived, and as an event. */
+  get memoryBytes(): number {
+    return 2 * this.unstoredBytes;
+  }
+
+  /** The connection has ended, so its share no longer counts `memoryBytes`. */
+  close(): void {
+    this.#leftBehind = this.#share.account.count("memory", this.memoryBytes);
   }
 
   /** Call this after each message, also if the hub has refused it. */
