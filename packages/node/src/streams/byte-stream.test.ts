@@ -38,10 +38,22 @@ test("short chunks do not overtake those in the buffer, in either direction", as
   const taken: number[] = [];
   stream.takeShort = (chunk) => taken.push(chunk.length) > 0;
   for (const length of [1, 5_000, 2]) arrive(Buffer.alloc(length));
+  await nextTurn();
   expect(stream.read(5_002)).toHaveLength(5_002);
   arrive(Buffer.alloc(3));
   expect(taken).toEqual([1, 3]);
   expect(stream.receivedBytes).toBe(5_006);
+});
+
+test("single bytes that arrive together become a few chunks, in their order and before the end", async () => {
+  const bytes = Buffer.from(Array.from({ length: 10_000 }, (_, at) => at % 251));
+  const stream = streamOn({ tryWrite: () => true }, async (onFrame) => {
+    for (const frame of [...Array.from(bytes, (byte) => Buffer.of(byte)), ...control("\x01")]) void onFrame(frame);
+  });
+  const chunks: Buffer[] = [];
+  stream.on("data", (chunk) => chunks.push(chunk));
+  await once(stream, "end");
+  expect([chunks.length, Buffer.concat(chunks).equals(bytes)]).toEqual([3, true]);
 });
 
 test("a short chunk that is lost fails the stream", async () => {

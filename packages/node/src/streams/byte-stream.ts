@@ -27,6 +27,8 @@ const FRAME_BYTES = 64 * 1024 - 4;
 export const BUFFER_BYTES = 512 * 1024;
 /** For chunks up to this size, the way through a Duplex takes longer than all else that this stream does. Longer ones gain by being joined there. */
 const SHORT_BYTES = 4 * 1024;
+/** The objects of a chunk take more memory than this, and buffers count only its bytes. So shorter chunks that arrive together are joined. */
+const TINY_BYTES = 256;
 /** How long a failed write waits for the peer's reason, which can arrive after the news that it stopped reading. */
 const REASON_MS = 1_000;
 /** A caller may still write after it has the whole answer. It counts as done after one second without a write. */
@@ -55,6 +57,9 @@ export class ByteStream extends Duplex {
   /** Gets a short chunk instead of the Duplex, if nothing waits there. Returns false to leave it to the Duplex. */
   takeShort: (chunk: Buffer) => boolean = () => false;
   #isControlNext = false;
+  /** These chunks have arrived in this turn, and are not pushed yet. */
+  readonly #tiny: Buffer[] = [];
+  #tinyBytes = 0;
   /** Resolves a read loop that waits until the program wants more. */
   #wanted: (() => void) | undefined;
   #onWritten = () => {};
@@ -131,17 +136,40 @@ export class ByteStream extends Duplex {
   #onFrame(frame: Uint8Array): Promise<void> | undefined {
     const isControl = this.#isControlNext;
     this.#isControlNext = !isControl && frame.length === 0;
+    if (frame.length === 0) this.#pushTiny();
     if (isControl) this.#control(frame);
     if (isControl || frame.length === 0) return undefined;
     this.receivedBytes += frame.length;
     // Node's streams take a Buffer. This one shares the memory of the frame.
     const chunk = Buffer.from(frame.buffer, frame.byteOffset, frame.length);
-    const isNext = chunk.length <= SHORT_BYTES && this.readableLength === 0 && !this.#hasEnded && !this.destroyed;
-    if ((isNext && this.takeShort(chunk)) || this.push(chunk)) return undefined;
+    const waitingBytes = this.readableLength + this.#tinyBytes;
+    const isNext = chunk.length <= SHORT_BYTES && waitingBytes === 0 && !this.#hasEnded && !this.destroyed;
+    if (isNext && this.takeShort(chunk)) return undefined;
+    if (chunk.length < TINY_BYTES && this.#tinyBytes < SHORT_BYTES && waitingBytes < this.readableHighWaterMark) {
+      if (this.#tiny.push(chunk) === 1) queueMicrotask(this.#pushTiny);
+      this.#tinyBytes += chunk.length;
+      return undefined;
+    }
+    if (this.push(this.#tinyBytes === 0 ? chunk : this.#joined(chunk))) return undefined;
     // The answer to the own end may lie behind data that the program does not read. Waiting for it could take forever.
     this.#finished();
     return new Promise<void>((resolve) => (this.#wanted = resolve));
   }
+
+  #joined(...last: Buffer[]): Buffer {
+    const chunks = [...this.#tiny.splice(0), ...last];
+    this.#tinyBytes = 0;
+    return chunks.length === 1 ? chunks[0]! : Buffer.concat(chunks);
+  }
+
+  readonly #pushTiny = (): void => {
+    try {
+      if (this.#tinyBytes > 0) this.push(this.#joined());
+    } catch (error) {
+      // A listener of the program has thrown.
+      this.lose(textOf(error), error);
+    }
+  };
 
   /** See `LinkRecvStream.wakeOnlyFor`. */
   wakeOnlyFor(mark: number | undefined): void {
