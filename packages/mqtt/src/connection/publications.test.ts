@@ -1,7 +1,13 @@
-/** Messages with QoS 2 from clients, while their hub has trouble. */
+/** Messages from clients, while their hub has trouble or their connection has ended. */
+import { once } from "node:events";
+import { PassThrough } from "node:stream";
+import { addressUser } from "@meshwork/protocol";
 import { expect, onTestFinished, test } from "vitest";
-import { Reason } from "../packets/packet.js";
+import { encodePacket } from "../packets/encode.js";
+import { type Packet, Reason } from "../packets/packet.js";
 import { TestHub } from "../testing/test-hub.js";
+import type { Access } from "./access.js";
+import { Connection } from "./connection.js";
 
 async function start(dataDir?: string): Promise<TestHub> {
   const hub = await TestHub.start({ dataDir });
@@ -87,4 +93,33 @@ test("a message with QoS 2 that is stored while the hub stops is not stored agai
   const texts = [];
   for await (const { text } of hub.node.read("devices", { live: false })) texts.push(text());
   expect(texts).toEqual(["1"]);
+});
+
+test("a client that has left before its login gets a session only if its packets need one", async () => {
+  const hub = await start();
+  const reader = await hub.connect({ clientId: "reader" });
+  await reader.subscribe("t");
+  const connected: string[] = [];
+  const visit = (clientId: string, packet: Packet) => {
+    const stream = new PassThrough();
+    const connect = { type: "connect", version: 4, clientId, cleanStart: false, keepAliveSeconds: 0, properties: {} };
+    const access: Access = { user: "", rights: () => access, mayPublish: () => true, maySubscribe: () => true };
+    const ended = new Promise<void>((onEnd) => {
+      new Connection({
+        ...{ stream, broker: hub.broker, stranger: addressUser("127.0.0.1"), onEnd },
+        prepareLogin: () => once(stream.destroy(), "close"),
+        login: () => access,
+        onConnected: () => connected.push(clientId),
+        onFault: (fault) => hub.faults.push(String(fault)),
+        newClientId: () => "new",
+      });
+    });
+    stream.write(Buffer.concat([connect as Packet, packet].map((each) => encodePacket(each, 4))));
+    return ended;
+  };
+  const payload = Buffer.from("21");
+  await visit("idle", { type: "pingreq" });
+  await visit("sensor", { type: "publish", topic: "t", payload, qos: 0, retain: false, properties: {} } as Packet);
+  await expect.poll(() => reader.got).toEqual(["t 21"]);
+  expect([connected, hub.faults]).toEqual([["sensor"], []]);
 });
