@@ -120,6 +120,11 @@ export function pauseFor(stream: Readable, turn: Promise<void> | undefined): voi
   void turn.then(() => stream.resume());
 }
 
+/** The text of a body takes as much memory as the body. Throws a ClientError if the share has no room for it. */
+export function holdText(share: Share, text: string): void {
+  if (share.tryHold("memory", text.length) === undefined) throw noRoom(share);
+}
+
 export const noRoom = (share: Share): ClientError =>
   new ClientError("MESH_E_RATE_LIMITED", share.refusal("memory").detail);
 const tooLarge = (maxBytes: number) => new ClientError("MESH_E_REQUEST_TOO_LARGE", `at most ${maxBytes} bytes`);

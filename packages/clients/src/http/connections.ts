@@ -20,6 +20,9 @@ const USUAL_HEAD_BYTES = 16 * 1024;
 /** A connection is not read while more of its requests wait. */
 const FEW_WAITING = 16;
 const MAX_JOINED = 1_024;
+/** Node parses a head before any step begins. With more headers than this, the time is estimated from the bytes. */
+const USUAL_HEADERS = 100;
+const HEAD_BYTES_PER_MS = 64 * 1024;
 
 export class Connection {
   /** With TLS, requests have another socket than this one. */
@@ -146,6 +149,8 @@ export class Connections {
   turnOf(connection: Connection, request: IncomingMessage, response: ServerResponse): Promise<void> | undefined {
     const { share, socket } = connection;
     if (socket.destroyed) return void dropAfterRoute(connection, share.account.count("memory", memoryOf(request)));
+    if (request.rawHeaders.length > 2 * USUAL_HEADERS)
+      share.spend(Math.max(0, socket.bytesRead - connection.parsedBytes) / HEAD_BYTES_PER_MS);
     connection.request = request;
     connection.parsedBytes = socket.bytesRead + Number(request.headers["content-length"] ?? 0);
     connection.unfinished.release();

@@ -135,7 +135,8 @@ export class ClientServer {
       this.#connections.joinChunks(connection, request);
     const turn = connection && this.#connections.turnOf(connection, request, response);
     if (turn !== undefined) await turn;
-    if (connection === undefined || connection.socket.destroyed) return;
+    // Otherwise Node gives each request of a closed connection an error with a stack.
+    if (connection === undefined || connection.socket.destroyed) return void request.destroy();
     let share: Share | undefined;
     let ofRoute: Share | undefined;
     let running: Promise<void> | undefined;

@@ -12,7 +12,7 @@ import { isKeyFilter, keyMatcher, MeshError } from "@meshwork/protocol";
 import { checkOfEvents, checkTopic, forbidden } from "../access/permissions.js";
 import { ClientError } from "../errors.js";
 import { answer, COMMON_HEADERS, JSON_TYPE } from "../http/answer.js";
-import { noRoom, textOf } from "../http/body.js";
+import { holdText, noRoom, textOf } from "../http/body.js";
 import type { Exchange, Parameter, Route } from "../http/route.js";
 import { quantityIn, textIn } from "../query.js";
 import { STUCK_MS } from "../topics/event-streams.js";
@@ -104,6 +104,7 @@ export class ClientTables {
     run: async (exchange) => {
       this.#checkRight(exchange, "append");
       const text = jsonIn(await exchange.body(MAX_VALUE_BYTES));
+      holdText(exchange.untilDone(), text);
       await this.#with(exchange, "append", (table) => this.#change(exchange, table, text));
     },
   };

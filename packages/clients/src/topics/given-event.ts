@@ -1,5 +1,6 @@
 /** The line of an event, as a client sends it back. */
 import { ClientError } from "../errors.js";
+import { holdText } from "../http/body.js";
 import type { Exchange } from "../http/route.js";
 
 /** The line of an event with 64 headers has fewer characters than this outside its strings. */
@@ -12,8 +13,7 @@ const MAX_STRUCTURE_CHARS = 10_000;
 export async function givenEvent(exchange: Exchange): Promise<Readonly<Record<string, unknown>> | string> {
   const { topic } = exchange.params;
   const text = (await exchange.body()).toString().trim();
-  // The text takes as much memory as the body.
-  exchange.untilDone().count("memory", text.length);
+  holdText(exchange.untilDone(), text);
   await exchange.share.turn();
   if (!text.startsWith("{")) return text;
   if (isTooNested(text)) throw new ClientError("MESH_E_INVALID_INPUT", "the body is not the line of an event");

@@ -102,6 +102,6 @@ const tooHeavy = (): MeshError =>
 export function memoryOf(position: Position): number {
   let bytes = 400 * position.incarnations.ownCount;
   for (const writer of position.writers)
-    for (const { gaps } of position.endsOf(writer)) bytes += 1_000 + 140 * gaps.length;
+    for (const { gaps } of position.endsOf(writer)) bytes += 1_000 + 160 * gaps.length;
   return bytes;
 }
