@@ -185,8 +185,16 @@ export function senderOf(headers: Readonly<Record<string, string>> | undefined):
   return { ...(s !== undefined && { sender: s }), ...(n !== undefined && { packetId: n }) };
 }
 
-/** Programs on nodes of earlier versions can write this header, so what is not as expected is left out. */
+/** Caches the header that was parsed last, because the messages of one client mostly follow each other with the same one. */
+let last: { readonly text: string | undefined; readonly marks: Marks } = { text: undefined, marks: {} };
+
 function marksIn(text: string | undefined): Marks {
+  if (text !== last.text) last = { text, marks: parseMarks(text) };
+  return last.marks;
+}
+
+/** Programs on nodes of earlier versions can write this header, so what is not as expected is left out. */
+function parseMarks(text: string | undefined): Marks {
   if (text === undefined) return {};
   try {
     const { s, e, q, r, n, f, p, c, t, d } = JSON.parse(text) as Record<string, unknown>;
