@@ -28,6 +28,7 @@ export class AlertWatch {
     const { attention } = model.live;
     this.#unsubscribe = attention.onChange((on) => this.#attend(on));
     this.#attend(attention.on);
+    model.topicChecks.onAnswer = () => this.#arm(0);
   }
 
   #attend(on: boolean): void {
@@ -50,6 +51,7 @@ export class AlertWatch {
   /** `lateMs` is how late this check itself runs. While no client watches, nothing else is known of the event loop's delay. */
   #judge(lateMs: number): void {
     this.#model.live.sync();
+    this.#model.topicChecks.askDue();
     const loopDelayMs = this.#loop.count === 0 ? lateMs : Math.max(0, this.#loop.max / 1e6 - LOOP_RESOLUTION_MS);
     this.#loop.reset();
     this.#model.alerts.apply(judge(this.#facts.collect(loopDelayMs)));
@@ -57,6 +59,7 @@ export class AlertWatch {
 
   close(): void {
     this.#unsubscribe();
+    this.#model.topicChecks.onAnswer = () => {};
     clearTimeout(this.#timer);
     this.#loop.disable();
   }

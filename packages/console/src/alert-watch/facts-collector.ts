@@ -1,6 +1,6 @@
 /**
  * Collects the facts that the alert rules judge. They come from data that the console has anyway: records of the directory, the reports that nodes
- * push once a minute, and the stats that nodes send while a client watches. No node is asked.
+ * push once a minute, and the stats that nodes send while a client watches. Only the figures of topics are asked for.
  *
  * Owner: AlertWatch. Holds three counter windows per live node, which leave with their node.
  */
@@ -43,12 +43,13 @@ export class FactsCollector {
   readonly #oneSided = new OneSidedLinks();
   /** Members that joined since the oldest report that counts, the newest first. */
   #newcomers: readonly NodeRow[] = [];
-  readonly #topics = new TopicReports();
+  readonly #topics: TopicReports;
   readonly #rejected = new CounterWindow(DROPPED_WINDOW_MS);
 
   constructor(model: ConsoleModel, reports: ReadonlyMap<string, AgedReport>) {
     this.#model = model;
     this.#reports = reports;
+    this.#topics = new TopicReports((id) => model.topicChecks.answerOf(id));
   }
 
   collect(loopDelayMs: number): Facts {

@@ -1,5 +1,5 @@
 /**
- * Facts about kept topics, from the reports that nodes push once a minute.
+ * Facts about kept topics, from the answers of the nodes, or else from the reports that they push once a minute.
  *
  * Reports come at different times, and a busy topic grows between them. So a keeper is behind only if it lacks events that another one had in an earlier report.
  *
@@ -8,8 +8,9 @@
 import { knowsMore } from "@meshwork/protocol";
 import type { GroupFacts, ReaderFacts, TopicFacts } from "../alerts/facts.js";
 import type { NodeRow } from "../live/node-row.js";
-import type { AgedReport } from "../metrics/node-reports.js";
-import type { GroupReport, ReaderReport } from "../metrics/report.js";
+import type { TopicAnswer } from "../live/topic-checks.js";
+import type { GroupReport, NodeReport, ReaderReport } from "../metrics/report.js";
+import { reportOfFigures } from "./report-of-figures.js";
 
 /** Keepers compare what they have every 10 s after a change. */
 const SETTLED_MS = 30_000;
@@ -18,6 +19,11 @@ const FRESH_MS = 150_000;
 
 const NOTHING_DONE = { done: 0, running: 0, waiting: 0, failed: 0, programs: 0, standstillSeconds: 0 };
 
+interface AgedReport {
+  readonly report: Pick<NodeReport, "mesh" | "topics">;
+  readonly atMs: number;
+}
+
 interface Pair {
   readonly newest: AgedReport;
   readonly before: AgedReport | undefined;
@@ -25,20 +31,29 @@ interface Pair {
 
 export class TopicReports {
   readonly #pairs = new Map<string, Pair>();
+  readonly #answerOf: (id: string) => TopicAnswer | undefined;
+
+  /** `answerOf` returns only recent answers. */
+  constructor(answerOf: (id: string) => TopicAnswer | undefined = () => undefined) {
+    this.#answerOf = answerOf;
+  }
 
   collect(rows: readonly NodeRow[], reports: ReadonlyMap<string, AgedReport>, nowMs: number): TopicFacts[] {
-    const live = rows.filter(({ id }) => this.#take(id!, reports, nowMs));
+    const live = rows.filter((row) => this.#take(row, reports, nowMs));
     const ids = new Set(live.map(({ id }) => id));
     for (const id of this.#pairs.keys()) if (!ids.has(id)) this.#pairs.delete(id);
     return live.flatMap((row) => this.#factsOf(row, nowMs));
   }
 
   /** False if the node has no topics, or has not reported lately. */
-  #take(id: string, reports: ReadonlyMap<string, AgedReport>, nowMs: number): boolean {
-    const newest = reports.get(id);
-    if (newest === undefined || newest.report.topics.size === 0 || nowMs - newest.atMs > FRESH_MS) return false;
-    const known = this.#pairs.get(id);
-    if (known?.newest !== newest) this.#pairs.set(id, { newest, before: known?.newest });
+  #take({ id, mesh }: NodeRow, reports: ReadonlyMap<string, AgedReport>, nowMs: number): boolean {
+    const [answer, pushed, known] = [this.#answerOf(id!), reports.get(id!), this.#pairs.get(id!)];
+    const isFresh = pushed !== undefined && pushed.report.topics.size > 0 && nowMs - pushed.atMs <= FRESH_MS;
+    // A node that pushes reports is judged by them alone, so that its two reports are a minute apart.
+    const isKnown = answer !== undefined && answer.atMs === known?.newest.atMs;
+    const newest = isFresh ? pushed : isKnown ? known.newest : answer && reportOf(mesh, answer);
+    if (newest === undefined || newest.report.topics.size === 0) return false;
+    if (known?.newest !== newest) this.#pairs.set(id!, { newest, before: known?.newest });
     return true;
   }
 
@@ -100,4 +115,11 @@ export class TopicReports {
     }
     return events;
   }
+}
+
+function reportOf(mesh: string, { topics, atMs }: TopicAnswer): AgedReport {
+  return {
+    atMs,
+    report: { mesh, topics: new Map(topics.map((figures) => [figures.topic, reportOfFigures(figures)])) },
+  };
 }

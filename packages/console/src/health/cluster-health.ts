@@ -2,7 +2,7 @@
  * How the cluster is, in one sentence: what is wrong, since when, and what to do next. The page, the wall, `mesh status` and the API all show this one.
  * Pure.
  *
- * 1. Alerts, deaths and suspected nodes are findings. The worst one wins: first those that nobody has acknowledged, then errors, then lost or refused
+ * 1. Alerts, deaths, suspected nodes and unchecked keepers are findings. The worst one wins: first those that nobody has acknowledged, then errors, then lost or refused
  *    data, then the oldest.
  * 2. All deaths are one finding. It begins before their alerts, and lasts until the nodes are back or somebody dismisses the alerts.
  * 3. An acknowledged finding stays in the sentence, and only its colour goes. The same holds for what a chaos run causes.
@@ -15,6 +15,8 @@ export interface HealthFacts {
   /** Names of the live nodes, without consoles. */
   readonly live: ReadonlySet<string>;
   readonly suspected: readonly Affected[];
+  /** These keepers have not said how their topics are. */
+  readonly unchecked?: readonly Affected[];
   /** Without dismissed ones. */
   readonly deaths: readonly Pick<DeathFacts, "name" | "forMs" | "process">[];
   readonly alerts: readonly AlertView[];
@@ -42,6 +44,7 @@ interface Finding {
 }
 
 const SUSPECTED_ADVICE = "Other nodes are checking. The mesh decides within seconds whether the node is alive.";
+const UNCHECKED_ADVICE = "Look whether the keeper is overloaded, or cut off from the console.";
 const CHAOS_ADVICE = "A chaos run causes this.";
 /** Events and messages that are lost, refused or in danger. */
 const ABOUT_DATA: ReadonlySet<string> = new Set<AlertCode>(["M016", "M017", "M019", "M021", "M022"]);
@@ -58,13 +61,14 @@ const OF_CHAOS: ReadonlySet<string> = new Set<AlertCode>([
 ] as const);
 
 export function healthOf(facts: HealthFacts): ClusterHealth {
-  const { live, suspected, alerts, chaosMs } = facts;
+  const { live, suspected, unchecked = [], alerts, chaosMs } = facts;
   const unresolved = alerts.filter(({ state }) => state !== "resolved");
   const deaths = deathsIn(facts, unresolved);
   const findings = [
     ...deaths,
     ...nodesThat(`${suspected.length === 1 ? "is" : "are"} suspected`, "warn", suspected, live.size, SUSPECTED_ADVICE),
     ...unresolved.filter(({ code }) => code !== "M012").map(findingOf),
+    ...uncheckedIn(unchecked.filter(({ name }) => live.has(name))),
   ]
     .map((finding) =>
       isOfChaos(finding, chaosMs) ? { ...finding, isAcknowledged: true, advice: CHAOS_ADVICE } : finding,
@@ -103,6 +107,11 @@ function deathsIn({ live, deaths }: HealthFacts, unresolved: readonly AlertView[
   const what = others.length > 0 || !isSilent ? "died" : `${all.length === 1 ? "does" : "do"} not respond`;
   const how = others.length > 0 || end === undefined ? "" : `: process ${end}`;
   return nodesThat(`${what}${how}`, "bad", all, live.size + all.length, ALERT_RULES.M012.advice);
+}
+
+function uncheckedIn(keepers: readonly Affected[]): Finding[] {
+  const text = `The topics of ${keepers.length === 1 ? "1 keeper" : `${keepers.length} keepers`} are not checked`;
+  return nodesThat("", "warn", keepers, 0, UNCHECKED_ADVICE).map((finding) => ({ ...finding, text }));
 }
 
 /** Nothing if there are none. */

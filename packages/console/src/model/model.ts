@@ -17,6 +17,7 @@ import { deathsOf, isWell } from "../live/deaths.js";
 import { LiveState } from "../live/live-state.js";
 import type { PastChange } from "../live/member-events.js";
 import { runtimeOf } from "../live/node-row.js";
+import { type TopicChecks, topicChecksOf } from "../live/topic-checks.js";
 import type { ConsoleClock } from "../ports/clock.js";
 import type { ChaosController, TestController } from "../ports/run-controllers.js";
 import type { AuthorityFiles, DemoSwitch, SupervisorClient } from "../ports/supervisor-client.js";
@@ -97,6 +98,7 @@ export class ConsoleModel {
   readonly marks = new NodeMarks();
   readonly live: LiveState;
   readonly alerts: AlertTracker;
+  readonly topicChecks: TopicChecks;
   readonly webhook: AlertWebhook | undefined;
   /** Set by the stream hub. */
   streamClients: () => number = () => 0;
@@ -148,6 +150,7 @@ export class ConsoleModel {
     const { versions, events, history } = this;
     this.live = new LiveState({ node, supervisor, clock, versions, events, history, bootOf });
     this.live.replay(options.past ?? []);
+    this.topicChecks = topicChecksOf(node, this.live, clock);
     this.live.table.restoreDeaths(this.alerts.deaths());
     this.#leaveChaos = options.chaos?.onEvent((event) => this.events.add(event));
     const wallMs = clock.wallMs();
@@ -275,6 +278,7 @@ export class ConsoleModel {
     return healthOf({
       live: new Set(nodes.map(({ name, key }) => name ?? key)),
       suspected,
+      unchecked: this.topicChecks.unchecked,
       deaths: deathsOf(this.live, this.node, nowMs).filter(({ id }) => !this.alerts.hasDismissedDeath(id)),
       alerts: this.alerts.views(),
       chaosMs: chaos === undefined || nowMs - (chaos.endedMs ?? nowMs) > CHAOS_ECHO_MS ? 0 : nowMs - chaos.beganMs,
@@ -378,6 +382,7 @@ export class ConsoleModel {
       nodeMarks: this.marks.size,
       alerts: this.alerts.size,
       alertsPending: this.alerts.pending,
+      topicChecks: this.topicChecks.size,
       ...(this.webhook && { webhookMessages: this.webhook.waiting }),
       serviceEdges: this.services.size,
       streamClients: this.streamClients(),

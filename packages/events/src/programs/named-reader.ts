@@ -63,13 +63,18 @@ export function readNamed(
   const topic = topics.get(name, options.mesh);
   checkGroupOf(topics, topic, reader);
   const end = new AbortController();
-  const batches = batchesOf({ topics, topic, reader, end, calledAtMs: topics.host.clock.wallMs() }, options);
-  return topics.readings.deliver(batches, { signal: options.signal }, (reason) => end.abort(reason));
+  const read = { topics, topic, reader, end, calledAtMs: topics.host.clock.wallMs() };
+  const batches = batchesOf(read, options, () => events.untaken);
+  const events: BatchIterator<ReadEvent> = topics.readings.deliver(batches, { signal: options.signal }, (reason) =>
+    end.abort(reason),
+  );
+  return events;
 }
 
 async function* batchesOf(
   read: Omit<NamedRead, "query">,
   options: ReadTopicOptions,
+  untaken: () => number,
 ): AsyncGenerator<readonly ReadEvent[]> {
   const { topics, topic, end } = read;
   const { after, since, last } = options;
@@ -86,7 +91,9 @@ async function* batchesOf(
     opened = await waitForCursor({ ...read, query });
     if (opened === undefined) return;
     const { cursor } = opened;
-    const rest = { ...query, last: undefined, after: cursor.position, signal: end.signal };
+    // Keepers watch a live reader, so that one that hangs is noticed. A script that runs each night may rest.
+    const tracking = query.live && !options.looks ? { untaken } : undefined;
+    const rest = { ...query, last: undefined, after: cursor.position, signal: end.signal, tracking };
     for await (const batch of topics.readings.batches(topic.key, rest)) {
       for (const event of batch) event.done = () => cursor.confirm(event.reached);
       yield batch;

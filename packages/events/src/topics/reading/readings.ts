@@ -82,7 +82,7 @@ export class Readings {
 
   /** Like `events`, for a caller that passes the batches to `deliver` itself. The query's signal ends them. */
   batches(key: string, query: ReadQuery): Batches {
-    const call = this.#call(key, query, () => 0);
+    const call = this.#call(key, query, () => query.tracking?.untaken?.() ?? 0);
     return this.#read(key, query, call);
   }
 

@@ -1,0 +1,156 @@
+/**
+ * Asks the nodes for the figures of their topics, so that the alerts on topics need no telemetry.
+ *
+ * 1. Keepers, this node, and nodes whose events wait for a keeper are asked once a minute.
+ * 2. Other members are asked in turn, each at most every ten minutes.
+ * 3. A keeper without a recent answer is unchecked.
+ *
+ * Owner: ConsoleModel. Bounds: the last answer of each live node, and `MAX_ASKING` questions at a time.
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { MeshNode } from "@meshwork/node";
+import { TOPIC_OPERATIONS, type TopicFigures } from "@meshwork/protocol";
+import type { ConsoleClock } from "../ports/clock.js";
+import { topicFiguresOf } from "../schemas/member-answers.js";
+import { isWell } from "./deaths.js";
+import type { LiveState } from "./live-state.js";
+
+const OFTEN_MS = 60_000;
+const RARELY_MS = 600_000;
+/** An answer counts for this long after the next one was due. */
+const OVERDUE_MS = 90_000;
+/** A keeper that has never answered is unchecked this long after the first question. */
+const FIRST_ANSWER_MS = 1_000;
+/** A node that has not answered is asked again after this time. */
+const AGAIN_MS = 15_000;
+const MAX_ASKING = 16;
+/** A keeper on a slow uplink may need this long. */
+const TIMEOUT_MS = 10_000;
+
+export interface CheckedNode {
+  readonly id: string;
+  readonly name: string;
+  readonly keeps: boolean;
+  readonly isOwn: boolean;
+}
+
+export interface TopicAnswer {
+  readonly topics: readonly TopicFigures[];
+  readonly atMs: number;
+}
+
+export interface TopicChecksOptions {
+  readonly nowMs: () => number;
+  /** Returns the live nodes. */
+  readonly nodes: () => readonly CheckedNode[];
+  /** Resolves with undefined if the node gives no valid answer. */
+  readonly ask: (id: string) => Promise<readonly TopicFigures[] | undefined>;
+}
+
+interface Check {
+  node: CheckedNode;
+  readonly firstSeenAtMs: number;
+  askedAtMs: number;
+  answer: TopicAnswer | undefined;
+  asking: Promise<void> | undefined;
+}
+
+const isOften = ({ node, answer }: Check): boolean =>
+  node.keeps || node.isOwn || answer?.topics.some(({ waiting }) => waiting > 0) === true;
+const intervalMsOf = (check: Check): number => (isOften(check) ? OFTEN_MS : RARELY_MS);
+
+function dueAtMsOf(check: Check): number {
+  const { askedAtMs, answer, firstSeenAtMs } = check;
+  // A command that ends at once should not make every member of a large mesh answer.
+  if (!isOften(check)) return Math.max(askedAtMs + RARELY_MS, firstSeenAtMs + OFTEN_MS);
+  return askedAtMs + (answer !== undefined && answer.atMs >= askedAtMs ? OFTEN_MS : AGAIN_MS);
+}
+
+export class TopicChecks {
+  /** Called when an answer has arrived that names a topic. */
+  onAnswer: () => void = () => {};
+  readonly #options: TopicChecksOptions;
+  #checks = new Map<string, Check>();
+  #asking = 0;
+
+  constructor(options: TopicChecksOptions) {
+    this.#options = options;
+  }
+
+  get size(): number {
+    return this.#checks.size;
+  }
+
+  /** Asks the nodes whose turn it is, keepers first. Call this every few seconds. */
+  askDue(): void {
+    const nowMs = this.#options.nowMs();
+    const checkOf = (node: CheckedNode): Check => {
+      const first = { firstSeenAtMs: nowMs, askedAtMs: Number.NEGATIVE_INFINITY, answer: undefined, asking: undefined };
+      return Object.assign(this.#checks.get(node.id) ?? first, { node });
+    };
+    this.#checks = new Map(this.#options.nodes().map((node) => [node.id, checkOf(node)]));
+    const due = [...this.#checks.values()].filter((check) => check.asking === undefined && dueAtMsOf(check) <= nowMs);
+    due.sort((one, other) => Number(isOften(other)) - Number(isOften(one)) || dueAtMsOf(one) - dueAtMsOf(other));
+    for (const check of due.slice(0, MAX_ASKING - this.#asking)) check.asking = this.#ask(check, nowMs);
+  }
+
+  async #ask(check: Check, nowMs: number): Promise<void> {
+    check.askedAtMs = nowMs;
+    this.#asking++;
+    const topics = await this.#options.ask(check.node.id);
+    this.#asking--;
+    check.asking = undefined;
+    if (topics === undefined) return;
+    check.answer = { topics, atMs: this.#options.nowMs() };
+    if (topics.length > 0) this.onAnswer();
+  }
+
+  /** Resolves when each keeper has answered once, or has become unchecked. */
+  async firstAnswers(): Promise<void> {
+    this.askDue();
+    const nowMs = this.#options.nowMs();
+    const awaited = [...this.#checks.values()].flatMap(({ node, answer, asking, firstSeenAtMs }) =>
+      node.keeps && answer === undefined && nowMs - firstSeenAtMs < FIRST_ANSWER_MS ? (asking ?? []) : [],
+    );
+    if (awaited.length === 0) return;
+    await Promise.race([Promise.all(awaited), sleep(FIRST_ANSWER_MS, 0, { ref: false })]);
+    // The alerts are judged in a timer that the answers have set.
+    await sleep(1);
+  }
+
+  /** Returns undefined if the node has not answered lately. */
+  answerOf(id: string): TopicAnswer | undefined {
+    const check = this.#checks.get(id);
+    if (check?.answer === undefined) return undefined;
+    return this.#options.nowMs() - check.answer.atMs <= intervalMsOf(check) + OVERDUE_MS ? check.answer : undefined;
+  }
+
+  /** Lists the keepers whose topics nobody can judge now. */
+  get unchecked(): { readonly name: string; readonly forMs: number }[] {
+    const nowMs = this.#options.nowMs();
+    return [...this.#checks.values()].flatMap(({ node, answer, firstSeenAtMs }) => {
+      const forMs = nowMs - (answer?.atMs ?? firstSeenAtMs);
+      return node.keeps && forMs >= FIRST_ANSWER_MS && !this.answerOf(node.id) ? { name: node.name, forMs } : [];
+    });
+  }
+}
+
+export function topicChecksOf(node: MeshNode, live: LiveState, clock: ConsoleClock): TopicChecks {
+  return new TopicChecks({
+    nowMs: () => clock.nowMs(),
+    nodes: () => {
+      live.sync();
+      return [...live.rows()].filter(isWell).flatMap(({ id, name, key, entry }) => {
+        const keeps = (entry?.record.keeps?.length ?? 0) > 0;
+        return id === null ? [] : { id, name: name ?? key, keeps, isOwn: id === node.id };
+      });
+    },
+    ask: async (id) => {
+      try {
+        return topicFiguresOf((await node.request(id, TOPIC_OPERATIONS.figures, "", { timeoutMs: TIMEOUT_MS })).json());
+      } catch {
+        return undefined;
+      }
+    },
+  });
+}
