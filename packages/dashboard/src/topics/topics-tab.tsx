@@ -2,6 +2,7 @@
 
 import type { TopicView } from "@meshwork/console/api-types";
 import { targetOf } from "@meshwork/console/client";
+import { useEffect, useRef } from "react";
 import { bytesText, countText, rateText } from "../format/texts.js";
 import { useApi, useThrottled } from "../hooks/use-api.js";
 import { Empty, FailureNote, Section } from "../parts/section.js";
@@ -27,6 +28,12 @@ export function TopicsTab({ data: live, item }: TabProps) {
   const query = chosen && { mesh: chosen.mesh, topic: chosen.topic };
   // With the list, so that both tell of the same time.
   const activity = useApi(query ? targetOf("GET /api/topics/activity", { query }) : null, result.receivedAtMs);
+  const detail = useRef<HTMLDivElement>(null);
+  const shown = chosen && keyOf(chosen);
+  // On small screens, the list of topics fills the page.
+  useEffect(() => {
+    if (shown !== undefined) detail.current?.scrollIntoView({ block: "nearest" });
+  }, [shown]);
   const aside = (
     <>
       <AsOf receivedAtMs={data === null ? null : result.receivedAtMs} />{" "}
@@ -60,7 +67,9 @@ export function TopicsTab({ data: live, item }: TabProps) {
       {chosen !== undefined && (
         <>
           <Section title={chosen.topic} aside={<a href={routeHash("topics")}>close</a>}>
-            <TopicDetail topic={chosen} activity={activity.data} nowMs={Date.now()} />
+            <div ref={detail}>
+              <TopicDetail topic={chosen} activity={activity.data} nowMs={Date.now()} />
+            </div>
           </Section>
           <TopicEventsSection key={keyOf(chosen)} mesh={chosen.mesh} topic={chosen.topic} count={chosen.events} />
         </>
