@@ -44,10 +44,10 @@ async function converse(
   io: Io,
   { mayRepeat, stopInput }: { readonly mayRepeat: boolean; readonly stopInput: AbortController },
 ): Promise<number> {
-  const { pid, cwd, interactive, columns, colour, confirm } = io;
+  const { pid, cwd, interactive, columns, colour, goesToFile = false, confirm } = io;
   const env = Object.fromEntries(Object.entries(io.env).filter(([name]) => VARIABLE.test(name)));
   const abilities = { answers: confirm !== undefined, sendsInputParts: io.readInputParts !== undefined };
-  write(socket, { args, pid, cwd, env, interactive, columns, colour, ...abilities });
+  write(socket, { args, pid, cwd, env, interactive, columns, colour, goesToFile, ...abilities });
   let inputParts: AsyncIterator<Uint8Array> | undefined;
   const onInterrupt = () => {
     write(socket, { kind: "interrupt" });

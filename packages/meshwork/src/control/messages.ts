@@ -16,7 +16,7 @@ export interface Greeting extends Pick<MeshNode, "name" | "mesh" | "observes" | 
   readonly links?: readonly string[];
 }
 
-export interface Order extends Pick<Io, "pid" | "cwd" | "env" | "interactive" | "columns" | "colour"> {
+export interface Order extends Pick<Io, "pid" | "cwd" | "env" | "interactive" | "columns" | "colour" | "goesToFile"> {
   readonly args: readonly string[];
   /** Whether somebody can answer a yes/no question. */
   readonly answers: boolean;
