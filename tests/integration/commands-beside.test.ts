@@ -1,7 +1,7 @@
 /** Commands use a node that runs here: without console, seed or ticket, also in a closed mesh. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
-import { existsSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
+import { closeSync, existsSync, openSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { startNode } from "meshwork";
@@ -149,7 +149,26 @@ test("mesh console shows the page from inside the node, and ends alone", async (
 test("the socket is only for the user, and only commands that use a mesh run in the node", async () => {
   const path = join(cloud, "data/control.sock");
   expect(statSync(path).mode & 0o777).toBe(0o600);
-  expect((await mesh(cloud, ["members", "--node", "nowhere"])).err).toContain("no node runs in");
+  expect((await mesh(cloud, ["members", "--node", "nowhere"])).err).toMatch(
+    /no node runs in .*, but these do: .*home\.gateway/,
+  );
+});
+
+test("a misspelt topic is told from a keeper that is away", async () => {
+  expect((await mesh(laptop, ["append", "slaes", "--data", "1"])).err).toContain("keeps slaes (did you mean sales?)");
+});
+
+test("a console beside a node keeps its token out of a file that gets its output", async () => {
+  const log = join(cloud, "console.log");
+  const file = openSync(log, "w");
+  const args = [MESH_BIN, "console", "--port", "0", "--node", "data"];
+  const child = spawn(process.execPath, args, { cwd: cloud, stdio: ["ignore", file, file] });
+  nodes.push(child);
+  closeSync(file);
+  await eventually("the console starts", () => readFileSync(log, "utf8").includes("Ctrl+C"));
+  expect(readFileSync(log, "utf8")).toMatch(/^page +http:\S+\/ \(token in /m);
+  child.kill("SIGINT");
+  await once(child, "exit");
 });
 
 test("control: false opens no socket", async () => {

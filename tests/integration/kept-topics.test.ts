@@ -69,7 +69,7 @@ test("commands store and print events, and list topics", async () => {
   await expect.poll(() => till.lines.length).toBe(1);
   expect(await meshCommand("append", "lost", "--data", "1", "--node", tillDirectory)).toMatchObject({
     code: 0,
-    errors: expect.stringContaining("no keeper of the topic can be reached"),
+    errors: expect.stringContaining("none of them keeps lost"),
   });
   const silent = spawn(process.execPath, [MESH_BIN, "read", "sales", "--last", "0", "--follow", "--node", directory], {
     stdio: ["ignore", "ignore", "pipe"],

@@ -6,6 +6,7 @@ import {
   encodeTopicGive,
   keepsTopic,
   MeshError,
+  nearestWord,
   parseKeptName,
   TOPIC_OPERATIONS,
 } from "@meshwork/protocol";
@@ -72,4 +73,13 @@ export async function appendAtKeeper(
 export function hasKeeper(node: MeshNode, mesh: string, topic: string): boolean {
   const isLinked = mesh !== node.mesh && !node.observes.includes(mesh);
   return isLinked || node.directory.entries({ mesh }).some(({ record }) => keepsTopic(record.keeps, topic));
+}
+
+/** Tells a cut connection from a topic that the reachable keepers do not keep, which may be misspelt. */
+export function whyNoKeeper(node: MeshNode, mesh: string, topic: string): string {
+  const others = node.directory.entries({ mesh }).flatMap(({ record }) => record.keeps ?? []);
+  if (others.length === 0) return "no keeper of the topic can be reached now, and the next one gets it";
+  const nearest = nearestWord(others, topic);
+  const hint = nearest === undefined ? "" : ` (did you mean ${nearest}?)`;
+  return `keepers can be reached, but none of them keeps ${topic}${hint}; the next keeper of the topic gets it`;
 }

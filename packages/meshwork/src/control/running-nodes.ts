@@ -64,7 +64,7 @@ export async function findNode(
   io: Io,
   { node, mesh, targetMesh, except, isLinked = false, changes }: NodeChoice,
 ): Promise<Conversation | undefined> {
-  if (node !== undefined) return greetNamed(resolve(io.cwd, node), node);
+  if (node !== undefined) return greetNamed(io, node);
   const wanted = mesh ?? targetMesh;
   const isMember = ({ greeting }: Conversation) => greeting.mesh === wanted;
   const isFitting = ({ greeting }: Conversation) =>
@@ -116,8 +116,7 @@ function doubtAbout(
   kind: "named" | "here" | "elsewhere",
   passed: string | undefined,
 ): string | undefined {
-  const named = found.slice(0, MAX_NAMED).map(({ greeting }) => `${greeting.name} in ${greeting.dataDir}`);
-  const running = `${named.join(", ")}${found.length > MAX_NAMED ? ` and ${found.length - MAX_NAMED} more` : ""}`;
+  const running = listOf(found);
   if (passed !== undefined)
     return `the node in ${passed} does not answer, and this command does not change ${running} by chance`;
   const choices = new Set(found.map(({ greeting }) => (changes === "node" ? greeting.dataDir : greeting.mesh)));
@@ -126,17 +125,34 @@ function doubtAbout(
     : undefined;
 }
 
-async function greetNamed(directory: string, given: string): Promise<Conversation> {
+async function greetNamed(io: Io, given: string): Promise<Conversation> {
+  const directory = resolve(io.cwd, given);
   const found = await greet(directory, AbortSignal.timeout(GREETING_MS));
   if (found === "closed") throw ofOtherUser(directory);
   if (found === "silent") throw new MeshError("MESH_E_UNREACHABLE", describeSilent([directory]));
   if (found !== "none") return found;
+  const running = hasIdentity(directory) ? [] : await runningNodes(io);
+  if (running.length > 0)
+    throw new MeshError("MESH_E_UNREACHABLE", `no node runs in ${directory}, but these do: ${listOf(running)}`);
   throw new MeshError(
     "MESH_E_UNREACHABLE",
     isInUse(directory)
       ? `the node in ${directory} takes no commands; if MESH_CONTROL does not forbid them, its socket was removed and comes back within seconds`
       : `no node runs in ${directory}; start it with \`mesh node --data-dir ${given}\``,
   );
+}
+
+/** The returned conversations have ended. */
+async function runningNodes(io: Io): Promise<Conversation[]> {
+  const directories = new Set([...placesOf(io)].flatMap((place) => place.directories));
+  const { answered } = await greetAll([...directories].slice(0, MAX_ASKED), () => true);
+  for (const { socket } of answered) socket.destroy();
+  return answered.sort(byName);
+}
+
+function listOf(nodes: readonly Conversation[]): string {
+  const named = nodes.slice(0, MAX_NAMED).map(({ greeting }) => `${greeting.name} in ${greeting.dataDir}`);
+  return `${named.join(", ")}${nodes.length > MAX_NAMED ? ` and ${nodes.length - MAX_NAMED} more` : ""}`;
 }
 
 const takesPart = (greeting: Greeting, mesh: string) => greeting.mesh === mesh || greeting.observes.includes(mesh);

@@ -8,7 +8,7 @@ import type { Io } from "../../terminal/io.js";
 import { type BodyFlags, bodyOf, bodyPartsOf, checkBodyFlags } from "../body-flags.js";
 import { InputLines } from "../input-lines.js";
 import { type NodeFlags, useNode, withNode } from "../node-access.js";
-import { appendAtKeeper, type EventFlags, hasKeeper } from "../topic-keepers.js";
+import { appendAtKeeper, type EventFlags, hasKeeper, whyNoKeeper } from "../topic-keepers.js";
 
 interface AppendFlags extends NodeFlags, BodyFlags, EventFlags {
   readonly lines?: boolean;
@@ -111,7 +111,7 @@ function report(context: CommandContext, { node, mesh, topic, flags }: Target, o
   }
   if (wasInterrupted) context.io.err(hasCutLine ? "interrupted within a line, which is left out\n" : "interrupted\n");
   const what = flags.lines ? `${count} events stored` : "stored";
-  const waits = " on this node; no keeper of the topic can be reached now, and the next one gets it";
+  const waits = ` on this node; ${whyNoKeeper(node, mesh, topic)}`;
   context.io.err(`${what} in ${topic} of ${mesh}${hasKeeper(node, mesh, topic) ? "" : waits}\n`);
 }
 
