@@ -5,7 +5,6 @@ import { type ServerResponse, STATUS_CODES } from "node:http";
 import type { Duplex } from "node:stream";
 import type { Hold, Share } from "@meshwork/protocol";
 import { answerOf, ClientError } from "../errors.js";
-import { pauseFor } from "./body.js";
 
 /** No cache may keep what a token has opened, and no browser may take it for a page. */
 export const COMMON_HEADERS = { "cache-control": "no-store", "x-content-type-options": "nosniff" } as const;
@@ -55,7 +54,7 @@ export function unreadOf(response: ServerResponse, share: Share): () => void {
 }
 
 /** If the answer has begun, its end would be taken for the end of the events, so the connection breaks. */
-export function answerError(response: ServerResponse, error: unknown, share: Share): void {
+export function answerError(response: ServerResponse, error: unknown, onUpload: () => void): void {
   if (response.headersSent || response.destroyed || response.req.socket.destroyed) {
     response.destroy();
     return;
@@ -67,14 +66,16 @@ export function answerError(response: ServerResponse, error: unknown, share: Sha
   if (isRead) return void answer(response, status, text, { "content-type": JSON_TYPE, ...headers });
   const own = { "content-type": JSON_TYPE, "content-length": Buffer.byteLength(text), connection: "close" };
   response.writeHead(status, { ...COMMON_HEADERS, ...headers, ...own }).write(text);
-  endAfterUpload(response, share);
+  endAfterUpload(response, onUpload);
 }
 
 /**
  * Many libraries send their whole body before they read the answer. If the connection closed earlier, they would report
  * a broken pipe instead of the refusal, and try again for ever (RFC 9112, 9.6).
+ *
+ * `onUpload` is called for each chunk. It must not pause the request, which would then hold a chunk that no share counts.
  */
-function endAfterUpload(response: ServerResponse, share: Share): void {
+function endAfterUpload(response: ServerResponse, onUpload: () => void): void {
   const end = () => response.end();
   const silence = setTimeout(end, UPLOAD_SILENCE_MS).unref();
   const limit = setTimeout(end, UPLOAD_MS).unref();
@@ -84,7 +85,7 @@ function endAfterUpload(response: ServerResponse, share: Share): void {
   });
   response.req.on("data", () => {
     silence.refresh();
-    if (!response.req.isPaused()) pauseFor(response.req, share.step());
+    onUpload();
   });
   response.req.once("end", end).resume();
 }

@@ -200,9 +200,14 @@ export class Connections {
         connection.share.spend(performance.now() - sinceMs);
         flush();
       }
-      if ((count === 1 || count === MAX_JOINED) && !this.#joinPause(connection)) void this.#step(connection);
+      if (count === 1 || count === MAX_JOINED) this.pace(connection);
       return bytes + request.readableLength < request.readableHighWaterMark;
     };
+  }
+
+  /** Charges the time of what has arrived, and stops reading the user's sockets while the user has to wait. */
+  pace(connection: Connection): void {
+    if (!this.#joinPause(connection)) void this.#step(connection);
   }
 
   #step(connection: Connection): Promise<void> | undefined {

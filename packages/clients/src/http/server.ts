@@ -137,7 +137,6 @@ export class ClientServer {
     if (turn !== undefined) await turn;
     // Otherwise Node gives each request of a closed connection an error with a stack.
     if (connection === undefined || connection.socket.destroyed) return void request.destroy();
-    let share: Share | undefined;
     let ofRoute: Share | undefined;
     let running: Promise<void> | undefined;
     let bodyBytes = 0;
@@ -153,7 +152,6 @@ export class ClientServer {
         throw new ClientError("MESH_E_RATE_LIMITED", `more than ${REQUESTS_PER_SECOND} requests a second`);
       this.#connections.trust(connection, client.name);
       const own = this.#options.shares.open(connection.share.user);
-      share = own;
       response.once("close", () => own.close());
       const headBytes = memoryOf(request);
       const isCounted = headBytes > USUAL_REQUEST_BYTES || own.takenOf("memory") > 0;
@@ -187,7 +185,7 @@ export class ClientServer {
       // A client that leaves gets no answer, and its node has no error.
       if (isInternal(error) && !response.destroyed) this.#options.onInternal(error);
       if (!response.headersSent && !response.destroyed) this.#logRefusal(request, error);
-      answerError(response, error, share ?? connection.share);
+      answerError(response, error, () => this.#connections.pace(connection));
       // The rest of the upload is awaited only with an ordinary head, because a refused request counts nowhere.
       if (!request.complete && memoryOf(request) > LARGE_HEAD_BYTES) response.end();
     } finally {
