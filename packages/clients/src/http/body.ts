@@ -114,7 +114,7 @@ export function bytesAhead({ headers }: IncomingMessage, readBytes = 0): number 
 }
 
 /** Stops reading the stream while its user has to wait for its time. */
-export function pauseFor(stream: Readable, turn: Promise<void> | undefined): void {
+function pauseFor(stream: Readable, turn: Promise<void> | undefined): void {
   if (turn === undefined) return;
   stream.pause();
   void turn.then(() => stream.resume());
