@@ -1,5 +1,5 @@
 /**
- * Facts about kept topics, from the answers of the nodes, or else from the reports that they push once a minute.
+ * Facts about kept topics, from the reports that nodes push once a minute, or else from their answers.
  *
  * Reports come at different times, and a busy topic grows between them. So a keeper is behind only if it lacks events that another one had in an earlier report.
  *
@@ -49,8 +49,8 @@ export class TopicReports {
   #take({ id, mesh }: NodeRow, reports: ReadonlyMap<string, AgedReport>, nowMs: number): boolean {
     const [answer, pushed, known] = [this.#answerOf(id!), reports.get(id!), this.#pairs.get(id!)];
     const isFresh = pushed !== undefined && pushed.report.topics.size > 0 && nowMs - pushed.atMs <= FRESH_MS;
-    // A node that pushes reports is judged by them alone, so that its two reports are a minute apart.
     const isKnown = answer !== undefined && answer.atMs === known?.newest.atMs;
+    // A node that pushes reports is judged by them alone, so that its two reports are a minute apart.
     const newest = isFresh ? pushed : isKnown ? known.newest : answer && reportOf(mesh, answer);
     if (newest === undefined || newest.report.topics.size === 0) return false;
     if (known?.newest !== newest) this.#pairs.set(id!, { newest, before: known?.newest });

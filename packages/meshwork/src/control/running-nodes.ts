@@ -116,7 +116,7 @@ function doubtAbout(
   kind: "named" | "here" | "elsewhere",
   passed: string | undefined,
 ): string | undefined {
-  const running = listOf(found);
+  const running = listOf(found.map(placeOf));
   if (passed !== undefined)
     return `the node in ${passed} does not answer, and this command does not change ${running} by chance`;
   const choices = new Set(found.map(({ greeting }) => (changes === "node" ? greeting.dataDir : greeting.mesh)));
@@ -142,18 +142,20 @@ async function greetNamed(io: Io, given: string): Promise<Conversation> {
   );
 }
 
-/** The returned conversations have ended. */
-async function runningNodes(io: Io): Promise<Conversation[]> {
+/** Names each running node with its directory. */
+async function runningNodes(io: Io): Promise<string[]> {
   const directories = new Set([...placesOf(io)].flatMap((place) => place.directories));
   const { answered } = await greetAll([...directories].slice(0, MAX_ASKED), () => true);
   for (const { socket } of answered) socket.destroy();
-  return answered.sort(byName);
+  return answered.sort(byName).map(placeOf);
 }
 
-function listOf(nodes: readonly Conversation[]): string {
-  const named = nodes.slice(0, MAX_NAMED).map(({ greeting }) => `${greeting.name} in ${greeting.dataDir}`);
-  return `${named.join(", ")}${nodes.length > MAX_NAMED ? ` and ${nodes.length - MAX_NAMED} more` : ""}`;
+function listOf(names: readonly string[]): string {
+  const further = names.length > MAX_NAMED ? ` and ${names.length - MAX_NAMED} more` : "";
+  return names.slice(0, MAX_NAMED).join(", ") + further;
 }
+
+const placeOf = ({ greeting }: Conversation) => `${greeting.name} in ${greeting.dataDir}`;
 
 const takesPart = (greeting: Greeting, mesh: string) => greeting.mesh === mesh || greeting.observes.includes(mesh);
 
@@ -165,11 +167,10 @@ const ofOtherUser = (directory: string) =>
   );
 
 function describeSilent(directories: readonly string[]): string {
-  const named = directories.slice(0, MAX_NAMED).join(", ");
-  const further = directories.length > MAX_NAMED ? ` and ${directories.length - MAX_NAMED} more` : "";
+  const named = listOf(directories);
   return directories.length === 1
     ? `the node in ${named} does not answer; it may be stopped (Ctrl+Z) or busy`
-    : `the nodes in ${named}${further} do not answer; they may be stopped (Ctrl+Z) or busy`;
+    : `the nodes in ${named} do not answer; they may be stopped (Ctrl+Z) or busy`;
 }
 
 const byName = (a: Conversation, b: Conversation) => a.greeting.name.localeCompare(b.greeting.name);

@@ -75,14 +75,14 @@ export class Readings {
 
   /** Returns the events of a topic, ready for a loop. */
   events(key: string, query: ReadQuery): BatchIterator<ReadEvent> {
-    const call = this.#call(key, query, () => events.untaken + (query.tracking?.untaken?.() ?? 0));
+    const call = this.#call(key, query, () => events.untaken);
     const events = this.deliver(this.#read(key, query, call), query, (reason) => call.end.abort(reason));
     return events;
   }
 
   /** Like `events`, for a caller that passes the batches to `deliver` itself. The query's signal ends them. */
   batches(key: string, query: ReadQuery): Batches {
-    const call = this.#call(key, query, () => query.tracking?.untaken?.() ?? 0);
+    const call = this.#call(key, query, () => 0);
     return this.#read(key, query, call);
   }
 
@@ -112,7 +112,9 @@ export class Readings {
     });
   }
 
-  #call(key: string, { last, live }: ReadQuery, untaken: () => number): Call {
+  /** `inLoop` counts the events that were handed to the loop, and that it has not taken yet. */
+  #call(key: string, { last, live, tracking }: ReadQuery, inLoop: () => number): Call {
+    const untaken = () => inLoop() + (tracking?.untaken?.() ?? 0);
     const seenBefore = last !== undefined && live ? this.#seenNow(key) : undefined;
     // The loop gets the error. If it never begins, nobody needs the error.
     seenBefore?.catch(() => {});

@@ -111,8 +111,8 @@ function report(context: CommandContext, { node, mesh, topic, flags }: Target, o
   }
   if (wasInterrupted) context.io.err(hasCutLine ? "interrupted within a line, which is left out\n" : "interrupted\n");
   const what = flags.lines ? `${count} events stored` : "stored";
-  const waits = ` on this node; ${whyNoKeeper(node, mesh, topic)}`;
-  context.io.err(`${what} in ${topic} of ${mesh}${hasKeeper(node, mesh, topic) ? "" : waits}\n`);
+  const waits = hasKeeper(node, mesh, topic) ? "" : ` on this node; ${whyNoKeeper(node, mesh, topic)}`;
+  context.io.err(`${what} in ${topic} of ${mesh}${waits}\n`);
 }
 
 /** Only if there are any: events without them are stored many times as fast. */
