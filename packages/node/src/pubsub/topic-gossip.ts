@@ -16,6 +16,8 @@ import type { GossipDriver } from "../mesh/gossip-driver.js";
 
 /** Known subscribers to which a node turns if its neighbours are gone. */
 const MAX_CONTACTS = 16;
+/** A join needs a dial and a round trip. If the subscriber is not a neighbour after this time, gossip has chosen other links. */
+const JOIN_MS = 5_000;
 
 export interface TopicGossipOptions {
   /** The node's own mesh, and those that it observes. */
@@ -31,7 +33,7 @@ export class TopicGossip {
   /** By key. */
   readonly #joined = new Map<string, Swarm>();
   /** The subscriber that this node joined last, by key. */
-  readonly #nextOf = new Map<string, string>();
+  readonly #nextOf = new Map<string, { readonly id: string; readonly joinedAtMs: number }>();
   #unfollow: (() => void) | undefined;
 
   constructor(options: TopicGossipOptions, gossip: GossipDriver) {
@@ -61,6 +63,13 @@ export class TopicGossip {
 
   neighbors(key: string): readonly string[] {
     return this.#gossip.neighborsIn(this.swarmOf(key));
+  }
+
+  /** The subscriber that this node has just joined, unless it is a neighbour already. A broadcast may not reach it yet. */
+  joining(key: string): DirectoryEntry | undefined {
+    const next = this.#nextOf.get(key);
+    if (next === undefined || performance.now() - next.joinedAtMs > JOIN_MS) return undefined;
+    return this.neighbors(key).includes(next.id) ? undefined : this.#options.directories.byId(next.id);
   }
 
   join(key: string): void {
@@ -111,8 +120,8 @@ export class TopicGossip {
     for (const { id, record } of known) transport.learnAddresses(id, reachableAt(record));
     const swarm = this.swarmOf(key);
     this.#gossip.handle(swarm, { kind: "contacts", peers: known.map(({ id }) => id) });
-    if (next === undefined || next === this.#nextOf.get(key)) return;
-    this.#nextOf.set(key, next);
+    if (next === undefined || next === this.#nextOf.get(key)?.id) return;
+    this.#nextOf.set(key, { id: next, joinedAtMs: performance.now() });
     this.#gossip.handle(swarm, { kind: "join", peers: [next] });
   }
 

@@ -33,10 +33,7 @@ describe("A published message", () => {
     const before = members[4]?.stats().frames.gossip?.received;
     for (let number = 0; number < 20; number++) await members[0]?.publish(topic, { number });
     const all = Array.from({ length: 20 }, (_, number) => ({ number }));
-    await vi.waitFor(() => {
-      expect(got.size).toBe(4);
-      for (const messages of got.values()) expect(messages).toHaveLength(20);
-    });
+    await expect.poll(() => [...got.values()].map(({ length }) => length)).toEqual([20, 20, 20, 20]);
     for (const messages of got.values()) expect(messages).toEqual(expect.arrayContaining(all));
     expect((members[4]?.stats().frames.gossip?.received ?? 0) - (before ?? 0)).toBeLessThan(20);
   });
@@ -47,7 +44,7 @@ describe("A published message", () => {
     for (const node of members.slice(1, 3)) node.subscribe(topic, (message) => void got.push(message));
     await listed(topic, 2);
     await members[4]?.publish(topic, "hello");
-    await vi.waitFor(() => expect(got).toHaveLength(2));
+    await expect.poll(() => got).toHaveLength(2);
     for (const message of got) {
       expect([message.text(), message.from, message.missed]).toEqual([
         "hello",
@@ -83,7 +80,7 @@ describe("A subscriber", () => {
     expect(subscription.missed).toBe(1_100 - 1 - 1_024);
     expect(members[0]!.stats().overflows).toEqual({ calls: 0, requests: 0, replies: 0, topics: 75 });
     goOn();
-    await vi.waitFor(() => expect(got).toHaveLength(1_025));
+    await expect.poll(() => got.length).toBe(1_025);
     expect([got[1]?.missed, got[2]?.missed, got.at(-1)?.text()]).toEqual([75, 0, "1099"]);
   });
 
@@ -106,7 +103,7 @@ describe("A subscriber", () => {
     members[2]?.subscribe(topic, listener);
     await listed(topic, 2);
     await members[1]?.publish(topic, "news");
-    await vi.waitFor(() => expect(listener).toHaveBeenCalledTimes(1));
+    await expect.poll(() => listener.mock.calls).toHaveLength(1);
   });
 });
 

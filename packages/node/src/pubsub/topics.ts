@@ -3,7 +3,7 @@
  * forward its messages. Each subscriber names its topics in its record, and everybody finds the others in the directory.
  *
  * - Whoever subscribes joins the next subscriber in the order of ids, again whenever that is another one. The links then form one ring, also after
- *   a split.
+ *   a split. Until that link is up, the subscriber hands each message to the next one directly.
  * - A publisher that does not subscribe hands its message to a subscriber, and to the next one if that does not answer.
  *
  * Owner: NodeRuntime. Bound: the topics that fit into a record (`LABEL_LIMITS`), and the last 4,096 messages to recognise copies.
@@ -13,6 +13,7 @@ import { randomBytes } from "node:crypto";
 import { readersOf } from "@meshwork/events/values";
 import {
   DecodeError,
+  type DirectoryEntry,
   decodePublished,
   dropOldest,
   encodePublished,
@@ -43,6 +44,8 @@ export const PUBLISH_OPERATION = "mesh.publish";
 /** How long a subscriber may take to accept a message, and how many are asked. */
 const HANDOVER_MS = 1_500;
 const MAX_HANDOVERS = 4;
+/** This many messages may be on their way to subscribers that are not linked yet. */
+const MAX_PASSING = 256;
 const MAX_RECENT = 4_096;
 /** Topics without a subscription whose counts are kept. */
 const MAX_COUNTED = 256;
@@ -73,6 +76,7 @@ export class Topics {
   readonly #recent = new Set<string>();
   readonly #pace = new PublishPace();
   readonly #inOwnContext = AsyncLocalStorage.snapshot();
+  #passing = 0;
 
   constructor(options: TopicsOptions, gossipFor: (received: GossipEvents["received"]) => GossipDriver) {
     this.#options = options;
@@ -90,7 +94,7 @@ export class Topics {
 
   sizes(): Record<string, number> {
     const [topicSubscriptions, topicCounts] = [this.#subscriptions.size, this.#counts.size];
-    return { topicSubscriptions, topicCounts, recentMessages: this.#recent.size };
+    return { topicSubscriptions, topicCounts, recentMessages: this.#recent.size, passingMessages: this.#passing };
   }
 
   /** Messages that slow listeners have lost. */
@@ -176,12 +180,10 @@ export class Topics {
 
   /** Gives the message to one of the subscribers. */
   async #handOver(key: string, content: Uint8Array): Promise<void> {
-    const { calls, transport } = this.#options;
-    const message = encodeHandover(parseTopicKey(key).topic, content);
     let failure: unknown;
     for (const entry of this.#gossip.subscribers(key).slice(0, MAX_HANDOVERS)) {
       try {
-        await calls.request(() => introduce(transport, entry), PUBLISH_OPERATION, message, { timeoutMs: HANDOVER_MS });
+        await this.#handTo(entry, key, content);
         return;
       } catch (error) {
         // It has just unsubscribed or is closing, which its record does not say yet.
@@ -189,6 +191,21 @@ export class Topics {
       }
     }
     if (failure !== undefined) throw failure;
+  }
+
+  async #handTo(entry: DirectoryEntry, key: string, content: Uint8Array): Promise<void> {
+    const { calls, transport } = this.#options;
+    const message = encodeHandover(parseTopicKey(key).topic, content);
+    await calls.request(() => introduce(transport, entry), PUBLISH_OPERATION, message, { timeoutMs: HANDOVER_MS });
+  }
+
+  /** Closes the gap in the ring while the link to the next subscriber is being made. A failure loses the message, as in gossip. */
+  #passAlong(key: string, content: Uint8Array): void {
+    const next = this.#gossip.joining(key);
+    if (next === undefined || this.#passing >= MAX_PASSING) return;
+    this.#passing++;
+    const done = () => void this.#passing--;
+    this.#inOwnContext(() => this.#handTo(next, key, content)).then(done, done);
   }
 
   /** A publisher without a subscription asks this node to pass its message on. */
@@ -215,6 +232,7 @@ export class Topics {
       if (!isProven && !verifyPublished(published, topicBytes, this.#options.verifier.verify)) return false;
       // Only now, because a forgery must not turn the genuine message into a copy.
       this.#remember(name);
+      this.#passAlong(key, content);
     }
     this.#deliver(key, published?.body ?? content, published);
     return true;

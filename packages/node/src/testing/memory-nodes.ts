@@ -7,9 +7,13 @@ import type { MeshNode, NodeOptions } from "../api/types.js";
 import { bootNode } from "../runtime/boot.js";
 
 export class MemoryNodes {
-  readonly network = new MemoryNetwork();
+  readonly network: MemoryNetwork;
   readonly directory = mkdtempSync(join(tmpdir(), "meshwork-nodes-"));
   readonly #nodes: MeshNode[] = [];
+
+  constructor(network = new MemoryNetwork()) {
+    this.network = network;
+  }
 
   /** Starts a node of mesh `m`. Its seed is the first node. */
   async start(type: string, more: NodeOptions = {}): Promise<MeshNode> {
