@@ -62,7 +62,8 @@ beforeAll(async () => {
   await eventually("both know each other", async () => (await mesh(laptop, ["members"])).out.includes(gateway));
 });
 afterAll(async () => {
-  const ended = nodes.filter(({ exitCode }) => exitCode === null).map((node) => once(node, "exit"));
+  const running = nodes.filter(({ exitCode, signalCode }) => exitCode === null && signalCode === null);
+  const ended = running.map((node) => once(node, "exit"));
   for (const node of nodes) node.kill("SIGTERM");
   await Promise.all(ended);
 });

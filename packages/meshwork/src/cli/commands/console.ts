@@ -68,6 +68,8 @@ export function addConsole(program: Command, context: CommandContext): void {
         ...(isOwn && { onOpening: onShutdown }),
       });
       if (isOwn) void exitOnNodeFailure(node);
+      // Whoever reads the lines below may send a signal at once.
+      const ended = isOwn ? [] : [once(io.untilInterrupted(), "abort")];
       const { name, seed, bootMs } = node;
       if (flags.json) {
         const reporter = jsonReporter(io);
@@ -87,7 +89,6 @@ export function addConsole(program: Command, context: CommandContext): void {
         for (const mesh of options.meshes.filter((mesh) => node.neighbors(mesh).length === 0))
           io.err(`${mesh}: no node found yet; the console needs a --seed that runs in this mesh\n`);
       }, LONELY_AFTER_MS);
-      const ended = isOwn ? [] : [once(io.untilInterrupted(), "abort")];
       await Promise.race([node.closed, ...ended]);
       clearTimeout(timer);
       if (!isOwn) await close("the command has ended");
