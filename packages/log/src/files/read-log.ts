@@ -1,6 +1,5 @@
 /** Reads a log from a position, in the order in which its events arrived. */
 
-import { isThenable } from "@meshwork/protocol";
 import { type Batch, decodeBatch, decodeUnchecked, isDamaged } from "../batches/batch.js";
 import { hashOfFilter } from "../indexes/key-hashes.js";
 import type { Span } from "../indexes/spans.js";
@@ -109,12 +108,17 @@ export async function* readLog(source: LogSource, position: Position, options: R
   const progress = new Progress(source, position, options);
   const pace = new ReadPace(options);
   const decode = options.unchecked ? decodeUnchecked : decodeBatch;
-  /** `batches` are those that the position has lacked. */
-  const toYield = (read: ReadBatches, batches: Batch[]): Batch[] => {
-    if (!options.unchecked || batches.length === read.batches.length) return batches;
+  const newIn = async (read: ReadBatches, name: string, at: number) => {
+    const turn = pace.afterChunk(read.batches);
+    if (turn !== undefined) await turn;
+    if (read.damagedBytes > 0) source.report({ file: name, at, bytes: read.damagedBytes });
+    offset.file = name;
+    offset.at = at;
+    const batches = await progress.add(read.batches, read.next - at);
+    if (!options.unchecked || batches.length === read.batches.length) return { batches, next: read.next };
     // Damage can make a batch look like one that the reader has. Such a batch has to reach the reader's check too.
     const added = new Set(batches);
-    return read.batches.filter((batch) => added.has(batch) || isDamaged(batch));
+    return { batches: read.batches.filter((batch) => added.has(batch) || isDamaged(batch)), next: read.next };
   };
   const resumed = source.files().find((file) => file.name === offset.file);
   let place = resumed ? { file: resumed, at: offset.at || undefined } : await progress.firstUnread();
@@ -142,7 +146,7 @@ export async function* readLog(source: LogSource, position: Position, options: R
         at ??= file!.firstBatchAt;
         while (!isOver()) {
           const { newest, size } = entry;
-          const isInMemory: boolean = newest?.at === at && (unsynced || newest.read.next <= size);
+          const isInMemory = newest?.at === at && (unsynced || newest.read.next <= size);
           if (!isInMemory && at >= size) {
             if (source.files().at(-1) !== entry) break;
             if (!live) return;
@@ -176,17 +180,11 @@ export async function* readLog(source: LogSource, position: Position, options: R
             if (options.share !== undefined) await pace.beforeChunk(size - at);
           }
           if (isOver()) return;
-          let read: ReadBatches | undefined = isInMemory ? newest!.read : await file!.read(at, part.end, pace, decode);
-          const turn = pace.afterChunk(read.batches);
-          if (turn !== undefined) await turn;
-          if (read.damagedBytes > 0) source.report({ file: name, at, bytes: read.damagedBytes });
-          offset.file = name;
-          offset.at = at;
-          const added = progress.add(read.batches, read.next - at);
-          batches = toYield(read, isThenable(added) ? await added : added);
-          at = read.next;
-          // A generator that waits at `yield` would hold on to the chunk.
-          read = undefined;
+          ({ batches, next: at } = await newIn(
+            isInMemory ? newest.read : await file!.read(at, part.end, pace, decode),
+            name,
+            at,
+          ));
           if (batches.length > 0) yield batches;
         }
       } catch (error) {
@@ -247,15 +245,14 @@ class Progress {
   }
 
   /** Returns those of the batches or spans that have an event that the position has lacked. They take `bytes` in the log. */
-  add<T extends Span>(found: readonly T[], bytes: number, from = 0, added: T[] = []): T[] | Promise<T[]> {
+  async add<T extends Span>(found: readonly T[], bytes: number): Promise<T[]> {
     const position = this.#position;
-    const { clarify } = this.#options;
-    for (let index = from; index < found.length; index++) {
-      const each = found[index]!;
+    const added: T[] = [];
+    for (const each of found) {
       const { writer, incarnation, origin, first, last } = each;
       // One call for each writer is enough, because events from this log never make a position unclear.
-      if (clarify && !this.#clarified.has(writer) && this.#clarified.add(writer) && !position.isClear(writer))
-        return clarify(writer).then(() => this.add(found, bytes, index, added));
+      if (!this.#clarified.has(writer) && this.#clarified.add(writer) && !position.isClear(writer))
+        await this.#options.clarify?.(writer);
       position.incarnations.learnIfUnknown(writer, incarnation, origin);
       if (position.missing(writer, incarnation, first, last).length === 0) continue;
       position.add(writer, incarnation, first, last);

@@ -45,18 +45,10 @@ interface Chain {
  */
 const MAX_ADOPTED = 20_000;
 
-/** Nearly every lookup is for the same incarnation as the previous lookup, so the last conversion is cached. */
-let latest = { text: "000000000000", name: 0 };
-
-function numberOf(text: string): number {
-  if (text !== latest.text) latest = { text, name: Number.parseInt(text, 16) };
-  return latest.name;
-}
-
+const numberOf = (incarnation: string): number => Number.parseInt(incarnation, 16);
 const halfOf = (half: number): string => half.toString(16).padStart(6, "0");
 /** V8 formats two small integers faster than one large number. */
-export const incarnationOf = (name: number): string =>
-  name === latest.name ? latest.text : halfOf(Math.floor(name / 2 ** 24)) + halfOf(name % 2 ** 24);
+export const incarnationOf = (name: number): string => halfOf(Math.floor(name / 2 ** 24)) + halfOf(name % 2 ** 24);
 
 export class Incarnations {
   #tables = new Map<string, OriginTable>();
