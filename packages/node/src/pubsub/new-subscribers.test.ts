@@ -2,15 +2,10 @@
 import { MemoryNetwork } from "@meshwork/transport";
 import { expect, test } from "vitest";
 import type { MeshNode } from "../api/types.js";
-import { MemoryNodes } from "../testing/memory-nodes.js";
+import { MemoryNodes, untilDirectory } from "../testing/memory-nodes.js";
 
-/** Resolves in the moment in which the node lists so many subscribers. */
-async function lists(node: MeshNode, count: number): Promise<void> {
-  const changes = node.directory.changes();
-  const subscribers = () => node.directory.entries().filter(({ record }) => record.topics?.includes("news"));
-  while (subscribers().length < count) await changes.next();
-  await changes.return?.();
-}
+const subscribersAt = (node: MeshNode) =>
+  node.directory.entries().filter(({ record }) => record.topics?.includes("news")).length;
 
 test.concurrent.for([2, 3, 4, 5])("%i subscribers get a message as soon as every node lists them", async (count) => {
   const nodes = new MemoryNodes(new MemoryNetwork({ latencyMs: () => Math.random() * 40 }));
@@ -19,7 +14,7 @@ test.concurrent.for([2, 3, 4, 5])("%i subscribers get a message as soon as every
   await Promise.all(members.map((node) => node.joined({ count })));
   const [publisher, ...subscribers] = members;
   const heard = subscribers.map((node) => new Promise((resolve) => node.subscribe("news", resolve)));
-  await Promise.all(members.map((node) => lists(node, count)));
+  await Promise.all(members.map((node) => untilDirectory(node, () => subscribersAt(node) >= count)));
   await publisher!.publish("news", "hello");
   expect(await Promise.all(heard)).toHaveLength(count);
   await nodes.close();

@@ -6,6 +6,13 @@ import { MemoryNetwork } from "@meshwork/transport";
 import type { MeshNode, NodeOptions } from "../api/types.js";
 import { bootNode } from "../runtime/boot.js";
 
+/** Resolves with the first change of the node's directory after which the condition holds, or at once if it holds now. */
+export async function untilDirectory(node: MeshNode, holds: () => boolean): Promise<void> {
+  const changes = node.directory.changes();
+  while (!holds()) await changes.next();
+  await changes.return?.();
+}
+
 export class MemoryNodes {
   readonly network: MemoryNetwork;
   readonly directory = mkdtempSync(join(tmpdir(), "meshwork-nodes-"));
@@ -29,11 +36,7 @@ export class MemoryNodes {
   /** Starts two nodes that list each other. */
   async pair(): Promise<[MeshNode, MeshNode]> {
     const [a, b] = [await this.start("a"), await this.start("b")];
-    for (const node of [a, b]) {
-      const changes = node.directory.changes();
-      while (node.directory.size < 2) await changes.next();
-      await changes.return?.();
-    }
+    for (const node of [a, b]) await untilDirectory(node, () => node.directory.size >= 2);
     return [a, b];
   }
 

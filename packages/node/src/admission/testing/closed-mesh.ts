@@ -11,7 +11,7 @@ import { createMemoryTransport, OPEN_GATE, type Transport } from "@meshwork/tran
 import type { MeshNode, NodeOptions } from "../../api/types.js";
 import { createHash, swarmsOfMeshes } from "../../config/meshes.js";
 import { privateKeyOf } from "../../identity/secret-key.js";
-import { MemoryNodes } from "../../testing/memory-nodes.js";
+import { MemoryNodes, untilDirectory } from "../../testing/memory-nodes.js";
 import { Authority } from "../authority.js";
 
 export const [TOPIC, OPEN_TOPIC] = swarmsOfMeshes("m", ["open"], await createHash()).map(({ topic }) => topic) as [
@@ -123,9 +123,5 @@ export const lists = (node: MeshNode, id: string) => node.directory.entries().so
 
 /** Waits until each of these nodes lists all of them. */
 export async function listEachOther(nodes: readonly MeshNode[]): Promise<void> {
-  for (const node of nodes) {
-    const changes = node.directory.changes();
-    while (!nodes.every(({ id }) => lists(node, id))) await changes.next();
-    await changes.return?.();
-  }
+  for (const node of nodes) await untilDirectory(node, () => nodes.every(({ id }) => lists(node, id)));
 }
