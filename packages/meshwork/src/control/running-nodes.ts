@@ -116,7 +116,7 @@ function doubtAbout(
   kind: "named" | "here" | "elsewhere",
   passed: string | undefined,
 ): string | undefined {
-  const running = listOf(found.map(placeOf));
+  const running = listOf(found.map(describeRunning));
   if (passed !== undefined)
     return `the node in ${passed} does not answer, and this command does not change ${running} by chance`;
   const choices = new Set(found.map(({ greeting }) => (changes === "node" ? greeting.dataDir : greeting.mesh)));
@@ -147,7 +147,7 @@ async function runningNodes(io: Io): Promise<string[]> {
   const directories = new Set([...placesOf(io)].flatMap((place) => place.directories));
   const { answered } = await greetAll([...directories].slice(0, MAX_ASKED), () => true);
   for (const { socket } of answered) socket.destroy();
-  return answered.sort(byName).map(placeOf);
+  return answered.sort(byName).map(describeRunning);
 }
 
 function listOf(names: readonly string[]): string {
@@ -155,7 +155,7 @@ function listOf(names: readonly string[]): string {
   return names.slice(0, MAX_NAMED).join(", ") + further;
 }
 
-const placeOf = ({ greeting }: Conversation) => `${greeting.name} in ${greeting.dataDir}`;
+const describeRunning = ({ greeting }: Conversation) => `${greeting.name} in ${greeting.dataDir}`;
 
 const takesPart = (greeting: Greeting, mesh: string) => greeting.mesh === mesh || greeting.observes.includes(mesh);
 

@@ -65,7 +65,7 @@ export class TopicGossip {
     return this.#gossip.neighborsIn(this.swarmOf(key));
   }
 
-  /** The subscriber that this node has just joined, unless it is a neighbour already. A broadcast may not reach it yet. */
+  /** Returns the next subscriber while the link to it is being made. A broadcast may not reach that subscriber yet. */
   joining(key: string): DirectoryEntry | undefined {
     const next = this.#nextOf.get(key);
     if (next === undefined || performance.now() - next.joinedAtMs > JOIN_MS) return undefined;

@@ -3,7 +3,7 @@
  * forward its messages. Each subscriber names its topics in its record, and everybody finds the others in the directory.
  *
  * - Whoever subscribes joins the next subscriber in the order of ids, again whenever that is another one. The links then form one ring, also after
- *   a split. Until that link is up, the subscriber hands each message to the next one directly.
+ *   a split. Until its link is up, a subscriber hands each message directly to the next subscriber.
  * - A publisher that does not subscribe hands its message to a subscriber, and to the next one if that does not answer.
  *
  * Owner: NodeRuntime. Bound: the topics that fit into a record (`LABEL_LIMITS`), and the last 4,096 messages to recognise copies.
@@ -199,7 +199,7 @@ export class Topics {
     await calls.request(() => introduce(transport, entry), PUBLISH_OPERATION, message, { timeoutMs: HANDOVER_MS });
   }
 
-  /** Closes the gap in the ring while the link to the next subscriber is being made. A failure loses the message, as in gossip. */
+  /** Hands the message to the next subscriber if gossip has no link to it yet. A failed handover is not repeated. */
   #passAlong(key: string, content: Uint8Array): void {
     const next = this.#gossip.joining(key);
     if (next === undefined || this.#passing >= MAX_PASSING) return;

@@ -68,7 +68,7 @@ export function addConsole(program: Command, context: CommandContext): void {
         ...(isOwn && { onOpening: onShutdown }),
       });
       if (isOwn) void exitOnNodeFailure(node);
-      // Whoever reads the lines below may send a signal at once.
+      // A script may send a signal as soon as the address is printed, so the command listens for signals first.
       const ended = isOwn ? [] : [once(io.untilInterrupted(), "abort")];
       const { name, seed, bootMs } = node;
       if (flags.json) {
