@@ -27,6 +27,7 @@ const LONG = [
   "networks",
   "nodes",
   "relay",
+  "sites",
   "strangers",
   "topics",
   "transport",

@@ -42,17 +42,21 @@ const errors = [
 ];
 
 /** The text of a variable that only replaces an option of a command. */
-const SETS = /^(?:1 s|S)ets (.*)\.$/;
+const SETS = /^(?:[01] s|S)ets (.*)\.$/;
 const flagsOf = (variables) =>
   Object.entries(variables).flatMap(([name, { text }]) => {
     const [, flag] = SETS.exec(text) ?? [];
-    return flag === undefined ? [] : `\`${name}${text.startsWith("1") ? "=1" : ""}\` (${flag.replace("mesh up ", "")})`;
+    return flag === undefined
+      ? []
+      : `\`${name}${/^[01]/.test(text) ? `=${text[0]}` : ""}\` (${flag.replace("mesh up ", "")})`;
   });
 
 const configuration = [
   "# Configuration of a node",
   "",
-  "`startNode` first uses its options, then these variables, then the defaults. An invalid value causes an error. `OTEL_*` are OpenTelemetry's own: an invalid one causes a warning, and its default applies.",
+  "The variables on this page can also be lines of the file `mesh.env`, which `mesh node` reads. [Configure a node with one file](node-file.md) explains the file, `mesh node --check`, and the flags that a node remembers.",
+  "",
+  "`startNode` reads no file. It first uses its options, then these variables, then the defaults. An invalid value causes an error. `OTEL_*` are OpenTelemetry's own: an invalid one causes a warning, and its default applies.",
   "",
   'Times and sizes can have a unit, such as `90s`, `10min`, `64MB` or `2GiB`, also in flags of `mesh`. In options, lists are arrays, 0 or 1 is a boolean, and pairs are an object, such as `tags: { gpu: "yes" }`.',
   "",

@@ -21,6 +21,12 @@ const PARTS = [
   ["TableOptions", "Options of `table`"],
   ["TopicTable", "What `table` returns"],
   ["DeriveOptions", "Options of `derive`"],
+  ["Sites", "Sites"],
+  ["SiteList", "What `sites.list` returns"],
+  ["Site", "A site"],
+  ["CompleteOptions", "Options of `complete`", "CompletenessOptions", "SitesOptions"],
+  ["Completeness", "What `complete` returns"],
+  ["MissingWriter", "A writer that is not complete"],
   ["NodeDirectory", "The directory"],
   ["AdmissionControl", "Closed meshes"],
 ];
@@ -29,6 +35,7 @@ const VARIABLE = /\b(?:Default|as)(?:: the file in)? (MESH_[A-Z_]+)\b(?! and )/;
 
 const DECLARATIONS = declarationsIn([
   "packages/events/src/api/content.ts",
+  "packages/events/src/api/site-types.ts",
   "packages/events/src/api/types.ts",
   "packages/node/src/api/handler-types.ts",
   "packages/node/src/api/node-options.ts",

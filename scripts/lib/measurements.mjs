@@ -249,6 +249,16 @@ const ROWS = {
       "bytesEach.retained",
     ],
   ],
+  sites: [
+    [
+      "3,000 sites come and go for a day: records written, largest size of the roster's log",
+      "%, %2 B",
+      "recordsWritten",
+      "largestLogBytes",
+    ],
+    ["listing them: from the start of their keeper, and from another node", "% and %2 ms", "firstListMs", "listMs"],
+    ["IP packets of one question for a watermark, on an open connection", "% B", "questionBytes"],
+  ],
   keeper: [
     [
       "a keeper gets 1,000 events a second: CPU of an event, of a signature check",

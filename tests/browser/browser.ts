@@ -78,8 +78,10 @@ export async function show(page: Page, tab: string, item?: string): Promise<void
   await page.getByTestId("view-loading").waitFor({ state: "detached" });
 }
 
-export const TABS =
-  "topology traffic nodes directory boot messages topics traces timeline alerts runtime profile chaos tests".split(" ");
+export const TABS = [
+  ..."sites topology topics work tables devices alerts nodes traffic messages traces timeline".split(" "),
+  ..."directory boot runtime profile chaos tests".split(" "),
+];
 
 /** Waits until all data of the view has been loaded. */
 export async function untilAnswered(page: Page): Promise<void> {

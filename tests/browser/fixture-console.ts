@@ -224,6 +224,8 @@ export function snapshotOf(nodes: readonly NodeView[], links: readonly LinkView[
       bindings: { native: 18 },
       host: { cores: 8, load: 1.2 },
       alerts: { open: 0, acknowledged: 0, resolved: 0, unknown: 0, leftOut: 0 },
+      sites: null,
+      topics: { eventsPerMinute: 1_260, withoutCopy: 0 },
       framesSentPerMinute: 1_840,
       framesReceivedPerMinute: 1_833,
       telemetryDropped: 0,
@@ -333,6 +335,7 @@ export async function startFixture(nodes: readonly NodeView[], links: readonly L
     const set = answers.get(pathname);
     if (set !== undefined) return answer(response, set);
     if (pathname === "/api/events") return answer(response, { atMs: Date.now(), events: [] });
+    if (pathname === "/api/sites") return answer(response, { atMs: Date.now(), rosters: [], sites: [] });
     if (pathname === "/api/figures") return answer(response, cpuLinesOf(nodes));
     if (pathname.endsWith("/figures")) return answer(response, { atMs: Date.now(), points: [], marks: [] });
     if (pathname === "/api/traces") return answer(response, { atMs: Date.now(), traces: [], store: STORE });

@@ -138,6 +138,7 @@ test("the page shows keys, and the newest value of each one as a table", async (
   const rows = [{ key: "tea", text: '{"note":"<b>hot</b>"}' }];
   fixture.setAnswer("/api/topics/table", {
     keys: 1,
+    matching: 1,
     rows,
     isCurrent: true,
     hasMissedEvents: false,
@@ -149,7 +150,7 @@ test("the page shows keys, and the newest value of each one as a table", async (
   await page.getByTestId("topic-event-row").first().waitFor();
 });
 
-test("a click on what has failed in a group lists these events with their errors", async () => {
+test("a group leads to the topic that holds its failed events, with their errors", async () => {
   const { page } = await open();
   const failedTopic = "sales.fraud.failed";
   const figures = { done: 5, running: 1, waiting: 3, failed: 1, failedTopic, programs: 2 };
@@ -161,11 +162,22 @@ test("a click on what has failed in a group lists these events with their errors
   fixture.setAnswer("/api/topics", { topics, silent: [] } satisfies TopicList);
   await page.getByTestId("topics-refresh").click();
   const group = page.getByTestId("topic-groups").locator("tbody tr");
-  const cells = ["fraud ", "5", "1", "3", "1 min 30 s", "1", "2", "at work"];
-  expect(await group.locator("td").allTextContents()).toEqual(cells);
+  const cells = ["fraud", "5", "1", "3", "1 min 30 s", "1", "2", "1 failed, at work", "Rewind…"];
+  await expect.poll(() => group.locator("td").allTextContents()).toEqual(cells);
   await expectAccessible(page, "the groups of a topic");
   setEvents([{ ...eventOf(1), error: "no price" }]);
-  await group.getByRole("link", { name: "1" }).click();
+  fixture.setAnswer("/api/groups/failed", { failed: 0, matching: 0, errors: [], jobs: [] });
+  await group.getByRole("link", { name: "fraud" }).click();
+  await page.getByRole("link", { name: failedTopic }).click();
   await expect.poll(() => textOf(page, "topic-event-error")).toBe("no price");
   expect(page.faults).toEqual([]);
+});
+
+test("the pages say when a node has left out topics or groups", async () => {
+  const { page } = await open();
+  const topics = [{ ...sales, areGroupsCut: true }];
+  fixture.setAnswer("/api/topics", { topics, silent: [], cutAt: ["mesh1.office.aaaaaa"] } satisfies TopicList);
+  await page.getByTestId("topics-refresh").click();
+  expect(await textOf(page, "topics-cut")).toMatch(/at most 200 topics.+mesh1\.office\.aaaaaa/);
+  expect(await textOf(page, "groups-cut")).toMatch(/at most 50 groups.+sales/);
 });

@@ -77,3 +77,22 @@ test.for(COMMITS_WITH_TOPICS)(
     for (const node of [...writers, keepers.old, keepers.new]) expect(await textsOf(node)).toEqual(texts);
   },
 );
+
+test.for(COMMITS_WITH_TOPICS)(
+  "the roster lists a writer of commit %s, which answers whether it is complete",
+  async (commit, { skip }) => {
+    if (!hasCommit(commit)) skip(`commit ${commit} is missing`);
+    const office = await (await hosts.spawn()).start({ mesh: "shop", type: "office", keep: [topic, "mesh.sites"] });
+    const host = await hosts.spawn({}, undefined, await hostOfCommit(commit));
+    const till = await host.startAndJoin({ mesh: "shop", type: "till", seeds: [office.seed] });
+    await append(till, "tea", 1);
+    const until = Date.now();
+    await expect
+      .poll(() => office.call("completeness", { topic, until }))
+      .toMatchObject({ isComplete: true, writers: 1 });
+    await till.close();
+    const missing = [{ id: till.id, reason: "silent" }];
+    await expect.poll(() => office.call("completeness", { topic, until: Date.now() })).toMatchObject({ missing });
+    expect(await office.call("listSites")).toContainEqual(expect.objectContaining({ id: till.id, state: "stopped" }));
+  },
+);

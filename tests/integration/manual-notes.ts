@@ -65,6 +65,16 @@ export const NOTES: Readonly<Record<string, Notes>> = {
       ],
     ],
   },
+  "docs/how-to/close-a-mesh.md": {
+    skipped: [
+      [
+        "runs on two machines in tests/integration/init-service.test.ts",
+        "mesh init shop --service",
+        "mesh invite --type till > ticket.txt",
+        "mesh init --ticket-file ticket.txt --service",
+      ],
+    ],
+  },
   "docs/how-to/connect-meshes.md": {
     before: ["berlin", "lima", "backbone"].flatMap((mesh) => [
       `${mesh}$ mesh authority create ${mesh} --closed`,
@@ -120,6 +130,14 @@ export const NOTES: Readonly<Record<string, Notes>> = {
         "cp mesh1.authority /var/lib/meshwork/gateway/",
         "chown --reference=/var/lib/meshwork/gateway/identity.json /var/lib/meshwork/gateway/mesh1.authority",
         "systemctl restart meshwork@gateway",
+      ],
+    ],
+  },
+  "docs/how-to/sites.md": {
+    skipped: [
+      [
+        "needs several sites, as in tests/integration/roster.test.ts",
+        ...commandsOf("docs/how-to/sites.md").map(({ text }) => text),
       ],
     ],
   },

@@ -38,6 +38,12 @@ export const KEPT_TOPIC_WORK = {
   },
   /** What this node stores of its topics. */
   topicFigures: async (node) => (await node.request(node.id, "mesh.topic.figures")).json(),
+  /** Sends a list of bytes to another node, and drops the answer. */
+  requestBytes: async (node, { to, operation, body }) =>
+    void (await node.request(to, operation, Uint8Array.from(body))),
+  /** Asks whether a topic is complete up to a time. */
+  completeness: (node, { topic, until }) => node.sites.completeness(topic, { until }),
+  listSites: async (node) => (await node.sites.list()).sites,
   /** Returns the texts that a topic has now. */
   async readTexts(node, { topic, options }) {
     const texts = [];

@@ -303,6 +303,24 @@ export const PEER_ROWS: readonly Row[] = [
   operation(TOPIC.activity, "member", () => ({ "unknown topics": (n) => give(`@lima/t${n}`) })),
   operation(TOPIC.writers, "member", () => ({ "all topics": "*" })),
   operation(TOPIC.change, "member", () => ({ "unknown topics": (n) => give(`t${n}`) })),
+  operation(
+    TOPIC.sites,
+    "member",
+    () => {
+      const ask = (request: object) => JSON.stringify(request);
+      return {
+        "the list": ask({ ask: "list" }),
+        "new topics": (n) => ask({ ask: "complete", topic: `t${n}`, untilMs: n }),
+        "a time that is never reached": () => ask({ ask: "complete", topic: "history", untilMs: Date.now() }),
+        "stops with new topics": (n) =>
+          ask({ ask: "stopped", nowMs: n, ends: Array.from({ length: 100 }, (_, at) => [`t${n}-${at}`, ""]) }),
+        "new types": (n) =>
+          ask({ ask: "expect-type", type: `t${n}`, writes: Array.from({ length: 32 }, (_, at) => `t${at}`) }),
+        "unknown writers": (n) => ask({ ask: "retire", site: n.toString(16).padStart(16, "0") }),
+      };
+    },
+    { needs: ["history"], lasts: /^pool\.stored$/ },
+  ),
   operation(TOPIC.pass, "guest", () => ({ "unknown writers": () => give("@m/history", randomBytes(32)) }), {
     needs: ["history"],
   }),

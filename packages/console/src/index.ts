@@ -2,6 +2,7 @@
 
 export { type ConsoleOptions, type RunningConsole, startConsole } from "./console.js";
 export { METRIC_FAMILIES } from "./metrics/catalogue.js";
+export type { Repairs } from "./ports/repairs.js";
 export type { ChaosController, TestController } from "./ports/run-controllers.js";
 export { type AuthorityFiles, type DemoSwitch, supervisorClientOf } from "./ports/supervisor-client.js";
 export type * from "./schemas/api-types.js";

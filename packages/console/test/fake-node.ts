@@ -11,6 +11,8 @@ import type {
   PassInfo,
   RemoteDirectoryEntry,
   Reply,
+  Site,
+  SiteList,
   Target,
   TopicEvent,
 } from "@meshwork/node";
@@ -140,6 +142,31 @@ export class FakeNode {
     },
   };
 
+  /** The roster of each mesh, or the error with which its keeper answers. */
+  readonly rosters = new Map<string, Partial<SiteList> | Error>();
+  rosterQuestions = 0;
+  readonly sites = {
+    list: async ({ mesh }: { mesh: string }): Promise<SiteList> => {
+      this.rosterQuestions++;
+      const roster = this.rosters.get(mesh);
+      if (roster instanceof Error) throw roster;
+      return { sites: [], types: [], keeper: this.name, atMs: Date.now(), isCurrent: true, isFull: false, ...roster };
+    },
+    label: async (id: string, label: string, { mesh }: { mesh: string }) => this.#changeSite(mesh, id, { label }),
+    retire: async (id: string, { mesh }: { mesh: string }) =>
+      this.#changeSite(mesh, id, { state: "retired", isOverdue: false, isSilent: false }),
+    expect: async (id: string, { withinMs }: { withinMs: number }, { mesh }: { mesh: string }) =>
+      this.#changeSite(mesh, id, { expectMs: withinMs }),
+  };
+
+  #changeSite(mesh: string, id: string, change: Partial<Site>): Site {
+    const { sites = [] } = (this.rosters.get(mesh) ?? {}) as Partial<SiteList>;
+    const site = sites.find((each) => each.id === id);
+    if (site === undefined) throw Object.assign(new Error(`no site ${id}`), { code: "MESH_E_UNKNOWN_SITE" });
+    this.rosters.set(mesh, { sites: sites.map((each) => (each === site ? { ...site, ...change } : each)) });
+    return { ...site, ...change };
+  }
+
   get asNode(): MeshNode {
     return this as unknown as MeshNode;
   }
@@ -229,7 +256,8 @@ export class FakeNode {
   /** The events by their numbers. */
   async table(topic: string) {
     const values = (this.kept.get(topic) ?? []).map((text, index) => [`${index + 1}`, text] as const);
-    return Object.assign(new Map(values), { isCurrent: true, hasMissedEvents: false, close: async () => {} });
+    const state = { isCurrent: true, hasMissedEvents: false };
+    return Object.assign(new Map(values), { ...state, idOf: (key: string) => key, close: async () => {} });
   }
 
   /** The console's receiver for telemetry from the mesh. Tests pass batches to it. */

@@ -1,7 +1,8 @@
-/** Gives a console with fakes enough data that every family of `GET /metrics` has figures: two reports, stats, processes, calls and an alert. */
+/** Gives a console with fakes enough data that every family of `GET /metrics` has figures: two reports, a roster, stats, processes, calls and an alert. */
 import { expect, vi } from "vitest";
 import type { AlertList } from "../src/schemas/api-types.js";
 import { entryOf, statsOf } from "./fake-node.js";
+import { siteOf } from "./fake-sites.js";
 import { processOf } from "./fake-supervisor.js";
 import { HANG_LIMIT_MS, type Harness } from "./harness.js";
 import { startReporter } from "./reporter.js";
@@ -9,7 +10,10 @@ import { startReporter } from "./reporter.js";
 /** The harness needs the real OTLP decoders (`decoders`). */
 export async function fillMesh(harness: Harness): Promise<void> {
   const gateway = entryOf("mesh1", "gateway", 1);
-  for (const entry of [gateway, entryOf("mesh1", "broker", 2), entryOf("mesh2", "broker", 3)]) harness.node.join(entry);
+  const broker = entryOf("mesh1", "broker", 2);
+  const keeper = { ...broker, record: { ...broker.record, keeps: ["mesh.sites"] } };
+  harness.node.rosters.set("mesh1", { sites: [siteOf(1)] });
+  for (const entry of [gateway, keeper, entryOf("mesh2", "broker", 3)]) harness.node.join(entry);
   const reporter = startReporter(harness, gateway);
   const figures = {
     frames: { gossip: [5, 6, 500, 600] as const },
@@ -41,4 +45,5 @@ export async function fillMesh(harness: Harness): Promise<void> {
     timeout: HANG_LIMIT_MS,
   });
   await harness.get("/api/nodes");
+  await harness.get("/api/sites");
 }

@@ -5,13 +5,14 @@ import { type ComponentType, Suspense, useEffect, useMemo, useRef } from "react"
 import { ageNow, ageText, briefAgeText, capitalized, countText } from "./format/texts.js";
 import { useConnection, useLive } from "./hooks/use-live.js";
 import { replaceSearch, useRoute } from "./hooks/use-query.js";
-import { useSize } from "./hooks/use-size.js";
+import { Navigation } from "./navigation.js";
 import { lazyView } from "./parts/lazy-view.js";
 import { Empty } from "./parts/section.js";
 import { NodeName } from "./parts/texts.js";
 import type { Received, TabProps } from "./state/live-state.js";
 import { queryOf } from "./state/query.js";
-import { routeHash, TABS, type Tab } from "./state/route.js";
+import { routeHash, type Tab } from "./state/route.js";
+import { causeHash } from "./state/topic-routes.js";
 import { knowTypes } from "./state/type-colours.js";
 import { Strip } from "./strip.js";
 import { TopologyTab } from "./topology/topology-tab.js";
@@ -19,12 +20,16 @@ import { TopologyTab } from "./topology/topology-tab.js";
 /** The first view comes with the page. Each other view is loaded when it is first shown. */
 const VIEWS: Readonly<Record<Tab, ComponentType<TabProps>>> = {
   topology: TopologyTab,
+  sites: lazyView(async () => (await import("./sites/sites-tab.js")).SitesTab),
   traffic: lazyView(async () => (await import("./traffic/traffic-tab.js")).TrafficTab),
   nodes: lazyView(async () => (await import("./nodes/nodes-tab.js")).NodesTab),
   directory: lazyView(async () => (await import("./directory/directory-tab.js")).DirectoryTab),
   boot: lazyView(async () => (await import("./boot/boot-tab.js")).BootTab),
   messages: lazyView(async () => (await import("./messages/messages-tab.js")).MessagesTab),
   topics: lazyView(async () => (await import("./topics/topics-tab.js")).TopicsTab),
+  work: lazyView(async () => (await import("./work/work-tab.js")).WorkTab),
+  tables: lazyView(async () => (await import("./key-tables/tables-tab.js")).TablesTab),
+  devices: lazyView(async () => (await import("./devices/devices-tab.js")).DevicesTab),
   traces: lazyView(async () => (await import("./traces/traces-tab.js")).TracesTab),
   timeline: lazyView(async () => (await import("./timeline/timeline-tab.js")).TimelineTab),
   alerts: lazyView(async () => (await import("./alerts/alerts-tab.js")).AlertsTab),
@@ -56,7 +61,7 @@ export function App() {
             <SyntheticNote />
             <Strip />
             {data !== null && <HealthLine cluster={data.cluster} />}
-            <Tabs current={tab} />
+            <Navigation current={tab} />
           </div>
           <StaleNote />
         </>
@@ -105,29 +110,6 @@ function SyntheticNote() {
   );
 }
 
-/** Links to all views. On narrow screens the list scrolls to the current view. */
-function Tabs({ current }: { readonly current: Tab }) {
-  const [ref, { width }] = useSize<HTMLElement>();
-  // biome-ignore lint/correctness/useExhaustiveDependencies: `current` decides which element has aria-current, and `width` how much of the list is visible
-  useEffect(() => {
-    ref.current?.querySelector("[aria-current]")?.scrollIntoView({ block: "nearest", inline: "center" });
-  }, [current, width]);
-  return (
-    <nav ref={ref} className="tabs" aria-label="Views">
-      {TABS.map((tab) => (
-        <a
-          key={tab}
-          href={routeHash(tab)}
-          aria-current={tab === current ? "page" : undefined}
-          data-testid={`tab-${tab}`}
-        >
-          {capitalized(tab)}
-        </a>
-      ))}
-    </nav>
-  );
-}
-
 /** Explains a broken connection and what happens next. It renders nothing while the connection is fine. */
 function StaleNote() {
   const { phase, lastEventAtMs, nowMs, state } = useConnection();
@@ -161,7 +143,7 @@ function HealthLine({ cluster }: { readonly cluster: Received<ClusterSummary> })
   const { lastEventAtMs, nowMs, state: connection } = useConnection();
   const isOld = connection === "stale";
   const knownAtMs = isOld && lastEventAtMs !== null ? lastEventAtMs : nowMs;
-  const { state, text, names, forMs, advice, further, call } = cluster.value.health;
+  const { state, text, names, forMs, advice, further, call, about } = cluster.value.health;
   const hidden = names.length - MAX_NAMES;
   return (
     <p
@@ -171,15 +153,29 @@ function HealthLine({ cluster }: { readonly cluster: Received<ClusterSummary> })
       role="status"
     >
       {isOld && <span>{briefAgeText(nowMs - knownAtMs)} ago:</span>}
-      <strong>{text}</strong>
-      {names.slice(0, MAX_NAMES).map((name) => (
-        <NodeName key={name} name={name} />
-      ))}
+      <strong>
+        {about === undefined || isOld ? (
+          text
+        ) : (
+          <a className="health-cause" href={causeHash(about)} data-testid="health-cause">
+            {text}
+          </a>
+        )}
+      </strong>
+      {/* A name without a dot is that of a mesh. */}
+      {names
+        .slice(0, MAX_NAMES)
+        .map((name) => (name.includes(".") ? <NodeName key={name} name={name} /> : <span key={name}>{name}</span>))}
       {hidden > 0 && <span>and {hidden} more</span>}
       {forMs !== null && <span>for {briefAgeText(ageNow(forMs, cluster.receivedAtMs, knownAtMs))}.</span>}
       {call !== undefined && !isOld && (
         <a href={routeHash("traces", call)} data-testid="health-call">
           Show the last one.
+        </a>
+      )}
+      {cluster.value.health.view === "sites" && !isOld && (
+        <a href={routeHash("sites")} data-testid="health-sites">
+          Show the sites.
         </a>
       )}
       {advice !== null && !isOld && <span className="muted">{advice}</span>}

@@ -5,6 +5,7 @@ import { App } from "./app.js";
 import { SessionContext } from "./hooks/use-live.js";
 import { CellAllocator } from "./layout/cell-allocator.js";
 import { SlotAllocator } from "./layout/slot-allocator.js";
+import { SiteLabels } from "./parts/site-labels.js";
 import { ApiClient } from "./state/api-client.js";
 import { LIVE_STREAM } from "./state/live-state.js";
 import { OtherTabs } from "./state/other-tabs.js";
@@ -25,6 +26,7 @@ import "./styles/messages.css";
 import "./styles/waterfall.css";
 import "./styles/traffic.css";
 import "./styles/alerts.css";
+import "./styles/sites.css";
 import "./styles/runtime.css";
 import "./styles/chaos.css";
 import "./styles/tests.css";
@@ -107,7 +109,9 @@ function Page() {
   if (session === null) return <TokenGate refusal={refusal} onToken={enter} />;
   return (
     <SessionContext value={session}>
-      <App />
+      <SiteLabels>
+        <App />
+      </SiteLabels>
     </SessionContext>
   );
 }

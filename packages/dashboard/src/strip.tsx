@@ -16,6 +16,7 @@ import { ConnectionBadge } from "./parts/connection-badge.js";
 import { Button } from "./parts/fields.js";
 import { Figure } from "./parts/figure.js";
 import { lazyView } from "./parts/lazy-view.js";
+import { SitesFigure } from "./sites/sites-figure.js";
 import { routeHash } from "./state/route.js";
 import { applyTheme, keptTheme, THEMES } from "./state/theme.js";
 import { enterWall } from "./wall/wall-mode.js";
@@ -50,6 +51,17 @@ export function Strip() {
             {totals !== null && totals.departed > 0 && `${countText(totals.departed)} departed`}
           </small>
         </Figure>
+        <SitesFigure totals={cluster?.sites} />
+        <EventFigures topics={cluster?.topics} />
+        <Figure label="alerts" title="Open alerts, without acknowledged ones">
+          <a
+            className={cluster !== undefined && cluster.alerts.open > 0 ? "bad" : ""}
+            href={routeHash("alerts")}
+            data-testid="open-alerts"
+          >
+            {countText(cluster?.alerts.open)}
+          </a>
+        </Figure>
         <Figure label="meshes" title={totals?.meshes.join(", ")}>
           <span data-testid="mesh-count">{countText(totals?.meshes.length)}</span>
           {modes !== "" && <small data-testid="mesh-modes">{modes}</small>}
@@ -74,41 +86,18 @@ export function Strip() {
             {bytesText(totals && perNode(totals.ramBytes))}/node{partly(totals?.ramBytes.known, totals?.live)}
           </small>
         </Figure>
-        <Figure
-          label="active peers"
-          title="Mean number of peers in a node's active view, over the live nodes that report it"
-        >
-          <span>{totals?.activePeers.value?.toFixed(1) ?? UNKNOWN}</span>
-          <small>mean{partly(totals?.activePeers.known, totals?.live)}</small>
-        </Figure>
-        <Figure
-          label="frames/min"
-          title="Frames sent (↑) and received (↓) per minute, over all nodes with recent metrics"
-        >
-          <span>↑ {rateText(cluster?.framesSentPerMinute)}</span>
-          <small>↓ {rateText(cluster?.framesReceivedPerMinute)}</small>
-        </Figure>
-        <Figure label="demo" title="Whether the demo nodes send each other messages">
-          <span data-testid="demo-state">{cluster?.demo == null ? UNKNOWN : cluster.demo.running ? "on" : "off"}</span>
-        </Figure>
-        <Figure label="chaos" title="Faults that are active now. Off: the cluster was started without --chaos">
-          <a
-            className={cluster?.chaos != null && cluster.chaos.running > 0 ? "warn" : ""}
-            href={routeHash("chaos")}
-            data-testid="chaos-state"
-          >
-            {cluster === undefined ? UNKNOWN : chaosText(cluster.chaos)}
-          </a>
-        </Figure>
-        <Figure label="alerts" title="Open alerts, without acknowledged ones">
-          <a
-            className={cluster !== undefined && cluster.alerts.open > 0 ? "bad" : ""}
-            href={routeHash("alerts")}
-            data-testid="open-alerts"
-          >
-            {countText(cluster?.alerts.open)}
-          </a>
-        </Figure>
+        {cluster?.demo != null && (
+          <Figure label="demo" title="Whether the demo nodes send each other messages">
+            <span data-testid="demo-state">{cluster.demo.running ? "on" : "off"}</span>
+          </Figure>
+        )}
+        {cluster?.chaos != null && (
+          <Figure label="chaos" title="Faults that are active now">
+            <a className={cluster.chaos.running > 0 ? "warn" : ""} href={routeHash("chaos")} data-testid="chaos-state">
+              {cluster.chaos.running === 0 ? "idle" : `${countText(cluster.chaos.running)} active`}
+            </a>
+          </Figure>
+        )}
       </dl>
       <div className="strip-end">
         <ConnectionBadge />
@@ -121,9 +110,25 @@ export function Strip() {
   );
 }
 
-function chaosText(chaos: ClusterSummary["chaos"]): string {
-  if (chaos === null) return "off";
-  return chaos.running === 0 ? "idle" : `${countText(chaos.running)} active`;
+function EventFigures({ topics }: { readonly topics: ClusterSummary["topics"] | undefined }) {
+  const withoutCopy = topics?.withoutCopy ?? 0;
+  return (
+    <>
+      <Figure label="events a minute" title="New events of all kept topics, within the last five minutes">
+        <a className="name" href={routeHash("topics")} data-testid="events-per-minute">
+          {rateText(topics?.eventsPerMinute)}
+        </a>
+      </Figure>
+      <Figure
+        label="without a copy"
+        title="Events that only their writer has, because no keeper has confirmed them. Nodes that the console cannot reach may have more"
+      >
+        <a className={withoutCopy > 0 ? "warn" : "name"} href={routeHash("topics")} data-testid="events-without-copy">
+          {countText(topics?.withoutCopy)}
+        </a>
+      </Figure>
+    </>
+  );
 }
 
 function ofNodes(sum: Sum | undefined, live: number | undefined): string {

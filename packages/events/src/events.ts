@@ -8,6 +8,7 @@
 import type { Appended, Series } from "@meshwork/log";
 import { type Share, type Shares, TOPIC_OPERATIONS, type TopicFigures } from "@meshwork/protocol";
 import type { AppendHooks } from "@meshwork/replicator";
+import type { Completeness, CompleteOptions, Sites } from "./api/site-types.js";
 import type {
   AppendAllOptions,
   AppendOptions,
@@ -31,6 +32,9 @@ import { serveChange } from "./programs/change-request.js";
 import { readNamed } from "./programs/named-reader.js";
 import { type ReadClient, readTopic } from "./programs/read.js";
 import { work } from "./programs/work.js";
+import { RosterClient } from "./sites/roster-client.js";
+import { SiteService } from "./sites/site-service.js";
+import type { Admitted } from "./sites/witness.js";
 import { othersReadIncrements } from "./state/increments.js";
 import { Tables } from "./tables/tables.js";
 import { TopicPeerHandlers } from "./topics/peer-handlers.js";
@@ -52,10 +56,15 @@ export class Events {
   readonly shares: Shares;
   readonly groups: Groups;
   readonly peerHandlers: PeerHandlers;
+  readonly sites: Sites;
   readonly #topics: Topics;
+  readonly #siteService: SiteService;
+  readonly #rosterClient: RosterClient;
   readonly #status: Status;
   readonly #tables: Tables;
   readonly #derived: DerivedTopics;
+  /** `close` may wait this long for a keeper of the roster. */
+  #lastWordsMs = 0;
 
   constructor(host: EventsHost, options: EventsOptions) {
     const topics = new Topics(host, options);
@@ -69,11 +78,15 @@ export class Events {
     this.#derived = new DerivedTopics(topics, groups);
     this.#status = new Status(topics);
     this.#status.add(async (key) => (topics.kept.has(key) ? { groups: await groups.progress.of(key) } : {}));
+    this.#siteService = new SiteService(topics);
+    this.#rosterClient = new RosterClient(topics, (call) => this.peerHandlers.requests[TOPIC_OPERATIONS.sites]!(call));
+    this.sites = this.#rosterClient.sites;
     const { shares } = this;
     const { requests: ofTopics, streams } = new TopicPeerHandlers(topics, this.#status);
     const requests: typeof ofTopics = {
       ...ofTopics,
       [TOPIC_OPERATIONS.change]: (call) => serveChange(topics, this, call),
+      [TOPIC_OPERATIONS.sites]: (call) => this.#siteService.serve(call),
     };
     const all: typeof streams = { ...streams, [TOPIC_OPERATIONS.work]: (...call) => groups.leaders.serve(...call) };
     this.peerHandlers = {
@@ -141,11 +154,22 @@ export class Events {
     return this.#derived.open(options, result);
   }
 
+  complete(topic: string, options: CompleteOptions): Promise<Completeness> {
+    return this.#rosterClient.complete(topic, options);
+  }
+
   // For the node
 
   /** Call it when the node has joined its mesh. */
   start(): Promise<void> {
-    return this.#topics.start();
+    const starting = this.#topics.start();
+    this.#siteService.start();
+    return starting;
+  }
+
+  /** This node has admitted a site as an issuer. Never rejects. */
+  admitted(site: Admitted): Promise<void> {
+    return this.#siteService.admit(site);
   }
 
   linkedMeshReached(mesh: string): void {
@@ -157,7 +181,7 @@ export class Events {
   }
 
   sizes(): Record<string, number> {
-    const parts = [this.#topics, this.#tables, this.#derived, this.groups];
+    const parts = [this.#topics, this.#tables, this.#derived, this.groups, this.#siteService];
     return Object.assign({}, ...parts.map((part) => part.sizes()));
   }
 
@@ -170,7 +194,11 @@ export class Events {
     await this.#derived.close();
     await this.groups.close(drainMs);
     const leftMs = Math.max(0, drainMs - (this.clock.nowMs() - startedAtMs));
-    return leftMs - (await this.#topics.handOver(Math.min(leftMs, maxHandOverMs)));
+    const handOverMs = Math.min(leftMs, maxHandOverMs);
+    await this.#siteService.stop();
+    const tookMs = await this.#topics.handOver(handOverMs);
+    this.#lastWordsMs = Math.min(leftMs - tookMs, maxHandOverMs);
+    return leftMs - tookMs;
   }
 
   /** Other reads go on, because the node's running handlers may still need their events. */
@@ -180,7 +208,10 @@ export class Events {
 
   /** Stores what was appended, and closes all files. */
   async close(): Promise<void> {
+    this.#siteService.close();
     await this.#tables.close();
+    const { opened } = this.#topics.replicas;
     await this.#topics.close();
+    await this.#rosterClient.announceStop(opened, this.#lastWordsMs);
   }
 }

@@ -21,6 +21,8 @@
  * 4. The leader adds the event to the group's position, and stores it as a record (`state/record-store.ts`). A job that
  *    keeps failing goes to the group's topic of failed events.
  *
+ * The roster of sites and the question whether a topic is complete begin in `sites/site-service.ts`.
+ *
  * A new feature needs a `Topic` and the building blocks in `state/`: `follow` reads live, `LatestValues` holds the
  * newest value of each key, and `Cursor` remembers how far a consumer has read.
  *

@@ -18,6 +18,8 @@ export type Notice =
   | { kind: "damaged-file"; topic: string; file: string }
   /** A reader waits, and no node keeps its topic. */
   | { kind: "no-keeper"; topic: string; isRemote: boolean }
+  /** A program waits until a topic is complete, and no keeper can tell. */
+  | { kind: "cannot-tell-complete"; topic: string; error: MeshError }
   /** An exchange with a keeper has failed, and will be retried. */
   | { kind: "replication-failed"; topic: string; keeper: string; error: unknown }
   /** A keeper has handed on events without this proof of their writer. They are left out. */

@@ -26,6 +26,16 @@ export function every(clock: HostClock, intervalMs: number, run: () => void): ()
   return () => cancel();
 }
 
+/** Resolves when the work has ended in any way, after the time, or when the signal aborts. The work may go on. */
+export async function within(clock: Clock, ms: number, work: Promise<unknown>, signal?: AbortSignal): Promise<void> {
+  const ended = new AbortController();
+  const end = () => ended.abort();
+  void work.then(end, end);
+  signal?.addEventListener("abort", end);
+  if (!signal?.aborted) await sleep(clock, ms, ended.signal);
+  signal?.removeEventListener("abort", end);
+}
+
 /** Rejects when the signal aborts, although the work may go on. */
 export async function unlessAborted<T>(work: PromiseLike<T>, signal: AbortSignal): Promise<T> {
   let onAbort = () => {};

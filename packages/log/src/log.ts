@@ -317,21 +317,14 @@ export class Log implements PositionGate {
    * appends wait meanwhile, but batches from other nodes do not. Resolves with the name of the last event.
    */
   appendAfter(events: readonly Uint8Array[], send: (batches: readonly Batch[]) => Promise<void>): Promise<EventName> {
-    const store = (batches: readonly Batch[]) =>
-      new Promise<void>((resolve, reject) => {
-        this.#checkOpen();
-        const bytes = batches.reduce((sum, batch) => sum + batch.bytes.length, 0);
-        const done = (error?: unknown) => (error === undefined ? resolve() : reject(error));
-        this.#queue.add({ batches, bytes, isUrgent: true, isNew: true, done });
-      });
     return this.#turns.run(async () => {
       // The appends that are already queued get their numbers first.
-      await store([]);
+      await this.#storeOwn([]);
       const batches = this.#nextBatches([...events]);
       const { incarnation, origin, last, hash } = batches.at(-1)!;
       try {
         await send(batches);
-        await store(batches);
+        await this.#storeOwn(batches);
       } catch (error) {
         // Keepers may have the events, so their names must not be used again.
         this.#run = undefined;
@@ -340,6 +333,20 @@ export class Log implements PositionGate {
       if (this.#run?.incarnation === incarnation) this.#run = { incarnation, origin, last, hash };
       this.onAppended();
       return { incarnation, n: last };
+    });
+  }
+
+  /** Resolves when all events that have a number or are queued now are on this disk, and count in `seen`. */
+  flush(): Promise<void> {
+    return this.#turns.run(() => this.#storeOwn([]));
+  }
+
+  #storeOwn(batches: readonly Batch[]): Promise<void> {
+    return new Promise((resolve, reject) => {
+      this.#checkOpen();
+      const bytes = batches.reduce((sum, batch) => sum + batch.bytes.length, 0);
+      const done = (error?: unknown) => (error === undefined ? resolve() : reject(error));
+      this.#queue.add({ batches, bytes, isUrgent: true, isNew: true, done });
     });
   }
 

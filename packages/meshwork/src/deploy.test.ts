@@ -31,6 +31,7 @@ test("a process gets the time that a regular stop can take", () => {
   const graceS = STOP_GRACE_MS / 1_000;
   expect(secondsIn("compose.yaml", /stop_grace_period: (\d+)s/g)).toEqual([graceS]);
   expect(secondsIn("deploy/meshwork@.service", /TimeoutStopSec=(\d+)/g)).toEqual([graceS]);
+  expect(secondsIn("deploy/meshwork-console@.service", /TimeoutStopSec=(\d+)/g)).toEqual([graceS]);
   const pods = secondsIn("deploy/kubernetes.yaml", /terminationGracePeriodSeconds: (\d+)/g);
   for (const seconds of [KUBERNETES_DEFAULT_S, ...pods]) expect(seconds).toBeGreaterThanOrEqual(graceS);
   expect(secondsIn("docs/how-to/deploy.md", /--stop-timeout (\d+)/g)).toEqual([graceS]);

@@ -9,7 +9,7 @@ import { bootNode, type MeshNode } from "@meshwork/node";
 import { connectParent } from "@meshwork/supervisor";
 import { takeCommands } from "./control/start-node.js";
 import { behave } from "./demo/index.js";
-import { demoOptions } from "./demo/orders.js";
+import { launchedOptions, shopOf } from "./demo/shop/index.js";
 import { startLog } from "./process/log.js";
 import { onShutdown, printError } from "./process/shutdown.js";
 import { printToStderr } from "./terminal/clean-output.js";
@@ -35,11 +35,11 @@ parent.onMessage((message) => {
 async function add(slot: string, env: Readonly<Record<string, string>>): Promise<void> {
   if (shutdown.requested || nodes.has(slot)) return;
   const onStep = (name: string) => parent?.step(`mesh.boot.${name}`, slot);
-  const starting = bootNode({ ...demoOptions(env.MESH_NODE_TYPE), sharedProcess: true }, { env, onStep });
+  const starting = bootNode({ ...launchedOptions(env), sharedProcess: true }, { env, onStep });
   nodes.set(slot, starting);
   try {
     const node = await starting;
-    behave(node, { traffic: false });
+    behave(node, { traffic: false, also: shopOf(node, env) });
     await takeCommands(node);
     await parent?.ready(node, slot);
     // In a process of its own, the node would end with its error. Here the others run on, and the supervisor starts only this one again.

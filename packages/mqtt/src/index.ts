@@ -20,6 +20,7 @@ import { warningOnce } from "./warning-once.js";
 
 export { groupOf, sharedFilters } from "./broker/shared-groups.js";
 export { type MqttOptions, mqttSettings, valueTopicsOf } from "./options.js";
+export { deleteRetained, listRetained } from "./retained/for-operators.js";
 
 /**
  * Serves MQTT clients until the node closes. Resolves with the port, or with undefined without `mqtt`. Throws

@@ -40,4 +40,4 @@ export { startNode, stopOnSignals } from "./runtime/start-node.js";
 export { CLOSE_MS, STOP_GRACE_MS } from "./timers/stop-time.js";
 export { decoderFor, decodeText, readTextFile } from "./values/text-file.js";
 export { TextLines } from "./values/text-lines.js";
-export { pathList, userPath } from "./values/user-paths.js";
+export { authorityList, pathList, userPath } from "./values/user-paths.js";

@@ -3,13 +3,18 @@
  * Not part of the public API.
  */
 
+export { isRedeemed } from "./admission/follow-authorities.js";
+export { REMOVED_NODE } from "./admission/redeem-server.js";
+export { replacePass } from "./admission/replace-pass.js";
 export { keptTopics } from "./config/kept-topics.js";
 export { createHash, type Hash, type Swarm, swarmsOfMeshes } from "./config/meshes.js";
 export { OPTIONS, rangeOf } from "./config/option-table.js";
+export { resolveOptions } from "./config/options.js";
 export { availableResources, findControlGroup, type GroupLimits, readGroupLimits } from "./config/resource-limits.js";
 export { channelOf } from "./events/channels.js";
 export { ownServers } from "./events/http-clients.js";
 export { listField, readPrivateJson } from "./identity/private-json.js";
+export { readStoredRules } from "./identity/stored-rules.js";
 export { writePrivateFile } from "./identity/write-private-file.js";
 export { hostsOf, isLoopbackHost } from "./limits/http-hosts.js";
 export { clientOfAddress, OpenConnections } from "./limits/open-connections.js";

@@ -124,6 +124,14 @@ export const MESH_ERRORS = {
     what: "too many events wait for a node that keeps their topic",
     hint: "start a node with { keep: [TOPIC] }, or those in the message",
   },
+  MESH_E_NO_ROSTER: {
+    what: "the list of sites is not available",
+    hint: "issuers keep the list, and so do nodes with --keep mesh.sites or --keep '*'; start one of them",
+  },
+  MESH_E_UNKNOWN_SITE: {
+    what: "the site is not clear",
+    hint: "`mesh sites` lists the sites with their labels and names",
+  },
   MESH_E_RECORD_TOO_LARGE: {
     what: "the node record exceeds its limits",
     hint: "use fewer or shorter addresses, tags and topics",
@@ -223,6 +231,8 @@ export const MESH_ERRORS = {
 } as const satisfies Record<string, { what: string; hint: string }>;
 
 export type MeshErrorCode = keyof typeof MESH_ERRORS;
+
+export const isErrorCode = (text: string): text is MeshErrorCode => Object.hasOwn(MESH_ERRORS, text);
 
 export interface MeshErrorOptions {
   readonly cause?: unknown;

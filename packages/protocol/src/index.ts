@@ -55,6 +55,8 @@ export * from "./topics/keys.js";
 export * from "./topics/labelled-event.js";
 export * from "./topics/product-headers.js";
 export * from "./topics/rule-of-topic.js";
+export * from "./topics/sites.js";
+export * from "./topics/topic-report.js";
 export * from "./topics/topic-streams.js";
 export * from "./wire/broadcast.js";
 export * from "./wire/envelope.js";

@@ -21,6 +21,11 @@ export interface Channel {
   /** Returns a promise if the caller should wait for a slow receiver. The promise rejects if the stream has failed. */
   write(bytes: Uint8Array): Promise<void> | undefined;
   end(): void;
+  /**
+   * Like `end`, but resolves when the other end has received everything, or when the stream has failed. It never
+   * rejects.
+   */
+  finish?(): Promise<void>;
   destroy(): void;
   /** Like `destroy`, but the other end fails with this error. */
   reset(error: Error): void;
@@ -39,7 +44,8 @@ export interface Channel {
 /** How a replicator reaches other nodes. */
 export interface Network {
   open(to: string, operation: string, body: Uint8Array): Promise<Channel>;
-  request(to: string, operation: string, body: Uint8Array): Promise<Uint8Array>;
+  /** Without `timeoutMs`, the answer has to come within five seconds. */
+  request(to: string, operation: string, body: Uint8Array, timeoutMs?: number): Promise<Uint8Array>;
 }
 
 /** How many of a writer's incarnations are listed on a lane. No keeper should ever be this many incarnations behind. */

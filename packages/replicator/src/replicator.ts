@@ -345,8 +345,10 @@ export class Replicator {
     }).then(() => {
       if (own === undefined) throw new Error("the keeper did not answer");
     });
-    // A failed stream stops the loop below. The error itself is thrown where `ended` is awaited.
-    ended.catch(() => end.abort());
+    // The loop below stops when the stream fails, or when a closing keeper ends it. An error is thrown where `ended` is
+    // awaited.
+    const stop = () => end.abort();
+    ended.then(stop, stop);
     await Promise.race([answered, ended]);
     lane.outbox = outbox;
     const position = (has ?? log.seen)

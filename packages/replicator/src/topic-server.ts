@@ -90,16 +90,27 @@ export interface TopicServerOptions {
   readonly dropsEvents?: () => boolean;
 }
 
+interface PushStream {
+  /** Tells the writer to send its events at once. */
+  readonly hurry: () => void;
+  /**
+   * Stores the events that have arrived, confirms them, and ends the keeper's half of the stream. Resolves when the
+   * writer has received the confirmation, or when the stream has failed. A channel without `finish` stays open. The
+   * promise never rejects.
+   */
+  readonly finish: () => Promise<void>;
+}
+
 export class TopicServer {
   readonly #replicator: Replicator;
-  /** Holds one function for each open push stream. The function tells the writer to send its events at once. */
-  readonly #writers = new Set<() => void>();
+  readonly #writers = new Set<PushStream>();
   readonly #options: TopicServerOptions;
   /** Holds the streams that are being served. */
   readonly #channels = new Set<Channel>();
   #endedBy: MeshError | undefined;
   readonly #growth: GrowthBudget;
   #liveReaders = 0;
+  #isClosing = false;
 
   constructor(replicator: Replicator, options: TopicServerOptions = {}) {
     this.#replicator = replicator;
@@ -120,11 +131,22 @@ export class TopicServer {
   readLive(): () => void {
     this.#liveReaders++;
     // The new reader wants the events that writers are still gathering.
-    if (this.#liveReaders === 1) for (const hurry of this.#writers) hurry();
+    if (this.#liveReaders === 1) for (const { hurry } of this.#writers) hurry();
     this.#replicator.options.log.hurry();
     return () => {
       this.#liveReaders--;
     };
+  }
+
+  /**
+   * Confirms what each writer has sent, and ends its stream. Resolves when all writers have received that. On later
+   * streams, the keeper confirms each event without a question. A keeper calls this before it leaves. Returns undefined
+   * if no writer is connected.
+   */
+  confirmAll(): Promise<unknown> | undefined {
+    this.#isClosing = true;
+    if (this.#writers.size === 0) return undefined;
+    return Promise.all([...this.#writers].map(({ finish }) => finish()));
   }
 
   /** Fails all streams, and refuses new ones. Otherwise a reader would take the closed log for the topic's end. */
@@ -146,9 +168,11 @@ export class TopicServer {
     adoptIncarnations(log, theirs, () => mayGrow("incarnation"));
     let mayWaitMs = 0;
     let isCatchingUp = !catchUp.isComplete;
+    let hasFinished = false;
     const confirm = (writerHas?: Position) => {
+      if (hasFinished) return undefined;
       const before = mayWaitMs;
-      mayWaitMs = this.#liveReaders > 0 ? 0 : MAY_WAIT_MS;
+      mayWaitMs = this.#liveReaders > 0 || this.#isClosing ? 0 : MAY_WAIT_MS;
       // If events may wait at their writer, they need not wake this node either. Only a question does.
       if (mayWaitMs !== before) channel.wakeOnlyFor?.(mayWaitMs === 0 ? undefined : QUESTION.readUInt32BE());
       const { position, deleted } = encodeHas(log, writer, writerHas);
@@ -162,17 +186,30 @@ export class TopicServer {
     };
     const stopWaiting = isCatchingUp ? catchUp.whenComplete(onComplete) : undefined;
     const splitter = new BatchSplitter({ isFromKeeper: false });
-    this.#writers.add(hurry);
+    /**
+     * Chunks are numbered as they arrive. All chunks up to the number `wanted` are urgent, including those that have
+     * not reached the log yet.
+     */
+    let received = 0;
+    let wanted = 0;
+    let storing: Promise<void> = Promise.resolve();
+    const finish = () => {
+      wanted = received;
+      log.hurry();
+      const finishing = storing.then(() => {
+        hurry();
+        hasFinished = channel.finish !== undefined;
+        return channel.finish?.();
+      });
+      // A failure is thrown where the stream awaits `storing`.
+      return finishing.catch(() => {});
+    };
+    const stream = { hurry, finish };
+    this.#writers.add(stream);
     this.#channels.add(channel);
     try {
       await confirm(theirs);
       let refusal: unknown;
-      /**
-       * Chunks are numbered as they arrive. All chunks up to the number `wanted` are urgent, including those that have
-       * not reached the log yet.
-       */
-      let received = 0;
-      let wanted = 0;
       /** These two count the chunks that contain batches. Such chunks are stored one after the other. */
       let accepted = 0;
       let stored = 0;
@@ -180,14 +217,13 @@ export class TopicServer {
         invariant(stored >= chunks, "a keeper answers a question only when the events before it are on its disk");
         return confirm();
       };
-      let storing: Promise<void> = Promise.resolve();
       let fail: (error: unknown) => void = () => {};
       const failed = new Promise<never>((_, reject) => {
         fail = reject;
       });
       const reading = channel.read((chunk) => {
         const batches = splitter.push(chunk);
-        const { isAsked } = splitter;
+        const isAsked = splitter.isAsked || this.#isClosing;
         const isUrgent = isAsked || this.#liveReaders > 0 || chunk.length >= BULK_BYTES;
         const number = ++received;
         if (isUrgent) wanted = number;
@@ -217,7 +253,7 @@ export class TopicServer {
       channel.end();
     } finally {
       stopWaiting?.();
-      this.#writers.delete(hurry);
+      this.#writers.delete(stream);
       this.#channels.delete(channel);
       splitter.discard();
     }

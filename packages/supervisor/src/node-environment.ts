@@ -21,6 +21,7 @@ const PASSED = new Set([
   "MESH_QUICK_MESSAGES",
   ...inheritedVariables(),
   "MESH_TELEMETRY_MESH",
+  "MESH_DEMO_SHOP",
   "MESH_LOG_LEVEL",
   "MESH_LOG_FORMAT",
 ]);

@@ -1,11 +1,14 @@
 /**
  * Checks the alert rules regularly: collects the facts, judges them and passes the verdicts to the AlertTracker. It does so every 2 s while a client
- * watches the console, every 10 s otherwise, and at once when a client begins to watch. Owner: startConsole; ends with `close`.
+ * watches the console, every 10 s otherwise, and at once when a client begins to watch or a keeper comes or goes. Owner: startConsole; ends with `close`.
  */
 import { type IntervalHistogram, monitorEventLoopDelay } from "node:perf_hooks";
+import type { DirectoryChange } from "@meshwork/node";
 import { judge } from "../alerts/rules.js";
+import { judgeRoster } from "../alerts/site-rules.js";
 import type { AgedReport } from "../metrics/node-reports.js";
 import type { ConsoleModel } from "../model/model.js";
+import { rosterFactsOf } from "../sites/roster-facts.js";
 import { FactsCollector } from "./facts-collector.js";
 
 const JUDGE_MS = 2_000;
@@ -19,7 +22,12 @@ export class AlertWatch {
   readonly #judgeMs: number;
   readonly #loop: IntervalHistogram = monitorEventLoopDelay({ resolution: LOOP_RESOLUTION_MS });
   readonly #unsubscribe: () => void;
+  readonly #leaveDirectory: () => void;
   #timer: NodeJS.Timeout | undefined;
+  /** Whether something has happened that the alerts do not reflect yet. */
+  #isOutdated = true;
+  /** These callers wait for the next judgement. */
+  readonly #waiting: (() => void)[] = [];
 
   constructor(model: ConsoleModel, reports: ReadonlyMap<string, AgedReport>, judgeMs = JUDGE_MS) {
     this.#model = model;
@@ -28,14 +36,30 @@ export class AlertWatch {
     const { attention } = model.live;
     this.#unsubscribe = attention.onChange((on) => this.#attend(on));
     this.#attend(attention.on);
-    model.topicChecks.onAnswer = () => this.#arm(0);
+    model.topicChecks.onAnswer = () => this.#judgeSoon();
+    model.rosters.onChange = () => this.#judgeSoon();
+    model.topicChecks.judged = () => this.#judged();
+    this.#leaveDirectory = model.node.directory.onChange((change) => {
+      if (changesKeepers(change)) this.#judgeSoon();
+    });
+  }
+
+  #judgeSoon(): void {
+    this.#isOutdated = true;
+    this.#arm(0);
+  }
+
+  #judged(): Promise<void> {
+    if (!this.#isOutdated) return Promise.resolve();
+    if (this.#waiting.length === 0) this.#arm(0);
+    return new Promise((resolve) => this.#waiting.push(resolve));
   }
 
   #attend(on: boolean): void {
     if (on) this.#loop.enable();
     else this.#loop.disable();
     this.#loop.reset();
-    this.#arm(on ? 0 : this.#judgeMs);
+    this.#arm(on || this.#waiting.length > 0 ? 0 : this.#judgeMs);
   }
 
   #arm(afterMs: number): void {
@@ -52,15 +76,36 @@ export class AlertWatch {
   #judge(lateMs: number): void {
     this.#model.live.sync();
     this.#model.topicChecks.askDue();
+    this.#model.rosters.askDue();
     const loopDelayMs = this.#loop.count === 0 ? lateMs : Math.max(0, this.#loop.max / 1e6 - LOOP_RESOLUTION_MS);
     this.#loop.reset();
-    this.#model.alerts.apply(judge(this.#facts.collect(loopDelayMs)));
+    const { alerts, rosters, clock } = this.#model;
+    const alerted = alerts.subjectsOf("M027");
+    const ofSites = rosterFactsOf(rosters.copies, clock.nowMs()).flatMap((roster) => judgeRoster(roster, alerted));
+    alerts.apply([...ofSites, ...judge(this.#facts.collect(loopDelayMs))]);
+    // Nobody misses a site that is retired.
+    for (const { id } of alerts.deaths()) if (rosters.isRetired(id)) alerts.dismissDeath(id);
+    this.#endWaits();
+  }
+
+  #endWaits(): void {
+    this.#isOutdated = false;
+    for (const resolve of this.#waiting.splice(0)) resolve();
   }
 
   close(): void {
     this.#unsubscribe();
     this.#model.topicChecks.onAnswer = () => {};
+    this.#model.rosters.onChange = () => {};
+    this.#leaveDirectory();
+    this.#endWaits();
     clearTimeout(this.#timer);
     this.#loop.disable();
   }
+}
+
+function changesKeepers(change: DirectoryChange): boolean {
+  if (change.kind === "lagged") return true;
+  const keeps = `${change.entry.record.keeps ?? ""}`;
+  return keeps !== (change.kind === "updated" ? `${change.previous.record.keeps ?? ""}` : "");
 }

@@ -13,6 +13,7 @@ import type { NodeRow } from "../live/node-row.js";
 import type { AgedReport } from "../metrics/node-reports.js";
 import { sumOf } from "../metrics/report.js";
 import type { ConsoleModel } from "../model/model.js";
+import { KeptTopics } from "./kept-topics.js";
 import { TopicReports } from "./topic-reports.js";
 
 /** Stats arrive at least every 10 s, reports once a minute. */
@@ -44,6 +45,7 @@ export class FactsCollector {
   /** Members that joined since the oldest report that counts, the newest first. */
   #newcomers: readonly NodeRow[] = [];
   readonly #topics: TopicReports;
+  readonly #keptTopics = new KeptTopics();
   readonly #rejected = new CounterWindow(DROPPED_WINDOW_MS);
 
   constructor(model: ConsoleModel, reports: ReadonlyMap<string, AgedReport>) {
@@ -68,6 +70,7 @@ export class FactsCollector {
       meshes: this.#meshes(rows, nowMs),
       calls: this.#model.services.recentCalls(nowMs, this.#model.lastChaos()?.endedMs),
       topics: this.#topics.collect(rows, this.#reports, nowMs),
+      keptTopics: this.#keptTopics.collect(rows, node.directory.departed(), nowMs),
       console: {
         name: node.name,
         loopDelayMs,

@@ -5,12 +5,11 @@
  *
  * Owner: FactsCollector. Bound: the last two reports of each live node.
  */
-import { knowsMore } from "@meshwork/protocol";
+import { type GroupReport, knowsMore, type ReaderReport, reportOfFigures } from "@meshwork/protocol";
 import type { GroupFacts, ReaderFacts, TopicFacts } from "../alerts/facts.js";
 import type { NodeRow } from "../live/node-row.js";
 import type { TopicAnswer } from "../live/topic-checks.js";
-import type { GroupReport, NodeReport, ReaderReport } from "../metrics/report.js";
-import { reportOfFigures } from "./report-of-figures.js";
+import type { NodeReport } from "../metrics/report.js";
 
 /** Keepers compare what they have every 10 s after a change. */
 const SETTLED_MS = 30_000;

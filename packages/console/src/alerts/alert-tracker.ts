@@ -24,9 +24,9 @@ const MAX_OPEN = 256;
  * Calls and topics have names that any member can invent in its telemetry. Each of these alerts gets so many places, so that the others keep theirs.
  */
 const MAX_INVENTED = 32;
-const INVENTED: ReadonlySet<string> = new Set("M013 M014 M019 M020 M021 M022 M024 M025 M026".split(" "));
+const INVENTED: ReadonlySet<string> = new Set("M013 M014 M019 M020 M021 M022 M024 M025 M026 M028".split(" "));
 /** If their figure rises after somebody has dismissed the alert, that is news. */
-const COUNTING: ReadonlySet<AlertCode> = new Set<AlertCode>(["M026"]);
+const COUNTING: ReadonlySet<AlertCode> = new Set<AlertCode>(["M026", "M027"]);
 const MAX_RESOLVED = 128;
 const RESOLVED_SHOWN_MS = 3_600_000;
 const MAX_PAST = 500;
@@ -203,15 +203,22 @@ export class AlertTracker {
       }));
   }
 
+  /** Returns the subjects of a rule whose alerts are unresolved, or dismissed while their conditions last. */
+  subjectsOf(code: AlertCode): Set<string> {
+    const verdicts = [...this.#active.values(), ...this.#dismissed.values()].map(({ verdict }) => verdict);
+    return new Set(verdicts.filter((verdict) => verdict.code === code).map(({ subject }) => subject));
+  }
+
   /** Somebody has dismissed the death of this node, and it is not back yet. */
   hasDismissedDeath(nodeId: string): boolean {
     return this.#dismissed.has(`M012|${nodeId}`);
   }
 
-  /** The cluster is being stopped on purpose, so nobody misses its dead nodes. */
+  /** The cluster is being stopped on purpose, so nobody misses its dead nodes and its keepers. */
   endDeaths(): void {
     for (const [key, alert] of this.#active)
-      if (alert.verdict.code === "M012") this.#resolve(key, alert, "gone", this.#clock.nowMs());
+      if (alert.verdict.code === "M012" || alert.verdict.code === "M028")
+        this.#resolve(key, alert, "gone", this.#clock.nowMs());
   }
 
   #sweep(nowMs: number): void {
@@ -303,7 +310,7 @@ const keyOf = ({ code, subject }: Verdict) => `${code}|${subject}`;
 
 function viewOf(alert: Alert, nowMs: number): AlertView {
   const { id, verdict, resolved, acknowledgedMs, raisedMs, badSinceMs, judgedMs } = alert;
-  const { code, node, mesh, value, limit, figureAgeMs, cause, headline, call } = verdict;
+  const { code, node, mesh, value, limit, figureAgeMs, cause, headline, call, about } = verdict;
   const { title, severity, meaning, advice, unit } = ALERT_RULES[code];
   const since = (ms: number | undefined) => (ms === undefined ? null : Math.max(0, nowMs - ms));
   return {
@@ -330,5 +337,6 @@ function viewOf(alert: Alert, nowMs: number): AlertView {
     by: [...(verdict.by ?? [])],
     ...(headline !== undefined && { headline }),
     ...(call !== undefined && { call }),
+    ...(about !== undefined && { about }),
   };
 }

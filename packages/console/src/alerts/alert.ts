@@ -6,7 +6,7 @@ import type { Verdict } from "./verdict.js";
 export const REASONS = { cleared: "back to normal", gone: "the node or mesh is gone", dismissed: "dismissed" } as const;
 export type Resolution = keyof typeof REASONS;
 
-/** How long the console's directory remembers a death. After a restart it has forgotten it, so the alert remembers it as well. */
+/** How long the console's directory remembers a death or a departed keeper. After a restart it has forgotten it, so the alert remembers it as well. */
 const DEATH_KEPT_MS = 86_400_000;
 /** After a restart, the console needs some time to find the nodes again. */
 const FOUND_AGAIN_MS = 60_000;
@@ -55,7 +55,7 @@ export function raisedAlert(id: number, verdict: Verdict, badSinceMs: number, no
 }
 
 function keptUntil(code: AlertCode, badSinceMs: number): number {
-  return code === "M012" ? badSinceMs + DEATH_KEPT_MS : 0;
+  return code === "M012" || code === "M028" ? badSinceMs + DEATH_KEPT_MS : 0;
 }
 
 export function pastOf(

@@ -20,6 +20,7 @@ export interface AlertRule {
     | "messages"
     | "events"
     | "readers"
+    | "sites"
     | "files";
   readonly raiseAfterMs: number;
   readonly clearAfterMs: number;
@@ -180,7 +181,7 @@ export const ALERT_RULES = {
     meaning:
       "A queue of the node was full, or a user had used up its share of a pool, within the last minutes, so the node refused requests, or slow listeners and MQTT clients lost messages.",
     advice:
-      "Look for slow handlers and listeners in the Traces tab, and for MQTT clients with lost messages in the Topics tab. Start more nodes of this type if they have too much to do.",
+      "Look for slow handlers and listeners in the Traces tab, and for MQTT clients with lost messages in the Devices tab. Start more nodes of this type if they have too much to do.",
     unit: "messages",
     raiseAfterMs: 0,
     clearAfterMs: 30_000,
@@ -277,11 +278,43 @@ export const ALERT_RULES = {
   },
   M026: {
     title: "Events have failed",
-    severity: "warn",
+    severity: "error",
     meaning: "A group has tried these events again and again, and has set them aside with their errors.",
     advice:
-      "Read the errors in the Topics tab. Then run the events again with `mesh topics TOPIC --retry GROUP`, or dismiss the alert until further events fail.",
+      "Read the errors in the Work tab. Then retry the events there or with `mesh topics TOPIC --retry GROUP`, or dismiss the alert until further events fail.",
     unit: "events",
+    raiseAfterMs: 0,
+    clearAfterMs: 0,
+  },
+  M027: {
+    title: "Site is silent",
+    severity: "error",
+    meaning: "The site has been out of contact for longer than it may be. Events may wait on its disk.",
+    advice:
+      "Check the site's power and network. If it is gone for good, retire it on the page Sites or with `mesh sites retire`.",
+    unit: "sites",
+    raiseAfterMs: 0,
+    clearAfterMs: 0,
+  },
+  M028: {
+    title: "Topic has no keeper",
+    severity: "warn",
+    meaning:
+      "The last node that kept the topic is gone, or keeps it no longer. Nobody can read the topic, and new events wait on the disks of their writers.",
+    advice:
+      "Start a node that keeps the topic (`mesh node --keep`). If nobody needs the topic any more, dismiss the alert.",
+    unit: "nodes",
+    raiseAfterMs: 0,
+    clearAfterMs: 0,
+  },
+  M029: {
+    title: "Roster is full",
+    severity: "warn",
+    meaning:
+      "The roster has reached its limit of sites or of memory. It lists no new sites, so nobody would miss them.",
+    advice:
+      "Retire the sites that are gone for good. Give containers a volume or a fixed key, so that a restart does not make a new site.",
+    unit: "sites",
     raiseAfterMs: 0,
     clearAfterMs: 0,
   },

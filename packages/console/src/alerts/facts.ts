@@ -69,6 +69,15 @@ export interface TopicFacts {
   readonly groups: readonly GroupFacts[];
 }
 
+/** A topic that has or had a keeper. A pattern such as `*` counts as one topic. */
+export interface KeptTopicFacts {
+  readonly mesh: string;
+  readonly topic: string;
+  readonly lastKeeper: string;
+  /** How long the topic has had no keeper. Undefined while it has one. */
+  readonly lostForMs: number | undefined;
+}
+
 /** Programs that share the work of a topic. */
 export interface GroupFacts {
   readonly name: string;
@@ -112,5 +121,6 @@ export interface Facts {
   readonly meshes: readonly MeshFacts[];
   readonly calls: readonly CallFacts[];
   readonly topics: readonly TopicFacts[];
+  readonly keptTopics: readonly KeptTopicFacts[];
   readonly console: ConsoleFacts;
 }

@@ -14,6 +14,7 @@ export function judgeGroup({ mesh, topic, ageMs }: TopicFacts, group: GroupFacts
   const { name, running, waiting, failed, programs, standstillMs } = group;
   const place = { name: null, mesh };
   const subject = `${mesh}/${topic} ${name}`;
+  const about = { mesh, topic, group: name };
   const eventsOf = (count: number) => `${count} ${count === 1 ? "event" : "events"} of ${topic}`;
   const limit = running > 0 ? LIMITS.busyMs : LIMITS.standstillMs;
   const standstill = { value: standstillMs, ageMs };
@@ -35,10 +36,12 @@ export function judgeGroup({ mesh, topic, ageMs }: TopicFacts, group: GroupFacts
       ),
       headline: `The group ${name} of ${topic} stands still`,
       badForMs: standstillMs,
+      about,
     },
     {
       ...verdict("M026", subject, place, { value: failed, ageMs }, 0, failed > 0 ? "bad" : "good", fails),
       headline: fails,
+      about,
     },
   ];
 }

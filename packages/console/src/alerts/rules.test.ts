@@ -46,6 +46,7 @@ function factsOf(changes: Partial<Facts>): Facts {
     meshes: [],
     calls: [],
     topics: [],
+    keptTopics: [],
     console: { name: "c", loopDelayMs: 2, rejectedSpans: 0 },
     ...changes,
   };

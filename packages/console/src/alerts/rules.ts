@@ -17,6 +17,7 @@ import {
   machinesOf,
   waitsForMachine,
 } from "./hosts.js";
+import { judgeKeptTopic } from "./keeper-rules.js";
 import { above, type Judgement, listOf, type Place, type Verdict, verdict } from "./verdict.js";
 
 const LIMITS = {
@@ -57,6 +58,7 @@ export function judge(facts: Facts): Verdict[] {
     ...facts.meshes.map((mesh) => split(mesh, facts.nodes)),
     ...facts.calls.flatMap(judgeCalls),
     ...facts.topics.flatMap(judgeTopic),
+    ...facts.keptTopics.map(judgeKeptTopic),
     ...judgeConsole(facts.console),
   ];
 }
@@ -66,6 +68,7 @@ function judgeTopic(facts: TopicFacts): Verdict[] {
   const of = (code: AlertCode, value: number, isBad: boolean, headline: string, cause: string) => ({
     ...verdict(code, `${name} ${topic}`, { name, mesh }, { value, ageMs }, 0, isBad ? "bad" : "good", cause),
     headline,
+    about: { mesh, topic },
   });
   const isWaiting = waitingMs > LIMITS.waitingMs || ownShare > LIMITS.ownShare;
   const since = `${Math.max(1, Math.round(waitingMs / 60_000))} min`;
@@ -101,7 +104,7 @@ function judgeReader({ mesh, topic, ageMs }: TopicFacts, { name, behind, delayMs
   const events = behind === 1 ? "1 event" : `${behind} events`;
   const cause = `the node has not taken ${events} of ${topic}, the oldest for ${Math.round(delayMs / 60_000)} min`;
   const judged = verdict("M024", `${topic} ${name}`, { name, mesh }, delay, readerDelayBadMs, judgement, cause);
-  return { ...judged, badForMs: delayMs, headline: `A reader of ${topic} is ${events} behind` };
+  return { ...judged, badForMs: delayMs, about: { mesh, topic }, headline: `A reader of ${topic} is ${events} behind` };
 }
 
 function judgeNode(node: NodeFacts, meshLive: number): Verdict[] {

@@ -21,6 +21,8 @@ export interface Verdict {
   readonly headline?: string;
   /** The last failed or slow call, as `<trace id>/<span id>`. */
   readonly call?: string;
+  /** The topic, and perhaps the group, on whose page the cause is. */
+  readonly about?: { readonly mesh: string; readonly topic: string; readonly group?: string };
   /** Names of the nodes that report the condition, or at which calls failed or were slow. Absent if the console found it itself. */
   readonly by?: readonly string[];
   /** How long the condition has lasted, if its source says so. */

@@ -9,7 +9,9 @@ import type { ApiContext } from "./context.js";
 import { describeRawRoutes, documentOf } from "./document.js";
 import { alertRoutes, historyRoutes } from "./history-routes.js";
 import { readRoutes, seenRoutes } from "./read-routes.js";
+import { repairRoutes } from "./repair-routes.js";
 import { chaosRoutes, testRoutes } from "./run-routes.js";
+import { siteRoutes } from "./site-routes.js";
 import { topicRoutes } from "./topic-routes.js";
 import { traceRoutes } from "./trace-routes.js";
 
@@ -26,12 +28,14 @@ export function createApi(context: ApiContext, onInternal: (error: unknown) => v
   traceRoutes(app, context);
   actionRoutes(app, context);
   admissionRoutes(app, context);
+  siteRoutes(app, context);
   profileRoutes(app, context);
   historyRoutes(app, context);
   alertRoutes(app, context);
   chaosRoutes(app, context);
   testRoutes(app, context);
   topicRoutes(app, context);
+  repairRoutes(app, context);
   describeRawRoutes(app);
 
   let document: object | undefined;

@@ -7,6 +7,8 @@ import { Validator } from "@seriousme/openapi-schema-validator";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { FakeChaos } from "../../test/fake-chaos.js";
 import { entryOf, remoteOf, statsOf } from "../../test/fake-node.js";
+import { fakeRepairs } from "../../test/fake-repairs.js";
+import { siteOf } from "../../test/fake-sites.js";
 import { processOf } from "../../test/fake-supervisor.js";
 import { FakeTests } from "../../test/fake-tests.js";
 import { callOf, fakeDecoders, type Harness, spanOf, startHarness } from "../../test/harness.js";
@@ -18,6 +20,7 @@ import { createApi } from "./app.js";
 const broker = entryOf("mesh1", "broker", 2);
 const foreign = entryOf("mesh2", "broker", 3);
 const recorded = new URL("../../../node/test/small.cpuprofile", import.meta.url);
+const READ_TOKEN = "r".repeat(32);
 const traceId = "ab".repeat(16);
 
 let harness: Harness;
@@ -31,6 +34,8 @@ beforeEach(async () => {
   harness = await startHarness({
     chaos: new FakeChaos(),
     tests: new FakeTests(),
+    repairs: fakeRepairs,
+    readToken: READ_TOKEN,
     authorities: { meshes: ["mesh1"], revoke: () => [] },
     clock: { nowMs: () => performance.now() + aheadMs, wallMs: () => Date.now() },
     limits: { alertJudgeMs: 20 },
@@ -39,7 +44,8 @@ beforeEach(async () => {
     decoders: { ...fakeDecoders, decodeMetricsRequest: realIntake.decodeMetricsRequest },
   });
   contract = new ApiContract(await harness.get("/api/openapi.json"));
-  const keeper = { ...broker, record: { ...broker.record, keeps: ["sales"] } };
+  const keeper = { ...broker, record: { ...broker.record, keeps: ["sales", "mesh.sites"] } };
+  harness.node.rosters.set("mesh1", { sites: [siteOf(7, { label: "Paris" })] });
   for (const entry of [keeper, foreign]) harness.node.join(entry);
   harness.node.kept.set("sales", ["tea", "milk"]);
   const sales = { topic: "sales", keeps: true, bytes: 9, events: 2, writers: 1, waiting: 0, damagedFiles: 0 };
@@ -121,6 +127,10 @@ test("the answer of every operation conforms to the document", async () => {
     "topics/events?mesh=mesh1&topic=sales",
     "topics/search?mesh=mesh1&topic=sales&contains=tea",
     "topics/table?mesh=mesh1&topic=sales",
+    "topics/table/value?mesh=mesh1&topic=sales&key=1",
+    "groups/failed?mesh=mesh1&topic=sales&group=fraud",
+    "retained?mesh=mesh1&topic=sales",
+    "clients",
     "topics/event?mesh=mesh1&topic=sales&id=2&atMs=0",
     `nodes/${harness.node.name}`,
     "stream",
@@ -144,6 +154,14 @@ test("the answer of every operation conforms to the document", async () => {
   harness.node.answer = async () => Buffer.from(JSON.stringify(activity));
   await ask(200, "GET", "/api/topics/activity?mesh=mesh1&topic=sales");
   harness.node.answer = answer;
+  const fraud = { mesh: "mesh1", topic: "sales", group: "fraud" };
+  for (const action of ["retry", "discard"]) await ask(200, "POST", `/api/groups/${action}`, fraud);
+  await ask(200, "POST", "/api/groups/rewind", { ...fraud, kind: "group", sinceMs: 0 });
+  await ask(200, "POST", "/api/topics/table", { mesh: "mesh1", topic: "sales", key: "1", text: "2" });
+  await ask(200, "DELETE", "/api/topics/table?mesh=mesh1&topic=sales&key=1");
+  await ask(200, "DELETE", "/api/retained?mesh=mesh1&topic=sales&name=home/lamp");
+  await ask(201, "POST", "/api/clients", { name: "lamp", mqtt: ["home/#"] });
+  await ask(200, "DELETE", "/api/clients/lamp");
   await ask(200, "GET", "/metrics");
   await ask(200, "HEAD", "/api/nodes");
   await ask(201, "POST", "/api/nodes", { mesh: "mesh1", type: "broker", count: 2 });
@@ -168,6 +186,9 @@ test("the answer of every operation conforms to the document", async () => {
   for (const path of ["", "/runs", "/runs/1"]) await ask(200, "GET", `/api/tests${path}`);
   await ask(201, "POST", "/api/tests/runs", { tests: ["unknown-tag"] });
   await ask(200, "DELETE", "/api/tests/runs/1");
+  for (const path of ["", "/labels"]) await ask(200, "GET", `/api/sites${path}`);
+  for (const [path, change] of Object.entries({ label: { label: "Rome" }, expect: { withinMs: 1 }, retire: {} }))
+    await ask(200, "POST", `/api/sites/${path}`, { mesh: "mesh1", site: siteOf(7).id, ...change });
   await ask(201, "POST", "/api/invitations", { mesh: "mesh1", type: "broker" });
   await ask(200, "POST", "/api/revocations", { node: broker.name });
   await ask(200, "POST", "/v1/traces", [], { "content-type": "application/json" });
@@ -215,6 +236,15 @@ test("errors conform to the document", async () => {
     throw new Error("a defect");
   };
   await ask(500, "POST", "/api/send", { to: broker.name, operation: "nope" });
+});
+
+test("the read token is refused by every route of the router that is not a GET", async () => {
+  const context = { model: modelOfNothing(), firstLookMs: 1, version: "0" };
+  const { routes } = createApi(context as unknown as Parameters<typeof createApi>[0], () => {});
+  const changing = routes.filter(({ method }) => method !== "ALL" && method !== "GET");
+  expect(changing.map(({ path }) => path)).toContain("/api/groups/retry");
+  const headers = { authorization: `Bearer ${READ_TOKEN}` };
+  for (const { method, path } of changing) await ask(403, method, path.replace(/:\w+/g, "1"), {}, headers);
 });
 
 test("the document contains every route, including those that bypass the router", () => {

@@ -25,7 +25,7 @@ type Paths = Record<string, Record<string, Operation>>;
 
 /** Any request can get these before it reaches its route (http/server.ts). */
 const EVERY = ["MESH_E_BAD_HOST", "MESH_E_RATE_LIMITED", "MESH_E_INTERNAL"] as const;
-const SECURED = ["MESH_E_UNAUTHORIZED", "MESH_E_CROSS_SITE"] as const;
+const SECURED = ["MESH_E_UNAUTHORIZED", "MESH_E_FORBIDDEN", "MESH_E_CROSS_SITE"] as const;
 /** The server reads and checks a body whatever the method. */
 const BODY = [
   "MESH_E_INVALID_INPUT",

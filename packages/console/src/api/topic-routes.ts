@@ -1,11 +1,13 @@
 /** `GET /api/topics` and what is in them. The console reads topics like any other node, but it only looks, so keepers do not list it as a reader. */
 import type { OpenAPIHono } from "@hono/zod-openapi";
 import type { MeshNode, ReadTopicOptions, TopicEvent } from "@meshwork/node";
-import { FAILED_HEADER, MeshError } from "@meshwork/protocol";
+import { FAILED_HEADER, MAX_FIGURES, MeshError } from "@meshwork/protocol";
+import type { Table, TableTexts } from "../ports/repairs.js";
 import type * as api from "../schemas/api-types.js";
 import { ConsoleError } from "../schemas/errors.js";
 import * as endpoints from "../schemas/topic-schemas.js";
-import { activityOf, keepersOf, TopicQuestions } from "../topics/topic-questions.js";
+import { pageByKey } from "../topics/pages.js";
+import { activityOf, keepersOf } from "../topics/topic-questions.js";
 import { FoundEvents, MAX_EVENTS, NEWEST, TopicSearches } from "../topics/topic-search.js";
 import { topicViews } from "../topics/topic-views.js";
 import type { ApiContext } from "./context.js";
@@ -19,13 +21,15 @@ const MAX_POSITION = 8_000;
 
 export function topicRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
   const { node, live } = model;
-  const questions = new TopicQuestions(model);
   const searches = new TopicSearches(node);
+  const textsOf = (table: Table) => model.options.repairs?.textsOf(table) ?? roundedTextsOf(table);
 
   routes.openapi(endpoints.topics, async (c) => {
-    const { answers, silent } = await questions.ask();
+    const { answers, silent, unasked } = await model.topicQuestions.ask();
     const nameOf = (id: string) => live.find(id).row?.name ?? undefined;
-    return c.json({ topics: topicViews(answers, nameOf), silent }, 200);
+    const cutAt = answers.filter(({ topics }) => topics.length >= MAX_FIGURES.topics).map(({ name }) => name);
+    const gaps = { ...(cutAt.length > 0 && { cutAt: cutAt.sort() }), ...(unasked > 0 && { unasked }) };
+    return c.json({ topics: topicViews(answers, nameOf), silent, ...gaps }, 200);
   });
 
   routes.openapi(endpoints.topicActivity, async (c) => {
@@ -63,18 +67,25 @@ export function topicRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
   });
 
   routes.openapi(endpoints.topicTable, async (c) => {
-    const { mesh, topic, contains = "" } = c.req.valid("query");
-    keepersOf(node, mesh, topic);
-    const table = await node.table(topic, { mesh, timeoutMs: SEARCH_MS });
-    try {
-      const texts = [...table].map(([key, value]) => ({ key, text: JSON.stringify(value).slice(0, MAX_TEXT) }));
-      const wanted = texts.filter(({ key, text }) => `${key} ${text}`.toLowerCase().includes(contains.toLowerCase()));
-      const rows = wanted.sort((one, other) => (one.key < other.key ? -1 : 1)).slice(0, MAX_ROWS);
+    const query = c.req.valid("query");
+    const answer = await model.tables.use(query, (table) => {
+      const page = pageByKey(textsOf(table).entries(), query, query.limit ?? MAX_ROWS);
+      const rows = page.rows.map(([key, text]) =>
+        text.length > MAX_TEXT ? { key, text: text.slice(0, MAX_TEXT), isCut: true } : { key, text },
+      );
       const { size: keys, isCurrent, hasMissedEvents } = table;
-      return c.json({ keys, rows, isCurrent, hasMissedEvents }, 200);
-    } finally {
-      await table.close();
-    }
+      return { keys, matching: page.matching, rows, isCurrent, hasMissedEvents };
+    });
+    return c.json(answer, 200);
+  });
+
+  routes.openapi(endpoints.tableValue, async (c) => {
+    const { key, ...ref } = c.req.valid("query");
+    const value = await model.tables.use(ref, (table) => ({
+      text: textsOf(table).get(key) ?? null,
+      id: table.idOf(key) ?? null,
+    }));
+    return c.json(value, 200);
   });
 
   routes.openapi(endpoints.topicEvent, async (c) => {
@@ -85,6 +96,14 @@ export function topicRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
         return c.json({ event: eventOf(event), base64: Buffer.from(event.body).toString("base64") }, 200);
     throw new ConsoleError("MESH_E_NO_SUCH_EVENT", id);
   });
+}
+
+/** A console without repairs gets only parsed values, in which large numbers are rounded. */
+function roundedTextsOf(table: Table): Pick<TableTexts, "get" | "entries"> {
+  return {
+    get: (key) => JSON.stringify(table.get(key)),
+    entries: () => Array.from(table, ([key, value]) => [key, JSON.stringify(value)]),
+  };
 }
 
 /** A node reads nothing before a keeper has what the node itself appended. With full disks, that can take long. */

@@ -10,6 +10,8 @@ import type * as traces from "../api/endpoints/traces.js";
 import type * as alerts from "../schemas/alert-schemas.js";
 import type * as chaos from "../schemas/chaos-schemas.js";
 import type * as history from "../schemas/history-schemas.js";
+import type * as repairs from "../schemas/repair-schemas.js";
+import type * as sites from "../schemas/site-schemas.js";
 import type * as tests from "../schemas/test-schemas.js";
 import type * as topics from "../schemas/topic-schemas.js";
 
@@ -18,8 +20,10 @@ type Definitions = typeof actions &
   typeof live &
   typeof traces &
   typeof alerts &
+  typeof sites &
   typeof chaos &
   typeof history &
+  typeof repairs &
   typeof tests &
   typeof topics;
 type Endpoint = Extract<Definitions[keyof Definitions], { readonly method: string; readonly path: string }>;

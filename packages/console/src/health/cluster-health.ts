@@ -2,7 +2,7 @@
  * How the cluster is, in one sentence: what is wrong, since when, and what to do next. The page, the wall, `mesh status` and the API all show this one.
  * Pure.
  *
- * 1. Alerts, deaths, suspected nodes and unchecked keepers are findings. The worst one wins: first those that nobody has acknowledged, then errors, then lost or refused
+ * 1. Alerts, deaths, suspected nodes, silent sites and whatever is not checked are findings. The worst one wins: first those that nobody has acknowledged, then errors, then lost or refused
  *    data, then the oldest.
  * 2. All deaths are one finding. It begins before their alerts, and lasts until the nodes are back or somebody dismisses the alerts.
  * 3. An acknowledged finding stays in the sentence, and only its colour goes. The same holds for what a chaos run causes.
@@ -10,6 +10,8 @@
 import { ALERT_RULES, type AlertCode } from "../alerts/catalogue.js";
 import type { DeathFacts } from "../live/deaths.js";
 import type { AlertView, ClusterHealth } from "../schemas/api-types.js";
+import type { RosterFacts } from "../sites/roster-facts.js";
+import { siteFindings } from "./site-findings.js";
 
 export interface HealthFacts {
   /** Names of the live nodes, without consoles. */
@@ -17,6 +19,9 @@ export interface HealthFacts {
   readonly suspected: readonly Affected[];
   /** These keepers have not said how their topics are. */
   readonly unchecked?: readonly Affected[];
+  readonly rosters?: readonly RosterFacts[];
+  /** The labels of sites, by the names of their nodes. */
+  readonly labels?: ReadonlyMap<string, string>;
   /** Without dismissed ones. */
   readonly deaths: readonly Pick<DeathFacts, "name" | "forMs" | "process">[];
   readonly alerts: readonly AlertView[];
@@ -41,13 +46,15 @@ interface Finding {
   /** Absent for findings without an alert. */
   readonly code?: string;
   readonly call?: string | undefined;
+  readonly about?: AlertView["about"];
+  readonly view?: ClusterHealth["view"];
 }
 
 const SUSPECTED_ADVICE = "Other nodes are checking. The mesh decides within seconds whether the node is alive.";
 const UNCHECKED_ADVICE = "Look whether the keeper is overloaded, or cut off from the console.";
 const CHAOS_ADVICE = "A chaos run causes this.";
 /** Events and messages that are lost, refused or in danger. */
-const ABOUT_DATA: ReadonlySet<string> = new Set<AlertCode>(["M016", "M017", "M019", "M021", "M022"]);
+const ABOUT_DATA: ReadonlySet<string> = new Set<AlertCode>(["M016", "M017", "M019", "M021", "M022", "M027"]);
 /** What faults cause besides deaths and suspicions. */
 const OF_CHAOS: ReadonlySet<string> = new Set<AlertCode>([
   "M003",
@@ -58,6 +65,7 @@ const OF_CHAOS: ReadonlySet<string> = new Set<AlertCode>([
   "M013",
   "M014",
   "M015",
+  "M028",
 ] as const);
 
 export function healthOf(facts: HealthFacts): ClusterHealth {
@@ -67,10 +75,14 @@ export function healthOf(facts: HealthFacts): ClusterHealth {
   const findings = [
     ...deaths,
     ...nodesThat(`${suspected.length === 1 ? "is" : "are"} suspected`, "warn", suspected, live.size, SUSPECTED_ADVICE),
-    ...unresolved.filter(({ code }) => code !== "M012").map(findingOf),
+    ...unresolved.filter(({ code }) => code !== "M012" && code !== "M027").map(findingOf),
+    ...siteFindings(
+      facts.rosters ?? [],
+      unresolved.filter(({ code }) => code === "M027"),
+    ),
     ...uncheckedIn(unchecked.filter(({ name }) => live.has(name))),
   ]
-    .map((finding) =>
+    .map((finding: Finding) =>
       isOfChaos(finding, chaosMs) ? { ...finding, isAcknowledged: true, advice: CHAOS_ADVICE } : finding,
     )
     .sort(byUrgency);
@@ -81,7 +93,8 @@ export function healthOf(facts: HealthFacts): ClusterHealth {
     const text = live.size === 1 ? "The only node is well" : `All ${live.size} nodes are well`;
     return { state: "good", text, names: [], forMs: null, advice: null, further: 0 };
   }
-  const { isAcknowledged, state, text, names, forMs, call } = worst;
+  const { isAcknowledged, state, text, names, forMs, call, about, view } = worst;
+  const labelled = names.filter((name) => facts.labels?.has(name)).map((name) => [name, facts.labels!.get(name)!]);
   return {
     text,
     names: [...names],
@@ -91,6 +104,9 @@ export function healthOf(facts: HealthFacts): ClusterHealth {
     // The rest stands in the Alerts tab.
     advice: worst.advice.split(/(?<=\.) /)[0]!,
     ...(call !== undefined && { call }),
+    ...(about !== undefined && { about }),
+    ...(view !== undefined && { view }),
+    ...(labelled.length > 0 && { labels: Object.fromEntries(labelled) }),
   };
 }
 
@@ -136,11 +152,12 @@ function nodesThat(
 }
 
 function findingOf(alert: AlertView): Finding {
-  const { code, title, headline, node, mesh, by, severity, state, badForMs, advice, call } = alert;
+  const { code, title, headline, node, mesh, by, severity, state, badForMs, advice, call, about } = alert;
   const names = node !== null ? [node] : by.length > 0 ? by : mesh !== null ? [mesh] : [];
   return {
     code,
     call,
+    about,
     text: headline ?? title,
     names,
     forMs: badForMs,
@@ -156,5 +173,7 @@ const isOfChaos = ({ code, forMs }: Finding, chaosMs: number): boolean =>
 function byUrgency(a: Finding, b: Finding): number {
   const order = ({ isAcknowledged, state, code = "" }: Finding) =>
     4 * Number(isAcknowledged) + 2 * Number(state === "warn") + Number(!ABOUT_DATA.has(code));
-  return order(a) - order(b) || b.forMs - a.forMs;
+  // A fault that is known says more than sites that are not checked, which it may have caused.
+  const isVague = ({ view, code }: Finding) => Number(view === "sites" && code === undefined);
+  return order(a) - order(b) || isVague(a) - isVague(b) || b.forMs - a.forMs;
 }

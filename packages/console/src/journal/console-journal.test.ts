@@ -50,7 +50,7 @@ test("alerts, marks and figures survive a restart 23 hours later, although the s
   await run(({ alerts, events, figures }) => {
     const death = { id: broker.id, name: broker.name, mesh: "mesh1", forMs: 5_000, isDeclared: true, by: ["b", "c"] };
     const facts = { nodes: [], meshes: [], console: { name: "c", loopDelayMs: 0, rejectedSpans: 0 } };
-    alerts.apply(judge({ ...facts, calls: [], topics: [], deaths: [death] }));
+    alerts.apply(judge({ ...facts, calls: [], topics: [], keptTopics: [], deaths: [death] }));
     events.add({ severity: "warn", kind: "node.dead", node: broker.name, mesh: "mesh1", message: "died" });
     const totals = { requests: { count: 0, sumMs: 0 }, framesSent: 0, framesReceived: 0 };
     figures.report(broker.id, { ...totals, cpuUsedCores: 0.5, ramUsedBytes: 1e8 }, wallMs);
@@ -86,6 +86,7 @@ test("resolved alerts stay for a week, and the events of a day are found after a
       meshes: [],
       calls: [],
       topics: [],
+      keptTopics: [],
       console: { name: "c", loopDelayMs: 0, rejectedSpans: 0 },
     };
     alerts.apply(judge({ ...facts, deaths: [death] }));

@@ -16,6 +16,8 @@ const SHARES = { spans: 0.5, history: 0.45, alerts: 0.05 };
 const ALERTS_KEPT_MS = 7 * 86_400_000;
 const SPANS = "spans";
 const ALERT = "alert";
+/** Says that a mesh has a roster. Like alerts, such entries are few and stay for a week. */
+const ROSTER = "roster";
 const SPANS_LINE = /^\{"atMs":[^,]+,"kind":"spans",/;
 
 export interface ConsoleJournalOptions extends Pick<JournalOptions, "directory" | "wallMs"> {
@@ -52,7 +54,7 @@ export class ConsoleJournal {
   }
 
   append(kind: string, value: unknown): void {
-    const journal = kind === SPANS ? this.#spans : kind === ALERT ? this.#alerts : this.#history;
+    const journal = kind === SPANS ? this.#spans : kind === ALERT || kind === ROSTER ? this.#alerts : this.#history;
     journal.append(kind, value);
   }
 

@@ -21,6 +21,7 @@ import type {
 import { isLive } from "../schemas/node-states.js";
 import type { Observation } from "./observations.js";
 
+export const CONSOLE_TYPE = "console";
 const MAX_OBSERVERS_SHOWN = 8;
 
 export interface NodeRow {

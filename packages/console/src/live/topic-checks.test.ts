@@ -28,6 +28,15 @@ test("keepers and this node are asked once a minute, and other members every ten
   expect(checks.answerOf("till")).toBeDefined();
 });
 
+test("an open page makes only keepers and this node answer more often", async () => {
+  const { mesh, checks, countOf } = start("office", "own", "till");
+  for (; mesh.nowMs < 600_000; mesh.nowMs += 5_000) {
+    checks.askDue({ isWatched: true });
+    await new Promise(setImmediate);
+  }
+  expect(["office", "own", "till"].map(countOf)).toEqual([40, 40, 1]);
+});
+
 test("a member whose events wait for a keeper is asked once a minute", async () => {
   const { pass, countOf, mesh } = start("till");
   mesh.waiting = 1;

@@ -1,7 +1,8 @@
 /**
  * Asks the nodes for the figures of their topics, so that the alerts on topics need no telemetry.
  *
- * 1. Keepers, this node, and nodes whose events wait for a keeper are asked once a minute.
+ * 1. Keepers, this node, and nodes whose events wait for a keeper are asked once a minute, and four times as often
+ *    while a page is open.
  * 2. Other members are asked in turn, each at most every ten minutes.
  * 3. A keeper without a recent answer is unchecked.
  *
@@ -16,6 +17,7 @@ import { isWell } from "./deaths.js";
 import type { LiveState } from "./live-state.js";
 
 const OFTEN_MS = 60_000;
+const WATCHED_MS = 15_000;
 const RARELY_MS = 600_000;
 /** An answer counts for this long after the next one was due. */
 const OVERDUE_MS = 90_000;
@@ -59,16 +61,19 @@ const isOften = ({ node, answer }: Check): boolean =>
   node.keeps || node.isOwn || answer?.topics.some(({ waiting }) => waiting > 0) === true;
 const intervalMsOf = (check: Check): number => (isOften(check) ? OFTEN_MS : RARELY_MS);
 
-function dueAtMsOf(check: Check): number {
+function dueAtMsOf(check: Check, isWatched: boolean): number {
   const { askedAtMs, answer, firstSeenAtMs } = check;
   // A command that ends at once should not make every member of a large mesh answer.
-  if (!isOften(check)) return Math.max(askedAtMs + RARELY_MS, firstSeenAtMs + OFTEN_MS);
-  return askedAtMs + (answer !== undefined && answer.atMs >= askedAtMs ? OFTEN_MS : AGAIN_MS);
+  if (!isOften(check)) return Math.max(askedAtMs + RARELY_MS, firstSeenAtMs + (isWatched ? 0 : OFTEN_MS));
+  const oftenMs = isWatched ? WATCHED_MS : OFTEN_MS;
+  return askedAtMs + (answer !== undefined && answer.atMs >= askedAtMs ? oftenMs : AGAIN_MS);
 }
 
 export class TopicChecks {
   /** Called when an answer has arrived that names a topic. */
   onAnswer: () => void = () => {};
+  /** Resolves when the alerts reflect all answers and keepers that are known now. */
+  judged: () => Promise<void> = async () => {};
   readonly #options: TopicChecksOptions;
   #checks = new Map<string, Check>();
   #asking = 0;
@@ -82,15 +87,16 @@ export class TopicChecks {
   }
 
   /** Asks the nodes whose turn it is, keepers first. Call this every few seconds. */
-  askDue(): void {
+  askDue({ isWatched = false } = {}): void {
+    const dueAtMs = (check: Check) => dueAtMsOf(check, isWatched);
     const nowMs = this.#options.nowMs();
     const checkOf = (node: CheckedNode): Check => {
       const first = { firstSeenAtMs: nowMs, askedAtMs: Number.NEGATIVE_INFINITY, answer: undefined, asking: undefined };
       return Object.assign(this.#checks.get(node.id) ?? first, { node });
     };
     this.#checks = new Map(this.#options.nodes().map((node) => [node.id, checkOf(node)]));
-    const due = [...this.#checks.values()].filter((check) => check.asking === undefined && dueAtMsOf(check) <= nowMs);
-    due.sort((one, other) => Number(isOften(other)) - Number(isOften(one)) || dueAtMsOf(one) - dueAtMsOf(other));
+    const due = [...this.#checks.values()].filter((check) => check.asking === undefined && dueAtMs(check) <= nowMs);
+    due.sort((one, other) => Number(isOften(other)) - Number(isOften(one)) || dueAtMs(one) - dueAtMs(other));
     for (const check of due.slice(0, MAX_ASKING - this.#asking)) check.asking = this.#ask(check, nowMs);
   }
 
@@ -100,22 +106,26 @@ export class TopicChecks {
     const topics = await this.#options.ask(check.node.id);
     this.#asking--;
     check.asking = undefined;
-    if (topics === undefined) return;
+    if (topics !== undefined) this.take(check.node.id, topics);
+  }
+
+  /** Also takes the answers that a page has asked for, so that the alerts agree with what the page shows. */
+  take(id: string, topics: readonly TopicFigures[]): void {
+    const check = this.#checks.get(id);
+    if (check === undefined) return;
     check.answer = { topics, atMs: this.#options.nowMs() };
     if (topics.length > 0) this.onAnswer();
   }
 
-  /** Resolves when each keeper has answered once, or has become unchecked. */
+  /** Resolves when each keeper has answered once, or has become unchecked, and the alerts have been judged since. */
   async firstAnswers(): Promise<void> {
     this.askDue();
     const nowMs = this.#options.nowMs();
     const awaited = [...this.#checks.values()].flatMap(({ node, answer, asking, firstSeenAtMs }) =>
       node.keeps && answer === undefined && nowMs - firstSeenAtMs < FIRST_ANSWER_MS ? (asking ?? []) : [],
     );
-    if (awaited.length === 0) return;
-    await Promise.race([Promise.all(awaited), sleep(FIRST_ANSWER_MS, 0, { ref: false })]);
-    // The alerts are judged in a timer that the answers have set.
-    await sleep(1);
+    if (awaited.length > 0) await Promise.race([Promise.all(awaited), sleep(FIRST_ANSWER_MS, 0, { ref: false })]);
+    await this.judged();
   }
 
   /** Returns undefined if the node has not answered lately. */
@@ -139,7 +149,7 @@ export function topicChecksOf(node: MeshNode, live: LiveState, clock: ConsoleClo
   return new TopicChecks({
     nowMs: () => clock.nowMs(),
     nodes: () => {
-      live.sync();
+      live.syncIfDue();
       return [...live.rows()].filter(isWell).flatMap(({ id, name, key, entry }) => {
         const keeps = (entry?.record.keeps?.length ?? 0) > 0;
         return id === null ? [] : { id, name: name ?? key, keeps, isOwn: id === node.id };

@@ -149,6 +149,12 @@ const CONSOLE_FAMILIES = {
     "node",
     "mesh",
   ),
+  meshwork_console_sites: gauge(
+    "Sites in the roster of a mesh: silent, unknown, away, stopped, invited, present or retired",
+    "mesh",
+    "state",
+  ),
+  meshwork_console_roster_known: gauge("1 while a keeper of the mesh's roster answers, and 0 while none does", "mesh"),
   meshwork_console_webhook_messages_total: counter("Alerts for the webhook: delivered, or lost", "result"),
   meshwork_console_trace_store_traces: gauge("Traces in the trace store"),
   meshwork_console_trace_store_spans: gauge("Spans in the trace store"),

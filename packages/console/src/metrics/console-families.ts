@@ -1,5 +1,6 @@
 /** Metrics of the console itself: HTTP, intake, trace store, supervisor, collections, process. */
 import type { ConsoleModel } from "../model/model.js";
+import { SITE_STATES, stateOf } from "../sites/site-views.js";
 import type { Exposition, Labels } from "./exposition.js";
 
 export interface ConsoleCounts {
@@ -16,6 +17,7 @@ export function writeConsole(out: Exposition, model: ConsoleModel, counts: Conso
   for (const [result, count] of Object.entries(counts.intake))
     out.add("meshwork_console_intake_requests_total", { result }, count);
   writeAlerts(out, model);
+  writeSites(out, model);
   for (const [result, count] of Object.entries(model.webhook?.counts ?? { delivered: 0, lost: 0 }))
     out.add("meshwork_console_webhook_messages_total", { result }, count);
   out.add("meshwork_console_stream_clients", {}, model.streamClients());
@@ -38,6 +40,18 @@ function writeAlerts(out: Exposition, model: ConsoleModel): void {
     counts.set(JSON.stringify(labels), row);
   }
   for (const { labels, count } of counts.values()) out.add("meshwork_console_alerts", labels, count);
+}
+
+/** A mesh without a roster has no series. */
+function writeSites(out: Exposition, { rosters, clock }: ConsoleModel): void {
+  for (const copy of rosters.copies) {
+    const { mesh, sites, why } = copy;
+    if (copy.stateAt(clock.nowMs()) === "none") continue;
+    out.add("meshwork_console_roster_known", { mesh }, Number(why === undefined));
+    const states = sites.map((site) => stateOf(site, copy));
+    for (const state of SITE_STATES)
+      out.add("meshwork_console_sites", { mesh, state }, states.filter((each) => each === state).length);
+  }
 }
 
 function writeStore(out: Exposition, model: ConsoleModel): void {

@@ -5,7 +5,9 @@
  * Anyone with the token can send a report, so its contents are bounded here: labels by number and length, identities by their format. Points with
  * unknown names are ignored.
  */
+
 import type { NodeStats } from "@meshwork/node";
+import type { GroupReport, ReaderReport, TopicReport } from "@meshwork/protocol";
 import { parseKeptName } from "@meshwork/protocol";
 import { ATTR, METRIC } from "@meshwork/telemetry";
 import type { IntakePoint } from "@meshwork/telemetry/intake";
@@ -68,34 +70,6 @@ export interface NodeReport extends NodeFigures {
   readonly directory: { readonly mesh: string; readonly state: string; readonly entries: number }[];
   /** Kept topics on the node's disk, by name. */
   readonly topics: Map<string, TopicReport>;
-}
-
-export interface TopicReport {
-  /** Everything that the node has or had. Undefined if it does not keep the topic. */
-  events?: number;
-  bytes?: number;
-  waiting?: number;
-  waitingSeconds?: number;
-  ownShare?: number;
-  lateReaders?: number;
-  damagedFiles?: number;
-  /** By name: those that are connected, or were for a while. */
-  readers?: ReadonlyMap<string, ReaderReport>;
-  groups?: ReadonlyMap<string, GroupReport>;
-}
-
-export interface ReaderReport {
-  behind?: number;
-  delaySeconds?: number;
-}
-
-export interface GroupReport {
-  done?: number;
-  running?: number;
-  waiting?: number;
-  failed?: number;
-  programs?: number;
-  standstillSeconds?: number;
 }
 
 /** Distinct values of one label in one report. Nodes of this version have at most 15. */

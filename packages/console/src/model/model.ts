@@ -16,9 +16,10 @@ import { rulesOf } from "../live/admission.js";
 import { deathsOf, isWell } from "../live/deaths.js";
 import { LiveState } from "../live/live-state.js";
 import type { PastChange } from "../live/member-events.js";
-import { runtimeOf } from "../live/node-row.js";
+import { CONSOLE_TYPE, runtimeOf } from "../live/node-row.js";
 import { type TopicChecks, topicChecksOf } from "../live/topic-checks.js";
 import type { ConsoleClock } from "../ports/clock.js";
+import type { Repairs } from "../ports/repairs.js";
 import type { ChaosController, TestController } from "../ports/run-controllers.js";
 import type { AuthorityFiles, DemoSwitch, SupervisorClient } from "../ports/supervisor-client.js";
 import type {
@@ -34,15 +35,18 @@ import type {
   SyntheticView,
 } from "../schemas/api-types.js";
 import { isEnded, isLive } from "../schemas/node-states.js";
+import { rosterFactsOf } from "../sites/roster-facts.js";
+import { Rosters } from "../sites/rosters.js";
 import { MessageLog } from "../store/message-log.js";
 import { MAX_NODE_EDGES, ServiceGraphCounter } from "../store/service-graph.js";
 import { MAX_SPAN_BYTES, MAX_SPANS, TraceStore } from "../store/trace-store.js";
 import { bootTraceOf } from "../store/trace-view.js";
 import { VersionClock } from "../store/version-clock.js";
 import { nodeOf, pidOf, SPAN_READY } from "../store/vocabulary.js";
+import { OpenTables } from "../topics/open-tables.js";
+import { TopicQuestions } from "../topics/topic-questions.js";
 import { AlertWebhook, type AlertWebhookOptions } from "../webhook/alert-webhook.js";
 
-const CONSOLE_TYPE = "console";
 const STREAM_MESSAGES = 100;
 const STREAM_EVENTS = 100;
 const STREAM_MARKS = 200;
@@ -64,6 +68,8 @@ export interface ModelOptions {
   readonly tests?: TestController | undefined;
   /** If absent, the console cannot remove nodes from closed meshes (MESH_E_NO_AUTHORITY). */
   readonly authorities?: AuthorityFiles | undefined;
+  /** If absent, the endpoints that need it answer MESH_E_NO_REPAIRS. */
+  readonly repairs?: Repairs | undefined;
   /** Address (http or https) of a Jaeger that gets the same traces. The dashboard links to it. */
   readonly jaegerUrl?: string | undefined;
   /** Gets each alert when it is raised and when it is resolved. The URL is a secret. */
@@ -99,6 +105,9 @@ export class ConsoleModel {
   readonly live: LiveState;
   readonly alerts: AlertTracker;
   readonly topicChecks: TopicChecks;
+  readonly rosters: Rosters;
+  readonly topicQuestions: TopicQuestions = new TopicQuestions(this);
+  readonly tables: OpenTables;
   readonly webhook: AlertWebhook | undefined;
   /** Set by the stream hub. */
   streamClients: () => number = () => 0;
@@ -115,6 +124,7 @@ export class ConsoleModel {
     this.options = options;
     this.clock = clock;
     this.node = node;
+    this.tables = new OpenTables(node);
     this.messages = new MessageLog(this.versions);
     this.services = new ServiceGraphCounter(this.versions, clock.nowMs(), { maxNodeEdges: keep * MAX_NODE_EDGES });
     this.history = new History(this.versions, clock, {
@@ -132,7 +142,7 @@ export class ConsoleModel {
       // A webhook that fails cannot say so.
       if (alert.code !== "M018") this.webhook?.send(text, alert);
     };
-    this.#restoreHistory(journal);
+    const pastRosters = this.#restoreHistory(journal);
     this.store = new TraceStore({
       maxSpans: keep * MAX_SPANS,
       maxBytes: keep * MAX_SPAN_BYTES,
@@ -151,6 +161,10 @@ export class ConsoleModel {
     this.live = new LiveState({ node, supervisor, clock, versions, events, history, bootOf });
     this.live.replay(options.past ?? []);
     this.topicChecks = topicChecksOf(node, this.live, clock);
+    this.rosters = new Rosters(node, this.live, clock);
+    // A launcher starts its meshes anew, perhaps without a roster.
+    if (supervisor === undefined) for (const [mesh, agoMs] of pastRosters) this.rosters.remember(mesh, agoMs);
+    this.rosters.onExists = (mesh) => journal?.append("roster", mesh);
     this.live.table.restoreDeaths(this.alerts.deaths());
     this.#leaveChaos = options.chaos?.onEvent((event) => this.events.add(event));
     const wallMs = clock.wallMs();
@@ -159,14 +173,16 @@ export class ConsoleModel {
     this.#isRestored = true;
   }
 
-  /** Goes on where the last run has ended, before anything new happens. */
-  #restoreHistory(journal: ConsoleJournal | undefined): void {
+  /** Goes on where the last run has ended, before anything new happens. Returns how long ago each mesh had a roster. */
+  #restoreHistory(journal: ConsoleJournal | undefined): Map<string, number> {
     const wallMs = this.clock.wallMs();
+    const rosters = new Map<string, number>();
     const alerts: { alert: PastAlert; agoMs: number }[] = [];
     const events: (EventInput & { readonly atMs: number })[] = [];
     for (const { atMs, kind, value } of journal?.history() ?? []) {
       if (kind === "figures") this.figures.restore(...(value as PastFigures));
       if (kind === "alert") alerts.push({ alert: value as PastAlert, agoMs: Math.max(0, wallMs - atMs) });
+      if (kind === "roster") rosters.set(value as string, Math.max(0, wallMs - atMs));
       if (kind !== "history") continue;
       const entry = value as PastEntry;
       this.marks.add(entry, atMs);
@@ -184,6 +200,7 @@ export class ConsoleModel {
       this.marks.add(entry, this.clock.wallMs());
       journal?.append("history", entry);
     };
+    return rosters;
   }
 
   bootOf(name: string): BootTrace | undefined {
@@ -256,6 +273,8 @@ export class ConsoleModel {
       bindings,
       host: { cores: availableParallelism(), load: Math.round(loadavg()[0]! * 10) / 10 },
       alerts: this.alerts.counts(),
+      sites: this.rosters.totals(),
+      topics: this.topicQuestions.totals(),
       framesSentPerMinute: sum((stats) => stats.framesSentPerMinute),
       framesReceivedPerMinute: sum((stats) => stats.framesReceivedPerMinute),
       telemetryDropped: sum((stats) => stats.telemetryDropped),
@@ -279,6 +298,8 @@ export class ConsoleModel {
       live: new Set(nodes.map(({ name, key }) => name ?? key)),
       suspected,
       unchecked: this.topicChecks.unchecked,
+      rosters: rosterFactsOf(this.rosters.copies, nowMs),
+      labels: this.rosters.labels,
       deaths: deathsOf(this.live, this.node, nowMs).filter(({ id }) => !this.alerts.hasDismissedDeath(id)),
       alerts: this.alerts.views(),
       chaosMs: chaos === undefined || nowMs - (chaos.endedMs ?? nowMs) > CHAOS_ECHO_MS ? 0 : nowMs - chaos.beganMs,
@@ -348,6 +369,7 @@ export class ConsoleModel {
   delta(part: StreamPart, from: number, slowFrom: number, withSlow: boolean): Delta | undefined {
     const slow: Partial<Delta> = {};
     if (withSlow && part === "all") {
+      this.topicChecks.askDue({ isWatched: true });
       this.services.settle(this.clock.nowMs());
       const { cluster, version } = this.versionedCluster();
       if (version > slowFrom) slow.cluster = cluster;
@@ -382,7 +404,9 @@ export class ConsoleModel {
       nodeMarks: this.marks.size,
       alerts: this.alerts.size,
       alertsPending: this.alerts.pending,
+      sites: this.rosters.size,
       topicChecks: this.topicChecks.size,
+      openTables: this.tables.size,
       ...(this.webhook && { webhookMessages: this.webhook.waiting }),
       serviceEdges: this.services.size,
       streamClients: this.streamClients(),
@@ -393,9 +417,11 @@ export class ConsoleModel {
 
   close(): void {
     this.webhook?.close();
+    this.tables.close();
     // A console without a launcher leaves its meshes running.
     if (this.options.supervisor !== undefined) this.alerts.endDeaths();
     this.#leaveChaos?.();
+    this.rosters.close();
     this.live.close();
   }
 }

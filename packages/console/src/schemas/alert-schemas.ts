@@ -3,6 +3,9 @@ import { z } from "@hono/zod-openapi";
 import { fails, get, idParams, post } from "./endpoint-parts.js";
 import { ageMs, count, unknownOr } from "./schema-parts.js";
 
+/** The topic, and perhaps the group, that a finding is about. */
+export const About = z.object({ mesh: z.string(), topic: z.string(), group: z.string().optional() });
+
 export const AlertView = z
   .object({
     /** Grows by one with each alert since the console started. */
@@ -21,6 +24,8 @@ export const AlertView = z
     headline: z.string().optional(),
     /** The last failed or slow call, as `<trace id>/<span id>`. Absent if the alert is not about calls. */
     call: z.string().optional(),
+    /** Absent if the alert is not about a topic. */
+    about: About.optional(),
     meaning: z.string(),
     /** What to do. */
     advice: z.string(),

@@ -138,6 +138,31 @@ export const CONSOLE_ERRORS = {
     what: "this console is read-only",
     hint: "restart the console without `--read-only`",
   },
+  MESH_E_NO_REPAIRS: {
+    status: 409,
+    what: "this console cannot change groups, tables or clients",
+    hint: "start one with `mesh console` or `mesh up`",
+  },
+  MESH_E_VALUE_CHANGED: {
+    status: 409,
+    what: "the key has another value than the one that you have seen, so nothing was changed",
+    hint: "open the key again, and repeat your change",
+  },
+  MESH_E_NO_RIGHT: {
+    status: 409,
+    what: "the console's node may not do this",
+    hint: "run the console in a keeper of the topic (`mesh console --node NAME`). A console with its own node needs the type `console` in the topic's rule, and `MESH_AUTHORITY` or a pass from `mesh admit` to change groups",
+  },
+  MESH_E_GROUP_RUNS: {
+    status: 409,
+    what: "programs still take part in the group",
+    hint: "stop these programs, rewind the group, and start them again",
+  },
+  MESH_E_NO_CLIENT_PORT: {
+    status: 409,
+    what: "the console's node serves neither HTTP nor MQTT, and only a node itself can change its clients",
+    hint: "run `mesh client` or `mesh console --node NAME` on the machine of the node that serves the client",
+  },
   MESH_E_NO_DEMO: {
     status: 409,
     what: "this console has no demo traffic",
@@ -227,6 +252,8 @@ const STATUS_OF_FOREIGN_CODE: Readonly<Record<string, number>> = {
   MESH_E_UNKNOWN_MESH: 404,
   MESH_E_NO_SUCH_OPERATION: 404,
   MESH_E_NO_SUCH_FAULT: 404,
+  MESH_E_UNKNOWN_SITE: 404,
+  MESH_E_NO_ROSTER: 503,
   MESH_E_BAD_OPERATION: 400,
   MESH_E_BAD_OPTION: 400,
   MESH_E_BAD_MESH: 400,

@@ -24,6 +24,7 @@ const Topic = z.object({
   writers: size,
   damagedFiles: size,
   maxBytes: size.optional(),
+  compacts: z.boolean().optional(),
   waitingMs: size.optional(),
   eventsPerMinute: size.optional(),
   forks: z.array(id).max(MAX_LISTED),

@@ -9,10 +9,11 @@
  */
 import { z } from "@hono/zod-openapi";
 import { MeshRules } from "./admission-schemas.js";
-import { AlertCounts, AlertView } from "./alert-schemas.js";
+import { About, AlertCounts, AlertView } from "./alert-schemas.js";
 import { HistoryMark } from "./history-schemas.js";
 import { BootState, NodeView, RuntimeView } from "./node-schemas.js";
 import { ageMs, count, PathView, unknownOr } from "./schema-parts.js";
+import { SiteTotals } from "./site-schemas.js";
 
 export * from "./action-schemas.js";
 export * from "./admission-schemas.js";
@@ -308,10 +309,16 @@ export const ClusterHealth = z
     forMs: unknownOr(ageMs),
     /** What to do next. Null if all is well. */
     advice: unknownOr(z.string()),
+    /** The labels of those nodes, by their names. Absent if none of them has a label. */
+    labels: z.record(z.string(), z.string()).optional(),
+    /** The view of the page that shows the cause. */
+    view: z.literal("sites").optional(),
     /** Other findings, which are less urgent. */
     further: count,
     /** The last failed or slow call, as `<trace id>/<span id>`. Absent if the sentence is not about calls. */
     call: z.string().optional(),
+    /** Absent if the sentence is not about a topic. */
+    about: About.optional(),
   })
   .openapi("ClusterHealth");
 
@@ -351,6 +358,15 @@ export const ClusterSummary = z
     /** The console's machine: its cores, and how many processes ran or waited for one, over the last minute. */
     host: z.object({ cores: count, load: z.number().nonnegative() }),
     alerts: AlertCounts,
+    /** Null if no mesh has a roster. */
+    sites: unknownOr(SiteTotals),
+    /** Sums over all kept topics, from the last answer of each live node. */
+    topics: z.object({
+      /** Within the last five minutes. Null if no keeper knows it yet. */
+      eventsPerMinute: unknownOr(z.number()),
+      /** Events that have waited for a keeper for more than five seconds. Null if no node has answered yet. */
+      withoutCopy: unknownOr(count),
+    }),
     /** Sums over the nodes with fresh stats. Null if there are none. */
     framesSentPerMinute: unknownOr(z.number()),
     framesReceivedPerMinute: unknownOr(z.number()),

@@ -77,6 +77,8 @@ export const TopicView = z
     /** Within the last five minutes. Null if no keeper knows it yet. */
     eventsPerMinute: unknownOr(z.number()),
     writers: count,
+    /** True if a keeper keeps only the newest value of each key, as for a table. Absent otherwise. */
+    compacts: z.boolean().optional(),
     keepers: z.array(TopicKeeper).readonly(),
     /** Nodes with events that no keeper has. */
     waiting: z.array(z.object({ name: z.string(), events: count, forMs: count })).readonly(),
@@ -103,6 +105,8 @@ export const TopicView = z
       .readonly(),
     /** Groups and named readers, those with most events to do first. */
     groups: z.array(TopicGroup).readonly(),
+    /** True if a keeper has listed 50 groups and named readers, so that further ones may be missing. Absent otherwise. */
+    areGroupsCut: z.boolean().optional(),
     /** Programs beside nodes that have appended over HTTP since their node started, the last one first. */
     clients: z.array(z.object({ name: z.string(), node: z.string(), events: count, idleMs: count })).readonly(),
     /** Null if no node serves MQTT clients on the topic. */
@@ -123,6 +127,10 @@ export const TopicView = z
 export const TopicList = z
   .object({
     topics: z.array(TopicView).readonly(),
+    /** These nodes have listed 200 topics, so further ones may be missing. Absent if there are no such nodes. */
+    cutAt: z.array(z.string()).readonly().optional(),
+    /** The number of live nodes beyond the 200 that the console asks, keepers first. Absent if it has asked all. */
+    unasked: count.optional(),
     /** Nodes that did not answer. Those of versions without kept topics are not among them. */
     silent: z.array(z.string()).readonly(),
   })
@@ -197,14 +205,25 @@ export const TopicTable = z
   .object({
     /** All keys that have a value. */
     keys: count,
-    /** Up to 500, in the order of their keys. */
-    rows: z.array(z.object({ key: z.string(), text: z.string() })).readonly(),
+    /** The number of keys that match `contains`. */
+    matching: count,
+    /** Up to `limit` rows, in the order of their keys. `text` is JSON, and is cut after 2,000 characters. */
+    rows: z.array(z.object({ key: z.string(), text: z.string(), isCut: z.boolean().optional() })).readonly(),
     /** False if the console's node has not caught up with a keeper, so that the values may be old. */
     isCurrent: z.boolean(),
     /** True if a keeper's limit has deleted events that the table never got. */
     hasMissedEvents: z.boolean(),
   })
   .openapi("TopicTable");
+
+export const TableValue = z
+  .object({
+    /** The whole value as JSON. Null if the key has no value. */
+    text: unknownOr(z.string()),
+    /** The id of the change that has set the value. Null if the key has no value. */
+    id: unknownOr(z.string()),
+  })
+  .openapi("TableValue");
 
 export const TopicEventBody = z
   .object({
@@ -214,12 +233,15 @@ export const TopicEventBody = z
   })
   .openapi("TopicEventBody");
 
-const topic = { mesh: label, topic: z.string().min(1).max(128) };
+/** How many rows an answer leaves out before its first one. */
+export const offset = z.coerce.number().int().min(0).max(1_000_000);
+export const topic = { mesh: label, topic: z.string().min(1).max(128) };
 /** Unix time in ms. */
 const since = z.coerce.number().int().min(0).max(Number.MAX_SAFE_INTEGER);
 /** Only events whose text, key or writer contains this. */
-const contains = z.string().max(200);
-const READ_CODES = [
+export const contains = z.string().max(200);
+export const key = z.string().min(1).max(1_024);
+export const READ_CODES = [
   "MESH_E_NOT_ADMITTED",
   "MESH_E_NO_CANDIDATE",
   "MESH_E_BAD_OPERATION",
@@ -266,7 +288,20 @@ export const topicSearch = get("/api/topics/search", TopicSearch, "The newest 10
 
 export const topicTable = get("/api/topics/table", TopicTable, "The newest value of each key of a topic", {
   description: "`contains` looks at keys and values.",
-  request: { query: z.strictObject({ ...topic, contains: contains.optional() }) },
+  request: {
+    query: z.strictObject({
+      ...topic,
+      contains: contains.optional(),
+      offset: offset.optional(),
+      /** Default 500. */
+      limit: z.coerce.number().int().min(1).max(500).optional(),
+    }),
+  },
+  ...fails(...READ_CODES, "MESH_E_OVERLOADED", "MESH_E_UNREACHABLE"),
+});
+
+export const tableValue = get("/api/topics/table/value", TableValue, "The whole value of one key", {
+  request: { query: z.strictObject({ ...topic, key }) },
   ...fails(...READ_CODES, "MESH_E_OVERLOADED", "MESH_E_UNREACHABLE"),
 });
 

@@ -1,7 +1,7 @@
 /**
  * Asks the live nodes what they store of kept topics, as long as somebody looks. All clients share an answer for two seconds.
  *
- * Owner: the routes. Bounds: one round of questions at a time, to at most `MAX_ASKED` nodes.
+ * Owner: ConsoleModel. Bounds: one round of questions at a time, to at most `MAX_ASKED` nodes.
  */
 import type { MeshNode } from "@meshwork/node";
 import {
@@ -14,11 +14,14 @@ import {
   TOPIC_OPERATIONS,
   type TopicActivity,
 } from "@meshwork/protocol";
+import type { LiveState } from "../live/live-state.js";
 import type { NodeRow } from "../live/node-row.js";
-import type { ConsoleModel } from "../model/model.js";
+import type { TopicChecks } from "../live/topic-checks.js";
+import type { ConsoleClock } from "../ports/clock.js";
 import type * as api from "../schemas/api-types.js";
 import { topicActivityOf, topicFiguresOf } from "../schemas/member-answers.js";
 import { isLive } from "../schemas/node-states.js";
+import { topicTotals } from "./topic-totals.js";
 import type { TopicsOfNode } from "./topic-views.js";
 
 const SHARED_MS = 2_000;
@@ -30,13 +33,23 @@ const TIMEOUT_MS = 1_500;
 export interface TopicAnswers {
   readonly answers: readonly TopicsOfNode[];
   readonly silent: readonly string[];
+  /** The number of live nodes beyond `MAX_ASKED`. */
+  readonly unasked: number;
+}
+
+interface ModelParts {
+  readonly node: MeshNode;
+  readonly clock: ConsoleClock;
+  readonly live: LiveState;
+  readonly topicChecks: TopicChecks;
 }
 
 export class TopicQuestions {
-  readonly #model: ConsoleModel;
+  readonly #model: ModelParts;
   #round: { readonly atMs: number; readonly answers: Promise<TopicAnswers> } | undefined;
+  #totals: { readonly atMs: number; readonly value: api.ClusterSummary["topics"] } | undefined;
 
-  constructor(model: ConsoleModel) {
+  constructor(model: ModelParts) {
     this.#model = model;
   }
 
@@ -45,6 +58,25 @@ export class TopicQuestions {
     if (this.#round === undefined || nowMs - this.#round.atMs > SHARED_MS)
       this.#round = { atMs: nowMs, answers: this.#askAll() };
     return this.#round.answers;
+  }
+
+  /** Call this after a repair, so that the next answer shows it. */
+  forget(): void {
+    this.#round = undefined;
+  }
+
+  /** Asks nobody. Each live node counts with its newest answer, to these questions or to the checks of the alerts. */
+  totals(): api.ClusterSummary["topics"] {
+    const { clock, live, topicChecks } = this.#model;
+    const nowMs = clock.nowMs();
+    if (this.#totals !== undefined && nowMs - this.#totals.atMs <= SHARED_MS) return this.#totals.value;
+    const answers = [...live.rows()].flatMap(({ id, name, mesh, state }): TopicsOfNode | [] => {
+      if (id === null || name === null || !isLive(state)) return [];
+      const answer = topicChecks.answerOf(id);
+      return answer === undefined ? [] : { id, name, mesh, topics: answer.topics };
+    });
+    this.#totals = { atMs: nowMs, value: topicTotals(answers) };
+    return this.#totals.value;
   }
 
   async #askAll(): Promise<TopicAnswers> {
@@ -66,7 +98,9 @@ export class TopicQuestions {
         if ((error as { code?: unknown }).code !== "MESH_E_NO_SUCH_OPERATION") silent.push(name!);
       }
     });
-    return { answers, silent: silent.sort() };
+    for (const { id, topics } of answers) this.#model.topicChecks.take(id, topics);
+    this.#totals = undefined;
+    return { answers, silent: silent.sort(), unasked: Math.max(0, rows.length - MAX_ASKED) };
   }
 }
 
@@ -80,11 +114,7 @@ export function keepersOf({ directory }: MeshNode, mesh: string, topic: string):
 }
 
 /** Asks the keepers of a topic what happened with it. Each knows it since it began to watch, so the one that knows most answers for all. */
-export async function activityOf(
-  { node, live }: ConsoleModel,
-  mesh: string,
-  topic: string,
-): Promise<api.TopicActivity> {
+export async function activityOf({ node, live }: ModelParts, mesh: string, topic: string): Promise<api.TopicActivity> {
   const body = encodeTopicGive({ topic, starts: new Uint8Array(0) });
   const ask = async ({ id }: DirectoryEntry) => {
     const reply = await node.request(id, TOPIC_OPERATIONS.activity, body, { timeoutMs: TIMEOUT_MS });

@@ -1,5 +1,12 @@
 /** Makes one view of each kept topic from what the nodes say that store some of it. */
-import { failedTopicOf, newestGroups, readerName, standstillMs, type TopicFigures } from "@meshwork/protocol";
+import {
+  failedTopicOf,
+  MAX_FIGURES,
+  newestGroups,
+  readerName,
+  standstillMs,
+  type TopicFigures,
+} from "@meshwork/protocol";
 import type { TopicView } from "../schemas/api-types.js";
 
 /** Share of the newest events, which are on their way to a healthy keeper. */
@@ -42,6 +49,7 @@ export function topicViews(
       events,
       eventsPerMinute: rateOf(keepers, events),
       writers: Math.max(alone.length, ...counted.map(({ said }) => said.writers)),
+      ...(keepers.some(({ said }) => said.compacts) && { compacts: true }),
       keepers: keepers.map(({ node, said }) => ({
         name: node.name,
         bytes: said.bytes,
@@ -54,6 +62,7 @@ export function topicViews(
       }),
       readers: readersOf(keepers, named),
       groups: groupsOf(keepers),
+      ...(keepers.some(({ said }) => (said.groups?.length ?? 0) >= MAX_FIGURES.groups) && { areGroupsCut: true }),
       clients: all
         .flatMap(({ node, said: { clients = [] } }) => clients.map((client) => ({ ...client, node: node.name })))
         .sort((one, other) => one.idleMs - other.idleMs),

@@ -88,7 +88,8 @@ test("a topic is shown as a table of its keys, and tables that are no longer nee
     { key: "Coffee", text: '"black"' },
     { key: "tea", text: '{"cents":350}' },
   ];
-  expect(await table("")).toEqual({ keys: 2, rows, ...state });
-  expect(await table("&contains=COFF")).toEqual({ keys: 2, rows: rows.slice(0, 1), ...state });
+  expect(await table("")).toEqual({ keys: 2, matching: 2, rows, ...state });
+  expect(await table("&contains=COFF")).toEqual({ keys: 2, matching: 1, rows: rows.slice(0, 1), ...state });
+  expect(await table("&offset=1&limit=1")).toEqual({ keys: 2, matching: 2, rows: rows.slice(1), ...state });
   expect(isClosed).toBe(true);
 });

@@ -6,6 +6,7 @@ import { countText } from "../format/texts.js";
 import { useApi, useCall } from "../hooks/use-api.js";
 import { Report } from "../parts/dialogs.js";
 import { FailureNote } from "../parts/section.js";
+import { NodeText } from "../parts/site-labels.js";
 import type { LiveData } from "../state/live-state.js";
 import { type ActionRequest, actionController, type ShownAction } from "./action-controller.js";
 import { ActionForm } from "./action-form.js";
@@ -119,7 +120,11 @@ function WhatGoes({ data: { name, events, topics } }: { readonly data: NodeData 
   return (
     <>
       <p>
-        This deletes the directory of <strong className="mono">{name}</strong> with its identity
+        This deletes the directory of{" "}
+        <strong className="mono">
+          <NodeText name={name} whole />
+        </strong>{" "}
+        with its identity
         {events === 0
           ? " and the files that it received. It has no events."
           : ", the files that it received, and these events:"}

@@ -6,6 +6,7 @@ import { ageText, capitalized, durationText } from "../format/texts.js";
 import { useCall } from "../hooks/use-api.js";
 import { Report } from "../parts/dialogs.js";
 import { FailureNote } from "../parts/section.js";
+import { NodeText } from "../parts/site-labels.js";
 import { LinkedText, TypeMark } from "../parts/texts.js";
 import type { NodeActionKind } from "./action-controller.js";
 import { ActionForm } from "./action-form.js";
@@ -51,7 +52,9 @@ export function NodeActionDialog({ kind, name, node, guests, onClose }: NodeActi
     >
       <p className="inset row">
         <TypeMark type={node?.type ?? ""} />
-        <strong className="mono">{name}</strong>
+        <strong className="mono">
+          <NodeText name={name} whole />
+        </strong>
         {pid != null && <span className="muted">PID {pid}</span>}
       </p>
       <p>{kind === "stop" && node?.process?.state === "exited" ? STOP_OF_ENDED : WHAT_IT_DOES[kind]}</p>

@@ -11,6 +11,7 @@ import { Empty, FailureNote, Section } from "../parts/section.js";
 import { Age, AgeCell, AsOf, LinkedText, NodeName } from "../parts/texts.js";
 import type { Received, TabProps } from "../state/live-state.js";
 import { routeHash } from "../state/route.js";
+import { causeHash } from "../state/topic-routes.js";
 import { SaveButtons } from "../tables/save-buttons.js";
 import { NumberCell, num, Table } from "../tables/table.js";
 
@@ -86,7 +87,7 @@ function worstFirst(a: Received<AlertView>, b: Received<AlertView>): number {
 /** One alert: its cause, the node or mesh concerned, its age, its meaning and advice. */
 function AlertCard({ alert, readOnly }: { readonly alert: Received<AlertView>; readonly readOnly: boolean }) {
   const { value: view, receivedAtMs } = alert;
-  const { id, code, title, severity, state, node, mesh, cause, meaning, advice, call } = view;
+  const { id, code, title, severity, state, node, mesh, cause, meaning, advice, call, about } = view;
   return (
     <li className={`box notice is-${severity} is-${state}`} data-testid={`alert-${code}-${node ?? mesh ?? ""}`}>
       <div className="row">
@@ -106,15 +107,17 @@ function AlertCard({ alert, readOnly }: { readonly alert: Received<AlertView>; r
         {meaning} <span className="muted">{advice}</span>
       </p>
       <div className="row">
-        {code === "M012" ? (
+        {code === "M012" || (code === "M027" && view.value !== null) ? (
           <span>
-            dead for <Age ageMs={view.badForMs} receivedAtMs={receivedAtMs} />
+            {code === "M012" ? "dead" : "silent"} for <Age ageMs={view.badForMs} receivedAtMs={receivedAtMs} />
           </span>
         ) : (
           <Figure view={view} receivedAtMs={receivedAtMs} />
         )}
         {call !== undefined && <a href={routeHash("traces", call)}>Show the last one</a>}
+        {about !== undefined && <a href={causeHash(about)}>Show the {about.group === undefined ? "topic" : "group"}</a>}
         {node !== null && /^M00[14]$/.test(code) && <a href={routeHash("profile", node)}>Record CPU profile</a>}
+        {(code === "M027" || code === "M029") && <a href={routeHash("sites")}>Show the sites</a>}
         {code === "M008" && <a href={routeHash("directory")}>Compare directories</a>}
         {state === "open" && !readOnly && <AlertAction id={id} action="acknowledge" />}
         {!readOnly && <AlertAction id={id} action="dismiss" />}

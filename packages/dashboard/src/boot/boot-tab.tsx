@@ -6,6 +6,7 @@ import { useApi } from "../hooks/use-api.js";
 import { useLive, useNow } from "../hooks/use-live.js";
 import { inOrder, shownByDefault } from "../model/member-state.js";
 import { Empty, Section } from "../parts/section.js";
+import { NodeText } from "../parts/site-labels.js";
 import { Age, AsOf, ColourLegend } from "../parts/texts.js";
 import { barPosition, TimeScale } from "../parts/time-scale.js";
 import type { Received, TabProps } from "../state/live-state.js";
@@ -96,7 +97,7 @@ function BootRow({ node, totalMs, open }: { node: NodeView; totalMs: number; ope
     >
       <div className="waterfall-row">
         <a className="mono name" href={routeHash("boot", open ? null : name)} aria-expanded={open}>
-          <span aria-hidden="true">{open ? "▾" : "▸"}</span> {name}
+          <span aria-hidden="true">{open ? "▾" : "▸"}</span> <NodeText name={name} />
         </a>
         <span className="num" data-testid={`boot-total-${name}`}>
           {durationText(node.bootMs)}

@@ -6,6 +6,7 @@ import { byType } from "../format/texts.js";
 import { setParams, useParams, useSearchParam } from "../hooks/use-query.js";
 import { matchesFilter } from "../model/node-filter.js";
 import { Button, type Option, Select, TextInput } from "../parts/fields.js";
+import { useLabels } from "../parts/site-labels.js";
 import { isFiltering, NODE_FILTER, valuesIn } from "../state/query.js";
 
 export interface SearchBarProps {
@@ -94,7 +95,8 @@ interface FilterBarProps {
 export function FilterBar({ nodes, onEnter }: FilterBarProps) {
   const filter = useParams(NODE_FILTER);
   const on = isFiltering(filter);
-  const matching = on ? nodes.filter((node) => matchesFilter(filter, node)) : nodes;
+  const labels = useLabels();
+  const matching = on ? nodes.filter((node) => matchesFilter(filter, node, labels)) : nodes;
   const meshes = [...new Set(nodes.map(({ mesh }) => mesh))].sort();
   const types = [...new Set(nodes.map(({ type }) => type))].sort(byType);
   const first = matching[0]?.name;

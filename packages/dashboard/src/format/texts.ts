@@ -168,3 +168,9 @@ export function idPrefix(id: string): string {
 export function stepName(span: string): string {
   return span.replace(/^mesh\.boot\./, "").replaceAll("_", " ");
 }
+
+/** A time for an input of the type `datetime-local`, in the reader's time zone. */
+export function localTime(atMs: number): string {
+  const zoneMs = new Date(atMs).getTimezoneOffset() * 60_000;
+  return new Date(atMs - zoneMs).toISOString().slice(0, 19);
+}

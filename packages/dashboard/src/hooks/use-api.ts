@@ -47,6 +47,16 @@ export function useApi<T>(path: Target<T> | null, version: unknown = null): ApiR
   return { ...current, loading: current.loading && path !== null, refresh };
 }
 
+/** Like `useApi`, for answers that can take long. A new `version` waits for the running call instead of aborting it. */
+export function useSlowApi<T>(path: Target<T>, version: unknown): ApiResult<T> {
+  const [asked, setAsked] = useState(version);
+  const result = useApi(path, asked);
+  useEffect(() => {
+    if (!result.loading) setAsked(version);
+  }, [result.loading, version]);
+  return result;
+}
+
 /** The delay before a retry. The stream reconnects faster, and the page shows its state. */
 const RETRY_MS = 5_000;
 

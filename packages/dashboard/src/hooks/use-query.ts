@@ -2,6 +2,7 @@
 import { useCallback, useMemo, useSyncExternalStore } from "react";
 import { valuesIn, withValues } from "../state/query.js";
 import { parseRoute, type Route } from "../state/route.js";
+import { useSession } from "./use-live.js";
 
 const listeners = new Set<() => void>();
 
@@ -46,7 +47,10 @@ function subscribeToHash(listener: () => void): () => void {
   return () => window.removeEventListener("hashchange", listener);
 }
 
-/** The current route, from the URL's fragment. */
+/** The current route, from the URL's fragment. The page opens with the map if a launcher runs the mesh, and else with Sites. */
 export function useRoute(): Route {
-  return parseRoute(useSyncExternalStore(subscribeToHash, () => window.location.hash));
+  const { live } = useSession();
+  const hasJoined = useSyncExternalStore(live.subscribe, () => live.view().data?.cluster.value.launcher === false);
+  const hash = useSyncExternalStore(subscribeToHash, () => window.location.hash);
+  return parseRoute(hash, hasJoined ? "sites" : "topology");
 }

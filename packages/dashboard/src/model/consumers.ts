@@ -37,7 +37,7 @@ export function consumerRank({ topCpu, topRam, alone }: Consumers, key: string):
 }
 
 /** The number of active peers in its own mesh. Null if the node has not reported them. */
-export function peersOf({ activeViews, mesh }: NodeView): number | null {
+function peersOf({ activeViews, mesh }: NodeView): number | null {
   return activeViews == null ? null : (activeViews[mesh]?.length ?? 0);
 }
 

@@ -61,7 +61,6 @@ test("totals cover the live nodes with known values, and state their number", ()
     meshes: ["m1", "m2"],
     cpuCores: { value: 0.25, known: 1 },
     ramBytes: { value: 10, known: 1 },
-    activePeers: { value: 2, known: 1 },
   });
   expect(perNode(totals.cpuCores)).toBe(0.25);
   expect(perNode({ value: null, known: 0 })).toBeNull();

@@ -4,7 +4,7 @@ import { ringOf } from "./member-state.js";
 
 /** Empty means any. */
 export interface NodeFilter {
-  /** Words that must all occur in the name, type, id or location. */
+  /** Words that must all occur in the label, name, type, id or location. */
   readonly q: string;
   readonly mesh: string;
   readonly type: string;
@@ -12,11 +12,12 @@ export interface NodeFilter {
   readonly state: string;
 }
 
-export function matchesFilter(filter: NodeFilter, node: NodeView): boolean {
+export function matchesFilter(filter: NodeFilter, node: NodeView, labels?: ReadonlyMap<string, string>): boolean {
   if (filter.mesh !== "" && node.mesh !== filter.mesh) return false;
   if (filter.type !== "" && node.type !== filter.type) return false;
   if (filter.state !== "" && !(filter.state === "live" ? node.live : ringOf(node) === filter.state)) return false;
   const words = filter.q.toLowerCase().split(/\s+/);
-  const text = `${node.name ?? ""} ${node.type} ${node.id ?? ""} ${node.location ?? ""}`.toLowerCase();
+  const label = labels?.get(node.name ?? "") ?? "";
+  const text = `${label} ${node.name ?? ""} ${node.type} ${node.id ?? ""} ${node.location ?? ""}`.toLowerCase();
   return words.every((word) => text.includes(word));
 }

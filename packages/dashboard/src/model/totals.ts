@@ -1,6 +1,5 @@
 /** Totals over all nodes for the summary strip. Each total states how many nodes it covers. */
 import type { NodeView } from "@meshwork/console/api-types";
-import { peersOf } from "./consumers.js";
 import { isGone } from "./member-state.js";
 
 export interface Sum {
@@ -20,8 +19,6 @@ export interface Totals {
   readonly meshes: readonly string[];
   readonly cpuCores: Sum;
   readonly ramBytes: Sum;
-  /** The mean number of peers in the active view of a node's own mesh. */
-  readonly activePeers: Sum;
 }
 
 export function totalsOf(nodes: Iterable<NodeView>): Totals {
@@ -35,19 +32,12 @@ export function totalsOf(nodes: Iterable<NodeView>): Totals {
     meshes: [...new Set(live.map((node) => node.mesh))].sort(),
     cpuCores: sum(live, (node) => [node.cpuUsedCores, node.process?.cpuUsedCores]),
     ramBytes: sum(live, (node) => [node.ramUsedBytes, node.process?.rssBytes]),
-    activePeers: meanPeers(live),
   };
 }
 
 /** Mean use per node. Null if no node's use is known. */
 export function perNode({ value, known }: Sum): number | null {
   return value === null || known === 0 ? null : value / known;
-}
-
-function meanPeers(nodes: readonly NodeView[]): Sum {
-  const counts = nodes.flatMap((node) => peersOf(node) ?? []);
-  const total = counts.reduce((all, count) => all + count, 0);
-  return { value: counts.length === 0 ? null : total / counts.length, known: counts.length };
 }
 
 type Amount = number | null | undefined;

@@ -8,6 +8,7 @@ import { linkKind, linksByEnd } from "../model/link-kind.js";
 import { inOrder, isGone, shownByDefault } from "../model/member-state.js";
 import { matchesFilter } from "../model/node-filter.js";
 import { Empty, Section } from "../parts/section.js";
+import { useLabels } from "../parts/site-labels.js";
 import { Age, AsOf } from "../parts/texts.js";
 import type { Received, TabProps } from "../state/live-state.js";
 import { isFiltering, NODE_FILTER } from "../state/query.js";
@@ -44,12 +45,13 @@ export function NodesTab({ data, item }: TabProps) {
     return linksByEnd(members.map(({ value }) => value));
   }, [links, nodes]);
   const consumers = useMemo(() => consumersOf(known.map(({ value }) => value)), [known]);
+  const labels = useLabels();
   if (known.length === 0)
     return <Empty title="No nodes yet">Nodes appear here as soon as the console discovers them.</Empty>;
   const inPicture = known.filter(shownByDefault(data, nowMs));
   const older = known.length - inPicture.length;
   const offered = all ? known : inPicture;
-  const matching = isFiltering(filter) ? offered.filter(({ value }) => matchesFilter(filter, value)) : offered;
+  const matching = isFiltering(filter) ? offered.filter(({ value }) => matchesFilter(filter, value, labels)) : offered;
   const rows = orderRows(matching, order, byEnd, nowMs);
   const present = rows.filter(({ value }) => !isGone(value));
   const tiles = view === "cards";

@@ -2,7 +2,7 @@
 
 import type { NodeView } from "@meshwork/console/api-types";
 import { Fragment, type ReactNode } from "react";
-import { ageNow, ageText, briefAgeText, shortName } from "../format/texts.js";
+import { ageNow, ageText, briefAgeText } from "../format/texts.js";
 import { useLive, useNow } from "../hooks/use-live.js";
 import { setParams } from "../hooks/use-query.js";
 import { opinionsOf, opinionText, ownAccusers } from "../model/member-state.js";
@@ -10,6 +10,7 @@ import type { Received } from "../state/live-state.js";
 import { momentText } from "../state/query.js";
 import { routeHash } from "../state/route.js";
 import { typeStyle } from "../state/type-colours.js";
+import { NodeText } from "./site-labels.js";
 
 export interface AgeProps {
   readonly ageMs: number | null;
@@ -67,7 +68,7 @@ interface NodeNameProps {
   readonly brief?: boolean;
 }
 
-/** A node's name, linked to the node on the map. */
+/** A node's label or name, linked to the node on the map. */
 export function NodeName({ name, brief = false }: NodeNameProps) {
   return (
     <a
@@ -75,7 +76,7 @@ export function NodeName({ name, brief = false }: NodeNameProps) {
       href={routeHash("topology", name)}
       title={brief ? `${name}: show on the map` : "Show on the map"}
     >
-      <bdi>{brief ? shortName(name) : name}</bdi>
+      <NodeText name={name} brief={brief} />
     </a>
   );
 }

@@ -1,6 +1,7 @@
 /** One row per node: memory, handles, event-loop delay, items in its collections. */
 import { ageNow, ageText, bytesText, countText, durationText } from "../format/texts.js";
 import { useNow } from "../hooks/use-live.js";
+import { NodeText } from "../parts/site-labels.js";
 import { TypeMark } from "../parts/texts.js";
 import { routeHash } from "../state/route.js";
 import { HANDLES, MEMORY, type RuntimeRow } from "../state/runtime-state.js";
@@ -65,7 +66,7 @@ export function NodeRuntimeTable({ rows, chosen, intervalMs }: NodeRuntimeTableP
           >
             <th scope="row">
               <a className="mono name" href={routeHash("runtime", chosen === name ? null : name)}>
-                {name}
+                <NodeText name={name} />
               </a>
             </th>
             <td>

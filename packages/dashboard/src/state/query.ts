@@ -2,6 +2,8 @@ import type { Tab } from "./route.js";
 
 /** The filter for nodes, on the map and in lists. The text comes first, here and below. */
 export const NODE_FILTER = ["q", "mesh", "type", "state"] as const;
+/** `site` is the search text, and `show` names a group of sites. */
+export const SITE_FILTER = ["site", "show"] as const;
 export const MESSAGE_FILTER = ["text", "outcome", "between"] as const;
 /**
  * `min`: the shortest duration in milliseconds. `errors=only`: traces with an error. `meshes=across`: traces with spans from several meshes.
@@ -10,6 +12,7 @@ export const TRACE_FILTER = ["operation", "kind", "service", "min", "errors", "m
 
 /** The parameters of each view. All other views have none. */
 const KEYS: Partial<Record<Tab, readonly string[]>> = {
+  sites: SITE_FILTER,
   topology: NODE_FILTER,
   nodes: [...NODE_FILTER, "sort", "view"],
   messages: MESSAGE_FILTER,

@@ -1,37 +1,36 @@
 /** The current view in the URL's fragment: `#/nodes`, `#/traces/<id>`, `#/directory/<name>`. */
 
 /** The views of the tab bar, in its order. */
-export const TABS = [
+export const MAIN_TABS = [
+  "sites",
   "topology",
-  "traffic",
-  "nodes",
-  "directory",
-  "boot",
-  "messages",
   "topics",
+  "work",
+  "tables",
+  "devices",
+  "alerts",
+  "nodes",
+  "traffic",
+  "messages",
   "traces",
   "timeline",
-  "alerts",
-  "runtime",
-  "profile",
-  "chaos",
-  "tests",
 ] as const;
+/** These views are about the mesh's own machinery. They share the tab "Internals". */
+export const INTERNAL_TABS = ["directory", "boot", "runtime", "profile", "chaos", "tests"] as const;
+export const TABS = [...MAIN_TABS, ...INTERNAL_TABS] as const;
 /** The wall view fills the screen and has no tab. */
 export type Tab = (typeof TABS)[number] | "wall";
 
 export interface Route {
   readonly tab: Tab;
-  /** The chosen item: a node's name or key, a trace id, a line of the traffic map, or a message key. */
+  /** The chosen item: a node's name or key, a topic as `<mesh>/<topic>`, a trace id, a line of the traffic map, or a message key. */
   readonly item: string | null;
 }
 
-const HOME: Route = { tab: "topology", item: null };
-
-/** An unknown fragment opens the first tab. */
-export function parseRoute(hash: string): Route {
+/** An unknown fragment opens the view `home`. */
+export function parseRoute(hash: string, home: Tab = "topology"): Route {
   const [tab, ...rest] = hash.replace(/^#\/?/, "").split("/");
-  if (!isTab(tab)) return HOME;
+  if (!isTab(tab)) return { tab: home, item: null };
   const item = rest.join("/");
   try {
     return { tab, item: item === "" ? null : decodeURIComponent(item) };

@@ -109,6 +109,17 @@ export function SpacerRow({ heightPx }: { readonly heightPx: number }) {
   );
 }
 
+/** The head of a column of buttons. Only screen readers tell it. */
+export const ACTIONS_HEAD: Head = { text: <span className="unseen">Actions</span> };
+
+export function ActionsCell({ children }: { readonly children: ReactNode }) {
+  return (
+    <td className="actions-cell">
+      <span className="row-actions">{children}</span>
+    </td>
+  );
+}
+
 interface NumberCellProps {
   readonly label: string;
   readonly warns?: boolean;

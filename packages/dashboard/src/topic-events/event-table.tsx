@@ -1,6 +1,7 @@
 /** The events of a topic, newest first. A click opens one below its row. */
 import type { TopicEvents } from "@meshwork/console/api-types";
 import { Fragment, useMemo, useRef, useState } from "react";
+import { indented } from "../format/indented-json.js";
 import { bytesText, clockText, countText, minuteText } from "../format/texts.js";
 import { NodeName } from "../parts/texts.js";
 import { NumberCell, num, Table } from "../tables/table.js";
@@ -181,30 +182,6 @@ function textOf(bytes: Uint8Array): string | null {
 function isBinary(text: string): boolean {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: these are what it looks for
   return /[\u0000-\u0008\u000b\u000c\u000e-\u001a\u001c-\u001f\ufffd]/.test(text);
-}
-
-/** Changes only the space between values. `JSON.parse` would round large numbers and drop repeated names. */
-function indented(json: string): string {
-  let depth = 0;
-  const line = () => `\n${"  ".repeat(depth)}`;
-  const parts = json.match(/"(?:[^"\\]|\\.)*"|[{}[\],:]|[^\s{}[\],:"]+/g) ?? [];
-  return parts
-    .map((part, at) => {
-      const next = parts[at + 1];
-      if (part === "{" || part === "[") {
-        if (next === "}" || next === "]") return part;
-        depth += 1;
-        return part + line();
-      }
-      if (part === "}" || part === "]") {
-        if (/^[{[]$/.test(parts[at - 1] ?? "")) return part;
-        depth -= 1;
-        return line() + part;
-      }
-      if (part === ",") return part + line();
-      return part === ":" ? ": " : part;
-    })
-    .join("");
 }
 
 /** `00000010  74 65 61 …  tea`, with 16 bytes in each line. */

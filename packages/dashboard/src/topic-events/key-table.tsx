@@ -1,38 +1,51 @@
-/** The newest value of each key of a topic. */
+/** The newest value of each key of a topic, in pages. */
 import { targetOf } from "@meshwork/console/client";
-import { useState } from "react";
-import { countText } from "../format/texts.js";
-import { useApi } from "../hooks/use-api.js";
-import { TextInput } from "../parts/fields.js";
+import { useEffect } from "react";
+import { useSlowApi } from "../hooks/use-api.js";
+import { Button } from "../parts/fields.js";
+import { PAGE_ROWS, Pager, usePaging } from "../parts/paging.js";
 import { Empty, FailureNote } from "../parts/section.js";
-import { Table } from "../tables/table.js";
+import { PATIENT, RepairDialog } from "../repairs/repair-dialog.js";
+import { useRepairs } from "../repairs/use-repairs.js";
+import type { TopicRef } from "../state/topic-routes.js";
+import { ACTIONS_HEAD, ActionsCell, Table } from "../tables/table.js";
+import { ValueDialog } from "./value-dialog.js";
 
-/** `version`: loads again when it changes. */
-export function KeyTable({ mesh, topic, version }: { mesh: string; topic: string; version: number }) {
-  const [contains, setContains] = useState("");
-  const query = { mesh, topic, ...(contains !== "" && { contains }) };
-  const { data, receivedAtMs, failure } = useApi(targetOf("GET /api/topics/table", { query }), version);
+/** A large table takes some time to load. The page asks again after this delay until the console has all of it. */
+const LOADING_MS = 3_000;
+/** These topics hold the records of the mesh, which ignores keys that a program sets there. */
+const OF_MESH = /^mesh\.|\.(failed|retained|sessions)$/;
+
+type Asked = { readonly action: "add" } | { readonly action: "edit" | "delete"; readonly key: string };
+
+/** A new `version` loads the page again. */
+export function KeyTable({ mesh, topic, version }: TopicRef & { readonly version: number }) {
+  const paging = usePaging();
+  const query = { mesh, topic, limit: PAGE_ROWS, ...paging.query };
+  const { data, receivedAtMs, failure, refresh } = useSlowApi(targetOf("GET /api/topics/table", { query }), version);
+  const { mayRepair: mayWrite, asked, ask, handlers, note } = useRepairs<Asked>(refresh);
+  const mayRepair = mayWrite && !OF_MESH.test(topic);
+  useEffect(() => {
+    if (data?.isCurrent !== false) return;
+    const timer = setTimeout(refresh, LOADING_MS);
+    return () => clearTimeout(timer);
+  }, [data, refresh]);
   return (
     <>
-      <div className="row controls">
-        <TextInput
-          label="with"
-          value={contains}
-          placeholder="key or value"
-          maxLength={200}
-          onText={setContains}
-          data-testid="topic-table-contains"
-        />
-        <span className="muted" role="status">
-          {data !== null && `${countText(data.rows.length)} of ${countText(data.keys)} keys`}
-        </span>
-      </div>
+      <Pager paging={paging} matching={data?.matching} placeholder="Search keys and values" testId="topic-table">
+        {mayRepair && (
+          <Button className="primary" onClick={() => ask({ action: "add" })}>
+            Add a key…
+          </Button>
+        )}
+      </Pager>
+      {note}
       <FailureNote failure={failure} what="Could not read the table" />
       {data?.isCurrent === false && (
-        <p className="muted">These values may be old, because the console has not caught up with a keeper.</p>
+        <p className="note">These values may be old, because the console has not caught up with a keeper.</p>
       )}
       {data?.hasMissedEvents === true && (
-        <p className="muted">
+        <p className="note">
           Keys may be missing or old, because a keeper's limit has deleted events. Keep the topic with{" "}
           <code>compact</code> instead.
         </p>
@@ -41,20 +54,50 @@ export function KeyTable({ mesh, topic, version }: { mesh: string; topic: string
       {data?.rows.length === 0 && <Empty title={data.keys === 0 ? "No key has a value" : "No such keys"} />}
       {data !== null && data.rows.length > 0 && (
         <Table
-          heads={["Key", "Value"]}
+          heads={mayRepair ? ["Key", "Value", ACTIONS_HEAD] : ["Key", "Value"]}
           className="stacked"
           testId="topic-table"
           saved={() => data.rows.map((value) => ({ value, receivedAtMs }))}
         >
-          {data.rows.map(({ key, text }) => (
+          {data.rows.map(({ key, text, isCut }) => (
             <tr key={key}>
-              <td className="wrap mono">{key}</td>
-              <td className="wrap mono" data-label="value">
-                {text}
+              <td className="wrap key-cell mono">
+                <bdi className="row-link">{key}</bdi>
               </td>
+              <td className="wrap mono">
+                <bdi className="clamped">{isCut ? `${text}…` : text}</bdi>
+              </td>
+              {mayRepair && (
+                <ActionsCell>
+                  <Button aria-label={`Edit ${key}`} onClick={() => ask({ action: "edit", key })}>
+                    Edit…
+                  </Button>
+                  <Button aria-label={`Delete ${key}`} onClick={() => ask({ action: "delete", key })}>
+                    Delete…
+                  </Button>
+                </ActionsCell>
+              )}
             </tr>
           ))}
         </Table>
+      )}
+      {asked?.action === "add" && <ValueDialog table={{ mesh, topic }} {...handlers} />}
+      {asked?.action === "edit" && <ValueDialog table={{ mesh, topic }} edited={asked.key} {...handlers} />}
+      {asked?.action === "delete" && (
+        <RepairDialog
+          title="Delete a key"
+          verb="Delete"
+          isHarmful
+          repair={async (api) => {
+            await api.act("DELETE /api/topics/table", { query: { mesh, topic, key: asked.key } }, PATIENT);
+            return `The key ${asked.key} was deleted.`;
+          }}
+          {...handlers}
+        >
+          <p>
+            The key <bdi className="mono">{asked.key}</bdi> loses its value on all nodes that use the table {topic}.
+          </p>
+        </RepairDialog>
       )}
     </>
   );

@@ -48,7 +48,7 @@ export function ClientTable({ rows }: { readonly rows: readonly ClientRow[] }) {
       {rows.map(({ name, node, appends, reads }) => (
         <tr key={`${name} ${node}`}>
           <td>
-            <bdi className="mono name">{name}</bdi>
+            <bdi className="row-link">{name}</bdi>
           </td>
           <td data-label="node">
             <NodeName name={node} />

@@ -1,13 +1,22 @@
 /** The groups that share the work of a topic, and the readers whose place the mesh remembers. */
 import type { TopicView } from "@meshwork/console/api-types";
 import { ageText, countText } from "../format/texts.js";
+import { Button } from "../parts/fields.js";
+import { State } from "../parts/page.js";
+import { RewindDialog } from "../repairs/rewind-dialog.js";
+import { useRepairs } from "../repairs/use-repairs.js";
 import { routeHash } from "../state/route.js";
-import { NumberCell, num, Table } from "../tables/table.js";
+import { groupHash, type TopicRef, topicKey } from "../state/topic-routes.js";
+import { ACTIONS_HEAD, ActionsCell, NumberCell, num, Table } from "../tables/table.js";
 
 type Group = TopicView["groups"][number];
 
+export type GroupRow = Group & TopicRef;
+
+export const groupRowsOf = (topics: readonly TopicView[]): GroupRow[] =>
+  topics.flatMap(({ mesh, topic, groups }) => groups.map((group) => ({ ...group, mesh, topic })));
+
 const HEADS = [
-  "Group",
   num("Done"),
   num("Running"),
   num("Waiting"),
@@ -32,35 +41,74 @@ export function groupState(group: Group): string {
   return standsStill(group) ? `stands still for ${ageText(group.standstillMs)}` : "at work";
 }
 
-export function GroupTable({ mesh, groups }: { readonly mesh: string; readonly groups: readonly Group[] }) {
+export function GroupState({ group }: { readonly group: Group }) {
+  const words = groupState(group);
+  if (group.failed === 0) {
+    const isResting = words !== "all done" && words !== "at work";
+    return <State tone={standsStill(group) ? "warn" : isResting ? undefined : "good"}>{words}</State>;
+  }
+  return <State tone="bad">{`${countText(group.failed)} failed${words === "all done" ? "" : `, ${words}`}`}</State>;
+}
+
+interface GroupTableProps {
+  readonly rows: readonly GroupRow[];
+  /** Adds a column with the topic. */
+  readonly nameOf?: (ref: TopicRef) => string;
+  /** Called after a repair. */
+  readonly onChange: () => void;
+}
+
+export function GroupTable({ rows, nameOf, onChange }: GroupTableProps) {
+  const { mayRepair, asked, ask, handlers, note } = useRepairs<GroupRow>(onChange);
+  const heads = ["Group", ...(nameOf ? ["Topic"] : []), ...HEADS, ...(mayRepair ? [ACTIONS_HEAD] : [])];
   return (
-    <Table heads={HEADS} className="stacked" testId="topic-groups">
-      {groups.map((group) => {
-        const { name, kind, done, running, waiting, oldestMs, failed, failedTopic, programs } = group;
-        const isReader = kind === "reader";
-        return (
-          <tr key={`${kind} ${name}`}>
-            <td>
-              <bdi className="mono name">{name}</bdi> {isReader && <span className="muted">reader</span>}
-            </td>
-            <NumberCell label="done">{countText(done)}</NumberCell>
-            <NumberCell label="running">{isReader ? "" : countText(running)}</NumberCell>
-            <NumberCell label="waiting">{countText(waiting)}</NumberCell>
-            <NumberCell label="oldest">{oldestMs === null ? "" : ageText(oldestMs)}</NumberCell>
-            <NumberCell label="failed" warns={failed > 0}>
-              {failedTopic === null ? (
-                !isReader && countText(failed)
-              ) : (
-                <a href={routeHash("topics", `${mesh}/${failedTopic}`)} title="Shows these events and their errors">
-                  {countText(failed)}
-                </a>
+    <>
+      {note}
+      <Table heads={heads} className="stacked" testId="topic-groups">
+        {rows.map((row) => {
+          const { mesh, topic, name, kind, done, running, waiting, oldestMs, failed, programs } = row;
+          const isReader = kind === "reader";
+          return (
+            <tr key={`${topicKey(row)} ${kind} ${name}`}>
+              <td>
+                {isReader ? (
+                  <>
+                    <bdi className="row-link">{name}</bdi> <span className="badge">reader</span>
+                  </>
+                ) : (
+                  <a className="row-link" href={groupHash({ mesh, topic, group: name })}>
+                    <bdi>{name}</bdi>
+                  </a>
+                )}
+              </td>
+              {nameOf !== undefined && (
+                <td>
+                  <a className="name" href={routeHash("topics", topicKey(row))}>
+                    <bdi>{nameOf(row)}</bdi>
+                  </a>
+                </td>
               )}
-            </NumberCell>
-            <NumberCell label="programs">{isReader ? "" : countText(programs)}</NumberCell>
-            <td className={standsStill(group) ? "warn" : undefined}>{groupState(group)}</td>
-          </tr>
-        );
-      })}
-    </Table>
+              <NumberCell label="done">{countText(done)}</NumberCell>
+              <NumberCell label="running">{isReader ? "" : countText(running)}</NumberCell>
+              <NumberCell label="waiting">{countText(waiting)}</NumberCell>
+              <NumberCell label="oldest">{oldestMs === null ? "" : ageText(oldestMs)}</NumberCell>
+              <NumberCell label="failed">{isReader ? "" : countText(failed)}</NumberCell>
+              <NumberCell label="programs">{isReader ? "" : countText(programs)}</NumberCell>
+              <td className="wrap">
+                <GroupState group={row} />
+              </td>
+              {mayRepair && (
+                <ActionsCell>
+                  <Button aria-label={`Rewind ${name}`} onClick={() => ask(row)}>
+                    Rewind…
+                  </Button>
+                </ActionsCell>
+              )}
+            </tr>
+          );
+        })}
+      </Table>
+      {asked !== null && <RewindDialog group={asked} {...handlers} />}
+    </>
   );
 }

@@ -1,6 +1,8 @@
 /** Devices that speak MQTT with a node: since when, what each publishes, and how far behind it is. */
 import type { TopicView } from "@meshwork/console/api-types";
 import { ageText, countText } from "../format/texts.js";
+import { State } from "../parts/page.js";
+import "../styles/topics.css";
 import { Section } from "../parts/section.js";
 import { NodeName } from "../parts/texts.js";
 import { num, Table } from "../tables/table.js";
@@ -59,13 +61,13 @@ export function MqttClients({ all }: { readonly all: Clients }) {
   if (connected + away + clients.length === 0) return null;
   const others = othersText(all);
   return (
-    <Section title={`MQTT clients (${countText(connected)} connected)`}>
+    <Section title="MQTT clients">
       <Table heads={HEADS} className="stacked" testId="mqtt-clients">
         {clients.map((client, at) => (
           // biome-ignore lint/suspicious/noArrayIndexKey: ids are cut, so they can be equal
           <tr key={at}>
             <td className="mqtt-client">
-              <bdi className="mono name">{client.id}</bdi>
+              <bdi className="row-link">{client.id}</bdi>
               {client.user !== null && (
                 <div className="muted">
                   user <bdi>{client.user}</bdi>
@@ -75,8 +77,8 @@ export function MqttClients({ all }: { readonly all: Clients }) {
             <td data-label="node">
               <NodeName name={client.node} />
             </td>
-            <td data-label="state" title={client.address ?? undefined}>
-              {stateText(client)}
+            <td title={client.address ?? undefined}>
+              <State tone={client.connectedMs === null ? undefined : "good"}>{stateText(client)}</State>
             </td>
             <td className="num" data-label="published">
               {client.published === 0 ? "" : countText(client.published)}

@@ -1,9 +1,11 @@
 /** The keepers, readers and writers of a topic. */
 import type { TopicActivity, TopicView } from "@meshwork/console/api-types";
 import { ageText, bytesText, countText, minuteText } from "../format/texts.js";
+import { State } from "../parts/page.js";
 import { LinkedText, NodeName } from "../parts/texts.js";
 import { NumberCell, num, Table } from "../tables/table.js";
-import { GroupTable, standsStill } from "./group-table.js";
+import { GroupTable, groupRowsOf, standsStill } from "./group-table.js";
+import { GroupsCutNote } from "./use-topics.js";
 
 const KEEPERS = [
   "Keeper",
@@ -29,12 +31,15 @@ export interface TopicDetailProps {
   readonly activity: TopicActivity | null;
   /** When it did, by the clock of the reader's machine. */
   readonly nowMs: number;
+  /** Called after a repair. */
+  readonly onChange: () => void;
 }
 
-export function TopicDetail({ topic, activity, nowMs }: TopicDetailProps) {
+export function TopicDetail({ topic, activity, nowMs, onChange }: TopicDetailProps) {
   const { keepers, waiting, readers, groups, forks } = topic;
   return (
     <div className="stack">
+      <h3>Keepers</h3>
       {keepers.length === 0 ? (
         <p className="warn">
           No node that keeps this topic is running, so nobody can read it. Start its keepers again, or a new one with{" "}
@@ -57,6 +62,7 @@ export function TopicDetail({ topic, activity, nowMs }: TopicDetailProps) {
           ))}
         </Table>
       )}
+      {waiting.length > 0 && <h3>Events without a copy</h3>}
       {waiting.length > 0 && (
         <Table heads={WAITING} testId="topic-waiting">
           {waiting.map(({ name, events, forMs }) => (
@@ -70,7 +76,10 @@ export function TopicDetail({ topic, activity, nowMs }: TopicDetailProps) {
           ))}
         </Table>
       )}
-      {groups.length > 0 && <GroupTable mesh={topic.mesh} groups={groups} />}
+      {groups.length > 0 && <h3>Groups and named readers</h3>}
+      {groups.length > 0 && <GroupTable rows={groupRowsOf([topic])} onChange={onChange} />}
+      <GroupsCutNote topics={[topic]} />
+      {readers.length > 0 && <h3>Readers</h3>}
       {readers.length > 0 && (
         <Table heads={READERS} className="stacked" testId="topic-readers">
           {readers.map((reader, at) => (
@@ -92,6 +101,7 @@ export function TopicDetail({ topic, activity, nowMs }: TopicDetailProps) {
           ))}
         </Table>
       )}
+      {activity !== null && activity.writers.length > 0 && <h3>Writers</h3>}
       {activity !== null && activity.writers.length > 0 && (
         <Table heads={WRITERS} className="stacked" scrolls="Writers" testId="topic-writers">
           {activity.writers.map(({ name, events, atMs }) => (
@@ -115,6 +125,13 @@ export function TopicDetail({ topic, activity, nowMs }: TopicDetailProps) {
       )}
     </div>
   );
+}
+
+/** Says in words what needs attention. Failed events are red, like their alert. */
+export function TopicState({ topic }: { readonly topic: TopicView }) {
+  const troubles = troublesOf(topic);
+  if (troubles.length === 0) return <State tone="good">complete</State>;
+  return <State tone={topic.groups.some(({ failed }) => failed > 0) ? "bad" : "warn"}>{troubles.join("; ")}</State>;
 }
 
 const takenBy = (activity: TopicActivity | null, reader: string): TopicActivity["events"] =>

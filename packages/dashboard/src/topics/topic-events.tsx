@@ -1,6 +1,6 @@
 /** Reads a topic: its last events, those from a time on, or those that contain a text. */
 import { useState } from "react";
-import { countText, minuteText } from "../format/texts.js";
+import { countText, localTime, minuteText } from "../format/texts.js";
 import { TextInput } from "../parts/fields.js";
 import { Empty, FailureNote, Section } from "../parts/section.js";
 import { EventTable } from "../topic-events/event-table.js";
@@ -134,10 +134,4 @@ function Looked({ events, search, isSearching }: LookedProps) {
   if (isDone) return events === MAX_FOUND ? `the newest ${MAX_FOUND}` : `${count} among ${countText(looked)}`;
   const upTo = lookedAtMs === null ? "" : `, up to ${minuteText(lookedAtMs)}`;
   return `${count} among ${countText(looked)} so far${upTo}${isSearching ? "…" : ""}`;
-}
-
-/** For an input of this type, in the reader's time zone. */
-function localTime(atMs: number): string {
-  const zoneMs = new Date(atMs).getTimezoneOffset() * 60_000;
-  return new Date(atMs - zoneMs).toISOString().slice(0, 19);
 }

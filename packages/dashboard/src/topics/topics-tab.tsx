@@ -1,86 +1,42 @@
 /** Topics that keep their events: where they are stored, who is behind, and what is in them. */
-
 import type { TopicView } from "@meshwork/console/api-types";
-import { targetOf } from "@meshwork/console/client";
-import { useEffect, useRef } from "react";
+import { useState } from "react";
 import { bytesText, countText, rateText } from "../format/texts.js";
-import { useApi, useThrottled } from "../hooks/use-api.js";
-import { Empty, FailureNote, Section } from "../parts/section.js";
-import { AsOf } from "../parts/texts.js";
+import { PageHead, Totals } from "../parts/page.js";
+import { SearchField } from "../parts/paging.js";
+import { Empty } from "../parts/section.js";
 import type { TabProps } from "../state/live-state.js";
 import { routeHash } from "../state/route.js";
+import { topicKey } from "../state/topic-routes.js";
 import { NumberCell, num, Table } from "../tables/table.js";
-import { ClientTable, clientsOf } from "./client-table.js";
-import { MqttClients, mqttOf } from "./mqtt-table.js";
-import { TopicDetail, troublesOf } from "./topic-detail.js";
-import { TopicEventsSection } from "./topic-events.js";
+import { TopicState, troublesOf } from "./topic-detail.js";
+import { isInternal, storedBytes, sumOf } from "./topic-kinds.js";
+import { TopicPage } from "./topic-page.js";
+import { namerOf, TopicsAge, TopicsNotes, useTopics } from "./use-topics.js";
 
-/** Each load asks all nodes. */
-const AGAIN_MS = 5_000;
-
-/** It loads again when a member joins or leaves. */
-export function TopicsTab({ data: live, item }: TabProps) {
-  const newest = live.events.find(({ value }) => value.kind.startsWith("node."))?.value.id ?? 0;
-  const result = useApi(targetOf("GET /api/topics"), useThrottled(newest, AGAIN_MS));
-  const { data } = result;
-  const chosen = data?.topics.find((topic) => keyOf(topic) === item);
-  const clients = clientsOf(data?.topics ?? []);
-  const query = chosen && { mesh: chosen.mesh, topic: chosen.topic };
-  // With the list, so that both tell of the same time.
-  const activity = useApi(query ? targetOf("GET /api/topics/activity", { query }) : null, result.receivedAtMs);
-  const detail = useRef<HTMLDivElement>(null);
-  const shown = chosen && keyOf(chosen);
-  // On small screens, the list of topics fills the page.
-  useEffect(() => {
-    if (shown !== undefined) detail.current?.scrollIntoView({ block: "nearest" });
-  }, [shown]);
-  const aside = (
-    <>
-      <AsOf receivedAtMs={data === null ? null : result.receivedAtMs} />{" "}
-      <button type="button" onClick={result.refresh} data-testid="topics-refresh">
-        Refresh
-      </button>
-    </>
-  );
+export function TopicsTab({ item }: TabProps) {
+  const topics = useTopics();
+  const all = topics.data?.topics;
+  if (item !== null) return <TopicPage key={item} item={item} topics={topics} />;
   return (
-    <>
-      <Section title="Topics" aside={aside}>
-        <FailureNote failure={result.failure} what="Could not load the topics" />
-        {data === null && result.loading && <Empty title="Asking the nodes…" />}
-        {data !== null && data.topics.length === 0 && (
-          <Empty title="No node stores events">
-            Start a node that keeps a topic: <code>npx mesh node --keep sales</code>. Then append an event:{" "}
-            <code>npx mesh append sales --data tea</code>
-          </Empty>
-        )}
-        {data !== null && data.topics.length > 0 && <TopicTable topics={data.topics} chosen={item} />}
-        {data !== null && data.silent.length > 0 && (
-          <p className="muted">No answer from {data.silent.join(", ")}. Their events are missing here.</p>
-        )}
-      </Section>
-      {chosen === undefined && clients.length > 0 && (
-        <Section title={`Clients (${clients.length})`}>
-          <ClientTable rows={clients} />
-        </Section>
+    <div className="page">
+      <PageHead title="Topics" about="Events that the mesh keeps, and the nodes that write, store and read them.">
+        <TopicsAge topics={topics} />
+      </PageHead>
+      <TopicsNotes topics={topics} />
+      {all?.length === 0 && (
+        <Empty title="No node stores events">
+          Start a node that keeps a topic: <code>npx mesh node --keep sales</code>. Then append an event:{" "}
+          <code>npx mesh append sales --data tea</code>
+        </Empty>
       )}
-      {chosen === undefined && <MqttClients all={mqttOf(data?.topics ?? [])} />}
-      {chosen !== undefined && (
-        <>
-          <Section title={chosen.topic} aside={<a href={routeHash("topics")}>close</a>}>
-            <div ref={detail}>
-              <TopicDetail topic={chosen} activity={activity.data} nowMs={Date.now()} />
-            </div>
-          </Section>
-          <TopicEventsSection key={keyOf(chosen)} mesh={chosen.mesh} topic={chosen.topic} count={chosen.events} />
-        </>
-      )}
-    </>
+      {all !== undefined && all.length > 0 && <TopicList all={all} />}
+    </div>
   );
 }
 
 const HEADS = [
   "Topic",
-  "Mesh",
   num("Events", "Since the topic began, also those that were deleted"),
   num("A minute", "New events within the last five minutes"),
   num("Writers"),
@@ -90,33 +46,63 @@ const HEADS = [
   "State",
 ];
 
-/** All topics, one row each. What needs attention is in words. */
-const keyOf = ({ mesh, topic }: TopicView) => `${mesh}/${topic}`;
+const isTroubled = (topic: TopicView): boolean => troublesOf(topic).length > 0;
 
-function TopicTable({ topics, chosen }: { readonly topics: readonly TopicView[]; readonly chosen: string | null }) {
+/** Topics that need attention come first, and are listed even if they are internal. */
+function TopicList({ all }: { readonly all: readonly TopicView[] }) {
+  const [text, setText] = useState("");
+  const [showsInternal, setShowsInternal] = useState(false);
+  const nameOf = namerOf(all);
+  const usual = all.filter((topic) => isTroubled(topic) || !isInternal(topic, all));
+  const shown = (showsInternal ? all : usual)
+    .filter((topic) => nameOf(topic).includes(text.trim().toLowerCase()))
+    .sort((one, other) => Number(isTroubled(other)) - Number(isTroubled(one)));
+  const troubled = all.filter(isTroubled).length;
   return (
-    <Table heads={HEADS} className="stacked" testId="topics">
-      {topics.map((topic) => {
-        const key = keyOf(topic);
-        const troubles = troublesOf(topic);
-        return (
-          <tr key={key} className={key === chosen ? "chosen" : undefined} data-testid="topic-row">
-            <td>
-              <a className="mono name" href={routeHash("topics", key === chosen ? null : key)}>
-                <bdi>{topic.topic}</bdi>
-              </a>
-            </td>
-            <td>{topic.mesh}</td>
-            <NumberCell label="events">{countText(topic.events)}</NumberCell>
-            <NumberCell label="a minute">{rateText(topic.eventsPerMinute)}</NumberCell>
-            <NumberCell label="writers">{countText(topic.writers)}</NumberCell>
-            <NumberCell label="keepers">{countText(topic.keepers.length)}</NumberCell>
-            <NumberCell label="stored">{bytesText(Math.max(0, ...topic.keepers.map(({ bytes }) => bytes)))}</NumberCell>
-            <NumberCell label="readers">{countText(topic.readers.length + topic.groups.length)}</NumberCell>
-            <td className={troubles.length > 0 ? "wrap warn" : "wrap"}>{troubles.join("; ") || "complete"}</td>
-          </tr>
-        );
-      })}
-    </Table>
+    <>
+      <Totals
+        totals={[
+          ["topics", countText(usual.length)],
+          ["events", countText(sumOf(usual, ({ events }) => events))],
+          ["stored", bytesText(sumOf(all, storedBytes))],
+          ["need attention", countText(troubled), troubled > 0 && "warn"],
+        ]}
+      />
+      <div className="row controls">
+        <SearchField value={text} placeholder="Search topics" onText={setText} testId="topics-contains" />
+        {usual.length < all.length && (
+          <label className="muted" title="Positions of groups, failed events, and what MQTT hubs remember">
+            <input type="checkbox" checked={showsInternal} onChange={() => setShowsInternal(!showsInternal)} /> show{" "}
+            {countText(all.length - usual.length)} internal
+          </label>
+        )}
+      </div>
+      {shown.length === 0 ? (
+        <Empty title="No such topics" />
+      ) : (
+        <Table heads={HEADS} className="stacked" testId="topics">
+          {shown.map((topic) => (
+            <tr key={topicKey(topic)} data-testid="topic-row">
+              <td className="wrap key-cell">
+                <a className="row-link" href={routeHash("topics", topicKey(topic))}>
+                  <bdi>{nameOf(topic)}</bdi>
+                </a>{" "}
+                {topic.compacts === true && <span className="badge">table</span>}
+                {topic.mqtt !== null && <span className="badge">MQTT</span>}
+              </td>
+              <NumberCell label="events">{countText(topic.events)}</NumberCell>
+              <NumberCell label="a minute">{rateText(topic.eventsPerMinute)}</NumberCell>
+              <NumberCell label="writers">{countText(topic.writers)}</NumberCell>
+              <NumberCell label="keepers">{countText(topic.keepers.length)}</NumberCell>
+              <NumberCell label="stored">{bytesText(storedBytes(topic))}</NumberCell>
+              <NumberCell label="readers">{countText(topic.readers.length + topic.groups.length)}</NumberCell>
+              <td className="wrap">
+                <TopicState topic={topic} />
+              </td>
+            </tr>
+          ))}
+        </Table>
+      )}
+    </>
   );
 }

@@ -21,12 +21,16 @@ export interface FieldLook {
   readonly near: ReadonlySet<string>;
   readonly chosen: string | null;
   readonly matching: ReadonlySet<string> | null;
+  /** The labels of sites, by the names of their nodes. */
+  readonly labels: ReadonlyMap<string, string>;
   readonly palette: Palette;
 }
 
 /** Cell sizes on the screen from which names appear, and from which frame rates appear too. */
 const NAMED_PX = 42;
 const DETAILED_PX = 100;
+/** A longer label would be squeezed until nobody can read it. */
+const MAX_LABEL_CHARS = 16;
 const MONO = "ui-monospace, 'DejaVu Sans Mono', Menlo, Consolas, monospace";
 const SANS = "system-ui, 'DejaVu Sans', 'Liberation Sans', sans-serif";
 const TAU = 2 * Math.PI;
@@ -241,7 +245,7 @@ function paintNames(
   nodes: readonly FieldNode[],
   { grid: { cell, cellWidth } }: FieldMap,
   scale: number,
-  { palette, matching }: FieldLook,
+  { palette, matching, labels }: FieldLook,
 ): void {
   const room = cellWidth * 0.98;
   // An outline keeps the text readable above links.
@@ -265,7 +269,9 @@ function paintNames(
     const under = y + cell * MAX_RADIUS * RING + size * 0.75;
     context.strokeStyle = palette.surface ?? "";
     context.lineWidth = size * 0.3;
-    write(showsRates ? label : (label.split(" ").at(-1) ?? label), x, under);
+    const site = [...(labels.get(node.name) ?? "")];
+    const cut = site.length > MAX_LABEL_CHARS ? [...site.slice(0, MAX_LABEL_CHARS - 1), "…"] : site;
+    write(cut.join("") || (showsRates ? label : (label.split(" ").at(-1) ?? label)), x, under);
     if (!showsRates || node.node === null) continue;
     context.fillStyle = palette.muted ?? "";
     const { framesSentPerMinute, framesReceivedPerMinute } = node.node;

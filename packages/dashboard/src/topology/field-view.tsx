@@ -9,6 +9,7 @@ import { useSize } from "../hooks/use-size.js";
 import { DIRECTIONS, nearestInDirection } from "../layout/directions.js";
 import type { Point } from "../layout/geometry.js";
 import { Button } from "../parts/fields.js";
+import { NodeText, useLabels } from "../parts/site-labels.js";
 import { routeHash, type Tab } from "../state/route.js";
 import { usePalette } from "../styles/palette.js";
 import { type FieldNode, fieldMap } from "./field-layout.js";
@@ -26,6 +27,7 @@ export function FieldView({ map, view }: { readonly map: MeshMap; readonly view:
   const canvasRef = useRef<HTMLCanvasElement>(null);
   const screenRef = useRef<FieldScreen>(null);
   const [pointed, setPointed] = useState<{ readonly id: string; readonly at: Point } | null>(null);
+  const labels = useLabels();
   const palette = usePalette(canvasRef);
   const field = useMemo(() => (frame.width === 0 ? null : fieldMap(map, cells, frame)), [map, cells, frame]);
 
@@ -48,8 +50,8 @@ export function FieldView({ map, view }: { readonly map: MeshMap; readonly view:
 
   useEffect(() => {
     if (field !== null && palette !== null)
-      screenRef.current?.show(field, { palette, focus, near, chosen, matching }, frame);
-  }, [field, palette, focus, near, chosen, matching, frame]);
+      screenRef.current?.show(field, { palette, focus, near, chosen, matching, labels }, frame);
+  }, [field, palette, focus, near, chosen, matching, labels, frame]);
 
   const marked = chosen === null ? undefined : field?.byId.get(chosen);
   const onKeyDown = (event: KeyboardEvent) => {
@@ -123,7 +125,9 @@ function Tip({ node: { name, ring, degree, role, node, receivedAtMs }, at, width
       className="note small field-tip"
       style={{ left: Math.min(at.x + 14, Math.max(0, width - 250)), top: at.y + 14 }}
     >
-      <strong className="mono">{name}</strong>
+      <strong className="mono">
+        <NodeText name={name} whole />
+      </strong>
       <span>
         {ring} · {degree} links{role === "hub" || role === "leaf" ? ` · ${role}` : ""}
       </span>

@@ -10,6 +10,7 @@ import { doubtsOf, isGone } from "../model/member-state.js";
 import { ShareBar } from "../parts/budget-bar.js";
 import { Button } from "../parts/fields.js";
 import { KillSign } from "../parts/kill-sign.js";
+import { useLabels } from "../parts/site-labels.js";
 import { StateRing } from "../parts/state-ring.js";
 import { routeHash } from "../state/route.js";
 import { typeStyle } from "../state/type-colours.js";
@@ -17,8 +18,10 @@ import type { Card } from "./card-layout.js";
 import type { Role } from "./map-model.js";
 import type { MapView } from "./map-view.js";
 
-/** Narrower cards omit the type's name. Its letter and colour remain. */
+/** Narrower cards have the type in a line of its own, above the id. */
 const WIDE_CARD_PX = 185;
+/** The same holds for a longer name, which would lose its type. */
+const WIDE_CARD_CHARS = 18;
 
 const ROLE_TEXT: Readonly<Record<Role, string | null>> = {
   hub: "Hub: many more links than most nodes",
@@ -37,6 +40,8 @@ export function NodeCard({ card, width, view }: { card: Card; width: number; vie
   const chosen = id === view.chosen;
   const kinds = ["card", `state-${ring}`, `role-${role}`, view.near.has(id) && "near", chosen && "chosen"];
   const classes = [...kinds, matching?.has(id) === false && "faded", old && "old"];
+  const site = useLabels().get(name);
+  const isNarrow = site !== undefined || width < WIDE_CARD_PX || label.length > WIDE_CARD_CHARS;
   const live = node?.live === true;
   const upForMs = node?.uptimeMs == null || ageMs === null ? null : node.uptimeMs + ageMs;
   return (
@@ -59,10 +64,15 @@ export function NodeCard({ card, width, view }: { card: Card; width: number; vie
         onBlur={() => onHover(null)}
       >
         <StateRing node={node} type={type} />
-        <span className="unseen">{`${name}, ${ring}, ${degree} links`}</span>
-        <span className="card-title" aria-hidden="true">
+        <span className="unseen">{`${site === undefined ? "" : `${site}, `}${name}, ${ring}, ${degree} links`}</span>
+        <span className={isNarrow ? "card-title two-lines" : "card-title"} aria-hidden="true">
+          {isNarrow && (
+            <bdi className="card-type cut" title={site}>
+              {site ?? type}
+            </bdi>
+          )}
           <span className="card-name cut-front" title={name}>
-            <bdi>{width < WIDE_CARD_PX ? label.split(" ").at(-1) : label}</bdi>
+            <bdi>{isNarrow && site === undefined ? label.split(" ").at(-1) : label}</bdi>
           </span>
           {live && (
             <span className="card-age muted tiny" title="Uptime, by the node's own clock">

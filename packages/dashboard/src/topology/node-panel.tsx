@@ -21,6 +21,7 @@ import { pathText, relayName, reportText } from "../model/link-kind.js";
 import { isGone, watches } from "../model/member-state.js";
 import { lazyView } from "../parts/lazy-view.js";
 import { PassMark } from "../parts/pass-mark.js";
+import { NodeText } from "../parts/site-labels.js";
 import { Age, EventAge, LinkedText, NodeName, NodeState, Opinions, TypeMark } from "../parts/texts.js";
 import type { LiveData, Received } from "../state/live-state.js";
 import { routeHash, type Tab } from "../state/route.js";
@@ -59,7 +60,9 @@ export function NodePanel({ looked, map, view, data, isPresent }: NodePanelProps
       tabIndex={-1}
     >
       <header className="apart">
-        <h2 className="mono">{looked.name}</h2>
+        <h2 className="mono">
+          <NodeText name={looked.name} whole />
+        </h2>
         {pinned && (
           <a className="quiet" href={routeHash(tab)} aria-label="Close the details" data-close-panel>
             ✕
@@ -201,7 +204,7 @@ function PanelLinks({ looked, map, tab }: { readonly looked: MapNode; readonly m
             <li key={link.key} className="row">
               <span className="dot" style={typeStyle(other?.type ?? "")} aria-hidden="true" />
               <a className="mono" href={routeHash(tab, name)}>
-                {name}
+                <NodeText name={name} />
               </a>
               {kind === "observer" && <span className="badge crossing">in {link.mesh}</span>}
               {link.path != null && (

@@ -16,6 +16,7 @@ import { drawnRows, inOrder } from "../model/member-state.js";
 import { matchesFilter } from "../model/node-filter.js";
 import { lazyView } from "../parts/lazy-view.js";
 import { Empty } from "../parts/section.js";
+import { useLabels } from "../parts/site-labels.js";
 import { EventAge, LinkedText, STATE_MEANING, TypeMark } from "../parts/texts.js";
 import type { LiveData, Received, TabProps } from "../state/live-state.js";
 import { isFiltering, NODE_FILTER } from "../state/query.js";
@@ -47,10 +48,13 @@ export function TopologyTab({ data, item }: TabProps) {
     return inOrder(rows).map(({ value }) => value);
   }, [map]);
   const filter = useParams(NODE_FILTER);
+  const labels = useLabels();
   const matching = useMemo(() => {
     if (!isFiltering(filter)) return null;
-    return new Set(map.nodes.filter(({ node }) => node !== null && matchesFilter(filter, node)).map(({ id }) => id));
-  }, [map, filter]);
+    return new Set(
+      map.nodes.filter(({ node }) => node !== null && matchesFilter(filter, node, labels)).map(({ id }) => id),
+    );
+  }, [map, filter, labels]);
   const isField = useIsField(map.nodes.length);
   const chosen = map.nodes.find(({ name, id }) => name === item || id === item)?.id ?? null;
   const focus = hovered ?? chosen;

@@ -6,6 +6,7 @@ import { durationText, partText, rateText, shortName, UNKNOWN } from "../format/
 import { useApi } from "../hooks/use-api.js";
 import { Button } from "../parts/fields.js";
 import { FailureNote } from "../parts/section.js";
+import { NodeText } from "../parts/site-labels.js";
 import { Age } from "../parts/texts.js";
 import type { LiveData } from "../state/live-state.js";
 import { routeHash } from "../state/route.js";
@@ -62,7 +63,7 @@ export function LinePanel({ line, within, live }: LinePanelProps) {
                   <a href={routeHash("traffic", pair.key)}>
                     <b>{durationText(pair.p95Ms)}</b>
                     <span className="small cut">
-                      {shortName(pair.from)} → {shortName(pair.to)}
+                      <NodeText name={pair.from} brief /> → <NodeText name={pair.to} brief />
                     </span>
                     <span className={pair.failedPerMinute ? "bad" : "muted"}>{rateText(pair.perMinute)}/min</span>
                   </a>

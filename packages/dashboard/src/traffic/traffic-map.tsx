@@ -4,6 +4,7 @@ import { durationText, partText, rateText, shortName } from "../format/texts.js"
 import { useSize } from "../hooks/use-size.js";
 import type { Point } from "../layout/geometry.js";
 import { ARROW, ArrowMarker } from "../parts/arrow-marker.js";
+import { useLabels } from "../parts/site-labels.js";
 import { routeHash } from "../state/route.js";
 import { typeStyle } from "../state/type-colours.js";
 import { failedShare, type Level, type Traffic, type TrafficLine } from "./traffic.js";
@@ -134,7 +135,8 @@ interface EndBoxProps {
 }
 
 function EndBox({ end: { key, type, x, y, width, height }, level, onPoint }: EndBoxProps) {
-  const text = level === "nodes" ? (shortName(key).split(" ")[1] ?? key) : type;
+  const label = useLabels().get(key);
+  const text = level === "nodes" ? (label ?? shortName(key).split(" ")[1] ?? key) : type;
   const most = Math.floor(width / CHAR_PX);
   return (
     <g

@@ -1,6 +1,7 @@
 /** Topics that keep their events, as programs see them. */
 import type { Content } from "./content.js";
 
+export type * from "./site-types.js";
 export type { Content };
 
 /** What a keeper stores of a topic. */

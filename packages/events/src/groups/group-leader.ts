@@ -129,6 +129,9 @@ export class GroupLeader {
     const { signal } = this.#end;
     this.#tick();
     this.#state = await source.load(signal);
+    // Each leader now begins three reads, and the records of hundreds of groups can arrive together.
+    const step = this.#options.share.step();
+    if (step !== undefined) await step;
     signal.throwIfAborted();
     const { position, members, attempts } = this.#state;
     const probation = members.length > 0 ? PROBATION_JOBS : 0;

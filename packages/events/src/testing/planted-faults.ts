@@ -2,6 +2,7 @@
  * Faults that the simulator plants in this package, to prove that its judges notice them. Each fault is named after the
  * rule that it takes away, and replaces one method until the returned function is called.
  */
+
 import { intersect, Log, Position } from "@meshwork/log";
 import { TopicCore } from "@meshwork/replicator";
 import { Progress } from "../derived/progress.js";
@@ -9,6 +10,7 @@ import { type CoreJob, GroupCore } from "../groups/group-core.js";
 import { GroupLeader } from "../groups/group-leader.js";
 import { GroupMemory } from "../groups/group-memory.js";
 import { TopicSource } from "../groups/topic-source.js";
+import { Watermarks } from "../sites/watermarks.js";
 import { Cursor } from "../state/cursor.js";
 import { IncrementBudget } from "../state/increments.js";
 import { LatestValues } from "../state/latest-values.js";
@@ -56,6 +58,8 @@ export function forceIncrements(count: number): Restore {
 
 export const PLANTED_FAULTS = {
   "hand-out-every-job": () => changeJobs((job) => (job.id.endsWith("/7") ? undefined : job)),
+  "ask-writers": () => replace(Watermarks, "markOf", () => () => ({ untilMs: Number.MAX_SAFE_INTEGER, end: "" })),
+  "store-watermarks": () => replace(Watermarks, "settle", () => async () => {}),
   "one-job-per-key": () => changeJobs((job) => ({ ...job, key: undefined })),
   "await-previous-members": () =>
     replace(TopicSource, "load", (load) => async (signal) => ({ ...(await load(signal)), members: [] })),

@@ -83,7 +83,10 @@ export class VirtualDrive {
       if (this.#isFull) fail("ENOSPC");
       if (life.isAlive) this.#make(path).texts.set(name, text);
     };
-    const appendText = (name: string, text: string) => replaceText(name, (found()?.texts.get(name) ?? "") + text);
+    // As on a real disk, only `replaceText` creates a missing folder. The data directory always exists.
+    const writeText = (name: string, text: string) =>
+      path !== "" && found() === undefined ? fail("ENOENT") : replaceText(name, text);
+    const appendText = (name: string, text: string) => writeText(name, (found()?.texts.get(name) ?? "") + text);
     const later = <T>(work: () => T) => life.sleep(life.writeMs()).then(work);
     return {
       path,
@@ -109,7 +112,7 @@ export class VirtualDrive {
       readText: (name) => later(() => readText(name)),
       readTextSync: readText,
       replaceText: (name, text) => whole(text).then((all) => later(() => replaceText(name, all))),
-      replaceTextSync: replaceText,
+      replaceTextSync: writeText,
       appendText: (name, text) => whole(text).then((all) => later(() => appendText(name, all))),
       appendTextSync: appendText,
     };

@@ -42,8 +42,8 @@ export class VirtualNetwork implements Network {
     return unlessAborted(this.#open(to, operation, body), this.#closed.signal);
   }
 
-  request(to: string, operation: string, body: Uint8Array): Promise<Uint8Array> {
-    return unlessAborted(this.#request(to, operation, body), this.#closed.signal);
+  request(to: string, operation: string, body: Uint8Array, timeoutMs = TIMEOUT_MS): Promise<Uint8Array> {
+    return unlessAborted(this.#request(to, operation, body, timeoutMs), this.#closed.signal);
   }
 
   async #open(to: string, operation: string, body: Uint8Array): Promise<Channel> {
@@ -62,12 +62,12 @@ export class VirtualNetwork implements Network {
     return near;
   }
 
-  async #request(to: string, operation: string, body: Uint8Array): Promise<Uint8Array> {
+  async #request(to: string, operation: string, body: Uint8Array, timeoutMs: number): Promise<Uint8Array> {
     const { life, self } = this.#options;
     const { link, target } = await this.#reach(to);
     const answer = target.#options.handlers().requests[operation]!;
     return new Promise((resolve, reject) => {
-      const cancel = life.after(TIMEOUT_MS, () => reject(new MeshError("MESH_E_TIMEOUT", operation)));
+      const cancel = life.after(timeoutMs, () => reject(new MeshError("MESH_E_TIMEOUT", operation)));
       const reply = (deliver: () => void) => {
         if (link.isCut || !target.#options.life.isAlive) return;
         cancel();

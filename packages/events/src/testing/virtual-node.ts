@@ -71,6 +71,7 @@ export class VirtualNode {
     // Events read no other field of a record in an open mesh.
     const record: object = {
       id,
+      version: "1.0.0",
       generation,
       bootNonce: generation,
       startedAtMs: wallMs(),
@@ -146,6 +147,8 @@ export class VirtualNode {
   readonly table: Events["table"] = async (...call) => this.#checkNotClosing().table(...call);
   readonly work: Events["work"] = async (...call) => this.#checkNotClosing().work(...call);
   readonly derive: Events["derive"] = async (...call) => this.#checkNotClosing().derive(...call);
+
+  readonly complete: Events["complete"] = async (...call) => this.#checkNotClosing().complete(...call);
 
   async request(id: string, operation: string, body: Uint8Array): Promise<Content> {
     const reply = await this.network.request(id, operation, body);

@@ -1,7 +1,9 @@
 /** The topics that this node keeps, with their limits. */
 import type { LogOptions } from "@meshwork/log";
-import { isGroupsTopic, ownerOfTopic, patternOf } from "@meshwork/protocol";
+import { isGroupsTopic, isSitesTopic, ownerOfTopic, patternOf } from "@meshwork/protocol";
 import type { KeepLimits } from "../api/types.js";
+
+const ROSTER_LIMITS: KeepLimits = { compact: true, days: undefined, bytes: undefined, whenFull: undefined };
 
 /** A node keeps topics by their name, all topics of its mesh with `*`, and all of a linked mesh with `@acme/*`. */
 export class KeptSet {
@@ -18,6 +20,8 @@ export class KeptSet {
   /** Returns undefined if this node does not keep the topic. */
   limitsOf(key: string): KeepLimits | undefined {
     const limits = this.#listedLimitsOf(key);
+    // The limits of `*` are meant for the events of programs. The roster only ever loses outdated records.
+    if (limits !== undefined && isSitesTopic(key)) return { ...this.#kept.get(key), ...ROSTER_LIMITS };
     // Hubs keep these topics by their own names, but the lists of the owner apply.
     const owner = limits !== undefined && ownerOfTopic(key) === undefined ? this.#ownerOf(key) : undefined;
     if (owner === undefined) return limits;

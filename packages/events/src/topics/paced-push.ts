@@ -86,6 +86,7 @@ const withRead = (channel: Channel, read: Channel["read"]): Channel => ({
   write: (bytes) => channel.write(bytes),
   read,
   end: () => channel.end(),
+  ...(channel.finish && { finish: channel.finish.bind(channel) }),
   destroy: () => channel.destroy(),
   reset: (error) => channel.reset(error),
   wakeOnlyFor: (mark) => channel.wakeOnlyFor?.(mark),

@@ -4,7 +4,7 @@
  *
  * Owner: Events. The host ends the streams.
  */
-import { memoryOf, writerOf } from "@meshwork/log";
+import { encodePosition, memoryOf, Position, writerOf } from "@meshwork/log";
 import {
   decodeEvent,
   decodeTopicCompare,
@@ -19,20 +19,22 @@ import {
   type Share,
   TOPIC_OPERATIONS,
 } from "@meshwork/protocol";
-import type { Channel, Receiver } from "@meshwork/replicator";
+import { type Channel, digestOf, type Receiver } from "@meshwork/replicator";
 import type { Peer } from "../host.js";
 import { every } from "../timers.js";
 import { TopicRefusal } from "./access/refusal.js";
 import { meshOf, realmOf, tenantOf } from "./keys.js";
 import { pacedPush } from "./paced-push.js";
 import type { SharedCall } from "./peer-share.js";
-import type { Status } from "./status.js";
+import { ownLogEnd, type Status } from "./status.js";
 import type { Replica } from "./storage/replica.js";
 import { appendTo } from "./topic.js";
 import type { Topics } from "./topics.js";
 
 /** A guest's read ends at most this long after its link has stopped offering the topic. */
 const CHECK_OFFER_MS = 1_000;
+const EMPTY_POSITION_BYTES = encodePosition(new Position()).length;
+const EMPTY_DIGEST = digestOf(new Position());
 
 export class TopicPeerHandlers {
   readonly #topics: Topics;
@@ -47,7 +49,7 @@ export class TopicPeerHandlers {
     [TOPIC_OPERATIONS.compare]: (call) => this.#compare(call),
     [TOPIC_OPERATIONS.starts]: (call) => this.#incarnations(call),
     [TOPIC_OPERATIONS.append]: (call) => this.#appendFor(call),
-    [TOPIC_OPERATIONS.status]: (call) => inTurn(call, () => this.#status.of(this.#keyIn(call.body))),
+    [TOPIC_OPERATIONS.status]: (call) => inTurn(call, () => this.#statusOrEnd(call.body)),
     [TOPIC_OPERATIONS.figures]: (call) => inTurn(call, () => this.#status.figures()),
     [TOPIC_OPERATIONS.writers]: (call) =>
       inTurn(call, () => this.#status.writerTypes(Buffer.from(call.body.subarray(0, 100)).toString(), call.share)),
@@ -63,6 +65,11 @@ export class TopicPeerHandlers {
 
   #keyIn(body: Uint8Array): string {
     return this.#topics.realms.keyOf(decodeTopicGive(body).topic);
+  }
+
+  #statusOrEnd(body: Uint8Array): Promise<unknown> {
+    const key = this.#keyIn(body);
+    return decodeTopicGive(body).starts.length > 0 ? ownLogEnd(this.#topics, key) : this.#status.of(key);
   }
 
   /** Lends the replica to `work`. Rejects if this node does not keep the topic. */
@@ -107,7 +114,14 @@ export class TopicPeerHandlers {
         if (claim !== undefined) await claim.ready();
         await share.turn();
         share.checkOpen();
-        await replica.server.acceptPush(channel, theirs, from.id, receiveClaimed ?? receive);
+        // A guest has no directory of this mesh. Only a failed stream tells the guest that this keeper has gone.
+        const { finish: _, ...ofGuest } = channel;
+        await replica.server.acceptPush(
+          from.guest === undefined ? channel : ofGuest,
+          theirs,
+          from.id,
+          receiveClaimed ?? receive,
+        );
       } finally {
         stopWatching();
         claim?.release();
@@ -117,11 +131,15 @@ export class TopicPeerHandlers {
   }
 
   async #serveRead(channel: Channel, { body, from, signal, share }: SharedCall): Promise<void> {
-    const { realms, rights, keepers, reserve } = this.#topics;
-    const { topic: name, live, client } = decodeTopicRead(body);
+    const { realms, rights, keepers, reserve, replicas } = this.#topics;
+    const { topic: name, after, live, isKeeper, client } = decodeTopicRead(body);
     const key = realms.keyFor(from, name, "read");
     rights.check(key, from, "readers");
     await this.#serve(key, share, async (replica) => {
+      // Another keeper can pull without a comparison. If it has events, the replica has to stay open to pull them.
+      const hasEvents = isKeeper && after.length > EMPTY_POSITION_BYTES;
+      if (hasEvents && replicas.ready(key) === undefined && keepers.of(key).some(({ id }) => id === from.id))
+        await replicas.open(key, share);
       const stopCheckingOffer = from.guest && this.#checkOffer(from, name, channel);
       // A keeper without space gets no new events, so its live readers move to another keeper.
       const stopRedirecting = reserve.onShort(replica, () => {
@@ -170,7 +188,7 @@ export class TopicPeerHandlers {
 
   /** Another keeper compares its events with this node's, or tells this writer that it has lost some. */
   async #compare({ body, from, share }: SharedCall): Promise<Uint8Array> {
-    const { realms, rights, kept, replicas } = this.#topics;
+    const { realms, rights, kept, tenants, replicas } = this.#topics;
     const { topic: name, digest } = decodeTopicCompare(body);
     const key = realms.keyOf(name);
     if (!kept.has(key)) {
@@ -179,6 +197,12 @@ export class TopicPeerHandlers {
       return replica.server.compare(body, from.id);
     }
     rights.check(key, from, "readers");
+    // A replica compares with all keepers when it opens. If a comparison opened the replica of a topic without events,
+    // which closes again at once, the keepers would keep waking each other.
+    if (EMPTY_DIGEST.equals(digest) && (await replicas.isUnused(key))) {
+      tenants.check(key);
+      return EMPTY_DIGEST;
+    }
     return this.#serve(key, share, async ({ server }) => {
       await share.turn();
       const own = server.compare(body, from.id);

@@ -3,10 +3,11 @@
  *
  * Owner: Events. Bound: one source each for groups, HTTP and MQTT.
  */
-import { positionToText } from "@meshwork/log";
+import { positionToText, writerOf } from "@meshwork/log";
 import {
   isGroupsTopic,
   isRulePattern,
+  isSitesTopic,
   MeshError,
   ownerUnder,
   ruleFor,
@@ -20,6 +21,9 @@ import type { Topics } from "./topics.js";
 
 /** Tells who uses the topic with this key. */
 export type StatusSource = (key: string) => TopicUsers | Promise<TopicUsers>;
+
+/** The mesh itself writes these topics, so no list of topics shows them. */
+const isOfMesh = (key: string): boolean => isGroupsTopic(key) || isSitesTopic(key);
 
 export class Status {
   readonly #topics: Topics;
@@ -62,8 +66,8 @@ export class Status {
     const writers = new Set<string>();
     for (const key of await folders.keysIn(mesh)) {
       await share.turn();
-      // Readers write the records of groups, so those do not count.
-      if (!kept.has(key) || isGroupsTopic(key) || !isCovered(nameOf(key))) continue;
+      // Readers write the records of groups, and witnesses the roster, so those do not count.
+      if (!kept.has(key) || isOfMesh(key) || !isCovered(nameOf(key))) continue;
       // A log that cannot be opened has been reported to the operator.
       const replica = await replicas.open(key).catch(() => undefined);
       for (const writer of replica?.log.held.writers ?? []) writers.add(writer);
@@ -74,7 +78,7 @@ export class Status {
   /** Returns the figures of the topics of the node's own mesh. */
   async figures(): Promise<readonly TopicFigures[]> {
     const { host, folders, replicas } = this.#topics;
-    const keys = (await folders.keys()).filter((key) => meshOf(key) === host.self.mesh && !isGroupsTopic(key));
+    const keys = (await folders.keys()).filter((key) => meshOf(key) === host.self.mesh && !isOfMesh(key));
     // A log that cannot be opened has been reported to the operator.
     const opened = await Promise.all(keys.map((key) => replicas.open(key).catch(() => undefined)));
     const shown = opened.filter((replica) => replica !== undefined);
@@ -83,4 +87,13 @@ export class Status {
     for (const replica of shown) all.push(await figuresOf(replica, await this.#usersOf(replica.key), host.clock));
     return mostImportant(all);
   }
+}
+
+/** Tells a keeper of the roster where this node's own log ends. The position has every event with an earlier time. */
+export async function ownLogEnd({ host, replicas }: Topics, key: string): Promise<{ nowMs: number; position: string }> {
+  const nowMs = Math.floor(host.clock.wallMs());
+  const log = (await replicas.existing(key))?.log;
+  // An event gets its time when its write begins, and counts in the position only when the write has ended.
+  await log?.flush();
+  return { nowMs, position: log === undefined ? "" : positionToText(log.seen.onlyWriter(writerOf(host.self.id))) };
 }

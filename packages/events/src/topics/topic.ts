@@ -10,7 +10,7 @@ import {
   type PositionGate,
   writerOf,
 } from "@meshwork/log";
-import { groupOfFailed, MeshError, ownerOfTopic, parseTopicKey, type Share } from "@meshwork/protocol";
+import { groupOfFailed, isSitesTopic, MeshError, ownerOfTopic, parseTopicKey, type Share } from "@meshwork/protocol";
 import type { Appending } from "@meshwork/replicator";
 import type { TopicRights } from "./access/rights.js";
 import type { TopicRules } from "./access/topic-rules.js";
@@ -101,6 +101,7 @@ export class TopicHandle implements Topic {
   readonly mesh: string;
   readonly name: string;
   readonly #hasCompanionName: boolean;
+  readonly #isRoster: boolean;
   readonly #parts: TopicParts;
 
   constructor(key: string, parts: TopicParts) {
@@ -109,6 +110,7 @@ export class TopicHandle implements Topic {
     this.mesh = mesh;
     this.name = name;
     this.#hasCompanionName = ownerOfTopic(key, () => true) !== undefined;
+    this.#isRoster = isSitesTopic(key);
     this.#parts = parts;
   }
 
@@ -119,7 +121,7 @@ export class TopicHandle implements Topic {
   }
 
   get mayBeCompanion(): boolean {
-    return this.#hasCompanionName && (groupOfFailed(this.key) ?? this.owner) !== undefined;
+    return this.#isRoster || (this.#hasCompanionName && (groupOfFailed(this.key) ?? this.owner) !== undefined);
   }
 
   checkReadable(): void {

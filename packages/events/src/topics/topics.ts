@@ -257,9 +257,10 @@ export class Topics {
     if (this.kept.names.length > 0) void this.reserve.watch();
     const checksFiles = ++this.#ticks % CHECK_FILES_EVERY === 0;
     void this.removals.tick();
-    for (const { activity, log, ruleDays } of this.replicas.opened) {
+    for (const { activity, log, ruleDays, unconfirmed } of this.replicas.opened) {
       ruleDays.check();
       activity?.sample();
+      unconfirmed.confirmations.storeIfDue();
       // If the disk is gone, the next append or read fails with the reason.
       if (checksFiles) log.checkMissing().catch(() => {});
     }

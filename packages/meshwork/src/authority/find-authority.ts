@@ -10,7 +10,7 @@
  */
 import { existsSync } from "node:fs";
 import { join, resolve } from "node:path";
-import { AUTHORITY_SUFFIX, Authority, pathList } from "@meshwork/node";
+import { AUTHORITY_SUFFIX, Authority, authorityList } from "@meshwork/node";
 import { isMeshName, isNodeId, MeshError, toName } from "@meshwork/protocol";
 import { DEFAULT_DATA_DIR } from "../console-client/console-client.js";
 import { entriesOf } from "../control/node-directories.js";
@@ -77,7 +77,7 @@ export function checkedMesh(text: string): string {
 
 /** The variable can also contain public keys, which sign nothing. */
 function namedAuthorities({ cwd, env }: Place): Authority[] {
-  return pathList(env.MESH_AUTHORITY ?? "", cwd)
+  return authorityList(env.MESH_AUTHORITY, cwd)
     .filter((part) => !isNodeId(toName(part)))
     .map((path) => Authority.open(resolve(cwd, path)));
 }

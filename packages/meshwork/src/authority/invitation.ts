@@ -18,19 +18,20 @@ export interface InvitationRequest {
   readonly dataDir: string | undefined;
   readonly type: string | undefined;
   readonly role: PassRole;
+  readonly label?: string | undefined;
   readonly uses: number;
   readonly forMs: number;
 }
 
 /** Throws MESH_E_AUTHORITY, which says what to do if no node here may invite others. */
 export function inviteNode(io: Io, request: InvitationRequest, nowMs: number) {
-  const { role, type, uses } = request;
+  const { role, type, label, uses } = request;
   const nodes = nodesToSearch(io, request.dataDir);
   const mesh = request.mesh ?? onlyMesh(io, nodes);
   const issuer = runningIssuer(io, nodes, mesh);
   const { root } = issuer.membership.meshes.get(mesh) as { root: string };
   const expiresAtMs = nowMs + request.forMs;
-  const secret = createInvitation(issuer.dataDir, { mesh, role, type, uses, expiresAtMs }, nowMs);
+  const secret = createInvitation(issuer.dataDir, { mesh, role, type, label, uses, expiresAtMs }, nowMs);
   const ticket = formatTicket({
     mesh,
     root,

@@ -39,7 +39,8 @@ export function nodesNear(root: string, { env, cwd }: Place, onDamaged = (_error
   const nodes = intactNodes(below, onDamaged);
   if (nodes.length > 0) return nodes;
   const listed = listedDirectories(env).filter((dataDir) => !isOfOtherUser(dataDir, dataDir));
-  return intactNodes(listed, onDamaged);
+  // A named directory can be that of a node, such as a service of another user.
+  return intactNodes([...new Set([...(isNamed ? [root] : []), ...listed])], onDamaged);
 }
 
 /** Undefined if the directory has no node, or one that follows no authority. Throws if its files are damaged. */

@@ -3,56 +3,45 @@
  *
  * 1. a ticket
  * 2. a mesh, with the authority's file if that is in the current directory
- * 3. without any of them, the node that was admitted here before
+ * 3. without any of them, the node that was admitted here before, or else the node of an open mesh that ran here
  */
 
 import { relative, resolve } from "node:path";
-import { type NodeOptions, ticketOptions } from "@meshwork/node";
-import { isMeshName, isNodeType, listItems } from "@meshwork/protocol";
+import { type NodeOptions, storedNodeId, ticketOptions } from "@meshwork/node";
+import { isMeshName, isNodeType, nodeName } from "@meshwork/protocol";
 import { DEFAULT_DATA_DIR } from "../console-client/console-client.js";
-import { subdirectories } from "../control/node-directories.js";
+import { isInUse, subdirectories } from "../control/node-directories.js";
+import { readLastStart } from "../settings/last-start.js";
 import { undecided } from "../terminal/failure.js";
 import type { Io } from "../terminal/io.js";
-import { defined } from "../terminal/optional.js";
+import { attempt, defined } from "../terminal/optional.js";
 import { ownLines } from "../terminal/plain-text.js";
 import { authorityHere } from "./find-authority.js";
 import { findSeeds } from "./find-seeds.js";
 import { intactNodes, isConsole, type LocalNode, readLocalNode } from "./local-nodes.js";
 import { directoryForTicket, freeDirectory } from "./node-directory.js";
-import { ticketInFile, ticketOf } from "./ticket-source.js";
 
-export interface JoinFlags {
-  readonly mesh?: string;
-  readonly type?: string;
-  readonly seed?: string[];
-  readonly ticket?: string[];
-  readonly ticketFile?: string[];
-  /** False: `--no-authority`. */
-  readonly authority?: string | false;
-  readonly dataDir?: string;
-  readonly secretKeyFile?: string;
+interface Wish {
+  readonly tickets?: readonly string[];
+  /** For `--check`: nothing is written, and a node that runs counts as stopped. */
+  readonly isCheck?: boolean;
 }
 
-interface Choice extends Pick<NodeOptions, "mesh" | "type" | "seeds" | "authority" | "dataDir"> {
+export interface Choice extends Pick<NodeOptions, "mesh" | "type" | "seeds" | "authority" | "dataDir"> {
   readonly ticket?: readonly string[];
 }
 
-/** Tells `note` what it decided by itself. An option that is absent comes from its variable. */
-export async function chooseNode(io: Io, flags: JoinFlags, note: (text: string) => void): Promise<Choice> {
+/** Reads the settings from the variables of `io`. Tells `note` what it decided by itself. */
+export async function chooseNode(io: Io, wish: Wish, note: (text: string) => void): Promise<Choice> {
+  const { tickets = [], isCheck = false } = wish;
   const root = resolve(io.cwd, DEFAULT_DATA_DIR);
-  const dataDir = flags.dataDir ?? variable(io, "MESH_DATA_DIR");
-  const named = [
-    ...(flags.ticket ?? []).map((text) => ticketOf(io, text)),
-    ...(flags.ticketFile ?? []).map((path) => ticketInFile(io, path)),
-  ];
-  const tickets = named.length > 0 ? named : listItems(io.env.MESH_TICKET);
-  const given = { mesh: flags.mesh ?? variable(io, "MESH_ID"), type: flags.type ?? variable(io, "MESH_NODE_TYPE") };
-  const authority = authorityOf(io, flags.authority);
+  const dataDir = variable(io, "MESH_DATA_DIR");
+  const given = { mesh: variable(io, "MESH_ID"), type: variable(io, "MESH_NODE_TYPE") };
   if (dataDir === undefined && tickets.length === 0 && given.mesh === undefined && given.type === undefined) {
-    const stored = onlyStoppedNode(io, root);
-    if (stored === undefined) return { ...authority, ...givenSeeds(flags) };
+    const stored = onlyStoppedNode(io, root, isCheck);
+    if (stored === undefined) return {};
     note(`starting ${stored.name} again`);
-    return { ...authority, ...(await seedsFor(io, flags, stored.membership.mesh)), dataDir: stored.dataDir };
+    return { ...(stored.closedMesh && (await seedsFor(io, stored.closedMesh))), dataDir: stored.dataDir };
   }
   const resolved = ticketOptions(tickets, { ...given, dataDir });
   const { mesh, type } = resolved;
@@ -61,15 +50,14 @@ export async function chooseNode(io: Io, flags: JoinFlags, note: (text: string) 
   const names = defined({ mesh, type });
   // startNode reports a missing or invalid name.
   if (mesh === undefined || type === undefined || !isMeshName(mesh) || !isNodeType(type))
-    return { ...names, ...authority, ...givenSeeds(flags), ...defined({ dataDir }) };
-  const kind = { root, mesh, type };
+    return { ...names, ...defined({ dataDir }) };
+  const kind = { root, mesh, type, isCheck };
   const ticket = resolved.tickets.find((candidate) => candidate.mesh === mesh);
   if (ticket !== undefined) {
-    const keyFile = flags.secretKeyFile ?? variable(io, "MESH_SECRET_KEY_FILE");
-    const place = dataDir ?? directoryForTicket(kind, ticket, keyFile);
-    return { ...names, ...authority, ...(await seedsFor(io, flags, mesh)), ticket: tickets, dataDir: place };
+    const place = dataDir ?? directoryForTicket(kind, ticket, variable(io, "MESH_SECRET_KEY_FILE"));
+    return { ...names, ...(await seedsFor(io, mesh)), ticket: tickets, dataDir: place };
   }
-  const isChosen = flags.authority !== undefined || variable(io, "MESH_AUTHORITY") !== undefined;
+  const isChosen = variable(io, "MESH_AUTHORITY") !== undefined;
   const file = given.mesh === undefined || isChosen ? undefined : authorityHere(io.cwd, mesh);
   if (file !== undefined) note(`using ${mesh}.authority, so this node can invite others (--no-authority prevents it)`);
   const place = dataDir ?? freeDirectory(kind);
@@ -77,30 +65,34 @@ export async function chooseNode(io: Io, flags: JoinFlags, note: (text: string) 
   return {
     ...names,
     ...(tickets.length === 0 ? {} : { ticket: tickets }),
-    ...(file === undefined ? authority : { authority: file }),
-    ...(file === undefined && !wasAdmitted ? givenSeeds(flags) : await seedsFor(io, flags, mesh)),
+    ...defined({ authority: file }),
+    ...(file === undefined && !wasAdmitted ? {} : await seedsFor(io, mesh)),
     dataDir: place,
   };
 }
-
-const givenSeeds = ({ seed }: JoinFlags): Choice => defined({ seeds: seed });
 
 /**
  * Without given seeds, the members that are known here are the way into the mesh. Their ports change with each start, so the addresses that
  * the node has stored may be out of date.
  */
-async function seedsFor(io: Io, flags: JoinFlags, mesh: string): Promise<Choice> {
-  if (flags.seed !== undefined || variable(io, "MESH_SEED_NODES") !== undefined) return givenSeeds(flags);
+async function seedsFor(io: Io, mesh: string): Promise<Choice> {
+  if (variable(io, "MESH_SEED_NODES") !== undefined) return {};
   const seeds = await findSeeds(io, mesh, undefined);
   return seeds.length === 0 ? {} : { seeds };
 }
 
-/** Undefined if no node was admitted here. Throws MESH_E_USAGE if it is not clear which one is meant. */
-function onlyStoppedNode(io: Io, root: string): LocalNode | undefined {
-  const nodes = intactNodes(subdirectories(root), (error) => io.err(`warning: ${(error as Error).message}\n`)).filter(
-    (node) => !isConsole(node),
-  );
-  const stopped = nodes.filter((node) => !node.isRunning);
+interface EarlierNode extends Pick<LocalNode, "name" | "dataDir" | "isRunning"> {
+  /** The node's mesh, if an authority has admitted the node. */
+  readonly closedMesh?: string;
+}
+
+/** Undefined if no node ran here. Throws MESH_E_USAGE if it is not clear which one is meant. */
+function onlyStoppedNode(io: Io, root: string, isCheck: boolean): EarlierNode | undefined {
+  const admitted = intactNodes(subdirectories(root), (error) => io.err(`warning: ${(error as Error).message}\n`))
+    .filter((node) => !isConsole(node))
+    .map((node) => ({ ...node, closedMesh: node.membership.mesh }));
+  const nodes: EarlierNode[] = admitted.length > 0 ? admitted : subdirectories(root).flatMap(openNodeIn);
+  const stopped = nodes.filter((node) => isCheck || !node.isRunning);
   if (stopped.length === 1 || nodes.length === 0) return stopped[0];
   if (stopped.length === 0) {
     const names = nodes.map(({ name }) => name).join(", ");
@@ -112,13 +104,18 @@ function onlyStoppedNode(io: Io, root: string): LocalNode | undefined {
   const commands = stopped.map(
     ({ name, dataDir }) => `${ownLines("\n")}  mesh node --data-dir ${relative(io.cwd, dataDir)}   # ${name}`,
   );
-  throw undecided(`${stopped.length} stopped nodes are here`, `choose one of them:${commands.join("")}`);
+  const what = isCheck ? "nodes" : "stopped nodes";
+  throw undecided(`${stopped.length} ${what} are here`, `choose one of them:${commands.join("")}`);
 }
 
-function authorityOf({ cwd }: Io, authority: string | false | undefined): Choice {
-  if (authority === undefined) return {};
-  if (authority === false) return { authority: [] };
-  return { authority: /^[0-9a-f]{64}$/i.test(authority) ? authority : resolve(cwd, authority) };
+/** A node of an open mesh has its mesh and its type only in its remembered flags. */
+function openNodeIn(dataDir: string): EarlierNode[] {
+  const { MESH_ID: mesh, MESH_NODE_TYPE: type } = attempt(() => readLastStart(dataDir))?.flags ?? {};
+  if (mesh === undefined || type === undefined) return [];
+  const id = attempt(() => storedNodeId(dataDir));
+  return [
+    { name: id === undefined ? `${mesh}.${type}` : nodeName(mesh, type, id), dataDir, isRunning: isInUse(dataDir) },
+  ];
 }
 
 function variable({ env }: Io, name: string): string | undefined {

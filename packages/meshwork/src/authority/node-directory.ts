@@ -22,6 +22,8 @@ export interface NodeKind {
   readonly root: string;
   readonly mesh: string;
   readonly type: string;
+  /** For `mesh node --check`: nothing is written, and the directory of a running node counts as free. */
+  readonly isCheck?: boolean;
 }
 
 /** The first directory that no running node uses. Throws MESH_E_DUPLICATE_IDENTITY if all are in use. */
@@ -39,14 +41,14 @@ export function directoryForTicket(kind: NodeKind, ticket: Ticket, secretKeyFile
   }
   const chosen =
     free.find((path) => readMark(path) === mark) ?? free.find((path) => !hasPass(path, ticket)) ?? tooMany(kind);
-  if (readMark(chosen) !== mark) writeMark(chosen, mark);
+  if (!kind.isCheck) writeMark(chosen, mark);
   return chosen;
 }
 
-function* freeDirectories({ root, mesh, type }: NodeKind): Generator<string, undefined> {
+function* freeDirectories({ root, mesh, type, isCheck }: NodeKind): Generator<string, undefined> {
   for (let number = 1; number <= MAX_DIRECTORIES; number++) {
     const path = join(root, number === 1 ? `${mesh}.${type}` : `${mesh}.${type}-${number}`);
-    if (!isInUse(path)) yield path;
+    if (isCheck || !isInUse(path)) yield path;
   }
 }
 

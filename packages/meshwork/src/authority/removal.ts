@@ -29,19 +29,29 @@ const DROP_MS = 15_000;
 const TELL_MS = 10_000;
 
 /**
- * Also finds nodes that left or died, because members remember them for a day. A node that no member knows has no name. Throws MESH_E_UNKNOWN_NAME or
- * MESH_E_AMBIGUOUS_NAME.
+ * Also finds nodes that left or died, because members remember them for a day. The roster has the labels, and the sites that are off for longer.
+ * A node that neither knows has no name. Throws MESH_E_UNKNOWN_NAME or MESH_E_AMBIGUOUS_NAME.
  */
 export async function findNode(
   node: MeshNode,
-  mesh: string,
+  authority: Authority,
   text: string,
 ): Promise<{ readonly id: string; readonly name: string | undefined }> {
+  const { mesh } = authority;
   const live = node.directory.entries({ mesh }).filter((entry) => isMatch(entry, text));
   const found = new Map(live.map(({ id, name }) => [id, name]));
   if (found.size === 0) {
     for (const entry of (await directoriesOf(node, mesh)).flatMap(({ entries }) => entries))
       if (entry.mesh === mesh && isMatch(entry, text)) found.set(entry.id, entry.name);
+  }
+  let rosterProblem = "";
+  if (found.size === 0 && !isNodeId(text)) {
+    try {
+      for (const { id, name } of await matchingSites(node, authority, text)) found.set(id, name);
+    } catch (error) {
+      if (!(error instanceof MeshError)) throw error;
+      rosterProblem = `; only the roster has labels and the sites that are off, and it cannot be read (${error.message})`;
+    }
   }
   if (found.size > 1) {
     const names = [...found].map(([id, name]) => `${name} (${id})`).join(", ");
@@ -50,8 +60,29 @@ export async function findNode(
   const [first] = found;
   if (first !== undefined) return { id: first[0], name: first[1] };
   if (isNodeId(text)) return { id: text, name: undefined };
-  throw new MeshError("MESH_E_UNKNOWN_NAME", `${JSON.stringify(text)} in ${mesh}; a full node id always works`);
+  throw new MeshError(
+    "MESH_E_UNKNOWN_NAME",
+    `${JSON.stringify(text)} in ${mesh}${rosterProblem}; a full node id always works`,
+  );
 }
+
+/**
+ * A replaced till often has the label of the lost one, so revoked sites count only if no other site matches. A site that is only retired counts,
+ * because the label would otherwise remove its replacement.
+ */
+async function matchingSites(node: MeshNode, authority: Authority, text: string) {
+  const { mesh } = authority;
+  const { sites } = await node.sites.list({ mesh });
+  const matching = sites.filter(
+    ({ id, type, label }) =>
+      isNodeId(id) && (isMatch({ id, mesh, type }, text) || (label !== undefined && fold(label) === fold(text))),
+  );
+  const admitted = matching.filter(({ id }) => !authority.isRevoked(id));
+  return admitted.length > 0 ? admitted : matching;
+}
+
+/** A Mac's file names and some keyboards write "ü" as two characters. */
+const fold = (text: string): string => text.normalize("NFC").toLowerCase();
 
 export interface Drop {
   /** The members that were asked. */
@@ -84,7 +115,7 @@ async function directoriesOf(node: MeshNode, mesh: string, ids?: readonly string
 }
 
 /** A name with any number of digits, or at least as many digits of an id as names have. Shorter texts are too easily mistyped. */
-function isMatch({ id, mesh, type }: DirectoryEntry | RemoteDirectoryEntry, text: string): boolean {
+function isMatch({ id, mesh, type }: Pick<DirectoryEntry, "id" | "mesh" | "type">, text: string): boolean {
   const name = parseName(text);
   if (name !== undefined) return name.mesh === mesh && name.type === type && id.startsWith(name.idPrefix);
   return text.length >= NAME_ID_DIGITS && id.startsWith(text);

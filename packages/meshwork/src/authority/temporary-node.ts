@@ -10,7 +10,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import type { Authority, MeshNode, StoredMesh } from "@meshwork/node";
-import { MeshError, parseSeed, parseTicket } from "@meshwork/protocol";
+import { MeshError, parseSeed, parseTicket, SITE_TAG } from "@meshwork/protocol";
 import { stopSignals } from "@meshwork/telemetry/process";
 import { bindFor } from "./local-nodes.js";
 import { until } from "./until.js";
@@ -72,6 +72,7 @@ export async function withTemporaryNode<T>(
         seeds,
         contacts,
         dataDir,
+        tags: { [SITE_TAG.temporary]: "true" },
         sharedProcess: true,
         profiling: "off",
         onRefused,

@@ -2,10 +2,12 @@
  * Builds the command tree and runs one command line. Every run returns an exit code, and all failures are printed in the same form.
  * Nothing here uses `process`.
  */
+
 import { readEnvironment, VERSION } from "@meshwork/node";
 import { MeshError } from "@meshwork/protocol";
 import { Command, CommanderError } from "commander";
 import { AnsweredByNode, leaveToNode, prepareBeside } from "../control/route.js";
+import { withConfiguredNode } from "../settings/configured-node.js";
 import { cleanIo, ownColours } from "../terminal/clean-output.js";
 import { type Beside, type CommandContext, examples } from "../terminal/command.js";
 import { asksForJson, describeFailure, EXIT, printFailure, usage } from "../terminal/failure.js";
@@ -22,6 +24,7 @@ import { addConsole } from "./commands/console.js";
 import { addCp } from "./commands/cp.js";
 import { addDescribe } from "./commands/describe.js";
 import { addEvents } from "./commands/events.js";
+import { addInit } from "./commands/init.js";
 import { addInvite } from "./commands/invite.js";
 import { addKey } from "./commands/key.js";
 import { addLab } from "./commands/lab.js";
@@ -38,6 +41,7 @@ import { addRevoke } from "./commands/revoke.js";
 import { addRules } from "./commands/rules.js";
 import { addSeed } from "./commands/seed.js";
 import { addSend } from "./commands/send.js";
+import { addSites } from "./commands/sites.js";
 import { addSoak } from "./commands/soak.js";
 import { addStatus } from "./commands/status.js";
 import { addSubscribe } from "./commands/subscribe.js";
@@ -46,6 +50,9 @@ import { addTest } from "./commands/test.js";
 import { addTopics } from "./commands/topics.js";
 import { addTrace } from "./commands/trace.js";
 import { addUp } from "./commands/up.js";
+
+/** These commands choose the data directories of their own nodes. */
+const STARTS_NODES = ["init", "node", "up", "lab", "chaos", "soak", "test"];
 
 function createProgram(context: CommandContext): Command {
   const program = new Command("mesh");
@@ -76,6 +83,7 @@ Exit codes: 0 success, 1 failure, 2 wrong usage, 3 no console reachable, 4 timeo
     addChaos,
     addSoak,
     addTest,
+    addInit,
     addNode,
     addConsole,
     addAuthority,
@@ -88,6 +96,7 @@ Exit codes: 0 success, 1 failure, 2 wrong usage, 3 no console reachable, 4 timeo
     addKey,
     addSeed,
     addMembers,
+    addSites,
     addMeshes,
     addEvents,
     addDescribe,
@@ -129,8 +138,9 @@ export async function runCommand(
   const setExitCode = (code: number) => {
     exitCode = code;
   };
+  const usesRunningNode = beside === undefined && !STARTS_NODES.includes(args[0] ?? "");
   const context: CommandContext = {
-    io: { ...io, env: readEnvironment(io.env) },
+    io: { ...io, env: readEnvironment(usesRunningNode ? withConfiguredNode(io) : io.env) },
     node: beside?.node,
     console: undefined,
     colours: ownColours(io.colour),

@@ -8,6 +8,7 @@ import {
   MeshError,
   nearestWord,
   parseKeptName,
+  SITES_TOPIC,
   TOPIC_OPERATIONS,
 } from "@meshwork/protocol";
 import { until } from "../authority/until.js";
@@ -77,7 +78,10 @@ export function hasKeeper(node: MeshNode, mesh: string, topic: string): boolean 
 
 /** Tells a cut connection from a topic that the reachable keepers do not keep, which may be misspelt. */
 export function whyNoKeeper(node: MeshNode, mesh: string, topic: string): string {
-  const others = node.directory.entries({ mesh }).flatMap(({ record }) => record.keeps ?? []);
+  const others = node.directory
+    .entries({ mesh })
+    .flatMap(({ record }) => record.keeps ?? [])
+    .filter((name) => name !== SITES_TOPIC);
   if (others.length === 0) return "no keeper of the topic can be reached now, and the next one gets it";
   const nearest = nearestWord(others, topic);
   const hint = nearest === undefined ? "" : ` (did you mean ${nearest}?)`;

@@ -10,7 +10,7 @@ import type { Socket } from "node:net";
 import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { type AuthorityFiles, type RunningConsole, startConsole, supervisorClientOf } from "@meshwork/console";
-import { Authority, bootNode, type MeshNode, pathList, VERSION } from "@meshwork/node";
+import { Authority, authorityList, bootNode, type MeshNode, VERSION } from "@meshwork/node";
 import { isNodeId, MeshError, toName } from "@meshwork/protocol";
 import type { Link, SupervisorOperations } from "@meshwork/supervisor";
 import { findPortOwner } from "@meshwork/supervisor";
@@ -20,6 +20,7 @@ import { defaultBudgets } from "../process/budgets.js";
 import type { ChaosOperations } from "../process/chaos-processes.js";
 import { DEFAULT_TYPES, parseTypes } from "../process/node-types.js";
 import { processTelemetry } from "../process/telemetry.js";
+import { repairsOf } from "../repairs/console-repairs.js";
 import { printToStderr } from "../terminal/clean-output.js";
 import { defined } from "../terminal/optional.js";
 import { readCommandQuantity, readCommandVariable } from "../terminal/variables.js";
@@ -104,6 +105,7 @@ export class ConsoleService {
         demo: await createDemoSwitch(node, launcher),
       }),
       ...(env.MESH_DATA_DIR !== undefined && synthetic === undefined && { journal: journalOf(env) }),
+      repairs: repairsOf(node),
       authorities: authorityFiles(env.MESH_AUTHORITY),
       ...defined({ synthetic: synthetic?.view, chaos, tests, jaegerUrl }),
       ...(webhook === undefined ? {} : { alertWebhook: { url: webhook } }),
@@ -180,7 +182,7 @@ async function syntheticOf(env: NodeJS.ProcessEnv) {
 
 /** The files with which the console removes nodes. Each is open only while it signs. Public keys in MESH_AUTHORITY cannot sign. */
 function authorityFiles(setting = ""): AuthorityFiles {
-  const paths = pathList(setting).filter((part) => !isNodeId(toName(part)));
+  const paths = authorityList(setting).filter((part) => !isNodeId(toName(part)));
   const byMesh = new Map(paths.map((path) => [Authority.open(path).mesh, path]));
   return {
     meshes: [...byMesh.keys()],

@@ -7,7 +7,7 @@ import { type FromCommand, type FromNode, write } from "./messages.js";
 import type { Conversation } from "./running-nodes.js";
 
 /** The variables that commands read. Others stay here. */
-const VARIABLE = /^MESH_/;
+const VARIABLE = /^(MESH_|TZ$)/;
 
 /** The node has ended before it printed anything. Another one can run the command, if it changes nothing. */
 export class NodeEnded extends MeshError {

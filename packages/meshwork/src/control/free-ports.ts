@@ -4,10 +4,11 @@ import { once } from "node:events";
 import { createServer } from "node:net";
 import { type NodeOptions, readEnvironment } from "@meshwork/node";
 import { MeshError, parseServiceAddress } from "@meshwork/protocol";
+import type { Place } from "../terminal/io.js";
 
 /** Throws MESH_E_PORT_TAKEN if another program has one of them. Whatever else is wrong with an address turns up when it is used. */
-export async function checkPorts(options: NodeOptions): Promise<void> {
-  const env = readEnvironment(process.env);
+export async function checkPorts(options: NodeOptions, variables: Place["env"] = process.env): Promise<void> {
+  const env = readEnvironment(variables);
   const { bind = env.MESH_BIND_ADDR, relay = env.MESH_RELAY_LISTEN } = options;
   const { http = env.MESH_HTTP, mqtt = env.MESH_MQTT } = options;
   for (const address of bind?.split(",") ?? []) await check("udp", address, "--bind (MESH_BIND_ADDR)");

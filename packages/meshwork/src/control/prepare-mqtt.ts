@@ -1,6 +1,7 @@
 /** MQTT for a node that is about to start. Without `mqtt`, none of it is loaded. */
 import { type MeshNode, type NodeOptions, readEnvironment } from "@meshwork/node";
 import { keptTopics } from "@meshwork/node/parts";
+import type { Place } from "../terminal/io.js";
 
 interface PreparedMqtt {
   /** What the node keeps: also the topics for messages, unless the program names them itself. */
@@ -12,10 +13,13 @@ interface PreparedMqtt {
 const MESSAGE_DAYS = 30;
 
 /** Throws MESH_E_BAD_OPTION. */
-export async function prepareMqtt(options: NodeOptions): Promise<PreparedMqtt | undefined> {
+export async function prepareMqtt(
+  options: NodeOptions,
+  variables: Place["env"] = process.env,
+): Promise<PreparedMqtt | undefined> {
   // `startNode` of @meshwork/node says what is wrong with them.
   if (typeof options !== "object" || options === null) return undefined;
-  const env = readEnvironment(process.env);
+  const env = readEnvironment(variables);
   const { mqtt = env.MESH_MQTT, keep = env.MESH_KEEP ?? [] } = options;
   if (mqtt === undefined) return undefined;
   const { mqttSettings, serveMqtt, valueTopicsOf } = await import("@meshwork/mqtt");

@@ -33,6 +33,7 @@ const OF_TOPICS = ["read", "append", "table"];
 /** What a command changes. `mesh cp` and `mesh send` name whom they reach, so any node that knows the receiver will do. */
 function changesOf(command: Command): NodeChoice["changes"] {
   if (command.parent?.name() === "client") return command.name() === "list" ? undefined : "node";
+  if (command.parent?.name() === "sites") return command.name() === "list" ? undefined : "mesh";
   const flags = command.opts<Record<string, unknown>>();
   const changes = CHANGING.includes(command.name()) || CHANGING_FLAGS.some((name) => flags[name] !== undefined);
   return changes ? "mesh" : undefined;

@@ -2,6 +2,7 @@
 import { existsSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";
+import type { ClientOptions } from "@meshwork/clients";
 import {
   type MeshNode,
   type NodeOptions,
@@ -34,41 +35,50 @@ const HERE = import.meta.dirname ?? __dirname;
  *
  * @throws MeshError with a code from docs/errors.md, for example MESH_E_NO_MESH, MESH_E_BAD_SEED, MESH_E_DATA_DIR or MESH_E_BIND.
  */
-export async function startNode(options: NodeOptions = {}): Promise<MeshNode> {
-  const mqtt = await prepareMqtt(options);
+export function startNode(options: NodeOptions = {}): Promise<MeshNode> {
+  return startNodeWith(options, process.env);
+}
+
+/** Like `startNode`, with other variables than those of the process. */
+export async function startNodeWith(options: NodeOptions, env: Io["env"]): Promise<MeshNode> {
+  const mqtt = await prepareMqtt(options, env);
   // A start that fails at a port would leave an identity that nobody uses.
-  const hooks = { onNewIdentity: () => checkPorts(options) };
+  const hooks = { env, onNewIdentity: () => checkPorts(options, env) };
   const node = await startMeshNode(mqtt === undefined ? options : { ...options, keep: mqtt.keep }, hooks);
-  await takeCommands(node, options.control);
-  await servePrograms(node, options);
+  await takeCommands(node, options.control ?? allowsCommands(env));
+  await servePrograms(node, clientOptions(options, env));
   await mqtt?.serve(node);
   return node;
 }
 
-/** Programs beside the node can use it, if the options or variables say so. Otherwise none of that is loaded. */
-async function servePrograms(node: MeshNode, options: NodeOptions): Promise<void> {
-  const env = readEnvironment(process.env);
+/** Returns the settings for programs beside the node. An option wins over its variable. */
+export function clientOptions(options: NodeOptions, variables: Io["env"]): ClientOptions {
+  const env = readEnvironment(variables);
   const { http = env.MESH_HTTP, serve = env.MESH_SERVE } = options;
-  if (http === undefined && serve === undefined) return;
   const { httpHosts = env.MESH_HTTP_HOSTS, httpCertificate = env.MESH_HTTP_CERTIFICATE } = options;
   const { httpKey = env.MESH_HTTP_KEY } = options;
+  return { http, httpHosts, httpCertificate, httpKey, serve };
+}
+
+/** Programs beside the node can use it, if the settings say so. Otherwise none of that is loaded. */
+async function servePrograms(node: MeshNode, options: ClientOptions): Promise<void> {
+  if (options.http === undefined && options.serve === undefined) return;
   try {
     const { serveClients } = await import("@meshwork/clients");
-    await serveClients(node, { http, httpHosts, httpCertificate, httpKey, serve });
+    await serveClients(node, options);
   } catch (error) {
     await node.close("the address for clients cannot be used");
     throw error;
   }
 }
 
+const allowsCommands = (env: Io["env"]): boolean => readSwitch(env.MESH_CONTROL ?? "1") ?? true;
+
 /**
  * Commands of this user can use the node from now on, unless the option or MESH_CONTROL forbids it. A directory that cannot hold a socket is reported,
  * and the node runs without.
  */
-export async function takeCommands(
-  node: MeshNode,
-  isAllowed = readSwitch(process.env.MESH_CONTROL ?? "1") ?? true,
-): Promise<void> {
+export async function takeCommands(node: MeshNode, isAllowed = allowsCommands(process.env)): Promise<void> {
   if (!isAllowed) return;
   try {
     const server = await serveCommands(node, commandsLoader());

@@ -22,6 +22,8 @@ export interface DemoOptions {
   readonly intervalMs?: number;
   /** Takes the files that people send with `mesh cp`. Default: they are refused. */
   readonly inbox?: StreamHandler;
+  /** Further operations, which start and stop with the traffic and take turns of their own. Default: none. */
+  readonly also?: Behaviour | undefined;
 }
 
 export interface Demo {
@@ -41,22 +43,31 @@ export function behave(node: MeshNode, options: DemoOptions = {}): Demo {
   const behaviour = Object.hasOwn(BEHAVIOURS, node.type) ? BEHAVIOURS[node.type] : undefined;
   const { handlers, operations } = behaviour?.(node) ?? { handlers: [], operations: [] };
   const traffic = new Traffic(operations, options.intervalMs ?? TRAFFIC_INTERVAL_MS);
+  const further = new Traffic(options.also?.operations ?? [], options.intervalMs ?? TRAFFIC_INTERVAL_MS);
+  const start = () => {
+    traffic.start();
+    further.start();
+  };
+  const stop = () => {
+    traffic.stop();
+    further.stop();
+  };
   const status = () => ({ body: JSON.stringify({ running: traffic.running }) });
   const common = [
     takeFiles(node, options.inbox),
     node.handle("ping", ({ body }) => ({ body })),
     node.handle("demo.status", status),
     node.handle("demo.start", () => {
-      traffic.start();
+      start();
       return status();
     }),
     node.handle("demo.stop", () => {
-      traffic.stop();
+      stop();
       return status();
     }),
   ];
-  void node.closed.then(() => traffic.stop());
-  if (options.traffic ?? true) traffic.start();
+  void node.closed.then(stop);
+  if (options.traffic ?? true) start();
   return {
     get running() {
       return traffic.running;
@@ -64,11 +75,11 @@ export function behave(node: MeshNode, options: DemoOptions = {}): Demo {
     get counts() {
       return traffic.counts;
     },
-    start: () => traffic.start(),
-    stop: () => traffic.stop(),
+    start,
+    stop,
     remove: () => {
-      traffic.stop();
-      for (const removal of [...handlers, ...common]) removal();
+      stop();
+      for (const removal of [...handlers, ...(options.also?.handlers ?? []), ...common]) removal();
     },
   };
 }

@@ -7,7 +7,7 @@ import { attempt } from "../terminal/optional.js";
 import type { Operation } from "./traffic.js";
 
 export const ORDERS_TOPIC = "orders";
-const ITEMS = ["tea", "coffee", "cake"];
+export const ITEMS = ["tea", "coffee", "cake"];
 
 /** The options of a node that depend on its type. The limit is the smallest possible one, and lasts for a month of demo traffic. */
 export function demoOptions(type: string | undefined): Pick<NodeOptions, "keep"> {

@@ -7,7 +7,7 @@ import { bootNode, type MeshNode } from "@meshwork/node";
 import { connectParent } from "@meshwork/supervisor";
 import { takeCommands } from "../control/start-node.js";
 import { behave } from "../demo/index.js";
-import { demoOptions } from "../demo/orders.js";
+import { launchedOptions, shopOf } from "../demo/shop/index.js";
 import { inbox } from "../inbox/inbox.js";
 import { startLog } from "./log.js";
 import { exitOnNodeFailure, onShutdown, printError } from "./shutdown.js";
@@ -21,12 +21,12 @@ export async function runNode(attach: (node: MeshNode) => Promise<void> = async 
   const parent = connectParent();
   const shutdown = onShutdown(async (reason) => node?.close(reason), parent);
   try {
-    node = await bootNode(demoOptions(process.env.MESH_NODE_TYPE), {
+    node = await bootNode(launchedOptions(process.env), {
       onStep: (name) => parent?.step(`mesh.boot.${name}`),
     });
     void exitOnNodeFailure(node);
     const files = { directory: join(node.dataDir, "inbox"), maxBytes: DEMO_FILE_BYTES, onFile: () => {} };
-    behave(node, { traffic: false, inbox: inbox(node, files) });
+    behave(node, { traffic: false, inbox: inbox(node, files), also: shopOf(node, process.env) });
     await takeCommands(node);
     await attach(node);
     if (shutdown.requested) await node.close("stopped while booting");

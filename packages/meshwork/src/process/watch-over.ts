@@ -6,9 +6,9 @@ import { serveHealth } from "./health-server.js";
 import { serviceManager } from "./service-manager.js";
 
 /** Call this before the node boots, so that probes get an answer meanwhile. */
-export async function watchOver(io: Io, healthAddress: string | undefined) {
+export async function watchOver(io: Io) {
   const readiness = new Readiness();
-  const address = healthAddress ?? readCommandVariable(io.env, "MESH_HEALTH");
+  const address = readCommandVariable(io.env, "MESH_HEALTH");
   if (address !== undefined) await serveHealth(address, readiness.obstacle);
   const systemd = serviceManager(io.env, (text) => io.err(`warning: ${text}\n`));
   return {

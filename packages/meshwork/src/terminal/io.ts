@@ -8,6 +8,7 @@ import { isFile, stopSignals } from "@meshwork/telemetry/process";
 import { cleanIo } from "./clean-output.js";
 import { asksForJson, EXIT, printFailure } from "./failure.js";
 import { partsOf } from "./input-parts.js";
+import { attempt } from "./optional.js";
 
 /** Where a command runs. */
 export interface Place {
@@ -37,7 +38,7 @@ export interface Io extends Place {
   readonly interactive: boolean;
   /** Width of the terminal; undefined if standard output is not a terminal. */
   readonly columns: number | undefined;
-  /** Whether standard output is a file. */
+  /** Whether standard output is a file or systemd's journal. */
   readonly goesToFile?: boolean;
   readonly colour: boolean;
   /** Asks a yes/no question. Undefined if nobody can answer, because standard input or standard error is not a terminal. */
@@ -93,7 +94,7 @@ export function processIo(args: readonly string[] = []): Io {
     cwd: process.cwd(),
     interactive: process.stderr.isTTY === true,
     columns: process.stdout.isTTY ? process.stdout.columns : undefined,
-    goesToFile: isFile(1),
+    goesToFile: isFile(1) || isJournal(1),
     colour: wantsColour(process.env, process.stdout.isTTY === true),
     // `process.stdin` would make standard input non-blocking, so that a later synchronous read fails while nothing has arrived.
     ...(isatty(0) && isatty(2) ? { confirm } : {}),
@@ -104,6 +105,12 @@ export function processIo(args: readonly string[] = []): Io {
     },
   };
   return io;
+}
+
+/** systemd names the journal's stream in a variable, which processes with another output inherit too. */
+function isJournal(fd: number): boolean {
+  const stream = attempt(() => fstatSync(fd));
+  return stream !== undefined && process.env.JOURNAL_STREAM === `${stream.dev}:${stream.ino}`;
 }
 
 /** Asks a yes/no question on the terminal. Ctrl+C, Ctrl+D and any answer but yes mean no. */

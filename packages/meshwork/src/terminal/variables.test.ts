@@ -13,7 +13,7 @@ const sources = readdirSync(root, { recursive: true, encoding: "utf8" })
 test("every MESH_ variable that is read is in a table, and every one in the table is read", () => {
   const reads = sources.flatMap((text) => [
     ...text.matchAll(/env\.(MESH_[A-Z_]+)/g),
-    ...text.matchAll(/readCommand(?:Variable|Quantity)\([^,]+,\s*"(MESH_[A-Z_]+)"/g),
+    ...text.matchAll(/(?:readCommand(?:Variable|Quantity)|commandSwitch)\([^,]+,\s*"(MESH_[A-Z_]+)"/g),
   ]);
   const read = new Set(reads.map(([, name]) => name as string));
   expect([...read].filter((name) => !(name in NODE_VARIABLES) && !(name in COMMAND_VARIABLES))).toEqual([]);

@@ -86,6 +86,23 @@ export const COMMAND_VARIABLES = {
     default: "of `mesh up --types`",
     text: "Types and proportions of synthetic members.",
   },
+  MESH_CONFIG: { unit: "path or off", default: "./mesh.env", text: "Sets `mesh node --config`." },
+  MESH_REQUIRE_PASS: {
+    unit: "0 or 1",
+    default: "0",
+    text: "With 1, `mesh node` starts only if its data directory has a pass, or if it has a ticket. `mesh init` sets it.",
+  },
+  MESH_TICKET_FILE: { unit: "path,…", default: "none", text: "Sets `mesh node --ticket-file`." },
+  MESH_BACKBONE_FILE: { unit: "path", default: "none", text: "Sets `mesh node --backbone-file`." },
+  MESH_INBOX: { unit: "path", default: "none", text: "Sets `mesh node --inbox`." },
+  MESH_INBOX_LIMIT: { unit: "bytes", default: "that of the flag", text: "Sets `mesh node --inbox-limit`." },
+  MESH_DEMO: { unit: "0 or 1", default: "1", text: "0 sets `mesh node --no-demo`." },
+  MESH_DEMO_SHOP: {
+    unit: "0 or 1",
+    default: "0",
+    text: "`mesh up` sets 1 for the nodes that run the demo's table, group and devices.",
+  },
+  MESH_TRAFFIC: { unit: "0 or 1", default: "0", text: "1 sets `mesh node --traffic`." },
   MESH_HEALTH: {
     unit: "ip:port",
     default: "none",

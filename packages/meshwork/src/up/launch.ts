@@ -117,6 +117,8 @@ function supervise(
   const consoleHost = stand?.consoleHost();
   const bind = consoleHost === undefined ? options.bind : "0.0.0.0:0";
   const { port } = new URL(intake.url);
+  // A failed job would disturb a chaos run, and a hub without passwords would let any local program write to the mesh.
+  const hasShop = options.traffic && !options.chaos && !options.closed && !options.readOnly;
   return new Supervisor({
     nodeEntry: programPath(bundleUrl, options.chaos ? "chaos-node" : "node-process"),
     watchdogEntry: programPath(bundleUrl, "watchdog-process"),
@@ -125,7 +127,7 @@ function supervise(
     maxNodes: options.maxNodes,
     intake: consoleHost === undefined ? intake : { ...intake, url: `http://${consoleHost.address}:${port}` },
     telemetry,
-    env,
+    env: { ...env, MESH_DEMO_SHOP: hasShop ? "1" : undefined },
     log: (line) => reporter.log(line),
     // Events of a closed mesh stay there, and an open one would not accept its passes.
     directoryName: ({ mesh, type }) => `${mesh}.${type}${options.closed ? ".closed" : ""}`,

@@ -24,6 +24,8 @@ export interface AdmissionParts {
   /** How others can reach this node. */
   readonly seeds: () => readonly Seed[];
   readonly broadcast: (mesh: Swarm, document: Uint8Array) => void;
+  /** Tells the roster that this issuer has admitted a member to its own mesh. */
+  readonly onAdmitted: (site: { id: string; type: string; label: string | undefined }) => void;
   /** Tells the membership that members may have to go. */
   readonly onCharter: (mesh: Swarm) => void;
 }

@@ -97,7 +97,7 @@ function evenIfFull(adopt: () => void): void {
  * A ticket stays in the settings of a service. From the second start on, the node has its pass. Another ticket replaces the pass, which may
  * be void because its issuer was removed.
  */
-function isRedeemed({ grant }: Ticket, known: StoredMesh | undefined): boolean {
+export function isRedeemed({ grant }: Ticket, known: StoredMesh | undefined): boolean {
   if (known?.pass === undefined) return false;
   if (grant.kind === "invitation") return known.invitation === hashOfSecret(grant.secret);
   return Buffer.from(grant.pass).equals(known.pass);

@@ -8,7 +8,7 @@ import { createHash, randomBytes } from "node:crypto";
 import { chownSync, existsSync, readdirSync, rmSync, statSync } from "node:fs";
 import { join } from "node:path";
 import { makeDirectory } from "@meshwork/log";
-import { MeshError, type PassRole, TICKET_SECRET_BYTES } from "@meshwork/protocol";
+import { isSiteLabel, MeshError, type PassRole, SITE_LABEL_RULE, TICKET_SECRET_BYTES } from "@meshwork/protocol";
 import { readPrivateJson } from "../identity/private-json.js";
 import { giveTo, writePrivateFile } from "../identity/write-private-file.js";
 
@@ -17,6 +17,8 @@ export interface InvitationTerms {
   readonly role: PassRole;
   /** The only type that it admits. Undefined: any. */
   readonly type?: string | undefined;
+  /** The label of the site that uses it. */
+  readonly label?: string | undefined;
   /** How many nodes may use it. */
   readonly uses: number;
   /** Unix time in ms, by the issuer's clock. */
@@ -34,6 +36,7 @@ export const MAX_USES = 10_000;
 
 /** Returns the secret for the ticket. It is not stored. Throws MESH_E_OVERLOADED if too many invitations are open. */
 export function createInvitation(dataDir: string, terms: InvitationTerms, nowMs: number): Uint8Array {
+  checkLabel(terms);
   const directory = join(dataDir, DIRECTORY);
   makeDirectory(directory, 0o700);
   const owner = statSync(dataDir);
@@ -46,6 +49,13 @@ export function createInvitation(dataDir: string, terms: InvitationTerms, nowMs:
   writePrivateFile(path, { version: 1, ...terms, usedBy: [] });
   giveTo(owner, (uid, gid) => chownSync(path, uid, gid));
   return Uint8Array.from(secret);
+}
+
+function checkLabel({ label, uses, role }: InvitationTerms): void {
+  if (label === undefined) return;
+  if (typeof label !== "string" || !isSiteLabel(label)) throw new MeshError("MESH_E_BAD_OPTION", SITE_LABEL_RULE);
+  if (uses > 1) throw new MeshError("MESH_E_BAD_OPTION", "a label names one site, so its ticket can have only one use");
+  if (role === "observer") throw new MeshError("MESH_E_BAD_OPTION", "an observer is not a site, so it has no label");
 }
 
 /** The whole answer to an invented ticket. It is the same whatever the ticket says, so nobody can find out a node's mesh by trying names. */
@@ -140,10 +150,10 @@ export function hashOfSecret(secret: Uint8Array): string {
 }
 
 function readInvitation(json: Record<string, unknown>): Invitation {
-  const { mesh, role, type, uses, expiresAtMs, usedBy } = json as Record<string, unknown> & Invitation;
+  const { mesh, role, type, label, uses, expiresAtMs, usedBy } = json as Record<string, unknown> & Invitation;
   if (typeof mesh !== "string" || !Number.isFinite(uses) || !Number.isFinite(expiresAtMs) || !Array.isArray(usedBy))
     throw new Error("it is not an invitation");
-  return { mesh, role: role === "observer" ? "observer" : "member", type, uses, expiresAtMs, usedBy };
+  return { mesh, role: role === "observer" ? "observer" : "member", type, label, uses, expiresAtMs, usedBy };
 }
 
 function describeAge(ms: number): string {

@@ -90,6 +90,8 @@ export class MeshAdmissions implements Gatekeeper {
   /** A page of revocations can be that of a linked mesh whose link has ended. */
   #restore(mesh: string, document: Uint8Array): void {
     if (this.offerRules(mesh, document) === "applied" || isRevocationPage(document) || !this.of(mesh)) return;
+    // A node with the authority's file gets the rules twice: from that file, and from its data directory.
+    if (this.of(mesh)?.rules !== undefined) return;
     const why = `rules.json is damaged, so this node enforces no rules of ${mesh} until it meets a member that has them`;
     warn(new MeshError("MESH_E_DATA_DIR", why));
   }

@@ -32,10 +32,16 @@ export function redeemServer(parts: AdmissionParts, seedsOf: (mesh: string) => r
   };
 }
 
+/** Commands that join with a ticket for a moment have this type. They are not sites. */
+const OPERATOR_TYPE = "operator";
+
+/** The answer to a revoked node. `mesh init` recognises it by these words. */
+export const REMOVED_NODE = "the authority removed this node; start with a new identity";
+
 const refusal = (why: string) => encodeRedeemAnswer({ kind: "refused", why });
 
 function answer(
-  { name: issuerName, admissions, identity, options }: AdmissionParts,
+  { name: issuerName, admissions, identity, options, onAdmitted }: AdmissionParts,
   seedsOf: (mesh: string) => readonly string[],
   id: string,
   { mesh, type, secret }: RedeemRequest,
@@ -47,14 +53,13 @@ function answer(
   const charter = admission?.charter;
   if (admission === undefined || charter === undefined || !admissions.canIssue(mesh))
     return { kind: "refused", why: `${issuerName} may not invite nodes to ${mesh}` };
-  if (admission.isRevoked(id))
-    return { kind: "refused", why: "the authority removed this node; start with a new identity" };
+  if (admission.isRevoked(id)) return { kind: "refused", why: REMOVED_NODE };
   const name = nodeName(mesh, type, id);
   const used = useInvitation(dataDir, secret, { id, mesh, type, name }, Date.now(), (user) =>
     admission.isRevoked(user),
   );
   if (!used.ok) return { kind: "refused", why: used.why };
-  const { role, type: onlyType } = used.invitation;
+  const { role, type: onlyType, label } = used.invitation;
   const isInvited = used.invitation.mesh === mesh && !admission.isRevoked(id);
   invariant(isInvited, "a node gets a pass for another mesh, or after its removal");
   const [issuer, root] = [identity.id, charter.root].map((key) => key.slice(0, KEY_PREFIX_DIGITS)) as [string, string];
@@ -67,6 +72,7 @@ function answer(
     issuedAtS: Math.floor(Date.now() / 1_000),
   };
   log("info", issuerName, () => `${name} was admitted`);
+  if (role === "member" && mesh === options.mesh && type !== OPERATOR_TYPE) onAdmitted({ id, type, label });
   return {
     kind: "admitted",
     pass: signPass(pass, { mesh, id }, (message) => identity.sign(message)).bytes,

@@ -6,12 +6,15 @@ import type { Duplex } from "node:stream";
 import type {
   AppendAllOptions,
   AppendOptions,
+  Completeness,
+  CompleteOptions,
   Content,
   DerivedTopic,
   DeriveFunction,
   DeriveOptions,
   GroupWork,
   ReadTopicOptions,
+  Sites,
   TableOptions,
   TopicEvents,
   TopicTable,
@@ -222,6 +225,13 @@ export interface MeshNode {
    * crash, as long as a keeper that has it can be reached. If the function throws, it gets the same event again. Resolves when a keeper has said how far the new topic is.
    */
   derive<T = unknown>(options: DeriveOptions<T>, result: DeriveFunction<T>): Promise<DerivedTopic>;
+  /** The lasting list of the mesh's sites, with their labels and last contacts. See docs/how-to/sites.md. */
+  readonly sites: Sites;
+  /**
+   * Waits until each writer of a topic has delivered all events that it has appended up to the time `until`. It waits
+   * for as long as a writer is off, unless the signal aborts. See docs/how-to/sites.md.
+   */
+  complete(topic: string, options: CompleteOptions): Promise<Completeness>;
   /**
    * Takes part in a group, which hands each event of a topic to one of its programs. Events of a key come in order. Resolves when the group has taken this program
    * in, or after five seconds if no keeper answers. It then goes on by itself.
@@ -333,6 +343,8 @@ export interface InviteOptions {
   readonly forMs?: number;
   /** The ticket is for members of other meshes, which only observe this one and call its nodes. Default false. */
   readonly observer?: boolean;
+  /** The label under which `mesh sites` lists the node, such as "Berlin, till 2". Only for a ticket with one use. */
+  readonly label?: string;
 }
 
 /** A member in another node's directory. Ages are measured by that node's clock, at the moment of its reply. */

@@ -2,7 +2,7 @@
  * `@meshwork/node/known-variables`: reports `MESH_*` variables that nothing reads, because a misspelt one would otherwise be ignored in silence.
  * It loads no other part of the node, so that the `mesh` command can use it.
  */
-import { warnOfUnknown } from "../values/unknown-names.js";
+import { nearestName, warnOfUnknown } from "../values/unknown-names.js";
 import { inheritedVariables } from "./option-table.js";
 import { type Environment, NODE_VARIABLES } from "./variables.js";
 
@@ -13,9 +13,14 @@ const OTHER_VARIABLES = `
   MESH_CONSOLE_URL MESH_CONSOLE_TOKEN MESH_CONSOLE_READ_TOKEN MESH_CONSOLE_TELEMETRY_TOKEN MESH_CONSOLE_PORT MESH_CONSOLE_READ_ONLY MESH_CONSOLE_CHAOS MESH_CONSOLE_HOST
   MESH_CONSOLE_REMOTE_NAMES MESH_CONSOLE_MAX_RATE MESH_CONSOLE_KEEP MESH_CONSOLE_JOURNAL_BYTES MESH_JAEGER_URL MESH_ALERT_WEBHOOK
   MESH_SYNTHETIC_NODES MESH_SYNTHETIC_TYPES MESH_DEBUG MESH_HEALTH MESH_LOG_LEVEL MESH_LOG_FORMAT MESH_QUICK_MESSAGES
+  MESH_CONFIG MESH_REQUIRE_PASS MESH_TICKET_FILE MESH_BACKBONE_FILE MESH_INBOX MESH_INBOX_LIMIT MESH_DEMO MESH_DEMO_SHOP MESH_TRAFFIC
   MESH_TEST_FULL MESH_TEST_CLUSTER MESH_VITEST_RESULTS MESH_CHROMIUM MESH_IROH_BINDING MESH_INTEROP_BIN MESH_INTEROP_RUST_LOG MESH_JAEGER MESH_OTELCOL MESH_PROMTOOL
 `;
-const VARIABLES = [...Object.keys(NODE_VARIABLES), ...OTHER_VARIABLES.trim().split(/\s+/)];
+/** All variables that a part of this project reads. */
+export const VARIABLES: readonly string[] = [...Object.keys(NODE_VARIABLES), ...OTHER_VARIABLES.trim().split(/\s+/)];
+
+/** Returns the variable that a misspelt name probably means. Undefined if none is similar. */
+export const nearestVariable = (name: string): string | undefined => nearestName(name, VARIABLES);
 
 const LINK_NAME = /_SERVICE_(HOST|PORT)|_PORT_\d+_(TCP|UDP|SCTP)/;
 const LINK_VALUE = /^(tcp|udp|sctp):\/\//;

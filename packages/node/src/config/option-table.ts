@@ -133,7 +133,7 @@ export const OPTIONS = {
     variable: "MESH_AUTHORITY",
     unit: "path or public key,…",
     default: "none",
-    text: "The authority that the node follows. With its file, the node admits itself and can invite others.",
+    text: "The authority that the node follows. With its file, the node admits itself and can invite others. With `off`, `mesh node` does not use `./<mesh>.authority`.",
     about:
       "The authority that the node follows: its public key (64 hex digits) or its file. With the file, the node admits itself and can invite others. Default MESH_AUTHORITY.",
   },
@@ -441,6 +441,11 @@ export const DRAIN_MS = OPTIONS.drainMs.default;
 
 /** Variables without an option of their own. */
 export const OTHER_VARIABLES = {
+  MESH_LABEL: {
+    unit: "text",
+    default: "none",
+    text: "What people call the node, such as `Berlin, till 2`, in at most 64 bytes. It becomes the tag `label`.",
+  },
   MESH_TELEMETRY_URL: {
     unit: "URL",
     default: "none",

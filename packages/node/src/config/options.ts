@@ -10,6 +10,7 @@ import {
   isNodeType,
   isTagKey,
   isTagValue,
+  LABEL_LIMITS,
   listItems,
   MeshError,
   parseHostAddress,
@@ -21,7 +22,7 @@ import { publicUrl, type TelemetrySink } from "@meshwork/telemetry";
 import { MAX_ADDRESSES } from "../addresses/advertised-addresses.js";
 import { BOUND } from "../addresses/own-addresses.js";
 import type { Logger, NodeOptions } from "../api/types.js";
-import { pathList } from "../values/user-paths.js";
+import { authorityList } from "../values/user-paths.js";
 import { contactsOf } from "./contacts.js";
 import { keeperTypes, keptTopics } from "./kept-topics.js";
 import { checkedOptions, numberOptions } from "./known-options.js";
@@ -87,7 +88,7 @@ export function resolveOptions(given: NodeOptions, env: Environment) {
     backbone: checkedBackbone(options.backbone ?? readVariable(env, "MESH_BACKBONE"), mesh),
     tickets,
     /** Public keys of 64 hex digits, and paths of authority files. */
-    authorities: authorities([...(options.authority ?? pathList(readVariable(env, "MESH_AUTHORITY") ?? ""))]),
+    authorities: authorities([...(options.authority ?? authorityList(readVariable(env, "MESH_AUTHORITY")))]),
     onRefused: checkedOnRefused(options),
     network: networkOptions(options, env),
     ...numbers,
@@ -96,7 +97,7 @@ export function resolveOptions(given: NodeOptions, env: Environment) {
     ramBudgetBytes: numbers.ramBudgetBytes ?? available.memoryBytes,
     /** The system ends the process above this size. */
     memoryLimitBytes: available.memoryBytes,
-    tags: checkedTags(options.tags ?? pairs(readVariable(env, "MESH_TAGS"))),
+    tags: tagsOf(options, env),
     /** Topics whose events this node keeps. */
     keep: keptTopics(options.keep ?? listItems(readVariable(env, "MESH_KEEP"))),
     // The hub itself says what is wrong with the name.
@@ -138,6 +139,20 @@ function checkedBackbone(text: string | undefined, ownMesh: string): string | un
 /** A key may be written in upper case. Nothing else can be checked before the files are opened. */
 function authorities(given: readonly string[]): readonly string[] {
   return given.map((text) => (/^[0-9a-f]{64}$/i.test(text) ? text.toLowerCase() : text));
+}
+
+/** The label has a variable of its own, because a comma in MESH_TAGS begins the next tag. */
+function tagsOf(options: NodeOptions, env: Environment): Readonly<Record<string, string>> {
+  const tags = checkedTags(options.tags ?? pairs(readVariable(env, "MESH_TAGS")));
+  const label = readVariable(env, "MESH_LABEL");
+  if (label === undefined || options.tags?.label !== undefined) return tags;
+  if (isTagValue(label)) return { ...tags, label };
+  const bytes = Buffer.byteLength(label);
+  const why =
+    bytes > LABEL_LIMITS.valueBytes
+      ? `has ${bytes} bytes in UTF-8; shorten it to at most ${LABEL_LIMITS.valueBytes}`
+      : "contains a control character, such as a tab or a line break; remove it";
+  throw new MeshError("MESH_E_BAD_OPTION", `the label (--label or MESH_LABEL) ${why}`);
 }
 
 /** `key=value,…` */

@@ -52,6 +52,26 @@ test("a read ends at once if its stream has already ended", async () => {
   await channelOf(stream).read(() => undefined);
 });
 
+test("finishing a stream that has failed does not reject", async () => {
+  await expect(channelOf(new PassThrough().destroy()).finish!()).resolves.toBeUndefined();
+});
+
+test("a writer has its confirmation when its keeper has closed", async () => {
+  const shop = new MemoryNodes();
+  try {
+    const [office, till] = [await shop.start("office", { keep: ["sales"] }), await shop.start("till")];
+    await till.joined({ type: "office" });
+    await till.append("sales", "tea", { copies: 1 });
+    await till.append("sales", "cake");
+    await expect.poll(() => textsOf(office, "sales"), { timeout: 10_000 }).toEqual(["tea", "cake"]);
+    await office.close();
+    const figures = (await till.request(till.id, TOPIC_OPERATIONS.figures)).json();
+    expect(figures).toMatchObject([{ topic: "sales", waiting: 0 }]);
+  } finally {
+    await shop.close();
+  }
+});
+
 // The following tests limit what a keeper holds in memory for peers that finish no event and read nothing.
 
 const MIB = 2 ** 20;

@@ -1,5 +1,6 @@
 /** Wraps the streams between nodes as the channels that events use. */
 import type { Duplex } from "node:stream";
+import { finished } from "node:stream/promises";
 import { MeshError } from "@meshwork/protocol";
 import type { Channel } from "@meshwork/replicator";
 import { ByteStream } from "../streams/byte-stream.js";
@@ -8,6 +9,7 @@ export function channelOf(stream: Duplex): Channel {
   return {
     write: (bytes) => write(stream, bytes),
     end: () => void stream.end(),
+    finish: () => finished(stream.end(), { readable: false }).catch(() => {}),
     destroy: () => void stream.destroy(),
     reset: (error) => void stream.destroy(error),
     read: (take) => read(stream, take),

@@ -39,6 +39,8 @@ export function showNotice(node: Reporter, notice: Notice): void {
       const error = new MeshError("MESH_E_NO_CANDIDATE", whyNoKeeper(node, notice.topic, notice.isRemote));
       return void warnOnce(`keeper ${name} ${notice.topic}`, error);
     }
+    case "cannot-tell-complete":
+      return void warnOnce(`complete ${name} ${notice.topic}`, notice.error);
     case "replication-failed": {
       const { topic, keeper, error } = notice;
       const refusal = refusalIn(error);

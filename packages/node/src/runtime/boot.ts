@@ -18,7 +18,6 @@ import {
   systemClock,
   Transport,
 } from "@meshwork/transport";
-import { context, ROOT_CONTEXT } from "@opentelemetry/api";
 import { followAuthorities } from "../admission/follow-authorities.js";
 import { MeshAdmissions } from "../admission/mesh-admissions.js";
 import type { AskIssuer } from "../admission/redeem-client.js";
@@ -42,6 +41,7 @@ import { PeerLiveness } from "../mesh/peer-liveness.js";
 import { mayStrangerCall } from "../network/opened-port.js";
 import { checkClosed } from "../network/own-relay.js";
 import { reportCollector } from "../telemetry/collector-reports.js";
+import { outsideTraces } from "../telemetry/outside-traces.js";
 import { sinksOverMesh, TelemetrySpool } from "../telemetry/telemetry-spool.js";
 import { NodeRuntime } from "./node-runtime.js";
 import { enterWorkerThread, warnInWorkerThread } from "./worker-thread.js";
@@ -67,9 +67,6 @@ export interface BootHooks {
   /** The authorities of the node's meshes and its passes, by mesh. Replaces tickets and stored files, for commands that join for a moment. */
   readonly follow?: (id: string) => ReadonlyMap<string, StoredMesh>;
 }
-
-/** What outlives the boot belongs neither to its trace nor to one of the program that starts the node. */
-const outsideTraces = <T>(work: () => T): T => context.with(ROOT_CONTEXT, work);
 
 export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Promise<MeshNode> {
   const calledAtMs = performance.now();

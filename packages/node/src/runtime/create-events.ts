@@ -2,8 +2,9 @@
 
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
-import { Events, type EventsHost } from "@meshwork/events";
+import { Events, type EventsHost, type EventsOptions } from "@meshwork/events";
 import { NodeFolder } from "@meshwork/log";
+import { excessOf, keepsTopic, rightsRuleFor, SITES_TOPIC } from "@meshwork/protocol";
 import { ATTR, SPAN } from "@meshwork/telemetry";
 import { SpanKind } from "@opentelemetry/api";
 import type { Handler } from "../api/types.js";
@@ -18,6 +19,7 @@ import type { Handlers } from "../messages/handlers.js";
 import type { ByteStreams } from "../streams/byte-streams.js";
 import type { RemoteMeshes } from "../targets/remote-meshes.js";
 import type { Finder, Requests } from "../targets/requests.js";
+import { outsideTraces } from "../telemetry/outside-traces.js";
 import { observeTopics } from "../telemetry/topic-metrics.js";
 import type { MeshMember } from "./mesh-member.js";
 import type { NodeParts } from "./node-parts.js";
@@ -36,7 +38,8 @@ export interface EventsLinks {
 }
 
 export function createEvents(parts: NodeParts, links: EventsLinks): Events {
-  const { keep, keeperTypes, mqttTopic } = parts.options;
+  const { keeperTypes, mqttTopic } = parts.options;
+  const keep = withRoster(parts, links.labels);
   watchHttpRequests();
   const events = new Events(hostOf(parts, links), { keep, keeperTypes, mqttTopic });
   const { requests, streams } = events.peerHandlers;
@@ -45,8 +48,20 @@ export function createEvents(parts: NodeParts, links: EventsLinks): Events {
     links.streams.handlers.register(operation, (stream, call) => serve(channelOf(stream), call));
   observeTopics(parts.telemetry, () => events.figures());
   links.remote.onReachable = (mesh) => events.linkedMeshReached(mesh);
+  links.member.onAdmitted = (site) => void events.admitted(site);
   if (keep.size > 0) links.labels.set({ keeps: [...keep.keys()], servesGroups: true });
   return events;
+}
+
+/** An issuer keeps the roster without being told to, unless a rule forbids it or its record has no room for the name. */
+function withRoster({ options, admissions }: NodeParts, labels: OwnLabels): EventsOptions["keep"] {
+  const { keep, mesh, type } = options;
+  const keeps = [...keep.keys()];
+  if (!admissions.canIssue(mesh) || keepsTopic(keeps, SITES_TOPIC)) return keep;
+  const rule = rightsRuleFor(admissions.of(mesh)?.rules?.rules ?? [], SITES_TOPIC);
+  const isAllowed = !rule?.isDeleted && ((rule?.keepers ?? rule?.writers)?.includes(type) ?? true);
+  const fits = excessOf({ ...labels.current, keeps: [...keeps, SITES_TOPIC] }) === undefined;
+  return isAllowed && fits ? new Map([...keep, [SITES_TOPIC, {}]]) : keep;
 }
 
 function hostOf(parts: NodeParts, links: EventsLinks): EventsHost {
@@ -69,16 +84,24 @@ function hostOf(parts: NodeParts, links: EventsLinks): EventsHost {
   };
 }
 
+/**
+ * Each stream and request begins a trace of its own. Topics, tables and groups go on calling other nodes for as long as
+ * the node runs, and each call can cause the next one. All these calls would otherwise join the trace of the first.
+ */
 function networkOf({ finder, streams, requests }: EventsLinks): EventsHost["network"] {
+  const open: EventsHost["network"]["open"] = async (id, operation, body) => {
+    const limits = { signal: undefined, timeoutMs: OPENING_MS };
+    const entry = await finder.find(id, { operation, ...limits });
+    const stream = await streams.open(entry, operation, { body, isEndless: true, ...limits });
+    // The user of the channel gets the stream's error. Without a listener, that error would also end the process.
+    return channelOf(stream.on("error", () => {}));
+  };
   return {
-    open: async (id, operation, body) => {
-      const limits = { signal: undefined, timeoutMs: OPENING_MS };
-      const entry = await finder.find(id, { operation, ...limits });
-      const stream = await streams.open(entry, operation, { body, isEndless: true, ...limits });
-      // The user of the channel gets the stream's error. Without a listener, that error would also end the process.
-      return channelOf(stream.on("error", () => {}));
+    open: (id, operation, body) => outsideTraces(() => open(id, operation, body)),
+    request: async (id, operation, body, timeoutMs) => {
+      const limits = timeoutMs === undefined ? undefined : { timeoutMs };
+      return (await outsideTraces(() => requests.request(id, operation, body, limits))).body;
     },
-    request: async (id, operation, body) => (await requests.request(id, operation, body)).body,
   };
 }
 

@@ -6,6 +6,7 @@
  */
 import { CALLER_LEAD, type DirectoryChange, parseSeedList, type Seed } from "@meshwork/protocol";
 import type { TransportEvent } from "@meshwork/transport";
+import type { AdmissionParts } from "../admission/admission-parts.js";
 import { NodeAdmission } from "../admission/node-admission.js";
 import type { Handler } from "../api/types.js";
 import type { Swarm } from "../config/meshes.js";
@@ -50,6 +51,7 @@ export class MeshMember {
   load: ProcessLoad | undefined;
   /** Another member tells of a node of a linked mesh (`Greetings`). */
   onCaller: (content: Uint8Array) => void = () => {};
+  onAdmitted: AdmissionParts["onAdmitted"] = () => {};
   readonly #parts: NodeParts;
   readonly #gossip: GossipDriver;
   readonly #membership: MembershipDriver;
@@ -105,6 +107,7 @@ export class MeshMember {
       directories: this.directories,
       calls,
       broadcast: (topic, content) => this.#gossip.broadcast(topic, content),
+      onAdmitted: (site) => this.onAdmitted(site),
       onCharter: ({ mesh }) => this.#membership.tell(mesh, { kind: "charter" }),
       seeds: () => this.network.seeds(),
     });

@@ -17,6 +17,8 @@ import type {
   AppendOptions,
   CallableMesh,
   CloseOptions,
+  Completeness,
+  CompleteOptions,
   DerivedTopic,
   DeriveFunction,
   DeriveOptions,
@@ -34,6 +36,7 @@ import type {
   Reply,
   RequestOptions,
   SendOptions,
+  Sites,
   StreamHandler,
   Subscription,
   TableOptions,
@@ -358,6 +361,15 @@ export class NodeRuntime implements MeshNode {
   async derive<T>(options: DeriveOptions<T>, result: DeriveFunction<T>): Promise<DerivedTopic> {
     this.#guardOpen();
     return this.events.derive(options, result);
+  }
+
+  get sites(): Sites {
+    return this.events.sites;
+  }
+
+  async complete(topic: string, options: CompleteOptions): Promise<Completeness> {
+    this.#guardOpen();
+    return this.events.complete(topic, options);
   }
 
   handleStream(operation: string, handler: StreamHandler): () => void {

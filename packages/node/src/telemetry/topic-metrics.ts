@@ -1,5 +1,5 @@
 /** OpenTelemetry metrics of the kept topics on a node's disk. Nodes without any send none. */
-import { readerName, standstillMs, type TopicFigures } from "@meshwork/protocol";
+import { reportOfFigures, type TopicFigures } from "@meshwork/protocol";
 import { ATTR, METRIC, type Telemetry } from "@meshwork/telemetry";
 
 /** Names of topics come from programs, so the number of different labels is limited. The largest ones come first. */
@@ -27,50 +27,33 @@ export function observeTopics({ meter }: Telemetry, read: () => Promise<readonly
     groupStandstill: gauge(METRIC.groupStandstill),
   };
   meter.addBatchObservableCallback(async (observer) => {
+    const observerOf = (attributes: Record<string, string>) => (name: keyof typeof instruments, value?: number) => {
+      if (value !== undefined) observer.observe(instruments[name], value, attributes);
+    };
     for (const figures of (await read()).slice(0, MAX_TOPICS)) {
-      const {
-        topic,
-        keeps,
-        events,
-        bytes,
-        maxBytes,
-        waiting,
-        waitingMs = 0,
-        readers,
-        groups = [],
-        damagedFiles,
-      } = figures;
-      const attributes = { [ATTR.topic]: topic };
-      observer.observe(instruments.bytes, bytes, attributes);
-      observer.observe(instruments.damagedFiles, damagedFiles, attributes);
-      if (keeps) {
-        observer.observe(instruments.events, events, attributes);
-        observer.observe(
-          instruments.lateReaders,
-          [...readers, ...groups].filter(({ isLate }) => isLate).length,
-          attributes,
-        );
-        for (const reader of readers) {
-          const { behind, behindMs = 0, isConstant } = reader;
-          if (!isConstant) continue;
-          const ofReader = { ...attributes, [ATTR.reader]: readerName(reader) };
-          observer.observe(instruments.readerBehind, behind, ofReader);
-          observer.observe(instruments.readerDelay, behindMs / 1_000, ofReader);
-        }
-        for (const group of groups.filter(({ kind }) => kind === "group").slice(0, MAX_GROUPS)) {
-          const ofGroup = { ...attributes, [ATTR.group]: group.name };
-          observer.observe(instruments.groupDone, group.done, ofGroup);
-          observer.observe(instruments.groupRunning, group.running, ofGroup);
-          observer.observe(instruments.groupWaiting, group.waiting, ofGroup);
-          observer.observe(instruments.groupFailed, group.failed, ofGroup);
-          observer.observe(instruments.groupPrograms, group.members, ofGroup);
-          observer.observe(instruments.groupStandstill, standstillMs(group) / 1_000, ofGroup);
-        }
-      } else {
-        observer.observe(instruments.waiting, waiting, attributes);
-        observer.observe(instruments.waitingAge, waitingMs / 1_000, attributes);
-        // What a keeper has can be deleted at any time.
-        observer.observe(instruments.ownShare, waiting === 0 ? 0 : bytes / (maxBytes ?? bytes), attributes);
+      const report = reportOfFigures(figures);
+      const attributes = { [ATTR.topic]: figures.topic };
+      const ofTopic = observerOf(attributes);
+      ofTopic("bytes", report.bytes);
+      ofTopic("damagedFiles", report.damagedFiles);
+      ofTopic("events", report.events);
+      ofTopic("lateReaders", report.lateReaders);
+      ofTopic("waiting", report.waiting);
+      ofTopic("waitingAge", report.waitingSeconds);
+      ofTopic("ownShare", report.ownShare);
+      for (const [name, reader] of report.readers ?? []) {
+        const ofReader = observerOf({ ...attributes, [ATTR.reader]: name });
+        ofReader("readerBehind", reader.behind);
+        ofReader("readerDelay", reader.delaySeconds);
+      }
+      for (const [name, group] of [...(report.groups ?? [])].slice(0, MAX_GROUPS)) {
+        const ofGroup = observerOf({ ...attributes, [ATTR.group]: name });
+        ofGroup("groupDone", group.done);
+        ofGroup("groupRunning", group.running);
+        ofGroup("groupWaiting", group.waiting);
+        ofGroup("groupFailed", group.failed);
+        ofGroup("groupPrograms", group.programs);
+        ofGroup("groupStandstill", group.standstillSeconds);
       }
     }
   }, Object.values(instruments));

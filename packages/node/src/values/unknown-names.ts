@@ -5,13 +5,18 @@ import { warnOnce } from "../logging/warn.js";
 /** That two variables begin with it does not make them similar. */
 const withoutPrefix = (name: string): string => name.replace(/^MESH_/, "");
 
+/** Undefined if no known name is similar. */
+export function nearestName(name: string, known: readonly string[]): string | undefined {
+  const word = nearestWord(known.map(withoutPrefix), withoutPrefix(name));
+  return known.find((one) => withoutPrefix(one) === word);
+}
+
 /** Lists the names that are not known, with the nearest valid one. Undefined if all are known. */
 export function unknownNames(names: Iterable<string>, known: readonly string[]): string | undefined {
   const unknown = [...names].filter((name) => !known.includes(name));
   if (unknown.length === 0) return undefined;
   const listed = unknown.map((name) => {
-    const word = nearestWord(known.map(withoutPrefix), withoutPrefix(name));
-    const nearest = known.find((one) => withoutPrefix(one) === word);
+    const nearest = nearestName(name, known);
     return nearest === undefined ? name : `${name} (did you mean ${nearest}?)`;
   });
   return listed.join(", ");

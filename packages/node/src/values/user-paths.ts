@@ -21,3 +21,8 @@ export function pathList(text: string, cwd = "."): string[] {
   }
   return paths;
 }
+
+/** Reads the files and public keys in MESH_AUTHORITY. The value `off` names none. */
+export function authorityList(text: string | undefined, cwd = "."): string[] {
+  return text?.trim().toLowerCase() === "off" ? [] : pathList(text ?? "", cwd);
+}

@@ -14,7 +14,7 @@ const DAY_MS = 86_400_000;
 
 /** What is kept of the member's last directory entry. */
 export interface DepartedEntry extends Pick<DirectoryEntry, "id" | "name" | "mesh" | "type" | "receivedAtMs"> {
-  readonly record: Pick<NodeRecord, "generation" | "addresses" | "relayUrl">;
+  readonly record: Pick<NodeRecord, "generation" | "addresses" | "relayUrl" | "keeps">;
 }
 
 export interface Departure {
@@ -33,6 +33,7 @@ interface Kept extends Omit<Departure, "entry"> {
   readonly generation: number;
   readonly addresses: readonly string[];
   readonly relayUrl: string | undefined;
+  readonly keeps: NodeRecord["keeps"];
   readonly receivedAtMs: number;
 }
 
@@ -46,11 +47,11 @@ export class Departures {
 
   add({ entry, state, sinceMs, by }: Departure): void {
     const { id, mesh, type, record, receivedAtMs } = entry;
-    const { generation, addresses, relayUrl } = record;
+    const { generation, addresses, relayUrl, keeps } = record;
     setNewest(
       this.#byId,
       id,
-      { mesh, type, generation, addresses, relayUrl, receivedAtMs, state, sinceMs, by },
+      { mesh, type, generation, addresses, relayUrl, keeps, receivedAtMs, state, sinceMs, by },
       MAX_DEPARTURES,
     );
   }
@@ -73,8 +74,8 @@ export class Departures {
 }
 
 function departureOf([id, kept]: readonly [string, Kept]): Departure {
-  const { mesh, type, generation, addresses, relayUrl, receivedAtMs, state, sinceMs, by } = kept;
+  const { mesh, type, generation, addresses, relayUrl, keeps, receivedAtMs, state, sinceMs, by } = kept;
   const name = longerName(mesh, type, id, NAME_ID_DIGITS);
-  const record = { generation, addresses, ...(relayUrl === undefined ? {} : { relayUrl }) };
+  const record = { generation, addresses, ...(relayUrl === undefined ? {} : { relayUrl }), ...(keeps && { keeps }) };
   return { entry: { id, name, mesh, type, record, receivedAtMs }, state, sinceMs, by };
 }

@@ -1,6 +1,8 @@
 /** Finds the rule that gives the rights for a topic. Nodes and `mesh rules` use the same functions, with plain names. */
+
 import { type Rule, ruleFor } from "../admission/rules.js";
 import { DEFAULT_MQTT_TOPIC, groupOfFailed, isGroupsTopic, ownerOfTopic } from "./companions.js";
+import { SITES_TOPIC } from "./sites.js";
 
 /** An empty list would allow every type, so a list that allows none has this name. */
 const NOBODY = "nobody";
@@ -22,11 +24,17 @@ export function ownerUnder(rules: readonly Rule[], topic: string, mqttTopic?: st
  */
 export function rightsRuleFor(rules: readonly Rule[], topic: string, mqttTopic?: string): Rule | undefined {
   const [owner, own] = [ownerUnder(rules, topic, mqttTopic), ruleFor(rules, topic)];
-  if (owner === undefined) return own;
+  if (owner === undefined) return topic === SITES_TOPIC && own?.topic.endsWith("*") ? ofRoster(own) : own;
   const ofOwner = rightsRuleFor(rules, owner, mqttTopic);
   if (own === undefined || isGroupsTopic(topic) || !own.topic.startsWith(`${owner}.`)) return ofOwner;
   return ofOwner === undefined ? own : narrowed(ofOwner, own);
 }
+
+/** A rule for many topics is meant for the events of programs. Under it, only the keepers write the roster. */
+const ofRoster = ({ topic, keepers, formerKeepers }: Rule): Rule => ({
+  ...{ topic, keepers, formerKeepers },
+  ...{ writers: keepers, formerWriters: formerKeepers },
+});
 
 function narrowed(ofOwner: Rule, own: Rule): Rule {
   const inBoth = (right: "writers" | "readers") => {

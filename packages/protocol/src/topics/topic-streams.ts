@@ -36,6 +36,8 @@ export const TOPIC_OPERATIONS = {
   change: "mesh.topic.change",
   /** Which types have written the topics that a new rule would cover? The rule keeps their events readable. */
   writers: "mesh.topic.writers",
+  /** Asks a keeper of the roster for its sites, for a change, or whether a topic is complete. */
+  sites: "mesh.topic.sites",
 } as const;
 
 const LENGTH_BYTES = 4;
@@ -91,11 +93,16 @@ export interface KeeperTrouble {
   readonly retryMs: number;
 }
 
+/** A node reports at most this many topics, and this many groups and named readers of each topic. */
+export const MAX_FIGURES = { topics: 200, groups: 50 } as const;
+
 /** For the console. */
 export interface TopicFigures extends Pick<TopicStatus, "keeps" | "bytes" | "waiting"> {
   readonly topic: string;
   /** The size at which the node deletes old events, or takes no further ones because no keeper has them. Undefined: no limit. */
   readonly maxBytes?: number;
+  /** The node keeps only the newest value of each key. Earlier versions do not tell. */
+  readonly compacts?: boolean;
   /** How long the oldest of the `waiting` events has waited. */
   readonly waitingMs?: number;
   /** All events that the node has or had. */

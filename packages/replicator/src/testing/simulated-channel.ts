@@ -33,6 +33,7 @@ export class ChannelEnd implements Channel {
   readonly #blocked = new Set<() => void>();
   readonly #inbox: (Buffer | undefined)[] = [];
   #wake = () => {};
+  #onFinished: (() => void) | undefined;
   #error: Error | undefined;
   #hasSentEnd = false;
   #hasReadEnd = false;
@@ -88,6 +89,23 @@ export class ChannelEnd implements Channel {
     this.#hasSentEnd = true;
   }
 
+  finish(): Promise<void> {
+    this.end();
+    return new Promise((resolve) => {
+      this.#onFinished = resolve;
+      if (!this.isOpen || this.#other.#hasReadEnd) resolve();
+    });
+  }
+
+  /** Tells the other end that this end has read everything. The message is lost if the link is cut. */
+  #acknowledgeEnd(): void {
+    const other = this.#other;
+    if (other.#onFinished === undefined) return;
+    this.#clock.after(this.#link.latencyMs, () => {
+      if (!this.#link.isCut && other.life.isAlive) other.#onFinished?.();
+    });
+  }
+
   #send(message: Buffer | undefined): void {
     this.#onMessage();
     this.#outbox.push({ message, atMs: this.#clock.nowMs() + this.#link.latencyMs });
@@ -124,7 +142,7 @@ export class ChannelEnd implements Channel {
       }
       const chunk = this.#inbox.shift();
       this.#hasReadEnd = chunk === undefined;
-      if (chunk === undefined) return;
+      if (chunk === undefined) return this.#acknowledgeEnd();
       const taken = take(chunk);
       if (taken !== undefined) await taken;
       this.#other.#bytesOnTheWay -= chunk.length;
@@ -155,6 +173,7 @@ export class ChannelEnd implements Channel {
     if (!this.isOpen) return;
     this.#error = typeof reason === "string" ? new MeshError("MESH_E_PEER_LOST", reason) : reason;
     this.onFail?.(this.#error);
+    if (this.life.isAlive) this.#onFinished?.();
     this.#wake();
     for (const recheck of [...this.#blocked]) recheck();
   }

@@ -33,14 +33,14 @@ test.each([
   [4718, "a split has lost a request, and the next one meets old attempts"],
   [5313, "a keeper can lead again after its disk was full"],
 ])("the promises of the manual hold in schedule %i, in which %s", async (seed) => {
-  expect((await runEvents({ seed, plan: { hasRules: false } })).failure).toBeUndefined();
+  expect((await runEvents({ seed, plan: { hasRules: false, roster: "none" } })).failure).toBeUndefined();
 });
 
 test.each<[number, string, Plan["faults"]]>([
   [331, "a full disk leaves a keeper an empty first file", ["crash", "power", "stop", "freeze", "full-disk"]],
   [749, "a keeper restarts after the days were cleared", ["power", "split", "lost-file"]],
 ])("the rules hold in schedule %i, in which %s", async (seed, _, faults) => {
-  const plan = { hasRules: true, programs: [], flood: 0, largeShare: 0, faults };
+  const plan = { hasRules: true, roster: "none", programs: [], flood: 0, largeShare: 0, faults };
   expect((await runEvents({ seed, plan })).failure).toBeUndefined();
 });
 
@@ -50,8 +50,17 @@ test("a seed always gives the same schedule", async () => {
 });
 
 const MOST_SEEDS = 60;
-const ORDINARY = { flood: 0, poisonShare: 0, computingShare: 0, isStaggered: false, hasRules: false, faults: [] };
+const ORDINARY = {
+  flood: 0,
+  poisonShare: 0,
+  computingShare: 0,
+  isStaggered: false,
+  hasRules: false,
+  roster: "none",
+  faults: [],
+};
 const rules = { programs: [], hasRules: true, fileBytes: 2_048 } as const;
+const roster = { programs: [], roster: "keepers" } as const;
 const workers = { programs: ["workers"] } as const;
 
 type Rule = [PlantedFault, Verdict, seed: number, Partial<Plan>];
@@ -88,6 +97,8 @@ test.each<Rule>([
   ["remove-files", "deletion/came-back", 1, rules],
   ["refuse-deleted", "deletion/not-refused", 1, rules],
   ["spare-lookalikes", "deletion/took-others", 1, rules],
+  ["ask-writers", "complete/late-event", 1, { ...roster, faults: ["split"] }],
+  ["store-watermarks", "complete/never", 1, roster],
   ...(IS_FULL ? [WITH_FLOOD] : []),
 ])("without the rule %s, a judge finds %s", async (omit, verdict, first, changes) => {
   const plan = { ...ORDINARY, ...changes };

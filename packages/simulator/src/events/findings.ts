@@ -25,6 +25,8 @@ export const JUDGES = {
   deletion: ["left-on-disk", "not-refused", "came-back", "took-others"],
   /** A new keeper gets the history from other keepers, and does not get what their limits have deleted. */
   replacement: ["uploaded-again", "deleted-returned", "newest-lost"],
+  /** No earlier event arrives after "complete". In a healed mesh, each site is listed and the topic becomes complete. */
+  complete: ["late-event", "never", "site-unlisted"],
   /** Each promise settles, no error ends a process, and no timer, stream or file outlives `close`. */
   ends: ["unsettled", "uncaught", "left-open"],
   /** No single step costs more than a fixed amount of work, and no position comes near to being refused. */

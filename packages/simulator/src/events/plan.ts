@@ -21,6 +21,8 @@ export interface Plan {
   readonly isStaggered: boolean;
   /** Whether the authority signs days, deletions and clearings for further topics. */
   readonly hasRules: boolean;
+  /** Who keeps the roster. With `apart`, it is a node that does not keep the topics. */
+  readonly roster: "none" | "keepers" | "apart";
   readonly fileBytes: number;
   /** The keepers' limits for the topic of the table. */
   readonly tableLimits: KeepLimits;
@@ -51,8 +53,9 @@ export function drawPlan(random: Random, seed: number): Plan {
     programs: programs.length > 0 ? programs : [random.pick(all)],
     faults: FAULTS.filter(() => random.chance(faultChance)),
     isStaggered: random.chance(0.2),
-    // This draws no random number, so that the schedules without rules do not depend on it.
+    // These draw no random number, so that the other schedules do not depend on them.
     hasRules: seed % 4 === 0,
+    roster: seed % 4 !== 3 ? "none" : seed % 16 === 3 ? "apart" : "keepers",
     fileBytes,
     tableLimits: random.pick<KeepLimits>([{}, {}, { compact: true }, { compact: true }, { bytes: 3 * fileBytes }]),
     keyShare: random.pick([0, 0.7, 1]),

@@ -2,10 +2,12 @@
  * One random schedule of programs and faults on the real code of `@meshwork/events`. The programs use only the public
  * calls. After the faults, the mesh heals and the judges of `findings.ts` speak. Then all nodes close.
  */
+
 import { forceIncrements, PLANTED_FAULTS, type PlantedFault } from "@meshwork/events/testing";
 import { rangeWork, WEIGHT_MARGIN, weighed } from "@meshwork/log";
 import { failedTopicOf, groupsTopicOf } from "@meshwork/protocol";
 import { Authority } from "./authority.js";
+import { Completers } from "./completers.js";
 import { Deletions } from "./deletions.js";
 import { Derivers } from "./derivers.js";
 import { Expiries } from "./expiries.js";
@@ -98,6 +100,7 @@ function addWorkloads(world: World): { readonly writers: Writers; readonly group
   if (plan.programs.includes("tables")) workloads.push(new Tables(world));
   if (plan.programs.includes("derive")) workloads.push(new Derivers(world));
   if (plan.programs.includes("forger")) workloads.push(new Forger(world, [failed, groupsTopicOf(TOPICS.events)]));
+  if (plan.roster !== "none") workloads.push(new Completers(world, writers));
   if (plan.hasRules) {
     const authority = new Authority(world);
     workloads.push(new Deletions(world, authority), new Expiries(world, authority));

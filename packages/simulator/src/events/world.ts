@@ -1,7 +1,7 @@
 /** The machines of one schedule with their programs, and what all judges share. */
 import type { TopicEvent } from "@meshwork/events";
 import { type VirtualMachine, VirtualMesh, type VirtualNode } from "@meshwork/events/testing";
-import { MeshError } from "@meshwork/protocol";
+import { MeshError, SITES_TOPIC } from "@meshwork/protocol";
 import { Random } from "@meshwork/protocol/testing";
 import type { Finding, Verdict } from "./findings.js";
 import { History } from "./history.js";
@@ -51,11 +51,13 @@ export class World {
     this.plan = { ...drawPlan(this.random, seed), ...changes };
     this.history = new History(this.mesh.clock);
     this.trace = isTraced ? [JSON.stringify(this.plan)] : undefined;
-    const { keepers, others, fileBytes, tableLimits, hasRules } = this.plan;
+    const { keepers, others, fileBytes, tableLimits, hasRules, roster } = this.plan;
     const ruled = hasRules && { [RULED.expiring]: {}, [RULED.deleted]: {} };
-    const keep = { [TOPICS.events]: {}, [TOPICS.table]: tableLimits, [TOPICS.derived]: {}, ...ruled };
+    const sites = roster === "keepers" && { [SITES_TOPIC]: {} };
+    const keep = { [TOPICS.events]: {}, [TOPICS.table]: tableLimits, [TOPICS.derived]: {}, ...ruled, ...sites };
     for (let n = 1; n <= keepers; n++) this.mesh.machine(`keeper${n}`, { keep, fileBytes });
     for (let n = 1; n <= others; n++) this.mesh.machine(`node${n}`, { fileBytes });
+    if (roster === "apart") this.mesh.machine("node1", { keep: [SITES_TOPIC], fileBytes });
     for (const { name } of this.mesh.machines) this.#downtimes.set(name, this.history.begin("off", name));
     this.mesh.onEnded = (node) => this.#ended(node);
   }

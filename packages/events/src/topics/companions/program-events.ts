@@ -3,7 +3,8 @@
  *
  * 1. If the owner has a rule, programs may not append to its companions. A name such as `orders.payment.failed` stays
  *    open while `orders` has no group `payment`. Only keepers know the groups, so other nodes learn it from a refusal.
- * 2. Everywhere else the event is stored, with the label `isOfProgram`, and the product does not take it for a record.
+ * 2. Programs never append to the roster.
+ * 3. Everywhere else the event is stored, with the label `isOfProgram`, and the product does not take it for a record.
  *
  * Owner: Topics. Bound: one queue for each topic to which programs are appending.
  */
@@ -15,6 +16,7 @@ import {
   groupOfFailed,
   groupsTopicOf,
   isLabelled,
+  isSitesTopic,
   MeshError,
   recordKey,
   requestNameOf,
@@ -48,7 +50,7 @@ export class ProgramEvents {
     if (!topic.mayBeCompanion) return void topic.append(events, how, done);
     const marked = events instanceof Uint8Array ? markedAsProgram(events) : events;
     const earlier = this.#waiting.get(key);
-    if (earlier === undefined && this.#options.rights.ruleOf(key) === undefined)
+    if (earlier === undefined && this.#options.rights.ruleOf(key) === undefined && !isSitesTopic(key))
       return void topic.append(marked, how, done);
     // Appends that arrive together share one check.
     const checked = (earlier ?? this.check(key)).then(() => topic.append(marked, how, done));
@@ -73,6 +75,8 @@ export class ProgramEvents {
   /** Like `check`, for the programs of all nodes. */
   async checkOpen(key: string): Promise<void> {
     const { rules, rights } = this.#options;
+    if (isSitesTopic(key))
+      throw new MeshError("MESH_E_NOT_ADMITTED", `${key} is the list of sites, which only mesh sites changes`);
     const owner = rules.ownerOf(key);
     if (owner === undefined || rights.ruleOf(owner) === undefined) return;
     const group = groupOfFailed(key);

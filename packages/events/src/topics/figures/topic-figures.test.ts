@@ -40,7 +40,7 @@ test("a writer says how many events wait for a keeper, and since when", () =>
     }
   }));
 
-test("while the only keeper is away, the events that it had count as waiting since it left", () =>
+test("if a new keeper cannot take the events that the last keeper had, they count as waiting since that keeper left", () =>
   VirtualMesh.test(async (mesh) => {
     const { figuresOf, figuresBecome } = startAsker(mesh);
     const [till, office] = [mesh.start("till"), mesh.start("office", { keep })];
@@ -48,6 +48,9 @@ test("while the only keeper is away, the events that it had count as waiting sin
     await mesh.sleep(10_000);
     const closedAtMs = mesh.clock.nowMs();
     await office.close();
+    const { drive } = mesh.machine("successor");
+    drive.space = { ...drive.space, freeBytes: 0 };
+    mesh.start("successor", { keep });
     await figuresBecome(till, { waiting: 1 });
     const { waitingMs } = (await figuresOf(till))!;
     expect(waitingMs).toBeLessThanOrEqual(mesh.clock.nowMs() - closedAtMs);

@@ -1,6 +1,6 @@
 /** Turns a replica into the figures that the console shows. */
 import type { Log } from "@meshwork/log";
-import type { TopicFigures, TopicReaderFigures } from "@meshwork/protocol";
+import { MAX_FIGURES, type TopicFigures, type TopicReaderFigures } from "@meshwork/protocol";
 import type { KeepLimits } from "../../api/types.js";
 import type { HostClock } from "../../host.js";
 import { nameOf } from "../keys.js";
@@ -8,15 +8,11 @@ import type { Replica } from "../storage/replica.js";
 import { DAY_MS } from "../storage/retention.js";
 import type { ReaderProgress } from "./activity.js";
 
-const MAX_TOPICS = 200;
 const MAX_READERS = 20;
 const MAX_CLIENTS = 20;
 const MAX_FORKS = 10;
 /** A reader that is behind by this share of the keeper's limits may soon lose events. */
 const LATE_SHARE = 0.8;
-
-/** The console gets this many groups of a topic, those with the most waiting events. */
-const MAX_GROUPS = 50;
 
 /** The groups, HTTP clients and MQTT clients that use a topic. */
 export type TopicUsers = {
@@ -47,12 +43,13 @@ export async function figuresOf(
     damagedFiles,
     waiting,
     ...(maxBytes !== undefined && { maxBytes }),
+    ...(limits?.compact && { compacts: true }),
     ...(eventsPerMinute !== undefined && { eventsPerMinute }),
     ...(waitingSinceMs !== undefined && { waitingMs: Math.max(0, clock.wallMs() - waitingSinceMs) }),
     forks: forks.slice(0, MAX_FORKS),
     readers: readers.sort((one, other) => other.behind - one.behind).slice(0, MAX_READERS),
     ...(clients.length > 0 && { clients: clients.slice(0, MAX_CLIENTS) }),
-    ...(groups.length > 0 && { groups: groups.slice(0, MAX_GROUPS) }),
+    ...(groups.length > 0 && { groups: groups.slice(0, MAX_FIGURES.groups) }),
     ...(mqtt !== undefined && { mqtt }),
   };
 }
@@ -62,7 +59,7 @@ export function mostImportant(figures: readonly TopicFigures[]): TopicFigures[] 
   const isOfGuests = ({ topic }: TopicFigures) => Number(topic.startsWith("@"));
   return [...figures]
     .sort((one, other) => isOfGuests(one) - isOfGuests(other) || other.waiting - one.waiting || other.bytes - one.bytes)
-    .slice(0, MAX_TOPICS);
+    .slice(0, MAX_FIGURES.topics);
 }
 
 /** Whether a reader is so far behind that retention will soon delete events that it has not read. */

@@ -1,18 +1,21 @@
 /** Counts the events of this node that no keeper has confirmed, and knows since when they wait. Owner: a Replica. */
-import { Incarnations, type Log, Position, writerOf } from "@meshwork/log";
+import { type Folder, Incarnations, type Log, Position, writerOf } from "@meshwork/log";
 import type { Keeper, Replicator } from "@meshwork/replicator";
 import type { HostClock } from "../../host.js";
+import { Confirmations } from "./confirmations.js";
 
 export class Unconfirmed {
+  readonly confirmations: Confirmations;
   readonly #writer: string;
   readonly #log: Log;
   readonly #replicator: Replicator;
   readonly #clock: HostClock;
-  /** What a keeper had when it went away. If no other keeper has these events, they have waited since then. */
+  /** What a keeper had when it went away. If the running keepers lack these events, they have waited since then. */
   #departed: { readonly kept: Position; readonly atMs: number } | undefined;
 
-  constructor(replicator: Replicator, clock: HostClock) {
+  constructor(replicator: Replicator, folder: Folder, clock: HostClock) {
     const { id, log } = replicator.options;
+    this.confirmations = new Confirmations(replicator, folder, clock);
     this.#writer = writerOf(id);
     this.#log = log;
     this.#replicator = replicator;
@@ -21,6 +24,7 @@ export class Unconfirmed {
 
   /** The replicator forgets what a departed keeper had, so it must hear of the new keepers only after this call. */
   beforeKeepersChange(keepers: readonly Keeper[]): void {
+    this.confirmations.update();
     for (const { id, boot } of this.#replicator.keepers) {
       if (keepers.some((keeper) => keeper.id === id && keeper.boot === boot)) continue;
       const kept = this.#replicator.toldBy(id);
@@ -35,8 +39,7 @@ export class Unconfirmed {
   }
 
   #confirmed(): readonly Position[] {
-    const { keepers } = this.#replicator;
-    return [new Position(), ...keepers.map(({ id }) => this.#replicator.toldBy(id) ?? new Position())];
+    return [new Position(), ...this.confirmations.update()];
   }
 
   /** Resolves with the Unix time since which the oldest event has waited, or with undefined if no event waits. */

@@ -1,12 +1,31 @@
-/** Before a node closes, it passes the events of each topic on to a keeper that stays. */
+/** Before a node closes, it passes the events of each topic on to a keeper that stays. A keeper also confirms what it has stored. */
 import type { EventsHost } from "../../host.js";
 import type { Replica } from "./replica.js";
 
 /** Other members notice within this time that a node leaves. */
 const LEAVING_MS = 1_000;
+/** A closing keeper waits at most this long for a writer that does not acknowledge its last confirmation. */
+const CONFIRMING_MS = 1_000;
+
+export async function handOver(host: EventsHost, replica: Replica, timeoutMs: number): Promise<void> {
+  await Promise.all([confirmToWriters(host, replica, timeoutMs), passOn(host, replica, timeoutMs)]);
+}
+
+/** A writer stops listening to a keeper when it hears that the keeper has left, so the confirmations must arrive first. */
+function confirmToWriters({ clock }: EventsHost, { server }: Replica, timeoutMs: number): Promise<void> | undefined {
+  const confirming = server.confirmAll();
+  if (confirming === undefined || timeoutMs <= 0) return undefined;
+  return new Promise((resolve) => {
+    const cancel = clock.after(Math.min(timeoutMs, CONFIRMING_MS), resolve);
+    void confirming.then(() => {
+      cancel();
+      resolve();
+    });
+  });
+}
 
 /** Reports to the operator if no other keeper has confirmed the events in time. */
-export async function handOver(host: EventsHost, replica: Replica, timeoutMs: number): Promise<void> {
+async function passOn(host: EventsHost, replica: Replica, timeoutMs: number): Promise<void> {
   const { key: topic, log, replicator, hasCopies, limits, unconfirmed } = replica;
   if (await replicator.close(timeoutMs)) return;
   if (limits === undefined && !hasCopies) {

@@ -164,7 +164,7 @@ export class Replica {
         ((limits.bytes ?? limits.days ?? ruleDays()) !== undefined || log.deleted.count > 0),
     });
     this.reader = this.#createReader();
-    this.unconfirmed = new Unconfirmed(this.replicator, host.clock);
+    this.unconfirmed = new Unconfirmed(this.replicator, folders.of(key), host.clock);
     this.activity = limits && new TopicActivity(log, folders.of(key), host.clock);
     log.onOwnEventsRestored = () => context.onOwnEventsRestored(key);
     if (!this.isRemote) this.setKeepers(keepers.of(key));
@@ -346,6 +346,7 @@ export class Replica {
     await this.ruleDays.close();
     await this.#retention?.idle();
     this.activity?.store();
+    this.unconfirmed.confirmations.store();
     await this.log.close();
   }
 }

@@ -127,6 +127,12 @@ export class Replicas {
     return (await this.#options.folders.has(key)) ? this.open(key) : this.#replicas.get(key);
   }
 
+  /** Whether this node has no events of the topic, and nobody uses it. Rejects if a rule has deleted the topic. */
+  async isUnused(key: string): Promise<boolean> {
+    this.#checkNotDeleted(key);
+    return !this.#replicas.has(key) && !(await this.#options.folders.has(key));
+  }
+
   /** Opens a topic for a reader or a peer, without creating its folder. The borrower has to call `release`. */
   async borrow(key: string): Promise<{ readonly replica: Replica; readonly release: () => void }> {
     this.#borrowers.set(key, (this.#borrowers.get(key) ?? 0) + 1);

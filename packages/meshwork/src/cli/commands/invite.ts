@@ -14,6 +14,7 @@ const MAX_DAYS = 366;
 interface InviteFlags {
   readonly mesh?: string;
   readonly type?: string;
+  readonly label?: string;
   readonly uses: number;
   readonly for: number;
   readonly observer?: boolean;
@@ -28,6 +29,7 @@ export function addInvite(program: Command, context: CommandContext): void {
     .description("print a ticket: one line with which another node can join the mesh")
     .option("--mesh <mesh>", "mesh to join (default: the one to which a node here can invite others)")
     .option("--type <type>", "the only type that it admits, e.g. broker (default: the new node chooses)")
+    .option("--label <text>", 'how `mesh sites` and the console call the new node, e.g. "Berlin, till 2"')
     .option("--uses <n>", "how many nodes may use it", quantity("whole", 1, MAX_USES), 1)
     .option("--for <time>", "how long it is valid, e.g. 90m, 24h or 7d (default: 24h)", validity, DAY_MS)
     .option("--observer", "admit members of other meshes, which only observe this one and call its nodes")
@@ -40,7 +42,7 @@ export function addInvite(program: Command, context: CommandContext): void {
 A node that was started with the authority's file must run on this machine. It admits the new node, so it has to be running then, too.
 The ticket is the only text on standard output. Anyone who has it can use it, so send it over a private channel. A file that gets it
 (mesh invite > FILE) becomes readable for you alone.
-${examples(["mesh invite --type broker", "mesh invite --mesh mesh1 --uses 20 --for 7d", "mesh invite --type broker | mesh node --ticket -"])}`,
+${examples(['mesh invite --type till --label "Berlin, till 2"', "mesh invite --mesh mesh1 --uses 20 --for 7d", "mesh invite --type broker | mesh node --ticket -"])}`,
     )
     .action((flags: InviteFlags) => {
       const { io } = context;
@@ -49,7 +51,15 @@ ${examples(["mesh invite --type broker", "mesh invite --mesh mesh1 --uses 20 --f
       const mesh = flags.mesh === undefined ? undefined : checkedMesh(flags.mesh);
       const dataDir = flags.node ?? flags.dataDir ?? io.env.MESH_DATA_DIR;
       const role = flags.observer ? "observer" : "member";
-      const request = { mesh, dataDir, type, role, uses: flags.uses, forMs: flags.for } as const;
+      const request = {
+        mesh,
+        dataDir,
+        type,
+        role,
+        label: flags.label?.trim(),
+        uses: flags.uses,
+        forMs: flags.for,
+      } as const;
       const { ticket, issuer, ...invited } = inviteNode(io, request, Date.now());
       const { addresses } = issuer.membership;
       io.keepPrivate?.();

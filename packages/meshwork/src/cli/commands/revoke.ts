@@ -1,5 +1,5 @@
 /** `mesh revoke`: removes a node from its mesh for good. */
-import { isNodeId, MeshError, parseLinkLine, parseName } from "@meshwork/protocol";
+import { isNodeId, isSiteLabel, MeshError, parseLinkLine, parseName } from "@meshwork/protocol";
 import type { Command } from "commander";
 import { openAuthority } from "../../authority/find-authority.js";
 import { findSeeds } from "../../authority/find-seeds.js";
@@ -21,7 +21,7 @@ export function addRevoke(program: Command, context: CommandContext): void {
   withAuthority(program.command("revoke").description("remove a node from its mesh for good"))
     .argument(
       "<name>",
-      "node to remove: its name, or its id; or the line of a mesh that this one admitted as its backbone",
+      "node to remove: its name, its label, or its id; or the line of a mesh that this one admitted as its backbone",
     )
     .option("--mesh <mesh>", "its mesh (default: the one in its name, or the one whose authority is here)")
     .option("-y, --yes", "do not ask for confirmation")
@@ -30,19 +30,20 @@ export function addRevoke(program: Command, context: CommandContext): void {
       `
 The members close their connections to the node and drop it from their directories. Its pass is void. To come back, it needs a new identity
 and a new ticket. Other nodes that used its ticket stay in the mesh, and the command names them. Linked meshes learn of the removal, too. If no member can be reached, the full id is needed; the change is then saved in the authority's file (exit code 3).
-${examples(["mesh revoke mesh1.broker.239dc9", "mesh revoke mesh1.broker.239dc9 --yes --json"])}`,
+${examples(["mesh revoke mesh1.broker.239dc9", "mesh revoke Berlin", "mesh revoke mesh1.broker.239dc9 --yes --json"])}`,
     )
     .action((name: string, flags: RevokeFlags) => revoke(context, name.trim().toLowerCase(), flags));
 }
 
 async function revoke(context: CommandContext, given: string, flags: RevokeFlags): Promise<void> {
   const { io } = context;
-  const line = given.includes(":") ? parseLinkLine(given) : undefined;
+  // A label can contain a colon, but is shorter than the line of a mesh.
+  const line = given.includes(":") && !isSiteLabel(given) ? parseLinkLine(given) : undefined;
   const text = line?.root ?? given;
   const authority = openAuthority(io, { mesh: flags.mesh ?? parseName(text)?.mesh, authority: flags.authority });
   const { mesh } = authority;
   const seen = await survey(authority, await findSeeds(io, mesh, flags.seed), async (node) => {
-    const found = await findNode(node, mesh, text);
+    const found = await findNode(node, authority, text);
     const speakers = line === undefined ? [] : node.directory.entries({ mesh, type: line.mesh });
     const companions = await sameTicket(node, authority, found.id);
     return { ...found, ...companions, speakers: speakers.map((speaker) => speaker.name) };

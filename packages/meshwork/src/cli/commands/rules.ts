@@ -9,6 +9,7 @@ import {
   listItems,
   MeshError,
   type Rule,
+  SITES_TOPIC,
   toName,
 } from "@meshwork/protocol";
 import type { Command } from "commander";
@@ -92,7 +93,8 @@ function checkedTopic(text: string | undefined): string | undefined {
   if (text === undefined) return undefined;
   const topic = text.trim();
   if (!isRulePattern(topic)) throw usage(`${JSON.stringify(text)} is neither a topic nor a pattern such as 'logs.*'`);
-  if (isReservedOperation(topic)) throw usage(`${topic} belongs to the mesh itself, and follows the rule of its topic`);
+  if (isReservedOperation(topic) && topic !== SITES_TOPIC)
+    throw usage(`${topic} belongs to the mesh itself, and follows the rule of its topic`);
   return topic;
 }
 

@@ -29,8 +29,9 @@ export function addStatus(program: Command, context: CommandContext): void {
 /** Older consoles do not say. */
 function healthText(health: ClusterSummary["health"] | undefined): string {
   if (health === undefined) return UNKNOWN;
-  const { text, names, forMs, advice, further, call } = health;
-  const about = names.length === 0 ? "" : `: ${names.join(", ")}`;
+  const { text, names, labels = {}, forMs, advice, further, call } = health;
+  const named = names.map((name) => (Object.hasOwn(labels, name) ? `${labels[name]} (${name})` : name));
+  const about = names.length === 0 ? "" : `: ${named.join(", ")}`;
   const since = forMs === null ? "" : `, for ${duration(forMs)}`;
   const trace = call === undefined ? "" : ` See \`mesh trace ${call.split("/")[0]}\`.`;
   const rest = further === 0 ? "" : ` ${further} more: see \`mesh console\`.`;

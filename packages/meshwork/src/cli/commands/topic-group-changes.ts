@@ -1,7 +1,8 @@
 /** What an operator does with a group or named reader: `mesh topics sales --retry fraud` and its relatives. */
-import { askForStatus, changeConsumer, forEachFailed } from "@meshwork/events";
+import { askForStatus, forEachFailed } from "@meshwork/events";
 import type { MeshNode } from "@meshwork/node";
-import { FAILED_HEADER, type GroupFigures, keepsTopic, readQuantity, rightsRuleFor } from "@meshwork/protocol";
+import { FAILED_HEADER, type GroupFigures, readQuantity } from "@meshwork/protocol";
+import { changeGroup, type GroupRef, targetOf } from "../../repairs/group-changes.js";
 import { type CommandContext, printJson } from "../../terminal/command.js";
 import { ReportedError, usage } from "../../terminal/failure.js";
 import { plainColumn } from "../../terminal/plain-text.js";
@@ -57,22 +58,17 @@ function isNoDay(text: string): boolean {
 export async function runGroupCommand(context: CommandContext, node: MeshNode, mesh: string, command: GroupCommand) {
   const { action, topic, json } = command;
   const group = await groupNamed(node, mesh, command);
-  const isKeeper = keepsTopic(node.directory.entries({ mesh }).find(({ id }) => id === node.id)?.record.keeps, topic);
-  const change = { mesh, topic, group: group.name, copies: isKeeper ? 0 : 1 };
+  const change = { mesh, topic, group: group.name };
   const result =
-    action === "failed"
-      ? await listFailed(context, node, change, json)
-      : await changeGroup(node, change, group, command);
+    action === "failed" ? await listFailed(context, node, change, json) : await runChange(node, change, group, command);
   if (!json) context.io.err(`${result}\n`);
   else if (action !== "failed") printJson(context, { topic, result });
 }
 
-type Change = Parameters<typeof changeConsumer>[2];
-
 /** Prints one line for each event, so that a long list needs no memory. */
-async function listFailed({ io }: CommandContext, node: MeshNode, change: Change, json: boolean): Promise<string> {
+async function listFailed({ io }: CommandContext, node: MeshNode, change: GroupRef, json: boolean): Promise<string> {
   let count = 0;
-  await forEachFailed(node, change, ({ key, headers, time }) => {
+  await forEachFailed(node, targetOf(node, change), ({ key, headers, time }) => {
     const { [FAILED_HEADER.id]: id, [FAILED_HEADER.error]: error, [FAILED_HEADER.attempts]: attempts } = headers;
     const columns = [id, new Date(time).toISOString(), key ?? "-", `${attempts} attempts`, error];
     const line = json ? JSON.stringify({ id, key, failedAt: time, attempts: Number(attempts), error }) : undefined;
@@ -83,15 +79,11 @@ async function listFailed({ io }: CommandContext, node: MeshNode, change: Change
 }
 
 /** Returns what it has done, in words. */
-async function changeGroup(node: MeshNode, change: Change, group: GroupFigures, command: GroupCommand) {
+async function runChange(node: MeshNode, change: GroupRef, group: GroupFigures, command: GroupCommand) {
   const { action, topic, event, sinceMs } = command;
   const { name, kind } = group;
-  const { mesh = node.mesh } = change;
-  // The command can run in a node of an earlier version, which knows no rules.
-  const hasRule = rightsRuleFor(node.admission.rulesOf?.(mesh)?.rules ?? [], topic) !== undefined;
-  const members = hasRule ? node.directory.entries({ mesh }) : [];
   if (action === "retry" || action === "discard") {
-    const count = await changeConsumer(node, members, change, { action, kind, event });
+    const count = await changeGroup(node, change, { action, kind, event });
     if (count === 0 && event !== undefined) {
       const why = `no event with the id ${event} waits as failed in the group ${name}`;
       throw new ReportedError("MESH_E_BAD_OPTION", why, `mesh topics ${topic} --failed ${name} lists the ids`);
@@ -102,10 +94,10 @@ async function changeGroup(node: MeshNode, change: Change, group: GroupFigures, 
   }
   checkHasNoMembers(group);
   if (action === "forget") {
-    await changeConsumer(node, members, change, { action, kind });
+    await changeGroup(node, change, { action, kind });
     return `${name} is forgotten, and begins anew`;
   }
-  await changeConsumer(node, members, change, { action: "rewind", kind, sinceMs });
+  await changeGroup(node, change, { action: "rewind", kind, sinceMs });
   return `${name} goes on with the events since ${new Date(sinceMs).toISOString()}`;
 }
 

@@ -1,9 +1,12 @@
 /** `mesh topics`: lists the topics of a mesh, with the nodes that subscribe to them and those that keep their events. */
-import type { DirectoryEntry } from "@meshwork/protocol";
+
+import { type DirectoryEntry, SITES_TOPIC } from "@meshwork/protocol";
 import type { Command } from "commander";
 import { type CommandContext, examples, printJson } from "../../terminal/command.js";
+import { usage } from "../../terminal/failure.js";
 import { type Column, table } from "../../terminal/table.js";
 import { type NodeFlags, useNode, withNode } from "../node-access.js";
+import { type CompleteFlags, completeCommandIn, showComplete } from "./topic-complete.js";
 import { type GroupFlags, groupCommandIn, runGroupCommand } from "./topic-group-changes.js";
 import { showTopic } from "./topic-status.js";
 import { addTopicsCheck } from "./topics-check.js";
@@ -28,18 +31,26 @@ export function addTopics(program: Command, context: CommandContext): void {
     .option("--rewind <group>", "move this group or named reader to the time of --since")
     .option("--since <time>", "with --rewind: a date such as 2026-12-22, or a time such as 2h")
     .option("--forget <group>", "let this group or named reader begin anew")
+    .option("--until <time>", "tell whether all writers have delivered their events up to 18:00, yesterday or a date")
+    .option("--wait", "with --until: wait until they have")
+    .option("--accept-stopped", "with --until: count writers that have delivered everything and stopped cleanly")
     .addHelpText(
       "after",
       examples([
         "mesh topics",
         "mesh topics sales",
+        "mesh topics sales --until 18:00",
         "mesh topics sales --retry fraud",
         "mesh topics sales --rewind fraud --since 2026-12-22",
         "mesh topics --mesh shop --json",
       ]),
     )
-    .action(async (topic: string | undefined, flags: NodeFlags & GroupFlags) => {
-      const command = groupCommandIn(topic, flags);
+    .action(async (topic: string | undefined, flags: NodeFlags & GroupFlags & CompleteFlags) => {
+      const [command, complete] = [groupCommandIn(topic, flags), completeCommandIn(context.io, topic, flags)];
+      if (command !== undefined && complete !== undefined)
+        throw usage(`--until asks about the writers of a topic, and does not go with --${command.action}`);
+      if (complete !== undefined)
+        return useNode(context, flags, (node, mesh) => showComplete(context, node, mesh, complete));
       if (command !== undefined)
         return useNode(context, flags, (node, mesh) => runGroupCommand(context, node, mesh, command));
       if (topic !== undefined)
@@ -66,7 +77,7 @@ function rowsOf(members: readonly DirectoryEntry[]): TopicRow[] {
     return row;
   };
   for (const { name, record } of members) {
-    for (const topic of record.keeps ?? []) rowOf(topic).keepers.push(name);
+    for (const topic of record.keeps ?? []) if (topic !== SITES_TOPIC) rowOf(topic).keepers.push(name);
     for (const topic of record.topics ?? []) rowOf(topic).subscribers.push(name);
   }
   return [...rows.values()].sort((one, other) => (one.topic < other.topic ? -1 : 1));

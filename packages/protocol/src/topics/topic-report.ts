@@ -1,10 +1,39 @@
-/** Turns the figures of a topic into what a node says about it in its metrics, so that the same rules judge both. */
-import { readerName, standstillMs, type TopicFigures } from "@meshwork/protocol";
-import type { TopicReport } from "../metrics/report.js";
+/** What a node reports of a topic. Its metrics and the console's alerts both use this form, so they always agree. */
+import { standstillMs } from "./group-progress.js";
+import { readerName, type TopicFigures } from "./topic-streams.js";
+
+export interface TopicReport {
+  /** The number of events that the node has or had. Undefined if it does not keep the topic. */
+  events?: number;
+  bytes?: number;
+  waiting?: number;
+  waitingSeconds?: number;
+  ownShare?: number;
+  lateReaders?: number;
+  damagedFiles?: number;
+  /** The readers that are connected, or were connected for a while, by name. */
+  readers?: ReadonlyMap<string, ReaderReport>;
+  groups?: ReadonlyMap<string, GroupReport>;
+}
+
+export interface ReaderReport {
+  behind?: number;
+  delaySeconds?: number;
+}
+
+export interface GroupReport {
+  done?: number;
+  running?: number;
+  waiting?: number;
+  failed?: number;
+  programs?: number;
+  standstillSeconds?: number;
+}
 
 export function reportOfFigures(figures: TopicFigures): TopicReport {
   const { keeps, events, bytes, maxBytes = bytes, waiting, waitingMs = 0, damagedFiles } = figures;
   if (!keeps) {
+    // Events that a keeper has can be deleted at any time.
     const ownShare = waiting === 0 || maxBytes === 0 ? 0 : bytes / maxBytes;
     return { bytes, damagedFiles, waiting, waitingSeconds: waitingMs / 1_000, ownShare };
   }

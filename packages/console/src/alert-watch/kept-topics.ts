@@ -1,0 +1,61 @@
+/**
+ * Remembers which topics have had a keeper, so that a topic is missed when its last keeper leaves, dies, or starts
+ * again without it. It reads only the directory, and asks no node.
+ *
+ * Owner: FactsCollector. Bound: `MAX_TOPICS`; a topic without a keeper gives way to a new topic.
+ */
+import type { MeshNode } from "@meshwork/node";
+import { isSitesTopic, patternOf } from "@meshwork/protocol";
+import type { KeptTopicFacts } from "../alerts/facts.js";
+import { CONSOLE_TYPE, type NodeRow } from "../live/node-row.js";
+
+const MAX_TOPICS = 1_000;
+
+/** The roster is not a topic of users. The health sentence has words of its own for a roster without a keeper. */
+const userTopics = (keeps: readonly string[] = []): string[] => keeps.filter((topic) => !isSitesTopic(topic));
+
+interface Known {
+  readonly mesh: string;
+  readonly topic: string;
+  lastKeeper: string;
+  lostAtMs: number | undefined;
+}
+
+export class KeptTopics {
+  readonly #known = new Map<string, Known>();
+
+  /** `rows` are the live nodes. `departures` name keepers that went before the console saw them, the newest first. */
+  collect(
+    rows: readonly NodeRow[],
+    departures: ReturnType<MeshNode["directory"]["departed"]>,
+    nowMs: number,
+  ): KeptTopicFacts[] {
+    const kept = new Map<string, Known>();
+    for (const { mesh, name, key, entry } of rows)
+      for (const topic of userTopics(entry?.record.keeps))
+        kept.set(`${mesh}/${topic}`, { mesh, topic, lastKeeper: name ?? key, lostAtMs: undefined });
+    for (const [key, known] of kept) if (this.#known.has(key) || this.#makeRoom()) this.#known.set(key, known);
+    for (const { entry, sinceMs } of departures)
+      for (const topic of userTopics(entry.record.keeps)) {
+        const key = `${entry.mesh}/${topic}`;
+        if (this.#known.has(key) || this.#known.size >= MAX_TOPICS) continue;
+        this.#known.set(key, { mesh: entry.mesh, topic, lastKeeper: entry.name, lostAtMs: sinceMs });
+      }
+    // In a mesh without nodes, nobody needs a keeper.
+    const running = new Set(rows.filter(({ type }) => type !== CONSOLE_TYPE).map(({ mesh }) => mesh));
+    return [...this.#known].map(([key, known]) => {
+      const { mesh, topic, lastKeeper } = known;
+      const isLost = running.has(mesh) && !kept.has(key) && !kept.has(patternOf(key));
+      known.lostAtMs = isLost ? (known.lostAtMs ?? nowMs) : undefined;
+      const lostForMs = known.lostAtMs === undefined ? undefined : Math.max(0, nowMs - known.lostAtMs);
+      return { mesh, topic, lastKeeper, lostForMs };
+    });
+  }
+
+  /** Returns false if the map is full of topics that have a keeper. */
+  #makeRoom(): boolean {
+    if (this.#known.size < MAX_TOPICS) return true;
+    for (const [key, { lostAtMs }] of this.#known) if (lostAtMs !== undefined) return this.#known.delete(key);
+    return false;
+  }
+}

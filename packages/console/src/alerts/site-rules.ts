@@ -1,0 +1,50 @@
+/**
+ * The rules for a roster: silent sites, and a roster that is full.
+ *
+ * 1. A silent site gets an alert of its own, and keeps that alert until the site is back.
+ * 2. If a mesh would have more than `MAX_OWN` such alerts, the further sites share one alert. While the shared alert
+ *    lasts, each site that falls silent joins it. So a large outage raises a few alerts, and its end raises none.
+ */
+import { SITE_LIMITS } from "@meshwork/protocol";
+import type { OverdueSite, RosterFacts } from "../sites/roster-facts.js";
+import { listOf, type Verdict, verdict } from "./verdict.js";
+
+const MAX_OWN = 10;
+
+/** `alerted` are the subjects of M027 whose alerts are open or dismissed. */
+export function judgeRoster(roster: RosterFacts, alerted: ReadonlySet<string>): Verdict[] {
+  const { mesh, ageMs, silent, unchecked, listed, isFull } = roster;
+  const isKnown = roster.unknownForMs === undefined;
+  const subjectOf = ({ id }: OverdueSite) => `${mesh}/${id}`;
+  const own = new Set([...alerted].filter((subject) => subject.startsWith(`${mesh}/`)));
+  const further = silent.filter((site) => !own.has(subjectOf(site)));
+  if (!alerted.has(mesh) && own.size + further.length <= MAX_OWN) for (const site of further) own.add(subjectOf(site));
+
+  const judgeSites = (subject: string, isMeant: (site: OverdueSite) => boolean): Verdict => {
+    const sites = isKnown ? silent.filter(isMeant) : [];
+    const [oldest] = sites;
+    if (oldest === undefined) {
+      const figure = isKnown && !unchecked.some(isMeant) ? { value: 0, ageMs } : undefined;
+      return verdict("M027", subject, { name: null, mesh }, figure, 0, "good", "");
+    }
+    const place = { name: subject === mesh ? null : oldest.name, mesh };
+    const judged = verdict("M027", subject, place, { value: sites.length, ageMs }, 0, "bad", causeOf(sites));
+    return { ...judged, badForMs: oldest.forMs };
+  };
+  const size = isKnown ? { value: listed, ageMs } : undefined;
+  const full = `the roster of ${mesh} lists ${listed} sites, and takes no further ones`;
+  return [
+    ...[...own].map((subject) => judgeSites(subject, (site) => subjectOf(site) === subject)),
+    judgeSites(mesh, (site) => !own.has(subjectOf(site))),
+    verdict("M029", mesh, { name: null, mesh }, size, SITE_LIMITS.sites, isFull ? "bad" : "good", full),
+  ];
+}
+
+/** The text also goes to chats and logs, whose readers may be in any time zone. */
+function causeOf(sites: readonly OverdueSite[]): string {
+  const names = listOf(sites.map(({ label, name }) => label ?? name));
+  const time = new Date(sites[0]!.lastContactMs).toJSON()?.slice(0, 16).replace("T", " ");
+  return sites.length === 1
+    ? `the last contact with ${names} was at ${time} UTC`
+    : `${sites.length} sites are silent, the first one since ${time} UTC: ${names}`;
+}

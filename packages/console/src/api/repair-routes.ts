@@ -1,0 +1,143 @@
+/** Routes that repair things. Each change is logged as an event, which contains no value and no token. */
+import type { OpenAPIHono } from "@hono/zod-openapi";
+import { MeshError } from "@meshwork/protocol";
+import type { Repairs, TopicRef } from "../ports/repairs.js";
+import { ConsoleError } from "../schemas/errors.js";
+import * as endpoints from "../schemas/repair-schemas.js";
+import { FailedJobsPage } from "../topics/failed-jobs.js";
+import { pageByKey } from "../topics/pages.js";
+import { keepersOf } from "../topics/topic-questions.js";
+import type { ApiContext } from "./context.js";
+
+const RETAINED_PAGE = 50;
+/** A client waits longer than this. */
+const COPY_MS = 5_000;
+
+const resultOf = (isDone: boolean) => ({ result: isDone ? ("done" as const) : ("already" as const) });
+
+export function repairRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
+  const { node } = model;
+  /** With a topic, it also throws if no live node keeps that topic. */
+  const repairsOf = (ref?: TopicRef): Repairs => {
+    if (model.options.repairs === undefined) throw new ConsoleError("MESH_E_NO_REPAIRS");
+    if (ref !== undefined) keepersOf(node, ref.mesh, ref.topic);
+    return model.options.repairs;
+  };
+  const log = (kind: string, mesh: string, message: string) => {
+    model.topicQuestions.forget();
+    model.events.add({ severity: "info", kind: `api.${kind}`, node: null, mesh, message });
+  };
+
+  routes.openapi(endpoints.failedJobs, async (c) => {
+    const query = c.req.valid("query");
+    const page = new FailedJobsPage(query);
+    await repairsOf(query)
+      .forEachFailed(query, (event) => {
+        // A group can have very many failed events.
+        if (c.req.raw.signal.aborted) throw new MeshError("MESH_E_CANCELLED", "the client has left");
+        page.add(event);
+      })
+      .catch(explain);
+    return c.json(page.view(), 200);
+  });
+
+  for (const [endpoint, action, done] of [
+    [endpoints.retry, "retry", "retried"],
+    [endpoints.discard, "discard", "discarded"],
+  ] as const)
+    routes.openapi(endpoint, async (c) => {
+      const { event, ...ref } = c.req.valid("json");
+      const events = await repairsOf(ref).settle(action, ref, event).catch(explain);
+      const what = events === 1 ? `1 failed event of ${ref.topic} was` : `${events} failed events of ${ref.topic} were`;
+      if (events > 0) log(action, ref.mesh, `${what} ${done} in the group ${ref.group}`);
+      return c.json({ events }, 200);
+    });
+
+  routes.openapi(endpoints.rewind, async (c) => {
+    const { kind, sinceMs, ...ref } = c.req.valid("json");
+    const since = new Date(sinceMs).toJSON();
+    if (since === null) throw new ConsoleError("MESH_E_INVALID_INPUT", "sinceMs: this is not a date");
+    const programs = await repairsOf(ref).programsOf(ref, kind);
+    if (programs === undefined)
+      throw new ConsoleError("MESH_E_INVALID_INPUT", `group: ${ref.topic} has no ${kind} ${ref.group}`);
+    if (programs > 0) throw new ConsoleError("MESH_E_GROUP_RUNS", ref.group);
+    await repairsOf(ref).rewind(ref, kind, sinceMs).catch(explain);
+    log("rewind", ref.mesh, `the ${kind} ${ref.group} of ${ref.topic} was moved to ${since}`);
+    return c.json(resultOf(true), 200);
+  });
+
+  /** Resolves with false if there was nothing to delete. */
+  const changeKey = (ref: TopicRef, key: string, text?: string, replaces?: string | null): Promise<boolean> => {
+    const repairs = repairsOf(ref);
+    const isKeeper = keepersOf(node, ref.mesh, ref.topic).some(({ id }) => id === node.id);
+    return model.tables.use(ref, async (table) => {
+      if (!table.isCurrent)
+        throw new MeshError("MESH_E_TIMEOUT", `a keeper of ${ref.topic} does not answer, so nothing was changed`);
+      if (replaces !== undefined && replaces !== (table.idOf(key) ?? null))
+        throw new ConsoleError("MESH_E_VALUE_CHANGED", key);
+      if (text === undefined && !table.has(key)) return false;
+      await repairs.textsOf(table).set(key, text, { copies: isKeeper ? 0 : 1, timeoutMs: COPY_MS });
+      log("table", ref.mesh, `the key ${key} of ${ref.topic} was ${text === undefined ? "deleted" : "set"}`);
+      return true;
+    });
+  };
+
+  routes.openapi(endpoints.setKey, async (c) => {
+    const { key, text, replaces, ...ref } = c.req.valid("json");
+    checkJson(text);
+    return c.json(resultOf(await changeKey(ref, key, text.trim(), replaces).catch(explain)), 200);
+  });
+
+  routes.openapi(endpoints.deleteKey, async (c) => {
+    const { key, ...ref } = c.req.valid("query");
+    return c.json(resultOf(await changeKey(ref, key).catch(explain)), 200);
+  });
+
+  routes.openapi(endpoints.retained, async (c) => {
+    const query = c.req.valid("query");
+    const all = await repairsOf(query).retained(query).catch(explain);
+    const keyed = all.map((message) => [message.name, message.text, message] as const);
+    const { matching, rows } = pageByKey(keyed, query, RETAINED_PAGE);
+    return c.json({ retained: all.length, matching, messages: rows.map(([, , message]) => message) }, 200);
+  });
+
+  routes.openapi(endpoints.deleteRetained, async (c) => {
+    const { name, ...ref } = c.req.valid("query");
+    const isDone = await repairsOf(ref).deleteRetained(ref, name).catch(explain);
+    if (isDone) log("retained", ref.mesh, `the retained message of ${name} was deleted`);
+    return c.json(resultOf(isDone), 200);
+  });
+
+  routes.openapi(endpoints.clients, async (c) => c.json(await repairsOf().clients(), 200));
+
+  routes.openapi(endpoints.addClient, async (c) => {
+    const client = c.req.valid("json");
+    if (!(await repairsOf().clients()).serves) throw new ConsoleError("MESH_E_NO_CLIENT_PORT", node.name);
+    const token = await repairsOf().addClient(client);
+    log("client", node.mesh, `the client ${client.name} was added to ${node.name}`);
+    return c.json({ token }, 201);
+  });
+
+  routes.openapi(endpoints.removeClient, async (c) => {
+    const { name } = c.req.valid("param");
+    const isDone = await repairsOf().removeClient(name);
+    if (isDone) log("client", node.mesh, `the client ${name} was removed from ${node.name}`);
+    return c.json(resultOf(isDone), 200);
+  });
+}
+
+/** The mesh words its refusals for programs and commands. This error says what to do about a console. */
+function explain(error: unknown): never {
+  const { code, message } = error as Partial<MeshError>;
+  if (code !== "MESH_E_NOT_ADMITTED") throw error;
+  const reason = message?.replace(/^.*does not allow this node to do that: /, "").replace(/; run the command.*/, "");
+  throw new ConsoleError("MESH_E_NO_RIGHT", reason, { cause: error });
+}
+
+function checkJson(text: string): void {
+  try {
+    JSON.parse(text);
+  } catch {
+    throw new ConsoleError("MESH_E_INVALID_INPUT", "text: the value is not JSON; a string needs quotes");
+  }
+}

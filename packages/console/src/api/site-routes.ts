@@ -1,0 +1,66 @@
+/** Routes of sites. Reads come from the console's copies. A change goes to a keeper, and is logged as an event. */
+import type { OpenAPIHono } from "@hono/zod-openapi";
+import type { Site } from "@meshwork/node";
+import { MeshError } from "@meshwork/protocol";
+import { isWell } from "../live/deaths.js";
+import * as endpoints from "../schemas/site-schemas.js";
+import { byUrgency, rosterViewOf, siteViewOf } from "../sites/site-views.js";
+import type { ApiContext } from "./context.js";
+
+export function siteRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
+  const { node, clock, rosters, events } = model;
+  const waitingAt = ({ id }: Site): number | null => {
+    const row = model.live.rowOf(id);
+    const topics = row !== undefined && isWell(row) ? model.topicChecks.answerOf(id)?.topics : undefined;
+    return topics?.reduce((sum, { waiting }) => sum + waiting, 0) ?? null;
+  };
+
+  routes.openapi(endpoints.sites, async (c) => {
+    const { mesh } = c.req.valid("query");
+    await rosters.firstAnswers();
+    const nowMs = clock.nowMs();
+    const copies = rosters.copies.filter((copy) => mesh === undefined || copy.mesh === mesh);
+    const sites = copies.flatMap((copy) =>
+      copy.sites.map((site) => siteViewOf(site, copy, copy.contactAgeMs(site, nowMs), waitingAt(site))),
+    );
+    // A slow site must not hold up the list, so the answers count for the next request.
+    if (sites.length > 0) model.topicChecks.askDue({ isWatched: true });
+    const views = copies.map((copy) => rosterViewOf(copy, nowMs));
+    return c.json({ atMs: clock.wallMs(), rosters: views, sites: sites.sort(byUrgency) }, 200);
+  });
+
+  routes.openapi(endpoints.siteLabels, async (c) => {
+    await rosters.firstAnswers();
+    return c.json({ labels: Object.fromEntries(rosters.labels) }, 200);
+  });
+
+  const change = async (mesh: string, kind: string, ask: () => Promise<Site>, what: (site: Site) => string) => {
+    const copy = rosters.copies.find((each) => each.mesh === mesh);
+    if (copy === undefined) throw new MeshError("MESH_E_UNKNOWN_MESH", `this console does not watch ${mesh}`);
+    const site = await ask();
+    rosters.change(copy, site);
+    events.add({ severity: "info", kind: `api.${kind}`, node: site.name, mesh, message: `${site.name} ${what(site)}` });
+    // The keeper has just answered for this site, however old the console's copy of the roster is.
+    const ageMs = Math.max(0, clock.wallMs() - site.lastContactMs);
+    return siteViewOf(site, { mesh, why: undefined }, ageMs, waitingAt(site));
+  };
+
+  routes.openapi(endpoints.labelSite, async (c) => {
+    const { mesh, site, label } = c.req.valid("json");
+    const what = (now: Site) => (now.label === undefined ? "has no label any more" : `has the label ${now.label}`);
+    return c.json(await change(mesh, "label", () => node.sites.label(site, label, { mesh }), what), 200);
+  });
+
+  routes.openapi(endpoints.retireSite, async (c) => {
+    const { mesh, site } = c.req.valid("json");
+    const what = ({ state }: Site) => (state === "retired" ? "was retired" : "is retired once it has gone");
+    return c.json(await change(mesh, "retire", () => node.sites.retire(site, { mesh }), what), 200);
+  });
+
+  routes.openapi(endpoints.expectSite, async (c) => {
+    const { mesh, site, withinMs } = c.req.valid("json");
+    const what = ({ expectMs }: Site) =>
+      `may be silent for ${expectMs === undefined ? "any time" : `${expectMs / 1_000} s`}`;
+    return c.json(await change(mesh, "expect", () => node.sites.expect(site, { withinMs }, { mesh }), what), 200);
+  });
+}

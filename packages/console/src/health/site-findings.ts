@@ -1,0 +1,68 @@
+/**
+ * What the health sentence says about sites. Pure.
+ *
+ * 1. All silent sites are one finding. Acknowledging or dismissing their alerts only takes its colour away.
+ * 2. A roster that no keeper answers for is a finding. So is a site that a new keeper cannot judge yet.
+ */
+import { ALERT_RULES } from "../alerts/catalogue.js";
+import type { AlertView } from "../schemas/api-types.js";
+import type { OverdueSite, RosterFacts } from "../sites/roster-facts.js";
+
+/** The page Sites lists all of them. */
+const MAX_NAMES = 3;
+const UNKNOWN_ADVICE = "Start a node that keeps the roster, or look why it does not answer.";
+const UNCHECKED_ADVICE = "The roster's keeper has just started, and gives each site 15 minutes to find it.";
+
+export interface SiteFinding {
+  readonly state: "warn" | "bad";
+  readonly isAcknowledged: boolean;
+  readonly text: string;
+  readonly names: readonly string[];
+  readonly forMs: number;
+  readonly advice: string;
+  readonly code?: string;
+  readonly view: "sites";
+}
+
+/** `alerts` are the unresolved alerts M027. They stay while no keeper can tell whether their sites are back. */
+export function siteFindings(rosters: readonly RosterFacts[], alerts: readonly AlertView[]): SiteFinding[] {
+  const common = { view: "sites", isAcknowledged: false } as const;
+  const findings: SiteFinding[] = [];
+  const known = rosters.filter(({ unknownForMs }) => unknownForMs === undefined);
+  const silent = known.flatMap((roster) => roster.silent);
+  const listed = known.reduce((sum, roster) => sum + roster.listed, 0);
+  const alerted = alerts.map(({ node, mesh, badForMs }) => ({ name: node ?? mesh ?? "", forMs: badForMs }));
+  if (silent.length > 0 || alerts.length > 0)
+    findings.push({
+      ...common,
+      ...about(silent.length > 0 ? silent : alerted),
+      code: "M027",
+      state: "bad",
+      text:
+        silent.length > 0
+          ? `${silent.length} of ${listed} sites ${silent.length === 1 ? "is" : "are"} silent`
+          : `${alerts.length === 1 && alerts[0]!.node !== null ? "A silent site is" : "Silent sites are"} not known to be back`,
+      advice: ALERT_RULES.M027.advice,
+      isAcknowledged: !alerts.some(({ state }) => state === "open"),
+    });
+  const unknown = rosters.flatMap(({ mesh: name, unknownForMs: forMs }) =>
+    forMs === undefined ? [] : { name, forMs },
+  );
+  if (unknown.length > 0) {
+    const text = "The state of the sites is unknown";
+    findings.push({ ...common, ...about(unknown), state: "warn", text, advice: UNKNOWN_ADVICE });
+  }
+  const unchecked = known.flatMap((roster) => roster.unchecked);
+  if (unchecked.length > 0) {
+    const text = `${unchecked.length === 1 ? "1 overdue site is" : `${unchecked.length} overdue sites are`} not checked yet`;
+    findings.push({ ...common, ...about(unchecked), state: "warn", text, advice: UNCHECKED_ADVICE });
+  }
+  return findings;
+}
+
+function about(subjects: readonly Pick<OverdueSite, "name" | "forMs">[]): Pick<SiteFinding, "names" | "forMs"> {
+  return {
+    names: subjects.slice(0, MAX_NAMES).map(({ name }) => name),
+    forMs: subjects.reduce((longest, { forMs }) => Math.max(longest, forMs), 0),
+  };
+}

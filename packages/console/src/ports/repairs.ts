@@ -1,0 +1,51 @@
+/** What the console needs to repair things. Each repair is that of a command, with the rights of the console's node. */
+import type { MeshNode, TopicEvent } from "@meshwork/node";
+import type { NewClient, NodeClients } from "../schemas/api-types.js";
+
+export interface TopicRef {
+  readonly mesh: string;
+  readonly topic: string;
+}
+
+export interface GroupRef extends TopicRef {
+  readonly group: string;
+}
+
+export interface RetainedMessage {
+  /** The MQTT topic. */
+  readonly name: string;
+  /** The first bytes of the payload. */
+  readonly text: string;
+  readonly bytes: number;
+  readonly atMs: number;
+}
+
+export type Table = Awaited<ReturnType<MeshNode["table"]>>;
+
+/** A table's values as JSON texts, in which large numbers stay exact. */
+export interface TableTexts {
+  get(key: string): string | undefined;
+  entries(): Iterable<[key: string, text: string]>;
+  /** Undefined deletes the key. */
+  set(key: string, text: string | undefined, options: { copies: number; timeoutMs: number }): Promise<void>;
+}
+
+export interface Repairs {
+  /** Calls `onEvent` with each failed event that was neither retried nor discarded, the oldest first. */
+  forEachFailed(group: GroupRef, onEvent: (event: TopicEvent) => void): Promise<void>;
+  /** Resolves with the number of events. Without `event`, it takes all failed events. */
+  settle(action: "retry" | "discard", group: GroupRef, event: string | undefined): Promise<number>;
+  /** Resolves with the number of programs that take part now, or with undefined if there is no such group or reader. */
+  programsOf(group: GroupRef, kind: "group" | "reader"): Promise<number | undefined>;
+  rewind(group: GroupRef, kind: "group" | "reader", sinceMs: number): Promise<void>;
+  textsOf(table: Table): TableTexts;
+  retained(topic: TopicRef): Promise<readonly RetainedMessage[]>;
+  /** Resolves with false if the MQTT topic has no retained message. */
+  deleteRetained(topic: TopicRef, name: string): Promise<boolean>;
+  /** The clients are those of the console's own node, because only a node itself can change its file of clients. */
+  clients(): Promise<NodeClients>;
+  /** Resolves with the token. */
+  addClient(client: NewClient): Promise<string>;
+  /** Resolves with false if there is no such client. */
+  removeClient(name: string): Promise<boolean>;
+}

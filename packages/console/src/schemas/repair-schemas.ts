@@ -1,0 +1,162 @@
+/** Schemas and endpoints with which an operator repairs things: failed jobs, readers, tables, clients and retained messages. */
+import { z } from "@hono/zod-openapi";
+import { isGroupName } from "@meshwork/protocol";
+import { ANY_CONFLICT, body, create, del, fails, get, post } from "./endpoint-parts.js";
+import { count, unknownOr } from "./schema-parts.js";
+import { contains, key, offset, READ_CODES, topic } from "./topic-schemas.js";
+
+export const FailedJobs = z
+  .object({
+    /** All failed events of the group that were neither retried nor discarded. */
+    failed: count,
+    /** The number of those that match `contains`. */
+    matching: count,
+    /** The five most frequent errors. */
+    errors: z.array(z.object({ error: z.string(), events: count })).readonly(),
+    /** Up to 50 events, the newest first. */
+    jobs: z
+      .array(
+        z.object({
+          /** The id that the event has in its own topic. */
+          id: z.string(),
+          key: unknownOr(z.string()),
+          failedAtMs: z.number(),
+          attempts: count,
+          /** The error and the event's text are cut after 500 characters. */
+          error: z.string(),
+          text: z.string(),
+        }),
+      )
+      .readonly(),
+  })
+  .openapi("FailedJobs");
+
+export const RetainedMessages = z
+  .object({
+    retained: count,
+    /** The number of those that match `contains`. */
+    matching: count,
+    /** Up to 50 messages, in the order of their MQTT topics. `text` is cut after 200 bytes. */
+    messages: z.array(z.object({ name: z.string(), text: z.string(), bytes: count, atMs: z.number() })).readonly(),
+  })
+  .openapi("RetainedMessages");
+
+const patterns = z.array(z.string().min(1).max(1_024)).max(100).readonly();
+const listed = z.array(z.string()).readonly();
+
+export const NodeClients = z
+  .object({
+    /** The node in which the console runs. */
+    node: z.string(),
+    /** Whether this node serves HTTP or MQTT. Otherwise nobody could use its clients. */
+    serves: z.boolean(),
+    clients: z
+      .array(
+        z.object({
+          name: z.string(),
+          expiresAtMs: unknownOr(z.number()),
+          append: listed,
+          read: listed,
+          work: listed,
+          call: listed,
+          mqtt: listed,
+          mqttPublish: listed,
+          mqttSubscribe: listed,
+        }),
+      )
+      .readonly(),
+  })
+  .openapi("NodeClients");
+
+export const NewClient = z
+  .strictObject({
+    name: z.string().min(1).max(63),
+    append: patterns.optional(),
+    read: patterns.optional(),
+    work: patterns.optional(),
+    mqtt: patterns.optional(),
+  })
+  .openapi("NewClient");
+
+const group = { ...topic, group: z.string().refine(isGroupName, "this is not the name of a group") };
+const page = { contains: contains.optional(), offset: offset.optional() };
+/** Without `event`, the request is about all failed events of the group. */
+const settlement = { body: body(z.strictObject({ ...group, event: z.string().min(1).max(200).optional() })) };
+const Settled = z.object({ events: count }).openapi("SettledJobs");
+/** `already`: there was nothing to do. */
+const Repaired = z.object({ result: z.enum(["done", "already"]) }).openapi("Repaired");
+const MESH_CODES = fails(
+  ...READ_CODES,
+  "MESH_E_OVERLOADED",
+  "MESH_E_UNREACHABLE",
+  "MESH_E_REFUSED",
+  "MESH_E_NO_REPAIRS",
+  "MESH_E_NO_RIGHT",
+  ANY_CONFLICT,
+);
+const FILE_CODES = fails("MESH_E_NO_REPAIRS", "MESH_E_NO_CLIENT_PORT", "MESH_E_OVERLOADED", ANY_CONFLICT);
+
+export const failedJobs = get("/api/groups/failed", FailedJobs, "The failed events of a group, with their errors", {
+  description: "`contains` looks at errors, keys and the beginning of each event.",
+  request: { query: z.strictObject({ ...group, ...page }) },
+  ...MESH_CODES,
+});
+
+export const retry = post("/api/groups/retry", Settled, "How many failed events run again", {
+  request: settlement,
+  ...MESH_CODES,
+});
+
+export const discard = post("/api/groups/discard", Settled, "How many failed events were given up", {
+  request: settlement,
+  ...MESH_CODES,
+});
+
+export const rewind = post("/api/groups/rewind", Repaired, "The group or named reader goes on at another time", {
+  description: "`sinceMs` is a Unix time. Stop the programs of the group or reader first.",
+  request: {
+    body: body(z.strictObject({ ...group, kind: z.enum(["group", "reader"]), sinceMs: z.number().int().min(0) })),
+  },
+  ...MESH_CODES,
+});
+
+export const setKey = post("/api/topics/table", Repaired, "The key has this value, and a keeper has the change", {
+  description:
+    "`text` is the value as JSON. It is stored as it is, so large numbers stay exact. With `replaces`, the console refuses the change unless the key's value still has this id; null means that the key must have no value.",
+  request: {
+    body: body(
+      z.strictObject({ ...topic, key, text: z.string(), replaces: z.string().max(200).nullable().optional() }),
+    ),
+  },
+  ...MESH_CODES,
+});
+
+export const deleteKey = del("/api/topics/table", Repaired, "The key has no value any more", {
+  request: { query: z.strictObject({ ...topic, key }) },
+  ...MESH_CODES,
+});
+
+export const retained = get("/api/retained", RetainedMessages, "The retained MQTT messages", {
+  description: "`topic` is the kept topic of the hubs, usually `devices`. `contains` looks at MQTT topics and texts.",
+  request: { query: z.strictObject({ ...topic, ...page }) },
+  ...MESH_CODES,
+});
+
+export const deleteRetained = del("/api/retained", Repaired, "A hub has the deletion of the retained message", {
+  description: "`name` is the MQTT topic. Subscribers learn of the deletion within some seconds.",
+  request: { query: z.strictObject({ ...topic, name: z.string().min(1).max(4_096) }) },
+  ...MESH_CODES,
+});
+
+export const clients = get("/api/clients", NodeClients, "The HTTP and MQTT clients of the console's node", FILE_CODES);
+
+export const addClient = create("/api/clients", z.object({ token: z.string() }), "The token of the new client", {
+  description: "Nobody can show the token again.",
+  request: { body: body(NewClient) },
+  ...FILE_CODES,
+});
+
+export const removeClient = del("/api/clients/{name}", Repaired, "The node refuses the client within a second", {
+  request: { params: z.object({ name: z.string().min(1).max(63) }) },
+  ...FILE_CODES,
+});

@@ -1,0 +1,107 @@
+/** Schemas and endpoints of sites: the roster of each mesh, and changes to it (docs/how-to/sites.md). */
+import { z } from "@hono/zod-openapi";
+import { body, fails, get, post } from "./endpoint-parts.js";
+import { ageMs, count, label, unknownOr } from "./schema-parts.js";
+
+export const SiteView = z
+  .object({
+    /** The id of the site's node. */
+    id: z.string(),
+    /** The name of its node. */
+    name: z.string(),
+    mesh: z.string(),
+    type: z.string(),
+    label: unknownOr(z.string()),
+    /** The version of meshwork that the site ran last. Null until the site has joined. */
+    version: unknownOr(z.string()),
+    /**
+     * `silent`: the site has been out of contact for longer than `expectMs`. `unknown`: no keeper of the roster
+     * answers, or the keeper has just started and the site may not have found it yet.
+     */
+    state: z.enum(["silent", "unknown", "away", "stopped", "invited", "present", "retired"]),
+    /** Contacts are Unix times, by the clock of a keeper. */
+    firstContactMs: z.number(),
+    lastContactMs: z.number(),
+    lastContactAgeMs: ageMs,
+    /** The site may be out of contact for this long. Null if there is no limit. */
+    expectMs: unknownOr(ageMs),
+    /** The topics for which the site or its type is declared as a writer. */
+    writes: z.array(z.string()),
+    /** The events that wait at the site for a keeper. Null if the site has not told the console lately. */
+    waiting: unknownOr(count),
+  })
+  .openapi("Site");
+
+export const RosterView = z
+  .object({
+    mesh: z.string(),
+    /** `unknown`: the mesh has a roster, and no keeper of it answers now. `none`: the console knows of no roster. */
+    state: z.enum(["known", "unknown", "none"]),
+    /** Says why the roster is unknown. */
+    why: unknownOr(z.string()),
+    /** The keeper that has answered last, and the age of its answer. */
+    keeper: unknownOr(z.string()),
+    ageMs: unknownOr(ageMs),
+    /** False if another keeper has not answered in time, so that its latest changes may be missing. */
+    isCurrent: z.boolean(),
+    /** The roster has reached its limit, and takes no new sites. */
+    isFull: z.boolean(),
+  })
+  .openapi("Roster");
+
+export const SiteList = z
+  .object({ atMs: z.number(), rosters: z.array(RosterView), sites: z.array(SiteView) })
+  .openapi("SiteList");
+
+/** The sites of all rosters, without the retired ones. */
+export const SiteTotals = z
+  .object({
+    listed: count,
+    /** The sites that are not present. Null while a roster is unknown. */
+    missing: unknownOr(count),
+    silent: count,
+    /** Changes whenever the list of sites has changed. */
+    revision: z.number(),
+    /** Changes whenever a label has changed. */
+    labelsRevision: z.number(),
+  })
+  .openapi("SiteTotals");
+
+export const SiteLabels = z.object({ labels: z.record(z.string(), z.string()) }).openapi("SiteLabels");
+
+/** `site` is a label, the name of a node, or the beginning of its id. */
+const SiteRef = z.strictObject({ mesh: label, site: z.string().min(1).max(200) });
+const changeFails = fails(
+  "MESH_E_UNKNOWN_MESH",
+  "MESH_E_UNKNOWN_SITE",
+  "MESH_E_NO_ROSTER",
+  "MESH_E_NOT_ADMITTED",
+  "MESH_E_BAD_ARGUMENT",
+);
+
+export const sites = get("/api/sites", SiteList, "The sites of each mesh, silent ones first", {
+  description: "The console answers from its copy of each roster. `ageMs` says how old that copy is.",
+  request: { query: z.object({ mesh: label.optional() }) },
+});
+
+export const siteLabels = get("/api/sites/labels", SiteLabels, "The label of each site, by the name of its node");
+
+export const labelSite = post("/api/sites/label", SiteView, "The site with its new label", {
+  description: "An empty label removes the label that was given.",
+  request: { body: body(SiteRef.extend({ label: z.string().max(200) }).openapi("SiteLabelRequest")) },
+  ...changeFails,
+});
+
+export const retireSite = post("/api/sites/retire", SiteView, "The retired site", {
+  description: "Nothing waits for a retired site. A site that is present, or that returns, is listed again.",
+  request: { body: body(SiteRef.openapi("SiteRetireRequest")) },
+  ...changeFails,
+});
+
+const withinMs = z.union([z.number().int().min(1).max(Number.MAX_SAFE_INTEGER), z.literal("never")]).nullable();
+
+export const expectSite = post("/api/sites/expect", SiteView, "The site with its new expectation", {
+  description: "`withinMs` says how long the site may be silent. With null, its type's time or the default applies.",
+  request: { body: body(SiteRef.extend({ withinMs }).openapi("SiteExpectRequest")) },
+  ...changeFails,
+});

@@ -1,0 +1,107 @@
+/**
+ * The console's copy of one mesh's roster, and when to ask for it again.
+ *
+ * 1. The roster is asked for once a minute, and every ten seconds while a client watches the console.
+ * 2. It is asked for sooner when members have come or gone, when a site's time runs out, and after a failure.
+ * 3. The gap between two questions grows with the roster, so that a large roster costs no more per second.
+ *
+ * Owner: Rosters. Bound: the last answer, which the roster's own limits bound.
+ */
+import type { Site, SiteList } from "@meshwork/node";
+
+const PERIOD_MS = 60_000;
+const WATCHED_PERIOD_MS = 10_000;
+const MIN_GAP_MS = 1_000;
+/** A site takes about 300 bytes in an answer, so the questions cost at most 60 kB a second. */
+const GAP_MS_PER_SITE = 5;
+/** While nothing happens, the questions are at least this many gaps apart. */
+const QUIET_GAPS = 4;
+/** A keeper may learn of a member's change this much later than the console. */
+const SPREAD_MS = 5_000;
+/** A mesh whose roster has had no keeper for this long counts as a mesh without a roster. */
+const REMEMBERED_MS = 7 * 86_400_000;
+
+export interface RosterAnswer {
+  readonly list: SiteList;
+  /** When the answer arrived, by the console's monotonic clock. */
+  readonly atMs: number;
+}
+
+export class RosterCopy {
+  readonly mesh: string;
+  answer: RosterAnswer | undefined;
+  /** Says why the roster is not known now. Undefined while the answer counts. */
+  why: string | undefined = "no keeper has answered yet";
+  /** Since when `why` applies. */
+  unknownSinceMs: number;
+  /** The last time at which the mesh is known to have had a roster. */
+  existedAtMs = Number.NEGATIVE_INFINITY;
+  membersChangedAtMs = Number.NEGATIVE_INFINITY;
+  #askedAtMs = Number.NEGATIVE_INFINITY;
+  /** The time at which the next site that is away becomes overdue. */
+  #deadlineMs = Number.POSITIVE_INFINITY;
+  /** These sites were changed since the last question began, so its answer may be older than they are. */
+  readonly #changed = new Map<string, Site>();
+
+  constructor(mesh: string, nowMs: number) {
+    this.mesh = mesh;
+    this.unknownSinceMs = nowMs;
+  }
+
+  get sites(): readonly Site[] {
+    return this.answer?.list.sites ?? [];
+  }
+
+  stateAt(nowMs: number): "known" | "unknown" | "none" {
+    if (this.why === undefined) return "known";
+    return nowMs - this.existedAtMs < REMEMBERED_MS ? "unknown" : "none";
+  }
+
+  /** Returns how long ago the site's last contact was. The keeper's clock may differ from that of the console. */
+  contactAgeMs({ lastContactMs }: Site, nowMs: number): number {
+    const { list, atMs } = this.answer!;
+    return Math.max(0, Math.round(list.atMs - lastContactMs + nowMs - atMs));
+  }
+
+  isDue(nowMs: number, isWatched: boolean): boolean {
+    const gapMs = Math.max(MIN_GAP_MS, GAP_MS_PER_SITE * this.sites.length);
+    const sinceMs = nowMs - this.#askedAtMs;
+    const hasNews = this.#askedAtMs < this.membersChangedAtMs + SPREAD_MS || nowMs > this.#deadlineMs;
+    if (hasNews || this.stateAt(nowMs) === "unknown") return sinceMs >= gapMs;
+    return sinceMs >= Math.max(isWatched ? WATCHED_PERIOD_MS : PERIOD_MS, QUIET_GAPS * gapMs);
+  }
+
+  beginQuestion(nowMs: number): void {
+    this.#askedAtMs = nowMs;
+    this.#deadlineMs = Number.POSITIVE_INFINITY;
+    this.#changed.clear();
+  }
+
+  take(list: SiteList, nowMs: number): void {
+    this.why = undefined;
+    this.existedAtMs = nowMs;
+    this.#store({ list, atMs: nowMs });
+  }
+
+  /** Takes a site that a keeper has just changed, without asking for the whole roster. */
+  change(site: Site): void {
+    if (this.answer === undefined) return;
+    this.#changed.set(site.id, site);
+    this.#store(this.answer);
+  }
+
+  fail(why: string, nowMs: number): void {
+    if (this.why === undefined) this.unknownSinceMs = nowMs;
+    this.why = why;
+    if (this.stateAt(nowMs) === "none") this.answer = undefined;
+  }
+
+  #store({ list, atMs }: RosterAnswer): void {
+    const sites = list.sites.map((site) => this.#changed.get(site.id) ?? site);
+    this.answer = { list: { ...list, sites }, atMs };
+    this.#deadlineMs = Number.POSITIVE_INFINITY;
+    for (const { state, isOverdue, expectMs, lastContactMs } of sites)
+      if (state !== "present" && state !== "retired" && !isOverdue && expectMs !== undefined)
+        this.#deadlineMs = Math.min(this.#deadlineMs, atMs + lastContactMs + expectMs - list.atMs);
+  }
+}

@@ -1,0 +1,201 @@
+/**
+ * Keeps a copy of the roster of each mesh that the console watches. Pages, alerts and metrics read only these copies,
+ * so the number of clients does not matter to the keepers.
+ *
+ * Owner: ConsoleModel, which ends it with `close`. Bounds: one copy and one running question for each mesh.
+ */
+import { setTimeout as sleep } from "node:timers/promises";
+import type { DirectoryChange, MeshNode, Site } from "@meshwork/node";
+import { keepsTopic, SITES_TOPIC } from "@meshwork/protocol";
+import { isWell } from "../live/deaths.js";
+import type { LiveState } from "../live/live-state.js";
+import type { ConsoleClock } from "../ports/clock.js";
+import type { SiteTotals } from "../schemas/api-types.js";
+import { RosterCopy } from "./roster-copy.js";
+import { stateOf } from "./site-views.js";
+
+/** A request to the console waits this long for the first answer of a roster. */
+const FIRST_ANSWER_MS = 3_000;
+/** The journal notes this often that a mesh has a roster. */
+const RECORD_MS = 3_600_000;
+/** A node of an earlier version that keeps `*` looks like a keeper of the roster, and is none. */
+const OLD_KEEPER = /its version has no roster$/;
+const MAX_WHY = 500;
+
+interface Watched {
+  readonly copy: RosterCopy;
+  asking: Promise<void> | undefined;
+  hasKeeper: boolean;
+  recordedAtMs: number;
+}
+
+export class Rosters {
+  /** Called when a copy has changed. */
+  onChange: () => void = () => {};
+  /** Gets each mesh that has a roster, once an hour, for the journal. */
+  onExists: (mesh: string) => void = () => {};
+  readonly #node: MeshNode;
+  readonly #live: LiveState;
+  readonly #clock: ConsoleClock;
+  readonly #watched = new Map<string, Watched>();
+  readonly #closed = new AbortController();
+  readonly #leaveDirectory: () => void;
+  #labels: ReadonlyMap<string, string> = new Map();
+  #revision = 0;
+  #labelsRevision = 0;
+
+  constructor(node: MeshNode, live: LiveState, clock: ConsoleClock) {
+    this.#node = node;
+    this.#live = live;
+    this.#clock = clock;
+    this.#leaveDirectory = node.directory.onChange((change) => this.#note(change));
+  }
+
+  get copies(): RosterCopy[] {
+    return this.#all().map(({ copy }) => copy);
+  }
+
+  /** The labels of all sites, by the names of their nodes. */
+  get labels(): ReadonlyMap<string, string> {
+    return this.#labels;
+  }
+
+  get size(): number {
+    return this.copies.reduce((sum, { sites }) => sum + sites.length, 0);
+  }
+
+  isRetired(id: string): boolean {
+    return this.copies.some(({ sites }) => sites.some((site) => site.state === "retired" && site.id === id));
+  }
+
+  /** A node can begin to observe a mesh while it runs. */
+  #all(): Watched[] {
+    const meshes = new Set([this.#node.mesh, ...this.#node.observes]);
+    for (const mesh of this.#watched.keys()) if (!meshes.has(mesh)) this.#watched.delete(mesh);
+    for (const mesh of meshes) {
+      if (this.#watched.has(mesh)) continue;
+      const copy = new RosterCopy(mesh, this.#clock.nowMs());
+      this.#watched.set(mesh, { copy, asking: undefined, hasKeeper: false, recordedAtMs: Number.NEGATIVE_INFINITY });
+    }
+    return [...this.#watched.values()];
+  }
+
+  /** An earlier run of the console has seen the mesh's roster this long ago. */
+  remember(mesh: string, agoMs: number): void {
+    const copy = this.copies.find((each) => each.mesh === mesh);
+    if (copy !== undefined) copy.existedAtMs = Math.max(copy.existedAtMs, this.#clock.nowMs() - agoMs);
+  }
+
+  #note(change: DirectoryChange): void {
+    if (change.kind === "updated" && change.previous.record.bootNonce === change.entry.record.bootNonce) return;
+    for (const { copy } of this.#watched.values())
+      if (change.kind === "lagged" || change.entry.mesh === copy.mesh) copy.membersChangedAtMs = this.#clock.nowMs();
+  }
+
+  /** Asks for the rosters whose turn it is. Call this every few seconds. */
+  askDue(): void {
+    const nowMs = this.#clock.nowMs();
+    const keepers = [...this.#live.rows()].filter(
+      (row) => isWell(row) && keepsTopic(row.entry?.record.keeps, SITES_TOPIC),
+    );
+    for (const { entry, sinceMs } of this.#node.directory.departed())
+      if (entry.record.keeps?.includes(SITES_TOPIC)) this.remember(entry.mesh, nowMs - sinceMs);
+    for (const watched of this.#all()) {
+      const { copy, hasKeeper: hadKeeper } = watched;
+      watched.hasKeeper = keepers.some(({ mesh }) => mesh === copy.mesh);
+      if (!watched.hasKeeper) this.#fail(copy, "no running node keeps the roster");
+      else if (watched.asking === undefined && (!hadKeeper || copy.isDue(nowMs, this.#live.attention.on)))
+        watched.asking = this.#ask(watched).finally(() => {
+          watched.asking = undefined;
+        });
+    }
+  }
+
+  async #ask(watched: Watched): Promise<void> {
+    const { copy } = watched;
+    const { signal } = this.#closed;
+    copy.beginQuestion(this.#clock.nowMs());
+    try {
+      const list = await this.#node.sites.list({ mesh: copy.mesh, signal });
+      if (signal.aborted) return;
+      const [before, wasKnown] = [copy.answer?.list, copy.why === undefined];
+      copy.take(list, this.#clock.nowMs());
+      this.#record(watched);
+      if (!wasKnown || before?.isFull !== list.isFull || !areSame(before.sites, copy.sites)) this.#changed();
+    } catch (error) {
+      if (signal.aborted) return;
+      const { detail, message } = error as Error & { readonly detail?: string };
+      const why = detail ?? message;
+      if (!why.split("; ").every((each) => OLD_KEEPER.test(each))) copy.existedAtMs = this.#clock.nowMs();
+      this.#fail(copy, why.slice(0, MAX_WHY));
+    }
+  }
+
+  #record(watched: Watched): void {
+    const nowMs = this.#clock.nowMs();
+    if (nowMs - watched.recordedAtMs < RECORD_MS) return;
+    watched.recordedAtMs = nowMs;
+    this.onExists(watched.copy.mesh);
+  }
+
+  #fail(copy: RosterCopy, why: string): void {
+    const isNews = copy.why !== why;
+    copy.fail(why, this.#clock.nowMs());
+    if (isNews && copy.stateAt(this.#clock.nowMs()) === "unknown") this.#changed();
+  }
+
+  /** Resolves when each roster that is not known has answered, or has had some time to do so. */
+  async firstAnswers(): Promise<void> {
+    this.#live.syncIfDue();
+    this.askDue();
+    const isFirst = ({ copy }: Watched) => copy.answer === undefined;
+    const awaited = this.#all().flatMap((watched) => (isFirst(watched) && watched.asking) || []);
+    if (awaited.length > 0) await Promise.race([Promise.all(awaited), sleep(FIRST_ANSWER_MS, 0, { ref: false })]);
+  }
+
+  /** Takes a site that a keeper has changed at the console's request. */
+  change(copy: RosterCopy, site: Site): void {
+    copy.change(site);
+    this.#changed();
+  }
+
+  /** Revisions are times, so that a page also notices a change across a restart of the console. */
+  #changed(): void {
+    this.#revision = Math.max(this.#revision + 1, Math.floor(this.#clock.wallMs()));
+    const sites = this.copies.flatMap((copy) => copy.sites);
+    const labels = new Map(sites.flatMap(({ name, label }) => (label === undefined ? [] : [[name, label] as const])));
+    if (labels.size !== this.#labels.size || [...labels].some(([name, label]) => this.#labels.get(name) !== label))
+      this.#labelsRevision = this.#revision;
+    this.#labels = labels;
+    this.onChange();
+  }
+
+  /** Returns null if no mesh has a roster. */
+  totals(): SiteTotals | null {
+    const nowMs = this.#clock.nowMs();
+    const copies = this.copies.filter((copy) => copy.stateAt(nowMs) !== "none");
+    if (copies.length === 0) return null;
+    const states = copies.flatMap((copy) => copy.sites.map((site) => stateOf(site, copy)));
+    const listed = states.filter((state) => state !== "retired");
+    const isKnown = copies.every(({ why }) => why === undefined);
+    return {
+      listed: listed.length,
+      missing: isKnown ? listed.filter((state) => state !== "present").length : null,
+      silent: listed.filter((state) => state === "silent").length,
+      revision: this.#revision,
+      labelsRevision: this.#labelsRevision,
+    };
+  }
+
+  close(): void {
+    this.#leaveDirectory();
+    this.onChange = () => {};
+    this.#closed.abort();
+  }
+}
+
+/** The last contact of a site that is present is the time of the answer, so it does not count as a change. */
+function areSame(before: readonly Site[], after: readonly Site[]): boolean {
+  const textOf = (site: Site) => JSON.stringify(site.state === "present" ? { ...site, lastContactMs: 0 } : site);
+  return before.length === after.length && before.every((site, at) => textOf(site) === textOf(after[at]!));
+}

@@ -1,0 +1,49 @@
+/** Turns the copies of the rosters into what the API shows. Pure. */
+import type { Site } from "@meshwork/node";
+import type { RosterView, SiteView } from "../schemas/api-types.js";
+import { SiteView as SiteSchema } from "../schemas/site-schemas.js";
+import type { RosterCopy } from "./roster-copy.js";
+
+/** The states in the order of the list: the most urgent one comes first. */
+export const SITE_STATES = SiteSchema.shape.state.options;
+
+/** An old copy says nothing about the present. An overdue site is unknown until it has had time to find a keeper. */
+export function stateOf({ state, isOverdue, isSilent }: Site, { why }: Pick<RosterCopy, "why">): SiteView["state"] {
+  if (state === "retired") return state;
+  if (why !== undefined) return "unknown";
+  if (isOverdue) return isSilent ? "silent" : "unknown";
+  return state;
+}
+
+export function siteViewOf(
+  site: Site,
+  copy: Pick<RosterCopy, "mesh" | "why">,
+  lastContactAgeMs: number,
+  waiting: number | null,
+): SiteView {
+  const { id, name, type, label = null, version = null, firstContactMs, lastContactMs, expectMs = null } = site;
+  return {
+    ...{ id, name, mesh: copy.mesh, type, label, version, state: stateOf(site, copy) },
+    ...{ firstContactMs, lastContactMs, lastContactAgeMs },
+    ...{ expectMs, writes: [...site.writes], waiting },
+  };
+}
+
+export function rosterViewOf(copy: RosterCopy, nowMs: number): RosterView {
+  const { mesh, answer, why = null } = copy;
+  const { keeper = null, isCurrent = false, isFull = false } = answer?.list ?? {};
+  const ageMs = answer === undefined ? null : Math.max(0, Math.round(nowMs - answer.atMs));
+  return { mesh, state: copy.stateAt(nowMs), why, keeper, ageMs, isCurrent, isFull };
+}
+
+/** "Till 2" comes before "Till 10". */
+const collator = new Intl.Collator("en", { numeric: true });
+
+/** Within one state, sites with a label come first. */
+export function byUrgency(one: SiteView, other: SiteView): number {
+  return (
+    SITE_STATES.indexOf(one.state) - SITE_STATES.indexOf(other.state) ||
+    Number(one.label === null) - Number(other.label === null) ||
+    collator.compare(one.label ?? one.name, other.label ?? other.name)
+  );
+}

@@ -1,0 +1,56 @@
+/**
+ * Makes one page of the failed events of a group, and counts their errors.
+ *
+ * Owner: one request. Bounds: `MAX_ERRORS` errors, and twice the events up to the end of the page.
+ */
+import type { TopicEvent } from "@meshwork/node";
+import { FAILED_HEADER } from "@meshwork/protocol";
+import type { FailedJobs } from "../schemas/api-types.js";
+import { matcherOf, type PageQuery } from "./pages.js";
+
+const PAGE = 50;
+const MAX_TEXT = 500;
+/** Errors that contain an id are all different. Further ones are not counted. */
+const MAX_ERRORS = 1_000;
+const SHOWN_ERRORS = 5;
+
+export class FailedJobsPage {
+  readonly #matches: ReturnType<typeof matcherOf>;
+  readonly #offset: number;
+  readonly #errors = new Map<string, number>();
+  #jobs: FailedJobs["jobs"][number][] = [];
+  #failed = 0;
+  #matching = 0;
+
+  constructor({ contains, offset = 0 }: PageQuery) {
+    this.#matches = matcherOf(contains);
+    this.#offset = offset;
+  }
+
+  /** Takes the events in the order in which they have failed. */
+  add({ headers, key, time, body }: Pick<TopicEvent, "headers" | "key" | "time" | "body">): void {
+    const error = (headers[FAILED_HEADER.error] ?? "").slice(0, MAX_TEXT);
+    const text = Buffer.from(body.subarray(0, 4 * MAX_TEXT))
+      .toString()
+      .slice(0, MAX_TEXT);
+    const known = this.#errors.get(error);
+    this.#failed++;
+    if (known !== undefined || this.#errors.size < MAX_ERRORS) this.#errors.set(error, (known ?? 0) + 1);
+    if (!this.#matches(error, key ?? "", text)) return;
+    this.#matching++;
+    const attempts = Math.max(0, Number.parseInt(headers[FAILED_HEADER.attempts] ?? "", 10) || 0);
+    this.#jobs.push({ id: headers[FAILED_HEADER.id] ?? "", key: key ?? null, failedAtMs: time, attempts, error, text });
+    const needed = this.#offset + PAGE;
+    if (this.#jobs.length >= 2 * needed) this.#jobs = this.#jobs.slice(-needed);
+  }
+
+  view(): FailedJobs {
+    const errors = [...this.#errors].sort((one, other) => other[1] - one[1]).slice(0, SHOWN_ERRORS);
+    return {
+      failed: this.#failed,
+      matching: this.#matching,
+      errors: errors.map(([error, events]) => ({ error, events })),
+      jobs: [...this.#jobs].reverse().slice(this.#offset, this.#offset + PAGE),
+    };
+  }
+}

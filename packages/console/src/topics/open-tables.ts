@@ -1,0 +1,57 @@
+/**
+ * Keeps a table open for a while after a request, so that paging and searching do not load all its keys again.
+ *
+ * Owner: ConsoleModel, which ends it with `close`. Bounds: `MAX_TABLES` tables, each for `IDLE_MS` after its last use.
+ */
+import type { MeshNode } from "@meshwork/node";
+import type { Table, TopicRef } from "../ports/repairs.js";
+import { keepersOf } from "./topic-questions.js";
+
+const MAX_TABLES = 2;
+const IDLE_MS = 30_000;
+/** A client waits longer than this. */
+const OPEN_MS = 5_000;
+
+export class OpenTables {
+  readonly #node: MeshNode;
+  /** Holds the handle of the last request for each table. All handles of a table share its keys. */
+  readonly #kept = new Map<string, { readonly table: Table; readonly timer: NodeJS.Timeout }>();
+  #isClosed = false;
+
+  constructor(node: MeshNode) {
+    this.#node = node;
+  }
+
+  get size(): number {
+    return this.#kept.size;
+  }
+
+  /** Throws MESH_E_NO_CANDIDATE if no live node keeps the topic. */
+  async use<T>({ mesh, topic }: TopicRef, work: (table: Table) => T | Promise<T>): Promise<T> {
+    const key = `${mesh}/${topic}`;
+    keepersOf(this.#node, mesh, topic);
+    const table = await this.#node.table(topic, { mesh, timeoutMs: OPEN_MS });
+    try {
+      return await work(table);
+    } finally {
+      this.#release(key);
+      this.#kept.set(key, { table, timer: setTimeout(() => this.#release(key), IDLE_MS).unref() });
+      if (this.#isClosed) this.close();
+      if (this.#kept.size > MAX_TABLES) this.#release(this.#kept.keys().next().value!);
+    }
+  }
+
+  #release(key: string): void {
+    const kept = this.#kept.get(key);
+    if (kept === undefined) return;
+    this.#kept.delete(key);
+    clearTimeout(kept.timer);
+    // A table that cannot write its file loads its keys from a keeper the next time.
+    kept.table.close().catch(() => {});
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const key of [...this.#kept.keys()]) this.#release(key);
+  }
+}

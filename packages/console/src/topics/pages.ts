@@ -1,0 +1,24 @@
+/** Chooses one page of a long list. Pure. */
+
+export interface PageQuery {
+  readonly contains?: string | undefined;
+  readonly offset?: number | undefined;
+}
+
+/** Returns a test for whether one of some texts contains the wanted one, in upper or lower case. */
+export function matcherOf(contains = ""): (...texts: string[]) => boolean {
+  const wanted = contains.toLowerCase();
+  return (...texts) => wanted === "" || texts.join(" ").toLowerCase().includes(wanted);
+}
+
+/** Each row begins with its key and its text. The page is in the order of the keys. */
+export function pageByKey<Row extends readonly [key: string, text: string, ...unknown[]]>(
+  rows: Iterable<Row>,
+  { contains, offset = 0 }: PageQuery,
+  limit: number,
+): { readonly matching: number; readonly rows: Row[] } {
+  const matches = matcherOf(contains);
+  const wanted = [...rows].filter(([key, text]) => matches(key, text));
+  wanted.sort((one, other) => (one[0] < other[0] ? -1 : 1));
+  return { matching: wanted.length, rows: wanted.slice(offset, offset + limit) };
+}

@@ -1,0 +1,21 @@
+/** Sums up what the nodes say about their topics, for the header of the page. Pure. */
+import type { ClusterSummary } from "../schemas/api-types.js";
+import { type TopicsOfNode, topicViews } from "./topic-views.js";
+
+/** Every event waits for a moment on its way to a keeper. Such events are not worth a warning. */
+const ON_THE_WAY_MS = 5_000;
+/** The mesh writes these topics itself, mostly about events that are counted already. */
+const OF_MESH = /^mesh\.|\.(failed|retained|sessions)$/;
+
+export function topicTotals(answers: readonly TopicsOfNode[]): ClusterSummary["topics"] {
+  if (answers.length === 0) return { eventsPerMinute: null, withoutCopy: null };
+  const topics = topicViews(answers, () => undefined);
+  const rates = topics.flatMap(({ topic, eventsPerMinute: rate }) =>
+    rate === null ? [] : OF_MESH.test(topic) ? 0 : rate,
+  );
+  const waiting = topics.flatMap((topic) => topic.waiting).filter(({ forMs }) => forMs > ON_THE_WAY_MS);
+  return {
+    eventsPerMinute: rates.length === 0 && topics.length > 0 ? null : rates.reduce((sum, rate) => sum + rate, 0),
+    withoutCopy: waiting.reduce((sum, { events }) => sum + events, 0),
+  };
+}

@@ -1,0 +1,19 @@
+/** Repairs that always succeed, with one row in each list. */
+import type { TopicEvent } from "@meshwork/node";
+import type { Repairs } from "../src/ports/repairs.js";
+
+const failed = { headers: {}, key: undefined, time: 1, body: Buffer.from("tea") };
+const rights = { append: [], read: [], work: [], call: [], mqtt: ["home/#"], mqttPublish: [], mqttSubscribe: [] };
+
+export const fakeRepairs: Repairs = {
+  forEachFailed: async (_, onEvent) => onEvent(failed as unknown as TopicEvent),
+  settle: async () => 1,
+  programsOf: async () => 0,
+  rewind: async () => {},
+  textsOf: () => ({ get: () => "1", entries: () => [["tea", "1"]], set: async () => {} }),
+  retained: async () => [{ name: "home/lamp", text: "on", bytes: 2, atMs: 1 }],
+  deleteRetained: async () => true,
+  clients: async () => ({ node: "hub", serves: true, clients: [{ name: "lamp", expiresAtMs: null, ...rights }] }),
+  addClient: async () => "a token",
+  removeClient: async () => true,
+};

@@ -1,0 +1,52 @@
+/** The parts that the pages about events share: a heading, a row of large figures, and a state in words. */
+import type { ReactNode } from "react";
+import "../styles/pages.css";
+
+interface PageHeadProps {
+  readonly title: string;
+  /** The list to which this page belongs. */
+  readonly parent?: readonly [text: string, href: string];
+  readonly about?: ReactNode;
+  readonly children?: ReactNode;
+}
+
+/** The children stand on the right. */
+export function PageHead({ title, parent, about, children }: PageHeadProps) {
+  return (
+    <header className="page-head">
+      <div>
+        <h2>
+          {parent !== undefined && (
+            <>
+              <a href={parent[1]}>{parent[0]}</a> <span className="muted">/</span>{" "}
+            </>
+          )}
+          <bdi>{title}</bdi>
+        </h2>
+        {about !== undefined && <p className="muted">{about}</p>}
+      </div>
+      <div className="row muted small">{children}</div>
+    </header>
+  );
+}
+
+export type Tone = "good" | "warn" | "bad";
+export type Total = readonly [label: string, text: string, tone?: Tone | false];
+
+export function Totals({ totals }: { readonly totals: readonly Total[] }) {
+  return (
+    <dl className="totals" data-testid="totals">
+      {totals.map(([label, text, tone]) => (
+        <div key={label} className={tone ? `box tone-${tone}` : "box"}>
+          <dt className="muted small">{label}</dt>
+          <dd>{text}</dd>
+        </div>
+      ))}
+    </dl>
+  );
+}
+
+/** Without a tone, the dot is grey. */
+export function State({ tone, children }: { readonly tone: Tone | undefined; readonly children: string }) {
+  return <span className={tone === undefined ? "state-words" : `state-words tone-${tone}`}>{children}</span>;
+}

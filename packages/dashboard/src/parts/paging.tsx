@@ -1,0 +1,80 @@
+/** A search field and the pages of a list that the console cuts into pages. */
+import { type ReactNode, useEffect, useState } from "react";
+import { countText } from "../format/texts.js";
+import { useThrottled } from "../hooks/use-api.js";
+import { Button, TextInput } from "./fields.js";
+
+export const PAGE_ROWS = 50;
+/** A search goes through all rows, so not each key press starts one. */
+const SEARCH_EVERY_MS = 300;
+
+export function usePaging() {
+  const [text, setText] = useState("");
+  const contains = useThrottled(text, SEARCH_EVERY_MS);
+  const [page, setPage] = useState({ contains, offset: 0 });
+  const offset = page.contains === contains ? page.offset : 0;
+  return {
+    text,
+    setText,
+    offset,
+    setOffset: (offset: number) => setPage({ contains, offset }),
+    query: { ...(contains !== "" && { contains }), ...(offset > 0 && { offset }) },
+  };
+}
+
+interface PagerProps {
+  readonly paging: ReturnType<typeof usePaging>;
+  /** The number of rows that match the search. Undefined while they are loading. */
+  readonly matching: number | undefined;
+  readonly placeholder: string;
+  readonly testId: string;
+  /** Further controls, beside the search field. */
+  readonly children?: ReactNode;
+}
+
+export function Pager({
+  paging: { text, setText, offset, setOffset },
+  matching,
+  placeholder,
+  testId,
+  children,
+}: PagerProps) {
+  const lastOffset = Math.max(0, Math.ceil((matching ?? 0) / PAGE_ROWS) - 1) * PAGE_ROWS;
+  // The last page disappears when its last row is deleted.
+  useEffect(() => {
+    if (matching !== undefined && offset > lastOffset) setOffset(lastOffset);
+  });
+  return (
+    <div className="row controls">
+      <SearchField value={text} placeholder={placeholder} onText={setText} testId={`${testId}-contains`} />
+      {children}
+      <span className="end muted" role="status" data-testid={`${testId}-range`}>
+        {matching !== undefined &&
+          matching > 0 &&
+          `${countText(offset + 1)}–${countText(Math.min(matching, offset + PAGE_ROWS))} of ${countText(matching)}`}
+      </span>
+      {(offset > 0 || lastOffset > 0) && (
+        <span className="row-actions">
+          <Button disabled={offset === 0} onClick={() => setOffset(offset - PAGE_ROWS)}>
+            Previous
+          </Button>
+          <Button disabled={offset >= lastOffset} onClick={() => setOffset(offset + PAGE_ROWS)}>
+            Next
+          </Button>
+        </span>
+      )}
+    </div>
+  );
+}
+
+interface SearchFieldProps {
+  readonly value: string;
+  readonly placeholder: string;
+  readonly onText: (text: string) => void;
+  readonly testId: string;
+}
+
+export function SearchField({ testId, ...props }: SearchFieldProps) {
+  const look = { type: "search", className: "page-search", maxLength: 200 };
+  return <TextInput {...look} {...props} aria-label={props.placeholder} data-testid={testId} />;
+}

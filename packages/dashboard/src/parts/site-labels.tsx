@@ -1,0 +1,44 @@
+/**
+ * The labels of sites, for every place that names a node. They are loaded again only when one of them has changed.
+ *
+ * Owner: the page. Bound: one label for each site of the rosters.
+ */
+import { targetOf } from "@meshwork/console/client";
+import { createContext, type ReactNode, useContext, useMemo } from "react";
+import { idPrefix, shortName } from "../format/texts.js";
+import { useApi } from "../hooks/use-api.js";
+import { useLive } from "../hooks/use-live.js";
+
+const Labels = createContext<ReadonlyMap<string, string>>(new Map());
+
+export function SiteLabels({ children }: { readonly children: ReactNode }) {
+  const revision = useLive().data?.cluster.value.sites?.labelsRevision ?? 0;
+  const { data } = useApi(revision === 0 ? null : targetOf("GET /api/sites/labels"), revision);
+  const labels = useMemo(() => new Map(Object.entries(data?.labels ?? {})), [data]);
+  return <Labels value={labels}>{children}</Labels>;
+}
+
+/** Returns the labels by the names of their nodes. */
+export function useLabels(): ReadonlyMap<string, string> {
+  return useContext(Labels);
+}
+
+export interface NodeTextProps {
+  readonly name: string;
+  /** Shows only the type and the id of a node without a label. */
+  readonly brief?: boolean;
+  /** Shows the whole name after a label, and not only the id. */
+  readonly whole?: boolean;
+}
+
+/** Names a node. Two sites may have the same label, so the node's id follows the label. */
+export function NodeText({ name, brief = false, whole = false }: NodeTextProps) {
+  const label = useLabels().get(name);
+  if (label === undefined) return <bdi>{brief ? shortName(name) : name}</bdi>;
+  return (
+    <span title={name}>
+      <bdi className="node-label">{label}</bdi>{" "}
+      <span className="node-id">{whole ? name : idPrefix(name.split(".").at(-1) ?? "")}</span>
+    </span>
+  );
+}

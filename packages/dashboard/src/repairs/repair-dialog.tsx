@@ -1,0 +1,52 @@
+/** Asks before a repair, runs it, and stays open with the reason if the console refuses it. */
+import { type ReactNode, useEffect, useRef } from "react";
+import { ActionForm } from "../actions/action-form.js";
+import { useCall } from "../hooks/use-api.js";
+import { useLive } from "../hooks/use-live.js";
+import { FailureNote } from "../parts/section.js";
+import type { ApiClient } from "../state/api-client.js";
+
+/** A keeper reads all failed events of a group before it answers, and may take two minutes for that. */
+export const PATIENT = { timeoutMs: 130_000 } as const;
+
+/** False for the read token, and in a console that was started with `--read-only`. */
+export const useMayRepair = (): boolean => useLive().data?.cluster.value.readOnly === false;
+
+/** Resolves with a sentence that says what was done. */
+export type Repair = (api: ApiClient) => Promise<string>;
+
+export interface RepairHandlers {
+  readonly onDone: (said: string) => void;
+  readonly onClose: () => void;
+}
+
+interface RepairDialogProps extends RepairHandlers {
+  readonly title: string;
+  readonly verb: string;
+  readonly isHarmful?: boolean;
+  /** False while the form cannot be sent. */
+  readonly isReady?: boolean;
+  readonly repair: Repair;
+  readonly children: ReactNode;
+}
+
+export function RepairDialog({ repair, onDone, isReady = true, children, ...form }: RepairDialogProps) {
+  const [{ phase, failure }, run] = useRepair(onDone);
+  return (
+    <ActionForm {...form} testId="repair-dialog" isBusy={phase === "busy" || !isReady} onConfirm={() => run(repair)}>
+      {children}
+      <FailureNote failure={failure} what="This did not work" />
+    </ActionForm>
+  );
+}
+
+/** Like `useCall`, and calls `onDone` once for each repair that has succeeded. */
+export function useRepair(onDone: (said: string) => void) {
+  const [state, run] = useCall<string>();
+  const done = useRef(onDone);
+  done.current = onDone;
+  useEffect(() => {
+    if (state.phase === "done") done.current(state.result);
+  }, [state]);
+  return [state, run] as const;
+}

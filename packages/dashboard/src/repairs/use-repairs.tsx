@@ -1,0 +1,23 @@
+/** Holds which dialog of a list is open, and what the last repair has done. */
+import { useState } from "react";
+import { type RepairHandlers, useMayRepair } from "./repair-dialog.js";
+
+/** `Asked` describes the open dialog. `refresh` loads the list again. */
+export function useRepairs<Asked>(refresh: () => void) {
+  const [asked, ask] = useState<Asked | null>(null);
+  const [said, setSaid] = useState("");
+  const handlers: RepairHandlers = {
+    onClose: () => ask(null),
+    onDone: (sentence) => {
+      ask(null);
+      setSaid(sentence);
+      refresh();
+    },
+  };
+  const note = said !== "" && (
+    <p className="note repaired" role="status" data-testid="repaired">
+      {said}
+    </p>
+  );
+  return { mayRepair: useMayRepair(), asked, ask, handlers, note };
+}

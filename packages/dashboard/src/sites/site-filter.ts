@@ -1,0 +1,34 @@
+/** Chooses the sites that the page shows. Pure. */
+import type { SiteView } from "@meshwork/console/api-types";
+
+export interface SiteGroup {
+  /** The group's name in the page's address. */
+  readonly show: string;
+  readonly text: string;
+  readonly includes: (site: SiteView) => boolean;
+}
+
+/** The first group is the default. */
+export const SITE_GROUPS: readonly SiteGroup[] = [
+  { show: "", text: "All", includes: ({ state }) => state !== "retired" },
+  { show: "missing", text: "Missing", includes: ({ state }) => state !== "retired" && state !== "present" },
+  { show: "silent", text: "Silent", includes: ({ state }) => state === "silent" },
+  { show: "retired", text: "Retired", includes: ({ state }) => state === "retired" },
+];
+
+/** "zurich" finds "Zürich". */
+const folded = (text: string): string => text.normalize("NFD").replace(/\p{M}/gu, "").toLowerCase();
+
+/** A site matches if it has each word of the search. The order stays. */
+export function matchingSites(
+  sites: readonly SiteView[],
+  filter: { readonly site: string; readonly show: string },
+): SiteView[] {
+  const { includes } = SITE_GROUPS.find(({ show }) => show === filter.show) ?? SITE_GROUPS[0]!;
+  const words = folded(filter.site).match(/\S+/g) ?? [];
+  return sites.filter(includes).filter(({ label, name, version, id }) => {
+    if (words.length === 0) return true;
+    const text = folded(`${label ?? ""} ${name} ${version ?? ""}`);
+    return words.every((word) => text.includes(word) || id.startsWith(word));
+  });
+}

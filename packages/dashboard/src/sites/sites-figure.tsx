@@ -1,0 +1,19 @@
+/** The sites that are missing, for the summary strip. A console without a roster shows nothing. */
+import type { SiteTotals } from "@meshwork/console/api-types";
+import { countText } from "../format/texts.js";
+import { Figure } from "../parts/figure.js";
+import { routeHash } from "../state/route.js";
+
+export function SitesFigure({ totals }: { readonly totals: SiteTotals | null | undefined }) {
+  if (totals == null) return null;
+  const { listed, missing, silent } = totals;
+  const tone = silent > 0 ? "bad" : missing === null ? "warn" : "name";
+  return (
+    <Figure label="sites missing" title="Sites of the roster that are not present now, without the retired ones">
+      <a className={tone} href={routeHash("sites")} data-testid="sites-missing">
+        {missing === null ? "unknown" : countText(missing)}
+      </a>
+      {missing !== null && <small>of {countText(listed)}</small>}
+    </Figure>
+  );
+}

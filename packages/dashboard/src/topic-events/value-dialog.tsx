@@ -1,0 +1,77 @@
+/**
+ * Adds a key to a table, or edits its value. The value stays a text all the way, because parsing would round its large
+ * numbers. The console refuses the change if somebody else has changed the key meanwhile.
+ */
+import { targetOf } from "@meshwork/console/client";
+import { useState } from "react";
+import { compacted, indented } from "../format/indented-json.js";
+import { useApi } from "../hooks/use-api.js";
+import { TextInput } from "../parts/fields.js";
+import { FailureNote } from "../parts/section.js";
+import { PATIENT, type Repair, RepairDialog, type RepairHandlers } from "../repairs/repair-dialog.js";
+import type { TopicRef } from "../state/topic-routes.js";
+
+/** The console takes requests of up to 64 KiB. */
+const MAX_BODY_BYTES = 65_536;
+
+interface ValueDialogProps extends RepairHandlers {
+  readonly table: TopicRef;
+  /** The key whose value is edited. Without it, the dialog adds a key. */
+  readonly edited?: string;
+}
+
+export function ValueDialog({ table, edited, ...handlers }: ValueDialogProps) {
+  // The list has only the beginning of a long value.
+  const query = edited === undefined ? undefined : { ...table, key: edited };
+  const { data: before, failure } = useApi(query ? targetOf("GET /api/topics/table/value", { query }) : null);
+  const [newKey, setNewKey] = useState("");
+  const [typed, setTyped] = useState<string>();
+  const isLoading = edited !== undefined && before === null;
+  const shown = typed ?? indented(before?.text ?? "");
+  const key = edited ?? newKey;
+  const isValid = isJson(shown);
+  const body = { ...table, key, text: isValid ? compacted(shown) : shown, replaces: before?.id ?? null };
+  const isTooLarge = new Blob([JSON.stringify(body)]).size > MAX_BODY_BYTES;
+  const repair: Repair = async (api) => {
+    await api.act("POST /api/topics/table", { body }, PATIENT);
+    return `The key ${key} was ${edited === undefined ? "added" : "changed"}.`;
+  };
+  return (
+    <RepairDialog
+      title={edited === undefined ? `Add a key to ${table.topic}` : `Edit ${edited}`}
+      verb="Save"
+      isReady={!isLoading && isValid && !isTooLarge && body.text !== before?.text}
+      repair={repair}
+      {...handlers}
+    >
+      <FailureNote failure={failure} what="Could not load the value" />
+      <div className="form-grid">
+        {edited === undefined && <TextInput label="Key" required maxLength={1_024} value={newKey} onText={setNewKey} />}
+        <label className="wide">
+          Value, as JSON
+          <textarea
+            className="mono"
+            rows={10}
+            spellCheck={false}
+            readOnly={isLoading}
+            value={shown}
+            onChange={(event) => setTyped(event.target.value)}
+          />
+        </label>
+      </div>
+      <p className="warn" role="status">
+        {shown !== "" && !isValid && "This is not JSON. A string needs quotes."}
+        {isValid && isTooLarge && "The console saves values of up to about 60 KiB. Set this one from a program."}
+      </p>
+    </RepairDialog>
+  );
+}
+
+function isJson(text: string): boolean {
+  try {
+    JSON.parse(text);
+    return true;
+  } catch {
+    return false;
+  }
+}

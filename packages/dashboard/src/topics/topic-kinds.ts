@@ -1,0 +1,18 @@
+/** Sums over topics, and which topics the mesh keeps for itself. Pure. */
+import type { TopicView } from "@meshwork/console/api-types";
+
+export const sumOf = <T>(all: readonly T[], numberOf: (each: T) => number): number =>
+  all.reduce((sum, each) => sum + numberOf(each), 0);
+
+/** The size at the keeper that has most. */
+export const storedBytes = ({ keepers }: TopicView): number => Math.max(0, ...keepers.map(({ bytes }) => bytes));
+
+/** Whether the topic holds the mesh's own records: positions of groups, failed events, or what MQTT hubs remember. */
+export function isInternal({ mesh, topic }: Pick<TopicView, "mesh" | "topic">, all: readonly TopicView[]): boolean {
+  const [, ofHubs] = /^(.+)\.(?:retained|sessions)$/.exec(topic) ?? [];
+  const owns = (other: TopicView) =>
+    (other.topic === ofHubs && other.mqtt !== null) ||
+    other.groups.some(({ name }) => topic === `${other.topic}.${name}.failed`);
+  const mayBelong = ofHubs !== undefined || topic.endsWith(".failed");
+  return topic.startsWith("mesh.") || (mayBelong && all.some((other) => other.mesh === mesh && owns(other)));
+}

@@ -1,0 +1,85 @@
+/** The list of all kept topics, from which the views Topics, Work, Tables and Devices take their rows. */
+import type { TopicList } from "@meshwork/console/api-types";
+import { targetOf } from "@meshwork/console/client";
+import { useEffect } from "react";
+import { countText } from "../format/texts.js";
+import { type ApiResult, useApi } from "../hooks/use-api.js";
+import { Button } from "../parts/fields.js";
+import { Empty, FailureNote } from "../parts/section.js";
+import { AsOf } from "../parts/texts.js";
+import { type TopicRef, topicKey } from "../state/topic-routes.js";
+
+/** The delay between an answer and the next question. Each question goes to all nodes. */
+const AGAIN_MS = 5_000;
+
+export type Topics = ApiResult<TopicList>;
+
+/** Loads the list again and again, as long as the page is visible. */
+export function useTopics(): Topics {
+  const result = useApi(targetOf("GET /api/topics"));
+  const { loading, refresh } = result;
+  useEffect(() => {
+    if (loading) return;
+    const timer = setTimeout(refresh, AGAIN_MS);
+    return () => clearTimeout(timer);
+  }, [loading, refresh]);
+  return result;
+}
+
+/** Shows the age of the list, with a button that loads it again. */
+export function TopicsAge({ topics }: { readonly topics: Topics }) {
+  return (
+    <>
+      <AsOf receivedAtMs={topics.data === null ? null : topics.receivedAtMs} />{" "}
+      <Button onClick={topics.refresh} data-testid="topics-refresh">
+        Refresh
+      </Button>
+    </>
+  );
+}
+
+/** Says why the list is missing or incomplete. */
+export function TopicsNotes({ topics: { data, failure } }: { readonly topics: Topics }) {
+  return (
+    <>
+      <FailureNote failure={failure} what="Could not load the topics" />
+      {data === null && failure === null && <Empty title="Asking the nodes…" />}
+      {data !== null && data.silent.length > 0 && (
+        <p className="note">No answer from {data.silent.join(", ")}. What these nodes store is missing here.</p>
+      )}
+      {data?.cutAt !== undefined && (
+        <p className="note" data-testid="topics-cut">
+          A node reports at most 200 topics, so smaller topics of {data.cutAt.join(", ")} may be missing here.{" "}
+          <code>mesh topics TOPIC</code> shows any topic.
+        </p>
+      )}
+      {data?.unasked !== undefined && (
+        <p className="note">
+          The console asks 200 nodes, keepers first. What the other {countText(data.unasked)} store is missing here.
+        </p>
+      )}
+    </>
+  );
+}
+
+/** Says which topics may have further groups. */
+export function GroupsCutNote({ topics }: { readonly topics: TopicList["topics"] }) {
+  const names = topics.filter(({ areGroupsCut }) => areGroupsCut).map(({ topic }) => topic);
+  if (names.length === 0) return null;
+  return (
+    <p className="note" data-testid="groups-cut">
+      A keeper reports at most 50 groups and named readers of a topic, so some of {names.join(", ")} may be missing
+      here.
+    </p>
+  );
+}
+
+/** Returns the name of a topic, with its mesh if the list has topics of several meshes. */
+export function namerOf(all: TopicList["topics"]): (ref: TopicRef) => string {
+  return new Set(all.map(({ mesh }) => mesh)).size > 1 ? topicKey : ({ topic }) => topic;
+}
+
+/** Scrolls up when a page opens, because its link may have been far down in a list. */
+export function useTopOfPage(): void {
+  useEffect(() => void window.scrollTo(0, 0), []);
+}

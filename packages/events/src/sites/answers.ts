@@ -1,0 +1,57 @@
+/** Checks what a keeper of the roster answers. In an open mesh, any member can claim to be one and answer anything. */
+import type { Completeness, Expectation, MissingKeeper, MissingWriter, Site } from "../api/site-types.js";
+import { expectationIn, isTime } from "./records.js";
+import type { SitesPage } from "./roster-keeper.js";
+
+type Check = (value: unknown) => boolean;
+type Shape<T> = { readonly [Field in keyof Required<T>]: Check };
+
+const isText: Check = (value) => typeof value === "string";
+const isFlag: Check = (value) => typeof value === "boolean";
+const isObject = (value: unknown): value is Record<string, unknown> => typeof value === "object" && value !== null;
+const optional =
+  (check: Check): Check =>
+  (value) =>
+    value === undefined || check(value);
+const listOf =
+  (check: Check): Check =>
+  (value) =>
+    Array.isArray(value) && value.every(check);
+const shaped =
+  <T>(shape: Shape<T>) =>
+  (value: unknown): value is T =>
+    isObject(value) && Object.entries<Check>(shape).every(([field, check]) => check(value[field]));
+
+export const isExpectation = (value: unknown): value is Expectation =>
+  isObject(value) && expectationIn(value) !== undefined;
+
+export const isSite = shaped<Site>({
+  ...{ id: isText, name: isText, label: optional(isText), type: isText, version: optional(isText), state: isText },
+  ...{ firstContactMs: isTime, lastContactMs: isTime, expectMs: optional(isTime), writes: listOf(isText) },
+  ...{ isOverdue: isFlag, isSilent: isFlag },
+});
+
+export const isSitesPage = shaped<SitesPage>({
+  sites: listOf(isSite),
+  types: listOf((value) => isExpectation(value) && isText((value as { type?: unknown }).type)),
+  ...{ keeper: isText, atMs: isTime, isCurrent: isFlag, isFull: isFlag, next: optional(isText) },
+});
+
+const isMissingWriter = shaped<MissingWriter>({
+  ...{ id: isText, name: isText, label: optional(isText), reason: isText, lastContactMs: optional(isTime) },
+  ...{ deliveredUntilMs: optional(isTime), events: optional(Number.isFinite), behindMs: optional(isTime) },
+});
+
+const isMissingKeeper = shaped<MissingKeeper>({
+  id: isText,
+  name: isText,
+  label: optional(isText),
+  lastContactMs: isTime,
+});
+
+export const isCompleteness = shaped<Completeness>({
+  missingKeepers: listOf(isMissingKeeper),
+  absentKeepers: listOf(isMissingKeeper),
+  ...{ topic: isText, untilMs: isTime, isComplete: isFlag, writers: isTime, complete: isTime },
+  ...{ missing: listOf(isMissingWriter), position: isText, keeper: isText, atMs: isTime },
+});

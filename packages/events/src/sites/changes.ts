@@ -1,0 +1,83 @@
+/** Labels, retirements and expectations, which a keeper of the roster writes on request. */
+import { writerOf } from "@meshwork/log";
+import { MeshError, SITE_LIMITS } from "@meshwork/protocol";
+import type { Expectation, ExpectationChange, Site } from "../api/site-types.js";
+import type { RosterParts } from "./completeness.js";
+import { EXPECTATION_FIELDS, isSiteKey } from "./records.js";
+import type { SiteChange } from "./requests.js";
+
+const MIN_ID_DIGITS = 4;
+const NAMED_MATCHES = 5;
+
+/** `sites` are all sites of the roster. */
+export async function applyChange(
+  parts: RosterParts,
+  sites: readonly Site[],
+  change: SiteChange,
+): Promise<Site | Expectation> {
+  const { topics, store, witness } = parts;
+  const { roster } = store;
+  if (!roster.hasRoom && change.ask !== "retire")
+    throw new MeshError("MESH_E_OVERLOADED", `the roster has ${SITE_LIMITS.bytes} bytes, and takes no further records`);
+  if (change.ask === "expect-type") {
+    const { type } = change;
+    if (!roster.types.has(type) && roster.types.size >= SITE_LIMITS.types)
+      throw new MeshError("MESH_E_OVERLOADED", `${SITE_LIMITS.types} types have an expectation already`);
+    await store.write(fieldsOf(change).map((field) => ({ kind: "type", type, ...field })));
+    return roster.types.get(type) ?? {};
+  }
+  if (change.ask === "add") {
+    // Nobody knows since when the site has had its pass, so it counts for all times.
+    if (!witness.admit(change, { isNew: false })) throw new MeshError("MESH_E_OVERLOADED", "the roster is full");
+    await witness.storeUrgent();
+    return witness.viewOf(writerOf(change.id))!.site;
+  }
+  const nowMs = Math.floor(topics.host.clock.wallMs());
+  // A writer that is older than the roster is known only by its key.
+  if (change.ask === "retire" && isSiteKey(change.site) && witness.viewOf(change.site) === undefined) {
+    const { site: id } = change;
+    await store.write([{ kind: "retired", site: id, value: { atMs: nowMs } }]);
+    const times = { firstContactMs: 0, lastContactMs: 0 };
+    return { id, name: id, type: "", state: "retired", ...times, writes: [], isOverdue: false, isSilent: false };
+  }
+  const site = writerOf(findSite(sites, change.site).id);
+  if (change.ask === "label") await store.write([{ kind: "label", site, value: { label: change.label } }]);
+  else if (change.ask === "expect")
+    await store.write(fieldsOf(change).map((field) => ({ kind: "expect", site, ...field })));
+  else {
+    // The clock of another witness may be ahead of this one.
+    await store.write([{ kind: "retired", site, value: { atMs: Math.max(nowMs, witness.viewOf(site)!.cameMs) } }]);
+    witness.count();
+  }
+  return witness.viewOf(site)!.site;
+}
+
+/** `null` becomes a record without a value. */
+const fieldsOf = (change: ExpectationChange) =>
+  EXPECTATION_FIELDS.filter((field) => change[field] !== undefined).map((field) => {
+    return { field, value: { [field]: change[field] ?? undefined } as Expectation };
+  });
+
+/** A replaced till often has the label of the retired one, so retired sites count only if no other site matches. */
+function findSite(sites: readonly Site[], given: string): Site {
+  const folded = fold(given);
+  const isId = folded.length >= MIN_ID_DIGITS;
+  const matching = sites.filter(
+    ({ id, name, label }) =>
+      name === folded || (label !== undefined && fold(label) === folded) || (isId && id.startsWith(folded)),
+  );
+  const listed = matching.filter(({ state }) => state !== "retired");
+  const found = listed.length > 0 ? listed : matching;
+  if (found.length === 1) return found[0]!;
+  const near = found.length > 0 ? found : sites.filter(({ label = "" }) => fold(label).includes(folded));
+  const names = near.slice(0, NAMED_MATCHES).map(({ name, label }) => (label ? `${label} (${name})` : name));
+  const list = `${names.join("; ")}${near.length > names.length ? "; …" : ""}`;
+  const why =
+    found.length > 0
+      ? `${found.length} sites match ${JSON.stringify(given)}: ${list}`
+      : `no site has the label, name or id ${JSON.stringify(given)}${near.length > 0 ? `; similar: ${list}` : ""}`;
+  throw new MeshError("MESH_E_UNKNOWN_SITE", why);
+}
+
+/** A Mac's file names and some keyboards write "ü" as two characters. */
+const fold = (text: string): string => text.normalize("NFC").toLowerCase();

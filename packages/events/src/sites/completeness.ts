@@ -1,0 +1,133 @@
+/** Answers whether all writers of a topic have delivered their events up to a time. */
+import { type Position, positionToText, writerOf } from "@meshwork/log";
+import { MeshError, type Share, SITES_TOPIC } from "@meshwork/protocol";
+import type { Completeness, MissingKeeper, MissingWriter } from "../api/site-types.js";
+import { sleep, within } from "../timers.js";
+import type { Topics } from "../topics/topics.js";
+import { positionsOfOthers, storedEventsOf } from "./holdings.js";
+import type { RosterStore } from "./roster-store.js";
+import { type Asked, standingOf, type WriterFacts, whyMissing } from "./verdict.js";
+import type { Watermarks } from "./watermarks.js";
+import { isTemporary, type Witness } from "./witness.js";
+
+/** The answer does not wait longer for writers. Their answers still count for the next question. */
+const WRITERS_MS = 7_000;
+/** A busy writer always has some events on their way when it answers. */
+const ON_THE_WAY_MS = 300;
+const MAX_MISSING = 1_000;
+/** The keeper judges this many writers between two turns of its user. */
+const WRITERS_PER_TURN = 50;
+
+export interface RosterParts {
+  readonly topics: Topics;
+  readonly store: RosterStore;
+  readonly witness: Witness;
+  readonly watermarks: Watermarks;
+  /** Aborts when the keeper stops. */
+  readonly signal: AbortSignal;
+}
+
+/** What the keeper has found out before it judges the writers. */
+interface Survey {
+  /** Some keeper has events of these writers. */
+  readonly withEvents: Set<string>;
+  /** These running keepers have not answered, so they may know of further writers. */
+  readonly silentKeepers: ReadonlySet<string>;
+  readonly isAsked: boolean;
+}
+
+export async function completenessOf(parts: RosterParts, asked: Asked, share: Share): Promise<Completeness> {
+  const { topics, store, watermarks, signal } = parts;
+  const { topic, untilMs } = asked;
+  const { clock, members, self } = topics.host;
+  if (!members.knows(self.mesh))
+    throw new MeshError("MESH_E_NO_ROSTER", "it has just started, and does not know the members yet");
+  const [others, silentRosters] = await Promise.all([positionsOfOthers(topics, topic), readRoster(parts)]);
+  const positions = [await stored(topics, topic), ...others.positions];
+  const withEvents = new Set(positions.flatMap((position) => [...position.writers]));
+  // Otherwise each mistyped name would cost every member a request.
+  const isAsked = (withEvents.size > 0 || store.roster.isDeclared(topic)) && untilMs < clock.wallMs();
+  const survey = { withEvents, silentKeepers: new Set([...others.silent, ...silentRosters].map(writerOf)), isAsked };
+  if (isAsked) await within(clock, WRITERS_MS, askMembers(parts, asked, withEvents), signal);
+  for (let isLast = false; ; isLast = true) {
+    const position = await stored(topics, topic);
+    await watermarks.settle(topic, position);
+    for (const writer of position.writers) withEvents.add(writer);
+    const answer = await judge(parts, asked, survey, position, share);
+    if (isLast || !answer.missing.some(({ reason }) => reason === "sending")) return answer;
+    await sleep(clock, ON_THE_WAY_MS, signal);
+  }
+}
+
+/** Reads what the other keepers of the roster know, and returns the ids of those that have not answered. */
+async function readRoster({ topics, store }: RosterParts): Promise<string[]> {
+  const [isCurrent, { silent }] = await Promise.all([store.readMesh(), positionsOfOthers(topics, SITES_TOPIC)]);
+  if (isCurrent || silent.length > 0) return isCurrent ? [] : silent;
+  return topics.keepers.of(topics.realms.keyOf(SITES_TOPIC)).map(({ id }) => id);
+}
+
+async function stored(topics: Topics, topic: string): Promise<Position> {
+  const position = await storedEventsOf(topics, topic);
+  if (position === undefined) throw new MeshError("MESH_E_NO_ROSTER", `no keeper of ${topic} answers`);
+  return position;
+}
+
+/** Members that are not expected are asked too, because the first events of one may still wait on its disk. */
+function askMembers({ topics, witness, watermarks }: RosterParts, asked: Asked, withEvents: ReadonlySet<string>) {
+  const { topic, untilMs } = asked;
+  const { members, self } = topics.host;
+  const questions = members.entries(self.mesh).flatMap((entry) => {
+    const site = writerOf(entry.id);
+    const mark = watermarks.markOf(site, topic);
+    if (isTemporary(entry) || (mark?.untilMs ?? 0) > untilMs) return [];
+    const isDeclared = witness.viewOf(site)?.site.writes.includes(topic) === true;
+    const isExpected = isDeclared || withEvents.has(site) || mark !== undefined;
+    return watermarks.ask({ topic, id: entry.id, isExpected }, untilMs);
+  });
+  return Promise.all(questions);
+}
+
+async function judge(
+  { topics, store, witness, watermarks }: RosterParts,
+  asked: Asked,
+  { withEvents, silentKeepers, isAsked }: Survey,
+  position: Position,
+  share: Share,
+): Promise<Completeness> {
+  const { topic, untilMs } = asked;
+  const { clock, members, self } = topics.host;
+  const missing: MissingWriter[] = [];
+  const [keepers, absentKeepers]: [MissingKeeper[], MissingKeeper[]] = [[], []];
+  let [writers, complete, judged] = [0, 0, 0];
+  for (const site of new Set([...witness.keys(), ...withEvents])) {
+    if (judged++ % WRITERS_PER_TURN === 0) await share.turn();
+    const view = witness.viewOf(site);
+    const facts: WriterFacts = {
+      ...{ site, view, isAsked, hasEvents: withEvents.has(site) },
+      isRetired: view ? view.site.state === "retired" : store.roster.sites.get(site)?.retiredMs !== undefined,
+      mark: watermarks.markOf(site, topic),
+      heard: watermarks.heardOf(site, topic),
+    };
+    const absence = silentKeepers.has(site) ? "outlived" : witness.absenceOf(site, topic);
+    if (view !== undefined && !facts.isRetired && absence !== undefined) {
+      const { id, name, label, lastContactMs } = view.site;
+      const list = absence === "outlived" ? keepers : absentKeepers;
+      if (list.length < MAX_MISSING) list.push({ id, name, ...(label !== undefined && { label }), lastContactMs });
+    }
+    const standing = standingOf(facts, asked, clock.wallMs());
+    const why = standing === "ignored" ? undefined : whyMissing(facts, asked, position);
+    if (why === undefined && standing !== "expected") continue;
+    writers++;
+    if (why === undefined) complete++;
+    else if (missing.length < MAX_MISSING) missing.push(why);
+  }
+  // All writers of a topic may be retired, or be younger than the time in question.
+  const isAnswerable = isAsked && (writers > 0 || withEvents.size > 0);
+  return {
+    ...{ topic, untilMs, writers, complete, missing, missingKeepers: keepers, absentKeepers },
+    isComplete: isAnswerable && complete === writers && keepers.length === 0 && silentKeepers.size === 0,
+    position: positionToText(position),
+    keeper: members.byId(self.id)?.name ?? self.id,
+    atMs: Math.floor(clock.wallMs()),
+  };
+}

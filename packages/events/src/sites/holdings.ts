@@ -1,0 +1,29 @@
+/** Finds out which events of a topic the mesh has stored. The keeper of the roster need not keep the topic itself. */
+import { type Position, positionFromText } from "@meshwork/log";
+import { allSettled, encodeTopicGive, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import { within } from "../timers.js";
+import type { Topics } from "../topics/topics.js";
+import { fieldsIn } from "./records.js";
+
+const ANSWER_MS = 2_000;
+
+/** Returns the position of one keeper: this node if it keeps the topic. Returns undefined if no keeper answers. */
+export async function storedEventsOf(topics: Topics, topic: string): Promise<Position | undefined> {
+  const key = topics.realms.keyOf(topic);
+  if (topics.rights.isKeeper(key)) return topics.at(key).position();
+  return (await positionsOfOthers(topics, topic)).positions[0];
+}
+
+/** Asks the other running keepers. The position with the most events comes first. `silent` holds the ids of the rest. */
+export async function positionsOfOthers({ host, keepers, realms }: Topics, topic: string) {
+  const body = encodeTopicGive({ topic, starts: new Uint8Array(0) });
+  const ids = keepers.of(realms.keyOf(topic)).map(({ id }) => id);
+  const answers = new Map<string, Position>();
+  const asking = ids.map(async (id) => {
+    const { keeps, position } = fieldsIn(await host.network.request(id, TOPIC_OPERATIONS.status, body)) ?? {};
+    if (keeps === true && typeof position === "string") answers.set(id, positionFromText(position));
+  });
+  await within(host.clock, ANSWER_MS, allSettled(asking.map((answer) => answer.catch(() => {}))));
+  const positions = [...answers.values()].sort((one, other) => other.count - one.count);
+  return { positions, silent: ids.filter((id) => !answers.has(id)) };
+}

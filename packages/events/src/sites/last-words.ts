@@ -1,0 +1,23 @@
+/** A node that has stopped tells a keeper of the roster where its logs have ended. */
+import { positionToText, writerOf } from "@meshwork/log";
+import { nameOf } from "../topics/keys.js";
+import type { Replica } from "../topics/storage/replica.js";
+import type { Topics } from "../topics/topics.js";
+import { isOfPrograms, type LastWords, MAX_TOPICS } from "./rounds.js";
+
+/** With this limit, the ends of all topics fit into one request. */
+const MAX_CHARS = 500;
+
+/** `replicas` were open before the node has closed them. */
+export async function lastWordsOf(topics: Topics, mesh: string, replicas: readonly Replica[]): Promise<LastWords> {
+  const { host, folders } = topics;
+  const nowMs = Math.floor(host.clock.wallMs());
+  const written = replicas.filter((replica) => isOfPrograms(mesh, replica.key) && replica.hasEventsOf(host.self.id));
+  const ends = written
+    .map(({ key, log }) => [nameOf(key), positionToText(log.seen.onlyWriter(writerOf(host.self.id)))] as const)
+    .filter(([, end]) => end.length <= MAX_CHARS)
+    .slice(0, MAX_TOPICS);
+  const opened = new Set(replicas.map(({ key }) => key));
+  const hasUnopened = (await folders.keys()).some((key) => isOfPrograms(mesh, key) && !opened.has(key));
+  return { nowMs, ends, isAll: ends.length === written.length && !hasUnopened };
+}

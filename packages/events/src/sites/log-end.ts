@@ -1,0 +1,39 @@
+/**
+ * The question behind a watermark: where does a writer's log end now? It is `mesh.topic.status` with one byte in
+ * `starts`. Earlier versions ignore that byte, and answer with their whole position and without their time.
+ */
+import { gateOf, Position, positionToText, writerOf } from "@meshwork/log";
+import { encodeTopicGive, MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import { ownLogEnd } from "../topics/status.js";
+import type { Topics } from "../topics/topics.js";
+import { fieldsIn, isTime, MAX_END_CHARS } from "./records.js";
+
+/** An earlier version does not wait for its running write, whose events have a time already. */
+const RUNNING_WRITE_MS = 1_000;
+
+export interface LogEnd {
+  /** The keeper has asked at this time of its own clock. */
+  readonly askedMs: number;
+  /** All events that the writer has appended before this time are in `end`. */
+  readonly untilMs: number;
+  readonly end: Position;
+}
+
+/** The keeper of the roster may have no log of the topic, so an end may weigh what an empty log admits. */
+export const endIn = (text: string): Position => gateOf({ seen: new Position(), deleted: new Position() }).admit(text);
+
+/** Asks a writer, which may be this node. The earlier of both clocks counts, so a fast clock completes nothing early. */
+export async function askLogEnd(topics: Topics, id: string, topic: string): Promise<LogEnd> {
+  const { clock, network, self } = topics.host;
+  const askedMs = Math.floor(clock.wallMs());
+  const body = encodeTopicGive({ topic, starts: Uint8Array.of(1) });
+  const { nowMs = askedMs - RUNNING_WRITE_MS, position } =
+    id === self.id
+      ? await ownLogEnd(topics, topics.realms.keyOf(topic))
+      : (fieldsIn(await network.request(id, TOPIC_OPERATIONS.status, body)) ?? {});
+  if (typeof position !== "string" || !isTime(nowMs)) throw new MeshError("MESH_E_PROTOCOL", "not the end of a log");
+  const end = endIn(position).onlyWriter(writerOf(id));
+  if (positionToText(end).length > MAX_END_CHARS)
+    throw new MeshError("MESH_E_PROTOCOL", "the end of a log is too long");
+  return { askedMs, untilMs: Math.min(askedMs, nowMs), end };
+}

@@ -1,0 +1,177 @@
+/**
+ * The records of the topic `mesh.sites`. Each body is JSON. A site or a witness is named as in positions, by the first
+ * 16 digits of its id.
+ *
+ * | key | body |
+ * |---|---|
+ * | `contact/<witness>/<site>` | `Contact` |
+ * | `witness/<witness>` | `Heartbeat` |
+ * | `label/<site>` | `{ label }`, which is empty after a removal |
+ * | `retired/<site>` | `{ atMs }` |
+ * | `expect/<site>/<field>`, `type/<type>/<field>` | one field of an `Expectation`, so that two keepers can change one each |
+ * | `mark/<site>/<topic>` | `Watermark` |
+ */
+import { writerOf } from "@meshwork/log";
+import { isNodeId, isNodeType, isOperationName, isSiteLabel, RECORD_LIMITS, SITE_LIMITS } from "@meshwork/protocol";
+import type { Expectation } from "../api/site-types.js";
+
+/** What one witness knows of one site. All times are by the clock of the witness. */
+export interface Contact {
+  readonly id: string;
+  readonly type: string;
+  readonly version?: string | undefined;
+  /** The label that the node suggests. */
+  readonly label?: string | undefined;
+  /** The topics that the node keeps. */
+  readonly keeps?: readonly string[] | undefined;
+  /** The site has gone while the witness was off or cut off. */
+  readonly wentUnseen?: true | undefined;
+  /** `present` holds only up to the last heartbeat of the witness. */
+  readonly state: "present" | "away" | "stopped" | "invited";
+  /** Only the issuer that has admitted the site has this time. */
+  readonly admittedMs?: number | undefined;
+  readonly firstMs: number;
+  /** The site's latest visit began at this time. */
+  readonly cameMs: number;
+  readonly lastMs: number;
+}
+
+export interface Heartbeat {
+  readonly id: string;
+  /** All sites that this witness has recorded as present were still there at this time. */
+  readonly atMs: number;
+}
+
+/** A writer's answer to the question where its log ends. */
+export interface Watermark {
+  /** All events that the writer has appended before this time are in `end`. */
+  readonly untilMs: number;
+  /** A position with the events of this writer alone. */
+  readonly end: string;
+  /** The writer has shut down after this answer, at this time of the keeper's clock. */
+  readonly stoppedMs?: number | undefined;
+}
+
+export type RosterRecord =
+  | { readonly kind: "contact"; readonly witness: string; readonly site: string; readonly value: Contact }
+  | { readonly kind: "witness"; readonly witness: string; readonly value: Heartbeat }
+  | { readonly kind: "label"; readonly site: string; readonly value: { readonly label: string } }
+  | { readonly kind: "retired"; readonly site: string; readonly value: { readonly atMs: number } }
+  | { readonly kind: "expect"; readonly site: string; readonly field: keyof Expectation; readonly value: Expectation }
+  | { readonly kind: "type"; readonly type: string; readonly field: keyof Expectation; readonly value: Expectation }
+  | { readonly kind: "mark"; readonly site: string; readonly topic: string; readonly value: Watermark };
+
+/** The end of one writer takes about 40 characters for each branch of its log. */
+export const MAX_END_CHARS = 8_192;
+/** A record whose time is this far ahead of the keeper's clock comes from a wrong clock. */
+export const MAX_AHEAD_MS = 60_000;
+const MAX_BODY_BYTES = 2 * MAX_END_CHARS;
+export const EXPECTATION_FIELDS = ["withinMs", "writes"] as const;
+const STATES: readonly unknown[] = ["present", "away", "stopped", "invited"] satisfies Contact["state"][];
+/** A `Date` holds no later time. */
+const MAX_DATE_MS = 8.64e15;
+
+export const isSiteKey = (text: string): boolean => /^[0-9a-f]{16}$/.test(text);
+export const isTime = (value: unknown): value is number =>
+  Number.isSafeInteger(value) && (value as number) >= 0 && (value as number) <= MAX_DATE_MS;
+
+export function keyOf(record: RosterRecord): string {
+  switch (record.kind) {
+    case "contact":
+      return `contact/${record.witness}/${record.site}`;
+    case "witness":
+      return `witness/${record.witness}`;
+    case "type":
+      return `type/${record.type}/${record.field}`;
+    case "expect":
+      return `expect/${record.site}/${record.field}`;
+    case "mark":
+      return `mark/${record.site}/${record.topic}`;
+    default:
+      return `${record.kind}/${record.site}`;
+  }
+}
+
+export const encodeBody = ({ value }: RosterRecord): Uint8Array => Buffer.from(JSON.stringify(value));
+
+type Fields = Readonly<Record<string, unknown>>;
+
+/** Returns undefined for a record that is damaged, or of a kind that only a later version knows. Never throws. */
+export function decodeRecord(key: string, body: Uint8Array): RosterRecord | undefined {
+  const [kind, first = "", second = ""] = key.split("/");
+  const fields = body.length <= MAX_BODY_BYTES ? fieldsIn(body) : undefined;
+  const record = fields && (kind === "type" || isSiteKey(first)) ? recordOf(kind, first, second, fields) : undefined;
+  return record !== undefined && keyOf(record) === key ? record : undefined;
+}
+
+export function fieldsIn(body: Uint8Array): Fields | undefined {
+  try {
+    const json: unknown = JSON.parse(Buffer.from(body).toString());
+    return typeof json === "object" && json !== null ? (json as Fields) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function recordOf(kind: string | undefined, first: string, second: string, fields: Fields): RosterRecord | undefined {
+  const { id, atMs, label, untilMs, end, stoppedMs } = fields;
+  switch (kind) {
+    case "contact": {
+      const value = contactIn(fields, second);
+      return value && { kind, witness: first, site: second, value };
+    }
+    case "witness":
+      return isIdOf(first, id) && isTime(atMs) ? { kind, witness: first, value: { id, atMs } } : undefined;
+    case "label":
+      return label === "" || isLabel(label) ? { kind, site: first, value: { label } } : undefined;
+    case "retired":
+      return isTime(atMs) ? { kind, site: first, value: { atMs } } : undefined;
+    case "expect":
+    case "type": {
+      const [value, field] = [expectationIn(fields), EXPECTATION_FIELDS.find((name) => name === second)];
+      if (value === undefined || field === undefined) return undefined;
+      if (kind === "expect") return { kind, site: first, field, value };
+      return isNodeType(first) ? { kind, type: first, field, value } : undefined;
+    }
+    case "mark": {
+      if (!isOperationName(second) || !isTime(untilMs) || !isText(end, MAX_END_CHARS)) return undefined;
+      return {
+        kind,
+        site: first,
+        topic: second,
+        value: { untilMs, end, stoppedMs: isTime(stoppedMs) ? stoppedMs : undefined },
+      };
+    }
+    default:
+      return undefined;
+  }
+}
+
+function contactIn(fields: Fields, site: string): Contact | undefined {
+  const { id, type, version, label, keeps, wentUnseen, state, admittedMs, firstMs, cameMs, lastMs } = fields;
+  if (!isIdOf(site, id) || typeof type !== "string" || !isNodeType(type) || !STATES.includes(state)) return undefined;
+  if (!isTime(firstMs) || !isTime(cameMs) || !isTime(lastMs)) return undefined;
+  return {
+    ...{ id, type, firstMs, cameMs, lastMs },
+    state: state as Contact["state"],
+    version: isText(version, RECORD_LIMITS.stringBytes) ? version : undefined,
+    label: isLabel(label) ? label : undefined,
+    keeps: Array.isArray(keeps) && keeps.every((name) => isText(name, RECORD_LIMITS.stringBytes)) ? keeps : undefined,
+    wentUnseen: wentUnseen === true || undefined,
+    admittedMs: isTime(admittedMs) ? admittedMs : undefined,
+  };
+}
+
+/** Returns undefined if a field is not valid. */
+export function expectationIn({ withinMs, writes }: Fields): Expectation | undefined {
+  const isTopic = (topic: unknown) => typeof topic === "string" && isOperationName(topic);
+  const isWithin = withinMs === undefined || withinMs === "never" || (isTime(withinMs) && withinMs > 0);
+  const isList = writes === undefined || (Array.isArray(writes) && writes.length <= SITE_LIMITS.writes);
+  return isWithin && isList && (writes ?? []).every(isTopic) ? { withinMs, writes } : undefined;
+}
+
+const isText = (value: unknown, maxChars: number): value is string =>
+  typeof value === "string" && value.length <= maxChars;
+const isLabel = (value: unknown): value is string => typeof value === "string" && isSiteLabel(value);
+const isIdOf = (site: string, id: unknown): id is string =>
+  typeof id === "string" && isNodeId(id) && writerOf(id) === site;

@@ -1,0 +1,90 @@
+/** The requests of the operation `mesh.topic.sites`, as JSON (docs/protocol/topics.proto). Both sides check them here. */
+import {
+  isNodeId,
+  isNodeType,
+  isSiteLabel,
+  isTopicName,
+  MeshError,
+  SITE_LABEL_RULE,
+  SITE_LIMITS,
+} from "@meshwork/protocol";
+import type { ExpectationChange } from "../api/site-types.js";
+import { expectationIn, isTime, MAX_END_CHARS } from "./records.js";
+import { type LastWords, MAX_TOPICS } from "./rounds.js";
+import type { Asked } from "./verdict.js";
+
+export const MAX_REQUEST_BYTES = 65_536;
+const MAX_SITE_CHARS = 200;
+
+export type SiteChange =
+  | { readonly ask: "add"; readonly id: string; readonly type: string }
+  | { readonly ask: "label"; readonly site: string; readonly label: string }
+  | { readonly ask: "retire"; readonly site: string }
+  | ({ readonly ask: "expect"; readonly site: string } & ExpectationChange)
+  | ({ readonly ask: "expect-type"; readonly type: string } & ExpectationChange);
+
+export type SitesRequest =
+  | SiteChange
+  /** Asks for the page of sites whose keys come after this one. The first page comes after "". */
+  | { readonly ask: "list"; readonly after: string }
+  | ({ readonly ask: "complete" } & Asked)
+  | ({ readonly ask: "stopped" } & LastWords);
+
+const bad = (why: string) => new MeshError("MESH_E_BAD_ARGUMENT", why);
+
+/** Throws MESH_E_BAD_ARGUMENT, with a message for the person who has asked. */
+export function checkedRequest(fields: Readonly<Record<string, unknown>> | undefined): SitesRequest {
+  const { ask, after, id, site, type, label, topic, untilMs, acceptStopped, nowMs, ends, isAll } = fields ?? {};
+  switch (ask) {
+    case "list":
+      return { ask, after: typeof after === "string" ? after : "" };
+    case "add":
+      if (typeof id !== "string" || !isNodeId(id)) throw bad("the id of a node has 64 hexadecimal digits");
+      return { ask, id, type: checkedType(type) };
+    case "label":
+      if (typeof label !== "string" || (label !== "" && !isSiteLabel(label))) throw bad(SITE_LABEL_RULE);
+      return { ask, site: checkedSite(site), label };
+    case "retire":
+      return { ask, site: checkedSite(site) };
+    case "expect":
+      return { ask, site: checkedSite(site), ...checkedExpectation(fields!) };
+    case "expect-type":
+      return { ask, type: checkedType(type), ...checkedExpectation(fields!) };
+    case "complete":
+      if (!isTime(untilMs)) throw bad("until must be a Date or a Unix time in ms");
+      return { ask, topic: checkedTopic(topic), untilMs, acceptStopped: acceptStopped === true };
+    case "stopped":
+      if (!isTime(nowMs) || !Array.isArray(ends) || ends.length > MAX_TOPICS || !ends.every(isEnd))
+        throw bad(`a site that has stopped names its time, and its ends in at most ${MAX_TOPICS} topics`);
+      return { ask, nowMs, ends, isAll: isAll === true };
+    default:
+      throw bad("the request is not one that the roster knows");
+  }
+}
+
+function isEnd(pair: unknown): pair is [topic: string, end: string] {
+  const [topic, end] = Array.isArray(pair) ? pair : [];
+  return typeof topic === "string" && isTopicName(topic) && typeof end === "string" && end.length <= MAX_END_CHARS;
+}
+
+function checkedSite(site: unknown): string {
+  if (typeof site === "string" && site.trim() !== "" && site.length <= MAX_SITE_CHARS) return site.trim();
+  throw bad("name the site by its label, by its node's name, or by the beginning of its id");
+}
+
+function checkedType(type: unknown): string {
+  if (typeof type === "string" && isNodeType(type)) return type;
+  throw new MeshError("MESH_E_BAD_TYPE", JSON.stringify(type)?.slice(0, MAX_SITE_CHARS));
+}
+
+function checkedTopic(topic: unknown): string {
+  if (typeof topic === "string" && isTopicName(topic)) return topic;
+  throw new MeshError("MESH_E_BAD_OPERATION", `the topic ${JSON.stringify(topic)?.slice(0, MAX_SITE_CHARS)}`);
+}
+
+function checkedExpectation({ withinMs, writes }: Readonly<Record<string, unknown>>): ExpectationChange {
+  if (Array.isArray(writes)) writes.forEach(checkedTopic);
+  const expectation = expectationIn({ withinMs: withinMs ?? undefined, writes });
+  if (expectation !== undefined) return withinMs === null ? { ...expectation, withinMs } : expectation;
+  throw bad(`withinMs is a whole number above 0, "never" or null, and writes lists up to ${SITE_LIMITS.writes} topics`);
+}

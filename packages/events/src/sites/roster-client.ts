@@ -1,0 +1,180 @@
+/** `node.sites` and `node.complete`. Sites never download the roster, so each call asks one of its keepers. */
+import { isErrorCode, MeshError, SITE_LIMITS, SITES_TOPIC, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import type { Completeness, CompletenessOptions, CompleteOptions, Sites, SitesOptions } from "../api/site-types.js";
+import type { PeerCall } from "../host.js";
+import { sleep, unlessAborted, within } from "../timers.js";
+import { meshOf } from "../topics/keys.js";
+import type { Replica } from "../topics/storage/replica.js";
+import type { Topics } from "../topics/topics.js";
+import { reportUnknown } from "../values/arguments.js";
+import { checkedSignal } from "../values/user-values.js";
+import { isCompleteness, isExpectation, isSite, isSitesPage } from "./answers.js";
+import { lastWordsOf } from "./last-words.js";
+import { fieldsIn } from "./records.js";
+import { checkedRequest, type SitesRequest } from "./requests.js";
+
+/** Before it answers, a keeper waits up to 15 seconds for other keepers and for writers. */
+const ANSWER_MS = 20_000;
+const ASK_AGAIN_MS = 2_000;
+/** A node that has just started learns the members within this time. */
+const MEMBERS_MS = 5_000;
+const MEMBERS_STEP_MS = 50;
+/** The bytes of the roster allow no more sites than this, retired ones included. */
+const MAX_LISTED = 10 * SITE_LIMITS.sites;
+/** Every keeper would give the same answer. */
+const FINAL_CODES = ["MESH_E_UNKNOWN_SITE", "MESH_E_NOT_ADMITTED", "MESH_E_BAD_ARGUMENT"];
+const COMPLETE_OPTIONS = ["until", "acceptStopped", "mesh", "signal", "onProgress"];
+
+export class RosterClient {
+  readonly #topics: Topics;
+  readonly #serveHere: (call: PeerCall) => Promise<Uint8Array>;
+
+  readonly sites: Sites = {
+    list: (options) => this.#list(options),
+    add: (id, type, options) => this.#ask({ ask: "add", id, type }, isSite, options),
+    label: async (site, label, options) =>
+      this.#ask({ ask: "label", site, label: typeof label === "string" ? label.trim() : label }, isSite, options),
+    retire: (site, options) => this.#ask({ ask: "retire", site }, isSite, options),
+    expect: (site, change, options) => this.#ask({ ...change, ask: "expect", site }, isSite, options),
+    expectType: (type, change, options) => this.#ask({ ...change, ask: "expect-type", type }, isExpectation, options),
+    completeness: (topic, options) => this.#completeness(topic, options),
+  };
+
+  constructor(topics: Topics, serveHere: (call: PeerCall) => Promise<Uint8Array>) {
+    this.#topics = topics;
+    this.#serveHere = serveHere;
+  }
+
+  async #list(options?: SitesOptions): ReturnType<Sites["list"]> {
+    let { next, ...list } = await this.#ask({ ask: "list", after: "" }, isSitesPage, options);
+    const sites = [...list.sites];
+    for (let pages = 1; next !== undefined; pages++) {
+      if (Math.max(pages, sites.length) > MAX_LISTED) throw new MeshError("MESH_E_PROTOCOL", "the roster has no end");
+      const page = await this.#ask({ ask: "list", after: next }, isSitesPage, options);
+      sites.push(...page.sites);
+      next = page.next;
+    }
+    return { ...list, sites };
+  }
+
+  async #completeness(topic: string, options: CompletenessOptions | undefined): Promise<Completeness> {
+    const { until, acceptStopped = false } = options ?? {};
+    reportUnknown(this.#topics.host, "complete", options ?? {}, COMPLETE_OPTIONS);
+    const untilMs = typeof until === "number" ? Math.floor(until) : (until?.getTime?.() ?? Number.NaN);
+    return this.#ask({ ask: "complete", topic, untilMs, acceptStopped }, isCompleteness, options);
+  }
+
+  /** Asks until the topic is complete. It also waits while no keeper is running. */
+  async complete(topic: string, options: CompleteOptions): Promise<Completeness> {
+    const { host, realms } = this.#topics;
+    return this.#until(options, async (signal) => {
+      for (;;) {
+        const answer = await this.#completeness(topic, { ...options, signal }).catch((error: MeshError) => {
+          if (error.code !== "MESH_E_NO_ROSTER") throw error;
+          host.report({ kind: "cannot-tell-complete", topic: realms.keyOf(topic, options.mesh), error });
+        });
+        if (answer?.isComplete) return answer;
+        if (answer !== undefined) options.onProgress?.(answer);
+        await sleep(host.clock, ASK_AGAIN_MS, signal);
+        signal.throwIfAborted();
+      }
+    });
+  }
+
+  /**
+   * Tells another keeper where this node's logs have ended. Call it when `replicas` are closed, because a handler can
+   * append until then. Never rejects, and waits no longer than `timeoutMs`.
+   */
+  async announceStop(replicas: readonly Replica[], timeoutMs: number): Promise<void> {
+    const { self, members, clock, access } = this.#topics.host;
+    if (timeoutMs <= 0) return;
+    const end = new AbortController();
+    const announce = async (mesh: string) => {
+      const keepers = this.#keepersFor(mesh).filter(({ id }) => id !== self.id && members.byId(id) !== undefined);
+      if (keepers.length === 0) return;
+      const request = { ask: "stopped", ...(await lastWordsOf(this.#topics, mesh, replicas)) } as const;
+      for (const { id } of mesh === self.mesh || request.ends.length > 0 ? keepers : [])
+        if (end.signal.aborted || (await this.#askKeeper(id, request, end.signal).catch(() => undefined))) return;
+    };
+    await within(clock, timeoutMs, Promise.all(access.meshes.map(announce)));
+    end.abort();
+  }
+
+  /** Runs `work` with a signal that aborts when the caller's signal does, or when the node closes. */
+  async #until<T>(options: SitesOptions | undefined, work: (signal: AbortSignal) => Promise<T>): Promise<T> {
+    const given = checkedSignal(options?.signal);
+    const end = new AbortController();
+    const cancel = () => {
+      const { reason } = given!;
+      const isOwn = reason instanceof MeshError;
+      end.abort(isOwn ? reason : new MeshError("MESH_E_CANCELLED", "the signal has aborted", { cause: reason }));
+    };
+    const stopWatching = this.#topics.readings.endWithNode(end, { live: true });
+    given?.addEventListener("abort", cancel);
+    if (given?.aborted) cancel();
+    try {
+      end.signal.throwIfAborted();
+      return await unlessAborted(work(end.signal), end.signal);
+    } finally {
+      given?.removeEventListener("abort", cancel);
+      stopWatching();
+    }
+  }
+
+  async #ask<T>(given: SitesRequest, isAnswer: (value: unknown) => value is T, options?: SitesOptions): Promise<T> {
+    const { host, realms } = this.#topics;
+    const request = checkedRequest({ ...given });
+    const mesh = meshOf(realms.keyOf(SITES_TOPIC, options?.mesh));
+    const topic = request.ask === "complete" ? request.topic : undefined;
+    return this.#until(options, async (signal) => {
+      const isWaiting = () => !host.members.knows(mesh) && this.#keepersFor(mesh).length === 0 && !signal.aborted;
+      for (let ms = 0; ms < MEMBERS_MS && isWaiting(); ms += MEMBERS_STEP_MS)
+        await sleep(host.clock, MEMBERS_STEP_MS, signal);
+      const failures: string[] = [];
+      for (const { id, name } of this.#keepersFor(mesh, topic)) {
+        signal.throwIfAborted();
+        try {
+          const result = await this.#askKeeper(id, request, signal);
+          if (isAnswer(result)) return result;
+          failures.push(`${name}: its answer has another form`);
+        } catch (error) {
+          const { code, detail, message } = error as MeshError;
+          if (FINAL_CODES.includes(code)) throw error;
+          const why = code === "MESH_E_NO_SUCH_OPERATION" ? "its version has no roster" : message;
+          failures.push(`${name}: ${code === "MESH_E_NO_ROSTER" ? detail : why}`);
+        }
+      }
+      throw new MeshError("MESH_E_NO_ROSTER", failures.join("; ") || `no running node of ${mesh} keeps ${SITES_TOPIC}`);
+    });
+  }
+
+  async #askKeeper(id: string, request: SitesRequest, signal: AbortSignal): Promise<unknown> {
+    const { self, network, members } = this.#topics.host;
+    const body = Buffer.from(JSON.stringify(request));
+    const from = { id, name: members.byId(id)?.name, type: self.type };
+    const reply =
+      id === self.id
+        ? this.#serveHere({ from, body, signal })
+        : network.request(id, TOPIC_OPERATIONS.sites, body, ANSWER_MS);
+    const { result, error } = fieldsIn(await reply) ?? {};
+    const { code, detail } = (error ?? {}) as { code?: unknown; detail?: unknown };
+    if (typeof code === "string" && isErrorCode(code)) throw new MeshError(code, String(detail));
+    return result;
+  }
+
+  /** Returns the keepers of the roster. Those that also keep `topic` come first, and among them this node. */
+  #keepersFor(mesh: string, topic?: string): { readonly id: string; readonly name: string }[] {
+    const { host, keepers, rights } = this.#topics;
+    const idsOf = (key: string) => [
+      ...(rights.isKeeper(key) ? [host.self.id] : []),
+      ...keepers
+        .of(key)
+        .map(({ id }) => id)
+        .sort(),
+    ];
+    const preferred = topic === undefined ? [] : idsOf(`${mesh}/${topic}`);
+    return idsOf(`${mesh}/${SITES_TOPIC}`)
+      .sort((one, other) => Number(preferred.includes(other)) - Number(preferred.includes(one)))
+      .map((id) => ({ id, name: host.members.byId(id)?.name ?? id }));
+  }
+}

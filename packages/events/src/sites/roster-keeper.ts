@@ -1,0 +1,178 @@
+/**
+ * What a keeper of `mesh.sites` does with the roster: it witnesses the members, collects watermarks, and answers
+ * requests. A write that fails, as on a full disk, is repeated at a later tick.
+ *
+ * Owner: SiteService, which ends it with `close`.
+ */
+
+import { writerOf } from "@meshwork/log";
+import { type DirectoryChange, type Share, SITES_TOPIC } from "@meshwork/protocol";
+import type { Site, SiteList } from "../api/site-types.js";
+import { every } from "../timers.js";
+import type { Topics } from "../topics/topics.js";
+import { applyChange } from "./changes.js";
+import { completenessOf, type RosterParts } from "./completeness.js";
+import type { SitesRequest } from "./requests.js";
+import { OVERHEAD_BYTES } from "./roster.js";
+import { RosterStore } from "./roster-store.js";
+import { Rounds, topicsWrittenBy } from "./rounds.js";
+import { Watermarks } from "./watermarks.js";
+import { type Admitted, Witness } from "./witness.js";
+
+const TICK_MS = 5_000;
+const TICKS_PER_MINUTE = 60_000 / TICK_MS;
+/** Members that join together are stored with one write. */
+const URGENT_MS = 1_000;
+/** A page takes about 300 kB. */
+const SITES_PER_PAGE = 1_000;
+/** The record of a change takes up to this much memory. */
+const RECORD_BYTES = 4_096;
+
+export interface SitesPage extends SiteList {
+  /** The `after` of the next page. Absent on the last page. */
+  readonly next?: string;
+}
+
+export class RosterKeeper {
+  readonly #parts: RosterParts;
+  readonly #rounds: Rounds;
+  readonly #stops: (() => void)[];
+  #cancelUrgent: (() => void) | undefined;
+  #isTicking = false;
+  #ticks = 0;
+
+  /** The keeper ends when the signal aborts. */
+  static async open(topics: Topics, signal: AbortSignal): Promise<RosterKeeper> {
+    const store = new RosterStore(topics.get(SITES_TOPIC), topics.host.clock, signal);
+    await store.readDisk();
+    signal.throwIfAborted();
+    const [witness, watermarks] = [new Witness(topics.host, store), new Watermarks(topics, store, signal)];
+    return new RosterKeeper({ topics, store, witness, watermarks, signal });
+  }
+
+  private constructor(parts: RosterParts) {
+    const { clock, members, self } = parts.topics.host;
+    this.#parts = parts;
+    this.#rounds = new Rounds(parts);
+    this.#stops = [members.onChange((change) => this.#apply(change)), every(clock, TICK_MS, () => void this.#tick())];
+    for (const { id } of members.entries(self.mesh)) this.#rounds.returned(id);
+    this.#storeUrgentSoon();
+    parts.signal.addEventListener("abort", () => {
+      for (const stop of this.#stops) stop();
+      this.#cancelUrgent?.();
+    });
+  }
+
+  sizes(): Record<string, number> {
+    const { store, witness, watermarks } = this.#parts;
+    const { sites, bytes } = store.roster;
+    return { rosterSites: sites.size, rosterBytes: bytes, rosterChanges: witness.size, rosterAnswers: watermarks.size };
+  }
+
+  #apply(change: DirectoryChange): void {
+    const { topics, witness } = this.#parts;
+    const { kind, entry } = change;
+    witness.apply(change);
+    if (kind === "lagged" || kind === "joined") this.#storeUrgentSoon();
+    if (entry?.mesh !== topics.host.self.mesh) return;
+    const hasRestarted = kind === "updated" && change.previous.record.bootNonce !== entry.record.bootNonce;
+    if (kind === "joined" || hasRestarted) this.#rounds.returned(entry.id);
+  }
+
+  #storeUrgentSoon(): void {
+    const { topics, witness } = this.#parts;
+    this.#cancelUrgent ??= topics.host.clock.inBackground(URGENT_MS, () => {
+      this.#cancelUrgent = undefined;
+      witness.storeUrgent().catch(() => {});
+    });
+  }
+
+  async #tick(): Promise<void> {
+    const { store, witness, watermarks } = this.#parts;
+    witness.tick();
+    if (this.#isTicking) return;
+    this.#isTicking = true;
+    try {
+      if (++this.#ticks % TICKS_PER_MINUTE === 0) {
+        await store.readDisk();
+        if (witness.isFull) witness.count();
+        await witness.storeDue();
+      }
+      await watermarks.settleAll();
+    } catch {
+      // The topic's own figures and alerts show why its disk takes no events.
+    } finally {
+      this.#isTicking = false;
+    }
+    this.#rounds.askDue();
+  }
+
+  /** Resolves when the admission is on this disk. A site that has a label already keeps it. */
+  async admit(admitted: Admitted): Promise<void> {
+    const { store, witness } = this.#parts;
+    const [site, { label }] = [writerOf(admitted.id), admitted];
+    // When an open mesh is closed, nodes are admitted that have been members for long.
+    const isNew = topicsWrittenBy(this.#parts.topics, admitted.id).length === 0;
+    if (!witness.admit(admitted, { isNew })) return;
+    await witness.storeUrgent();
+    if (label !== undefined && store.roster.sites.get(site)?.label === undefined)
+      await store.write([{ kind: "label", site, value: { label } }]);
+  }
+
+  /** The caller has checked the rights of `from`. */
+  async answer(request: SitesRequest, from: string, share: Share): Promise<unknown> {
+    const { store, witness } = this.#parts;
+    switch (request.ask) {
+      case "list":
+        return this.#page(request.after, share);
+      case "complete":
+        return completenessOf(this.#parts, request, share);
+      case "stopped":
+        await store.readDisk();
+        await this.#rounds.stopped(from, request, share);
+        return {};
+      default: {
+        await store.readMesh();
+        const sites = await this.#sitesOf(witness.keys(), share);
+        // A change must not outlive a crash that loses its site.
+        await witness.storeUrgent();
+        // A record with a new key stays, so it counts against its user for as long as this node runs.
+        const [hold, bytesBefore] = [share.account.hold("stored", RECORD_BYTES), store.roster.bytes];
+        return applyChange(this.#parts, sites, request).finally(() => {
+          if (store.roster.bytes - bytesBefore < OVERHEAD_BYTES) hold.release();
+        });
+      }
+    }
+  }
+
+  async #page(after: string, share: Share): Promise<SitesPage> {
+    const { topics, store, witness } = this.#parts;
+    const { clock, members, self } = topics.host;
+    const isCurrent = after !== "" || (await store.readMesh());
+    await share.turn();
+    const rest = witness.keys().filter((key) => key > after);
+    const keys = rest.sort().slice(0, SITES_PER_PAGE);
+    return {
+      sites: await this.#sitesOf(keys, share),
+      types: after === "" ? [...store.roster.types].map(([type, expectation]) => ({ type, ...expectation })) : [],
+      keeper: members.byId(self.id)?.name ?? self.id,
+      ...{ atMs: Math.floor(clock.wallMs()), isCurrent, isFull: witness.isFull },
+      ...(rest.length > keys.length && { next: keys.at(-1)! }),
+    };
+  }
+
+  async #sitesOf(keys: readonly string[], share: Share): Promise<Site[]> {
+    const sites: Site[] = [];
+    for (const [at, key] of keys.entries()) {
+      if (at % SITES_PER_PAGE === 0) await share.turn();
+      const view = this.#parts.witness.viewOf(key);
+      if (view !== undefined) sites.push(view.site);
+    }
+    return sites;
+  }
+
+  /** Stores what is only in memory, because this node stops. */
+  async stop(): Promise<void> {
+    await this.#parts.witness.stop();
+  }
+}

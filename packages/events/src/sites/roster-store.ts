@@ -1,0 +1,67 @@
+/** Reads the topic `mesh.sites` into a `Roster`, and appends records to it. Owner: RosterKeeper. */
+import { Position } from "@meshwork/log";
+import { encodeEvent, MeshError, nextChangeTime } from "@meshwork/protocol";
+import type { HostClock } from "../host.js";
+import type { ReadQuery } from "../topics/reading/query.js";
+import { appendTo, type Topic } from "../topics/topic.js";
+import { decodeRecord, encodeBody, keyOf, type RosterRecord } from "./records.js";
+import { Roster } from "./roster.js";
+
+const OTHER_KEEPERS_MS = 2_000;
+
+export class RosterStore {
+  readonly roster = new Roster();
+  readonly #topic: Topic;
+  readonly #clock: HostClock;
+  readonly #signal: AbortSignal;
+  readonly #read = new Position();
+
+  constructor(topic: Topic, clock: HostClock, signal: AbortSignal) {
+    this.#topic = topic;
+    this.#clock = clock;
+    this.#signal = signal;
+  }
+
+  /** Reads the records that have reached this disk since the last read. */
+  readDisk(): Promise<void> {
+    return this.#readOn({ from: "disk" });
+  }
+
+  /** Also reads what only other keepers have. Resolves with false if one of them has not answered in time. */
+  async readMesh(): Promise<boolean> {
+    await this.readDisk();
+    try {
+      await this.#readOn({ timeoutMs: OTHER_KEEPERS_MS });
+      return true;
+    } catch {
+      this.#signal.throwIfAborted();
+      return false;
+    }
+  }
+
+  /** Several reads may run at once, because a record that arrives twice changes nothing. */
+  async #readOn(query: ReadQuery): Promise<void> {
+    for await (const events of this.#topic.read({ ...query, after: this.#read, signal: this.#signal })) {
+      for (const event of events) {
+        const { key = "", body, labels } = event;
+        const record = labels?.isOfProgram ? undefined : decodeRecord(key, body);
+        if (record !== undefined) this.roster.apply(key, record, event, body.length);
+      }
+      this.#read.merge(events.at(-1)!.reached);
+    }
+  }
+
+  /** Resolves when the records are on this disk and in the roster. They are stored in their order. */
+  async write(records: readonly RosterRecord[]): Promise<void> {
+    if (records.length === 0) return;
+    await Promise.all(records.map((record) => this.#append(record)));
+    await this.readDisk();
+  }
+
+  async #append(record: RosterRecord): Promise<void> {
+    const key = keyOf(record);
+    const changedAtMs = nextChangeTime(this.#clock.wallMs(), this.roster.changedAtMs(key) ?? 0);
+    if (changedAtMs === undefined) throw new MeshError("MESH_E_REFUSED", `${key} of the roster has the highest time`);
+    await appendTo(this.#topic, encodeEvent({ key, body: encodeBody(record), changedAtMs }));
+  }
+}

@@ -1,0 +1,84 @@
+/**
+ * Holds the newest record of each key of `mesh.sites`, arranged by site.
+ *
+ * Owner: RosterStore. Bound: `SITE_LIMITS.bytes`, beyond which records with new keys are left out.
+ */
+import { type ChangeStamp, isLaterChange, MAX_TIME_MS, SITE_LIMITS } from "@meshwork/protocol";
+import type { Expectation } from "../api/site-types.js";
+import type { Contact, Heartbeat, RosterRecord, Watermark } from "./records.js";
+
+/** The objects and map entries of a record take about this much memory, in addition to its key and body. */
+export const OVERHEAD_BYTES = 500;
+
+export interface SiteRecords {
+  /** Holds the contacts by their witness. */
+  readonly contacts: Map<string, Contact>;
+  /** Holds the watermarks by their topic. */
+  readonly marks: Map<string, Watermark>;
+  label?: string;
+  retiredMs?: number;
+  expectation?: Expectation;
+}
+
+export class Roster {
+  readonly sites = new Map<string, SiteRecords>();
+  readonly types = new Map<string, Expectation>();
+  readonly heartbeats = new Map<string, Heartbeat>();
+  /** Some site has a watermark in each of these topics. */
+  readonly markedTopics = new Set<string>();
+  readonly #stamps = new Map<string, ChangeStamp & { readonly bytes: number }>();
+  #bytes = 0;
+
+  get bytes(): number {
+    return this.#bytes;
+  }
+
+  get hasRoom(): boolean {
+    return this.#bytes < SITE_LIMITS.bytes;
+  }
+
+  /** Whether any site or type is declared as a writer of the topic. */
+  isDeclared(topic: string): boolean {
+    const expectations = [...this.types.values(), ...[...this.sites.values()].map(({ expectation }) => expectation)];
+    return expectations.some((expectation) => expectation?.writes?.includes(topic));
+  }
+
+  /** Returns the time of the newest record with this key. */
+  changedAtMs(key: string): number | undefined {
+    return this.#stamps.get(key)?.changedAtMs;
+  }
+
+  /** Keeps the record if it wins against the known one, in the order that compaction uses. */
+  apply(key: string, record: RosterRecord, { changedAtMs, id }: ChangeStamp, bodyBytes: number): void {
+    const known = this.#stamps.get(key);
+    const stamp = { changedAtMs, id, bytes: key.length + bodyBytes + OVERHEAD_BYTES };
+    if (changedAtMs > MAX_TIME_MS || (known !== undefined && !isLaterChange(stamp, known))) return;
+    // A full roster still takes small changes of known records, and the retirement of known sites.
+    const isSmall = known !== undefined && stamp.bytes <= 2 * OVERHEAD_BYTES;
+    if (!this.hasRoom && !isSmall && !(record.kind === "retired" && this.sites.has(record.site))) return;
+    this.#stamps.set(key, stamp);
+    this.#bytes += stamp.bytes - (known?.bytes ?? 0);
+    this.#set(record);
+  }
+
+  #set(record: RosterRecord): void {
+    if (record.kind === "witness") return void this.heartbeats.set(record.witness, record.value);
+    if (record.kind === "type") return void this.types.set(record.type, withField(this.types.get(record.type), record));
+    const site: SiteRecords = this.sites.get(record.site) ?? { contacts: new Map(), marks: new Map() };
+    this.sites.set(record.site, site);
+    if (record.kind === "mark") this.markedTopics.add(record.topic);
+    if (record.kind === "contact") site.contacts.set(record.witness, record.value);
+    else if (record.kind === "mark") site.marks.set(record.topic, record.value);
+    else if (record.kind === "label") site.label = record.value.label;
+    else if (record.kind === "retired") site.retiredMs = record.value.atMs;
+    else site.expectation = withField(site.expectation, record);
+  }
+}
+
+const withField = (
+  known: Expectation | undefined,
+  { field, value }: { field: keyof Expectation; value: Expectation },
+): Expectation => ({
+  ...known,
+  [field]: value[field],
+});

@@ -1,0 +1,146 @@
+/**
+ * Asks writers for watermarks although nobody waits for one, because a site may be off when somebody does: after a
+ * site has returned, and after each full hour for the topics that it is declared to write. A site that stops tells
+ * its last watermarks by itself.
+ *
+ * Owner: RosterKeeper. Bound: two entries for each site of the roster.
+ */
+
+import { writerOf } from "@meshwork/log";
+import { isGroupsTopic, isSitesTopic, type Share, SITES_TOPIC } from "@meshwork/protocol";
+import { meshOf, nameOf, tenantOf } from "../topics/keys.js";
+import type { Topics } from "../topics/topics.js";
+import type { RosterParts } from "./completeness.js";
+import { endIn } from "./log-end.js";
+import { MIN_CHANGE_GAP_MS } from "./witness.js";
+
+const HOUR_MS = 3_600_000;
+/** Sites that have no watermark for the full hour yet, because of a slow clock or a failure, are asked for this long. */
+const HOURLY_TRIES_MS = 15 * 60_000;
+/** A witness whose last heartbeat is older cannot store watermarks either. */
+const FRESH_HEARTBEAT_MS = 80 * 60_000;
+/** A site that has returned first connects to the keepers, and pushes what it has. */
+const AFTER_RETURN_MS = 5_000;
+/** A round asks one site about at most this many topics. */
+export const MAX_TOPICS = 100;
+
+/** Whether programs of the mesh write the topic. */
+export const isOfPrograms = (mesh: string, key: string): boolean =>
+  meshOf(key) === mesh && tenantOf(key) === undefined && !isGroupsTopic(key) && !isSitesTopic(key);
+
+/** Returns the names of the topics of programs in which this node has events of a writer. */
+export function topicsWrittenBy(topics: Topics, id: string): string[] {
+  const written = topics.replicas.opened.filter(
+    (replica) => isOfPrograms(topics.host.self.mesh, replica.key) && replica.hasEventsOf(id),
+  );
+  return written.map(({ key }) => nameOf(key));
+}
+
+/** What a site says after it has closed its logs. */
+export interface LastWords {
+  /** The site's own time. */
+  readonly nowMs: number;
+  /** Holds the position of its own events, by topic. */
+  readonly ends: readonly (readonly [topic: string, end: string])[];
+  /** The site has no events in any other topic. */
+  readonly isAll: boolean;
+}
+
+export class Rounds {
+  readonly #parts: RosterParts;
+  /** Holds the time at which each site that has returned is asked, by its id. */
+  readonly #returned = new Map<string, number>();
+  readonly #askedAtMs = new Map<string, number>();
+  /** The last hourly round was in this minute since 1970. */
+  #minute = 0;
+
+  constructor(parts: RosterParts) {
+    this.#parts = parts;
+  }
+
+  /** A site on a bad connection returns often, and is asked at most every 15 minutes. */
+  returned(id: string): void {
+    if (this.#parts.witness.viewOf(writerOf(id)) === undefined) return;
+    const earliestMs = (this.#askedAtMs.get(id) ?? Number.NEGATIVE_INFINITY) + MIN_CHANGE_GAP_MS;
+    this.#returned.set(id, Math.max(earliestMs, this.#parts.topics.host.clock.nowMs() + AFTER_RETURN_MS));
+    for (const topic of this.#topicsOf(id)) this.#parts.watermarks.allowAsking(writerOf(id), topic);
+  }
+
+  /** Asks the sites whose time has come. Their answers arrive later. */
+  askDue(): void {
+    const { topics, store, watermarks } = this.#parts;
+    const { clock, members, self } = topics.host;
+    const nowMs = clock.wallMs();
+    const isHourly = nowMs % HOUR_MS < HOURLY_TRIES_MS && Math.floor(nowMs / 60_000) !== this.#minute;
+    const due = [...this.#returned].filter(([, atMs]) => atMs <= clock.nowMs()).map(([id]) => id);
+    this.#minute = Math.floor(nowMs / 60_000);
+    for (const id of due) this.#returned.delete(id);
+    if (!this.#isAsker()) return;
+    for (const id of due.filter((each) => members.byId(each) !== undefined)) {
+      this.#askedAtMs.set(id, clock.nowMs());
+      const expected = this.#topicsOf(id);
+      // Only a keeper of a topic sees who writes to it.
+      const others = [...store.roster.markedTopics].filter((topic) => !topics.kept.has(topics.realms.keyOf(topic)));
+      for (const topic of [...new Set([...expected, ...others.filter((each) => this.#hasKeeper(each))])].slice(
+        0,
+        MAX_TOPICS,
+      ))
+        void watermarks.ask({ topic, id, isExpected: expected.includes(topic) }, nowMs - AFTER_RETURN_MS);
+    }
+    for (const { id } of isHourly ? members.entries(self.mesh) : [])
+      for (const topic of this.#declaredOf(id))
+        void watermarks.ask({ topic, id, isExpected: true }, nowMs - (nowMs % HOUR_MS));
+  }
+
+  /** Takes the last watermarks of a site. Its logs are closed, so they hold up to now. */
+  async stopped(id: string, { nowMs, ends, isAll }: LastWords, share: Share): Promise<void> {
+    const { topics, store, witness, watermarks } = this.#parts;
+    const askedMs = Math.floor(topics.host.clock.wallMs());
+    if (witness.viewOf(writerOf(id)) === undefined) {
+      // An observer, or the node of a command, has written. It is not a site, so no topic may wait for it.
+      const isNew = !store.roster.sites.has(writerOf(id)) && !witness.isFull;
+      if (isNew && ends.length > 0)
+        await store.write([{ kind: "retired", site: writerOf(id), value: { atMs: askedMs } }]);
+      return;
+    }
+    const expected = this.#topicsOf(id);
+    const empty = isAll ? expected.map((topic) => [topic, ""] as const) : [];
+    for (const [topic, text] of new Map([...empty, ...ends])) {
+      await share.turn();
+      const question = { topic, id, isExpected: expected.includes(topic) };
+      // Otherwise a member could fill this keeper's memory with answers about topics that it has made up.
+      if (!question.isExpected && (topics.kept.has(topics.realms.keyOf(topic)) || !this.#hasKeeper(topic))) continue;
+      const end = endIn(text).onlyWriter(writerOf(id));
+      watermarks.take({ question, askedMs, untilMs: Math.min(askedMs, nowMs), end, isLast: true });
+    }
+    await watermarks.settleAll();
+  }
+
+  #declaredOf(id: string): readonly string[] {
+    return this.#parts.witness.viewOf(writerOf(id))?.site.writes ?? [];
+  }
+
+  /** Returns the topics that wait for a site. An answer about a topic without a keeper could not become a watermark. */
+  #topicsOf(id: string): string[] {
+    const { topics, store } = this.#parts;
+    const marked = store.roster.sites.get(writerOf(id))?.marks.keys() ?? [];
+    const all = new Set([...this.#declaredOf(id), ...marked, ...topicsWrittenBy(topics, id)]);
+    return [...all].filter((topic) => this.#hasKeeper(topic)).slice(0, MAX_TOPICS);
+  }
+
+  #hasKeeper(topic: string): boolean {
+    const { kept, keepers, realms } = this.#parts.topics;
+    return kept.has(realms.keyOf(topic)) || keepers.of(realms.keyOf(topic)).length > 0;
+  }
+
+  /** Of the running witnesses, the one with the lowest id asks. If two believe that they are the one, both ask. */
+  #isAsker(): boolean {
+    const { topics, store } = this.#parts;
+    const { clock, members, self } = topics.host;
+    const keepers = new Set(topics.keepers.of(topics.realms.keyOf(SITES_TOPIC)).map(({ id }) => id));
+    const runs = (id: string) => keepers.has(id) && members.byId(id) !== undefined;
+    return ![...store.roster.heartbeats.values()].some(
+      ({ id, atMs }) => id < self.id && runs(id) && clock.wallMs() - atMs < FRESH_HEARTBEAT_MS,
+    );
+  }
+}

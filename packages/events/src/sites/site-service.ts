@@ -1,0 +1,127 @@
+/**
+ * Runs a `RosterKeeper` if this node may keep `mesh.sites`, and checks the rights of those who ask it.
+ *
+ * Owner: Events, which ends it with `stop` and `close`.
+ */
+import { setMaxListeners } from "node:events";
+import { MeshError, SITES_TOPIC } from "@meshwork/protocol";
+import type { Peer } from "../host.js";
+import type { SharedCall } from "../topics/peer-share.js";
+import type { Topics } from "../topics/topics.js";
+import { fieldsIn } from "./records.js";
+import { checkedRequest, MAX_REQUEST_BYTES, type SitesRequest } from "./requests.js";
+import { RosterKeeper } from "./roster-keeper.js";
+import type { Admitted } from "./witness.js";
+
+/** After a failure to open the roster, as on a disk that is gone, the node tries again after this time. */
+const RETRY_MS = 60_000;
+
+export class SiteService {
+  readonly #topics: Topics;
+  readonly #key: string;
+  #running: { readonly end: AbortController; readonly opening: Promise<RosterKeeper> } | undefined;
+  #keeper: RosterKeeper | undefined;
+  #cancelRetry = () => {};
+  #stopWatching = () => {};
+  #isClosed = false;
+
+  constructor(topics: Topics) {
+    this.#topics = topics;
+    this.#key = `${topics.host.self.mesh}/${SITES_TOPIC}`;
+  }
+
+  start(): void {
+    if (this.#isClosed || !this.#topics.kept.has(this.#key)) return;
+    this.#stopWatching = this.#topics.rules.onChange(() => void this.#open());
+    void this.#open();
+  }
+
+  sizes(): Record<string, number> {
+    return this.#keeper?.sizes() ?? {};
+  }
+
+  /** Starts or ends the keeper, as the rules demand. Returns undefined if this node is not a keeper of the roster. */
+  #open(): Promise<RosterKeeper> | undefined {
+    const { host, rights } = this.#topics;
+    if (this.#isClosed || !rights.isKeeper(this.#key) || rights.ownRefusal(this.#key, "writers") !== undefined)
+      return void this.#end();
+    if (this.#running !== undefined) return this.#running.opening;
+    const end = new AbortController();
+    // Each running request listens to this signal.
+    setMaxListeners(0, end.signal);
+    const opening = RosterKeeper.open(this.#topics, end.signal);
+    this.#running = { end, opening };
+    opening.then(
+      (keeper) => {
+        if (!end.signal.aborted) this.#keeper = keeper;
+      },
+      () => {
+        if (end.signal.aborted) return;
+        this.#end();
+        this.#cancelRetry = host.clock.inBackground(RETRY_MS, () => void this.#open());
+      },
+    );
+    return opening;
+  }
+
+  #end(): void {
+    this.#cancelRetry();
+    this.#running?.end.abort(new MeshError("MESH_E_NO_ROSTER", "this node no longer keeps the roster"));
+    this.#running = undefined;
+    this.#keeper = undefined;
+  }
+
+  /** This node has admitted a site as an issuer. Never rejects, because the site's first contact lists it anyway. */
+  async admit(admitted: Admitted): Promise<void> {
+    await this.#open()
+      ?.then((keeper) => keeper.admit(admitted))
+      .catch(() => {});
+  }
+
+  /** Answers `mesh.topic.sites`. A refusal is part of the answer, so that the caller gets its code. */
+  async serve(call: SharedCall): Promise<Uint8Array> {
+    try {
+      const fields = call.body.length <= MAX_REQUEST_BYTES ? fieldsIn(call.body) : undefined;
+      return asJson({ result: await this.#answer(checkedRequest(fields), call) });
+    } catch (error) {
+      if (!(error instanceof MeshError)) throw error;
+      return asJson({ error: { code: error.code, detail: error.detail } });
+    }
+  }
+
+  async #answer(request: SitesRequest, { from, share, signal }: SharedCall): Promise<unknown> {
+    const opening = from.guest === undefined ? this.#open() : undefined;
+    if (opening === undefined) throw new MeshError("MESH_E_NO_ROSTER", "this node does not keep the roster");
+    this.#checkRight(request, from);
+    await share.queue("rosterRequests", 1);
+    const keeper = await opening;
+    await share.turn();
+    signal.throwIfAborted();
+    return keeper.answer(request, from.id, share);
+  }
+
+  /** Each member may say that it stops. Whoever may read a topic may ask whether it is complete. */
+  #checkRight(request: SitesRequest, from: Peer): void {
+    const { host, rights, realms } = this.#topics;
+    if (request.ask === "stopped" || from.id === host.self.id) return;
+    const key = request.ask === "complete" ? realms.keyOf(request.topic) : this.#key;
+    const isQuestion = request.ask === "complete" || request.ask === "list";
+    const refusal = rights.refusalOf(key, from, isQuestion ? "readers" : "writers");
+    if (refusal === undefined || host.access.isFromAuthority(host.self.mesh, from.id)) return;
+    const hint = "run the command with the --data-dir of a keeper, or with --mesh, --authority and --seed";
+    throw new MeshError("MESH_E_NOT_ADMITTED", `${refusal}; or ${hint}`);
+  }
+
+  /** Stores what the keeper has only in memory. Never rejects, because a node has to stop although its disk is full. */
+  async stop(): Promise<void> {
+    await this.#running?.opening.then((keeper) => keeper.stop()).catch(() => {});
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    this.#stopWatching();
+    this.#end();
+  }
+}
+
+const asJson = (value: unknown): Uint8Array => Buffer.from(JSON.stringify(value));

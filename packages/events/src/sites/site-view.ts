@@ -1,0 +1,86 @@
+/** Turns the records of all witnesses into what people see of a site. */
+import { isSiteLabel, nodeName } from "@meshwork/protocol";
+import type { Site, SiteState } from "../api/site-types.js";
+import { type Contact, MAX_AHEAD_MS } from "./records.js";
+import type { Roster } from "./roster.js";
+
+/** A site with a label is one that somebody cares about, so it is missed after a day. */
+const DEFAULT_EXPECT_MS = 86_400_000;
+
+/** What the keeper that answers knows in addition to the stored records. */
+export interface Viewpoint {
+  readonly mesh: string;
+  /** The keeper's own name as a witness. */
+  readonly witness: string;
+  readonly nowMs: number;
+  readonly knowsMembers: boolean;
+  /** Returns the keeper's own contact, including a change that it has not stored yet. */
+  contactOf(site: string): Contact | undefined;
+  isMember(id: string): boolean;
+  isRevoked(id: string): boolean;
+  /** Whether the site has had enough time to find this keeper since the keeper has started. */
+  hasHadTime(site: string): boolean;
+}
+
+export interface SiteView {
+  readonly site: Site;
+  /** The beginning of the site's latest visit. */
+  readonly cameMs: number;
+  /** Whether `firstContactMs` is the site's admission. Otherwise the site may be older than the roster. */
+  readonly wasAdmitted: boolean;
+}
+
+/** Returns undefined if no witness has seen the site. */
+export function viewOf(roster: Roster, key: string, viewpoint: Viewpoint): SiteView | undefined {
+  const contacts = contactsOf(roster, key, viewpoint);
+  // Only a witness that has seen the node itself knows its version, and how it has gone.
+  const visits = contacts.filter(({ state }) => state !== "invited");
+  // A time in the future comes from a wrong clock, and would hide a silence.
+  const past = visits.filter(({ lastMs }) => lastMs <= viewpoint.nowMs + MAX_AHEAD_MS);
+  const latest = (past.length > 0 ? past : visits.length > 0 ? visits : contacts).sort(
+    (one, other) => other.lastMs - one.lastMs,
+  )[0];
+  if (latest === undefined) return undefined;
+  const { id, type, version } = latest;
+  const { nowMs, mesh } = viewpoint;
+  const records = roster.sites.get(key);
+  const cameMs = Math.max(...contacts.map((contact) => contact.cameMs));
+  const state = stateOf(latest, (records?.retiredMs ?? -1) >= cameMs, viewpoint);
+  const lastContactMs = state === "present" ? nowMs : latest.lastMs;
+  const label = records?.label || suggestedLabel(latest.label);
+  const [own, ofType] = [records?.expectation, roster.types.get(type)];
+  const withinMs = own?.withinMs ?? ofType?.withinMs ?? (label === undefined ? "never" : DEFAULT_EXPECT_MS);
+  const isOverdue = state !== "retired" && withinMs !== "never" && nowMs - lastContactMs > withinMs;
+  const site: Site = {
+    ...{ id, name: nodeName(mesh, type, id), ...(label !== undefined && { label }), type },
+    ...(version !== undefined && { version }),
+    ...{ state, firstContactMs: Math.min(...contacts.map(({ firstMs }) => firstMs)), lastContactMs },
+    ...(withinMs !== "never" && { expectMs: withinMs }),
+    writes: [...new Set([...(own?.writes ?? []), ...(ofType?.writes ?? [])])],
+    isOverdue,
+    isSilent: isOverdue && viewpoint.hasHadTime(key),
+  };
+  return { site, cameMs, wasAdmitted: contacts.some(({ admittedMs }) => admittedMs !== undefined) };
+}
+
+/** A node can put any text into its tag. */
+export const suggestedLabel = (tag: string | undefined): string | undefined =>
+  tag !== undefined && isSiteLabel(tag.trim()) ? tag.trim() : undefined;
+
+/** Returns the contact of each witness. A site that a witness lists as present was there until its last heartbeat. */
+function contactsOf(roster: Roster, key: string, viewpoint: Viewpoint): Contact[] {
+  const contacts = new Map(roster.sites.get(key)?.contacts);
+  const own = viewpoint.contactOf(key);
+  if (own !== undefined) contacts.set(viewpoint.witness, own);
+  return [...contacts].map(([witness, contact]) => {
+    const heartbeatMs = contact.state === "present" ? (roster.heartbeats.get(witness)?.atMs ?? 0) : 0;
+    return heartbeatMs > contact.lastMs ? { ...contact, lastMs: heartbeatMs } : contact;
+  });
+}
+
+function stateOf({ id, state }: Contact, isRetired: boolean, viewpoint: Viewpoint): SiteState {
+  if (viewpoint.isMember(id)) return "present";
+  if (isRetired || viewpoint.isRevoked(id)) return "retired";
+  if (!viewpoint.knowsMembers) return "unknown";
+  return state === "present" ? "away" : state;
+}

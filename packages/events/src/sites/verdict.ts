@@ -1,0 +1,94 @@
+/** Decides whether one writer is expected in a topic, and whether it is complete. */
+
+import type { Position } from "@meshwork/log";
+import type { MissingWriter } from "../api/site-types.js";
+import { endIn } from "./log-end.js";
+import { MAX_AHEAD_MS, type Watermark } from "./records.js";
+import type { SiteView } from "./site-view.js";
+import type { Heard } from "./watermarks.js";
+
+/** A smaller difference between two clocks passes before anybody could read about it. */
+const NAMED_SKEW_MS = 2_000;
+
+export interface Asked {
+  readonly topic: string;
+  readonly untilMs: number;
+  readonly acceptStopped: boolean;
+}
+
+/** All that a keeper knows of one writer. */
+export interface WriterFacts {
+  readonly site: string;
+  /** Undefined if no witness has seen the writer. */
+  readonly view: SiteView | undefined;
+  readonly isRetired: boolean;
+  /** A keeper has events of this writer. */
+  readonly hasEvents: boolean;
+  /** The keeper has put the question to all members. */
+  readonly isAsked: boolean;
+  readonly mark: Watermark | undefined;
+  readonly heard: Readonly<Heard> | undefined;
+}
+
+/**
+ * - `expected`: the site counts among the topic's writers.
+ * - `checked`: it does not count, but it might have earlier events. So it is named for as long as it is not complete.
+ */
+export type Standing = "expected" | "checked" | "ignored";
+
+export function standingOf(facts: WriterFacts, { topic, untilMs }: Asked, nowMs: number): Standing {
+  const { view, isRetired, hasEvents, mark, heard } = facts;
+  if (isRetired) return "ignored";
+  const hasWritten = hasEvents || (mark?.end ?? "") !== "" || (heard?.latest?.end.writerCount ?? 0) > 0;
+  if (view === undefined) return hasWritten ? "expected" : "ignored";
+  const { firstContactMs, writes, state } = view.site;
+  // A site that was merely first seen later may be older than the roster. A time in the future comes from a wrong clock.
+  const isNew = view.wasAdmitted && firstContactMs > untilMs && firstContactMs <= nowMs + MAX_AHEAD_MS;
+  // When an open mesh is closed, nodes are admitted that have been writing for long.
+  if (isNew) return hasWritten && (state === "invited" || state === "present") ? "checked" : "ignored";
+  if (hasWritten || writes.includes(topic)) return "expected";
+  // Any other member may have its first events on its disk.
+  const { latest, failure } = heard ?? {};
+  const hasAnswered = Math.max(latest?.askedMs ?? 0, mark?.untilMs ?? 0) > untilMs;
+  const cannotAnswer =
+    failure?.code === "MESH_E_NO_SUCH_OPERATION" ||
+    (failure?.code === "MESH_E_UNREACHABLE" && failure.askedMs > untilMs);
+  return facts.isAsked && state === "present" && !hasAnswered && !cannotAnswer ? "checked" : "ignored";
+}
+
+/** Returns undefined if the writer is complete in `stored`. */
+export function whyMissing(facts: WriterFacts, asked: Asked, stored: Position): MissingWriter | undefined {
+  const { site: key, view, mark, heard } = facts;
+  const lacking = mark && lackingOf(stored, mark);
+  const deliveredUntilMs = lacking === 0 && mark!.untilMs > 0 ? mark!.untilMs : undefined;
+  // An event of the watermark's own millisecond may have been appended after the answer.
+  if (deliveredUntilMs !== undefined && deliveredUntilMs > asked.untilMs) return undefined;
+  if (view === undefined) return { id: key, name: key, reason: "unlisted" };
+  const { id, name, label, state, lastContactMs } = view.site;
+  const writer = {
+    ...{ id, name, ...(label !== undefined && { label }), lastContactMs },
+    ...(deliveredUntilMs !== undefined && { deliveredUntilMs }),
+  };
+  if (state === "stopped" && lacking === 0 && (mark!.stoppedMs ?? -1) >= view.cameMs)
+    return asked.acceptStopped ? undefined : { ...writer, reason: "stopped" };
+  // Another keeper has stored the watermark, and this one has not copied the events yet.
+  if (lacking !== undefined && mark!.untilMs > asked.untilMs) return { ...writer, reason: "sending", events: lacking };
+  if (state !== "present") return { ...writer, reason: "silent" };
+  if (heard?.failure?.code === "MESH_E_NO_SUCH_OPERATION") return { ...writer, reason: "unknown" };
+  const covering = heard?.waiting.find(({ untilMs }) => untilMs > asked.untilMs);
+  if (covering !== undefined) return { ...writer, reason: "sending", events: stored.countLacking(covering.end) };
+  const { askedMs = 0, untilMs = 0 } = heard?.latest ?? {};
+  const isBehind = askedMs > asked.untilMs && untilMs <= asked.untilMs && askedMs - untilMs >= NAMED_SKEW_MS;
+  return isBehind
+    ? { ...writer, reason: "clock-behind", behindMs: askedMs - untilMs }
+    : { ...writer, reason: "asking" };
+}
+
+/** Counts the events up to the watermark that the keeper lacks. Returns undefined if the record holds no position. */
+function lackingOf(stored: Position, { end }: Watermark): number | undefined {
+  try {
+    return stored.countLacking(endIn(end));
+  } catch {
+    return undefined;
+  }
+}

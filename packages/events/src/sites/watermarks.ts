@@ -1,0 +1,202 @@
+/**
+ * Asks writers where their logs end, and stores each answer in the roster as a watermark.
+ *
+ * 1. An answer becomes a watermark only when a keeper has its events. So a writer that returns with a backlog and is cut
+ *    off again keeps its earlier watermark.
+ * 2. Of the answers that wait for their events, the oldest and the newest are remembered. The oldest is reached first,
+ *    however fast the writer goes on.
+ * 3. A member that the topic does not wait for gets a record only if it has events. Until these are stored, its
+ *    watermark has the time 0, so that the topic goes on waiting for it after a restart.
+ * 4. A watermark that cannot be stored, as on a full disk, counts for as long as this keeper runs.
+ *
+ * Owner: RosterKeeper. Bounds: the answers of `MAX_WRITERS` pairs of a topic and a site, and `PARALLEL` questions.
+ */
+
+import { type Position, positionToText, writerOf } from "@meshwork/log";
+import { type MeshError, setNewest } from "@meshwork/protocol";
+import { sleep } from "../timers.js";
+import type { Topics } from "../topics/topics.js";
+import { storedEventsOf } from "./holdings.js";
+import { askLogEnd, type LogEnd } from "./log-end.js";
+import { MAX_AHEAD_MS, type RosterRecord, type Watermark } from "./records.js";
+import type { RosterStore } from "./roster-store.js";
+
+const MAX_WRITERS = 50_000;
+const PARALLEL = 128;
+/** However many users wait for a topic, a writer is asked at most this often. */
+const MIN_GAP_MS = 1_000;
+/** A writer whose version does not know the question, or whose answer has failed, is asked again after this time. */
+const RETRY_MS = 10_000;
+/** A writer whose clock is behind is asked again when its clock should have got there, and at least this often. */
+const SLOW_CLOCK_MS = 60_000;
+/** A question waits up to this time until a writer may be asked. */
+const PATIENCE_MS = 2_000;
+
+export interface Question {
+  readonly topic: string;
+  readonly id: string;
+  /** The topic waits for this site, because it is declared or has written before. */
+  readonly isExpected: boolean;
+}
+
+export interface Answer extends LogEnd {
+  readonly question: Question;
+  /** The writer has shut down after this answer. */
+  readonly isLast?: boolean;
+}
+
+/** What this keeper has heard from one writer about one topic since it has started. */
+export interface Heard {
+  /** The newest answer, whether or not it has become a watermark. */
+  latest?: Answer;
+  /** These answers wait for their events. */
+  waiting: readonly Answer[];
+  /** The newest watermark that this keeper has stored, or has tried to. */
+  mark?: Watermark;
+  /** The last question has failed. It was asked at `askedMs`. */
+  failure?: { readonly askedMs: number; readonly code: string } | undefined;
+  asking?: Promise<void> | undefined;
+  nextAtMs: number;
+}
+
+const needsRecord = ({ question, end }: Answer): boolean => question.isExpected || end.writerCount > 0;
+
+export class Watermarks {
+  readonly #topics: Topics;
+  readonly #store: RosterStore;
+  readonly #signal: AbortSignal;
+  readonly #heard = new Map<string, Heard>();
+  /** Holds the topic of each writer whose answers wait for events. */
+  readonly #unsettled = new Map<Heard, string>();
+  readonly #queue: (() => void)[] = [];
+  #running = 0;
+
+  constructor(topics: Topics, store: RosterStore, signal: AbortSignal) {
+    this.#topics = topics;
+    this.#store = store;
+    this.#signal = signal;
+  }
+
+  get size(): number {
+    return this.#heard.size;
+  }
+
+  heardOf(site: string, topic: string): Readonly<Heard> | undefined {
+    return this.#heard.get(`${site}/${topic}`);
+  }
+
+  markOf(site: string, topic: string): Watermark | undefined {
+    const marks = [this.#store.roster.sites.get(site)?.marks.get(topic), this.heardOf(site, topic)?.mark];
+    const [stored, own] = marks.map((mark) => (mark !== undefined && !this.#isAhead(mark) ? mark : undefined));
+    return own !== undefined && own.untilMs >= (stored?.untilMs ?? 0) ? own : stored;
+  }
+
+  #isAhead({ untilMs }: { readonly untilMs: number }): boolean {
+    return untilMs > this.#topics.host.clock.wallMs() + MAX_AHEAD_MS;
+  }
+
+  /**
+   * Gets an answer for a time after `untilMs`, unless there is one already or the writer may not be asked soon. Never
+   * rejects. Call `settle` afterwards.
+   */
+  async ask(question: Question, untilMs: number): Promise<void> {
+    const { clock } = this.#topics.host;
+    const heard = this.#heardFor(question);
+    // The first answer may only show that the writer's clock is a little behind.
+    for (let attempts = 2; attempts > 0 && !this.#signal.aborted; attempts--) {
+      await heard.asking;
+      const { latest } = heard;
+      const isUsable = latest !== undefined && !this.#isAhead(latest) && (needsRecord(latest) || !question.isExpected);
+      if (isUsable && latest.untilMs > untilMs) return;
+      const clockMs = isUsable ? Math.min(untilMs + 1 - latest.untilMs, SLOW_CLOCK_MS) : 0;
+      const sinceMs = Math.abs(clock.wallMs() - (latest?.askedMs ?? 0));
+      const waitMs = Math.max(heard.nextAtMs - clock.nowMs(), clockMs - sinceMs);
+      if (waitMs > PATIENCE_MS) return;
+      if (waitMs > 0) await sleep(clock, waitMs, this.#signal);
+      heard.asking ??= this.#askInTurn(question, heard).finally(() => {
+        heard.asking = undefined;
+      });
+      await heard.asking;
+    }
+  }
+
+  #heardFor({ id, topic }: Question): Heard {
+    const key = `${writerOf(id)}/${topic}`;
+    const heard = this.#heard.get(key) ?? { waiting: [], nextAtMs: Number.NEGATIVE_INFINITY };
+    setNewest(this.#heard, key, heard, MAX_WRITERS);
+    return heard;
+  }
+
+  async #askInTurn(question: Question, heard: Heard): Promise<void> {
+    const { clock } = this.#topics.host;
+    if (this.#running < PARALLEL) this.#running++;
+    else await new Promise<void>((resolve) => this.#queue.push(resolve));
+    const askedMs = clock.wallMs();
+    try {
+      this.#signal.throwIfAborted();
+      this.take({ ...(await askLogEnd(this.#topics, question.id, question.topic)), question });
+    } catch (error) {
+      heard.failure = { askedMs, code: (error as MeshError).code };
+      heard.nextAtMs = clock.nowMs() + RETRY_MS;
+    } finally {
+      const next = this.#queue.shift();
+      if (next === undefined) this.#running--;
+      else next();
+    }
+  }
+
+  /** Remembers an answer until `settle` finds its events. */
+  take(answer: Answer): void {
+    const heard = this.#heardFor(answer.question);
+    if (needsRecord(answer)) {
+      heard.waiting = [...heard.waiting.slice(0, 1), answer];
+      setNewest(this.#unsettled, heard, answer.question.topic, MAX_WRITERS);
+    }
+    heard.latest = answer;
+    heard.failure = undefined;
+    heard.nextAtMs = this.#topics.host.clock.nowMs() + MIN_GAP_MS;
+  }
+
+  /** A site that has come back is asked at once, whatever has happened to the last question. */
+  allowAsking(site: string, topic: string): void {
+    const heard = this.#heard.get(`${site}/${topic}`);
+    if (heard !== undefined) heard.nextAtMs = Number.NEGATIVE_INFINITY;
+  }
+
+  /** Calls `settle` for each topic whose answers wait for events. */
+  async settleAll(): Promise<void> {
+    for (const topic of new Set(this.#unsettled.values())) {
+      // Another topic must not wait for one that is deleted, or whose log cannot be opened.
+      const stored = await storedEventsOf(this.#topics, topic).catch(() => undefined);
+      if (stored !== undefined) await this.settle(topic, stored);
+    }
+  }
+
+  /** Turns the answers whose events are in `stored` into watermarks. Never rejects. */
+  async settle(topic: string, stored: Position): Promise<void> {
+    const records: RosterRecord[] = [];
+    const settled = new Map<Heard, readonly Answer[]>();
+    for (const [heard, ofTopic] of this.#unsettled) {
+      if (ofTopic !== topic) continue;
+      const reached = heard.waiting.findLastIndex(({ end }) => stored.contains(end));
+      const { question, askedMs, untilMs, end, isLast } = heard.waiting[Math.max(0, reached)]!;
+      const site = writerOf(question.id);
+      const known = this.markOf(site, topic);
+      settled.set(heard, heard.waiting.slice(0, reached + 1));
+      if (reached < 0 ? known !== undefined : untilMs < (known?.untilMs ?? 0)) continue;
+      const times = reached < 0 ? { untilMs: 0 } : { untilMs, stoppedMs: isLast ? askedMs : undefined };
+      heard.mark = { ...times, end: positionToText(end) };
+      records.push({ kind: "mark", site, topic, value: heard.mark });
+    }
+    try {
+      await this.#store.write(records);
+    } catch {
+      // The answers go on waiting, so the next call stores them.
+      return;
+    }
+    for (const [heard, done] of settled) {
+      heard.waiting = heard.waiting.filter((answer) => !done.includes(answer));
+      if (heard.waiting.length === 0) this.#unsettled.delete(heard);
+    }
+  }
+}

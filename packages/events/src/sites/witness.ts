@@ -1,0 +1,289 @@
+/**
+ * Records in the roster which members this keeper sees.
+ *
+ * 1. Only changes are stored: the first contact, a departure, a return, and another version or label.
+ * 2. A first contact, and the return of a keeper or of a retired site, are stored at once. Other changes of one site are stored at most every 15 minutes.
+ * 3. A heartbeat says that all sites that are stored as present were still there. So its time is never later than a
+ *    departure that has not been stored yet.
+ *
+ * Owner: RosterKeeper. Bound: one unstored contact for each site of the roster.
+ */
+import { writerOf } from "@meshwork/log";
+import {
+  type DirectoryChange,
+  type DirectoryEntry,
+  keepsTopic,
+  SITE_LIMITS,
+  SITE_TAG,
+  SITES_TOPIC,
+} from "@meshwork/protocol";
+import type { EventsHost } from "../host.js";
+import { type Contact, keyOf, MAX_AHEAD_MS, type RosterRecord } from "./records.js";
+import type { RosterStore } from "./roster-store.js";
+import { type SiteView, suggestedLabel, type Viewpoint, viewOf } from "./site-view.js";
+
+export const MIN_CHANGE_GAP_MS = 15 * 60_000;
+/** A site that has lost all its keepers needs up to this time to find one that has started again. */
+const FIND_AGAIN_MS = 15 * 60_000;
+/** New sites leave a quarter of the roster free, for the labels and watermarks of the listed ones. */
+const SITES_BYTES = 0.75 * SITE_LIMITS.bytes;
+const HEARTBEAT_MS = 3_600_000;
+/** If this much time lies between two ticks, the process was frozen or its machine was suspended. */
+const SLEEP_MS = 30_000;
+/** After such a sleep, the directory lists sites for up to this time that went away long ago. */
+const WAKING_MS = 60_000;
+
+export interface Admitted {
+  readonly id: string;
+  readonly type: string;
+  readonly label?: string | undefined;
+}
+
+export const isTemporary = ({ record }: DirectoryEntry): boolean => record.tags?.[SITE_TAG.temporary] !== undefined;
+
+export class Witness {
+  readonly #host: EventsHost;
+  readonly #store: RosterStore;
+  readonly #self: string;
+  readonly #startedAtMs: number;
+  readonly #unstored = new Map<string, Contact>();
+  /** These sites have been members since this keeper has started. */
+  readonly #seen = new Set<string>();
+  /** Counts the sites that are not retired. Between two calls of `count`, it only grows. */
+  #count = 0;
+  #heartbeatAtMs = Number.NEGATIVE_INFINITY;
+  #tickedMs: number;
+  #sleep = { fromMs: 0, toMs: Number.NEGATIVE_INFINITY };
+  /** These members were lost in quick succession, the last one at `atMs`. */
+  readonly #lost = { sites: new Set<string>(), atMs: Number.NEGATIVE_INFINITY };
+  #isStopped = false;
+
+  /** The store must have read this disk. */
+  constructor(host: EventsHost, store: RosterStore) {
+    this.#host = host;
+    this.#store = store;
+    this.#self = writerOf(host.self.id);
+    this.#startedAtMs = host.clock.nowMs();
+    this.#tickedMs = this.#nowMs();
+    this.count();
+  }
+
+  /** Call this every few seconds. */
+  tick(): void {
+    const nowMs = this.#nowMs();
+    if (nowMs - this.#tickedMs > SLEEP_MS) this.#sleep = { fromMs: this.#tickedMs, toMs: nowMs };
+    this.#tickedMs = nowMs;
+  }
+
+  /** Returns the latest time at which the members of the directory were certainly there. */
+  #vouchedMs(): number {
+    this.tick();
+    return Math.abs(this.#tickedMs - this.#sleep.toMs) < WAKING_MS ? this.#sleep.fromMs : this.#tickedMs;
+  }
+
+  get size(): number {
+    return this.#unstored.size;
+  }
+
+  get isFull(): boolean {
+    return this.#count >= SITE_LIMITS.sites || this.#store.roster.bytes >= SITES_BYTES;
+  }
+
+  /** Returns the keys of all sites, also of those whose first contact is not stored yet. */
+  keys(): string[] {
+    return [...new Set([...this.#store.roster.sites.keys(), ...this.#unstored.keys()])];
+  }
+
+  viewOf(site: string): SiteView | undefined {
+    return viewOf(this.#store.roster, site, this.#viewpoint());
+  }
+
+  #viewpoint(): Viewpoint {
+    const { self, clock, members, access } = this.#host;
+    return {
+      ...{ mesh: self.mesh, witness: this.#self, nowMs: Math.floor(clock.wallMs()) },
+      knowsMembers: members.knows(self.mesh),
+      contactOf: (site) => this.#contactOf(site),
+      isMember: (id) => members.byId(id)?.mesh === self.mesh,
+      isRevoked: (id) => access.admissionOf(self.mesh)?.isRevoked(id) === true,
+      hasHadTime: (site) => this.#seen.has(site) || clock.nowMs() - this.#startedAtMs >= FIND_AGAIN_MS,
+    };
+  }
+
+  /** Counts the sites anew if retirements may have made room, and then records the members that had none. */
+  count(): void {
+    const { roster } = this.#store;
+    const keys = this.keys();
+    const isListed = (key: string) => (viewOf(roster, key, this.#viewpoint())?.site.state ?? "retired") !== "retired";
+    this.#count = keys.length < SITE_LIMITS.sites ? keys.length : keys.filter(isListed).length;
+    for (const entry of this.#host.members.entries(this.#host.self.mesh)) this.#see(entry);
+  }
+
+  apply(change: DirectoryChange): void {
+    const { kind, entry, atMs } = change;
+    if (kind === "lagged") this.count();
+    else if (entry.mesh !== this.#host.self.mesh) return;
+    else if (kind === "joined" || kind === "updated") this.#see(entry);
+    else if (kind === "left" || kind === "dead") this.#depart(entry.id, kind === "left" ? "stopped" : "away", 0);
+    else if (kind === "expired") this.#depart(entry.id, "away", atMs - entry.receivedAtMs);
+  }
+
+  /** Lists a site that has not joined yet. With `isNew`, it has no earlier events. Returns false if there is no room. */
+  admit({ id, type }: Admitted, { isNew }: { readonly isNew: boolean }): boolean {
+    const site = writerOf(id);
+    if (this.viewOf(site) !== undefined) return true;
+    const nowMs = this.#nowMs();
+    const times = { admittedMs: isNew ? nowMs : undefined, firstMs: nowMs, cameMs: nowMs, lastMs: nowMs };
+    return this.#note(site, { id, type, state: "invited", ...times });
+  }
+
+  #see(entry: DirectoryEntry): void {
+    if (isTemporary(entry)) return;
+    const { id, type, record } = entry;
+    const [site, nowMs] = [writerOf(id), this.#nowMs()];
+    const known = this.#contactOf(site);
+    const { version } = record;
+    const label = suggestedLabel(record.tags?.[SITE_TAG.label]);
+    const keeps = record.keeps?.length ? record.keeps : undefined;
+    const retiredMs = this.#retiredMsOf(site);
+    // A site that was retired while this keeper was off has come back since, although the keeper has not seen it go.
+    const stays = known?.state === "present" && (this.#seen.has(site) || retiredMs < known.cameMs);
+    const isSame =
+      stays &&
+      known.type === type &&
+      known.version === version &&
+      known.label === label &&
+      `${known.keeps}` === `${keeps}`;
+    // The retirement may have a time from a faster clock.
+    const cameMs = stays ? known.cameMs : Math.max(nowMs, retiredMs + 1);
+    const times = { admittedMs: known?.admittedMs, firstMs: known?.firstMs ?? nowMs, cameMs, lastMs: nowMs };
+    if (isSame || this.#note(site, { id, type, version, label, keeps, state: "present", ...times }))
+      this.#seen.add(site);
+  }
+
+  #depart(id: string, state: Contact["state"], silentMs: number): void {
+    const known = this.#contactOf(writerOf(id));
+    if (known?.state !== "present") return;
+    const nowMs = this.#nowMs();
+    const lastMs = Math.max(Math.min(known.lastMs, nowMs), Math.min(this.#vouchedMs(), nowMs - Math.floor(silentMs)));
+    this.#note(writerOf(id), { ...known, state, lastMs });
+    if (state === "away") this.#noteCutOff(writerOf(id));
+  }
+
+  /** A keeper that loses all members at once was probably cut off or asleep itself, and they have gone on without it. */
+  #noteCutOff(site: string): void {
+    const { clock, members, self } = this.#host;
+    if (clock.nowMs() - this.#lost.atMs > WAKING_MS) this.#lost.sites.clear();
+    this.#lost.atMs = clock.nowMs();
+    this.#lost.sites.add(site);
+    if (this.#lost.sites.size < 2 || !members.isAloneIn(self.mesh)) return;
+    for (const each of this.#lost.sites) {
+      const known = this.#contactOf(each)!;
+      if (known.state === "away") this.#note(each, { ...known, wentUnseen: true });
+    }
+  }
+
+  #note(site: string, contact: Contact): boolean {
+    const isNew = !this.#unstored.has(site) && !this.#store.roster.sites.has(site);
+    if (this.#isStopped || (isNew && this.isFull)) return false;
+    if (isNew) this.#count++;
+    this.#unstored.set(site, contact);
+    return true;
+  }
+
+  #storedOf(site: string): Contact | undefined {
+    return this.#store.roster.sites.get(site)?.contacts.get(this.#self);
+  }
+
+  #contactOf(site: string): Contact | undefined {
+    return this.#unstored.get(site) ?? this.#storedOf(site);
+  }
+
+  #retiredMsOf(site: string): number {
+    return this.#store.roster.sites.get(site)?.retiredMs ?? -1;
+  }
+
+  /** Whether a topic could become complete too early, if the unstored contact were lost. */
+  #isUrgent(site: string): boolean {
+    const [stored, retiredMs] = [this.#storedOf(site), this.#retiredMsOf(site)];
+    if (stored === undefined || stored.state === "invited") return true;
+    const { state, keeps, cameMs } = this.#contactOf(site)!;
+    if (keeps !== undefined && state === "present" && stored.state !== "present") return true;
+    return stored.cameMs <= retiredMs && cameMs > retiredMs;
+  }
+
+  /**
+   * Tells how a keeper of the topic or of the roster has gone: while this keeper watched, or at some time after it has
+   * lost sight of it. Returns undefined for other sites, and for those that are present.
+   */
+  absenceOf(site: string, topic: string): "seen" | "outlived" | undefined {
+    const { id = "", state, keeps, wentUnseen } = this.#contactOf(site) ?? {};
+    const isKeeper = keeps !== undefined && (keepsTopic(keeps, topic) || keepsTopic(keeps, SITES_TOPIC));
+    if (!isKeeper || this.#host.members.byId(id) !== undefined) return undefined;
+    return wentUnseen || state === "present" ? "outlived" : "seen";
+  }
+
+  storeUrgent(): Promise<void> {
+    return this.#storeContacts((site) => this.#isUrgent(site));
+  }
+
+  /** Stores the changes whose time has come, and the hourly heartbeat. Call it every minute. */
+  async storeDue(): Promise<void> {
+    const isHeartbeatDue = this.#host.clock.nowMs() - this.#heartbeatAtMs >= HEARTBEAT_MS;
+    if (isHeartbeatDue) this.#noteAbsent();
+    await this.#storeContacts((site, key) => {
+      const storedAtMs = this.#store.roster.changedAtMs(key) ?? 0;
+      // The wall clock may have been set back since.
+      return this.#isUrgent(site) || Math.abs(this.#nowMs() - storedAtMs) >= MIN_CHANGE_GAP_MS;
+    });
+    if (isHeartbeatDue) await this.#storeHeartbeat();
+  }
+
+  /** Stores all changes, because this keeper stops. It records nothing afterwards. */
+  async stop(): Promise<void> {
+    this.#noteAbsent();
+    this.#depart(this.#host.self.id, "stopped", 0);
+    this.#isStopped = true;
+    await this.#storeContacts(() => true);
+    await this.#storeHeartbeat();
+  }
+
+  /**
+   * Finds the sites that have gone while this keeper was off. They were there until its last heartbeat. It also corrects
+   * the times from when its clock was ahead.
+   */
+  #noteAbsent(): void {
+    const nowMs = this.#nowMs();
+    const heartbeatMs = this.#store.roster.heartbeats.get(this.#self)?.atMs ?? 0;
+    for (const site of this.keys()) {
+      const known = this.#contactOf(site);
+      if (known === undefined) continue;
+      const isGone = known.state === "present" && this.#host.members.byId(known.id) === undefined;
+      const lastMs = isGone ? Math.max(known.lastMs, heartbeatMs) : known.lastMs;
+      if (!isGone && Math.max(known.firstMs, lastMs) <= nowMs + MAX_AHEAD_MS) continue;
+      const times = { firstMs: Math.min(known.firstMs, nowMs), lastMs: Math.min(lastMs, nowMs) };
+      this.#note(site, { ...known, ...times, ...(isGone && { state: "away", wentUnseen: true }) });
+    }
+  }
+
+  async #storeContacts(isDue: (site: string, key: string) => boolean): Promise<void> {
+    const witness = this.#self;
+    const records = [...this.#unstored].map(([site, value]) => ({ kind: "contact" as const, witness, site, value }));
+    const due = records.filter((record) => isDue(record.site, keyOf(record)));
+    await this.#store.write(due);
+    for (const { site, value } of due) if (this.#unstored.get(site) === value) this.#unstored.delete(site);
+  }
+
+  async #storeHeartbeat(): Promise<void> {
+    let atMs = this.#vouchedMs();
+    for (const [site, { state, lastMs }] of this.#unstored)
+      if (state !== "present" && this.#storedOf(site)?.state === "present") atMs = Math.min(atMs, lastMs);
+    const record: RosterRecord = { kind: "witness", witness: this.#self, value: { id: this.#host.self.id, atMs } };
+    await this.#store.write([record]);
+    this.#heartbeatAtMs = this.#host.clock.nowMs();
+  }
+
+  #nowMs(): number {
+    return Math.max(0, Math.floor(this.#host.clock.wallMs()));
+  }
+}

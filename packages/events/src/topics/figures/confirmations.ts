@@ -1,0 +1,91 @@
+/**
+ * Remembers which events of this node the keepers have confirmed, also while the keepers are away. The record stands
+ * beside the log in the file `confirmed`, so that it survives a restart of this node.
+ *
+ * 1. A keeper that leaves or restarts changes nothing.
+ * 2. Each answer of a keeper replaces the record with what the running keepers have reported. So events count as
+ *    unconfirmed again if their keeper returns with an empty disk, under its old id or a new one.
+ *
+ * The record serves only figures and warnings. What a node pushes or deletes depends on current answers alone.
+ *
+ * Owner: Unconfirmed. Bound: one position for each keeper.
+ */
+import { type Folder, type Position, positionFromText, positionToText, writerOf } from "@meshwork/log";
+import type { Replicator } from "@meshwork/replicator";
+import type { HostClock } from "../../host.js";
+
+const FILE = "confirmed";
+/** While keepers answer, the file is written at most this often. After a crash, the latest confirmations are missing. */
+const STORE_MS = 60_000;
+
+export class Confirmations {
+  readonly #replicator: Replicator;
+  readonly #folder: Folder;
+  readonly #clock: HostClock;
+  #positions: readonly Position[];
+  /** The file holds these positions, each reduced to the events of this node. */
+  #stored: readonly Position[];
+  #hasChanged = false;
+  #storedAtMs = Number.NEGATIVE_INFINITY;
+
+  constructor(replicator: Replicator, folder: Folder, clock: HostClock) {
+    this.#replicator = replicator;
+    this.#folder = folder;
+    this.#clock = clock;
+    this.#stored = this.#read();
+    this.#positions = this.#stored;
+  }
+
+  /** Takes new answers from the replicator, and returns the record. */
+  update(): readonly Position[] {
+    const replicator = this.#replicator;
+    const answers = replicator.keepers.flatMap(({ id }) => replicator.toldBy(id) ?? []);
+    // Each answer is a new object. Comparing the objects here costs the path of an append nothing.
+    if (answers.every((answer) => this.#positions.includes(answer))) return this.#positions;
+    this.#positions = answers;
+    this.#hasChanged = true;
+    return answers;
+  }
+
+  /** Call this every few seconds. The file is written early if no keeper runs, or if the file promises too much. */
+  storeIfDue(): void {
+    const positions = this.update();
+    if (!this.#hasChanged) return;
+    const isDue =
+      this.#clock.nowMs() - this.#storedAtMs >= STORE_MS ||
+      this.#replicator.keepers.length === 0 ||
+      !this.#stored.every((stored) => positions.some((position) => position.contains(stored)));
+    if (isDue) this.store();
+  }
+
+  store(): void {
+    const { id, log, keeps } = this.#replicator.options;
+    const writer = writerOf(id);
+    const positions = this.update();
+    // A keeper counts no unconfirmed events, and a topic without events must leave no file.
+    if (keeps || !this.#hasChanged || log.seen.endsOf(writer).length === 0) return;
+    const own = positions.map((position) => position.onlyWriter(writer));
+    const text = textOf(own);
+    try {
+      if (text !== textOf(this.#stored)) this.#folder.replaceTextSync(FILE, text);
+      this.#stored = own;
+      this.#hasChanged = false;
+      this.#storedAtMs = this.#clock.nowMs();
+    } catch {
+      // The disk may be full. A later call tries again.
+    }
+  }
+
+  /** A missing or damaged file confirms nothing. */
+  #read(): Position[] {
+    const { log, keeps } = this.#replicator.options;
+    try {
+      const texts: string[] = keeps ? [] : JSON.parse(this.#folder.readTextSync(FILE));
+      return texts.map((text) => positionFromText(text, log.seen.incarnations));
+    } catch {
+      return [];
+    }
+  }
+}
+
+const textOf = (positions: readonly Position[]): string => JSON.stringify([...new Set(positions.map(positionToText))]);

@@ -1,0 +1,132 @@
+/** The flags of `mesh node` that are settings. Each one has a variable in ../settings/flag-table.ts. */
+import type { Command } from "commander";
+import { DEFAULT_DATA_DIR } from "../console-client/console-client.js";
+import { DEFAULT_MAX_BYTES } from "../inbox/inbox.js";
+import { VALUE_OF_SWITCH, VARIABLE_OF_FLAG, type Values } from "../settings/flag-table.js";
+import { collect, collectPaths, quantity } from "../terminal/command.js";
+import { withLog } from "./server-options.js";
+
+/** Returns the flags on the command line as the values of their variables. */
+export function givenFlags(command: Command): Values {
+  const variables: Values = VARIABLE_OF_FLAG;
+  const entries = command.options.flatMap((option) => {
+    const { long = "", negate } = option;
+    const name = option.attributeName();
+    const value: unknown = command.getOptionValue(name);
+    const variable = variables[long];
+    // `--authority` and `--no-authority` share one value, which is false for the second flag.
+    const isGiven = command.getOptionValueSource(name) === "cli" && negate === (value === false);
+    return variable !== undefined && isGiven ? [[variable, VALUE_OF_SWITCH[long] ?? String(value)]] : [];
+  });
+  return Object.fromEntries(entries);
+}
+
+export function withSettingFlags(command: Command, cwd: string): Command {
+  return withLog(command)
+    .option("--config <file>", "file with its settings, or off (default: MESH_CONFIG, then ./mesh.env)")
+    .option(
+      "--ticket <ticket>",
+      "line from `mesh invite`, which lets it join a closed mesh; - reads standard input (default: MESH_TICKET)",
+      collect,
+    )
+    .option("--ticket-file <path>", "file that contains the ticket", collectPaths(cwd))
+    .option("--mesh <mesh>", "mesh of the node (default: MESH_ID)")
+    .option("--type <type>", "type of the node, e.g. broker (default: MESH_NODE_TYPE)")
+    .option("--label <text>", 'what people call it, e.g. "Berlin, till 2"; sets its tag `label` (default: MESH_LABEL)')
+    .option(
+      "--seed <seed>",
+      "node to join through: <node id>@<host:port>, as printed by `mesh seed`; repeat it for several",
+      collect,
+    )
+    .option(
+      "--authority <file>",
+      "authority that it follows: the file, with which it can also invite others, or the public key (default: MESH_AUTHORITY, then ./<mesh>.authority)",
+    )
+    .option("--no-authority", "do not use ./<mesh>.authority")
+    .option("--observe <mesh>", "another mesh whose members it lists; repeat it for several", collect)
+    .option(
+      "--keep <topic>",
+      "topic whose events it keeps for others, or * for all of its mesh; also with a limit: sales=30d, sales=50GB or prices=compact (default: MESH_KEEP); repeat it for several",
+      collect,
+    )
+    .option(
+      "--http <ip:port>",
+      "serve programs that are no nodes at this address; see `mesh client` (default: MESH_HTTP)",
+    )
+    .option(
+      "--http-host <name>",
+      "host name at which they reach it, or https://… of the proxy before it; repeat it for several",
+      collect,
+    )
+    .option("--http-certificate <path>", "certificate for that address, with its chain")
+    .option("--http-key <path>", "secret key of that certificate")
+    .option(
+      "--mqtt <ip:port>",
+      "serve devices at this address, over MQTT; 1883 alone is on loopback (default: MESH_MQTT)",
+    )
+    .option("--mqtt-certificate <path>", "certificate for that address, with its chain")
+    .option("--mqtt-key <path>", "secret key of that certificate")
+    .option("--mqtt-plain", "allow other addresses than loopback without a certificate")
+    .option("--mqtt-login", "demand a user name and password from programs on this machine too")
+    .option(
+      "--mqtt-limit <name=value>",
+      "a limit of the hub, such as packet-bytes=16MiB; repeat it for several",
+      collect,
+    )
+    .option("--mqtt-topic <topic>", "topic that has the messages (default: MESH_MQTT_TOPIC, then devices)")
+    .option(
+      "--mqtt-copies <number>",
+      "keepers besides this node that must have a message before it is confirmed (default: 0)",
+      quantity("whole", 0, 3),
+    )
+    .option(
+      "--mqtt-expire <filter=time>",
+      "how long messages to these MQTT topics are worth something, e.g. cmnd/#=10s; repeat it for several",
+      collect,
+    )
+    .option(
+      "--serve <name=url>",
+      "program beside the node that answers this call of other nodes; repeat it for several",
+      collect,
+    )
+    .option(
+      "--backbone <ticket>",
+      "make its mesh known in a backbone, with a ticket from there; - reads standard input (default: MESH_BACKBONE)",
+    )
+    .option("--backbone-file <path>", "file that contains that ticket")
+    .option("--bind <ip:port>", "address to listen on (default: loopback, free ports)")
+    .option(
+      "--advertise <host:port>",
+      "address to publish instead of those on which it listens, for containers and port forwarding; repeat it for several",
+      collect,
+    )
+    .option("--relay <ip:port>", "serve as a relay here, for nodes without a direct path (default: MESH_RELAY_LISTEN)")
+    .option("--relay-url <url>", "URL at which others reach that relay (default: its published address)")
+    .option("--relays <url>", "relay to use, or off (default: those that members name); repeat it for several", collect)
+    .option(
+      "--discovery <way>",
+      "find nodes without seeds: mdns, pkarr:<URL>, dns:<domain> or dht; repeat it for several",
+      collect,
+    )
+    .option("--health <ip:port>", "serve GET /livez and /readyz for probes at this address (default: MESH_HEALTH)")
+    .option("--secret-key-file <path>", "file with its secret key, from `mesh key new` (default: MESH_SECRET_KEY_FILE)")
+    .option(
+      "--data-dir <path>",
+      `directory for its identity (default: the first free one of ./${DEFAULT_DATA_DIR}/<mesh>.<type>[-2…])`,
+    )
+    .option("--cpu-budget <cores>", "CPU cores that count as full load (not a limit)", quantity("number", 0.01, 4_096))
+    .option(
+      "--ram-budget <bytes>",
+      "memory that counts as full load (not a limit), e.g. 512MiB",
+      quantity("bytes", 2 ** 20, 2 ** 50),
+    )
+    .option("--inbox <dir>", "store the files that members send with `mesh cp` in this directory")
+    .option("--inbox-limit <size>", "largest file that it takes, e.g. 500MB", quantity("bytes"), DEFAULT_MAX_BYTES)
+    .option("--no-demo", "do not register the demo's handlers")
+    .option("--traffic", "start demo traffic at once; do not wait for the console to start it")
+    .option(
+      "--url <url>",
+      "URL of the console that receives its telemetry (default: MESH_CONSOLE_URL, then ./.mesh/console.json)",
+    )
+    .option("--token <token>", "token of that console");
+}

@@ -1,0 +1,9 @@
+/** What a node of the shop looks up in its directory before it acts. */
+import type { MeshNode } from "@meshwork/node";
+
+export const isKept = ({ mesh, directory }: MeshNode, topic: string): boolean =>
+  directory.entries({ mesh }).some(({ record }) => record.keeps?.includes(topic));
+
+/** Whether this node has the lowest id of its type in its mesh. It then does what only one node should do. */
+export const isFirstOfType = ({ id, mesh, type, directory }: MeshNode): boolean =>
+  directory.entries({ mesh, type }).every((entry) => entry.id >= id);

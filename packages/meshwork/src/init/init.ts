@@ -1,0 +1,127 @@
+/** Runs `mesh init`. All checks come before the first file is written. */
+import { resolve } from "node:path";
+import { ticketOptions } from "@meshwork/node";
+import { resolveOptions } from "@meshwork/node/parts";
+import { listItems, parseListenAddress, withLoopback } from "@meshwork/protocol";
+import { checkedMesh } from "../authority/find-authority.js";
+import { ticketInFile, ticketOf } from "../authority/ticket-source.js";
+import { DEFAULT_PORT } from "../console-server/listen-address.js";
+import { CONSOLE_TYPE } from "../process/node-types.js";
+import { undecided, usage } from "../terminal/failure.js";
+import type { Io } from "../terminal/io.js";
+import { initMember } from "./member.js";
+import type { WrittenFile } from "./new-file.js";
+import { initOffice, withFreePorts } from "./office.js";
+import { checkSystemd, installUnit, servicePath, startUnits, type Template, unitOf } from "./services.js";
+import { checkSettingsFiles, consolePathsOf, pathsOf, readSettings, type Site } from "./site-files.js";
+
+/** The port is fixed, because tickets contain it. */
+const OFFICE_BIND = "0.0.0.0:4711,[::]:4711";
+
+export interface InitFlags {
+  readonly ticket?: string;
+  readonly ticketFile?: string;
+  readonly type?: string;
+  readonly label?: string;
+  readonly bind?: string;
+  readonly advertise?: readonly string[];
+  readonly consolePort?: number;
+  readonly service?: boolean;
+  readonly root?: string;
+}
+
+export interface InitResult {
+  readonly mesh: string;
+  readonly type: string;
+  readonly dataDir: string;
+  /** The topics that the node keeps. */
+  readonly keep: readonly string[];
+  /** True if the node replaces an office whose data directory is lost. */
+  readonly isReplacement: boolean;
+  readonly files: readonly WrittenFile[];
+  /** Empty without `--service`. */
+  readonly units: readonly string[];
+  /** Undefined for a node that has joined with a ticket. `tokenFile` is undefined without `--service`. */
+  readonly console:
+    | { readonly bind: string; readonly port: number; readonly tokenFile: string | undefined }
+    | undefined;
+}
+
+export async function init(io: Io, name: string | undefined, flags: InitFlags): Promise<InitResult> {
+  const ticket = ticketOfFlags(io, name, flags);
+  const names = ticket === undefined ? namesOfOffice(name, flags) : namesOfTicket(ticket, flags);
+  const bind = flags.bind === undefined ? undefined : checkedBind(flags.bind, ticket === undefined);
+  const values = { MESH_BIND_ADDR: bind, MESH_ADVERTISE: flags.advertise?.join(), MESH_LABEL: flags.label?.trim() };
+  resolveOptions(names, values);
+  const serviceRoot = flags.service ? resolve(io.cwd, flags.root ?? "/") : undefined;
+  const isThisSystem = serviceRoot !== undefined && flags.root === undefined;
+  if (isThisSystem) checkSystemd();
+  const path = isThisSystem ? servicePath(io.env) : undefined;
+  const site: Site = { ...names, cwd: io.cwd, serviceRoot };
+  checkSettingsFiles(site);
+
+  const office = { bind: bind ?? OFFICE_BIND, consolePort: flags.consolePort ?? DEFAULT_PORT };
+  const { files, isReplacement } =
+    ticket === undefined
+      ? await initOffice(site, { ...office, values })
+      : { files: await initMember(site, ticket, values), isReplacement: false };
+  const units: string[] = [];
+  if (serviceRoot !== undefined) {
+    const templates: Template[] = ticket === undefined ? ["meshwork", "meshwork-console"] : ["meshwork"];
+    files.push(...templates.flatMap((template) => installUnit(serviceRoot, template, site.mesh, path)));
+    units.push(...templates.map((template) => unitOf(template, site.mesh)));
+  }
+  if (isThisSystem) startUnits(units, io.env);
+  const tokenFile = serviceRoot && resolve(consolePathsOf(site.mesh, serviceRoot).dataDir, "console.json");
+  const console = { bind: withFreePorts(office.bind), port: office.consolePort, tokenFile };
+  return {
+    ...names,
+    dataDir: pathsOf(site).dataDir,
+    keep: listItems(readSettings(site)?.MESH_KEEP),
+    isReplacement,
+    files,
+    units,
+    console: ticket === undefined ? console : undefined,
+  };
+}
+
+function ticketOfFlags(io: Io, name: string | undefined, { ticket, ticketFile }: InitFlags): string | undefined {
+  if (name !== undefined && (ticket ?? ticketFile) !== undefined)
+    throw undecided("a name creates a new mesh, and a ticket joins one that exists", "give only one of them");
+  if (ticketFile !== undefined) return ticketInFile(io, ticketFile);
+  return ticket === undefined ? undefined : ticketOf(io, ticket);
+}
+
+function namesOfOffice(name: string | undefined, { type = "office" }: InitFlags) {
+  if (name === undefined)
+    throw undecided(
+      "mesh init needs the name of a new mesh, or a ticket",
+      "run `mesh init shop` on the first machine, and `mesh init --ticket-file ticket.txt` on the others",
+    );
+  if (type === CONSOLE_TYPE) throw usage(`the type ${type} is that of consoles; choose another one, such as office`);
+  return { mesh: checkedMesh(name), type };
+}
+
+function namesOfTicket(text: string, flags: InitFlags) {
+  const { mesh, type, tickets } = ticketOptions([text], { mesh: undefined, type: flags.type, dataDir: undefined });
+  if (mesh === undefined || tickets[0]?.grant.kind !== "invitation")
+    throw undecided(
+      "this ticket is for an observer or from `mesh admit`, and mesh init takes a member's ticket from `mesh invite`",
+      "use it with `mesh node --ticket-file FILE`",
+    );
+  if (type === undefined)
+    throw undecided("the ticket leaves the node's type to you", "add --type, for example --type till");
+  return { mesh, type };
+}
+
+function checkedBind(text: string, isOffice: boolean): string {
+  const addresses = listItems(withLoopback(text));
+  if (addresses.length === 0) throw usage("--bind is empty");
+  for (const address of addresses) {
+    const parsed = parseListenAddress(address);
+    if ("why" in parsed) throw usage(`--bind ${address}: ${parsed.why}`);
+    if (isOffice && parsed.port === 0)
+      throw undecided("the first node needs a fixed port, because tickets contain it", "use a port such as 4711");
+  }
+  return addresses.join();
+}

@@ -1,0 +1,133 @@
+/**
+ * `mesh init MESH`: sets up the first node of a closed mesh. Each step first looks whether an earlier run has done it,
+ * so a run that has died can be repeated.
+ */
+import { existsSync } from "node:fs";
+import { join } from "node:path";
+import { AUTHORITY_SUFFIX, Authority, RulesFile, readMembership, storedNodeId } from "@meshwork/node";
+import { formatSeed, formatTicket, listItems, parseListenAddress, type Seed, SITES_TOPIC } from "@meshwork/protocol";
+import { checkPorts } from "../control/free-ports.js";
+import { isInUse } from "../control/node-directories.js";
+import { CONSOLE_TYPE } from "../process/node-types.js";
+import type { Values } from "../settings/flag-table.js";
+import { undecided } from "../terminal/failure.js";
+import { admitNode } from "./admit-node.js";
+import { keeperRule, keepsAll } from "./keeper-rule.js";
+import type { WrittenFile } from "./new-file.js";
+import { consolePathsOf, makeDataDirectory, pathsOf, type Site, writeSettings, writeVariables } from "./site-files.js";
+import { removeTemporaryFiles } from "./temporary-files.js";
+
+export interface OfficeOrder {
+  readonly bind: string;
+  readonly consolePort: number;
+  /** Further lines for the file. */
+  readonly values: Values;
+}
+
+export interface Office {
+  readonly files: WrittenFile[];
+  /** True if the mesh had an office before, whose identity is lost. */
+  readonly isReplacement: boolean;
+}
+
+export async function initOffice(site: Site, { bind, consolePort, values }: OfficeOrder): Promise<Office> {
+  const { mesh, type, serviceRoot } = site;
+  const { config, dataDir } = pathsOf(site);
+  const path = join(site.cwd, `${mesh}${AUTHORITY_SUFFIX}`);
+  const earlier = earlierAuthority(path, site);
+  if (!existsSync(config) && !isInUse(dataDir)) await checkPorts({ bind }, {});
+  const issuers = earlier?.charter.issuers ?? [];
+  const isReplacement = issuers.length > 0 && !issuers.some(({ id }) => id === storedNodeId(dataDir));
+  removeTemporaryFiles(path);
+  makeDataDirectory(site, dataDir);
+  const authority = earlier ?? Authority.create(path, mesh, "closed");
+  const files: WrittenFile[] = [
+    { path, outcome: earlier === undefined ? "created" : "unchanged" },
+    signRules(authority, type),
+  ];
+  removeTemporaryFiles(new RulesFile(authority).path);
+  const id = admittedId(dataDir, mesh) ?? (await admitNode({ mesh, type, dataDir, authority: path }));
+  // A service cannot read this directory, and an issuer does not need the authority's key.
+  const MESH_AUTHORITY = serviceRoot === undefined ? undefined : "off";
+  files.push(...writeSettings(site, { ...values, MESH_BIND_ADDR: bind, MESH_KEEP: "*", MESH_AUTHORITY }));
+  if (serviceRoot === undefined) return { files, isReplacement };
+  const office = { id, address: localAddressOf(bind) };
+  const paths = consolePathsOf(mesh, serviceRoot);
+  makeDataDirectory(site, paths.dataDir);
+  await admitConsole(authority, office, join(paths.dataDir, CONSOLE_TYPE));
+  const settings = {
+    MESH_ID: mesh,
+    MESH_SEED_NODES: formatSeed(office),
+    MESH_BIND_ADDR: withFreePorts(bind),
+    MESH_CONSOLE_PORT: `${consolePort}`,
+  };
+  return { files: [...files, writeVariables(paths.config, "The settings of the console.", settings)], isReplacement };
+}
+
+/** Returns the authority that an earlier run has created. Throws MESH_E_USAGE rather than change a mesh that was set up in another way. */
+function earlierAuthority(path: string, site: Site): Authority | undefined {
+  const { dataDir } = pathsOf(site);
+  const authority = existsSync(path) ? Authority.open(path) : undefined;
+  const followed = readMembership(dataDir)?.meshes.get(site.mesh)?.root;
+  if (followed !== undefined && followed !== authority?.root)
+    throw undecided(
+      `the node in ${dataDir} already belongs to a mesh ${site.mesh}, whose authority is not in this directory`,
+      "run the command in the directory of that authority's file, or choose another name for a new mesh",
+    );
+  if (authority === undefined || isOfEarlierRun(authority, site)) return authority;
+  throw undecided(
+    `${path} belongs to a mesh that was set up in another way, and \`mesh init\` replaces no file`,
+    "add a node to that mesh with `mesh invite` and `mesh init --ticket-file FILE`, or choose another name for a new mesh",
+  );
+}
+
+/**
+ * A run creates a closed authority, then signs the rules, and then makes the office an issuer. If the office's data directory is lost, its
+ * settings or the rules still show that an earlier run has set up the mesh.
+ */
+function isOfEarlierRun(authority: Authority, site: Site): boolean {
+  const { issuers, admission } = authority.charter;
+  const { signed, rules } = new RulesFile(authority);
+  if (authority.mesh !== site.mesh) return false;
+  if (issuers.length > 0) {
+    const { config, dataDir } = pathsOf(site);
+    const isIssuer = issuers.some(({ id }) => id === storedNodeId(dataDir));
+    const isLost = readMembership(dataDir) === undefined && (existsSync(config) || keepsAll(rules, site.type));
+    return signed !== undefined && (isIssuer || isLost);
+  }
+  return admission === "closed" && rules.every(({ keepers }) => keepers?.includes(site.type) ?? true);
+}
+
+/** Rules that exist stay, because their operator may have changed them. */
+function signRules(authority: Authority, type: string): WrittenFile {
+  const file = new RulesFile(authority);
+  if (file.signed !== undefined) return { path: file.path, outcome: "unchanged" };
+  file.change([keeperRule(type), { topic: SITES_TOPIC, writers: [type], keepers: [type] }]);
+  return { path: file.path, outcome: "created" };
+}
+
+/** Undefined if the directory has no pass yet. */
+const admittedId = (dataDir: string, mesh: string): string | undefined =>
+  readMembership(dataDir)?.meshes.get(mesh)?.pass === undefined ? undefined : storedNodeId(dataDir);
+
+/** The console gets a plain pass, so it can neither invite nor remove nodes. */
+async function admitConsole(authority: Authority, office: Seed, dataDir: string): Promise<void> {
+  const { mesh, root } = authority;
+  const type = CONSOLE_TYPE;
+  if (readMembership(dataDir)?.meshes.get(mesh)?.root === root) return;
+  // A pass names its node, so a first start creates the identity.
+  const id = storedNodeId(dataDir) ?? (await admitNode({ mesh, type, dataDir }));
+  const grant = { kind: "pass", pass: authority.issuePass(id, "member", [type]) } as const;
+  await admitNode({ dataDir, ticket: formatTicket({ mesh, root, role: "member", type, seeds: [office], grant }) });
+}
+
+/** The address at which programs on this machine reach a node that listens on `bind`. */
+function localAddressOf(bind: string): string {
+  const [first = ""] = listItems(bind);
+  const parsed = parseListenAddress(first);
+  if ("why" in parsed) return first;
+  return { "0.0.0.0": `127.0.0.1:${parsed.port}`, "::": `[::1]:${parsed.port}` }[parsed.ip] ?? first;
+}
+
+/** The console's node listens on the office's addresses, so that it reaches the same sites. */
+export const withFreePorts = (bind: string): string => bind.replace(/:\d+(?=,|$)/g, ":0");

@@ -1,0 +1,63 @@
+/** Installs and starts the systemd units for `mesh init --service`. */
+import { spawnSync } from "node:child_process";
+import { existsSync, realpathSync } from "node:fs";
+import { delimiter, dirname, join } from "node:path";
+import { ReportedError, undecided } from "../terminal/failure.js";
+import type { Place } from "../terminal/io.js";
+import { createFile, type WrittenFile } from "./new-file.js";
+import { UNITS } from "./units.js";
+
+export type Template = keyof typeof UNITS;
+
+/** systemd gives every service at least these directories as its PATH. */
+const SYSTEM_PATH = ["/usr/local/sbin", "/usr/local/bin", "/usr/sbin", "/usr/bin"];
+/** `ProtectHome` and `PrivateTmp` hide these directories from the units. */
+const HIDDEN = ["/home/", "/root/", "/run/user/", "/tmp/", "/var/tmp/"];
+
+/** Throws MESH_E_USAGE if this process cannot install a service. */
+export function checkSystemd(): void {
+  const hint = "leave out --service, and the command prints how to start the node";
+  // sd_booted(3) describes this test.
+  if (!existsSync("/run/systemd/system")) throw undecided("--service needs systemd, which does not run here", hint);
+  if (process.getuid?.() !== 0) throw undecided("--service needs root", "run the same command with sudo");
+}
+
+/** Returns the PATH with which a service finds `node` and `mesh`, or undefined if systemd's own PATH will do. Throws MESH_E_USAGE. */
+export function servicePath(env: Place["env"], hidden: readonly string[] = HIDDEN): string | undefined {
+  const directories = ["node", "mesh"].map((program) => {
+    const paths = (env.PATH ?? "").split(delimiter).map((directory) => join(directory, program));
+    const path = paths.find((one) => one.startsWith("/") && existsSync(one));
+    const hint =
+      "install Node.js and meshwork for all users, for example in /usr/local (docs/how-to/deploy.md#systemd)";
+    if (path === undefined) throw undecided(`a service needs the command ${program}, which is not in PATH`, hint);
+    const unseen = [path, realpathSync(path)].find((one) => hidden.some((prefix) => one.startsWith(prefix)));
+    if (unseen !== undefined) throw undecided(`a service cannot read ${unseen}`, hint);
+    return dirname(path);
+  });
+  if (directories.every((directory) => SYSTEM_PATH.includes(directory))) return undefined;
+  return [...new Set([...directories, ...SYSTEM_PATH])].join(":");
+}
+
+/** The instance of each unit has the name of the mesh. */
+export const unitOf = (template: Template, mesh: string): string => `${template}@${mesh}.service`;
+
+export function installUnit(root: string, template: Template, mesh: string, path: string | undefined): WrittenFile[] {
+  const directory = join(root, "etc/systemd/system");
+  const unit = createFile(join(directory, unitOf(template, "")), UNITS[template], 0o644);
+  if (path === undefined) return [unit];
+  const content = `[Service]\nEnvironment="PATH=${path.replaceAll("%", "%%")}"\n`;
+  return [unit, createFile(join(directory, `${unitOf(template, mesh)}.d`, "path.conf"), content, 0o644)];
+}
+
+/** Returns when the node is ready. Units that already run are left as they are. */
+export function startUnits(units: readonly string[], env: Place["env"]): void {
+  for (const args of [["daemon-reload"], ["enable", "--now", ...units]]) {
+    const { status, stderr, error } = spawnSync("systemctl", args, { env, encoding: "utf8" });
+    if (status === 0) continue;
+    throw new ReportedError(
+      "MESH_E_USAGE",
+      `systemctl ${args.join(" ")} has failed: ${error?.message ?? stderr.trim()}`,
+      `\`journalctl -u ${units[0]}\` shows the node's log; remove the cause, then run the same command again`,
+    );
+  }
+}

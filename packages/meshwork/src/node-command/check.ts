@@ -1,0 +1,95 @@
+/** `mesh node --check`: checks the settings of a plan, and prints each value with its source. It opens no port and writes no file. */
+import { accessSync, constants, statSync } from "node:fs";
+import { httpAddress, localPrograms } from "@meshwork/clients";
+import { warnOfUnknownVariables } from "@meshwork/node/known-variables";
+import { resolveOptions } from "@meshwork/node/parts";
+import { listItems, MeshError, parseListenAddress, withLoopback } from "@meshwork/protocol";
+import { prepareMqtt } from "../control/prepare-mqtt.js";
+import { clientOptions } from "../control/start-node.js";
+import { logEnvironment } from "../process/log.js";
+import { isSecret } from "../settings/secrets.js";
+import { readerOf, systemdMistakes } from "../settings/systemd-lines.js";
+import { type CommandContext, printJson } from "../terminal/command.js";
+import { type Column, table } from "../terminal/table.js";
+import type { Plan } from "./plan.js";
+import { processSettings } from "./process-settings.js";
+
+interface Row {
+  readonly variable: string;
+  /** Null for a secret. */
+  readonly value: string | null;
+  readonly source: string;
+  readonly origin: string;
+}
+
+const COLUMNS: readonly Column<Row>[] = [
+  { title: "SETTING", cell: ({ variable }) => variable },
+  { title: "SOURCE", cell: ({ origin }) => origin },
+  { title: "VALUE", cell: ({ value }) => (value === "" ? "(empty, so the default applies)" : (value ?? "(secret)")) },
+];
+
+const FILES = [
+  "MESH_SECRET_KEY_FILE",
+  "MESH_HTTP_CERTIFICATE",
+  "MESH_HTTP_KEY",
+  "MESH_MQTT_CERTIFICATE",
+  "MESH_MQTT_KEY",
+];
+
+export async function checkNode(context: CommandContext, plan: Plan, isJson: boolean): Promise<void> {
+  const { env } = plan.io;
+  warnOfUnknownVariables(env);
+  const { options } = processSettings(plan);
+  const { mesh, type, dataDir, authorities } = resolveOptions(options, env);
+  await prepareMqtt(options, env);
+  httpAddress(clientOptions(options, env));
+  localPrograms(clientOptions(options, env));
+  logEnvironment({}, env);
+  for (const address of listItems(withLoopback(env.MESH_BIND_ADDR ?? ""))) checkAddress("MESH_BIND_ADDR", address);
+  if (env.MESH_HEALTH !== undefined) checkAddress("MESH_HEALTH", env.MESH_HEALTH);
+  for (const variable of FILES) checkFile(variable, env[variable]);
+  for (const path of authorities.filter((one) => !/^[0-9a-f]{64}$/.test(one))) checkFile("MESH_AUTHORITY", path);
+
+  const suitsSystemd = checkForSystemd(plan);
+
+  const given = plan.settings.map((one) => ({ ...one, value: isSecret(one.variable, one.value) ? null : one.value }));
+  const named = options.ticket === undefined ? "data directory" : "ticket";
+  const chosen = [
+    { variable: "MESH_ID", value: mesh, source: named },
+    { variable: "MESH_NODE_TYPE", value: type, source: named },
+    { variable: "MESH_DATA_DIR", value: dataDir, source: "default" },
+    { variable: "MESH_AUTHORITY", value: authorities.join(","), source: "default" },
+  ].filter(({ variable, value }) => value !== "" && !given.some((one) => one.variable === variable));
+  const rows: Row[] = [...given, ...chosen.map((one) => ({ ...one, origin: one.source }))];
+  rows.sort((a, b) => (a.variable < b.variable ? -1 : 1));
+  if (isJson) printJson(context, { settings: rows });
+  else {
+    context.io.out(table(COLUMNS, rows));
+    const limit = suitsSystemd ? "" : " for `mesh node --config`, but not for a systemd unit";
+    context.io.err(`The settings are valid${limit}. Those that are not listed have their defaults.\n`);
+  }
+}
+
+/** Throws if systemd reads the file and would misread a line. If the file's reader is unknown, it warns and returns false. */
+function checkForSystemd({ file, io }: Plan): boolean {
+  if (file === undefined || readerOf(file) === "mesh node") return true;
+  // A pipe can be read only once.
+  const mistakes = statSync(file.path).isFile() ? systemdMistakes(file) : [];
+  if (mistakes.length > 0 && readerOf(file) === "systemd") throw mistakes[0];
+  for (const { message, hint } of mistakes) io.err(`warning: ${message}; if a unit reads this file, ${hint}\n`);
+  return mistakes.length === 0;
+}
+
+function checkAddress(variable: string, address: string): void {
+  const parsed = parseListenAddress(address);
+  if ("why" in parsed)
+    throw new MeshError("MESH_E_BAD_OPTION", `${variable} has ${JSON.stringify(address)}: ${parsed.why}`);
+}
+
+function checkFile(variable: string, path: string | undefined): void {
+  try {
+    if (path !== undefined) accessSync(path, constants.R_OK);
+  } catch (cause) {
+    throw new MeshError("MESH_E_BAD_OPTION", `${variable}: ${(cause as Error).message}`, { cause });
+  }
+}

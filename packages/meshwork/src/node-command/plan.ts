@@ -1,0 +1,102 @@
+/** Works out how `mesh node` will start: which node it is, and with which settings. A start and `--check` share this plan. */
+import { readEnvironment } from "@meshwork/node";
+import { listItems } from "@meshwork/protocol";
+import { findSeeds } from "../authority/find-seeds.js";
+import { readLocalNode } from "../authority/local-nodes.js";
+import { type Choice, chooseNode } from "../authority/node-choice.js";
+import { type ConfigFile, readConfigFile } from "../settings/config-file.js";
+import { asCommandLine, flagOf, type Values } from "../settings/flag-table.js";
+import { dropWarnings, hasFlags, type LastStart, readLastStart, startOf } from "../settings/last-start.js";
+import { mergeSettings, type Setting, type Sources, withSettings } from "../settings/settings.js";
+import { withOrigin } from "../settings/with-origin.js";
+import type { Io } from "../terminal/io.js";
+import { attempt, defined } from "../terminal/optional.js";
+import { readCommandVariable } from "../terminal/variables.js";
+import { checkPass, checkSameNode } from "./same-node.js";
+import { ticketsOf } from "./tickets.js";
+
+export interface Plan {
+  /** Its environment contains the settings. Its current directory is that of the file, if there is a file. */
+  readonly io: Io;
+  readonly file: ConfigFile | undefined;
+  readonly settings: readonly Setting[];
+  readonly choice: Choice;
+  /** What the node remembers once it has started. */
+  readonly start: LastStart;
+  /** What the command has decided by itself. */
+  readonly notes: readonly string[];
+}
+
+/** A node takes at most this many seeds. */
+const MAX_SEEDS = 64;
+
+/** Prints warnings. With `isCheck`, it writes nothing, and a node that runs counts as stopped. */
+export async function planStart(given: Io, flags: Values, isCheck: boolean): Promise<Plan> {
+  const warn = (text: string) => given.err(`warning: ${text}\n`);
+  const file = readConfigFile(given.cwd, flags.MESH_CONFIG ?? readCommandVariable(given.env, "MESH_CONFIG"), warn);
+  const sources = { flags, env: given.env, cwd: given.cwd, file };
+  checkSameNode(file, mergeSettings(sources));
+  const first = await choose(given, sources, isCheck);
+  const { dataDir } = first.choice;
+  const last = dataDir === undefined ? undefined : lastStartIn(dataDir, warn);
+  const taken = hasFlags(flags) ? undefined : last;
+  const remembered = taken?.flags ?? namesOfOpenNode(first.choice, last);
+  const plan = dataDir === undefined ? first : await again(first, dataDir, remembered);
+  checkPass(plan.io, plan.choice);
+  const start = startOf(plan.settings, taken);
+  for (const text of last === undefined ? [] : dropWarnings(last, start)) warn(text);
+  const isSet = (flag: string) => plan.settings.some(({ variable, value }) => flagOf(variable, value) === flag);
+  const missing = taken?.withheld.filter((flag) => !isSet(flag)) ?? [];
+  if (missing.length > 0)
+    warn(`the last start with flags also had ${missing.join(" and ")}, but a node does not remember secrets`);
+  return { ...plan, file, start, notes: file === undefined ? plan.notes : [`using ${file.name}`, ...plan.notes] };
+
+  /** The remembered flags are in the data directory, so the node had to be chosen without them first. */
+  async function again(before: Chosen, directory: string, remembered: Values): Promise<Chosen> {
+    const used = mergeSettings({ ...sources, remembered }).filter(({ source }) => source === "remembered");
+    if (used.length === 0) return before;
+    const after = await choose(given, { ...sources, remembered }, isCheck, directory);
+    const line = asCommandLine(Object.fromEntries(used.map(({ variable, value }) => [variable, value])));
+    const notes = [...new Set([...before.notes, `using the flags of the last start: ${line}`, ...after.notes])];
+    const hasOldSeeds = used.some(({ variable }) => variable === "MESH_SEED_NODES");
+    return { ...after, notes, choice: hasOldSeeds ? await withLocalSeeds(after, directory) : after.choice };
+  }
+}
+
+type Chosen = Omit<Plan, "file" | "start">;
+
+/** New flags replace the remembered flags. A node of an open mesh keeps its mesh and type, because no other file has them. */
+function namesOfOpenNode({ mesh, type, dataDir }: Choice, last: LastStart | undefined): Values {
+  if (dataDir === undefined || (mesh ?? type) !== undefined || readLocalNode(dataDir) !== undefined) return {};
+  return defined({ MESH_ID: last?.flags.MESH_ID, MESH_NODE_TYPE: last?.flags.MESH_NODE_TYPE });
+}
+
+async function choose(given: Io, sources: Sources, isCheck: boolean, dataDir?: string): Promise<Chosen> {
+  const settings = mergeSettings(sources);
+  const env = readEnvironment({ ...withSettings(given.env, settings), ...(dataDir && { MESH_DATA_DIR: dataDir }) });
+  const io = { ...given, env, cwd: sources.file?.directory ?? given.cwd };
+  const notes: string[] = [];
+  try {
+    const choice = await chooseNode(io, { tickets: ticketsOf(io), isCheck }, (text) => notes.push(text));
+    return { io, settings, choice, notes };
+  } catch (error) {
+    throw withOrigin(error, settings);
+  }
+}
+
+/** A node whose file is damaged still starts. */
+function lastStartIn(dataDir: string, warn: (text: string) => void): LastStart | undefined {
+  try {
+    return readLastStart(dataDir);
+  } catch (error) {
+    warn(`the flags of the last start are lost: ${(error as Error).message}`);
+    return undefined;
+  }
+}
+
+/** Members on this machine can have other ports after each start, so a remembered seed may be out of date. */
+async function withLocalSeeds({ io, choice }: Chosen, dataDir: string): Promise<Choice> {
+  const mesh = attempt(() => readLocalNode(dataDir))?.membership.mesh;
+  const local = mesh === undefined ? [] : await findSeeds(io, mesh, undefined);
+  return { ...choice, seeds: [...new Set([...listItems(io.env.MESH_SEED_NODES), ...local])].slice(0, MAX_SEEDS) };
+}

@@ -1,0 +1,31 @@
+/** Reads the settings of `mesh node` that concern its process, and that `startNode` therefore does not know. */
+import type { NodeOptions } from "@meshwork/node";
+import { findConsoleIfAny } from "../console-client/console-client.js";
+import { DEFAULT_MAX_BYTES } from "../inbox/inbox.js";
+import { commandSwitch } from "../settings/command-switch.js";
+import { defined } from "../terminal/optional.js";
+import { readCommandQuantity, readCommandVariable } from "../terminal/variables.js";
+import type { Plan } from "./plan.js";
+import { backboneTicketOf } from "./tickets.js";
+
+export interface ProcessSettings {
+  /** The options for `startNode`. All other settings reach it as variables. */
+  readonly options: NodeOptions;
+  readonly inbox: { readonly directory: string; readonly maxBytes: number } | undefined;
+  readonly hasDemo: boolean;
+  readonly hasTraffic: boolean;
+}
+
+export function processSettings({ io, choice }: Plan): ProcessSettings {
+  const { env } = io;
+  // A node can run without a console.
+  const telemetry = env.MESH_TELEMETRY_URL === undefined ? findConsoleIfAny(io, {}, "telemetryToken") : undefined;
+  const directory = readCommandVariable(env, "MESH_INBOX");
+  const maxBytes = readCommandQuantity(env, "MESH_INBOX_LIMIT", "bytes") ?? DEFAULT_MAX_BYTES;
+  return {
+    options: { ...choice, ...defined({ backbone: backboneTicketOf(io), telemetry }) },
+    inbox: directory === undefined ? undefined : { directory, maxBytes },
+    hasDemo: commandSwitch(env, "MESH_DEMO") ?? true,
+    hasTraffic: commandSwitch(env, "MESH_TRAFFIC") ?? false,
+  };
+}

@@ -1,0 +1,21 @@
+/** Reads the tickets that the settings of `mesh node` name. */
+import { pathList } from "@meshwork/node";
+import { listItems } from "@meshwork/protocol";
+import { ticketInFile, ticketOf } from "../authority/ticket-source.js";
+import type { Io } from "../terminal/io.js";
+import { readCommandVariable } from "../terminal/variables.js";
+
+export function ticketsOf(io: Io): string[] {
+  const files = pathList(readCommandVariable(io.env, "MESH_TICKET_FILE") ?? "", io.cwd);
+  return [
+    ...listItems(io.env.MESH_TICKET).map((text) => ticketOf(io, text)),
+    ...files.map((path) => ticketInFile(io, path)),
+  ];
+}
+
+export function backboneTicketOf(io: Io): string | undefined {
+  const file = readCommandVariable(io.env, "MESH_BACKBONE_FILE");
+  if (file !== undefined) return ticketInFile(io, file, "--backbone-file").trim();
+  const text = io.env.MESH_BACKBONE;
+  return text === undefined ? undefined : ticketOf(io, text, "--backbone").trim();
+}

@@ -1,0 +1,30 @@
+/** What `mesh topics` and the console share when they change a group or a named reader. */
+import { changeConsumer } from "@meshwork/events";
+import type { MeshNode } from "@meshwork/node";
+import { keepsTopic, rightsRuleFor } from "@meshwork/protocol";
+
+export interface GroupRef {
+  readonly mesh: string;
+  readonly topic: string;
+  readonly group: string;
+}
+
+/** A change has to reach a keeper. That takes one copy, or none if this node is a keeper. */
+export function copiesFor(node: MeshNode, mesh: string, topic: string): number {
+  return keepsTopic(node.directory.entries({ mesh }).find(({ id }) => id === node.id)?.record.keeps, topic) ? 0 : 1;
+}
+
+export const targetOf = (node: MeshNode, { mesh, topic, group }: GroupRef) => ({
+  mesh,
+  topic,
+  group,
+  copies: copiesFor(node, mesh, topic),
+});
+
+/** Resolves with the number of failed events that were retried or discarded. Under a rule, a keeper makes the change. */
+export function changeGroup(node: MeshNode, ref: GroupRef, change: Parameters<typeof changeConsumer>[3]) {
+  const { mesh, topic } = ref;
+  // A command can run in a node of an earlier version, which knows no rules.
+  const hasRule = rightsRuleFor(node.admission.rulesOf?.(mesh)?.rules ?? [], topic) !== undefined;
+  return changeConsumer(node, hasRule ? node.directory.entries({ mesh }) : [], targetOf(node, ref), change);
+}

@@ -1,0 +1,65 @@
+/**
+ * Reads and writes the lines of a file such as `mesh.env`.
+ *
+ * `util.parseEnv` of Node.js is not used: it skips lines that it cannot read, knows no line numbers, and cuts
+ * `cmnd/#=10s` at the `#`. Here a line either has one clear meaning or causes an error.
+ */
+import { ReportedError } from "../terminal/failure.js";
+
+export interface EnvLine {
+  readonly name: string;
+  readonly value: string;
+  /** The first line has the number 1. */
+  readonly line: number;
+}
+
+const ASSIGNMENT = /^(?:(?:export|set)\s+|\$env:)?([A-Za-z_][\w.-]*)\s*=(.*)$/is;
+const QUOTED = /^(?:"((?:[^"\\]|\\.)*)"|'([^']*)')\s*(?:#.*)?$/s;
+const EXPANSION = /(?<!\\)\$[({]|^\$[A-Za-z_]|^%\w+%/;
+/** The decoder puts this character in place of bytes that are not UTF-8. */
+const UNDECODED = "\uFFFD";
+
+/** `file` is the name for messages. No message repeats a value, because a value can be a ticket. Throws MESH_E_BAD_OPTION. */
+export function parseEnvLines(text: string, file: string): EnvLine[] {
+  return text.split(/\r\n|\r|\n/).flatMap((raw, index) => {
+    const content = raw.trim();
+    if (content === "" || /^[#;]/.test(content)) return [];
+    const line = index + 1;
+    const fail = (why: string, hint: string) => lineError(file, line, why, hint);
+    if (content.includes(UNDECODED)) throw fail("the line is not valid UTF-8", "save the file as UTF-8");
+    const [, name, rest] = ASSIGNMENT.exec(content) ?? [];
+    if (name === undefined || rest === undefined)
+      throw fail("the line is not of the form NAME=value", "write each setting on one line, such as MESH_KEEP=sales");
+    return { name, value: readValue(rest, (why, hint) => fail(`the value of ${name} ${why}`, hint)), line };
+  });
+}
+
+function readValue(rest: string, fail: (why: string, hint: string) => Error): string {
+  const text = rest.trim();
+  const [, inDouble, inSingle] = QUOTED.exec(text) ?? [];
+  if (inSingle !== undefined) return inSingle;
+  if (inDouble === undefined && /^["']/.test(text))
+    throw fail("does not end with its closing quote", 'put one pair of quotes around the whole value: "a,b"');
+  if (/^[“”„‘’‚«»`]/.test(text)) throw fail("begins with a typographic quote", 'use straight quotes: "…"');
+  const value = inDouble ?? rest.replace(/\s#(?:\s.*)?$/s, "").trim();
+  if (EXPANSION.test(value))
+    throw fail(
+      "refers to a variable or command",
+      "write the value itself, or put it in single quotes to keep it as it is",
+    );
+  if (inDouble !== undefined) return inDouble.replace(/\\(["\\$`])/g, "$1");
+  if (/\s#/.test(value))
+    throw fail("has a # that may begin a comment", "put the value in quotes, or the comment on a line of its own");
+  if (/[\s,]\\$/.test(value)) throw fail("continues on the next line", "write the whole value on one line");
+  return value;
+}
+
+export function lineError(file: string, line: number, why: string, hint: string): ReportedError {
+  return new ReportedError("MESH_E_BAD_OPTION", `${file}, line ${line}: ${why}`, hint);
+}
+
+/** Returns a line that `parseEnvLines`, systemd and a shell read in the same way. */
+export function formatEnvLine(name: string, value: string): string {
+  if (/^[\w@+=:,./*[\]-]*$/.test(value)) return `${name}=${value}`;
+  return value.includes("'") ? `${name}="${value.replace(/["\\$`]/g, "\\$&")}"` : `${name}='${value}'`;
+}

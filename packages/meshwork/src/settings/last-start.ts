@@ -1,0 +1,113 @@
+/**
+ * What a node remembers of its last start, in `last-start.json` of its data directory. The file has the flags, which a
+ * start without flags takes again. It also has the kept topics and the ports from all sources, so that a start can warn
+ * if it drops one. The file never contains a secret.
+ */
+import { join } from "node:path";
+import { writePrivateFile } from "@meshwork/node";
+import { listField, readPrivateJson } from "@meshwork/node/parts";
+import { listItems } from "@meshwork/protocol";
+import { attempt } from "../terminal/optional.js";
+import { flagOf, flagsOf, type Values, type Variable } from "./flag-table.js";
+import { isSecret } from "./secrets.js";
+import type { Setting } from "./settings.js";
+
+const LAST_START_FILE = "last-start.json";
+
+export interface LastStart {
+  readonly flags: Values;
+  /** The flags that are missing in `flags`, because they contained a secret. */
+  readonly withheld: readonly string[];
+  /** The values of MESH_KEEP and of the variables in `PORTS`. */
+  readonly served: Values;
+}
+
+/** These flags choose the node or concern the output of one run. A start that has only these counts as a start without flags. */
+const OF_ONE_RUN: readonly string[] = ["MESH_CONFIG", "MESH_DATA_DIR", "MESH_LOG_LEVEL", "MESH_LOG_FORMAT"];
+/** A node needs its ticket only once. */
+const USED_ONCE: readonly string[] = ["MESH_TICKET", "MESH_TICKET_FILE"];
+const PORTS: readonly Variable[] = ["MESH_BIND_ADDR", "MESH_HTTP", "MESH_MQTT", "MESH_RELAY_LISTEN", "MESH_HEALTH"];
+const SERVED: readonly string[] = ["MESH_KEEP", ...PORTS];
+
+export const hasFlags = (flags: Values): boolean => Object.keys(flags).some((name) => !OF_ONE_RUN.includes(name));
+
+/** Undefined if `mesh node` has not run in the directory. Throws MESH_E_DATA_DIR if the file is damaged. */
+export function readLastStart(dataDir: string): LastStart | undefined {
+  const read = (json: Record<string, unknown>): LastStart => ({
+    flags: valuesField(json, "flags"),
+    withheld: listField(json, "withheld"),
+    served: valuesField(json, "served"),
+  });
+  return readPrivateJson(join(dataDir, LAST_START_FILE), read, "MESH_E_DATA_DIR", "MESH_E_DATA_DIR");
+}
+
+/** Skips the variables that only a later version knows. */
+function valuesField(json: Record<string, unknown>, name: string): Values {
+  const entries = Object.entries(json[name] ?? {});
+  if (entries.some(([, value]) => typeof value !== "string"))
+    throw new Error(`${name} has a value that is not a string`);
+  return Object.fromEntries(entries.filter(([variable]) => flagsOf(variable).length > 0));
+}
+
+/** Returns what to remember of a start with these settings. `taken` is the last start, if this start has no flags. */
+export function startOf(settings: readonly Setting[], taken: LastStart | undefined): LastStart {
+  const served = valuesOf(settings.filter(({ variable, value }) => SERVED.includes(variable) && value !== ""));
+  if (taken !== undefined) {
+    // A flag that has moved into the file is forgotten. It would otherwise return when its line is deleted.
+    const inFile = valuesOf(settings.filter(({ source }) => source === "file"));
+    const flags = Object.fromEntries(Object.entries(taken.flags).filter(([variable]) => !(variable in inFile)));
+    return { flags, withheld: taken.withheld, served };
+  }
+  const given = settings.filter(
+    ({ variable, source }) =>
+      (source === "flag" || source === "remembered") && !OF_ONE_RUN.includes(variable) && !USED_ONCE.includes(variable),
+  );
+  // The console's URL cannot be used without its token.
+  const hasToken = given.some(({ variable }) => variable === "MESH_CONSOLE_TOKEN");
+  const secrets = given.filter(
+    ({ variable, value }) => isSecret(variable, value) || (hasToken && variable === "MESH_CONSOLE_URL"),
+  );
+  const flags = valuesOf(given.filter((one) => !secrets.includes(one)));
+  return { flags, withheld: secrets.map(({ origin }) => origin), served };
+}
+
+const valuesOf = (settings: readonly Setting[]): Values =>
+  Object.fromEntries(settings.map(({ variable, value }) => [variable, value]));
+
+/** Writes only if something has changed, because a restart must not need room on the disk. */
+export function saveLastStart(dataDir: string, start: LastStart): void {
+  if (JSON.stringify(attempt(() => readLastStart(dataDir))) === JSON.stringify(start)) return;
+  const { flags, withheld, served } = start;
+  writePrivateFile(join(dataDir, LAST_START_FILE), { version: 1, flags, withheld, served });
+}
+
+/** Returns a warning for the topics that the node no longer keeps, and one for each port that it no longer opens. */
+export function dropWarnings({ served: before }: LastStart, { served: now }: LastStart): string[] {
+  const kept = listItems(now.MESH_KEEP).map(topicOf);
+  const dropped = listItems(before.MESH_KEEP).filter((item) => !kept.some((name) => covers(name, topicOf(item))));
+  const topics = [...new Set(dropped.map(topicOf))].join(", ");
+  const warnings = PORTS.flatMap((variable) => {
+    const open = listItems(now[variable]).map(portOf);
+    const closed = listItems(before[variable]).filter(
+      (address) => portOf(address) > 0 && !open.includes(portOf(address)),
+    );
+    const setting = `${flagOf(variable, "")} or ${variable}`;
+    return closed.length === 0
+      ? []
+      : `this node no longer listens on ${closed.join(", ")}, as it did at its last start (${setting})`;
+  });
+  if (dropped.length === 0) return warnings;
+  return [
+    `this node no longer keeps ${topics}; its last start had ${dropped.join(",")} in --keep or MESH_KEEP`,
+    ...warnings,
+  ];
+}
+
+/** An item of MESH_KEEP can have a limit, as in `sales=30d`. */
+const topicOf = (item: string): string => item.replace(/\s*=.*/s, "").toLowerCase();
+
+/** `*` covers the topics of the node's mesh, and `@acme/*` those of a linked mesh. */
+const covers = (name: string, topic: string): boolean =>
+  name === topic || (name === "*" ? !topic.includes("/") : name.endsWith("*") && topic.startsWith(name.slice(0, -1)));
+
+const portOf = (address: string): number => Number(address.slice(address.lastIndexOf(":") + 1));

@@ -1,0 +1,80 @@
+/**
+ * Merges the settings of `mesh node`. Each setting comes whole from the first of these sources that has it: the flags,
+ * the environment, the file, the remembered flags. An empty value hides the later sources, and so restores the default.
+ */
+import { isAbsolute, resolve } from "node:path";
+import { NODE_VARIABLES, pathList, userPath } from "@meshwork/node";
+import { isServiceLink, VARIABLES } from "@meshwork/node/known-variables";
+import type { Place } from "../terminal/io.js";
+import { COMMAND_VARIABLES } from "../terminal/variables.js";
+import type { ConfigFile } from "./config-file.js";
+import { flagOf, type Values } from "./flag-table.js";
+
+export interface Setting {
+  readonly variable: string;
+  /** Paths are absolute. */
+  readonly value: string;
+  readonly source: "flag" | "environment" | "file" | "remembered";
+  /** The source in words, such as `--keep` or `mesh.env, line 3`. */
+  readonly origin: string;
+}
+
+export interface Sources extends Place {
+  readonly flags: Values;
+  readonly file: ConfigFile | undefined;
+  readonly remembered?: Values;
+}
+
+/** A ticket and the file of a ticket are two forms of one setting. */
+const SAME_SETTING: Values = { MESH_TICKET_FILE: "MESH_TICKET", MESH_BACKBONE_FILE: "MESH_BACKBONE" };
+const settingOf = ({ variable }: Setting): string => SAME_SETTING[variable] ?? variable;
+
+export function mergeSettings({ flags, env, cwd, file, remembered = {} }: Sources): Setting[] {
+  const inEnvironment = VARIABLES.filter((name) => env[name] !== undefined && !isServiceLink(name, env[name]));
+  const layers = [
+    Object.entries(flags).map(([name, value = ""]) => setting(name, value, cwd, "flag", flagOf(name, value) ?? name)),
+    inEnvironment.map((name) => setting(name, env[name] ?? "", cwd, "environment", "environment")),
+    file?.lines.map(({ name, value, line }) =>
+      setting(name, value, file.directory, "file", `${file.name}, line ${line}`),
+    ),
+    Object.entries(remembered).map(([name, value = ""]) => setting(name, value, cwd, "remembered", "last start")),
+  ];
+  const merged: Setting[] = [];
+  for (const layer of layers) {
+    const taken = new Set(merged.map(settingOf));
+    merged.push(...(layer ?? []).filter((one) => !taken.has(settingOf(one))));
+  }
+  return merged;
+}
+
+/** Returns the environment with these settings in place of its own. */
+export function withSettings(env: Place["env"], settings: readonly Setting[]): Place["env"] {
+  const others = Object.entries(env).filter(([name]) => !VARIABLES.includes(name));
+  // An empty MESH_OBSERVE means no meshes, and a missing one means the meshes of the last start.
+  const set = settings.filter(({ variable, value }) => value !== "" || variable === "MESH_OBSERVE");
+  return Object.fromEntries([...others, ...set.map(({ variable, value }) => [variable, value])]);
+}
+
+function setting(variable: string, text: string, base: string, source: Setting["source"], origin: string): Setting {
+  return { variable, value: withAbsolutePaths(variable, text.trim(), base), source, origin };
+}
+
+const UNITS: Readonly<Record<string, { readonly unit: string }>> = { ...NODE_VARIABLES, ...COMMAND_VARIABLES };
+/** Some variables take a public key or `off` in place of a path. */
+const NO_PATH = /^(?:[0-9a-f]{64}|off)$/i;
+
+function withAbsolutePaths(variable: string, value: string, base: string): string {
+  const unit = UNITS[variable]?.unit ?? "";
+  if (value === "" || !unit.startsWith("path")) return value;
+  if (unit === "path") return resolve(base, userPath(value));
+  const paths = unit.includes(",…") ? pathList(value, base) : [userPath(value)];
+  return paths.map((path) => (NO_PATH.test(path) ? path : resolve(base, path))).join(",");
+}
+
+/** A path that begins with `~` counts as relative, because its meaning depends on the user. */
+export function hasRelativePath(variable: string, value: string): boolean {
+  const unit = UNITS[variable]?.unit ?? "";
+  if (value === "" || !unit.startsWith("path")) return false;
+  const paths = unit.includes(",…") ? value.split(",").map((path) => path.trim()) : [value];
+  return paths.some((path) => !isAbsolute(path) && !NO_PATH.test(path));
+}

@@ -1,0 +1,29 @@
+/** Adds to an error about a setting where its value came from. The error itself names only the flag or the variable. */
+import { describeFailure, ReportedError } from "../terminal/failure.js";
+import { flagsOf, type Values } from "./flag-table.js";
+import type { Setting } from "./settings.js";
+
+/** The messages of these errors do not name their variable. */
+const VARIABLE_OF_CODE: Values = {
+  MESH_E_BAD_MESH: "MESH_ID",
+  MESH_E_BAD_TYPE: "MESH_NODE_TYPE",
+  MESH_E_BAD_SEED: "MESH_SEED_NODES",
+  MESH_E_TICKET: "MESH_TICKET",
+};
+
+/** Returns the error unchanged unless it is about a setting from the file or from the last start. */
+export function withOrigin(error: unknown, settings: readonly Setting[]): unknown {
+  const { code, message, hint } = describeFailure(error);
+  if (code === "MESH_E_INTERNAL") return error;
+  const words = message.split(/[^\w-]+/);
+  const named = words.flatMap((word) =>
+    settings.filter(({ variable }) => variable === word || flagsOf(variable).includes(word)),
+  );
+  const setting =
+    named[0] ??
+    settings.find(({ variable }) => variable === VARIABLE_OF_CODE[code]) ??
+    settings.find(({ value }) => value.includes("/") && message.includes(value));
+  if (setting === undefined || setting.source === "flag" || setting.source === "environment") return error;
+  const where = setting.source === "file" ? setting.origin : `${flagsOf(setting.variable)[0]} of the last start`;
+  return new ReportedError(code, `${where}: ${message}`, hint);
+}

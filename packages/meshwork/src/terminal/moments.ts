@@ -1,0 +1,114 @@
+/**
+ * Reads and writes times of day as people say them. A command can run inside a node whose time zone differs from that
+ * of the terminal, so each function takes the zone.
+ */
+import { readQuantity } from "@meshwork/protocol";
+import type { Place } from "./io.js";
+
+const DAY_MS = 86_400_000;
+const MOMENT = /^(?:(today|yesterday|\d{4}-\d\d-\d\d)(?:[ t]+|$))?(?:(\d\d?):(\d\d)(?::(\d\d))?)?$/;
+const WITH_ZONE = /^(\d{4}-\d\d-\d\d)[ t](\d\d:\d\d(?::\d\d(?:\.\d+)?)?) ?(z|[+-]\d\d:?\d\d)$/;
+
+export class Moments {
+  readonly #format: Intl.DateTimeFormat;
+  readonly #nowMs: number;
+
+  /** Without a valid `TZ`, the zone is that of the machine. */
+  constructor(env: Place["env"], nowMs: number) {
+    this.#nowMs = nowMs;
+    try {
+      this.#format = formatIn(env.TZ?.replace(/^:/, "") || undefined);
+    } catch {
+      this.#format = formatIn(undefined);
+    }
+  }
+
+  /**
+   * Returns the last millisecond that the text includes, or undefined if it names no time. A time of day is today's. A
+   * day without a time stands for the whole day, and `2h` for two hours ago.
+   */
+  read(given: string): number | undefined {
+    const text = given.trim().toLowerCase();
+    if (text === "now") return this.#nowMs;
+    const spanMs = /^\d.*[a-y]$/.test(text) ? readQuantity("time", text) : undefined;
+    if (typeof spanMs === "number") return Math.max(0, Math.floor(this.#nowMs - spanMs));
+    const [, date, time, zone] = WITH_ZONE.exec(text) ?? [];
+    const ms =
+      date === undefined
+        ? this.#readLocal(text)
+        : midnightOf(date) && Date.parse(`${date}T${time}${zone}`.toUpperCase());
+    return ms !== undefined && ms > 0 ? ms : undefined;
+  }
+
+  #readLocal(text: string): number | undefined {
+    const [whole, day = "today", hours, minutes = "0", seconds = "0"] = MOMENT.exec(text) ?? [];
+    if (!whole) return undefined;
+    const todayMs = Math.floor(this.#localOf(this.#nowMs) / DAY_MS) * DAY_MS;
+    const midnightMs = day === "today" ? todayMs : day === "yesterday" ? todayMs - DAY_MS : midnightOf(day);
+    const inDayMs =
+      hours === undefined ? DAY_MS : 1_000 * (3_600 * Number(hours) + 60 * Number(minutes) + Number(seconds));
+    if (midnightMs === undefined || inDayMs > DAY_MS || Number(minutes) > 59 || Number(seconds) > 59) return undefined;
+    return this.#instantOf(midnightMs + inDayMs) - (hours === undefined ? 1 : 0);
+  }
+
+  /** Returns `14:10` for today, and otherwise `2026-12-25 14:10`. */
+  short(atMs: number): string {
+    const [minute, today] = [this.minute(atMs), this.minute(this.#nowMs).slice(0, 11)];
+    return minute.startsWith(today) ? minute.slice(11) : minute;
+  }
+
+  /** Returns `2026-12-25 14:10`. */
+  minute(atMs: number): string {
+    return this.#format.format(atMs).slice(0, -3);
+  }
+
+  /** Returns `2026-12-25 14:10:00 (Europe/Berlin)`. */
+  exact(atMs: number): string {
+    return `${this.#format.format(atMs)} (${this.#format.resolvedOptions().timeZone})`;
+  }
+
+  /** Returns what the zone's clocks show, as if it were a time in UTC. */
+  #localOf(atMs: number): number {
+    return Date.parse(`${this.#format.format(atMs).replace(" ", "T")}Z`);
+  }
+
+  /** When the clocks go back, a time of day comes twice. The later one counts, so that it includes the earlier one. */
+  #instantOf(localMs: number): number {
+    const candidates = [localMs - DAY_MS, localMs + DAY_MS].map((near) => localMs - (this.#localOf(near) - near));
+    const exact = candidates.filter((atMs) => this.#localOf(atMs) === localMs);
+    return Math.max(...(exact.length > 0 ? exact : candidates));
+  }
+}
+
+/** Swedish dates have the form of ISO 8601. */
+const formatIn = (timeZone: string | undefined) =>
+  new Intl.DateTimeFormat("sv-SE", { dateStyle: "short", timeStyle: "medium", timeZone });
+
+/** `Date.parse` takes 31 February for 3 March. */
+function midnightOf(date: string): number | undefined {
+  const ms = Date.parse(date);
+  return !Number.isNaN(ms) && new Date(ms).toISOString().startsWith(date) ? ms : undefined;
+}
+
+/** Returns `40 s`, `14 h` or `3 d`, rounded down to the largest unit that fits twice. */
+export function roughly(ms: number): string {
+  const units = [
+    [DAY_MS, "d"],
+    [3_600_000, "h"],
+    [60_000, "min"],
+  ] as const;
+  const [unitMs, unit] = units.find(([each]) => ms >= 2 * each) ?? [1_000, "s"];
+  return `${Math.floor(ms / unitMs)} ${unit}`;
+}
+
+/** Like `roughly`, but it loses nothing: `90 min`, `1 h`. */
+export function exactly(ms: number): string {
+  const units = [
+    [DAY_MS, "d"],
+    [3_600_000, "h"],
+    [60_000, "min"],
+    [1_000, "s"],
+  ] as const;
+  const [unitMs, unit] = units.find(([each]) => ms % each === 0) ?? [1, "ms"];
+  return `${ms / unitMs} ${unit}`;
+}

@@ -1,0 +1,68 @@
+/**
+ * Lists and deletes retained messages from a node that need not be a hub. A deletion is a value in `<topic>.retained`,
+ * like that of another hub, so it needs the right to append to the hubs' topic. Hubs announce it when no event has
+ * followed (`early-values.ts`).
+ *
+ * Owner: one call. Bound: the beginning of each retained message.
+ */
+import { checkWritable, type Events, isExpired } from "@meshwork/events";
+import { isLaterChange } from "@meshwork/protocol";
+import { retainedTopicOf } from "../options.js";
+import { appendParts } from "../topics/large-events.js";
+import { LargeValues } from "../topics/large-values.js";
+
+const TEXT_BYTES = 200;
+const TIMEOUT_MS = 5_000;
+
+export interface RetainedQuery {
+  readonly mesh: string;
+  /** The kept topic of the hubs. */
+  readonly topic: string;
+}
+
+interface Newest {
+  readonly id: string;
+  readonly changedAtMs: number;
+  /** Undefined if the message was deleted or has expired. */
+  readonly content: { readonly text: string; readonly bytes: number } | undefined;
+}
+
+type OfNode = Pick<Events, "clock" | "topic">;
+
+async function newestOf(events: OfNode, { mesh, topic }: RetainedQuery, large: LargeValues) {
+  const newest = new Map<string, Newest>();
+  const query = { includeExpired: true, timeoutMs: TIMEOUT_MS };
+  for await (const batch of events.topic(retainedTopicOf(topic), mesh).read(query))
+    for (const event of batch) {
+      const { key, labels, changedAtMs, id } = event;
+      const value = labels === undefined || labels.isOfProgram ? undefined : large.decode(event);
+      if (key === undefined || value === undefined) continue;
+      const known = newest.get(key);
+      if (known !== undefined && !isLaterChange({ changedAtMs, id }, known)) continue;
+      const body = isExpired(labels!, events.clock) ? undefined : value.body;
+      const content = body && { text: Buffer.from(body.subarray(0, TEXT_BYTES)).toString(), bytes: body.length };
+      newest.set(key, { id, changedAtMs, content });
+    }
+  return newest;
+}
+
+export async function listRetained(events: OfNode, query: RetainedQuery) {
+  const newest = await newestOf(events, query, new LargeValues(""));
+  return [...newest].flatMap(([name, { content, changedAtMs: atMs }]) => (content ? { name, atMs, ...content } : []));
+}
+
+/** Resolves with false if the MQTT topic has no retained message. `copies` is 0 if this node is a hub, and else 1. */
+export async function deleteRetained(events: OfNode, query: RetainedQuery, name: string, copies: number) {
+  const topic = events.topic(retainedTopicOf(query.topic), query.mesh);
+  checkWritable(topic);
+  const large = new LargeValues("");
+  const known = (await newestOf(events, query, large)).get(name);
+  if (known?.content === undefined) return false;
+  // The deletion has to win even if the hub's clock is ahead.
+  const changedAtMs = Math.max(events.clock.wallMs(), known.changedAtMs + 1);
+  const deletion = large.encode({ key: name, body: undefined, changedAtMs });
+  await new Promise<void>((resolve, reject) =>
+    appendParts(topic, deletion, { copies, timeoutMs: TIMEOUT_MS }, (error) => (error ? reject(error) : resolve())),
+  );
+  return true;
+}

@@ -1,0 +1,46 @@
+/**
+ * Redeems a new ticket for a stopped node that already has a pass. Unlike a start with the ticket, it fails if the issuer refuses.
+ * The node does not start, so its events are not touched.
+ */
+import type { Ticket } from "@meshwork/protocol";
+import { askAsGuest, bindIrohEndpoint, CloseCode, systemClock } from "@meshwork/transport";
+import { usesRelays } from "../config/network-options.js";
+import type { ResolvedOptions } from "../config/options.js";
+import { loadIdentity } from "../identity/identity.js";
+import { readMembership, type StoredMesh, writeMembership } from "../identity/stored-membership.js";
+import { redeemTicket } from "./redeem-client.js";
+
+/** Throws MESH_E_TICKET, MESH_E_UNREACHABLE, or MESH_E_DUPLICATE_IDENTITY if the node runs. The old pass then stays. */
+export async function replacePass(options: ResolvedOptions, ticket: Ticket): Promise<void> {
+  const { mesh, type, dataDir } = options;
+  const identity = loadIdentity(dataDir, options.secretKeyFile);
+  try {
+    const redeemed = await redeemAs(identity.secretKey, options, ticket);
+    const meshes = new Map(readMembership(dataDir)?.meshes);
+    meshes.set(ticket.mesh, { ...redeemed, links: meshes.get(ticket.mesh)?.links });
+    writeMembership(dataDir, { mesh, type, addresses: [], meshes });
+  } finally {
+    identity.release();
+  }
+}
+
+async function redeemAs(secretKey: Uint8Array, options: ResolvedOptions, ticket: Ticket): Promise<StoredMesh> {
+  const { bind, network, type } = options;
+  const endpoint = await bindIrohEndpoint({
+    secretKey,
+    alpns: [],
+    relays: usesRelays(bind, network),
+    relayCertificates: network.relayCertificates,
+    ...(bind !== undefined && { bind }),
+  });
+  try {
+    // A guest whose network blocks UDP reaches its issuer only through the relay in the ticket.
+    const relays = ticket.seeds.flatMap(({ relay }) => relay ?? []);
+    if (relays.length > 0) await endpoint.network?.setRelays([...new Set(relays)]);
+    return await redeemTicket(ticket, type, (id, addresses, request, timeoutMs) =>
+      askAsGuest(endpoint, systemClock, { id, addresses }, request, timeoutMs),
+    );
+  } finally {
+    await endpoint.close(CloseCode.shutdown, "the ticket is answered");
+  }
+}

@@ -1,0 +1,37 @@
+/** The names and limits of a mesh's roster, which lists its sites (docs/how-to/sites.md). */
+
+/** The compacted topic that holds the roster. */
+export const SITES_TOPIC = "mesh.sites";
+
+/** Takes the name or the key of a topic. */
+export const isSitesTopic = (topic: string): boolean =>
+  !topic.includes("@") && topic.slice(topic.indexOf("/") + 1) === SITES_TOPIC;
+
+export const SITE_TAG = {
+  /** The label that a node suggests for itself. */
+  label: "label",
+  /** A command has started the node for a moment, so the roster leaves it out. */
+  temporary: "temporary-command",
+} as const;
+
+export const SITE_LIMITS = {
+  /** The roster takes no new site while it has this many that are not retired. */
+  sites: 20_000,
+  /** The memory that all records may take at a keeper, also those of retired sites. */
+  bytes: 64 * 1024 * 1024,
+  /** A label has to fit into a tag. */
+  labelBytes: 64,
+  /** A site or a type can be declared as a writer of this many topics. */
+  writes: 32,
+  /** This many types can have an expectation. */
+  types: 1_000,
+} as const;
+
+/** A label is shown in terminals and pages, so it has no control characters and no marks that reorder text. */
+export const isSiteLabel = (text: string): boolean =>
+  text.trim() === text &&
+  text !== "" &&
+  new TextEncoder().encode(text).length <= SITE_LIMITS.labelBytes &&
+  !/[\p{Cc}\p{Cs}\u2028-\u202e\u2066-\u2069]/u.test(text);
+
+export const SITE_LABEL_RULE = `a label has 1 to ${SITE_LIMITS.labelBytes} bytes, and no control characters`;

@@ -1,0 +1,110 @@
+/** Programs that ask whether the topic is complete, and the judge that looks for events which have come afterwards. */
+import type { Completeness, SiteList } from "@meshwork/events";
+import type { VirtualNode } from "@meshwork/events/testing";
+import { positionFromText, writerOf } from "@meshwork/log";
+import { TOPICS, type Workload, type World } from "./world.js";
+import type { Sale, Writers } from "./writers.js";
+
+interface Promised {
+  readonly answer: Completeness;
+  /** The answer speaks for these writers. One that is not declared, and has never delivered, is not missed. */
+  readonly writers: ReadonlySet<string>;
+}
+
+export class Completers implements Workload {
+  readonly #world: World;
+  readonly #writers: Writers;
+  readonly #promises: Promised[] = [];
+  /** Holds the error of each machine's clock at the last step. */
+  readonly #clockErrorsMs = new Map<string, number>();
+  /** A clock that is set back can give new events an earlier time. The manual says so. */
+  readonly #setBack = new Set<string>();
+  #wasKeeperAhead = false;
+
+  constructor(world: World, writers: Writers) {
+    this.#world = world;
+    this.#writers = writers;
+  }
+
+  step(): void {
+    const world = this.#world;
+    const { random, mesh } = world;
+    const node = world.anyNode();
+    this.#watchClocks();
+    if (node === undefined) return;
+    if (random.chance(0.2)) {
+      const declaring = () =>
+        node.events.sites.expectType(random.pick(mesh.machines).name, { writes: [TOPICS.events] });
+      void world.run(node, () => world.call(node, "expectType", declaring()));
+    }
+    // Most questions come while the appends of this step are being written.
+    if (random.chance(0.5)) void world.run(node, () => this.#ask(node, random.pick([1, 1, 1, 500, 20_000])));
+  }
+
+  async #ask(node: VirtualNode, agoMs: number): Promise<void> {
+    const world = this.#world;
+    const list = world.random.chance(0.5) ? await world.call(node, "list", node.events.sites.list()) : undefined;
+    const options = { until: node.host.clock.wallMs() - agoMs };
+    const { sites } = node.events;
+    const asking = world.random.chance(0.3)
+      ? node.complete(TOPICS.events, options)
+      : sites.completeness(TOPICS.events, options);
+    const answer = await world.call(node, "complete", asking);
+    world.log(`${node.name} hears: ${JSON.stringify(answer)}`);
+    if (answer.isComplete) this.#promises.push({ answer, writers: writersOf(answer, list) });
+  }
+
+  #watchClocks(): void {
+    for (const { id, clockErrorMs, options } of this.#world.mesh.machines) {
+      if (clockErrorMs < (this.#clockErrorsMs.get(id) ?? 0)) this.#setBack.add(id);
+      this.#wasKeeperAhead ||= clockErrorMs > 0 && options.keep !== undefined;
+      this.#clockErrorsMs.set(id, clockErrorMs);
+    }
+  }
+
+  async finish(): Promise<void> {
+    this.#watchClocks();
+    // "Complete" cannot see events that were lost with a disk, and they may come back from another keeper.
+    if (!this.#world.history.has("lost-file")) for (const promise of this.#promises) await this.#judge(promise);
+    await this.#judgeRoster();
+  }
+
+  async #judge({ answer, writers }: Promised): Promise<void> {
+    const world = this.#world;
+    const { position: after, untilMs } = answer;
+    const late = await world.onNode(async (node) => {
+      const epochMs = node.host.clock.wallMs() - world.mesh.machine(node.name).clockErrorMs - world.nowMs;
+      for await (const { from, time, json } of node.read<Sale>(TOPICS.events, { after, live: false, looks: true })) {
+        const { serial, storedAtMs } = this.#writers.offered[json().serial]!;
+        // A keeper can have an event that its writer has never stored, because the writer has crashed.
+        if (storedAtMs === undefined || !writers.has(writerOf(from.id)) || this.#setBack.has(from.id)) continue;
+        if (time <= untilMs || (!this.#wasKeeperAhead && epochMs + storedAtMs < untilMs)) return serial;
+      }
+      return undefined;
+    });
+    if (late !== undefined) world.find("complete/late-event", `${late} came after ${JSON.stringify(answer)}`);
+  }
+
+  /** In a healed mesh, each machine is listed, and the topic becomes complete up to what the slowest clock shows. */
+  async #judgeRoster(): Promise<void> {
+    const world = this.#world;
+    const { machines } = world.mesh;
+    const until = Math.min(...machines.map(({ node }) => node!.host.clock.wallMs()));
+    let [absent, missing] = ["", ""];
+    await world.settle(async () => {
+      const { sites } = await world.onNode(({ events }) => events.sites.list());
+      const answer = await world.onNode(({ events }) => events.sites.completeness(TOPICS.events, { until }));
+      absent = `${machines.filter(({ id }) => !sites.some((site) => site.id === id)).map(({ name }) => name)}`;
+      missing = answer.missing.map((writer) => JSON.stringify(writer)).join();
+      return absent.length + answer.missing.length;
+    });
+    if (absent !== "") world.find("complete/site-unlisted", `the roster lacks ${absent}`);
+    if (missing !== "") world.find("complete/never", `the topic still waits for ${missing}`);
+  }
+}
+
+function writersOf({ position, keeper }: Completeness, list: SiteList | undefined): Set<string> {
+  const sites = list?.keeper === keeper ? list.sites : [];
+  const declared = sites.filter(({ writes }) => writes.length > 0);
+  return new Set([...positionFromText(position).writers, ...declared.map(({ id }) => writerOf(id))]);
+}

@@ -1,0 +1,43 @@
+/** Starts a `mesh` command that keeps running, such as `mesh node`, with the output that its user sees. */
+import { spawn } from "node:child_process";
+import { once } from "node:events";
+import { killOnExit } from "./leftovers.mjs";
+import { MESH_BIN } from "./mesh-command.mjs";
+
+/**
+ * Resolves when the command has said how to end it, which it does once it is ready.
+ * @param {readonly string[]} args
+ * @param {{ cwd: string, env?: Record<string, string>, prefix?: readonly string[] }} options `prefix` is a command that
+ *   runs it, such as `ip netns exec NAME`.
+ */
+export async function runningCommand(args, { cwd, env = {}, prefix = [] }) {
+  const [program = "", ...rest] = [...prefix, process.execPath, MESH_BIN, ...args];
+  const child = spawn(program, rest, {
+    stdio: ["ignore", "pipe", "pipe"],
+    env: { ...process.env, NO_COLOR: "1", ...env },
+    cwd,
+  });
+  killOnExit(child);
+  const closed = once(child, "close");
+  let output = "";
+  await new Promise((resolve, reject) => {
+    for (const stream of [child.stdout, child.stderr]) {
+      stream.on("data", (chunk) => {
+        output += chunk;
+        if (output.includes("press Ctrl+C") && /^seed /m.test(output)) resolve(undefined);
+      });
+    }
+    closed.then(() => reject(new Error(`mesh ${args.join(" ")} has ended: ${output}`)), reject);
+  });
+  return {
+    name: /^name +(\S+)/m.exec(output)?.[1] ?? "",
+    seed: /^seed +(\S+)/m.exec(output)?.[1] ?? "",
+    pid: /** @type {number} */ (child.pid),
+    output: () => output,
+    /** @param {NodeJS.Signals} [signal] */
+    stop: async (signal = "SIGTERM") => {
+      child.kill(signal);
+      await closed;
+    },
+  };
+}
