@@ -3,7 +3,7 @@
 import { KEEPERS_WORD, memoryOf, Position, type PositionGate } from "@meshwork/log";
 import type { MeshNode } from "@meshwork/node";
 import { eventsOf } from "@meshwork/node/parts";
-import { DecodeError, MeshError, type Share } from "@meshwork/protocol";
+import { DecodeError, type Hold, MeshError, type Share } from "@meshwork/protocol";
 import type { KnownClients } from "../access/clients-file.js";
 import { checkOfEvents, checkTopic, mayStill } from "../access/permissions.js";
 import { ClientError } from "../errors.js";
@@ -112,9 +112,9 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
     const gate = firstId === undefined && text && reader === undefined ? await handle.gate() : KEEPERS_WORD;
     const position =
       reader === undefined
-        ? await admitted(text ?? "", gate, share, "overhead", badAfter)
+        ? await admitted(text ?? "", gate, share, exchange.untilDone().count("overhead"), badAfter)
         : await begin(exchange, reader);
-    if (reader !== undefined) share.hold("overhead", memoryOf(position));
+    if (reader !== undefined) exchange.untilDone().hold("overhead", memoryOf(position));
     const info = {
       kind: live ? ("live" as const) : ("export" as const),
       topic: handle.key,
@@ -230,7 +230,8 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
         const reader = readerOf(exchange, params.reader!);
         const text = await positionIn(exchange);
         const gate = await topics.topic(params.topic!, textIn(query, "mesh")).gate();
-        await readers.confirm(reader, await admitted(text, gate, exchange.untilDone(), "memory", badBody), gate);
+        const share = exchange.untilDone();
+        await readers.confirm(reader, await admitted(text, gate, share, share.count("memory"), badBody), gate);
         answer(response, 204);
       },
     },
@@ -258,19 +259,22 @@ const badAfter = (text: string) =>
     `after is ${JSON.stringify(text.slice(0, 60))}; it must be the \`position\` of an event`,
   );
 
-/** The position counts in the pool until the share closes. Throws MESH_E_OVERLOADED, or what `invalid` returns. */
+/**
+ * `memory` counts the position. It has to last as long as the route, which can wait for its turn after its client has
+ * left. Throws MESH_E_OVERLOADED, or what `invalid` returns.
+ */
 async function admitted(
   text: string,
   gate: PositionGate,
   share: Share,
-  pool: "memory" | "overhead",
+  memory: Hold,
   invalid: (text: string) => Error,
 ): Promise<Position> {
   await share.turn();
   share.checkOpen();
   try {
     const position = gate.admit(text);
-    share.hold(pool, memoryOf(position));
+    memory.resize(memoryOf(position));
     return position;
   } catch (error) {
     if (!(error instanceof DecodeError)) throw error;
