@@ -82,6 +82,13 @@ export class Gaps {
     return upTo(this.#root, n)?.count ?? 0;
   }
 
+  /** Returns the gaps of this set up to and including event `n`, and the gaps of `later` after that event. */
+  followedBy(later: Gaps, n: number): Gaps {
+    const gaps = new Gaps(concat(upTo(this.#root, n), after(later.#root, n)));
+    // Two gaps that touch become one.
+    return gaps.around(n) === undefined ? gaps : gaps.with(n, n);
+  }
+
   /** Returns a set in which the numbers `first` to `last` are in a gap too. */
   with(first: number, last: number): Gaps {
     if (first > last) return this;
@@ -132,7 +139,11 @@ function replace(tree: Tree, first: number, last: number, isGap: boolean): Tree 
     return join(tree.left, tree.first, tree.last, replace(tree.right, first, last, isGap));
   const left = upTo(tree, first - 1);
   const right = after(tree, last);
-  if (isGap) return join(left, first, last, right);
+  return isGap ? join(left, first, last, right) : concat(left, right);
+}
+
+/** Like `join`, without a range between the trees. */
+function concat(left: Tree, right: Tree): Tree {
   if (right === undefined) return left;
   let next = right;
   for (; next.left !== undefined; rangeWork.steps++) next = next.left;

@@ -201,10 +201,11 @@ export class Position {
       known = Math.max(known, shared);
       if (shared >= added.n) isCovered = true;
       else if (shared >= end.n) continue;
-      others.push({ ...end, gaps: Gaps.of(intersect(end.gaps.ranges(), lackedBy(joined, shared, 1, end.n))) });
+      // The joined gaps lie within those of each end, as far as both share their events.
+      others.push({ ...end, gaps: joined.gaps.followedBy(end.gaps, shared) });
     }
     this.#ends.set(writer, isCovered ? others : [...others, joined]);
-    return countOf(intersect(gaps, [[known + 1, Number.POSITIVE_INFINITY]]));
+    return joined.gaps.count - joined.gaps.countUpTo(known);
   }
 
   /** Removes events, for example because the disk has damaged them. */
