@@ -58,6 +58,7 @@ export * from "./topics/rule-of-topic.js";
 export * from "./topics/sites.js";
 export * from "./topics/topic-report.js";
 export * from "./topics/topic-streams.js";
+export * from "./topics/topic-trouble.js";
 export * from "./wire/broadcast.js";
 export * from "./wire/envelope.js";
 export * from "./wire/frames.js";

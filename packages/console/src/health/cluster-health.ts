@@ -51,7 +51,8 @@ interface Finding {
 }
 
 const SUSPECTED_ADVICE = "Other nodes are checking. The mesh decides within seconds whether the node is alive.";
-const UNCHECKED_ADVICE = "Look whether the keeper is overloaded, or cut off from the console.";
+const UNCHECKED_ADVICE =
+  "Look whether the keeper is overloaded, is cut off from the console, or has more topics or groups than it can report.";
 const CHAOS_ADVICE = "A chaos run causes this.";
 /** Events and messages that are lost, refused or in danger. */
 const ABOUT_DATA: ReadonlySet<string> = new Set<AlertCode>(["M016", "M017", "M019", "M021", "M022", "M027"]);

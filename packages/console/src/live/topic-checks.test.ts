@@ -68,3 +68,14 @@ test("a large mesh is asked in turn", async () => {
   await pass(400_000);
   expect([mesh.asked.length, new Set(mesh.asked).size]).toEqual([500, 500]);
 });
+
+test.each([
+  [false, 0],
+  [true, 1],
+  [undefined, 1],
+])("a full list that ends with isTroubled %s leaves %i keepers unchecked", async (isTroubled, count) => {
+  const { pass, checks } = start("office");
+  await pass(10_000);
+  checks.take("office", Array(200).fill({ topic: "sales", isTroubled }));
+  expect(checks.unchecked).toHaveLength(count);
+});

@@ -4,13 +4,13 @@
  * 1. Keepers, this node, and nodes whose events wait for a keeper are asked once a minute, and four times as often
  *    while a page is open.
  * 2. Other members are asked in turn, each at most every ten minutes.
- * 3. A keeper without a recent answer is unchecked.
+ * 3. A keeper without a recent answer is unchecked. So is a keeper whose answer may have left out trouble.
  *
  * Owner: ConsoleModel. Bounds: the last answer of each live node, and `MAX_ASKING` questions at a time.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import type { MeshNode } from "@meshwork/node";
-import { TOPIC_OPERATIONS, type TopicFigures } from "@meshwork/protocol";
+import { mayHideTrouble, TOPIC_OPERATIONS, type TopicFigures } from "@meshwork/protocol";
 import type { ConsoleClock } from "../ports/clock.js";
 import { topicFiguresOf } from "../schemas/member-answers.js";
 import { isWell } from "./deaths.js";
@@ -135,12 +135,14 @@ export class TopicChecks {
     return this.#options.nowMs() - check.answer.atMs <= intervalMsOf(check) + OVERDUE_MS ? check.answer : undefined;
   }
 
-  /** Lists the keepers whose topics nobody can judge now. */
+  /** Lists the keepers whose topics cannot all be judged now. */
   get unchecked(): { readonly name: string; readonly forMs: number }[] {
     const nowMs = this.#options.nowMs();
     return [...this.#checks.values()].flatMap(({ node, answer, firstSeenAtMs }) => {
       const forMs = nowMs - (answer?.atMs ?? firstSeenAtMs);
-      return node.keeps && forMs >= FIRST_ANSWER_MS && !this.answerOf(node.id) ? { name: node.name, forMs } : [];
+      const recent = this.answerOf(node.id);
+      const isUnchecked = recent === undefined ? forMs >= FIRST_ANSWER_MS : mayHideTrouble(recent.topics);
+      return node.keeps && isUnchecked ? { name: node.name, forMs } : [];
     });
   }
 }

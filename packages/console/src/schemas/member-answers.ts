@@ -23,6 +23,7 @@ const Topic = z.object({
   events: size,
   writers: size,
   damagedFiles: size,
+  isTroubled: z.boolean().optional(),
   maxBytes: size.optional(),
   compacts: z.boolean().optional(),
   waitingMs: size.optional(),

@@ -114,6 +114,8 @@ export interface TopicFigures extends Pick<TopicStatus, "keeps" | "bytes" | "wai
   readonly forks: readonly string[];
   /** Damaged files since the node started, whose events no other node has given again. */
   readonly damagedFiles: number;
+  /** The topic may need an alert. Earlier versions do not tell, and do not list troubled topics and groups first. */
+  readonly isTroubled?: boolean;
   /** Those that have read within the last week, with most events to read first. */
   readonly readers: readonly TopicReaderFigures[];
   /** Programs beside the node that have appended since it started. */

@@ -1,10 +1,16 @@
 /** The console learns these figures of topics. */
-import { TOPIC_OPERATIONS, type TopicFigures } from "@meshwork/protocol";
+import {
+  type GroupFigures,
+  isTopicTroubled,
+  mayHideTrouble,
+  TOPIC_OPERATIONS,
+  type TopicFigures,
+} from "@meshwork/protocol";
 import { expect, test } from "vitest";
 import { eventually, listEachOther } from "../../testing/topic-helpers.js";
 import { VirtualMesh } from "../../testing/virtual-mesh.js";
 import type { VirtualNode } from "../../testing/virtual-node.js";
-import { mostImportant } from "./topic-figures.js";
+import { mostImportant, mostImportantGroups } from "./topic-figures.js";
 
 const keep = ["sales"];
 
@@ -82,4 +88,17 @@ test("topics of linked meshes hide no topic of this node's mesh", () => {
   const guests = Array.from({ length: 300 }, (_, count) => figure(`@acme/${count}`, 1_000 + count));
   const shown = mostImportant([...guests, figure("sales", 1), figure("orders", 2)]).map(({ topic }) => topic);
   expect([shown.length, ...shown.slice(0, 3)]).toEqual([200, "orders", "sales", "@acme/299"]);
+});
+
+test("a failed job is reported, however many topics and groups are well", () => {
+  const group = (failed: number) => ({ kind: "group", waiting: 0, failed }) as GroupFigures;
+  const topic = (bytes: number, groups: GroupFigures[]): TopicFigures => {
+    const counts = { bytes, events: 1, writers: 1, waiting: 0, damagedFiles: 0 };
+    const figures = { ...counts, topic: "t", keeps: true, forks: [], readers: [], groups: mostImportantGroups(groups) };
+    return { ...figures, isTroubled: isTopicTroubled(figures) };
+  };
+  const shown = mostImportant([...Array(300).fill(topic(9, [])), topic(1, [...Array(60).fill(group(0)), group(1)])]);
+  expect(shown[0]?.groups?.[0]?.failed).toBe(1);
+  expect(mayHideTrouble(shown)).toBe(false);
+  expect(mayHideTrouble([topic(1, Array(60).fill(group(1)))])).toBe(true);
 });

@@ -1,6 +1,13 @@
 /** Turns a replica into the figures that the console shows. */
 import type { Log } from "@meshwork/log";
-import { MAX_FIGURES, type TopicFigures, type TopicReaderFigures } from "@meshwork/protocol";
+import {
+  type GroupFigures,
+  isGroupTroubled,
+  isTopicTroubled,
+  MAX_FIGURES,
+  type TopicFigures,
+  type TopicReaderFigures,
+} from "@meshwork/protocol";
 import type { KeepLimits } from "../../api/types.js";
 import type { HostClock } from "../../host.js";
 import { nameOf } from "../keys.js";
@@ -34,7 +41,7 @@ export async function figuresOf(
     return { ...reader, isLate: mayLose && isLate(log, { file, timeMs }, limits ?? {}, clock) };
   });
   const eventsPerMinute = activity?.eventsPerMinute;
-  return {
+  const figures: TopicFigures = {
     topic: nameOf(key),
     keeps,
     bytes: log.bytes,
@@ -49,16 +56,33 @@ export async function figuresOf(
     forks: forks.slice(0, MAX_FORKS),
     readers: readers.sort((one, other) => other.behind - one.behind).slice(0, MAX_READERS),
     ...(clients.length > 0 && { clients: clients.slice(0, MAX_CLIENTS) }),
-    ...(groups.length > 0 && { groups: groups.slice(0, MAX_FIGURES.groups) }),
+    ...(groups.length > 0 && { groups: mostImportantGroups(groups) }),
     ...(mqtt !== undefined && { mqtt }),
   };
+  return { ...figures, isTroubled: isTopicTroubled(figures) };
 }
 
-/** Chooses the topics that the console shows. Topics of linked meshes come last, because there may be many of them. */
+export function mostImportantGroups(groups: readonly GroupFigures[]): GroupFigures[] {
+  return [...groups]
+    .sort((one, other) => Number(isGroupTroubled(other)) - Number(isGroupTroubled(one)))
+    .slice(0, MAX_FIGURES.groups);
+}
+
+/**
+ * Chooses the topics that the console shows. Troubled topics come first. Topics of linked meshes come last, because
+ * there may be many of them.
+ */
 export function mostImportant(figures: readonly TopicFigures[]): TopicFigures[] {
   const isOfGuests = ({ topic }: TopicFigures) => Number(topic.startsWith("@"));
+  const isWell = ({ isTroubled }: TopicFigures) => Number(!isTroubled);
   return [...figures]
-    .sort((one, other) => isOfGuests(one) - isOfGuests(other) || other.waiting - one.waiting || other.bytes - one.bytes)
+    .sort(
+      (one, other) =>
+        isWell(one) - isWell(other) ||
+        isOfGuests(one) - isOfGuests(other) ||
+        other.waiting - one.waiting ||
+        other.bytes - one.bytes,
+    )
     .slice(0, MAX_FIGURES.topics);
 }
 

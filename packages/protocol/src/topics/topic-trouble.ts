@@ -1,0 +1,31 @@
+/** Decides which topics and groups may need an alert. A node lists them first, because its lists have limits. Pure. */
+import { standstillMs } from "./group-progress.js";
+import { reportOfFigures } from "./topic-report.js";
+import { type GroupFigures, MAX_FIGURES, type TopicFigures } from "./topic-streams.js";
+
+/** No alert rule of the console has a lower limit for a delay, or for the space that waiting events fill. */
+const DELAY_MS = 300_000;
+const OWN_SHARE = 0.8;
+
+export const isGroupTroubled = (group: GroupFigures): boolean =>
+  group.failed > 0 || group.isLate === true || standstillMs(group) > DELAY_MS;
+
+export function isTopicTroubled(figures: TopicFigures): boolean {
+  const { damagedFiles, waitingMs = 0, readers, groups = [] } = figures;
+  return (
+    damagedFiles > 0 ||
+    waitingMs > DELAY_MS ||
+    (reportOfFigures(figures).ownShare ?? 0) > OWN_SHARE ||
+    readers.some(({ isLate, isConstant, behindMs = 0 }) => isLate || (isConstant && behindMs > DELAY_MS)) ||
+    groups.some(isGroupTroubled)
+  );
+}
+
+/** A full list may hide trouble if its last entry is troubled, or if an earlier version has sent it in another order. */
+export function mayHideTrouble(topics: readonly TopicFigures[]): boolean {
+  if (topics.length >= MAX_FIGURES.topics && topics.at(-1)!.isTroubled !== false) return true;
+  return topics.some(
+    ({ groups = [], isTroubled }) =>
+      groups.length >= MAX_FIGURES.groups && (isTroubled === undefined || isGroupTroubled(groups.at(-1)!)),
+  );
+}
