@@ -237,7 +237,8 @@ export const ALERT_RULES = {
   M022: {
     title: "Stored events are damaged",
     severity: "warn",
-    meaning: "The disk has damaged events of the topic, and no other node has given them again yet.",
+    meaning:
+      "The disk has damaged events of the topic, and no other node has given them again yet. A log that the node cannot open counts as one damaged file.",
     advice:
       "Check the disk, and start the other keepers and writers of the topic. The alert ends when the events are back, or the node starts again.",
     unit: "files",

@@ -15,14 +15,14 @@ import {
   type TopicFigures,
   type TopicStatus,
 } from "@meshwork/protocol";
-import { figuresOf, mostImportant, type TopicUsers } from "./figures/topic-figures.js";
+import { figuresOf, mostImportant, type TopicUsers, unreadableFigures } from "./figures/topic-figures.js";
 import { meshOf, nameOf } from "./keys.js";
 import type { Topics } from "./topics.js";
 
 /** Tells who uses the topic with this key. */
 export type StatusSource = (key: string) => TopicUsers | Promise<TopicUsers>;
 
-/** The mesh itself writes these topics, so no list of topics shows them. */
+/** The mesh itself writes these topics. */
 const isOfMesh = (key: string): boolean => isGroupsTopic(key) || isSitesTopic(key);
 
 export class Status {
@@ -75,16 +75,24 @@ export class Status {
     return passes.typesOf(mesh, writers);
   }
 
-  /** Returns the figures of the topics of the node's own mesh. */
+  /** Returns the figures of the topics of the node's own mesh. The roster is among them only while it is troubled. */
   async figures(): Promise<readonly TopicFigures[]> {
-    const { host, folders, replicas } = this.#topics;
-    const keys = (await folders.keys()).filter((key) => meshOf(key) === host.self.mesh && !isOfMesh(key));
-    // A log that cannot be opened has been reported to the operator.
-    const opened = await Promise.all(keys.map((key) => replicas.open(key).catch(() => undefined)));
-    const shown = opened.filter((replica) => replica !== undefined);
-    await Promise.all(shown.map((replica) => replica.awaitConfirmation()));
+    const { host, folders, replicas, kept, removals } = this.#topics;
+    const keys = (await folders.keys()).filter((key) => meshOf(key) === host.self.mesh && !isGroupsTopic(key));
     const all: TopicFigures[] = [];
-    for (const replica of shown) all.push(await figuresOf(replica, await this.#usersOf(replica.key), host.clock));
+    const open = (key: string) =>
+      replicas.open(key).catch((error: unknown) => {
+        const isClosing = error instanceof MeshError && error.code === "MESH_E_CLOSED";
+        if (!isClosing && removals.refusalOf(key) === undefined) all.push(unreadableFigures(key, kept.has(key)));
+        return undefined;
+      });
+    const opened = (await Promise.all(keys.map(open))).filter((replica) => replica !== undefined);
+    await Promise.all(opened.map((replica) => replica.awaitConfirmation()));
+    for (const replica of opened) {
+      const isRoster = isSitesTopic(replica.key);
+      const figures = await figuresOf(replica, isRoster ? {} : await this.#usersOf(replica.key), host.clock);
+      if (!isRoster || figures.isTroubled) all.push(figures);
+    }
     return mostImportant(all);
   }
 }

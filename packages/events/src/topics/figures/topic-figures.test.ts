@@ -3,13 +3,15 @@ import {
   type GroupFigures,
   isTopicTroubled,
   mayHideTrouble,
+  parseKeptName,
   TOPIC_OPERATIONS,
   type TopicFigures,
 } from "@meshwork/protocol";
-import { expect, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { eventually, listEachOther } from "../../testing/topic-helpers.js";
 import { VirtualMesh } from "../../testing/virtual-mesh.js";
 import type { VirtualNode } from "../../testing/virtual-node.js";
+import { Replicas } from "../storage/replicas.js";
 import { mostImportant, mostImportantGroups } from "./topic-figures.js";
 
 const keep = ["sales"];
@@ -102,3 +104,21 @@ test("a failed job is reported, however many topics and groups are well", () => 
   expect(mayHideTrouble(shown)).toBe(false);
   expect(mayHideTrouble([topic(1, Array(60).fill(group(1)))])).toBe(true);
 });
+
+test("a log that cannot be opened counts as damaged, also that of the roster", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", { keep: ["sales", "mesh.sites"] });
+    await office.append("sales", "tea");
+    await mesh.sleep(120_000);
+    const damage = async () => (await office.events.figures()).map((each) => [each.topic, each.damagedFiles]).sort();
+    expect(await damage()).toEqual([["sales", 0]]);
+    const open = vi.spyOn(Replicas.prototype, "open").mockRejectedValue(new Error("EACCES"));
+    onTestFinished(() => open.mockRestore());
+    expect(await damage()).toEqual([
+      ["mesh.sites", 1],
+      ["sales", 1],
+    ]);
+    open.mockRestore();
+    // The console drops figures whose topic it cannot parse.
+    expect(parseKeptName("mesh.sites")).toBeDefined();
+  }));

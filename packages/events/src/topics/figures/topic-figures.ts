@@ -62,6 +62,12 @@ export async function figuresOf(
   return { ...figures, isTroubled: isTopicTroubled(figures) };
 }
 
+/** A log that cannot be opened counts as one damaged file. Its other figures are unknown. */
+export function unreadableFigures(key: string, keeps: boolean): TopicFigures {
+  const unknown = { bytes: 0, events: 0, writers: 0, waiting: 0, forks: [], readers: [] };
+  return { ...unknown, topic: nameOf(key), keeps, damagedFiles: 1, isTroubled: true };
+}
+
 export function mostImportantGroups(groups: readonly GroupFigures[]): GroupFigures[] {
   return [...groups]
     .sort((one, other) => Number(isGroupTroubled(other)) - Number(isGroupTroubled(one)))
