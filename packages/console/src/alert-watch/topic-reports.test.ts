@@ -53,3 +53,48 @@ test("a reader that uses another keeper now is judged by what that one says", ()
   say("a", 1);
   expect(judged()).toEqual([[{ name: "m.page.p1", behind: 1, delayMs: 60_000 }], []]);
 });
+
+const kept = (topic: string, events: number) => ({
+  topic,
+  events,
+  keeps: true,
+  bytes: 1,
+  writers: 1,
+  waiting: 0,
+  damagedFiles: 0,
+  forks: [],
+  readers: [],
+});
+
+test("a pushed report hides nothing of an answer, and updates the events that wait", () => {
+  const answer = [{ ...kept("sales", 1), damagedFiles: 1 }, kept("mails", 1), { ...kept("logs", 1), keeps: false }];
+  const topics = new Map(Object.entries({ sales: { events: 1 }, logs: { waiting: 4 } }));
+  reports.set("a", { atMs: 1, report: { mesh: "m", topics } } as AgedReport);
+  const facts = new TopicReports(() => ({ atMs: 0, topics: answer })).collect(rows.slice(0, 1), reports, 1);
+  expect(facts).toMatchObject([{ damagedFiles: 1 }, { topic: "mails" }, { waiting: 4 }]);
+});
+
+test("a keeper stays behind while a page asks every five seconds", () => {
+  let atMs = 0;
+  const topics = new TopicReports((id) => ({ atMs, topics: [kept("sales", id === "a" ? 100 : 40)] }));
+  for (; atMs < 600_000; atMs += 5_000)
+    expect(topics.collect(rows, new Map(), atMs).map(({ lacks }) => lacks)).toEqual([0, atMs < 30_000 ? 0 : 60]);
+});
+
+test("writers are not compared with each other", () => {
+  let reads = 0;
+  const topics = new Map([["sales", { waiting: 1 }]]);
+  const report = new Proxy(
+    { mesh: "m", topics },
+    {
+      get: (target, field) => {
+        reads++;
+        return Reflect.get(target, field);
+      },
+    },
+  );
+  const tills = Array.from({ length: 3_000 }, (_, n) => ({ id: `${n}`, key: `${n}`, mesh: "m" }) as NodeRow);
+  const pushed = new Map(tills.map(({ key }) => [key, { atMs: 0, report } as AgedReport]));
+  expect(new TopicReports().collect(tills, pushed, 0)).toHaveLength(3_000);
+  expect(reads).toBeLessThan(30_000);
+});
