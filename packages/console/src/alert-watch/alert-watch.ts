@@ -13,6 +13,8 @@ import { FactsCollector } from "./facts-collector.js";
 
 const JUDGE_MS = 2_000;
 const UNWATCHED_FACTOR = 5;
+/** Answers that arrive within this time share one judgement, because each judgement covers all nodes. */
+const ANSWERS_MS = 250;
 /** How often the delay of the event loop is measured. A measurement wakes the thread but runs no JavaScript. */
 const LOOP_RESOLUTION_MS = 500;
 
@@ -24,6 +26,7 @@ export class AlertWatch {
   readonly #unsubscribe: () => void;
   readonly #leaveDirectory: () => void;
   #timer: NodeJS.Timeout | undefined;
+  #dueMs = 0;
   /** Whether something has happened that the alerts do not reflect yet. */
   #isOutdated = true;
   /** These callers wait for the next judgement. */
@@ -36,7 +39,7 @@ export class AlertWatch {
     const { attention } = model.live;
     this.#unsubscribe = attention.onChange((on) => this.#attend(on));
     this.#attend(attention.on);
-    model.topicChecks.onAnswer = () => this.#judgeSoon();
+    model.topicChecks.onAnswer = () => this.#judgeSoon(ANSWERS_MS);
     model.rosters.onChange = () => this.#judgeSoon();
     model.topicChecks.judged = () => this.#judged();
     this.#leaveDirectory = model.node.directory.onChange((change) => {
@@ -44,9 +47,9 @@ export class AlertWatch {
     });
   }
 
-  #judgeSoon(): void {
+  #judgeSoon(withinMs = 0): void {
     this.#isOutdated = true;
-    this.#arm(0);
+    if (performance.now() + withinMs < this.#dueMs) this.#arm(withinMs);
   }
 
   #judged(): Promise<void> {
@@ -64,9 +67,9 @@ export class AlertWatch {
 
   #arm(afterMs: number): void {
     clearTimeout(this.#timer);
-    const dueMs = performance.now() + afterMs;
+    this.#dueMs = performance.now() + afterMs;
     this.#timer = setTimeout(() => {
-      this.#judge(performance.now() - dueMs);
+      this.#judge(performance.now() - this.#dueMs);
       this.#arm(this.#model.live.attention.on ? this.#judgeMs : UNWATCHED_FACTOR * this.#judgeMs);
     }, afterMs);
     this.#timer.unref();

@@ -1,5 +1,5 @@
 /** A topic that loses its last keeper is a finding at once. */
-import { expect, onTestFinished, test } from "vitest";
+import { expect, onTestFinished, test, vi } from "vitest";
 import { entryOf, FakeNode } from "../../test/fake-node.js";
 import { ConsoleModel } from "../model/model.js";
 import { AlertWatch } from "./alert-watch.js";
@@ -65,4 +65,16 @@ test("no topic is missed in a mesh whose nodes have all left", async () => {
   node.depart(office.id, "left");
   await health();
   expect(model.alerts.views()).toEqual([]);
+});
+
+test("answers that arrive close together share one judgement", () => {
+  vi.useFakeTimers({ toFake: ["setTimeout", "clearTimeout", "performance"] });
+  onTestFinished(() => void vi.useRealTimers());
+  const { model } = watch(new FakeNode([till, office]));
+  const apply = vi.spyOn(model.alerts, "apply");
+  for (let count = 0; count < 30; count++) {
+    model.topicChecks.onAnswer();
+    vi.advanceTimersByTime(10);
+  }
+  expect(apply).toHaveBeenCalledTimes(1);
 });
