@@ -10,6 +10,7 @@ import type { AgedReport } from "../metrics/node-reports.js";
 import type { ConsoleModel } from "../model/model.js";
 import { rosterFactsOf } from "../sites/roster-facts.js";
 import { FactsCollector } from "./facts-collector.js";
+import { lastingVerdicts } from "./lasting-alerts.js";
 
 const JUDGE_MS = 2_000;
 const UNWATCHED_FACTOR = 5;
@@ -85,7 +86,8 @@ export class AlertWatch {
     const { alerts, rosters, clock } = this.#model;
     const alerted = alerts.subjectsOf("M027");
     const ofSites = rosterFactsOf(rosters.copies, clock.nowMs()).flatMap((roster) => judgeRoster(roster, alerted));
-    alerts.apply([...ofSites, ...judge(this.#facts.collect(loopDelayMs))]);
+    const judged = judge(this.#facts.collect(loopDelayMs));
+    alerts.apply([...ofSites, ...judged, ...lastingVerdicts(this.#model, judged)]);
     // Nobody misses a site that is retired.
     for (const { id } of alerts.deaths()) if (rosters.isRetired(id)) alerts.dismissDeath(id);
     this.#endWaits();

@@ -203,6 +203,11 @@ export class AlertTracker {
       }));
   }
 
+  /** Returns the last verdict of each unresolved alert of a rule. */
+  unresolvedOf(code: AlertCode): Verdict[] {
+    return [...this.#active.values()].map(({ verdict }) => verdict).filter((verdict) => verdict.code === code);
+  }
+
   /** Returns the subjects of a rule whose alerts are unresolved, or dismissed while their conditions last. */
   subjectsOf(code: AlertCode): Set<string> {
     const verdicts = [...this.#active.values(), ...this.#dismissed.values()].map(({ verdict }) => verdict);
