@@ -5,7 +5,7 @@
  */
 import { join } from "node:path";
 import { writePrivateFile } from "@meshwork/node";
-import { listField, readPrivateJson } from "@meshwork/node/parts";
+import { keptTopics, listField, readPrivateJson } from "@meshwork/node/parts";
 import { listItems } from "@meshwork/protocol";
 import { attempt } from "../terminal/optional.js";
 import { flagOf, flagsOf, type Values, type Variable } from "./flag-table.js";
@@ -81,7 +81,7 @@ export function saveLastStart(dataDir: string, start: LastStart): void {
   writePrivateFile(join(dataDir, LAST_START_FILE), { version: 1, flags, withheld, served });
 }
 
-/** Returns a warning for the topics that the node no longer keeps, and one for each port that it no longer opens. */
+/** Returns warnings for topics that the node no longer keeps or keeps less of, and for ports that it no longer opens. */
 export function dropWarnings({ served: before }: LastStart, { served: now }: LastStart): string[] {
   const kept = listItems(now.MESH_KEEP).map(topicOf);
   const dropped = listItems(before.MESH_KEEP).filter((item) => !kept.some((name) => covers(name, topicOf(item))));
@@ -96,10 +96,29 @@ export function dropWarnings({ served: before }: LastStart, { served: now }: Las
       ? []
       : `this node no longer listens on ${closed.join(", ")}, as it did at its last start (${setting})`;
   });
+  warnings.push(...retentionWarnings(before.MESH_KEEP, now.MESH_KEEP));
   if (dropped.length === 0) return warnings;
   return [
     `this node no longer keeps ${topics}; its last start had ${dropped.join(",")} in --keep or MESH_KEEP`,
     ...warnings,
+  ];
+}
+
+function retentionWarnings(before: string | undefined, now: string | undefined): string[] {
+  // The check of the node's options reports a value that is not valid.
+  const [earlier, current] = [before, now].map((text) => attempt(() => keptTopics(listItems(text))));
+  if (earlier === undefined || current === undefined) return [];
+  const isLower = (limit = Number.POSITIVE_INFINITY, old = Number.POSITIVE_INFINITY) => limit < old;
+  const shortened = [...new Set([...earlier.keys(), ...current.keys()])].filter((topic) => {
+    const [old, limits] = [earlier, current].map(
+      (kept) => kept.get(topic) ?? [...kept].find(([name]) => covers(name, topic))?.[1],
+    );
+    if (old === undefined || limits === undefined) return false;
+    return isLower(limits.days, old.days) || isLower(limits.bytes, old.bytes) || (limits.compact && !old.compact);
+  });
+  if (shortened.length === 0) return [];
+  return [
+    `this node now keeps less of ${shortened.join(", ")} and may delete events; --keep or MESH_KEEP is ${now}, and was ${before} at its last start`,
   ];
 }
 
