@@ -3,7 +3,7 @@
  * commands in place of systemd.
  */
 import { execFile, spawnSync } from "node:child_process";
-import { readFileSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { parseEnv, promisify } from "node:util";
 import { expect, onTestFinished, test } from "vitest";
@@ -86,4 +86,14 @@ test("the units pass `systemd-analyze verify`", async ({ skip }) => {
     status: 0,
     stderr: "",
   });
+});
+
+test("a repeated run gives the console the address in the office's file", async () => {
+  const office = emptyMachine();
+  const address = await freeUdpAddress();
+  await office.run("init", "shop", "--root", "root", "--bind", address);
+  const file = join(office.cwd, "root/etc/meshwork/shop.console.env");
+  rmSync(file);
+  await office.run("init", "shop", "--root", "root");
+  expect(parseEnv(readFileSync(file, "utf8")).MESH_SEED_NODES).toContain(address);
 });

@@ -60,7 +60,10 @@ export async function init(io: Io, name: string | undefined, flags: InitFlags): 
   const site: Site = { ...names, cwd: io.cwd, serviceRoot };
   checkSettingsFiles(site);
 
-  const office = { bind: bind ?? OFFICE_BIND, consolePort: flags.consolePort ?? DEFAULT_PORT };
+  // The file of an earlier run stays as it is, so the office listens where that file says.
+  const bindInFile = readSettings(site)?.MESH_BIND_ADDR;
+  const officeBind = bindInFile === undefined ? (bind ?? OFFICE_BIND) : withLoopback(bindInFile);
+  const office = { bind: officeBind, consolePort: flags.consolePort ?? DEFAULT_PORT };
   const { files, isReplacement } =
     ticket === undefined
       ? await initOffice(site, { ...office, values })
