@@ -27,8 +27,7 @@ export async function applyChange(
     return roster.types.get(type) ?? {};
   }
   if (change.ask === "add") {
-    // Nobody knows since when the site has had its pass, so it counts for all times.
-    if (!witness.admit(change, { isNew: false })) throw new MeshError("MESH_E_OVERLOADED", "the roster is full");
+    if (!witness.admit(change)) throw new MeshError("MESH_E_OVERLOADED", "the roster is full");
     await witness.storeUrgent();
     return witness.viewOf(writerOf(change.id))!.site;
   }

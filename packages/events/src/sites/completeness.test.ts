@@ -127,17 +127,6 @@ test("a member whose first events wait on its disk is missed", () =>
     expect((await ask(await moment())).missing).toMatchObject([{ id: van.id, reason: "sending", events: 1 }]);
   }));
 
-test("a site that was admitted later does not count", () =>
-  VirtualMesh.test(async (mesh) => {
-    const { office, ask, moment } = await shop(mesh);
-    const until = await moment();
-    await office.events.sites.expectType("van", { writes: ["sales"] });
-    await office.events.admitted({ id: mesh.machine("van").id, type: "van" });
-    await mesh.sleep(1_000);
-    expect((await ask(until)).isComplete).toBe(true);
-    expect(reasonsIn(await ask(await moment()))).toEqual(["van silent"]);
-  }));
-
 test("a fast clock completes nothing early, and a slow one is named", () =>
   VirtualMesh.test(async (mesh) => {
     const { office, ask, moment } = await shop(mesh);
@@ -412,4 +401,20 @@ test("a keeper of the roster alone misses an old writer that is admitted, and co
     await mesh.sleep(MINUTE);
     expect(await textsOf(issuer, "mesh.sites", { key: `mark/${paris.id.slice(0, 16)}/sales` })).toHaveLength(1);
     expect((await ask()).isComplete).toBe(true);
+  }));
+
+test("a site that was admitted later counts, because it may bring earlier events", () =>
+  VirtualMesh.test(async (mesh) => {
+    const van = mesh.start("van");
+    await van.append("sales", "old");
+    await van.close();
+    await mesh.sleep(HOUR);
+    const { office, ask, moment } = await shop(mesh);
+    const until = await moment();
+    await office.events.sites.expectType("van", { writes: ["sales"] });
+    await office.events.admitted({ id: van.id, type: "van" });
+    expect(reasonsIn(await ask(until))).toEqual(["van silent"]);
+    mesh.start("van");
+    await office.complete("sales", { until });
+    expect(await textsOf(office, "sales", { from: "disk" })).toContain("old");
   }));

@@ -114,14 +114,14 @@ async function judge(
       const list = absence === "outlived" ? keepers : absentKeepers;
       if (list.length < MAX_MISSING) list.push({ id, name, ...(label !== undefined && { label }), lastContactMs });
     }
-    const standing = standingOf(facts, asked, clock.wallMs());
+    const standing = standingOf(facts, asked);
     const why = standing === "ignored" ? undefined : whyMissing(facts, asked, position);
     if (why === undefined && standing !== "expected") continue;
     writers++;
     if (why === undefined) complete++;
     else if (missing.length < MAX_MISSING) missing.push(why);
   }
-  // All writers of a topic may be retired, or be younger than the time in question.
+  // All writers of a topic may be retired.
   const isAnswerable = isAsked && (writers > 0 || withEvents.size > 0);
   return {
     ...{ topic, untilMs, writers, complete, missing, missingKeepers: keepers, absentKeepers },

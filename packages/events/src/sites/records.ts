@@ -28,8 +28,6 @@ export interface Contact {
   readonly wentUnseen?: true | undefined;
   /** `present` holds only up to the last heartbeat of the witness. */
   readonly state: "present" | "away" | "stopped" | "invited";
-  /** Only the issuer that has admitted the site has this time. */
-  readonly admittedMs?: number | undefined;
   readonly firstMs: number;
   /** The site's latest visit began at this time. */
   readonly cameMs: number;
@@ -148,7 +146,7 @@ function recordOf(kind: string | undefined, first: string, second: string, field
 }
 
 function contactIn(fields: Fields, site: string): Contact | undefined {
-  const { id, type, version, label, keeps, wentUnseen, state, admittedMs, firstMs, cameMs, lastMs } = fields;
+  const { id, type, version, label, keeps, wentUnseen, state, firstMs, cameMs, lastMs } = fields;
   if (!isIdOf(site, id) || typeof type !== "string" || !isNodeType(type) || !STATES.includes(state)) return undefined;
   if (!isTime(firstMs) || !isTime(cameMs) || !isTime(lastMs)) return undefined;
   return {
@@ -158,7 +156,6 @@ function contactIn(fields: Fields, site: string): Contact | undefined {
     label: isLabel(label) ? label : undefined,
     keeps: Array.isArray(keeps) && keeps.every((name) => isText(name, RECORD_LIMITS.stringBytes)) ? keeps : undefined,
     wentUnseen: wentUnseen === true || undefined,
-    admittedMs: isTime(admittedMs) ? admittedMs : undefined,
   };
 }
 

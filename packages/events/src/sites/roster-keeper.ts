@@ -15,7 +15,7 @@ import { completenessOf, type RosterParts } from "./completeness.js";
 import type { SitesRequest } from "./requests.js";
 import { OVERHEAD_BYTES } from "./roster.js";
 import { RosterStore } from "./roster-store.js";
-import { Rounds, topicsWrittenBy } from "./rounds.js";
+import { Rounds } from "./rounds.js";
 import { Watermarks } from "./watermarks.js";
 import { type Admitted, Witness } from "./witness.js";
 
@@ -111,9 +111,7 @@ export class RosterKeeper {
   async admit(admitted: Admitted): Promise<void> {
     const { store, witness } = this.#parts;
     const [site, { label }] = [writerOf(admitted.id), admitted];
-    // When an open mesh is closed, nodes are admitted that have been members for long.
-    const isNew = topicsWrittenBy(this.#parts.topics, admitted.id).length === 0;
-    if (!witness.admit(admitted, { isNew })) return;
+    if (!witness.admit(admitted)) return;
     await witness.storeUrgent();
     if (label !== undefined && store.roster.sites.get(site)?.label === undefined)
       await store.write([{ kind: "label", site, value: { label } }]);

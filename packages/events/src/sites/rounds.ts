@@ -29,7 +29,7 @@ export const isOfPrograms = (mesh: string, key: string): boolean =>
   meshOf(key) === mesh && tenantOf(key) === undefined && !isGroupsTopic(key) && !isSitesTopic(key);
 
 /** Returns the names of the topics of programs in which this node has events of a writer. */
-export function topicsWrittenBy(topics: Topics, id: string): string[] {
+function topicsWrittenBy(topics: Topics, id: string): string[] {
   const written = topics.replicas.opened.filter(
     (replica) => isOfPrograms(topics.host.self.mesh, replica.key) && replica.hasEventsOf(id),
   );

@@ -26,8 +26,6 @@ export interface SiteView {
   readonly site: Site;
   /** The beginning of the site's latest visit. */
   readonly cameMs: number;
-  /** Whether `firstContactMs` is the site's admission. Otherwise the site may be older than the roster. */
-  readonly wasAdmitted: boolean;
 }
 
 /** Returns undefined if no witness has seen the site. */
@@ -60,7 +58,7 @@ export function viewOf(roster: Roster, key: string, viewpoint: Viewpoint): SiteV
     isOverdue,
     isSilent: isOverdue && viewpoint.hasHadTime(key),
   };
-  return { site, cameMs, wasAdmitted: contacts.some(({ admittedMs }) => admittedMs !== undefined) };
+  return { site, cameMs };
 }
 
 /** A node can put any text into its tag. */

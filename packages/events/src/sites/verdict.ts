@@ -3,7 +3,7 @@
 import type { Position } from "@meshwork/log";
 import type { MissingWriter } from "../api/site-types.js";
 import { endIn } from "./log-end.js";
-import { MAX_AHEAD_MS, type Watermark } from "./records.js";
+import type { Watermark } from "./records.js";
 import type { SiteView } from "./site-view.js";
 import type { Heard } from "./watermarks.js";
 
@@ -36,16 +36,13 @@ export interface WriterFacts {
  */
 export type Standing = "expected" | "checked" | "ignored";
 
-export function standingOf(facts: WriterFacts, { topic, untilMs }: Asked, nowMs: number): Standing {
+export function standingOf(facts: WriterFacts, { topic, untilMs }: Asked): Standing {
   const { view, isRetired, hasEvents, mark, heard } = facts;
   if (isRetired) return "ignored";
   const hasWritten = hasEvents || (mark?.end ?? "") !== "" || (heard?.latest?.end.writerCount ?? 0) > 0;
   if (view === undefined) return hasWritten ? "expected" : "ignored";
-  const { firstContactMs, writes, state } = view.site;
-  // A site that was merely first seen later may be older than the roster. A time in the future comes from a wrong clock.
-  const isNew = view.wasAdmitted && firstContactMs > untilMs && firstContactMs <= nowMs + MAX_AHEAD_MS;
-  // When an open mesh is closed, nodes are admitted that have been writing for long.
-  if (isNew) return hasWritten && (state === "invited" || state === "present") ? "checked" : "ignored";
+  const { writes, state } = view.site;
+  // A site that was admitted after `untilMs` counts too, because it may have brought earlier events with it.
   if (hasWritten || writes.includes(topic)) return "expected";
   // Any other member may have its first events on its disk.
   const { latest, failure } = heard ?? {};

@@ -128,12 +128,12 @@ export class Witness {
     else if (kind === "expired") this.#depart(entry.id, "away", atMs - entry.receivedAtMs);
   }
 
-  /** Lists a site that has not joined yet. With `isNew`, it has no earlier events. Returns false if there is no room. */
-  admit({ id, type }: Admitted, { isNew }: { readonly isNew: boolean }): boolean {
+  /** Lists a site that has not joined yet. Returns false if there is no room. */
+  admit({ id, type }: Admitted): boolean {
     const site = writerOf(id);
     if (this.viewOf(site) !== undefined) return true;
     const nowMs = this.#nowMs();
-    const times = { admittedMs: isNew ? nowMs : undefined, firstMs: nowMs, cameMs: nowMs, lastMs: nowMs };
+    const times = { firstMs: nowMs, cameMs: nowMs, lastMs: nowMs };
     return this.#note(site, { id, type, state: "invited", ...times });
   }
 
@@ -156,7 +156,7 @@ export class Witness {
       `${known.keeps}` === `${keeps}`;
     // The retirement may have a time from a faster clock.
     const cameMs = stays ? known.cameMs : Math.max(nowMs, retiredMs + 1);
-    const times = { admittedMs: known?.admittedMs, firstMs: known?.firstMs ?? nowMs, cameMs, lastMs: nowMs };
+    const times = { firstMs: known?.firstMs ?? nowMs, cameMs, lastMs: nowMs };
     if (isSame || this.#note(site, { id, type, version, label, keeps, state: "present", ...times }))
       this.#seen.add(site);
   }
