@@ -44,8 +44,15 @@ export async function applyChange(
   else if (change.ask === "expect")
     await store.write(fieldsOf(change).map((field) => ({ kind: "expect", site, ...field })));
   else {
+    const view = witness.viewOf(site)!;
+    if (view.site.state === "present")
+      throw new MeshError(
+        "MESH_E_BAD_ARGUMENT",
+        `${view.site.label ?? view.site.name} is running; stop it before you retire it`,
+      );
     // The clock of another witness may be ahead of this one.
-    await store.write([{ kind: "retired", site, value: { atMs: Math.max(nowMs, witness.viewOf(site)!.cameMs) } }]);
+    const atMs = Math.max(nowMs, view.cameMs, view.site.lastContactMs);
+    await store.write([{ kind: "retired", site, value: { atMs } }]);
     witness.count();
   }
   return witness.viewOf(site)!.site;

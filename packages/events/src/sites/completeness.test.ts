@@ -341,8 +341,9 @@ test("a keeper that was cut off from all members misses the other keeper until i
 test("a topic is complete if all its writers are retired", () =>
   VirtualMesh.test(async (mesh) => {
     const { office, paris, rome, ask, moment } = await shop(mesh);
-    for (const till of [paris, rome]) await Promise.all([till.close(), office.events.sites.retire(till.id)]);
+    await Promise.all([paris.close(), rome.close()]);
     await mesh.sleep(MINUTE);
+    for (const { id } of [paris, rome]) await office.events.sites.retire(id);
     expect(await ask(await moment())).toMatchObject({ isComplete: true, writers: 0 });
   }));
 

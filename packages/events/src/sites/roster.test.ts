@@ -252,9 +252,10 @@ describe("a site is silent", () => {
     VirtualMesh.test(async (mesh) => {
       const [office, till] = await started(mesh, "till");
       await office.events.sites.expect(till.id, { withinMs: MINUTE });
-      expect(await office.events.sites.retire(till.id)).toMatchObject({ state: "present" });
+      await expect(office.events.sites.retire(till.id)).rejects.toThrow("stop it before you retire it");
       await till.close();
       await mesh.sleep(HOUR);
+      await office.events.sites.retire(till.id);
       expect(await siteOf(office, "till")).toMatchObject({ state: "retired", isSilent: false });
       const back = mesh.start("till");
       await listEachOther(mesh, office, back);
@@ -320,3 +321,18 @@ describe("a change", () => {
     }),
   );
 });
+
+test("a retirement ends if another witness has gone on seeing the site", () =>
+  VirtualMesh.test(async (mesh) => {
+    const spare = mesh.start("spare", KEEPER);
+    const [office, till] = await started(mesh, "till");
+    mesh.split("spare");
+    await mesh.sleep(MINUTE);
+    await spare.events.sites.retire(till.id);
+    await mesh.sleep(10 * MINUTE);
+    till.crash();
+    await mesh.sleep(MINUTE);
+    mesh.heal();
+    await mesh.sleep(MINUTE);
+    expect(await siteOf(office, "till")).toMatchObject({ state: "away" });
+  }));

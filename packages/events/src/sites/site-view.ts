@@ -43,7 +43,9 @@ export function viewOf(roster: Roster, key: string, viewpoint: Viewpoint): SiteV
   const { nowMs, mesh } = viewpoint;
   const records = roster.sites.get(key);
   const cameMs = Math.max(...contacts.map((contact) => contact.cameMs));
-  const state = stateOf(latest, (records?.retiredMs ?? -1) >= cameMs, viewpoint);
+  // A keeper that is cut off can retire a site that another witness goes on seeing. Such a contact ends the retirement.
+  const isRetired = (records?.retiredMs ?? -1) >= Math.max(cameMs, latest.lastMs - MAX_AHEAD_MS);
+  const state = stateOf(latest, isRetired, viewpoint);
   const lastContactMs = state === "present" ? nowMs : latest.lastMs;
   const label = records?.label || suggestedLabel(latest.label);
   const [own, ofType] = [records?.expectation, roster.types.get(type)];

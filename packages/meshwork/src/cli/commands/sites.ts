@@ -86,8 +86,7 @@ export function addSites(program: Command, context: CommandContext): void {
         const retired: Site[] = [];
         for (const site of given) {
           const changed = await node.sites.retire(site, { mesh });
-          const when = changed.state === "present" ? " as soon as it stops; it is running now" : "";
-          if (!flags.json) context.io.out(`${titleOf(changed)} is retired${when}\n`);
+          if (!flags.json) context.io.out(`${titleOf(changed)} is retired\n`);
           retired.push(changed);
         }
         if (flags.json) printJson(context, retired);
