@@ -20,6 +20,8 @@ export type Notice =
   | { kind: "no-keeper"; topic: string; isRemote: boolean }
   /** A program waits until a topic is complete, and no keeper can tell. */
   | { kind: "cannot-tell-complete"; topic: string; error: MeshError }
+  /** This keeper could not store records of the roster. */
+  | { kind: "roster-not-written"; error: unknown }
   /** An exchange with a keeper has failed, and will be retried. */
   | { kind: "replication-failed"; topic: string; keeper: string; error: unknown }
   /** A keeper has handed on events without this proof of their writer. They are left out. */

@@ -43,7 +43,7 @@ export class RosterKeeper {
 
   /** The keeper ends when the signal aborts. */
   static async open(topics: Topics, signal: AbortSignal): Promise<RosterKeeper> {
-    const store = new RosterStore(topics.get(SITES_TOPIC), topics.host.clock, signal);
+    const store = new RosterStore(topics.get(SITES_TOPIC), topics.host, signal);
     await store.readDisk();
     signal.throwIfAborted();
     const [witness, watermarks] = [new Witness(topics.host, store), new Watermarks(topics, store, signal)];
@@ -100,7 +100,7 @@ export class RosterKeeper {
       }
       await watermarks.settleAll();
     } catch {
-      // The topic's own figures and alerts show why its disk takes no events.
+      // The store reports a write that fails, and a later tick repeats the write.
     } finally {
       this.#isTicking = false;
     }

@@ -1,7 +1,7 @@
 /** Reads the topic `mesh.sites` into a `Roster`, and appends records to it. Owner: RosterKeeper. */
 import { Position } from "@meshwork/log";
 import { encodeEvent, MeshError, nextChangeTime } from "@meshwork/protocol";
-import type { HostClock } from "../host.js";
+import type { EventsHost } from "../host.js";
 import type { ReadQuery } from "../topics/reading/query.js";
 import { appendTo, type Topic } from "../topics/topic.js";
 import { decodeRecord, encodeBody, keyOf, type RosterRecord } from "./records.js";
@@ -12,13 +12,13 @@ const OTHER_KEEPERS_MS = 2_000;
 export class RosterStore {
   readonly roster = new Roster();
   readonly #topic: Topic;
-  readonly #clock: HostClock;
+  readonly #host: EventsHost;
   readonly #signal: AbortSignal;
   readonly #read = new Position();
 
-  constructor(topic: Topic, clock: HostClock, signal: AbortSignal) {
+  constructor(topic: Topic, host: EventsHost, signal: AbortSignal) {
     this.#topic = topic;
-    this.#clock = clock;
+    this.#host = host;
     this.#signal = signal;
   }
 
@@ -54,13 +54,18 @@ export class RosterStore {
   /** Resolves when the records are on this disk and in the roster. They are stored in their order. */
   async write(records: readonly RosterRecord[]): Promise<void> {
     if (records.length === 0) return;
-    await Promise.all(records.map((record) => this.#append(record)));
+    try {
+      await Promise.all(records.map((record) => this.#append(record)));
+    } catch (error) {
+      if (!this.#signal.aborted) this.#host.report({ kind: "roster-not-written", error });
+      throw error;
+    }
     await this.readDisk();
   }
 
   async #append(record: RosterRecord): Promise<void> {
     const key = keyOf(record);
-    const changedAtMs = nextChangeTime(this.#clock.wallMs(), this.roster.changedAtMs(key) ?? 0);
+    const changedAtMs = nextChangeTime(this.#host.clock.wallMs(), this.roster.changedAtMs(key) ?? 0);
     if (changedAtMs === undefined) throw new MeshError("MESH_E_REFUSED", `${key} of the roster has the highest time`);
     await appendTo(this.#topic, encodeEvent({ key, body: encodeBody(record), changedAtMs }));
   }

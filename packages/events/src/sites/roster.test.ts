@@ -336,3 +336,12 @@ test("a retirement ends if another witness has gone on seeing the site", () =>
     await mesh.sleep(MINUTE);
     expect(await siteOf(office, "till")).toMatchObject({ state: "away" });
   }));
+
+test("a keeper reports that it cannot write the roster", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [office] = await started(mesh);
+    mesh.machine("office").drive.setFull(true);
+    mesh.start("till");
+    await mesh.sleep(2 * MINUTE);
+    expect(office.notices.map(({ kind }) => kind)).toContain("roster-not-written");
+  }));

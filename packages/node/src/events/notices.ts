@@ -41,6 +41,10 @@ export function showNotice(node: Reporter, notice: Notice): void {
     }
     case "cannot-tell-complete":
       return void warnOnce(`complete ${name} ${notice.topic}`, notice.error);
+    case "roster-not-written": {
+      const why = `${name} cannot write the roster, so a restart loses the latest contacts and watermarks: ${notice.error}`;
+      return void warnOnce(`roster ${name}`, new MeshError("MESH_E_NO_ROSTER", why, { cause: notice.error }));
+    }
     case "replication-failed": {
       const { topic, keeper, error } = notice;
       const refusal = refusalIn(error);
