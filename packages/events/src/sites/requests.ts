@@ -25,7 +25,7 @@ export type SiteChange =
 
 export type SitesRequest =
   | SiteChange
-  /** Asks for the page of sites whose keys come after this one. The first page comes after "". */
+  /** Asks for the page of sites and types whose keys come after this one. The first page comes after "". */
   | { readonly ask: "list"; readonly after: string }
   | ({ readonly ask: "complete" } & Asked)
   | ({ readonly ask: "stopped" } & LastWords);

@@ -19,7 +19,7 @@ const ASK_AGAIN_MS = 2_000;
 /** A node that has just started learns the members within this time. */
 const MEMBERS_MS = 5_000;
 const MEMBERS_STEP_MS = 50;
-/** The bytes of the roster allow no more sites than this, retired ones included. */
+/** The bytes of the roster allow no more sites and types than this, retired ones included. */
 const MAX_LISTED = 10 * SITE_LIMITS.sites;
 /** Every keeper would give the same answer. */
 const FINAL_CODES = ["MESH_E_UNKNOWN_SITE", "MESH_E_NOT_ADMITTED", "MESH_E_BAD_ARGUMENT"];
@@ -47,14 +47,16 @@ export class RosterClient {
 
   async #list(options?: SitesOptions): ReturnType<Sites["list"]> {
     let { next, ...list } = await this.#ask({ ask: "list", after: "" }, isSitesPage, options);
-    const sites = [...list.sites];
+    const [sites, types] = [[...list.sites], [...list.types]];
     for (let pages = 1; next !== undefined; pages++) {
-      if (Math.max(pages, sites.length) > MAX_LISTED) throw new MeshError("MESH_E_PROTOCOL", "the roster has no end");
+      if (Math.max(pages, sites.length + types.length) > MAX_LISTED)
+        throw new MeshError("MESH_E_PROTOCOL", "the roster has no end");
       const page = await this.#ask({ ask: "list", after: next }, isSitesPage, options);
       sites.push(...page.sites);
+      types.push(...page.types);
       next = page.next;
     }
-    return { ...list, sites };
+    return { ...list, sites, types };
   }
 
   async #completeness(topic: string, options: CompletenessOptions | undefined): Promise<Completeness> {

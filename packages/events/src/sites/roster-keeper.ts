@@ -23,8 +23,11 @@ const TICK_MS = 5_000;
 const TICKS_PER_MINUTE = 60_000 / TICK_MS;
 /** Members that join together are stored with one write. */
 const URGENT_MS = 1_000;
-/** A page takes about 300 kB. */
-const SITES_PER_PAGE = 1_000;
+/** A page ends with the entry that reaches this size, far below the 1 MiB of a reply. */
+const PAGE_BYTES = 300_000;
+/** In the order of the pages, the types follow the sites, whose keys are hexadecimal. */
+const TYPE_PREFIX = "type/";
+const SITES_PER_TURN = 1_000;
 /** The record of a change takes up to this much memory. */
 const RECORD_BYTES = 4_096;
 
@@ -148,21 +151,34 @@ export class RosterKeeper {
     const { clock, members, self } = topics.host;
     const isCurrent = after !== "" || (await store.readMesh());
     await share.turn();
-    const rest = witness.keys().filter((key) => key > after);
-    const keys = rest.sort().slice(0, SITES_PER_PAGE);
+    const typeKeys = [...store.roster.types.keys()].map((type) => TYPE_PREFIX + type);
+    const rest = [...witness.keys(), ...typeKeys].filter((key) => key > after).sort();
+    const sites: Site[] = [];
+    const types: SiteList["types"][number][] = [];
+    let taken = 0;
+    for (let bytes = 0; taken < rest.length && bytes < PAGE_BYTES; taken++) {
+      const key = rest[taken]!;
+      const type = key.slice(TYPE_PREFIX.length);
+      const entry = key.startsWith(TYPE_PREFIX) ? { type, ...store.roster.types.get(type) } : witness.viewOf(key)?.site;
+      // A key without a site takes time too.
+      bytes += Buffer.byteLength(JSON.stringify(entry ?? key));
+      if (entry === undefined) continue;
+      if ("id" in entry) sites.push(entry);
+      else types.push(entry);
+    }
     return {
-      sites: await this.#sitesOf(keys, share),
-      types: after === "" ? [...store.roster.types].map(([type, expectation]) => ({ type, ...expectation })) : [],
+      sites,
+      types,
       keeper: members.byId(self.id)?.name ?? self.id,
       ...{ atMs: Math.floor(clock.wallMs()), isCurrent, isFull: witness.isFull },
-      ...(rest.length > keys.length && { next: keys.at(-1)! }),
+      ...(rest.length > taken && { next: rest[taken - 1]! }),
     };
   }
 
   async #sitesOf(keys: readonly string[], share: Share): Promise<Site[]> {
     const sites: Site[] = [];
     for (const [at, key] of keys.entries()) {
-      if (at % SITES_PER_PAGE === 0) await share.turn();
+      if (at % SITES_PER_TURN === 0) await share.turn();
       const view = this.#parts.witness.viewOf(key);
       if (view !== undefined) sites.push(view.site);
     }

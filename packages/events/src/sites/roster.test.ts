@@ -345,3 +345,20 @@ test("a keeper reports that it cannot write the roster", () =>
     await mesh.sleep(2 * MINUTE);
     expect(office.notices.map(({ kind }) => kind)).toContain("roster-not-written");
   }));
+
+test("each page of the list fits into a reply, however many topics are declared", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [office, till] = await started(mesh, "till");
+    const writes = Array.from({ length: SITE_LIMITS.writes }, (_, at) => `t${at}`.padEnd(64, "x"));
+    for (let at = 0; at < 150; at++) await office.events.sites.expectType(`t${at}`, { writes });
+    await office.events.sites.expectType("van", { writes });
+    addMembers(office, 500);
+    const request = till.network.request.bind(till.network);
+    till.network.request = async (...call) => {
+      const reply = await request(...call);
+      expect(reply.length).toBeLessThan(310_000);
+      return reply;
+    };
+    const { sites, types } = await till.events.sites.list();
+    expect([sites.length, types.length]).toEqual([502, 151]);
+  }));
