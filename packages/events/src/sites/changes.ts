@@ -21,8 +21,6 @@ export async function applyChange(
     throw new MeshError("MESH_E_OVERLOADED", `the roster has ${SITE_LIMITS.bytes} bytes, and takes no further records`);
   if (change.ask === "expect-type") {
     const { type } = change;
-    if (!roster.types.has(type) && roster.types.size >= SITE_LIMITS.types)
-      throw new MeshError("MESH_E_OVERLOADED", `${SITE_LIMITS.types} types have an expectation already`);
     await store.write(fieldsOf(change).map((field) => ({ kind: "type", type, ...field })));
     return roster.types.get(type) ?? {};
   }

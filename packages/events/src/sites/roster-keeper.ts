@@ -13,7 +13,6 @@ import type { Topics } from "../topics/topics.js";
 import { applyChange } from "./changes.js";
 import { completenessOf, type RosterParts } from "./completeness.js";
 import type { SitesRequest } from "./requests.js";
-import { OVERHEAD_BYTES } from "./roster.js";
 import { RosterStore } from "./roster-store.js";
 import { Rounds } from "./rounds.js";
 import { Watermarks } from "./watermarks.js";
@@ -137,10 +136,10 @@ export class RosterKeeper {
         const sites = await this.#sitesOf(witness.keys(), share);
         // A change must not outlive a crash that loses its site.
         await witness.storeUrgent();
-        // A record with a new key stays, so it counts against its user for as long as this node runs.
-        const [hold, bytesBefore] = [share.account.hold("stored", RECORD_BYTES), store.roster.bytes];
+        // What a change adds stays, so it counts against its user for as long as this node runs.
+        const [hold, bytesBefore] = [share.account.hold("rosterRecords", RECORD_BYTES), store.roster.bytes];
         return applyChange(this.#parts, sites, request).finally(() => {
-          if (store.roster.bytes - bytesBefore < OVERHEAD_BYTES) hold.release();
+          hold.set(Math.max(0, Math.min(RECORD_BYTES, store.roster.bytes - bytesBefore)));
         });
       }
     }

@@ -362,3 +362,15 @@ test("each page of the list fits into a reply, however many topics are declared"
     const { sites, types } = await till.events.sites.list();
     expect([sites.length, types.length]).toEqual([502, 151]);
   }));
+
+test("a change costs its user what it adds, and one user's types do not block those of another", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [office, till] = await started(mesh, "till");
+    office.host.shares.configure("rosterRecords", { perUser: 20_000 });
+    const declare = async (from: number, to: number) => {
+      for (let at = from; at < to; at++) await till.events.sites.expectType(`t${at}`, { withinMs: HOUR });
+    };
+    await declare(0, 25);
+    await expect(declare(25, 50)).rejects.toThrow("rosterRecords");
+    expect(await office.events.sites.expectType("till", { withinMs: HOUR })).toEqual({ withinMs: HOUR });
+  }));

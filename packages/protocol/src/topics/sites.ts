@@ -23,8 +23,6 @@ export const SITE_LIMITS = {
   labelBytes: 64,
   /** A site or a type can be declared as a writer of this many topics. */
   writes: 32,
-  /** This many types can have an expectation. */
-  types: 1_000,
 } as const;
 
 /** A label is shown in terminals and pages, so it has no control characters and no marks that reorder text. */
