@@ -101,6 +101,7 @@ async function judge(
   let [writers, complete, judged] = [0, 0, 0];
   for (const site of new Set([...witness.keys(), ...withEvents])) {
     if (judged++ % WRITERS_PER_TURN === 0) await share.turn();
+    share.checkOpen();
     const view = witness.viewOf(site);
     const facts: WriterFacts = {
       ...{ site, view, isAsked, hasEvents: withEvents.has(site) },

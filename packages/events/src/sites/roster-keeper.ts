@@ -150,6 +150,7 @@ export class RosterKeeper {
     const { clock, members, self } = topics.host;
     const isCurrent = after !== "" || (await store.readMesh());
     await share.turn();
+    share.checkOpen();
     const typeKeys = [...store.roster.types.keys()].map((type) => TYPE_PREFIX + type);
     const rest = [...witness.keys(), ...typeKeys].filter((key) => key > after).sort();
     const sites: Site[] = [];
@@ -178,6 +179,7 @@ export class RosterKeeper {
     const sites: Site[] = [];
     for (const [at, key] of keys.entries()) {
       if (at % SITES_PER_TURN === 0) await share.turn();
+      share.checkOpen();
       const view = this.#parts.witness.viewOf(key);
       if (view !== undefined) sites.push(view.site);
     }

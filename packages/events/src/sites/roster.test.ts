@@ -374,3 +374,17 @@ test("a change costs its user what it adds, and one user's types do not block th
     await expect(declare(25, 50)).rejects.toThrow("rosterRecords");
     expect(await office.events.sites.expectType("till", { withinMs: HOUR })).toEqual({ withinMs: HOUR });
   }));
+
+test("a request holds its slot until its work ends, although its caller has given up", () =>
+  VirtualMesh.test(async (mesh) => {
+    const spare = mesh.start("spare", KEEPER);
+    const [office] = await started(mesh);
+    spare.freeze(5_000);
+    const end = new AbortController();
+    mesh.clock.after(100, () => end.abort());
+    await expect(office.events.sites.list({ signal: end.signal })).rejects.toThrow("aborted");
+    const slots = office.host.shares.pool("rosterRequests");
+    expect(slots.taken).toBe(1);
+    await mesh.sleep(10_000);
+    expect(slots.taken).toBe(0);
+  }));

@@ -6,7 +6,7 @@
 import { setMaxListeners } from "node:events";
 import { MeshError, SITES_TOPIC } from "@meshwork/protocol";
 import type { Peer } from "../host.js";
-import type { SharedCall } from "../topics/peer-share.js";
+import { inSlot, type SharedCall } from "../topics/peer-share.js";
 import type { Topics } from "../topics/topics.js";
 import { fieldsIn } from "./records.js";
 import { checkedRequest, MAX_REQUEST_BYTES, type SitesRequest } from "./requests.js";
@@ -89,15 +89,13 @@ export class SiteService {
     }
   }
 
-  async #answer(request: SitesRequest, { from, share, signal }: SharedCall): Promise<unknown> {
+  async #answer(request: SitesRequest, call: SharedCall): Promise<unknown> {
+    const { from, share } = call;
     const opening = from.guest === undefined ? this.#open() : undefined;
     if (opening === undefined) throw new MeshError("MESH_E_NO_ROSTER", "this node does not keep the roster");
     this.#checkRight(request, from);
-    await share.queue("rosterRequests", 1);
-    const keeper = await opening;
-    await share.turn();
-    signal.throwIfAborted();
-    return keeper.answer(request, from.id, share);
+    const keeper = await share.unlessClosed(opening);
+    return inSlot(call, "rosterRequests", () => keeper.answer(request, from.id, share));
   }
 
   /** Each member may say that it stops. Whoever may read a topic may ask whether it is complete. */

@@ -25,7 +25,7 @@ import { every } from "../timers.js";
 import { TopicRefusal } from "./access/refusal.js";
 import { meshOf, realmOf, tenantOf } from "./keys.js";
 import { pacedPush } from "./paced-push.js";
-import type { SharedCall } from "./peer-share.js";
+import { inSlot, type SharedCall } from "./peer-share.js";
 import { ownLogEnd, type Status } from "./status.js";
 import type { Replica } from "./storage/replica.js";
 import { appendTo } from "./topic.js";
@@ -275,11 +275,8 @@ export class TopicPeerHandlers {
 }
 
 /** Figures take long to collect, so a peer gets one answer after the other. */
-async function inTurn({ share, signal }: SharedCall, collect: () => Promise<unknown>): Promise<Uint8Array> {
-  await share.queue("topicFigures", 1);
-  await share.turn();
-  signal.throwIfAborted();
-  return asJson(await collect());
+async function inTurn(call: SharedCall, collect: () => Promise<unknown>): Promise<Uint8Array> {
+  return asJson(await inSlot(call, "topicFigures", collect));
 }
 
 const asJson = (value: unknown): Uint8Array => Buffer.from(JSON.stringify(value));

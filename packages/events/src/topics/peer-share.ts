@@ -1,5 +1,5 @@
 /** Gives each call of another node a share of that node. */
-import { peerUser, type Share, type Shares } from "@meshwork/protocol";
+import { type PoolName, peerUser, type Share, type Shares } from "@meshwork/protocol";
 import type { PeerCall } from "../host.js";
 
 export interface SharedCall extends PeerCall {
@@ -21,5 +21,20 @@ export async function withShare<T>(
   } finally {
     signal.removeEventListener("abort", close);
     close();
+  }
+}
+
+/**
+ * Waits for a slot of the pool, and holds the slot until the work has ended. The call's own share would free the slot
+ * at the deadline, which the peer chooses, while the work goes on.
+ */
+export async function inSlot<T>({ share, signal }: SharedCall, pool: PoolName, work: () => Promise<T>): Promise<T> {
+  const slot = await share.account.queue(pool, 1, signal);
+  try {
+    await share.turn();
+    signal.throwIfAborted();
+    return await work();
+  } finally {
+    slot.release();
   }
 }
