@@ -1,4 +1,4 @@
-import { positionFromText } from "@meshwork/log";
+import { positionFromText, positionToText } from "@meshwork/log";
 import { encodeTopicGive, MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { expect, test } from "vitest";
 import { listEachOther, restore, textsOf } from "../testing/topic-helpers.js";
@@ -418,4 +418,22 @@ test("a site that was admitted later counts, because it may bring earlier events
     mesh.start("van");
     await office.complete("sales", { until });
     expect(await textsOf(office, "sales", { from: "disk" })).toContain("old");
+  }));
+
+test("a site that stops leaves watermarks only in topics that it has written, and is charged for them", () =>
+  VirtualMesh.test(async (mesh) => {
+    mesh.start("archive", { keep: ["sales", "invented"] });
+    const { office, paris } = await shop(mesh, ["mesh.sites"]);
+    const end = positionToText(await paris.events.topic("sales").position());
+    const request = {
+      ask: "stopped",
+      nowMs: Math.floor(nowOf(paris)),
+      ends: ["invented", "sales"].map((topic) => [topic, end]),
+    };
+    for (let left = 3; left > 0; left--)
+      await paris.request(office.id, TOPIC_OPERATIONS.sites, Buffer.from(JSON.stringify(request)));
+    const marksIn = (topic: string) => textsOf(office, "mesh.sites", { key: `mark/${paris.id.slice(0, 16)}/${topic}` });
+    expect(await marksIn("invented")).toEqual([]);
+    expect(await marksIn("sales")).not.toEqual([]);
+    expect(office.host.shares.pool("rosterRecords").taken).toBe(505 + end.length);
   }));

@@ -3,10 +3,7 @@ import { positionToText, writerOf } from "@meshwork/log";
 import { nameOf } from "../topics/keys.js";
 import type { Replica } from "../topics/storage/replica.js";
 import type { Topics } from "../topics/topics.js";
-import { isOfPrograms, type LastWords, MAX_TOPICS } from "./rounds.js";
-
-/** With this limit, the ends of all topics fit into one request. */
-const MAX_CHARS = 500;
+import { isOfPrograms, type LastWords, MAX_LAST_END_CHARS, MAX_TOPICS } from "./rounds.js";
 
 /** `replicas` were open before the node has closed them. */
 export async function lastWordsOf(topics: Topics, mesh: string, replicas: readonly Replica[]): Promise<LastWords> {
@@ -15,7 +12,7 @@ export async function lastWordsOf(topics: Topics, mesh: string, replicas: readon
   const written = replicas.filter((replica) => isOfPrograms(mesh, replica.key) && replica.hasEventsOf(host.self.id));
   const ends = written
     .map(({ key, log }) => [nameOf(key), positionToText(log.seen.onlyWriter(writerOf(host.self.id)))] as const)
-    .filter(([, end]) => end.length <= MAX_CHARS)
+    .filter(([, end]) => end.length <= MAX_LAST_END_CHARS)
     .slice(0, MAX_TOPICS);
   const opened = new Set(replicas.map(({ key }) => key));
   const hasUnopened = (await folders.keys()).some((key) => isOfPrograms(mesh, key) && !opened.has(key));

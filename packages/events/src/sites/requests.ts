@@ -9,8 +9,8 @@ import {
   SITE_LIMITS,
 } from "@meshwork/protocol";
 import type { ExpectationChange } from "../api/site-types.js";
-import { expectationIn, isTime, MAX_END_CHARS } from "./records.js";
-import { type LastWords, MAX_TOPICS } from "./rounds.js";
+import { expectationIn, isTime } from "./records.js";
+import { type LastWords, MAX_LAST_END_CHARS, MAX_TOPICS } from "./rounds.js";
 import type { Asked } from "./verdict.js";
 
 export const MAX_REQUEST_BYTES = 65_536;
@@ -64,7 +64,7 @@ export function checkedRequest(fields: Readonly<Record<string, unknown>> | undef
 
 function isEnd(pair: unknown): pair is [topic: string, end: string] {
   const [topic, end] = Array.isArray(pair) ? pair : [];
-  return typeof topic === "string" && isTopicName(topic) && typeof end === "string" && end.length <= MAX_END_CHARS;
+  return typeof topic === "string" && isTopicName(topic) && typeof end === "string" && end.length <= MAX_LAST_END_CHARS;
 }
 
 function checkedSite(site: unknown): string {

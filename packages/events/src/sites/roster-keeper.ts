@@ -68,7 +68,7 @@ export class RosterKeeper {
   sizes(): Record<string, number> {
     const { store, witness, watermarks } = this.#parts;
     const { sites, bytes } = store.roster;
-    return { rosterSites: sites.size, rosterBytes: bytes, rosterChanges: witness.size, rosterAnswers: watermarks.size };
+    return { rosterSites: sites.size, rosterBytes: bytes, rosterChanges: witness.size, ...watermarks.sizes() };
   }
 
   #apply(change: DirectoryChange): void {

@@ -311,6 +311,7 @@ describe("a change", () => {
     { ask: "expect", site: {} },
     { ask: "complete", topic: "sales", untilMs: "18:00" },
     { ask: "stopped", nowMs: 1, ends: [["sales"]] },
+    { ask: "stopped", nowMs: 1, ends: [["sales", "A".repeat(501)]] },
     { ask: "toString" },
     null,
   ])("is refused by the keeper itself: %j", (request) =>

@@ -6,12 +6,14 @@
  * Owner: RosterKeeper. Bound: two entries for each site of the roster.
  */
 
-import { writerOf } from "@meshwork/log";
+import { memoryOf, writerOf } from "@meshwork/log";
 import { isGroupsTopic, isSitesTopic, type Share, SITES_TOPIC } from "@meshwork/protocol";
 import { meshOf, nameOf, tenantOf } from "../topics/keys.js";
 import type { Topics } from "../topics/topics.js";
 import type { RosterParts } from "./completeness.js";
+import { storedEventsOf } from "./holdings.js";
 import { endIn } from "./log-end.js";
+import { OVERHEAD_BYTES } from "./roster.js";
 import { MIN_CHANGE_GAP_MS } from "./witness.js";
 
 const HOUR_MS = 3_600_000;
@@ -23,6 +25,8 @@ const FRESH_HEARTBEAT_MS = 80 * 60_000;
 const AFTER_RETURN_MS = 5_000;
 /** A round asks one site about at most this many topics. */
 export const MAX_TOPICS = 100;
+/** With this limit, the last ends of all topics fit into one request. */
+export const MAX_LAST_END_CHARS = 500;
 
 /** Whether programs of the mesh write the topic. */
 export const isOfPrograms = (mesh: string, key: string): boolean =>
@@ -105,15 +109,36 @@ export class Rounds {
     }
     const expected = this.#topicsOf(id);
     const empty = isAll ? expected.map((topic) => [topic, ""] as const) : [];
-    for (const [topic, text] of new Map([...empty, ...ends])) {
+    const texts = new Map([...empty, ...ends]);
+    const site = writerOf(id);
+    const take = (topic: string) => {
+      const text = texts.get(topic)!;
+      const end = endIn(text).onlyWriter(site);
+      // A new watermark stays, so it counts against the site for as long as this node runs.
+      if (watermarks.markOf(site, topic) === undefined)
+        share.account.hold("rosterRecords", OVERHEAD_BYTES + topic.length + text.length);
+      const hold = share.account.hold("rosterRecords", memoryOf(end));
+      const question = { topic, id, isExpected: true };
+      watermarks.take({ question, askedMs, untilMs: Math.min(askedMs, nowMs), end, isLast: true, hold });
+    };
+    const known = expected.filter((topic) => texts.has(topic));
+    for (const topic of known) {
       await share.turn();
-      const question = { topic, id, isExpected: expected.includes(topic) };
-      // Otherwise a member could fill this keeper's memory with answers about topics that it has made up.
-      if (!question.isExpected && (topics.kept.has(topics.realms.keyOf(topic)) || !this.#hasKeeper(topic))) continue;
-      const end = endIn(text).onlyWriter(writerOf(id));
-      watermarks.take({ question, askedMs, untilMs: Math.min(askedMs, nowMs), end, isLast: true });
+      take(topic);
     }
-    await watermarks.settleAll();
+    const isKeptElsewhere = (topic: string) => !topics.kept.has(topics.realms.keyOf(topic)) && this.#hasKeeper(topic);
+    const further = [...texts.keys()].filter((topic) => !known.includes(topic) && isKeptElsewhere(topic));
+    const room = Math.max(0, MAX_TOPICS - (store.roster.sites.get(site)?.marks.size ?? 0));
+    for (const topic of [...known, ...further.slice(0, room)]) {
+      await share.turn();
+      const stored = await storedEventsOf(topics, topic).catch(() => undefined);
+      // Each topic whose keepers are silent takes seconds. The ticks settle the answers that were taken.
+      if (stored === undefined && share.isClosed) return;
+      if (stored === undefined) continue;
+      // A site can make up any topic, so a further topic counts only if its keeper has events of the site.
+      if (further.includes(topic) && stored.onlyWriter(site).writerCount > 0) take(topic);
+      await watermarks.settle(topic, stored);
+    }
   }
 
   #declaredOf(id: string): readonly string[] {

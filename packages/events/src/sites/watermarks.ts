@@ -13,7 +13,7 @@
  */
 
 import { type Position, positionToText, writerOf } from "@meshwork/log";
-import { type MeshError, setNewest } from "@meshwork/protocol";
+import { type Hold, type MeshError, setNewest } from "@meshwork/protocol";
 import { sleep } from "../timers.js";
 import type { Topics } from "../topics/topics.js";
 import { storedEventsOf } from "./holdings.js";
@@ -43,6 +43,8 @@ export interface Answer extends LogEnd {
   readonly question: Question;
   /** The writer has shut down after this answer. */
   readonly isLast?: boolean;
+  /** An answer that nobody has asked for counts against its writer while it waits for its events. */
+  readonly hold?: Hold;
 }
 
 /** What this keeper has heard from one writer about one topic since it has started. */
@@ -75,10 +77,13 @@ export class Watermarks {
     this.#topics = topics;
     this.#store = store;
     this.#signal = signal;
+    signal.addEventListener("abort", () => {
+      for (const heard of this.#unsettled.keys()) this.#setWaiting(heard, []);
+    });
   }
 
-  get size(): number {
-    return this.#heard.size;
+  sizes(): Record<string, number> {
+    return { rosterAnswers: this.#heard.size, rosterUnsettled: this.#unsettled.size };
   }
 
   heardOf(site: string, topic: string): Readonly<Heard> | undefined {
@@ -149,8 +154,9 @@ export class Watermarks {
   take(answer: Answer): void {
     const heard = this.#heardFor(answer.question);
     if (needsRecord(answer)) {
-      heard.waiting = [...heard.waiting.slice(0, 1), answer];
-      setNewest(this.#unsettled, heard, answer.question.topic, MAX_WRITERS);
+      this.#setWaiting(heard, [...heard.waiting.slice(0, 1), answer]);
+      this.#unsettled.set(heard, answer.question.topic);
+      if (this.#unsettled.size > MAX_WRITERS) this.#setWaiting(this.#unsettled.keys().next().value!, []);
     }
     heard.latest = answer;
     heard.failure = undefined;
@@ -194,9 +200,16 @@ export class Watermarks {
       // The answers go on waiting, so the next call stores them.
       return;
     }
-    for (const [heard, done] of settled) {
-      heard.waiting = heard.waiting.filter((answer) => !done.includes(answer));
-      if (heard.waiting.length === 0) this.#unsettled.delete(heard);
-    }
+    for (const [heard, done] of settled)
+      this.#setWaiting(
+        heard,
+        heard.waiting.filter((answer) => !done.includes(answer)),
+      );
+  }
+
+  #setWaiting(heard: Heard, waiting: readonly Answer[]): void {
+    for (const answer of heard.waiting) if (!waiting.includes(answer)) answer.hold?.release();
+    heard.waiting = waiting;
+    if (waiting.length === 0) this.#unsettled.delete(heard);
   }
 }
