@@ -2,7 +2,7 @@
 import { type Position, positionToText, writerOf } from "@meshwork/log";
 import { MeshError, type Share, SITES_TOPIC } from "@meshwork/protocol";
 import type { Completeness, MissingKeeper, MissingWriter } from "../api/site-types.js";
-import { sleep, within } from "../timers.js";
+import { sleep } from "../timers.js";
 import type { Topics } from "../topics/topics.js";
 import { positionsOfOthers, storedEventsOf } from "./holdings.js";
 import type { RosterStore } from "./roster-store.js";
@@ -10,7 +10,7 @@ import { type Asked, standingOf, type WriterFacts, whyMissing } from "./verdict.
 import type { Watermarks } from "./watermarks.js";
 import { isTemporary, type Witness } from "./witness.js";
 
-/** The answer does not wait longer for writers. Their answers still count for the next question. */
+/** The answer does not wait longer for writers. The next request goes on with the writers that are left. */
 const WRITERS_MS = 7_000;
 /** A busy writer always has some events on their way when it answers. */
 const ON_THE_WAY_MS = 300;
@@ -48,7 +48,9 @@ export async function completenessOf(parts: RosterParts, asked: Asked, share: Sh
   // Otherwise each mistyped name would cost every member a request.
   const isAsked = (withEvents.size > 0 || store.roster.isDeclared(topic)) && untilMs < clock.wallMs();
   const survey = { withEvents, silentKeepers: new Set([...others.silent, ...silentRosters].map(writerOf)), isAsked };
-  if (isAsked) await within(clock, WRITERS_MS, askMembers(parts, asked, withEvents), signal);
+  await share.turn();
+  share.checkOpen();
+  if (isAsked) await watermarks.askAll(openQuestions(parts, asked, withEvents), untilMs, WRITERS_MS, share);
   for (let isLast = false; ; isLast = true) {
     const position = await stored(topics, topic);
     await watermarks.settle(topic, position);
@@ -73,18 +75,18 @@ async function stored(topics: Topics, topic: string): Promise<Position> {
 }
 
 /** Members that are not expected are asked too, because the first events of one may still wait on its disk. */
-function askMembers({ topics, witness, watermarks }: RosterParts, asked: Asked, withEvents: ReadonlySet<string>) {
+function openQuestions({ topics, witness, watermarks }: RosterParts, asked: Asked, withEvents: ReadonlySet<string>) {
   const { topic, untilMs } = asked;
   const { members, self } = topics.host;
-  const questions = members.entries(self.mesh).flatMap((entry) => {
+  return members.entries(self.mesh).flatMap((entry) => {
     const site = writerOf(entry.id);
     const mark = watermarks.markOf(site, topic);
     if (isTemporary(entry) || (mark?.untilMs ?? 0) > untilMs) return [];
     const isDeclared = witness.viewOf(site)?.site.writes.includes(topic) === true;
     const isExpected = isDeclared || withEvents.has(site) || mark !== undefined;
-    return watermarks.ask({ topic, id: entry.id, isExpected }, untilMs);
+    const question = { topic, id: entry.id, isExpected };
+    return watermarks.isAnswered(question, untilMs) ? [] : [question];
   });
-  return Promise.all(questions);
 }
 
 async function judge(
@@ -107,6 +109,7 @@ async function judge(
       ...{ site, view, isAsked, hasEvents: withEvents.has(site) },
       isRetired: view ? view.site.state === "retired" : store.roster.sites.get(site)?.retiredMs !== undefined,
       mark: watermarks.markOf(site, topic),
+      emptyUntilMs: view === undefined ? 0 : watermarks.emptyUntilMs(view.site.id, topic),
       heard: watermarks.heardOf(site, topic),
     };
     const absence = silentKeepers.has(site) ? "outlived" : witness.absenceOf(site, topic);

@@ -389,3 +389,23 @@ test("a request holds its slot until its work ends, although its caller has give
     await mesh.sleep(10_000);
     expect(slots.taken).toBe(0);
   }));
+
+test("questions to members end with their request, and the next request goes on with the rest", () =>
+  VirtualMesh.test(async (mesh) => {
+    const [office] = await started(mesh);
+    await office.append("sales", "own");
+    addMembers(office, 600);
+    let asked = 0;
+    office.network.request = async () => {
+      asked++;
+      await mesh.sleep(3_000);
+      return Buffer.from(JSON.stringify({ position: "" }));
+    };
+    const until = nowOf(office) - 2_000;
+    expect(await office.events.sites.completeness("sales", { until })).toMatchObject({ isComplete: false });
+    const before = asked;
+    await mesh.sleep(10_000);
+    expect(asked).toBe(before);
+    await office.complete("sales", { until });
+    expect(asked).toBe(600);
+  }));

@@ -27,6 +27,8 @@ export interface WriterFacts {
   /** The keeper has put the question to all members. */
   readonly isAsked: boolean;
   readonly mark: Watermark | undefined;
+  /** The writer has answered that it has no events up to this time. */
+  readonly emptyUntilMs: number;
   readonly heard: Readonly<Heard> | undefined;
 }
 
@@ -46,7 +48,7 @@ export function standingOf(facts: WriterFacts, { topic, untilMs }: Asked): Stand
   if (hasWritten || writes.includes(topic)) return "expected";
   // Any other member may have its first events on its disk.
   const { latest, failure } = heard ?? {};
-  const hasAnswered = Math.max(latest?.askedMs ?? 0, mark?.untilMs ?? 0) > untilMs;
+  const hasAnswered = Math.max(latest?.askedMs ?? 0, mark?.untilMs ?? 0, facts.emptyUntilMs) > untilMs;
   const cannotAnswer =
     failure?.code === "MESH_E_NO_SUCH_OPERATION" ||
     (failure?.code === "MESH_E_UNREACHABLE" && failure.askedMs > untilMs);

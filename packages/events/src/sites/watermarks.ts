@@ -8,13 +8,16 @@
  * 3. A member that the topic does not wait for gets a record only if it has events. Until these are stored, its
  *    watermark has the time 0, so that the topic goes on waiting for it after a restart.
  * 4. A watermark that cannot be stored, as on a full disk, counts for as long as this keeper runs.
+ * 5. Most members have no events in most topics. The time of such an answer is remembered for longer than the answer.
  *
- * Owner: RosterKeeper. Bounds: the answers of `MAX_WRITERS` pairs of a topic and a site, and `PARALLEL` questions.
+ * Owner: RosterKeeper. Bounds: the answers of `MAX_WRITERS` pairs of a topic and a site, `MAX_EMPTY` times of empty
+ * answers, and `PARALLEL` questions. Each running request has at most `PARALLEL` questions in the queue.
  */
 
+import { setMaxListeners } from "node:events";
 import { type Position, positionToText, writerOf } from "@meshwork/log";
-import { type Hold, type MeshError, setNewest } from "@meshwork/protocol";
-import { sleep } from "../timers.js";
+import { type Hold, type MeshError, type Share, setNewest } from "@meshwork/protocol";
+import { sleep, within } from "../timers.js";
 import type { Topics } from "../topics/topics.js";
 import { storedEventsOf } from "./holdings.js";
 import { askLogEnd, type LogEnd } from "./log-end.js";
@@ -22,6 +25,8 @@ import { MAX_AHEAD_MS, type RosterRecord, type Watermark } from "./records.js";
 import type { RosterStore } from "./roster-store.js";
 
 const MAX_WRITERS = 50_000;
+/** This is enough for 3,000 members and 100 topics. */
+const MAX_EMPTY = 300_000;
 const PARALLEL = 128;
 /** However many users wait for a topic, a writer is asked at most this often. */
 const MIN_GAP_MS = 1_000;
@@ -70,7 +75,10 @@ export class Watermarks {
   readonly #heard = new Map<string, Heard>();
   /** Holds the topic of each writer whose answers wait for events. */
   readonly #unsettled = new Map<Heard, string>();
-  readonly #queue: (() => void)[] = [];
+  /** Holds the time up to which a member had no events, by topic and id. The oldest topic is dropped first. */
+  readonly #empty = new Map<string, Map<string, number>>();
+  #emptyCount = 0;
+  readonly #queue = new Set<() => void>();
   #running = 0;
 
   constructor(topics: Topics, store: RosterStore, signal: AbortSignal) {
@@ -83,7 +91,12 @@ export class Watermarks {
   }
 
   sizes(): Record<string, number> {
-    return { rosterAnswers: this.#heard.size, rosterUnsettled: this.#unsettled.size };
+    return {
+      rosterAnswers: this.#heard.size,
+      rosterUnsettled: this.#unsettled.size,
+      rosterEmptyAnswers: this.#emptyCount,
+      rosterQuestions: this.#queue.size,
+    };
   }
 
   heardOf(site: string, topic: string): Readonly<Heard> | undefined {
@@ -96,15 +109,55 @@ export class Watermarks {
     return own !== undefined && own.untilMs >= (stored?.untilMs ?? 0) ? own : stored;
   }
 
+  /** Returns the time up to which the member has said that it has no events in the topic, or 0. */
+  emptyUntilMs(id: string, topic: string): number {
+    const untilMs = this.#empty.get(topic)?.get(id) ?? 0;
+    return this.#isAhead({ untilMs }) ? 0 : untilMs;
+  }
+
+  #noteEmpty({ question: { id, topic }, untilMs }: Answer): void {
+    const times = this.#empty.get(topic) ?? new Map<string, number>();
+    if (!times.has(id)) this.#emptyCount++;
+    this.#empty.set(topic, times.set(id, untilMs));
+    if (this.#emptyCount <= MAX_EMPTY) return;
+    const [oldest, { size }] = this.#empty.entries().next().value!;
+    this.#empty.delete(oldest);
+    this.#emptyCount -= size;
+  }
+
   #isAhead({ untilMs }: { readonly untilMs: number }): boolean {
     return untilMs > this.#topics.host.clock.wallMs() + MAX_AHEAD_MS;
+  }
+
+  /** Like `ask`, for a user. The questions that are not sent within `timeoutMs`, or before the user leaves, are dropped. */
+  async askAll(questions: readonly Question[], untilMs: number, timeoutMs: number, share: Share): Promise<void> {
+    const end = new AbortController();
+    setMaxListeners(0, end.signal);
+    const rest = questions.values();
+    const askRest = async () => {
+      for (const question of rest) {
+        await share.turn();
+        if (end.signal.aborted || share.isClosed) return;
+        await this.ask(question, untilMs, end.signal);
+      }
+    };
+    const asking = Promise.all(questions.slice(0, PARALLEL).map(askRest));
+    await within(this.#topics.host.clock, timeoutMs, share.unlessClosed(asking), this.#signal);
+    end.abort();
+  }
+
+  /** Whether a watermark or an empty answer makes the question needless. */
+  isAnswered({ id, topic, isExpected }: Question, untilMs: number): boolean {
+    const markMs = this.markOf(writerOf(id), topic)?.untilMs ?? 0;
+    return markMs > untilMs || (!isExpected && this.emptyUntilMs(id, topic) > untilMs);
   }
 
   /**
    * Gets an answer for a time after `untilMs`, unless there is one already or the writer may not be asked soon. Never
    * rejects. Call `settle` afterwards.
    */
-  async ask(question: Question, untilMs: number): Promise<void> {
+  async ask(question: Question, untilMs: number, signal?: AbortSignal): Promise<void> {
+    if (this.isAnswered(question, untilMs)) return;
     const { clock } = this.#topics.host;
     const heard = this.#heardFor(question);
     // The first answer may only show that the writer's clock is a little behind.
@@ -117,8 +170,9 @@ export class Watermarks {
       const sinceMs = Math.abs(clock.wallMs() - (latest?.askedMs ?? 0));
       const waitMs = Math.max(heard.nextAtMs - clock.nowMs(), clockMs - sinceMs);
       if (waitMs > PATIENCE_MS) return;
-      if (waitMs > 0) await sleep(clock, waitMs, this.#signal);
-      heard.asking ??= this.#askInTurn(question, heard).finally(() => {
+      if (waitMs > 0) await sleep(clock, waitMs, signal ?? this.#signal);
+      if (signal?.aborted) return;
+      heard.asking ??= this.#askInTurn(question, heard, signal).finally(() => {
         heard.asking = undefined;
       });
       await heard.asking;
@@ -132,10 +186,23 @@ export class Watermarks {
     return heard;
   }
 
-  async #askInTurn(question: Question, heard: Heard): Promise<void> {
+  /** Resolves with true when another question has passed on its slot, and with false if the signal aborts first. */
+  #waitForSlot(signal: AbortSignal | undefined): Promise<boolean> {
+    return new Promise((resolve) => {
+      const leave = () => {
+        this.#queue.delete(leave);
+        signal?.removeEventListener("abort", leave);
+        resolve(!signal?.aborted);
+      };
+      this.#queue.add(leave);
+      signal?.addEventListener("abort", leave);
+    });
+  }
+
+  async #askInTurn(question: Question, heard: Heard, signal?: AbortSignal): Promise<void> {
     const { clock } = this.#topics.host;
     if (this.#running < PARALLEL) this.#running++;
-    else await new Promise<void>((resolve) => this.#queue.push(resolve));
+    else if (!(await this.#waitForSlot(signal))) return;
     const askedMs = clock.wallMs();
     try {
       this.#signal.throwIfAborted();
@@ -144,7 +211,7 @@ export class Watermarks {
       heard.failure = { askedMs, code: (error as MeshError).code };
       heard.nextAtMs = clock.nowMs() + RETRY_MS;
     } finally {
-      const next = this.#queue.shift();
+      const [next] = this.#queue;
       if (next === undefined) this.#running--;
       else next();
     }
@@ -157,7 +224,7 @@ export class Watermarks {
       this.#setWaiting(heard, [...heard.waiting.slice(0, 1), answer]);
       this.#unsettled.set(heard, answer.question.topic);
       if (this.#unsettled.size > MAX_WRITERS) this.#setWaiting(this.#unsettled.keys().next().value!, []);
-    }
+    } else this.#noteEmpty(answer);
     heard.latest = answer;
     heard.failure = undefined;
     heard.nextAtMs = this.#topics.host.clock.nowMs() + MIN_GAP_MS;
