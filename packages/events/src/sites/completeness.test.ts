@@ -437,3 +437,16 @@ test("a site that stops leaves watermarks only in topics that it has written, an
     expect(await marksIn("sales")).not.toEqual([]);
     expect(office.host.shares.pool("rosterRecords").taken).toBe(505 + end.length);
   }));
+
+test("a program asks about ten topics at once while a writer is slow", () =>
+  VirtualMesh.test(async (mesh) => {
+    const { office, paris, rome, moment } = await shop(mesh);
+    const topics = Array.from({ length: 10 }, (_, at) => `t${at}`);
+    for (const topic of topics) await rome.append(topic, "one", { copies: 1 });
+    const request = office.network.request.bind(office.network);
+    office.network.request = (to, ...rest) => mesh.sleep(to === rome.id ? 20_000 : 0).then(() => request(to, ...rest));
+    const until = await moment();
+    const answers = await Promise.all(topics.map((topic) => paris.events.sites.completeness(topic, { until })));
+    expect(answers.flatMap(reasonsIn)).toEqual(topics.map(() => "rome asking"));
+    await mesh.sleep(MINUTE);
+  }));

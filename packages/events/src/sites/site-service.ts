@@ -95,7 +95,9 @@ export class SiteService {
     if (opening === undefined) throw new MeshError("MESH_E_NO_ROSTER", "this node does not keep the roster");
     this.#checkRight(request, from);
     const keeper = await share.unlessClosed(opening);
-    return inSlot(call, "rosterRequests", () => keeper.answer(request, from.id, share));
+    // A question about completeness mostly waits for writers, so a user may have more of them.
+    const pool = request.ask === "complete" ? "completenessRequests" : "rosterRequests";
+    return inSlot(call, pool, () => keeper.answer(request, from.id, share));
   }
 
   /** Each member may say that it stops. Whoever may read a topic may ask whether it is complete. */

@@ -42,6 +42,7 @@ const TABLE = {
   companionTopics: { what: "topics that belong to another one, such as those of failed events", perUser: 1_000, total: 2_000, within: { pool: "stored", bytes: 32 * KIB } },
   topicFigures: { what: "questions for the figures of topics that are being answered (further ones wait)", perUser: 2, total: 64 },
   rosterRequests: { what: "requests to the roster that are being answered (further ones wait)", perUser: 2, total: 256 },
+  completenessRequests: { what: "questions whether a topic is complete that are being answered (further ones wait)", perUser: 32, total: 256 },
   rosterRecords: { what: "memory of records and last watermarks that nodes have added to the roster", perUser: 32 * MIB, total: 128 * MIB, ...STORED },
   topicOpenings: { what: "topics that are being opened for other nodes (further ones wait)", perUser: 16, total: 512 },
   groups: { what: "groups that this keeper leads", perUser: 1_000, total: 2_000, ...each(64 * KIB) },
