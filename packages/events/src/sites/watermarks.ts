@@ -131,6 +131,7 @@ export class Watermarks {
 
   /** Like `ask`, for a user. The questions that are not sent within `timeoutMs`, or before the user leaves, are dropped. */
   async askAll(questions: readonly Question[], untilMs: number, timeoutMs: number, share: Share): Promise<void> {
+    if (questions.length === 0) return;
     const end = new AbortController();
     setMaxListeners(0, end.signal);
     const rest = questions.values();
