@@ -37,7 +37,7 @@ const OTHER_BYTES: readonly PoolName[] = [
 const REMEMBERED = 3;
 /** These sizes count refusals, the roster, or the last broadcasts, clients and groups, each up to a cap. */
 const COUNTS =
-  /^(telemetryRefused|broadcastsRejected|mqttRefusals|mqttClientsLeft|httpAppended|groupsKnown|receivedIds|cached(Bytes|Messages)|roster\w+)$/;
+  /^(telemetryRefused|broadcastsRejected|mqttRefusals|mqttClientsLeft|httpAppended|groupsKnown|receivedIds|cached(Bytes|Messages)|roster(Sites|Bytes|Changes|Answers|EmptyAnswers))$/;
 
 interface RowBasis {
   /** Such as `stream sync`, `broadcast obituary`, `mesh.ping`, `GET /tables/{topic}` or `MQTT subscribe`. */
@@ -45,6 +45,10 @@ interface RowBasis {
   readonly needs?: readonly Parameters<Stand["prepare"]>[0][];
   /** Matches the sizes that may stay higher after the user has gone, because the user has stored something. */
   readonly lasts?: RegExp;
+  /** Runs once, before a peer sends its inputs. */
+  readonly prepare?: (peer: GreedyPeer, stand: Stand) => Promise<void>;
+  /** Makes further requests of another user after each input, and resolves with their refusals. */
+  readonly refusals?: (stand: Stand) => Promise<string[]>;
 }
 
 /** `right` is the weakest right that gets in. A stranger has none. */
@@ -76,6 +80,7 @@ async function greedyFor(row: Row, stand: Stand) {
   if (row.right !== "member" && row.right !== "guest")
     return { inputs: row.inputs(stand.client() as never, stand), leave: async () => {} };
   const peer = await stand.peer(row.right === "guest");
+  await row.prepare?.(peer, stand);
   return { inputs: row.inputs(peer, stand), leave: peer.close };
 }
 
@@ -94,6 +99,8 @@ export async function failuresOf(row: Row, stand: Stand): Promise<Failure[]> {
         found = await failuresOfFlood(stand, start, input, way);
       failures.push(...found);
     }
+    for (const what of (await row.refusals?.(stand)) ?? [])
+      failures.push({ check: "others", what: `${input.name}: ${what}` });
   }
   await leave();
   return [...failures, ...(await leftovers(stand, start, row.lasts))];

@@ -104,6 +104,18 @@ export class OrdinaryUser {
     return user;
   }
 
+  async listsSite(id: string): Promise<boolean> {
+    return (await this.#node.sites.list()).sites.some((site) => site.id === id);
+  }
+
+  /** Like `refusals`, for the list of sites. */
+  rosterRefusals(): Promise<string[]> {
+    return this.#node.sites.list().then(
+      () => [],
+      (error) => [`the list of sites: ${error.message}`],
+    );
+  }
+
   /** Makes one request of each kind. Resolves with those that were refused, or not answered. */
   async refusals(): Promise<string[]> {
     const { id } = this.#doors;

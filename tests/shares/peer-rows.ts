@@ -4,14 +4,17 @@ import {
   decodePosition,
   encodeBatch,
   encodePosition,
+  Gaps,
   NO_HASH,
   Position,
   positionToText,
   QUESTION,
+  writerOf,
 } from "@meshwork/log";
 import * as wire from "@meshwork/protocol";
 import { StreamTag } from "@meshwork/transport";
 import { testRecord } from "../../packages/protocol/src/membership/testing/records.js";
+import { eventually } from "../kit/wait.mjs";
 import type { Row } from "./checks.js";
 import type { Input } from "./floods.js";
 import { branchesOf, HEAVY_POSITIONS } from "./positions.js";
@@ -33,18 +36,22 @@ export const either = (...patterns: RegExp[]) => new RegExp(patterns.map(({ sour
 const GOSSIP =
   /^(gossip|plumtree|received|cache|lazy|missing|directory|passive|tombstones|seen|sync|obituar|audit|witness|examin|member|testimon|heal|topicMessages|verified|callers|remote|departed)/i;
 
-const requestOf = (operation: string, body: Uint8Array | string, n: number) =>
-  encodeFrame(
-    wire.encodeRequest({ requestId: (n % 2 ** 30) + 1, operation, deadlineMs: 60_000, body: Buffer.from(body) }),
-  );
+const requestOf = (operation: string, body: Uint8Array | string, n: number, deadlineMs = 60_000) =>
+  encodeFrame(wire.encodeRequest({ requestId: (n % 2 ** 30) + 1, operation, deadlineMs, body: Buffer.from(body) }));
 
 type Body = Uint8Array | string | ((n: number) => Uint8Array | string);
 const bodyOf = (body: Body, n: number) => (typeof body === "function" ? body(n) : body);
 
-export const request = ({ link }: GreedyPeer, name: string, operation: string, body: Body): Input => ({
+export const request = (
+  { link }: GreedyPeer,
+  name: string,
+  operation: string,
+  body: Body,
+  deadlineMs?: number,
+): Input => ({
   name,
   open: overQuic(link, StreamTag.request),
-  unit: (n) => requestOf(operation, bodyOf(body, n), n),
+  unit: (n) => requestOf(operation, bodyOf(body, n), n, deadlineMs),
 });
 
 /** Opens a byte stream. With `unit`, the input is what follows on the stream. */
@@ -79,16 +86,18 @@ function gossip({ link }: GreedyPeer, name: string, message: (n: number) => wire
   };
 }
 
+const gossipOf = (content: Uint8Array): wire.TopicMessage => ({
+  kind: "gossip",
+  id: wire.bytesToHex(hash(content)),
+  content,
+  scope: { kind: "swarm", round: 1 },
+});
+
 const broadcast = (kind: string, content: (peer: GreedyPeer, stand: Stand, n: number) => Uint8Array): Row => ({
   entrance: `broadcast ${kind}`,
   right: "member",
   lasts: GOSSIP,
-  inputs: (peer, stand) => [
-    gossip(peer, "new messages", (n) => {
-      const bytes = content(peer, stand, n);
-      return { kind: "gossip", id: wire.bytesToHex(hash(bytes)), content: bytes, scope: { kind: "swarm", round: 1 } };
-    }),
-  ],
+  inputs: (peer, stand) => [gossip(peer, "new messages", (n) => gossipOf(content(peer, stand, n)))],
 });
 
 /** Changes the end of a document's signature, so that the node has to verify each copy. */
@@ -112,12 +121,56 @@ function documentsOf(authority: Stand["authority"]) {
   return documents;
 }
 
-const recordOf = ({ id, pass, sign }: GreedyPeer, n: number) =>
+const recordOf = ({ id, pass, sign }: GreedyPeer, n: number, keeps: string[] = []) =>
   wire.signRecord(
-    testRecord({ id, mesh: "m", type: "greedy", sequence: n + 1, credential: pass, addresses: ["127.0.0.1:9"] }),
+    testRecord({ id, mesh: "m", type: "greedy", sequence: n + 1, keeps, credential: pass, addresses: ["127.0.0.1:9"] }),
     sign,
   ).bytes;
 const accusationOf = (n: number) => ({ mesh: "m", accused: hexOf(32), generation: 1, sequence: n + 1 });
+
+/** Returns the end of a log of the peer, as a string. */
+function endOf({ id }: GreedyPeer, gapCount: number): string {
+  const [writer, incarnation] = [writerOf(id), "000000000001"];
+  const gaps = Gaps.of(Array.from({ length: gapCount }, (_, at) => [2 * at + 2, 2 * at + 2] as [number, number]));
+  const end = new Position(undefined, [[writer, [{ incarnation, n: 7_000, gaps }]]]);
+  end.incarnations.learn(writer, incarnation, { from: 1 });
+  return positionToText(end);
+}
+
+const INVENTED = Array.from({ length: 7 }, (_, at) => `invented${at}`);
+
+/** The roster takes last watermarks only from a site, and only for topics that have a keeper. */
+async function joinAsKeeper(peer: GreedyPeer, { ordinary }: Stand): Promise<void> {
+  const { open, opening, unit } = gossip(peer, "its record", (n) => gossipOf(recordOf(peer, n, INVENTED)));
+  await (await open(false))!.write(Buffer.concat([opening!(0), unit(0)]));
+  await eventually("the roster lists the peer", () => ordinary.listsSite(peer.id));
+}
+
+function rosterInputs(peer: GreedyPeer): Input[] {
+  const ask = (name: string, fields: (n: number) => object, deadlineMs?: number) =>
+    request(peer, name, TOPIC.sites, (n) => JSON.stringify(fields(n)), deadlineMs);
+  const writes = Array.from({ length: wire.SITE_LIMITS.writes }, (_, at) => `t${at}`.padEnd(64, "x"));
+  const stop = (end: string) => () => ({
+    ask: "stopped",
+    nowMs: Date.now(),
+    ends: INVENTED.map((topic) => [topic, end]),
+  });
+  const complete = () => ({ ask: "complete", topic: "history", untilMs: Date.now() - 1 });
+  return [
+    ask("stops with the longest ends", stop(endOf(peer, 150))),
+    ask("stops with ends that are too long", stop(endOf(peer, 3_000))),
+    ask("new topics", (n) => ({ ask: "complete", topic: `t${n}`, untilMs: n })),
+    ask("a time that is never reached", complete),
+    ask("questions with a short deadline", complete, 20),
+    ask("new types", (n) => ({ ask: "expect-type", type: `t${n}`, writes })),
+    ask("new sites", () => ({ ask: "add", id: hexOf(32), type: "t0" })),
+    ask("labels", (n) => ({ ask: "label", site: peer.id, label: `${n}`.padEnd(64, "x") })),
+    ask("expectations", (n) => ({ ask: "expect", site: peer.id, withinMs: n + 1, writes })),
+    ask("unknown writers", (n) => ({ ask: "retire", site: n.toString(16).padStart(16, "0") })),
+    ask("the list", () => ({ ask: "list" })),
+    ask("the list with a short deadline", () => ({ ask: "list" }), 20),
+  ];
+}
 
 /** Returns a function that signs the peer's next batch. `shape` can give each batch an incarnation of its own. */
 function batches(
@@ -303,24 +356,15 @@ export const PEER_ROWS: readonly Row[] = [
   operation(TOPIC.activity, "member", () => ({ "unknown topics": (n) => give(`@lima/t${n}`) })),
   operation(TOPIC.writers, "member", () => ({ "all topics": "*" })),
   operation(TOPIC.change, "member", () => ({ "unknown topics": (n) => give(`t${n}`) })),
-  operation(
-    TOPIC.sites,
-    "member",
-    () => {
-      const ask = (request: object) => JSON.stringify(request);
-      return {
-        "the list": ask({ ask: "list" }),
-        "new topics": (n) => ask({ ask: "complete", topic: `t${n}`, untilMs: n }),
-        "a time that is never reached": () => ask({ ask: "complete", topic: "history", untilMs: Date.now() }),
-        "stops with new topics": (n) =>
-          ask({ ask: "stopped", nowMs: n, ends: Array.from({ length: 100 }, (_, at) => [`t${n}-${at}`, ""]) }),
-        "new types": (n) =>
-          ask({ ask: "expect-type", type: `t${n}`, writes: Array.from({ length: 32 }, (_, at) => `t${at}`) }),
-        "unknown writers": (n) => ask({ ask: "retire", site: n.toString(16).padStart(16, "0") }),
-      };
-    },
-    { needs: ["history"], lasts: /^pool\.stored$/ },
-  ),
+  {
+    entrance: TOPIC.sites,
+    right: "member",
+    needs: ["history"],
+    lasts: either(GOSSIP, /^pool\.(stored|rosterRecords)$/),
+    prepare: joinAsKeeper,
+    inputs: rosterInputs,
+    refusals: ({ ordinary }) => ordinary.rosterRefusals(),
+  },
   operation(TOPIC.pass, "guest", () => ({ "unknown writers": () => give("@m/history", randomBytes(32)) }), {
     needs: ["history"],
   }),
