@@ -4,7 +4,15 @@
  * If one key falls far behind the others, a single position would get a gap for each of its events. Such a key is
  * therefore parked: it gets a position of its own, and `rest` no longer says anything about the key's events.
  */
-import { Position } from "@meshwork/log";
+import { Position, weightOf } from "@meshwork/log";
+
+/** A leader parks up to 64 keys, and can inherit the keys of leaders from which it was split. */
+export const MAX_PARKED_KEYS = 256;
+/**
+ * Each parked key is compared and merged with `rest`, so it weighs at least as much as `rest`. All keys together may
+ * have this weight. The parked keys in the longest record that a leader writes name about 22,000 writers.
+ */
+export const MAX_PARKED_WEIGHT = 30_000;
 
 export interface ParkedKey {
   /** An event of the key is done if it is in this position. */
@@ -71,4 +79,26 @@ export class GroupPosition {
     const keys = [undefined, ...this.parked.keys(), ...other.parked.keys()];
     return keys.every((key) => this.of(key).contains(other.of(key)));
   }
+}
+
+/**
+ * Returns two positions that are light enough to be compared and merged. Usually they are the given ones. Otherwise
+ * `earlier`, and then `later`, keeps only its `common` events. The group then repeats events, but loses none.
+ */
+export function mergeable(later: GroupPosition, earlier: GroupPosition): [GroupPosition, GroupPosition] {
+  if (areLight(later, earlier)) return [later, earlier];
+  const plain = new GroupPosition(earlier.common);
+  return [areLight(later, plain) ? later : new GroupPosition(later.common), plain];
+}
+
+function areLight(one: GroupPosition, other: GroupPosition): boolean {
+  if (one.parked.size + other.parked.size === 0) return true;
+  const keys = new Set([...one.parked.keys(), ...other.parked.keys()]);
+  const least = Math.max(weightOf(one.rest), weightOf(other.rest));
+  let weight = 0;
+  for (const key of keys) {
+    weight += Math.max(least, weightOf(one.of(key)), weightOf(other.of(key)));
+    if (weight > MAX_PARKED_WEIGHT) return false;
+  }
+  return keys.size <= MAX_PARKED_KEYS;
 }

@@ -168,3 +168,43 @@ test("files take increments, and a crash at any moment loses no stored one", asy
   await files.finish();
   expect(await disk.list()).toHaveLength(2);
 });
+
+const withParked = (keys: number, rest: number, each: number) =>
+  new GroupPosition(
+    positionOf(rest),
+    Array.from({ length: keys }, (_, n) => [`${n}`, { done: positionOf(each), behind: 1 }]),
+  );
+
+test.each([
+  [
+    "a group keeps all keys that a leader can park",
+    "group/g",
+    [
+      [64, 250, 240],
+      [64, 251, 241],
+    ],
+    64,
+    241,
+  ],
+  ["a reader has no parked keys", KEY, [[1, 3, 2]], 0, 2],
+  ["too many parked keys are left out", "group/g", [[500, 3, 2]], 0, 2],
+  ["too heavy parked keys are left out", "group/g", [[64, 600, 2]], 0, 2],
+  [
+    "the keys of one record do not multiply the writers of another",
+    "group/g",
+    [
+      [1, 601, 600],
+      [64, 3, 2],
+    ],
+    0,
+    600,
+  ],
+] as const)("%s, and the events that are done for all keys stay done", (_, key, records, parked, done) =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", KEEP);
+    const { store } = await open(office, key);
+    for (const [keys, rest, each] of records) await store.saveGroup({ position: withParked(keys, rest, each) });
+    const { known } = await open(office, key);
+    expect([known!.position.parked.size, known!.done.count]).toEqual([parked, done]);
+  }),
+);

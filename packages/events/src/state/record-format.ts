@@ -2,9 +2,9 @@
  * The JSON of a group's or reader's record. Any reader of a topic can append such JSON, so the decoder checks each
  * field. Earlier versions read only `begun`, `done`, `again`, `running` and the first two elements of each member.
  */
-import { KEEPERS_WORD, type Position, type PositionGate, positionToText } from "@meshwork/log";
+import { KEEPERS_WORD, type Position, type PositionGate, positionToText, weightOf } from "@meshwork/log";
 import { MAX_TIME_MS } from "@meshwork/protocol";
-import { GroupPosition } from "./group-position.js";
+import { GroupPosition, MAX_PARKED_KEYS, MAX_PARKED_WEIGHT } from "./group-position.js";
 
 /** Beyond this length, a record leaves its parked keys out. The next leader then repeats events, but loses none. */
 const MAX_PARKED_CHARS = 512 * 1024;
@@ -77,12 +77,13 @@ const memberToJson = ({ member, node, graceMs }: MemberRef) => (graceMs ? [membe
 
 /**
  * Returns undefined if the JSON is not a record, or if the gate refuses one of its positions. The requests of `--retry`
- * have no `begun`, and get `changedAtMs`.
+ * have no `begun`, and get `changedAtMs`. If the parked keys are not allowed or too heavy, only `done` counts.
  */
 export function recordFromJson(
   json: unknown,
   changedAtMs: number,
   gate: PositionGate = KEEPERS_WORD,
+  mayPark = true,
 ): RecordContent | undefined {
   const positionIn = (value: unknown) => gate.admit(stringIn(value));
   try {
@@ -96,15 +97,14 @@ export function recordFromJson(
       running = 0,
       ...more
     } = json as Fields;
-    const parked = rowsIn(more.parked).map(
-      ([key, keyDone, behind]) => [stringIn(key), { done: positionIn(keyDone), behind: countIn(behind) }] as const,
-    );
+    const leftOut = positionIn(skipped);
+    const withParked = mayPark ? parkedPositionIn(ahead, rowsIn(more.parked), leftOut, gate) : undefined;
     return {
       begunMs: countIn(begun),
       deletedMs: countIn(more.deleted ?? 0),
       rewinds: countIn(rewinds),
-      position: new GroupPosition(positionIn(parked.length > 0 ? ahead : done), parked),
-      skipped: positionIn(skipped),
+      position: withParked ?? new GroupPosition(positionIn(done)),
+      skipped: leftOut,
       again: positionIn(again),
       members: rowsIn(more.members).map(([member, node, graceMs = 0]) => ({
         member: stringIn(member),
@@ -121,6 +121,27 @@ export function recordFromJson(
   } catch {
     return undefined;
   }
+}
+
+/** Returns undefined if no key is parked, or if the keys are too many or too heavy. */
+function parkedPositionIn(
+  ahead: unknown,
+  rows: readonly (readonly unknown[])[],
+  skipped: Position,
+  gate: PositionGate,
+): GroupPosition | undefined {
+  if (rows.length === 0 || rows.length > MAX_PARKED_KEYS) return undefined;
+  const position = new GroupPosition(gate.admit(stringIn(ahead)));
+  // Adding records up can remove the skipped events from the position of each key.
+  const least = Math.max(weightOf(position.rest), weightOf(skipped));
+  let weight = 0;
+  for (const [key, text, behind] of rows) {
+    const done = gate.admit(stringIn(text));
+    weight += Math.max(least, weightOf(done));
+    if (weight > MAX_PARKED_WEIGHT) return undefined;
+    position.parked.set(stringIn(key), { done, behind: countIn(behind) });
+  }
+  return position;
 }
 
 type Fields = Readonly<Record<string, unknown>>;

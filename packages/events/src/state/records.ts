@@ -16,6 +16,7 @@
 import { KEEPERS_WORD, type Position, type PositionGate } from "@meshwork/log";
 import { isGroupName } from "@meshwork/protocol";
 import type { ReadEvent } from "../topics/reading/read-event.js";
+import { mergeable } from "./group-position.js";
 import { MAX_INCREMENTS } from "./increments.js";
 import { type RecordContent, recordFromJson } from "./record-format.js";
 
@@ -101,7 +102,7 @@ export class GroupRecords {
     this.latestMs = Math.max(this.latestMs, changedAtMs);
     if (slot !== undefined) return void this.#keepIncrement(key, Number(slot), event);
     if (event.labels?.body === undefined) return void this.#delete(key, changedAtMs);
-    const found = recordFromJson(jsonIn(event), changedAtMs, this.#gate);
+    let found = this.#decode(key, event);
     if (found === undefined)
       return void this.#unreadableAtMs.set(key, Math.max(changedAtMs, this.#unreadableAtMs.get(key) ?? 0));
     if (found.begunMs <= Math.max(found.deletedMs, this.deletedAtMs(key))) return;
@@ -109,7 +110,8 @@ export class GroupRecords {
     const known = this.get(key);
     if (known === undefined) this.#dropIncrementsUpTo(key, changedAtMs);
     if (found.rewinds < (known?.rewinds ?? 0)) return;
-    const earlier = known?.rewinds === found.rewinds ? known : undefined;
+    let earlier = known?.rewinds === found.rewinds ? known : undefined;
+    if (earlier !== undefined) [found, earlier] = lightened(found, earlier);
     const atMs = earlier === undefined || showsProgress(found, earlier) ? event.time : earlier.atMs;
     if (earlier !== undefined) addUp(found, earlier);
     if (!this.#admits(found)) return;
@@ -119,9 +121,14 @@ export class GroupRecords {
     this.#records.set(key, { ...newest, position, skipped, again, done: position.common, atMs });
   }
 
+  /** Only groups park keys. */
+  #decode(key: string, event: ReadEvent): RecordContent | undefined {
+    return recordFromJson(jsonIn(event), event.changedAtMs, this.#gate, key.startsWith("group/"));
+  }
+
   #keepIncrement(key: string, slot: number, event: ReadEvent): void {
     const { changedAtMs, time: atMs } = event;
-    const found = slot < MAX_INCREMENTS ? recordFromJson(jsonIn(event), changedAtMs, this.#gate) : undefined;
+    const found = slot < MAX_INCREMENTS ? this.#decode(key, event) : undefined;
     if (found === undefined) return;
     if (this.#increments.get(key)?.has(slot)) this.#addIncrements(key);
     const slots = this.#increments.get(key) ?? new Map<number, Increment>();
@@ -136,17 +143,22 @@ export class GroupRecords {
 
   /** Increments wait while their key has no whole record, because a keeper can bring that record later. */
   #addIncrements(key: string): void {
-    const [known, slots] = [this.#records.get(key), this.#increments.get(key)];
+    let known = this.#records.get(key);
+    const slots = this.#increments.get(key);
     if (known === undefined || slots === undefined) return;
     this.#increments.delete(key);
     let sum: Increment | undefined;
-    for (const next of [...slots.values()].sort((one, other) => one.changedAtMs - other.changedAtMs)) {
+    for (let next of [...slots.values()].sort((one, other) => one.changedAtMs - other.changedAtMs)) {
       if (!this.#belongsTo(key, known, next)) continue;
-      if (sum !== undefined) addProgress(next, sum);
+      if (sum !== undefined) {
+        [next, sum] = lightened<Increment, Increment>(next, sum);
+        addProgress(next, sum);
+      }
       if (!this.#admits(next)) return;
       sum = next;
     }
     if (sum === undefined) return;
+    [sum, known] = lightened(sum, known);
     const hasProgress = !known.position.contains(sum.position) || !known.again.contains(sum.again);
     addProgress(sum, known);
     if (!this.#admits(sum)) return;
@@ -172,6 +184,16 @@ export class GroupRecords {
     if ((this.#records.get(key)?.begunMs ?? 0) <= atMs) this.#records.delete(key);
     this.#deletedAtMs.set(key, Math.max(atMs, this.deletedAtMs(key)));
   }
+}
+
+/** One record can have many parked keys and the other many writers. Their sum would have the product. */
+function lightened<A extends RecordContent, B extends RecordContent>(later: A, earlier: B): [A, B] {
+  const [ofLater, ofEarlier] = mergeable(later.position, earlier.position);
+  if (ofEarlier === earlier.position) return [later, earlier];
+  return [
+    { ...later, position: ofLater },
+    { ...earlier, position: ofEarlier },
+  ];
 }
 
 /** Two leaders that did not know of each other may each have begun the group. It then begins at the earlier point. */
