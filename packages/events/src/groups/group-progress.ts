@@ -2,21 +2,22 @@
  * Tells how far the groups and named readers of a topic are. Each question reads the new records in
  * `mesh.groups.<topic>`. Questions that arrive before the answer is ready share that answer.
  *
- * Owner: Groups. Bounds: the topics that this node keeps, and their records. An answer lists `MAX_SHOWN` groups.
+ * Owner: Groups. Bounds: the topics that this node keeps, and `RecordCache`. An answer lists `MAX_SHOWN` groups.
  */
 import { Incarnations, type Log, Position, type ReadOffset } from "@meshwork/log";
-import { failedTopicOf, type GroupFigures, groupsTopicOf } from "@meshwork/protocol";
+import { failedTopicOf, type GroupFigures, groupsTopicOf, type Share } from "@meshwork/protocol";
 import { RecordStore } from "../state/record-store.js";
-import { type GroupRecord, GroupRecords, recordKey } from "../state/records.js";
+import { type GroupRecord, recordKey } from "../state/records.js";
 import { isLate } from "../topics/figures/topic-figures.js";
 import type { Topics } from "../topics/topics.js";
 import { fateOf } from "./election.js";
 import { OldestEvents } from "./oldest-events.js";
+import { RecordAccounts, RecordCache } from "./record-cache.js";
 
 const MAX_SHOWN = 1_000;
 
 interface Known {
-  readonly records: GroupRecords;
+  readonly records: RecordCache;
   readonly oldest: OldestEvents;
   /** The records have been read up to this position and offset. */
   after: Position | undefined;
@@ -27,14 +28,25 @@ interface Known {
 
 export class GroupProgress {
   readonly #topics: Topics;
+  readonly #accounts: RecordAccounts;
   readonly #known = new Map<string, Known>();
   readonly #running = new Map<string, Promise<readonly GroupFigures[]>>();
 
   constructor(topics: Topics) {
     this.#topics = topics;
+    this.#accounts = new RecordAccounts(topics.host.shares);
     topics.removals.addUser(() => {
-      for (const key of this.#known.keys()) if (topics.removals.refusalOf(key)) this.#known.delete(key);
+      for (const key of this.#known.keys()) if (topics.removals.refusalOf(key)) this.#drop(key);
     });
+  }
+
+  #drop(key: string): void {
+    this.#known.get(key)?.records.close();
+    this.#known.delete(key);
+  }
+
+  close(): void {
+    for (const key of this.#known.keys()) this.#drop(key);
   }
 
   get size(): number {
@@ -57,7 +69,7 @@ export class GroupProgress {
     if ((await this.#logOf(groups)) === undefined) return undefined;
     const gate = await this.#topics.at(key).gateOfRecords();
     const known = this.#known.get(key) ?? {
-      records: new GroupRecords(gate),
+      records: new RecordCache(gate, this.#accounts),
       oldest: new OldestEvents(),
       after: undefined,
       offset: {},
@@ -72,7 +84,7 @@ export class GroupProgress {
   async #read(groups: string, known: Known): Promise<void> {
     const { after, offset } = known;
     for await (const events of this.#topics.at(groups).read({ after, offset, from: "disk", includeExpired: true })) {
-      for (const event of events) known.records.add(event);
+      await known.records.add(events);
       known.after = events.at(-1)!.reached;
     }
   }
@@ -94,8 +106,9 @@ export class GroupProgress {
 
   /** Returns the groups without members, and how long they have been idle. */
   async idle(key: string): Promise<readonly Pick<GroupFigures, "name" | "idleMs">[]> {
-    const records = [...((await this.#knownOf(key))?.records.entries() ?? [])];
-    return records.flatMap(([record, stored]) => {
+    const known = await this.#knownOf(key);
+    if (known === undefined) return [];
+    return known.records.flatMap((record, stored) => {
       const [kind, name = ""] = record.split("/");
       if (kind !== "group" || this.#membersOf(stored).length > 0) return [];
       return [{ name, idleMs: this.#msSince(stored.atMs) }];
@@ -118,13 +131,15 @@ export class GroupProgress {
     const log = await this.#logOf(key);
     const known = await this.#knownOf(key);
     if (log === undefined || known === undefined) return [];
-    const records = [...known.records.entries()].flatMap(([id, record]) => {
+    const records = await known.records.flatMap((id, record, share) => {
       const [kind, group = ""] = id.split("/");
       if (kind !== "group" && kind !== "reader") return [];
       const open = record.position.rest.countDistinctLacking(log.held) + record.position.behind;
       const again = record.again.copy();
       again.merge(known.records.get(recordKey("again", group))?.again ?? new Position());
-      return [{ ...record, again, id: `${id} ${record.begunMs}`, kind, name: group, open, isOpen: open > 0 } as const];
+      return [
+        { ...record, share, again, id: `${id} ${record.begunMs}`, kind, name: group, open, isOpen: open > 0 } as const,
+      ];
     });
     const limits = this.#topics.kept.limitsOf(key) ?? {};
     const oldest = await known.oldest.of(log, records);
@@ -153,10 +168,12 @@ export class GroupProgress {
       position,
       again,
       atMs,
+      share,
       ...stored
-    }: GroupRecord & Pick<GroupFigures, "kind" | "name"> & { open: number },
+    }: GroupRecord & Pick<GroupFigures, "kind" | "name"> & { open: number; share: Share },
   ): Promise<GroupFigures> {
     const failed = kind === "group" ? await this.#logOf(failedTopicOf(key, name)) : undefined;
+    await share.turn();
     const members = this.#membersOf(stored);
     const lost = position.rest.countDistinctLacking(log.deleted);
     // A record names only the last incarnations of a writer. The log knows which of its ends share events.

@@ -200,6 +200,7 @@ export class Groups {
     this.#isClosing = true;
     await Promise.all([...this.#memberships.keys()].map(({ leave }) => leave(timeoutMs)));
     await this.leaders.close();
+    this.progress.close();
   }
 }
 

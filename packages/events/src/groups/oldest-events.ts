@@ -9,6 +9,7 @@
  * Bound: The cache holds at most one entry for each group in the latest call of `of`.
  */
 import { Incarnations, type Log, Position, type ReadOffset } from "@meshwork/log";
+import type { Share } from "@meshwork/protocol";
 
 export interface Unfinished {
   /** The id differs from the ids of other groups, and from the id of an earlier group with the same name. */
@@ -16,6 +17,8 @@ export interface Unfinished {
   readonly done: Position;
   /** This is true if the log holds events that the group has not done. */
   readonly isOpen: boolean;
+  /** The work on `done` is charged to this share. */
+  readonly share?: Share;
 }
 
 export interface OldestEvent {
@@ -40,12 +43,12 @@ export class OldestEvents {
     const ids = new Set(groups.map(({ id }) => id));
     for (const id of this.#found.keys()) if (!ids.has(id)) this.#found.delete(id);
     const incarnations = new Incarnations(log.seen.incarnations);
-    const open = groups
-      .filter(({ isOpen }) => isOpen)
-      .map(({ id, done }) => ({ id, done: done.rebasedOn(incarnations) }));
-    let remaining: readonly Pick<Unfinished, "id" | "done">[] = open.filter(
-      ({ id, done }) => !this.#isCacheValid(log, id, done),
-    );
+    const open: Unfinished[] = [];
+    for (const group of groups.filter(({ isOpen }) => isOpen)) {
+      await group.share?.turn();
+      open.push({ ...group, done: group.done.rebasedOn(incarnations) });
+    }
+    let remaining: readonly Unfinished[] = open.filter(({ id, done }) => !this.#isCacheValid(log, id, done));
     while (remaining.length > 0) {
       const before = remaining.length;
       remaining = await this.#search(log, remaining);
@@ -68,11 +71,11 @@ export class OldestEvents {
    * Reads the log and caches the oldest unfinished event of each group. The search stops early if it has served some
    * groups and a new search for the remaining groups can skip ahead. Returns the groups that still have no result.
    */
-  async #search(log: Log, groups: readonly Pick<Unfinished, "id" | "done">[]) {
+  async #search(log: Log, groups: readonly Unfinished[]) {
     let remaining = groups;
     const offset: ReadOffset = { ...this.#earliestOffsetOf(remaining) };
     let firstFile: string | undefined;
-    for await (const batches of log.read(commonOf(remaining.map(({ done }) => done)), { offset })) {
+    for await (const batches of log.read(await commonOf(remaining), { offset })) {
       const { file = "", at = 0 } = offset;
       firstFile ??= file;
       const next = this.#earliestOffsetOf(remaining);
@@ -103,7 +106,12 @@ export class OldestEvents {
 const isLater = (one: { file: string; at: number }, other: { file: string; at: number }): boolean =>
   one.file === other.file ? one.at > other.at : one.file > other.file;
 
-/** Returns the intersection of the positions: the events that every position contains. */
-function commonOf([first = new Position(), ...others]: readonly Position[]): Position {
-  return others.reduce((common, each) => common.sharedWith(each), first.copy());
+/** Returns the events that every group has done. */
+async function commonOf([first, ...others]: readonly Unfinished[]): Promise<Position> {
+  let common = first?.done.copy() ?? new Position();
+  for (const { done, share } of others) {
+    await share?.turn();
+    common = common.sharedWith(done);
+  }
+  return common;
 }

@@ -36,7 +36,13 @@ interface Increment extends RecordContent {
   readonly changedAtMs: number;
 }
 
-const KEY = /^((?:group|alone|again|reader)\/([^/]*))(?:\/(0|[1-9]\d*))?$/;
+const KEY = /^((?:group|alone|again|reader)\/([^/]*))(?:\/(?:0|[1-9]\d*))?$/;
+
+/** Returns the key of the record that the event changes. Returns undefined if the event is not a record or increment. */
+export function recordKeyOf(event: ReadEvent): string | undefined {
+  const [, key, name = ""] = KEY.exec(event.key ?? "") ?? [];
+  return event.labels?.isOfProgram || !isGroupName(name) ? undefined : key;
+}
 
 export const incrementKey = (key: string, slot: number): string => `${key}/${slot}`;
 /** Returns a filter that matches the key of a record and the keys of its increments. */
@@ -81,11 +87,6 @@ export class GroupRecords {
     return known ?? (empty && { ...empty, done: empty.position.common, atMs, changedAtMs: atMs });
   }
 
-  entries(): IterableIterator<[string, GroupRecord]> {
-    for (const key of [...this.#increments.keys()]) this.#addIncrements(key);
-    return this.#records.entries();
-  }
-
   get size(): number {
     return this.#records.size;
   }
@@ -95,12 +96,24 @@ export class GroupRecords {
     return this.#deletedAtMs.get(key) ?? 0;
   }
 
+  /** Returns the key's record and its waiting increments, without adding them up. */
+  partsOf(key: string): RecordContent[] {
+    const record = this.#records.get(key);
+    return [...(record === undefined ? [] : [record]), ...(this.#increments.get(key)?.values() ?? [])];
+  }
+
+  /** Forgets all about the key, also that it was deleted. */
+  evict(key: string): void {
+    for (const map of [this.#records, this.#increments, this.#deletedAtMs, this.#unreadableAtMs]) map.delete(key);
+  }
+
   add(event: ReadEvent): void {
     const { changedAtMs } = event;
-    const [, key, name = "", slot] = KEY.exec(event.key ?? "") ?? [];
-    if (key === undefined || event.labels?.isOfProgram || !isGroupName(name)) return;
+    const key = recordKeyOf(event);
+    if (key === undefined) return;
+    const slot = event.key!.slice(key.length + 1);
     this.latestMs = Math.max(this.latestMs, changedAtMs);
-    if (slot !== undefined) return void this.#keepIncrement(key, Number(slot), event);
+    if (slot !== "") return void this.#keepIncrement(key, Number(slot), event);
     if (event.labels?.body === undefined) return void this.#delete(key, changedAtMs);
     let found = this.#decode(key, event);
     if (found === undefined)

@@ -1,0 +1,150 @@
+/**
+ * Holds the records of one topic in a keeper's memory, for the figures of its groups and readers. The node that has
+ * written a key last pays for the key's memory and time.
+ *
+ * If that node has no room, the key is evicted until its next record. An outdated record must not stay, because its
+ * group would seem idle. Leaders and readers load their records from the disk, so they lose nothing.
+ *
+ * Owner: GroupProgress, which ends it with `close`. Bounds: half of each writer's `stored`, and `MAX_DELETED` deletions.
+ */
+import { memoryOf, type PositionGate } from "@meshwork/log";
+import { type Hold, peerUser, type Share, type Shares } from "@meshwork/protocol";
+import type { RecordContent } from "../state/record-format.js";
+import { type GroupRecord, GroupRecords, recordKeyOf } from "../state/records.js";
+import type { ReadEvent } from "../topics/reading/read-event.js";
+
+/** A deletion is remembered because an earlier record can arrive late. */
+export const MAX_DELETED = 5_000;
+/** Memory is counted in steps of this size, so a writer with a few ordinary records always has room. */
+const STEP_BYTES = 256 * 1024;
+/** A larger increment is added at once, because adding many of them together would take too long for one turn. */
+const SMALL_INCREMENT_BYTES = 1024;
+/** These sizes are estimates for a key, an empty position, and a row of a record without its strings. */
+const BYTES = { key: 600, position: 700, row: 150 } as const;
+
+/** Counts the cached records of all topics by their writer. A writer is removed with its last record. */
+export class RecordAccounts {
+  readonly #shares: Shares;
+  readonly #writers = new Map<string, { readonly hold: Hold; bytes: number }>();
+
+  constructor(shares: Shares) {
+    this.#shares = shares;
+  }
+
+  /** Records have a time of their own. Otherwise everybody's status would wait behind the other work of a busy writer. */
+  timeOf(writer: string): Share {
+    return this.#shares.open({ name: `the records of ${writer}` });
+  }
+
+  #shareOf(writer: string): Share {
+    return this.#shares.open(peerUser(writer));
+  }
+
+  /** Negative bytes give memory back. Returns false if the writer now holds too much. */
+  add(writer: string, bytes: number): boolean {
+    const account = this.#writers.get(writer) ?? { hold: this.#shareOf(writer).count("stored"), bytes: 0 };
+    const before = account.hold.amount;
+    account.bytes += bytes;
+    account.hold.set(account.bytes - (account.bytes % STEP_BYTES));
+    if (account.bytes > 0) this.#writers.set(writer, account);
+    else this.#writers.delete(writer);
+    return account.hold.amount <= before || !this.#shareOf(writer).isTight("stored");
+  }
+}
+
+export class RecordCache {
+  readonly #records: GroupRecords;
+  readonly #accounts: RecordAccounts;
+  readonly #charges = new Map<string, { readonly writer: string; readonly bytes: number }>();
+  /** Holds the keys that are deleted or unreadable, the oldest first. */
+  readonly #deleted = new Set<string>();
+  #isClosed = false;
+
+  constructor(gate: PositionGate, accounts: RecordAccounts) {
+    this.#records = new GroupRecords(gate);
+    this.#accounts = accounts;
+  }
+
+  get size(): number {
+    return this.#records.size;
+  }
+
+  get latestMs(): number {
+    return this.#records.latestMs;
+  }
+
+  async add(events: readonly ReadEvent[]): Promise<void> {
+    for (const event of events) {
+      const key = recordKeyOf(event);
+      if (key === undefined) continue;
+      await this.#accounts.timeOf(event.from.id).turn();
+      if (this.#isClosed) return;
+      this.#records.add(event);
+      if (event.body.length > SMALL_INCREMENT_BYTES) this.#records.get(key);
+      this.#charge(key, event.from.id);
+    }
+  }
+
+  get(key: string): GroupRecord | undefined {
+    const record = this.#records.get(key);
+    // The increments are now part of the record, which changes its size.
+    if (record !== undefined) this.#charge(key, this.#charges.get(key)!.writer);
+    return this.#charges.has(key) ? record : undefined;
+  }
+
+  /** Like `flatMap` of an array. Each call waits for its turn, and gets the share that pays for the record's time. */
+  async flatMap<T>(use: (key: string, record: GroupRecord, share: Share) => readonly T[]): Promise<T[]> {
+    const results: T[] = [];
+    for (const [key, { writer }] of [...this.#charges]) {
+      if (this.#deleted.has(key)) continue;
+      const share = this.#accounts.timeOf(writer);
+      await share.turn();
+      const record = this.get(key);
+      if (record !== undefined) results.push(...use(key, record, share));
+    }
+    return results;
+  }
+
+  #charge(key: string, writer: string): void {
+    const parts = this.#records.partsOf(key);
+    const bytes = parts.reduce<number>((sum, part) => sum + bytesOf(part), BYTES.key);
+    const earlier = this.#charges.get(key);
+    const paid = earlier?.writer === writer ? earlier.bytes : 0;
+    if (earlier !== undefined && earlier.writer !== writer) this.#accounts.add(earlier.writer, -earlier.bytes);
+    this.#charges.set(key, { writer, bytes });
+    if (!this.#accounts.add(writer, bytes - paid)) return void this.#evict(key);
+    if (parts.length > 0) this.#deleted.delete(key);
+    else if (this.#deleted.add(key).size > MAX_DELETED) this.#evict(this.#deleted.values().next().value!);
+  }
+
+  #evict(key: string): void {
+    const { writer, bytes } = this.#charges.get(key)!;
+    this.#accounts.add(writer, -bytes);
+    this.#charges.delete(key);
+    this.#deleted.delete(key);
+    this.#records.evict(key);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const key of this.#charges.keys()) this.#evict(key);
+  }
+}
+
+/** Caches the sizes, so that an increment costs no walk through the writers of its record. */
+const sizes = new WeakMap<RecordContent, number>();
+
+function bytesOf(record: RecordContent): number {
+  const known = sizes.get(record);
+  if (known !== undefined) return known;
+  const { position, skipped, again, members, attempts } = record;
+  let bytes = 0;
+  // `memoryOf` includes the copies that a read makes. A cached position has none.
+  for (const each of [position.rest, skipped, again]) bytes += BYTES.position + Math.ceil(memoryOf(each) / 2);
+  for (const [key, { done }] of position.parked)
+    bytes += BYTES.position + 2 * key.length + Math.ceil(memoryOf(done) / 2);
+  for (const { member, node } of members) bytes += BYTES.row + 2 * (member.length + node.length);
+  for (const { id } of attempts) bytes += BYTES.row + 2 * id.length;
+  sizes.set(record, bytes);
+  return bytes;
+}
