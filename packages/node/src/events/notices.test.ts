@@ -2,6 +2,7 @@ import type { Notice } from "@meshwork/events";
 import { MeshError } from "@meshwork/protocol";
 import { afterEach, expect, test, vi } from "vitest";
 import { peerWarnings } from "../logging/peer-warnings.js";
+import { warnOnce } from "../logging/warn.js";
 import { type Reporter, showNotice } from "./notices.js";
 
 afterEach(() => void vi.restoreAllMocks());
@@ -26,4 +27,16 @@ test.each<[Notice, string]>([
   vi.spyOn(peerWarnings, "warnOnce").mockImplementation((_kind, _key, { message }) => void shown.push(message));
   showNotice({ name: "shop.notices.aaaaaa", mesh: "shop", dataDir: "/data" } as Reporter, notice);
   expect(shown).toEqual([expect.stringContaining(text)]);
+});
+
+test("notices about many topics do not crowd out warnings of other kinds", () => {
+  const shown = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  const node = { name: "shop.notices.bbbbbb" } as Reporter;
+  for (let n = 0; n < 300; n++)
+    showNotice(node, { kind: "table-missed-events", topic: `shop/t.${n}`, keeper: "office" });
+  expect(shown.mock.calls.length).toBeLessThanOrEqual(100);
+  shown.mockClear();
+  showNotice(node, { kind: "cannot-keep", error });
+  warnOnce("a mistake", error);
+  expect(shown).toHaveBeenCalledTimes(2);
 });

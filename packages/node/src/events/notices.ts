@@ -7,7 +7,7 @@ import { type Directories, isAloneIn } from "../directory/directories.js";
 import { log } from "../logging/log.js";
 import { peerWarnings } from "../logging/peer-warnings.js";
 import { stackOf } from "../logging/stack-of.js";
-import { warn, warnOnce } from "../logging/warn.js";
+import { warn, warnOnceFor } from "../logging/warn.js";
 import { warnOfUnknown } from "../values/unknown-names.js";
 
 /** The node whose events have reported the notice. */
@@ -20,6 +20,8 @@ export interface Reporter {
 
 export function showNotice(node: Reporter, notice: Notice): void {
   const { name, dataDir } = node;
+  // Clients choose the names of topics and groups, so they can cause any number of notices of some kinds.
+  const warnOnce = warnOnceFor(notice.kind);
   switch (notice.kind) {
     case "unknown-options":
       return void warnOfUnknown(notice.call, notice.names, notice.known);

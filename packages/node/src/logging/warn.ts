@@ -1,8 +1,9 @@
 import type { MeshError } from "@meshwork/protocol";
 
-/** A program can repeat a mistake in every call. After this many different ones, further mistakes are not reported. */
+/** A program can repeat a mistake in every call. After this many different ones, further ones of that kind are not reported. */
 const MAX_MISTAKES = 100;
-const reported = new Set<string>();
+/** Holds the reported keys of each kind. */
+const reported = new Map<string, Set<string>>();
 
 /**
  * Reports an error to the operator if no caller could receive it. `thrown` is what user code threw; its stack is shown below the message. Use
@@ -12,12 +13,18 @@ export function warn(error: MeshError, thrown?: unknown, message = error.message
   process.emitWarning(message, { code: error.code, ...stackOf(thrown) });
 }
 
-/** Reports a mistake in the program or its environment once for each `key`, however often it happens. */
-export function warnOnce(key: string, error: MeshError, thrown?: unknown): void {
-  if (reported.has(key) || reported.size >= MAX_MISTAKES) return;
-  reported.add(key);
-  warn(error, thrown);
+/** Returns a `warnOnce` with a limit of its own, so that its warnings cannot crowd out other kinds. `kind` is a constant. */
+export function warnOnceFor(kind: string): (key: string, error: MeshError, thrown?: unknown) => void {
+  return (key, error, thrown) => {
+    const keys = reported.get(kind) ?? new Set();
+    if (keys.has(key) || keys.size >= MAX_MISTAKES) return;
+    reported.set(kind, keys.add(key));
+    warn(error, thrown);
+  };
 }
+
+/** Reports a mistake in the program or its environment once for each `key`, however often it happens. */
+export const warnOnce = warnOnceFor("mistake");
 
 function stackOf(thrown: unknown): { detail?: string } {
   try {
