@@ -38,6 +38,10 @@ const times = <T>(count: number, make: (n: number) => T) => Array.from({ length:
 const pairsOf = (count: number, chars: number) => times(count, (n) => [`p${n}`, "\u0001".repeat(chars)] as const);
 /** All 1,024 filters that match `greedy/a/a/…`, which has ten levels `a`. */
 const MATCHING = times(1_024, (n) => `greedy/${times(10, (level) => ((n >> level) & 1 ? "+" : "a")).join("/")}`);
+/** These 4,096 filters match a topic with 22 levels `a`, except for its last level. */
+const ALMOST_MATCHING = MATCHING.flatMap((filter) =>
+  ["a/a", "a/+", "+/a", "+/+"].map((more) => `${filter}/${more}${"/a".repeat(9)}/z`),
+);
 
 /** A SUBSCRIBE with the id 1, no properties, and a million times the filter `x`. Its length is 4,000,003. */
 const MILLION_FILTERS = Buffer.concat([
@@ -164,6 +168,12 @@ export const MQTT_ROWS: readonly Row[] = [
       "filters times subscriptions": {
         first: [subscribeOf(MATCHING)],
         unit: (n) => publishOf(n, "a/a/a/a/a/a/a/a/a/a", 1),
+      },
+      "filters that almost match": {
+        first: [subscribeOf(ALMOST_MATCHING)],
+        // The hub works off all that has arrived, so an endless flood of such messages would keep it busy for minutes.
+        unit: (n) =>
+          n < 300 ? publishOf(n, `a${"/a".repeat(21)}`, 1) : publishOf(n, "x", 0, { payload: Buffer.alloc(8_000) }),
       },
       "messages that are never released": (n) => publishOf(n, "x", 2),
       "the largest properties": (n) => publishOf(n, "x", 1, { properties: { userProperties: pairsOf(60, 8_000) } }),

@@ -118,10 +118,13 @@ export class Dispatcher {
 
   // New messages
 
-  /** Counts the subscriptions that a message will be offered to. Returns 0 if the hub has no more than `few` in all. */
+  /**
+   * Counts the subscriptions that a message will be offered to. A long search for them counts as further deliveries.
+   * Returns 0 if the hub has no more than `few` subscriptions in all.
+   */
   deliveriesFor(topic: string, few: number): number {
     const [connected, away] = [this.subscriptions, this.mailboxes.subscriptions];
-    return connected.size + away.size <= few ? 0 : connected.count(topic) + away.count(topic);
+    return connected.size + away.size <= few ? 0 : connected.cost(topic) + away.cost(topic);
   }
 
   /** The feed leaves out this node's event with this number. The log reports a number before readers see its event. */

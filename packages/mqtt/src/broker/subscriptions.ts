@@ -42,9 +42,9 @@ export class Subscriptions<Subscriber extends { readonly clientId: string }> {
     if (target !== undefined) this.#tree.remove(subscription.filter, target);
   }
 
-  /** Counts the subscriptions that match. */
-  count(topic: string): number {
-    return this.#tree.size === 0 ? 0 : this.#tree.count(topic);
+  /** Counts the subscriptions that match. A long search counts as further subscriptions. */
+  cost(topic: string): number {
+    return this.#tree.size === 0 ? 0 : this.#tree.cost(topic);
   }
 
   #targetsOf(topic: string): Target<Subscriber>[] {
@@ -56,7 +56,7 @@ export class Subscriptions<Subscriber extends { readonly clientId: string }> {
   /** Whether any subscriber that passes the test has a matching subscription. */
   isWanted(topic: string, test?: (subscriber: Subscriber) => boolean): boolean {
     return test === undefined
-      ? this.count(topic) > 0
+      ? this.#tree.size > 0 && this.#tree.count(topic) > 0
       : this.#targetsOf(topic).some(({ subscriber }) => test(subscriber));
   }
 

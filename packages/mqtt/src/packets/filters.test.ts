@@ -84,3 +84,14 @@ test("a topic and a filter can have as many levels as they have bytes", () => {
 test("a wildcard at the first level of a single filter matches no topic with a dollar sign", () => {
   expect(["#", "+/a", "$x/#"].map((filter) => topicMatcher(filter)("$x/a"))).toEqual([false, false, true]);
 });
+
+test("filters that almost match make a topic costly, and other topics cost only their matches", () => {
+  const tree = new FilterTree<number>();
+  for (let n = 0; n < 256; n++)
+    tree.add(`g/${Array.from({ length: 8 }, (_, at) => ((n >> at) & 1 ? "+" : "a")).join("/")}/z`, n);
+  tree.add("home/+/light/#", 0);
+  const topic = `g${"/a".repeat(9)}`;
+  expect(tree.count(topic)).toBe(0);
+  expect(tree.cost(topic)).toBeGreaterThan(100);
+  expect(tree.cost("home/hall/light/state")).toBe(1);
+});

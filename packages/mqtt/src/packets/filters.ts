@@ -34,6 +34,11 @@ export function topicMatcher(filter: string): (topic: string | undefined) => boo
   return /^[+#]/.test(filter) ? (topic) => topic?.[0] !== "$" && matches(topic) : matches;
 }
 
+/** The search for an ordinary topic visits fewer nodes than this. */
+const FREE_NODES = 64;
+/** Visiting this many nodes is taken to cost as much as handling one match. */
+const NODES_PER_MATCH = 4;
+
 interface Node<T> {
   /** By level. Wildcards are levels, too, because no topic name contains them. */
   children?: Map<string, Node<T>> | undefined;
@@ -41,7 +46,7 @@ interface Node<T> {
 }
 
 /**
- * Finds the filters that match a topic. The cost depends on the levels of the topic, not on the number of filters.
+ * Finds the filters that match a topic. The cost depends on the filters that match the first levels of the topic.
  *
  * Owner: whoever adds filters also removes them, and limits their number. A level without filters is removed.
  */
@@ -96,6 +101,15 @@ export class FilterTree<T> {
     return count;
   }
 
+  /** Like `count`, but a long search counts as further matches. Filters that fail at their last level cause one. */
+  cost(topic: string): number {
+    let count = 0;
+    const visited = this.#visit(topic, ({ size }) => {
+      count += size;
+    });
+    return visited <= FREE_NODES ? count : count + Math.floor(visited / NODES_PER_MATCH);
+  }
+
   /** Calls `found` once for each matching filter of a value. Wildcards at the first level do not match `$SYS` and the like. */
   match(topic: string, found: (value: T) => void): void {
     this.#visit(topic, (values) => {
@@ -103,10 +117,12 @@ export class FilterTree<T> {
     });
   }
 
-  #visit(topic: string, take: (values: ReadonlySet<T>) => void): void {
+  /** Returns the number of visited nodes. */
+  #visit(topic: string, take: (values: ReadonlySet<T>) => void): number {
     const found = (node: Node<T> | undefined) => node?.values && take(node.values);
     // Level by level instead of recursively: a topic can have 65,535 levels.
     let nodes = [this.#root];
+    let visited = 0;
     let hasWildcards = !topic.startsWith("$");
     for (const level of topic.split("/")) {
       const next: Node<T>[] = [];
@@ -118,7 +134,8 @@ export class FilterTree<T> {
         if (any) next.push(any);
         found(children?.get("#"));
       }
-      if (next.length === 0) return;
+      if (next.length === 0) return visited;
+      visited += next.length;
       nodes = next;
       hasWildcards = true;
     }
@@ -126,5 +143,6 @@ export class FilterTree<T> {
       found(node);
       found(node.children?.get("#"));
     }
+    return visited;
   }
 }
