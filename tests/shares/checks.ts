@@ -10,6 +10,7 @@ import { setTimeout as sleep } from "node:timers/promises";
 import { limitsFor, POOLS, type PoolName, SMALL_MACHINE_BYTES, shareOf } from "@meshwork/protocol";
 import { type Effort, FLOODS, type Input } from "./floods.js";
 import type { GreedyClient, GreedyPeer, Measurement, Stand } from "./stand.js";
+import type { Wire } from "./wires.js";
 
 const MIB = 2 ** 20;
 const MAX_TURN_MS = 50;
@@ -17,6 +18,7 @@ const ONLY = new RegExp(process.env.SHARES_ONLY ?? "");
 const EFFORT: Effort = { ms: 350, bytes: 128 * MIB, connections: 600 };
 /** The node goes on working for a moment after the last byte. */
 const WORK_MS = 60;
+const FLOOD_ATTEMPTS = 5;
 const RETURN_MS = 10_000;
 /** What has arrived before the end of a connection still counts. `RETURN_MS` begins when the node has worked it off. */
 const BACKLOGS = ["pool.time", "pool.diskQueue", "pool.mqttDeliveries", "pool.passwordChecks"];
@@ -78,25 +80,25 @@ function otherBytes({ sizes }: Measurement, start: Measurement): number {
 async function greedyFor(row: Row, stand: Stand) {
   for (const data of row.needs ?? []) await stand.prepare(data);
   if (row.right !== "member" && row.right !== "guest")
-    return { inputs: row.inputs(stand.client() as never, stand), leave: async () => {} };
+    return { inputs: row.inputs(stand.client() as never, stand), leave: async () => {}, reconnect: async () => {} };
   const peer = await stand.peer(row.right === "guest");
   await row.prepare?.(peer, stand);
-  return { inputs: row.inputs(peer, stand), leave: peer.close };
+  return { inputs: row.inputs(peer, stand), leave: peer.close, reconnect: peer.reconnect };
 }
 
 export async function failuresOf(row: Row, stand: Stand): Promise<Failure[]> {
   for (const data of row.needs ?? []) await stand.prepare(data);
   await stand.ordinary.refusals();
   const start = await stand.measure();
-  const { inputs, leave } = await greedyFor(row, stand);
+  const { inputs, leave, reconnect } = await greedyFor(row, stand);
   const failures: Failure[] = [];
   for (const input of inputs) {
     for (const way of Object.keys(FLOODS)) {
       if (!ONLY.test(`${input.name}, ${way}`)) continue;
-      let found = await failuresOfFlood(stand, start, input, way);
+      const flood = () => failuresOfFlood(stand, start, `${input.name}, ${way}`, () => wiresOf(input, way, reconnect));
+      let found = await flood();
       // Code that runs for the first time is slow, and so is a turn in which the system has to find new memory.
-      if (found.length > 0 && found.every(({ check }) => check === "time"))
-        found = await failuresOfFlood(stand, start, input, way);
+      if (found.length > 0 && found.every(({ check }) => check === "time")) found = await flood();
       failures.push(...found);
     }
     for (const what of (await row.refusals?.(stand)) ?? [])
@@ -106,11 +108,25 @@ export async function failuresOf(row: Row, stand: Stand): Promise<Failure[]> {
   return [...failures, ...(await leftovers(stand, start, row.lasts))];
 }
 
-async function failuresOfFlood(stand: Stand, start: Measurement, input: Input, way: string): Promise<Failure[]> {
+/** A flood that opens nothing would pass every check, so its user connects again. */
+async function wiresOf(input: Input, way: string, reconnect: () => Promise<unknown>): Promise<Wire[]> {
+  for (let attempt = 0; attempt < FLOOD_ATTEMPTS; attempt++) {
+    const wires = await FLOODS[way]!(input, EFFORT);
+    if (wires.length > 0) return wires;
+    await reconnect();
+  }
+  throw new Error(`${input.name}, ${way}: the flood has sent nothing`);
+}
+
+async function failuresOfFlood(
+  stand: Stand,
+  start: Measurement,
+  name: string,
+  flood: () => Promise<Wire[]>,
+): Promise<Failure[]> {
   const failures: Failure[] = [];
-  const fail = (check: Failure["check"], what: string) =>
-    failures.push({ check, what: `${input.name}, ${way}: ${what}` });
-  const wires = await FLOODS[way]!(input, EFFORT);
+  const fail = (check: Failure["check"], what: string) => failures.push({ check, what: `${name}: ${what}` });
+  const wires = await flood();
   await sleep(WORK_MS);
   const askedAtMs = performance.now();
   for (const refusal of await stand.ordinary.refusals()) fail("others", refusal);
@@ -121,7 +137,7 @@ async function failuresOfFlood(stand: Stand, start: Measurement, input: Input, w
   const allowed = 1.1 * (smallShareOf("memory") + otherBytes(held, start));
   if (process.env.SHARES_TRACE)
     console.log(
-      `${input.name}, ${way}: ${wires.length} wires, ${Math.round(longestTurnMs)} ms, ${mib(held.bytes - start.bytes)}, counted ${mib(held.sizes["pool.memory"]!)} + ${mib(otherBytes(held, start))}, others served in ${servedMs}`,
+      `${name}: ${wires.length} wires, ${Math.round(longestTurnMs)} ms, ${mib(held.bytes - start.bytes)}, counted ${mib(held.sizes["pool.memory"]!)} + ${mib(otherBytes(held, start))}, others served in ${servedMs}`,
     );
   if (longestTurnMs > MAX_TURN_MS * stand.node.slowness) fail("time", `a turn takes ${Math.round(longestTurnMs)} ms`);
   if (held.bytes - start.bytes > allowed) fail("memory", `${mib(held.bytes - start.bytes)} instead of ${mib(allowed)}`);

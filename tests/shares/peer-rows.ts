@@ -349,7 +349,11 @@ export const PEER_ROWS: readonly Row[] = [
   operation(
     TOPIC.status,
     "member",
-    () => ({ "a long topic": give("history"), "unknown topics": (n) => give(`@lima/t${n}`) }),
+    () => ({
+      "a long topic": give("history", new Uint8Array(0)),
+      "unknown topics": (n) => give(`@lima/t${n}`, new Uint8Array(0)),
+      "the end of a log": give("history"),
+    }),
     { needs: ["history"] },
   ),
   operation(TOPIC.figures, "member", () => ({ "all topics": "" })),
@@ -440,7 +444,7 @@ export const PEER_ROWS: readonly Row[] = [
         ),
         stream(peer, "members that name all their jobs", TOPIC.work, (n) => joinOf(n, { running, finished })),
         stream(peer, "new groups", TOPIC.work, (n) => joinOf(n, { group: `g${n}` })),
-        request(peer, "records that add up", TOPIC.append, record),
+        request(peer, "records that a program appends", TOPIC.append, record),
       ];
     },
   },

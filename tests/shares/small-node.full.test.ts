@@ -12,6 +12,7 @@ import { FLOODS } from "./floods.js";
 import { HTTP_ROWS } from "./http-rows.js";
 import { MQTT_ROWS } from "./mqtt-rows.js";
 import { PEER_ROWS } from "./peer-rows.js";
+import { RECORD_ROWS } from "./record-rows.js";
 import { Stand } from "./stand.js";
 
 const CAP_BYTES = Number(process.env.SHARES_CAP_MB ?? 512) * 1e6;
@@ -20,7 +21,7 @@ const RUN_MS = Number(process.env.SHARES_SECONDS ?? 300) * 1_000;
 const EFFORT = { ms: 3_000, bytes: 64 * 2 ** 20, connections: 600 };
 
 const KINDS: Readonly<Record<string, readonly Row[]>> = {
-  peer: PEER_ROWS,
+  peer: [...PEER_ROWS, ...RECORD_ROWS],
   guest: PEER_ROWS.filter(({ right }) => right === "guest"),
   HTTP: HTTP_ROWS,
   MQTT: MQTT_ROWS,

@@ -8,7 +8,14 @@ import { join } from "node:path";
 import { addClient } from "@meshwork/clients";
 import { createHash, swarmsOfMeshes } from "@meshwork/node/parts";
 import { decodeCharter, SMALL_MACHINE_BYTES } from "@meshwork/protocol";
-import { ALPN_MESHWORK, bindIrohEndpoint, type LinkConnection, OPEN_GATE, Transport } from "@meshwork/transport";
+import {
+  ALPN_MESHWORK,
+  bindIrohEndpoint,
+  CloseCode,
+  type LinkConnection,
+  OPEN_GATE,
+  Transport,
+} from "@meshwork/transport";
 import { Authority } from "../../packages/node/src/admission/authority.js";
 import { LinksFile } from "../../packages/node/src/admission/links-file.js";
 import { privateKeyOf } from "../../packages/node/src/identity/secret-key.js";
@@ -42,6 +49,8 @@ export interface GreedyPeer {
   readonly pass: Uint8Array;
   readonly sign: (message: Uint8Array) => Uint8Array;
   readonly link: () => Promise<LinkConnection>;
+  /** Replaces the connection, because the node may have stopped reading it. */
+  readonly reconnect: () => Promise<unknown>;
   readonly close: () => Promise<void>;
 }
 
@@ -203,6 +212,10 @@ export class Stand {
     return {
       ...{ id, isGuest, pass, sign: (message) => sign(null, message, key) },
       link: () => transport.connect(this.node.id).then(() => link),
+      reconnect: () => {
+        transport.disconnect(this.node.id, CloseCode.superseded);
+        return transport.connect(this.node.id);
+      },
       close: () => transport.close(),
     };
   }
