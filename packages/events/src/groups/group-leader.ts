@@ -246,6 +246,7 @@ export class GroupLeader {
       if (this.#sessions.get(member) === session && !this.isOver) this.#lost(member);
       throw error;
     } finally {
+      splitter.discard();
       signal.removeEventListener("abort", stop);
     }
   }

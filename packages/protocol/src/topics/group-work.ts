@@ -192,6 +192,12 @@ export class FrameSplitter {
     this.#size = bytes.length;
     return frames;
   }
+
+  /** Call this when the stream has ended. Its error can refer to the splitter for much longer. */
+  discard(): void {
+    this.#parts = [];
+    this.#size = 0;
+  }
 }
 
 function concatenated(parts: readonly Uint8Array[], size: number): Uint8Array {
