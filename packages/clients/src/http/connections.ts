@@ -19,6 +19,8 @@ const REQUEST_BYTES = 7 * 1024;
 const USUAL_HEAD_BYTES = 16 * 1024;
 /** A connection is not read while more of its requests wait. */
 const FEW_WAITING = 16;
+/** Node reads up to this much from a socket at once. */
+const READ_BYTES = 64 * 1024;
 const MAX_JOINED = 1_024;
 /** Node parses a head before any step begins. With more headers than this, the time is estimated from the bytes. */
 const USUAL_HEADERS = 100;
@@ -29,6 +31,8 @@ export class Connection {
   readonly socket: Socket;
   /** The user is the address until a request has shown a token, and then the client of the last such request. */
   share: Share;
+  /** The account of the address from which the connection comes. */
+  readonly address: Share;
   /** The requests that wait for the answer to an earlier one, each with the function that lets it go on. */
   readonly waiting = new Set<() => void>();
   /** Whether none of the waiting requests has gone on since the last look. */
@@ -41,11 +45,13 @@ export class Connection {
   /** The route that runs for one of the requests. */
   route: Promise<unknown> | undefined;
   readonly #pausedFor = new Set<"time" | "waiting">();
-  #paused: Socket | undefined;
+  /** Set while the socket is paused. */
+  #unpause: (() => void) | undefined;
 
   constructor(socket: Socket, share: Share) {
     this.socket = socket;
     this.share = share;
+    this.address = share.account;
     this.unfinished = share.count("memory");
   }
 
@@ -53,14 +59,13 @@ export class Connection {
   pause(reason: "time" | "waiting"): void {
     const socket = this.request?.socket ?? this.socket;
     this.#pausedFor.add(reason);
-    // The parser resumes its socket after each request.
-    if (this.#paused === undefined && !socket.isPaused()) this.#paused = socket.on("resume", pauseAgain).pause();
+    this.#unpause ??= keepPaused(socket);
   }
 
   resume(reason: "time" | "waiting"): void {
     if (!this.#pausedFor.delete(reason) || this.#pausedFor.size > 0) return;
-    this.#paused?.off("resume", pauseAgain).resume();
-    this.#paused = undefined;
+    this.#unpause?.();
+    this.#unpause = undefined;
   }
 }
 
@@ -197,12 +202,20 @@ export class Connections {
         // Node runs its ticks after each chunk.
         setImmediate(flush);
       } else if (count === MAX_JOINED) {
-        connection.share.spend(performance.now() - sinceMs);
+        this.#spend(connection, performance.now() - sinceMs);
         flush();
       }
       if (count === 1 || count === MAX_JOINED) this.pace(connection);
       return bytes + request.readableLength < request.readableHighWaterMark;
     };
+  }
+
+  /** A new connection is read before it has shown a token, so its address pays for the first read and waits for it. */
+  #spend({ socket, share, address }: Connection, ms: number): void {
+    if (socket.bytesRead > READ_BYTES) return void share.spend(ms);
+    address.spend(ms);
+    const time = this.#paused.has(address.user.name) ? undefined : address.step();
+    if (time !== undefined) this.#pauseAll(address, time);
   }
 
   /** Charges the time of what has arrived, and stops reading the user's sockets while the user has to wait. */
@@ -211,9 +224,12 @@ export class Connections {
   }
 
   #step(connection: Connection): Promise<void> | undefined {
-    const { name } = connection.share.user;
     const time = connection.share.step();
-    if (time === undefined || this.#joinPause(connection)) return time;
+    if (time !== undefined && !this.#joinPause(connection)) this.#pauseAll(connection.share, time);
+    return time;
+  }
+
+  #pauseAll({ user: { name } }: Share, time: Promise<void>): void {
     const paused = new Set(this.#byUser.get(name));
     this.#paused.set(name, paused);
     for (const each of paused) each.pause("time");
@@ -221,7 +237,6 @@ export class Connections {
       this.#paused.delete(name);
       for (const each of paused) each.resume("time");
     });
-    return time;
   }
 
   /** Pauses the connection if its user's connections are paused, and returns whether they are. */
@@ -285,8 +300,22 @@ export function memoryOf({ url = "", rawHeaders }: IncomingMessage): number {
   return rawHeaders.reduce((sum, text) => sum + text.length + 50, REQUEST_BYTES + 2 * url.length);
 }
 
-function pauseAgain(this: Socket): void {
-  this.pause();
+/**
+ * Node resumes a socket after each request, and whenever a body is read. This function pauses it again each time. The
+ * returned function ends that, and resumes the socket unless Node itself has paused it.
+ */
+function keepPaused(socket: Socket): () => void {
+  let isWanted = !socket.isPaused();
+  const pauseAgain = () => {
+    isWanted = true;
+    // The parser stops reading only at this event. `pause` emits none if the socket was paused again before it resumed.
+    socket.pause().emit("pause");
+  };
+  socket.on("resume", pauseAgain).pause();
+  return () => {
+    socket.off("resume", pauseAgain);
+    if (isWanted) socket.resume();
+  };
 }
 
 const endOf = ({ remoteAddress, remotePort }: Socket): string => `${remoteAddress} ${remotePort}`;
