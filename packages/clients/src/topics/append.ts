@@ -4,11 +4,11 @@ import { checkWritable, HAS_OWN_REQUEST_NAME } from "@meshwork/events";
 import { type EventName, MAX_EVENT_BYTES } from "@meshwork/log";
 import type { MeshNode } from "@meshwork/node";
 import { eventsOf } from "@meshwork/node/parts";
-import { allSettled, isThenable, MeshError, type Share } from "@meshwork/protocol";
+import { allSettled, type Hold, isThenable, MeshError, type Share } from "@meshwork/protocol";
 import { checkTopic } from "../access/permissions.js";
 import { ClientError } from "../errors.js";
 import { answer } from "../http/answer.js";
-import { isTextType, mediaTypeIn } from "../http/body.js";
+import { isTextType, mediaTypeIn, noRoom } from "../http/body.js";
 import { memoryOf } from "../http/connections.js";
 import type { Exchange, Route } from "../http/route.js";
 import { quantityIn, textIn } from "../query.js";
@@ -38,6 +38,8 @@ interface Wanted {
   readonly name: RequestName | undefined;
   /** Events are stored also after their client has left, so this share outlives the connection. */
   readonly account: Share;
+  /** Counts the events that are being stored. */
+  readonly memory: Hold;
 }
 
 export function appendRoute(node: MeshNode, repeats: Repeats, appended: Appended): Route {
@@ -76,17 +78,20 @@ export function appendRoute(node: MeshNode, repeats: Repeats, appended: Appended
 
   /** Stores what earlier requests of this name have not. */
   const appendRest = async (wanted: Wanted, lines: readonly Uint8Array[], progress: Progress, areLines: boolean) => {
-    const { key, name, account } = wanted;
+    const { key, name, account, memory } = wanted;
     const series = { error: undefined };
     const labelBytes = areLines ? events.sizeOf("", optionsOf(wanted, lines.length)) : 0;
     if (name !== undefined) await progress.check(key, lines, account);
     if (areLines) checkSizes(labelBytes, lines, progress.lines);
+    // Lines take far more memory as events than in their body, so they are refused before the first one is stored.
+    if (areLines && !memory.tryResize(portionOf(lines, progress.lines, labelBytes + EVENT_OBJECT_BYTES).bytes))
+      throw noRoom(account);
     while (progress.lines < lines.length) {
       const { lines: done } = progress;
       const { portion, bytes } = portionOf(lines, done, labelBytes + EVENT_OBJECT_BYTES);
       const room = account.queue("diskQueue", bytes);
       const queued = isThenable(room) ? await room : room;
-      const memory = account.count("memory", bytes);
+      memory.set(bytes);
       if (areLines) await account.turn();
       let unstored = portion.length;
       const onDisk = () => --unstored === 0 && queued.release();
@@ -96,7 +101,6 @@ export function appendRoute(node: MeshNode, repeats: Repeats, appended: Appended
         portion.map((line, at) => append(now, line, areLines ? done + at + 1 : undefined, series, onDisk)),
       );
       queued.release();
-      memory.release();
       if (areLines) await account.turn();
       for (const [at, outcome] of outcomes.entries()) {
         if (outcome.status === "rejected")
@@ -206,7 +210,7 @@ function portionOf(lines: readonly Uint8Array[], from: number, moreBytes: number
   return { portion: lines.slice(from, end), bytes };
 }
 
-function wantedBy({ request, client, share, params, query }: Exchange): Wanted {
+function wantedBy({ request, client, share, untilDone, params, query }: Exchange): Wanted {
   const given = request.headers[NAME_HEADER];
   const name = typeof given === "string" ? unquoted(utf8Of(given).trim()) : "";
   if (name.length > 256)
@@ -214,6 +218,7 @@ function wantedBy({ request, client, share, params, query }: Exchange): Wanted {
   return {
     topic: params.topic!,
     account: share.account,
+    memory: untilDone().count("memory"),
     mesh: textIn(query, "mesh"),
     key: textIn(query, "key"),
     copies: quantityIn(query, "copies", "whole") ?? 0,
