@@ -93,6 +93,7 @@ export async function failuresOf(row: Row, stand: Stand): Promise<Failure[]> {
   const { inputs, leave, reconnect } = await greedyFor(row, stand);
   const failures: Failure[] = [];
   for (const input of inputs) {
+    await workedOff(stand);
     for (const way of Object.keys(FLOODS)) {
       if (!ONLY.test(`${input.name}, ${way}`)) continue;
       const flood = () => failuresOfFlood(stand, start, `${input.name}, ${way}`, () => wiresOf(input, way, reconnect));
@@ -106,6 +107,12 @@ export async function failuresOf(row: Row, stand: Stand): Promise<Failure[]> {
   }
   await leave();
   return [...failures, ...(await leftovers(stand, start, row.lasts))];
+}
+
+/** While the backlog of the last input fills the user's share, the next input would only be refused. */
+async function workedOff(stand: Stand): Promise<void> {
+  for (const endMs = performance.now() + RETURN_MS; performance.now() < endMs; await sleep(50))
+    if ((await stand.call<Measurement["sizes"]>("sizes"))["pool.memory"]! < smallShareOf("memory") / 4) return;
 }
 
 /** A flood that opens nothing would pass every check, so its user connects again. */

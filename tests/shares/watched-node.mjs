@@ -58,7 +58,8 @@ function plantFaults(node) {
     frozenAtMs = performance.now();
   });
   node.handleStream("planted.hoard", (stream) => {
-    if (hoard.length < 100) hoard.push(Buffer.alloc(MIB, 1));
+    // One stream is enough, however few a busy machine opens. Memory that is not filled takes no time.
+    hoard.push(hoard[0] ?? Buffer.allocUnsafeSlow(100 * MIB));
     stream.on("close", () => hoard.pop()).resume();
   });
   node.handle("planted.leak", () => void (leaked.length < 24 && leaked.push(Buffer.alloc(MIB, 1))));
