@@ -106,7 +106,9 @@ export class Connection implements SessionClient {
     options.framing?.onRead(
       () => {
         this.#memory.changed();
-        return this.step();
+        const turn = this.step();
+        if (turn !== undefined) this.#input.socketWaitsFor(turn);
+        return turn;
       },
       (ms) => this.#share.spend(ms),
     );
@@ -384,7 +386,7 @@ export class Connection implements SessionClient {
 
   /** Whether the client has been silent for longer than its keep-alive allows. */
   isOverdue(nowMs: number): boolean {
-    return !this.#input.isHeldBack && nowMs - this.#silentSinceMs > this.#silenceMs;
+    return !this.#input.isPaused && nowMs - this.#silentSinceMs > this.#silenceMs;
   }
 
   onFault(fault: Fault): void {

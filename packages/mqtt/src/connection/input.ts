@@ -43,8 +43,6 @@ export interface InputOptions {
 export class Input {
   /** The time at which bytes have last arrived, by the monotonic clock. */
   heardMs: number = performance.now();
-  /** Whether a large packet waits for room. The client's silence then says nothing. */
-  isHeldBack = false;
   readonly #options: InputOptions;
   readonly #chunks: Buffer[] = [];
   #bytes = 0;
@@ -58,6 +56,7 @@ export class Input {
   /** The room for the large packet that is arriving. The connection's share gives it back at the end. */
   #room: Hold | undefined;
   #isWaiting = false;
+  #socketPauses = 0;
   #hasEnded = false;
   #isStopped = false;
 
@@ -89,6 +88,20 @@ export class Input {
       splitter.bufferedBytes +
       Math.max(stream.readableLength, stream.isPaused() ? READ_BYTES : 0)
     );
+  }
+
+  /** Whether the hub has stopped reading. The client's silence then says nothing. */
+  get isPaused(): boolean {
+    return this.#socketPauses > 0 || this.#options.stream.isPaused();
+  }
+
+  /** Records that the socket below a WebSocket's stream is not read until the promise has resolved. */
+  socketWaitsFor(turn: Promise<void>): void {
+    this.#socketPauses++;
+    void turn.then(() => {
+      this.#socketPauses--;
+      this.heardMs = performance.now();
+    });
   }
 
   #arrived(chunk: Buffer): void {
@@ -153,11 +166,8 @@ export class Input {
   #reserve(): Promise<unknown> | undefined {
     const length = this.#options.splitter.unfinishedLength;
     if (length <= LARGE_BYTES || this.#room !== undefined || this.#hasEnded) return undefined;
-    this.isHeldBack = true;
     return this.#options.roomFor(length).then((hold) => {
       this.#room = hold;
-      this.isHeldBack = false;
-      this.heardMs = performance.now();
     });
   }
 

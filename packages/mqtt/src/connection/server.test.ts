@@ -1,0 +1,50 @@
+/** Clients that the hub makes wait. */
+import { duplexPair } from "node:stream";
+import { setTimeout as sleep } from "node:timers/promises";
+import type { KnownClients } from "@meshwork/clients";
+import { clientUser } from "@meshwork/protocol";
+import { expect, onTestFinished, test } from "vitest";
+import { encodePacket } from "../packets/encode.js";
+import type { Connect, Packet } from "../packets/packet.js";
+import { TestHub } from "../testing/test-hub.js";
+import { Logins } from "./logins.js";
+import { RefusalLog } from "./refusal-log.js";
+import { Server } from "./server.js";
+
+const CONNECT = { type: "connect", version: 5, clientId: "a", cleanStart: true, keepAliveSeconds: 0, properties: {} };
+const MESSAGE = { topic: "t", payload: Buffer.alloc(10_000), qos: 0, retain: false, properties: {} } as const;
+const BACKLOG: Packet[] = Array(50).fill({ type: "publish", ...MESSAGE });
+
+/** Messages wait until the test releases `diskQueue`. */
+async function start() {
+  const hub = await TestHub.start();
+  const lines: string[] = [];
+  const log = (line: string) => lines.push(line);
+  const logins = new Logins({ named: () => ({ password: "scrypt:00:00" }) } as unknown as KnownClients, false);
+  const server = new Server({ broker: hub.broker, logins, refusals: new RefusalLog(log, log) });
+  const diskQueue = hub.broker.shares.open(clientUser("")).count("diskQueue", 2 ** 30);
+  onTestFinished(() => {
+    diskQueue.release();
+    server.close();
+    return hub.close();
+  });
+  const connect = async (options: Partial<Connect>, packets: Packet[] = []) => {
+    const [near, stream] = duplexPair();
+    const answers: Buffer[] = [];
+    near.on("data", (chunk) => answers.push(chunk));
+    server.accept({ stream, address: "127.0.0.1", isLocal: true, isOpenTo: () => true, trust: () => true });
+    for (const packet of [{ ...CONNECT, ...options } as Packet, ...packets]) near.write(encodePacket(packet, 5));
+    await sleep(100);
+    return { connackReason: () => answers[0]?.[3] };
+  };
+  return { hub, lines, diskQueue, connect };
+}
+
+test("a client counts as silent only while the hub reads from it", async () => {
+  const { lines, diskQueue, connect } = await start();
+  await connect({ keepAliveSeconds: 1 }, BACKLOG);
+  await sleep(2_500);
+  expect(lines).toEqual([]);
+  diskQueue.release();
+  await expect.poll(() => lines.join(), { timeout: 8_000 }).toContain("silent for too long");
+}, 15_000);
