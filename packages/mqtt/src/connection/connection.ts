@@ -58,6 +58,8 @@ export interface ConnectionOptions {
   readonly stranger: User;
   /** Returns a promise if the hub needs time to check the password. */
   readonly prepareLogin?: (connect: Connect, share: Share) => Promise<unknown> | undefined;
+  /** Returns a promise while an earlier connection of the same client has packets to handle. */
+  readonly waitForEarlier?: (connect: Connect) => Promise<unknown> | undefined;
   /** Throws a PacketError if the client may not connect. `clientId` is the client's own id, or a new one. */
   readonly login: (connect: Connect, clientId: string) => Access;
   /** The client has said who it is. An earlier connection of the same client has to end now. */
@@ -215,9 +217,15 @@ export class Connection implements SessionClient {
     const parts = this.#parts;
     if (parts !== undefined)
       return parts.subscribing.waitFor(packet) ?? parts.publications.waitFor(packet) ?? this.#output.untilTaken();
-    if (packet.type !== "connect" || this.#isLoginPrepared) return undefined;
+    if (packet.type !== "connect") return undefined;
+    const check = this.#isLoginPrepared ? undefined : this.#options.prepareLogin?.(packet, this.#share);
     this.#isLoginPrepared = true;
-    return this.#options.prepareLogin?.(packet, this.#share);
+    return check ?? this.#options.waitForEarlier?.(packet);
+  }
+
+  /** Like `Input.whileBehind`. */
+  whileBehind(): Promise<void> | undefined {
+    return this.#input.whileBehind();
   }
 
   #handle(packet: ClientPacket): void {

@@ -20,6 +20,8 @@ const LARGE_BYTES = 128 * 1024;
 const READ_BYTES = 80 * 1024;
 /** A chunk takes about this much memory besides its bytes. */
 const CHUNK_OBJECT_BYTES = 200;
+/** A socket that is read again delivers its waiting bytes within this time. */
+const SETTLE_MS = 100;
 
 export interface InputOptions {
   readonly stream: Duplex;
@@ -57,6 +59,10 @@ export class Input {
   #room: Hold | undefined;
   #isWaiting = false;
   #socketPauses = 0;
+  #resumedMs = Number.NEGATIVE_INFINITY;
+  /** All callers of `whileBehind` share one wait, so that they continue in their order. */
+  #behind: Promise<void> | undefined;
+  #endBehind: (() => void) | undefined;
   #hasEnded = false;
   #isStopped = false;
 
@@ -100,7 +106,7 @@ export class Input {
     this.#socketPauses++;
     void turn.then(() => {
       this.#socketPauses--;
-      this.heardMs = performance.now();
+      this.#readsAgain();
     });
   }
 
@@ -171,8 +177,13 @@ export class Input {
     });
   }
 
-  #resume(): void {
+  #readsAgain(): void {
     this.heardMs = performance.now();
+    this.#resumedMs = this.heardMs;
+  }
+
+  #resume(): void {
+    this.#readsAgain();
     this.#options.stream.resume();
   }
 
@@ -184,6 +195,20 @@ export class Input {
     }, this.#options.onError);
   }
 
+  /** Returns a promise if packets may wait here or in the socket. Ask again when the promise has resolved. */
+  whileBehind(): Promise<void> | undefined {
+    if (!this.#isWaiting && !this.isPaused && performance.now() - this.#resumedMs > SETTLE_MS) return this.#behind;
+    this.#behind ??= new Promise((resolve) => {
+      this.#endBehind = () => {
+        clearTimeout(timer);
+        this.#behind = undefined;
+        resolve();
+      };
+      const timer = setTimeout(this.#endBehind, SETTLE_MS);
+    });
+    return this.#behind;
+  }
+
   /** Yields the packets that have arrived and are not handled, for a connection that has to end at once. */
   *rest(): Generator<ClientPacket> {
     for (let packet = this.#next ?? this.#take(); packet !== undefined && !this.#isStopped; packet = this.#take())
@@ -193,6 +218,7 @@ export class Input {
   /** Ignores all further packets. */
   stop(): void {
     this.#isStopped = true;
+    this.#endBehind?.();
     this.#next = undefined;
     this.#packets = undefined;
     this.#chunks.length = 0;

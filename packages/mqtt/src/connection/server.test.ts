@@ -48,3 +48,21 @@ test("a client counts as silent only while the hub reads from it", async () => {
   diskQueue.release();
   await expect.poll(() => lines.join(), { timeout: 8_000 }).toContain("silent for too long");
 }, 15_000);
+
+test("a client that connects again loses no waiting message, and its DISCONNECT cancels its will", async () => {
+  const { hub, lines, diskQueue, connect } = await start();
+  const reader = await hub.connect({ clientId: "reader" });
+  await reader.subscribe("t");
+  await connect({ will: MESSAGE }, [...BACKLOG, { type: "disconnect", reason: 0 }]);
+  const again = await connect({});
+  diskQueue.release();
+  await expect.poll(again.connackReason).toBe(0);
+  await expect.poll(() => reader.got.length).toBe(BACKLOG.length);
+  expect(lines).toEqual([]);
+});
+
+test("a connection whose packets are stuck is taken over in the end", async () => {
+  const { connect } = await start();
+  await connect({}, BACKLOG);
+  await expect.poll((await connect({})).connackReason, { timeout: 9_000 }).toBe(0);
+}, 15_000);

@@ -21,6 +21,8 @@ import type { RefusalLog } from "./refusal-log.js";
 const CHECK_MS = 1_000;
 /** If a check comes this much too late, the hub has stood still, and has not listened. */
 const PAUSE_MS = 500;
+/** A CONNECT waits at most this long for its client's earlier connection. That is half of the time for a login. */
+const TAKEOVER_MS = 5_000;
 /** The console hears of this many clients that have left. */
 const MAX_LEFT = 100;
 
@@ -74,7 +76,7 @@ export class Server {
     let clientId: string | undefined;
     let isNamed = true;
     let who = "";
-    const connection = new Connection({
+    const connection: Connection = new Connection({
       stream,
       framing,
       broker,
@@ -82,6 +84,13 @@ export class Server {
       prepareLogin: (connect, share) => {
         who = withoutTokens(`${connect.username ?? ""}/${connect.clientId}`);
         return logins.prepare(connect, share);
+      },
+      waitForEarlier: (connect) => {
+        if (connect.clientId === "" || performance.now() - connection.sinceMs > TAKEOVER_MS) return undefined;
+        // Enhanced authentication is refused with its own reason, before the password counts.
+        if (connect.properties.authenticationMethod !== undefined) return undefined;
+        const { user } = logins.accessOf(incoming, connect, connect.clientId);
+        return this.#byClient.get(`${user}/${connect.clientId}`)?.whileBehind();
       },
       login: (connect, given) => {
         const access = logins.accessOf(incoming, connect, given);
