@@ -39,12 +39,15 @@ export class PasswordChecks {
     return this.#right.size + this.#waiting.size;
   }
 
-  /** Returns a promise if `isRight` cannot answer yet. `share` belongs to the address that logs in. */
+  /**
+   * Returns a promise if `isRight` cannot answer yet. `share` belongs to the address that logs in. Throws
+   * MESH_E_OVERLOADED if too many checks wait.
+   */
   check({ password: stored }: WithPassword, password: Uint8Array, share: Share): Promise<void> | undefined {
     if (stored === undefined || this.#right.has(stored)) return undefined;
     const key = `${stored} ${this.#digestOf(password)}`;
-    const slot = this.#waiting.has(key) ? undefined : share.account.tryHold("passwordChecks");
-    if (slot === undefined) return this.#waiting.get(key);
+    if (this.#waiting.has(key)) return this.#waiting.get(key);
+    const slot = share.account.hold("passwordChecks");
     const address = share.user.name;
     // The check can outlast its connection, and a view would keep the whole packet in memory.
     const copy = new Uint8Array(password);

@@ -9,7 +9,7 @@ import {
   mayUseId,
   PasswordChecks,
 } from "@meshwork/clients";
-import type { Share } from "@meshwork/protocol";
+import { MeshError, type Share } from "@meshwork/protocol";
 import type { Incoming } from "../listeners/incoming.js";
 import { type Connect, PacketError, Reason } from "../packets/packet.js";
 import type { Access } from "./access.js";
@@ -34,7 +34,11 @@ export class Logins {
   /** Returns a promise if a password that the operator has chosen must be checked before `accessOf`. */
   prepare({ username, password }: Connect, share: Share): Promise<void> | undefined {
     const user = this.#named(username);
-    return user && password && this.#passwords.check(user, password, share);
+    try {
+      return user && password && this.#passwords.check(user, password, share);
+    } catch (error) {
+      throw error instanceof MeshError ? new PacketError(Reason.serverBusy, error.detail!) : error;
+    }
   }
 
   /** Throws a PacketError if the client may not connect. */

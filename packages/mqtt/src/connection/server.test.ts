@@ -2,10 +2,10 @@
 import { duplexPair } from "node:stream";
 import { setTimeout as sleep } from "node:timers/promises";
 import type { KnownClients } from "@meshwork/clients";
-import { clientUser } from "@meshwork/protocol";
+import { addressUser, clientUser } from "@meshwork/protocol";
 import { expect, onTestFinished, test } from "vitest";
 import { encodePacket } from "../packets/encode.js";
-import type { Connect, Packet } from "../packets/packet.js";
+import { type Connect, type Packet, Reason } from "../packets/packet.js";
 import { TestHub } from "../testing/test-hub.js";
 import { Logins } from "./logins.js";
 import { RefusalLog } from "./refusal-log.js";
@@ -66,3 +66,11 @@ test("a connection whose packets are stuck is taken over in the end", async () =
   await connect({}, BACKLOG);
   await expect.poll((await connect({})).connackReason, { timeout: 9_000 }).toBe(0);
 }, 15_000);
+
+test("a client whose password cannot be checked learns that the server is busy", async () => {
+  const { hub, lines, connect } = await start();
+  hub.broker.shares.open(addressUser("127.0.0.1")).count("passwordChecks", 400);
+  const lamp = await connect({ username: "lamp", password: Buffer.from("secret") });
+  await expect.poll(lamp.connackReason).toBe(Reason.serverBusy);
+  expect(lines.join()).toContain("passwordChecks");
+});
