@@ -106,6 +106,22 @@ describe("the roster", () => {
       expect((await siteOf(again, "till")).lastContactMs).toBeLessThan(nowOf(again));
     }));
 
+  test("keeps its contacts when its keeper starts with the clock at 1970", () =>
+    VirtualMesh.test(async (mesh) => {
+      const [office, till] = await started(mesh, "till");
+      const { firstContactMs } = await siteOf(office, "till");
+      await office.close();
+      mesh.machine("office").clockErrorMs = -nowOf(till);
+      const again = mesh.start("office");
+      await mesh.sleep(2 * MINUTE);
+      await till.close();
+      await mesh.sleep(MINUTE);
+      mesh.machine("office").clockErrorMs = 0;
+      const site = await siteOf(again, "till");
+      expect(site.firstContactMs).toBe(firstContactMs);
+      expect(site.lastContactMs).toBeGreaterThan(firstContactMs + MINUTE);
+    }));
+
   test("stores only a heartbeat an hour for steady members, and four changes for one that comes and goes", () =>
     VirtualMesh.test(async (mesh) => {
       const [office] = await started(mesh);

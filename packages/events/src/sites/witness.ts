@@ -32,6 +32,8 @@ const HEARTBEAT_MS = 3_600_000;
 const SLEEP_MS = 30_000;
 /** After such a sleep, the directory lists sites for up to this time that went away long ago. */
 const WAKING_MS = 60_000;
+/** No roster is older than 2025-01-01. A clock that shows an earlier time has not been set since its machine started. */
+const EARLIEST_MS = 1_735_689_600_000;
 
 export interface Admitted {
   readonly id: string;
@@ -53,6 +55,8 @@ export class Witness {
   #count = 0;
   #heartbeatAtMs = Number.NEGATIVE_INFINITY;
   #tickedMs: number;
+  /** The last plausible wall time minus the monotonic time. Undefined if this keeper's clock was never set. */
+  #wallOffsetMs: number | undefined;
   #sleep = { fromMs: 0, toMs: Number.NEGATIVE_INFINITY };
   /** These members were lost in quick succession, the last one at `atMs`. */
   readonly #lost = { sites: new Set<string>(), atMs: Number.NEGATIVE_INFINITY };
@@ -64,6 +68,9 @@ export class Witness {
     this.#store = store;
     this.#self = writerOf(host.self.id);
     this.#startedAtMs = host.clock.nowMs();
+    let storedMs = store.roster.heartbeats.get(this.#self)?.atMs ?? 0;
+    for (const site of store.roster.sites.keys()) storedMs = Math.max(storedMs, this.#storedOf(site)?.lastMs ?? 0);
+    if (storedMs >= EARLIEST_MS) this.#wallOffsetMs = storedMs - this.#startedAtMs;
     this.#tickedMs = this.#nowMs();
     this.count();
   }
@@ -283,7 +290,12 @@ export class Witness {
     this.#heartbeatAtMs = this.#host.clock.nowMs();
   }
 
+  /** While the wall clock is not set, the time continues from the last plausible time. */
   #nowMs(): number {
-    return Math.max(0, Math.floor(this.#host.clock.wallMs()));
+    const { clock } = this.#host;
+    const wallMs = clock.wallMs();
+    if (wallMs >= EARLIEST_MS) this.#wallOffsetMs = wallMs - clock.nowMs();
+    else if (this.#wallOffsetMs !== undefined) return Math.floor(this.#wallOffsetMs + clock.nowMs());
+    return Math.max(0, Math.floor(wallMs));
   }
 }
