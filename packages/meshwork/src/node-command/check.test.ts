@@ -104,6 +104,7 @@ test.each<[string | Uint8Array, string]>([
   ["MESH_LABEL=“Paris”", "typographic quote"],
   ["MESH_LABEL=Till #2", "put the value in quotes"],
   [Buffer.from("MESH_LABEL=Köln", "latin1"), "save the file as UTF-8"],
+  ["MESH_DATA_DIR=/x/$USER/data", "refers to a variable"],
   ["MESH_DATA_DIR=$HOME/data", "refers to a variable"],
   ["MESH_KEEP=a,\\\nb", "continues on the next line"],
   ["MESH_KEEP=sales=soon", "must be days such as 30d"],

@@ -15,7 +15,7 @@ export interface EnvLine {
 
 const ASSIGNMENT = /^(?:(?:export|set)\s+|\$env:)?([A-Za-z_][\w.-]*)\s*=(.*)$/is;
 const QUOTED = /^(?:"((?:[^"\\]|\\.)*)"|'([^']*)')\s*(?:#.*)?$/s;
-const EXPANSION = /(?<!\\)\$[({]|^\$[A-Za-z_]|^%\w+%/;
+const EXPANSION = /(?<!\\)\$[({A-Za-z_]|^%\w+%/;
 /** The decoder puts this character in place of bytes that are not UTF-8. */
 const UNDECODED = "\uFFFD";
 
