@@ -39,6 +39,7 @@ test("each site sees the roster, and only the office changes it", async () => {
     "Rome, till 2",
     "office",
   ]);
+  expect(await office.run("sites", "retire", "0123456789abcdef")).toContain("was not among the sites");
   const refused = await paris.attempt("sites", "retire", "Rome, till 2");
   expect([refused.code, refused.stderr]).toEqual([1, expect.stringContaining("only nodes of type office")]);
   expect(await office.run("sites", "expect", "--type", "till", "14h", "--writes", "sales")).toBe(

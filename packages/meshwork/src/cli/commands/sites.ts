@@ -86,7 +86,7 @@ export function addSites(program: Command, context: CommandContext): void {
         const retired: Site[] = [];
         for (const site of given) {
           const changed = await node.sites.retire(site, { mesh });
-          if (!flags.json) context.io.out(`${titleOf(changed)} is retired\n`);
+          if (!flags.json) context.io.out(`${retirementOf(changed)}\n`);
           retired.push(changed);
         }
         if (flags.json) printJson(context, retired);
@@ -95,6 +95,12 @@ export function addSites(program: Command, context: CommandContext): void {
 }
 
 const titleOf = ({ name, label }: Site): string => (label === undefined ? name : `${label} (${name})`);
+
+/** The roster also retires an id that it does not list, because a writer can be older than the roster. Such an id has no type. */
+const retirementOf = (site: Site): string =>
+  site.type === ""
+    ? `${site.id} was not among the sites; if a writer has this id, no topic waits for it any more`
+    : `${titleOf(site)} is retired`;
 
 function withinIn(time: string | undefined): ExpectationChange["withinMs"] {
   const word = time?.trim().toLowerCase();
