@@ -158,6 +158,8 @@ test("the answer of every operation conforms to the document", async () => {
   for (const action of ["retry", "discard"]) await ask(200, "POST", `/api/groups/${action}`, fraud);
   await ask(200, "POST", "/api/groups/rewind", { ...fraud, kind: "group", sinceMs: 0 });
   await ask(200, "POST", "/api/topics/table", { mesh: "mesh1", topic: "sales", key: "1", text: "2" });
+  const quotes = JSON.stringify('"'.repeat(30 * 1024 - 1));
+  await ask(200, "POST", "/api/topics/table", { mesh: "mesh1", topic: "sales", key: "1", text: quotes });
   await ask(200, "DELETE", "/api/topics/table?mesh=mesh1&topic=sales&key=1");
   await ask(200, "DELETE", "/api/retained?mesh=mesh1&topic=sales&name=home/lamp");
   await ask(201, "POST", "/api/clients", { name: "lamp", mqtt: ["home/#"] });

@@ -84,7 +84,7 @@ export class Intake {
       const tooLarge = (error as { code?: string }).code === "ERR_BUFFER_TOO_LARGE";
       throw this.#refused(
         tooLarge ? "MESH_E_REQUEST_TOO_LARGE" : "MESH_E_BAD_OTLP",
-        tooLarge ? "after decompression" : "the gzip data is not valid",
+        tooLarge ? `the limit is ${this.#options.maxBytes} bytes after decompression` : "the gzip data is not valid",
       );
     }
   }

@@ -64,6 +64,8 @@ const SECURITY_HEADERS: Readonly<Record<string, string>> = {
 const SERVER_KIND = 1;
 export const MAX_CONNECTIONS = 256;
 const MAX_API_BODY_BYTES = 64 * 1024;
+/** A table's value of 60 KiB travels as JSON text inside a JSON string, where escapes can double its size. */
+const MAX_TABLE_BODY_BYTES = 128 * 1024;
 
 export function createHttpServer(options: HttpServerOptions): Server {
   const { limits } = options;
@@ -123,7 +125,8 @@ export function createHttpServer(options: HttpServerOptions): Server {
     if (hasBody(request)) {
       const type = contentTypeOf(request);
       if (type !== "application/json") throw new ConsoleError("MESH_E_BAD_CONTENT_TYPE", type);
-      const body = await readBody(request, { maxBytes: MAX_API_BODY_BYTES, timeoutMs: bodyTimeoutMs });
+      const maxBytes = path === "/api/topics/table" ? MAX_TABLE_BODY_BYTES : MAX_API_BODY_BYTES;
+      const body = await readBody(request, { maxBytes, timeoutMs: bodyTimeoutMs });
       // If `rawBody` is set, the adapter uses it instead of reading the request.
       Object.assign(request, { rawBody: body });
     }

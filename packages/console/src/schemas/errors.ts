@@ -36,7 +36,7 @@ export const CONSOLE_ERRORS = {
   MESH_E_REQUEST_TOO_LARGE: {
     status: 413,
     what: "the request body is too large",
-    hint: "send at most 64 KiB, or 4 MiB to OTLP endpoints",
+    hint: "send a body within the limit that the message names",
   },
   MESH_E_REQUEST_TIMEOUT: {
     status: 408,
