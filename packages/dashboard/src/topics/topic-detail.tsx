@@ -130,7 +130,7 @@ export function TopicDetail({ topic, activity, nowMs, onChange }: TopicDetailPro
 /** Says in words what needs attention. Failed events are red, like their alert. */
 export function TopicState({ topic }: { readonly topic: TopicView }) {
   const troubles = troublesOf(topic);
-  if (troubles.length === 0) return <State tone="good">complete</State>;
+  if (troubles.length === 0) return <State tone="good">in sync</State>;
   return <State tone={topic.groups.some(({ failed }) => failed > 0) ? "bad" : "warn"}>{troubles.join("; ")}</State>;
 }
 
