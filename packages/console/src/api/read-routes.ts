@@ -21,7 +21,7 @@ export function readRoutes(routes: OpenAPIHono, context: ApiContext): void {
 
   routes.openapi(endpoints.cluster, async (c) => {
     const checked = model.rosters.firstAnswers().then(() => model.topicChecks.judged());
-    await Promise.all([look(), model.topicChecks.firstAnswers(), checked]);
+    await Promise.all([look(), model.topicChecks.freshAnswers(), checked]);
     const cluster = model.cluster();
     const { incoming } = (c.env ?? {}) as { readonly incoming?: IncomingMessage };
     return c.json({ ...cluster, readOnly: cluster.readOnly || mayOnlyRead(incoming) }, 200);

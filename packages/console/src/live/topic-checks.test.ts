@@ -79,3 +79,13 @@ test.each([
   checks.take("office", Array(200).fill({ topic: "sales", isTroubled }));
   expect(checks.unchecked).toHaveLength(count);
 });
+
+test("requests for the summary share one fresh answer of each keeper", async () => {
+  const { pass, mesh, checks, countOf } = start("office", "till");
+  await pass(10_000);
+  mesh.waiting = 3;
+  await checks.freshAnswers();
+  expect(checks.answerOf("office")?.topics).toMatchObject([{ waiting: 3 }]);
+  await checks.freshAnswers();
+  expect(["office", "till"].map(countOf)).toEqual([2, 0]);
+});

@@ -2,7 +2,7 @@
  * Asks the nodes for the figures of their topics, so that the alerts on topics need no telemetry.
  *
  * 1. Keepers, this node, and nodes whose events wait for a keeper are asked once a minute, and four times as often
- *    while a page is open.
+ *    while a page is open. A request for the summary asks the keepers again, at most once a second.
  * 2. Other members are asked in turn, each at most every ten minutes.
  * 3. A keeper without a recent answer is unchecked. So is a keeper whose answer may have left out trouble.
  *
@@ -18,11 +18,13 @@ import type { LiveState } from "./live-state.js";
 
 const OFTEN_MS = 60_000;
 const WATCHED_MS = 15_000;
+/** Requests for the summary share a question for this long, and wait no longer for its answer. */
+const FRESH_MS = 1_000;
 const RARELY_MS = 600_000;
 /** An answer counts for this long after the next one was due. */
 const OVERDUE_MS = 90_000;
 /** A keeper that has never answered is unchecked this long after the first question. */
-const FIRST_ANSWER_MS = 1_000;
+const FIRST_ANSWER_MS = FRESH_MS;
 /** A node that has not answered is asked again after this time. */
 const AGAIN_MS = 15_000;
 const MAX_ASKING = 16;
@@ -87,8 +89,9 @@ export class TopicChecks {
   }
 
   /** Asks the nodes whose turn it is, keepers first. Call this every few seconds. */
-  askDue({ isWatched = false } = {}): void {
-    const dueAtMs = (check: Check) => dueAtMsOf(check, isWatched);
+  askDue({ isWatched = false, needsFresh = false } = {}): void {
+    const dueAtMs = (check: Check) =>
+      needsFresh && check.node.keeps ? check.askedAtMs + FRESH_MS : dueAtMsOf(check, isWatched);
     const nowMs = this.#options.nowMs();
     const checkOf = (node: CheckedNode): Check => {
       const first = { firstSeenAtMs: nowMs, askedAtMs: Number.NEGATIVE_INFINITY, answer: undefined, asking: undefined };
@@ -117,14 +120,14 @@ export class TopicChecks {
     if (topics.length > 0) this.onAnswer();
   }
 
-  /** Resolves when each keeper has answered once, or has become unchecked, and the alerts have been judged since. */
-  async firstAnswers(): Promise<void> {
-    this.askDue();
+  /** Asks the keepers again, waits up to `FRESH_MS` for them, and resolves when the alerts reflect their answers. */
+  async freshAnswers(): Promise<void> {
+    this.askDue({ needsFresh: true });
     const nowMs = this.#options.nowMs();
-    const awaited = [...this.#checks.values()].flatMap(({ node, answer, asking, firstSeenAtMs }) =>
-      node.keeps && answer === undefined && nowMs - firstSeenAtMs < FIRST_ANSWER_MS ? (asking ?? []) : [],
+    const awaited = [...this.#checks.values()].flatMap(({ node, asking, askedAtMs }) =>
+      node.keeps && nowMs - askedAtMs < FRESH_MS ? (asking ?? []) : [],
     );
-    if (awaited.length > 0) await Promise.race([Promise.all(awaited), sleep(FIRST_ANSWER_MS, 0, { ref: false })]);
+    if (awaited.length > 0) await Promise.race([Promise.all(awaited), sleep(FRESH_MS, 0, { ref: false })]);
     await this.judged();
   }
 
