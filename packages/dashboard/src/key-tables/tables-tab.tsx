@@ -1,7 +1,6 @@
 /** The tables of the mesh: topics of which the keepers keep the newest value of each key. */
 import type { TopicView } from "@meshwork/console/api-types";
 import { bytesText, countText, rateText } from "../format/texts.js";
-import { Select } from "../parts/fields.js";
 import { PageHead } from "../parts/page.js";
 import { Empty } from "../parts/section.js";
 import type { TabProps } from "../state/live-state.js";
@@ -46,8 +45,10 @@ function TableList({ all }: { readonly all: readonly TopicView[] }) {
     <>
       {tables.length === 0 ? (
         <Empty title="No keeper compacts a topic">
-          Start a node that keeps a table: <code>npx mesh node --keep prices=compact</code>. Then set a key:{" "}
-          <code>npx mesh table prices tea --set 3.2</code>
+          {others.length > 0 && "Choose a topic below to open it as a table. "}
+          To list a table here and delete its old values, add <code>prices=compact</code> to the topics that its keeper
+          already keeps, and restart the keeper. After <code>mesh init</code>, the line in <code>mesh.env</code> becomes{" "}
+          <code>MESH_KEEP=*,prices=compact</code>.
         </Empty>
       ) : (
         <Table heads={HEADS} className="stacked" testId="tables">
@@ -72,12 +73,12 @@ function TableList({ all }: { readonly all: readonly TopicView[] }) {
       )}
       {others.length > 0 && (
         <div className="row below muted other-topics">
-          <Select
-            label="Any topic with keys can be read as a table:"
-            value=""
-            options={[["", "choose a topic"], ...others.map((topic) => [topicKey(topic), nameOf(topic)] as const)]}
-            onChoose={(key) => window.location.assign(routeHash("tables", key))}
-          />
+          <span>Open any topic with keys as a table:</span>
+          {others.map((topic) => (
+            <a key={topicKey(topic)} href={routeHash("tables", topicKey(topic))}>
+              <bdi>{nameOf(topic)}</bdi>
+            </a>
+          ))}
         </div>
       )}
     </>
