@@ -4,13 +4,13 @@
  */
 
 import { join } from "node:path";
-import { isNoSpace } from "@meshwork/log";
 import { awaitHandover, type MeshNode } from "@meshwork/node";
 import { ownMark } from "@meshwork/telemetry/process";
 import { removeConsoleFile, writeConsoleFile } from "../console-client/console-file.js";
 import { CONSOLE_TYPE } from "../process/node-types.js";
 import { ConsoleService } from "./console-service.js";
 import { consoleVariables } from "./console-variables.js";
+import { evenIfFull } from "./even-if-full.js";
 import { inUrl } from "./listen-address.js";
 import type { OpenOptions } from "./open-options.js";
 import { claimDataDir, freePort } from "./preflight.js";
@@ -42,29 +42,22 @@ export async function openConsole(options: OpenOptions, { env, bundleUrl, node: 
     bundleUrl,
     node: used,
   });
+  const closing = new AbortController();
   const close = async (reason: string) => {
+    closing.abort();
     removeConsoleFile(consoleFile, token);
     await service.close(reason);
   };
   onOpening?.(close);
   try {
     const { node } = await service.start();
-    evenIfFull(() => saveAccess(nodeDir, { port, ...tokens }));
-    evenIfFull(() => writeConsoleFile(consoleFile, { url, ...tokens, ...ownMark() }));
+    evenIfFull(() => saveAccess(nodeDir, { port, ...tokens }), closing.signal);
+    evenIfFull(() => writeConsoleFile(consoleFile, { url, ...tokens, ...ownMark() }), closing.signal);
     return { node, url, token, close };
   } catch (error) {
+    closing.abort();
     await service.close("the console could not start");
     throw error;
-  }
-}
-
-/** An operator needs the console most when a disk is full. Without its files, commands do not find the console. */
-function evenIfFull(write: () => void): void {
-  try {
-    write();
-  } catch (error) {
-    if (!isNoSpace(error)) throw error;
-    process.emitWarning((error as Error).message, { code: "MESH_E_DATA_DIR" });
   }
 }
 

@@ -1,0 +1,25 @@
+/** An operator needs the console most when a disk is full, so the console starts without its files and writes them later. */
+import { isNoSpace } from "@meshwork/log";
+
+/** Commands find the console this soon after space has been freed. */
+const RETRY_MS = 2_000;
+
+/** Calls `write`. If the disk is full, it warns once, and tries again until the write succeeds or `signal` aborts. */
+export function evenIfFull(write: () => void, signal: AbortSignal): void {
+  const retry = () => {
+    try {
+      if (!signal.aborted) write();
+    } catch {
+      setTimeout(retry, RETRY_MS).unref();
+    }
+  };
+  try {
+    write();
+  } catch (error) {
+    if (!isNoSpace(error)) throw error;
+    process.emitWarning(`${(error as Error).message}; the console writes the file when there is space`, {
+      code: "MESH_E_DATA_DIR",
+    });
+    setTimeout(retry, RETRY_MS).unref();
+  }
+}
