@@ -87,3 +87,10 @@ test("a finding says since when, what to do, and how many others there are", () 
     further: 2,
   });
 });
+
+test("a node that has lost all other nodes suggests its own connection", () => {
+  const deaths = [death("b"), death("c")];
+  expect(health("a", { deaths, isAlone: true }).advice).toContain("its own connection");
+  expect(health("ad", { deaths }).advice).toContain("restart it");
+  expect(health("a", { isAlone: true }).advice).toBeNull();
+});

@@ -16,6 +16,8 @@ import { siteFindings } from "./site-findings.js";
 export interface HealthFacts {
   /** Names of the live nodes, without consoles. */
   readonly live: ReadonlySet<string>;
+  /** The node that answers is a member that reaches no other node. */
+  readonly isAlone?: boolean;
   readonly suspected: readonly Affected[];
   /** These keepers have not said how their topics are. */
   readonly unchecked?: readonly Affected[];
@@ -53,6 +55,9 @@ interface Finding {
 const SUSPECTED_ADVICE = "Other nodes are checking. The mesh decides within seconds whether the node is alive.";
 const UNCHECKED_ADVICE =
   "Look whether the keeper is overloaded, is cut off from the console, or has more topics or groups than it can report.";
+const ALONE_ADVICE = "This node reaches no other node, so check its own connection first.";
+/** A node that is cut off raises these alerts, because it misses the keepers. */
+const OF_LOST_KEEPERS: ReadonlySet<string> = new Set<AlertCode>(["M019", "M028"]);
 const CHAOS_ADVICE = "A chaos run causes this.";
 /** Events and messages that are lost, refused or in danger. */
 const ABOUT_DATA: ReadonlySet<string> = new Set<AlertCode>(["M016", "M017", "M019", "M021", "M022", "M027"]);
@@ -95,6 +100,8 @@ export function healthOf(facts: HealthFacts): ClusterHealth {
     return { state: "good", text, names: [], forMs: null, advice: null, further: 0 };
   }
   const { isAcknowledged, state, text, names, forMs, call, about, view } = worst;
+  const mayBeCutOff =
+    facts.isAlone === true && deaths.length > 0 && (deaths.includes(worst) || OF_LOST_KEEPERS.has(worst.code ?? ""));
   const labelled = names.filter((name) => facts.labels?.has(name)).map((name) => [name, facts.labels!.get(name)!]);
   return {
     text,
@@ -103,7 +110,7 @@ export function healthOf(facts: HealthFacts): ClusterHealth {
     state: isAcknowledged ? "known" : state,
     further: findings.length - 1,
     // The rest stands in the Alerts tab.
-    advice: worst.advice.split(/(?<=\.) /)[0]!,
+    advice: mayBeCutOff ? ALONE_ADVICE : worst.advice.split(/(?<=\.) /)[0]!,
     ...(call !== undefined && { call }),
     ...(about !== undefined && { about }),
     ...(view !== undefined && { view }),

@@ -289,7 +289,8 @@ export class ConsoleModel {
   /** Consoles do not count: without other nodes, they have nothing to show. */
   health(): ClusterHealth {
     const nowMs = this.clock.nowMs();
-    const nodes = [...this.live.rows()].filter((row) => isWell(row) && row.type !== CONSOLE_TYPE);
+    const reached = [...this.live.rows()].filter(isWell);
+    const nodes = reached.filter(({ type }) => type !== CONSOLE_TYPE);
     const suspected = nodes
       .filter(({ state }) => state === "suspected")
       .map(({ name, key, stateSinceMs }) => ({ name: name ?? key, forMs: Math.max(0, nowMs - stateSinceMs) }));
@@ -297,6 +298,7 @@ export class ConsoleModel {
     return healthOf({
       live: new Set(nodes.map(({ name, key }) => name ?? key)),
       suspected,
+      isAlone: reached.length === 1 && nodes[0]?.id === this.node.id,
       unchecked: this.topicChecks.unchecked,
       rosters: rosterFactsOf(this.rosters.copies, nowMs),
       labels: this.rosters.labels,

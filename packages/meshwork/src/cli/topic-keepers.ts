@@ -19,11 +19,18 @@ const LISTED_MS = 5_000;
 
 /** Waits until the directory lists a node that keeps the topic. */
 export async function untilKept(node: MeshNode, mesh: string, topic: string): Promise<void> {
-  if (!(await keeperAppears(node, mesh, topic))) throw notKept(mesh, topic);
+  if (!(await keeperAppears(node, mesh, topic))) throw notKept(node, mesh, topic);
 }
 
-export function notKept(mesh: string, topic: string): ReportedError {
+export function notKept(node: MeshNode, mesh: string, topic: string): ReportedError {
+  const isAlone = node.directory.entries({ mesh }).every(({ id }) => id === node.id);
   const hint = `start one with \`mesh node --keep ${topic}\`, or with the option keep: ["${topic}"]`;
+  if (isAlone)
+    return new ReportedError(
+      "MESH_E_NO_CANDIDATE",
+      `this node reaches no other node of ${mesh}, and does not keep the topic ${topic}`,
+      `check this machine's connection first. If the mesh has no keeper yet, ${hint}`,
+    );
   return new ReportedError("MESH_E_NO_CANDIDATE", `no node of ${mesh} keeps the topic ${topic}`, hint);
 }
 

@@ -23,7 +23,7 @@ export async function showTopic(
   const { answers, silent } = await askForStatus(node, members, topic);
   const kept = answers.filter(({ status }) => status.keeps);
   // Without a keeper, writers still have what they wrote.
-  if (!isKept && answers.every(({ position }) => position.writerCount === 0)) throw notKept(mesh, topic);
+  if (!isKept && answers.every(({ position }) => position.writerCount === 0)) throw notKept(node, mesh, topic);
   // Nobody else knows what the keepers have.
   const isUnknown = isKept && kept.length === 0 && silent.length > 0;
   const all = new Position();
