@@ -235,6 +235,8 @@ export type MeshErrorCode = keyof typeof MESH_ERRORS;
 export const isErrorCode = (text: string): text is MeshErrorCode => Object.hasOwn(MESH_ERRORS, text);
 
 export interface MeshErrorOptions {
+  /** Replaces the hint of the code, if the cause calls for other advice. */
+  readonly hint?: string | undefined;
   readonly cause?: unknown;
   readonly mayHaveRun?: boolean | undefined;
   readonly handlerCode?: string | undefined;
@@ -260,7 +262,7 @@ export class MeshError extends Error {
     if (options.stored !== undefined) this.stored = options.stored;
     this.name = "MeshError";
     this.code = code;
-    this.hint = hint;
+    this.hint = options.hint ?? hint;
     this.detail = detail;
   }
 }

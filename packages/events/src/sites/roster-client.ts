@@ -23,6 +23,7 @@ const MEMBERS_STEP_MS = 50;
 const MAX_LISTED = 10 * SITE_LIMITS.sites;
 /** Every keeper would give the same answer. */
 const FINAL_CODES = ["MESH_E_UNKNOWN_SITE", "MESH_E_NOT_ADMITTED", "MESH_E_BAD_ARGUMENT"];
+const DISK_HINT = "check the free space and the permissions of that keeper's data directory, and try again";
 const COMPLETE_OPTIONS = ["until", "acceptStopped", "mesh", "signal", "onProgress"];
 
 export class RosterClient {
@@ -133,6 +134,7 @@ export class RosterClient {
       for (let ms = 0; ms < MEMBERS_MS && isWaiting(); ms += MEMBERS_STEP_MS)
         await sleep(host.clock, MEMBERS_STEP_MS, signal);
       const failures: string[] = [];
+      let hint: string | undefined;
       for (const { id, name } of this.#keepersFor(mesh, topic)) {
         signal.throwIfAborted();
         try {
@@ -142,11 +144,16 @@ export class RosterClient {
         } catch (error) {
           const { code, detail, message } = error as MeshError;
           if (FINAL_CODES.includes(code)) throw error;
+          if (code === "MESH_E_DATA_DIR") hint = DISK_HINT;
           const why = code === "MESH_E_NO_SUCH_OPERATION" ? "its version has no roster" : message;
           failures.push(`${name}: ${code === "MESH_E_NO_ROSTER" ? detail : why}`);
         }
       }
-      throw new MeshError("MESH_E_NO_ROSTER", failures.join("; ") || `no running node of ${mesh} keeps ${SITES_TOPIC}`);
+      throw new MeshError(
+        "MESH_E_NO_ROSTER",
+        failures.join("; ") || `no running node of ${mesh} keeps ${SITES_TOPIC}`,
+        { hint },
+      );
     });
   }
 
