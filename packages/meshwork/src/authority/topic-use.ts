@@ -75,7 +75,7 @@ async function writerTypesAt(node: MeshNode, { id }: DirectoryEntry, pattern: st
 }
 
 /** Returns the names of the topics that the members keep or have, and of those on which they serve MQTT clients. */
-async function topicsAt(node: MeshNode, members: readonly DirectoryEntry[]) {
+export async function topicsAt(node: MeshNode, members: readonly DirectoryEntry[]) {
   const names = new Set(members.flatMap(({ record }) => record.keeps ?? []));
   const withHub = new Set<string>();
   await forEachLimited(PARALLEL, members, async ({ id }) => {

@@ -1,7 +1,9 @@
 /** `mesh topics`: lists the topics of a mesh, with the nodes that subscribe to them and those that keep their events. */
 
-import { type DirectoryEntry, SITES_TOPIC } from "@meshwork/protocol";
+import type { MeshNode } from "@meshwork/node";
+import { keepsTopic, SITES_TOPIC } from "@meshwork/protocol";
 import type { Command } from "commander";
+import { topicsAt } from "../../authority/topic-use.js";
 import { type CommandContext, examples, printJson } from "../../terminal/command.js";
 import { usage } from "../../terminal/failure.js";
 import { type Column, table } from "../../terminal/table.js";
@@ -55,7 +57,7 @@ export function addTopics(program: Command, context: CommandContext): void {
         return useNode(context, flags, (node, mesh) => runGroupCommand(context, node, mesh, command));
       if (topic !== undefined)
         return useNode(context, flags, (node, mesh) => showTopic(context, node, mesh, topic, flags));
-      const rows = await useNode(context, flags, async (node, mesh) => rowsOf(node.directory.entries({ mesh })));
+      const rows = await useNode(context, flags, (node, mesh) => rowsOf(node, mesh));
       if (flags.json) printJson(context, rows);
       else if (rows.length === 0) context.io.err("no node keeps a topic or subscribes to one\n");
       else {
@@ -69,7 +71,11 @@ export function addTopics(program: Command, context: CommandContext): void {
     });
 }
 
-function rowsOf(members: readonly DirectoryEntry[]): TopicRow[] {
+async function rowsOf(node: MeshNode, mesh: string): Promise<TopicRow[]> {
+  const members = node.directory.entries({ mesh });
+  // The directory has only the pattern of such a keeper, so the keeper has to name its topics.
+  const byPattern = members.filter(({ record }) => record.keeps?.includes("*"));
+  const { names } = await topicsAt(node, byPattern);
   const rows = new Map<string, TopicRow>();
   const rowOf = (topic: string) => {
     const row = rows.get(topic) ?? { topic, keepers: [], subscribers: [] };
@@ -77,7 +83,9 @@ function rowsOf(members: readonly DirectoryEntry[]): TopicRow[] {
     return row;
   };
   for (const { name, record } of members) {
-    for (const topic of record.keeps ?? []) if (topic !== SITES_TOPIC) rowOf(topic).keepers.push(name);
+    const stored = [...names].filter((topic) => keepsTopic(record.keeps, topic));
+    for (const topic of new Set([...(record.keeps ?? []), ...stored]))
+      if (topic !== SITES_TOPIC) rowOf(topic).keepers.push(name);
     for (const topic of record.topics ?? []) rowOf(topic).subscribers.push(name);
   }
   return [...rows.values()].sort((one, other) => (one.topic < other.topic ? -1 : 1));
