@@ -85,7 +85,11 @@ ${examples(['mesh invite --type till --label "Berlin, till 2"', "mesh invite --m
       if (isConsole(issuer))
         io.err("it ends with this console; start a node with the authority's file to invite for longer\n");
       if (flags.observer) io.err(`start the observer with: mesh node --mesh ITS_MESH --type TYPE --ticket -\n`);
-      else io.err(`start the node with: mesh node --ticket -${type === undefined ? " --type TYPE" : ""}\n`);
+      else {
+        const typeFlag = type === undefined ? " --type TYPE" : "";
+        io.err(`set up its machine with: mesh init --ticket-file FILE${typeFlag}\n`);
+        io.err(`or only start the node with: mesh node --ticket -${typeFlag}\n`);
+      }
       if (addresses.every(isLocalAddress))
         io.err(
           `only nodes on this machine can use it, because ${issuer.name} listens only here (see \`mesh node --bind\`)\n`,
