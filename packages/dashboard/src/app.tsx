@@ -165,7 +165,9 @@ function HealthLine({ cluster }: { readonly cluster: Received<ClusterSummary> })
       {/* A name without a dot is that of a mesh. */}
       {names
         .slice(0, MAX_NAMES)
-        .map((name) => (name.includes(".") ? <NodeName key={name} name={name} /> : <span key={name}>{name}</span>))}
+        .map((name) =>
+          name.includes(".") ? <NodeName key={name} name={name} /> : <span key={name}>(mesh {name})</span>,
+        )}
       {hidden > 0 && <span>and {hidden} more</span>}
       {forMs !== null && <span>for {briefAgeText(ageNow(forMs, cluster.receivedAtMs, knownAtMs))}.</span>}
       {call !== undefined && !isOld && (
