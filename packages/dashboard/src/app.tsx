@@ -6,6 +6,7 @@ import { ageNow, ageText, briefAgeText, capitalized, countText } from "./format/
 import { useConnection, useLive } from "./hooks/use-live.js";
 import { replaceSearch, useRoute } from "./hooks/use-query.js";
 import { Navigation } from "./navigation.js";
+import { CodeText } from "./parts/code-text.js";
 import { lazyView } from "./parts/lazy-view.js";
 import { Empty } from "./parts/section.js";
 import { NodeName } from "./parts/texts.js";
@@ -180,7 +181,11 @@ function HealthLine({ cluster }: { readonly cluster: Received<ClusterSummary> })
           Show the sites.
         </a>
       )}
-      {advice !== null && !isOld && <span className="muted">{advice}</span>}
+      {advice !== null && !isOld && (
+        <span className="muted">
+          <CodeText text={advice} />
+        </span>
+      )}
       {further > 0 && (
         <a href={routeHash("alerts")}>{further === 1 ? "1 other finding" : `${further} other findings`}</a>
       )}

@@ -6,6 +6,7 @@ import { useState } from "react";
 import { bytesText, capitalized, coresText, countText, durationText, UNKNOWN } from "../format/texts.js";
 import { useApi, useCall } from "../hooks/use-api.js";
 import { useLive } from "../hooks/use-live.js";
+import { CodeText } from "../parts/code-text.js";
 import { Button } from "../parts/fields.js";
 import { Empty, FailureNote, Section } from "../parts/section.js";
 import { Age, AgeCell, AsOf, LinkedText, NodeName } from "../parts/texts.js";
@@ -104,7 +105,10 @@ function AlertCard({ alert, readOnly }: { readonly alert: Received<AlertView>; r
         <LinkedText text={`${capitalized(cause)}.`} />
       </strong>
       <p>
-        {meaning} <span className="muted">{advice}</span>
+        {meaning}{" "}
+        <span className="muted">
+          <CodeText text={advice} />
+        </span>
       </p>
       <div className="row">
         {code === "M012" || (code === "M027" && view.value !== null) ? (

@@ -1,0 +1,8 @@
+/** Shows a string of the console in which backticks enclose commands. */
+import type { ReactNode } from "react";
+
+export function CodeText({ text }: { readonly text: string }) {
+  const parts: ReactNode[] = text.split(/`([^`]+)`/);
+  for (let at = 1; at < parts.length; at += 2) parts[at] = <code key={at}>{parts[at]}</code>;
+  return parts;
+}
