@@ -83,7 +83,7 @@ export function FailedJobsSection({ group, row, onChange }: FailedJobsProps) {
               <td className="wrap mono">
                 <bdi className="clamped">{job.text}</bdi>
               </td>
-              <td className="wrap mono">{job.key !== null && <bdi>{job.key}</bdi>}</td>
+              <td className="wrap mono short-cell">{job.key !== null && <bdi>{job.key}</bdi>}</td>
               <NumberCell label="attempts">{countText(job.attempts)}</NumberCell>
               <NumberCell label="at">{minuteText(job.failedAtMs)}</NumberCell>
               {mayRepair && (
