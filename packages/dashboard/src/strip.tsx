@@ -49,6 +49,7 @@ export function Strip() {
             )}
             {totals !== null && totals.suspected > 0 && totals.departed > 0 && " · "}
             {totals !== null && totals.departed > 0 && `${countText(totals.departed)} departed`}
+            {totals?.suspected === 0 && totals.departed === 0 && consolesNote(cluster?.meshes)}
           </small>
         </Figure>
         <SitesFigure totals={cluster?.sites} />
@@ -129,6 +130,12 @@ function EventFigures({ topics }: { readonly topics: ClusterSummary["topics"] | 
       </Figure>
     </>
   );
+}
+
+/** The health sentence leaves consoles out, so its number of nodes is lower. */
+function consolesNote(meshes: ClusterSummary["meshes"] = []): string {
+  const count = meshes.reduce((sum, { byType }) => sum + (byType.console ?? 0), 0);
+  return count === 0 ? "" : `incl. ${count} ${count === 1 ? "console" : "consoles"}`;
 }
 
 function ofNodes(sum: Sum | undefined, live: number | undefined): string {

@@ -38,6 +38,12 @@ function healthText(health: ClusterSummary["health"] | undefined): string {
   return `${text}${about}${since}${advice === null ? "" : `. ${advice}`}${trace}${rest}`;
 }
 
+/** The line `health` leaves consoles out, so its number of nodes is lower. */
+function consolesNote({ meshes }: ClusterSummary): string {
+  const count = meshes.reduce((sum, { byType }) => sum + (byType.console ?? 0), 0);
+  return count === 0 ? "" : ` (${count === 1 ? "1 node is a console" : `${count} nodes are consoles`})`;
+}
+
 /** `url`: of the console. Undefined if a node answers. */
 function describeCluster(cluster: ClusterSummary, url: string | undefined): string {
   const { launcher, supervised, demo, stats, store } = cluster;
@@ -59,7 +65,7 @@ function describeCluster(cluster: ClusterSummary, url: string | undefined): stri
   return pairs([
     ["health", healthText(cluster.health)],
     url === undefined ? ["node", `${name} (${process})`] : ["console", `${url} (${name}, ${process})`],
-    ["live", `${cluster.live} nodes, ${cluster.links} links`],
+    ["live", `${cluster.live} nodes, ${cluster.links} links${consolesNote(cluster)}`],
     ...meshes,
     ["processes", processes],
     [
