@@ -9,6 +9,7 @@
 import { hasExpired, KnownClients, mayPublish } from "@meshwork/clients";
 import type { MeshNode } from "@meshwork/node";
 import { addBootTime, attachTo, eventsOf, log } from "@meshwork/node/parts";
+import { MeshError } from "@meshwork/protocol";
 import { Broker } from "./broker/broker.js";
 import { Logins } from "./connection/logins.js";
 import { RefusalLog } from "./connection/refusal-log.js";
@@ -33,7 +34,8 @@ export async function serveMqtt(node: MeshNode, options: MqttOptions): Promise<n
   const { name, directory } = node;
   const tell = (text: string, detail?: string) =>
     process.emitWarning(`MQTT clients of ${name}: ${text}`, { type: "MeshworkWarning", ...(detail && { detail }) });
-  const warn = warningOnce((error) => tell(error.message, String(error.stack)));
+  // A MeshError explains itself. Any other error may be a bug, which its stack helps to find.
+  const warn = warningOnce((error) => tell(error.message, error instanceof MeshError ? undefined : error.stack));
   const events = eventsOf(node);
   const clients = new KnownClients(node.dataDir, warn, tell);
   const starting = Broker.start({
