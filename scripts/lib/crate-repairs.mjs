@@ -3,6 +3,9 @@
  *
  * - iroh queues 64 datagrams for a relay. While the relay refuses connections, nothing takes them out. The full queue then blocks the datagrams for
  *   all other relays, for a minute or for as long as the relay is away. The repair drops what waits for a relay that cannot be reached.
+ * - iroh caps the keep-alives of a path at 5 s, and its timeout at 15 s. The change removes both caps, so that an idle leaf sends a fifth of the packets.
+ * - iroh repeats its hole punching every minute while a round trip takes over 10 ms, even on a direct path. With the change, any direct path is good
+ *   enough, and only new addresses cause another attempt.
  * - After a panic in the task of a connection, noq panics again wherever the connection is used. That ends the process, or the part of iroh that
  *   dials. With the repair, the panic ends only this connection, and everybody who uses it learns that.
  * - noq sends an acknowledgement only when it must, and then often as a packet of its own. With the change, each packet that is sent anyway brings
@@ -78,6 +81,21 @@ export const REPAIRS = {
     },
   ],
   iroh: [
+    {
+      file: "src/endpoint/quic.rs",
+      line: "if timeout > PATH_MAX_IDLE_TIMEOUT {",
+      repaired: "if false {",
+    },
+    {
+      file: "src/endpoint/quic.rs",
+      line: "if interval > HEARTBEAT_INTERVAL {",
+      repaired: "if false {",
+    },
+    {
+      file: "src/socket/remote_map/remote_state.rs",
+      line: "const GOOD_ENOUGH_LATENCY: Duration = Duration::from_millis(10);",
+      repaired: "const GOOD_ENOUGH_LATENCY: Duration = Duration::MAX;",
+    },
     {
       file: "src/socket.rs",
       line: "endpoint_config.grease_quic_bit(false);",

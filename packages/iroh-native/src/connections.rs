@@ -176,6 +176,7 @@ impl Core {
             received_bytes: stats.udp_rx.bytes as f64,
             sent_packets: stats.udp_tx.datagrams as f64,
             received_packets: stats.udp_rx.datagrams as f64,
+            path_challenges: stats.frame_rx.path_challenge as f64,
             rtt_ms: path.as_ref().map(|path| path.rtt().as_secs_f64() * 1e3),
             address: path.as_ref().map(|path| match path.remote_addr() {
                 TransportAddr::Ip(address) => address.to_string(),

@@ -7,7 +7,10 @@ use std::sync::atomic::{AtomicU32, Ordering};
 use std::time::Duration;
 
 use bytes::Bytes;
-use iroh::endpoint::{Builder, PortmapperConfig, QuicTransportConfig, VarInt, presets};
+use iroh::endpoint::{
+    Accepting, Builder, ConnectError, Connection, ConnectionError, Incoming, PortmapperConfig, QuicTransportConfig,
+    QuicTransportConfigBuilder, VarInt, presets,
+};
 use iroh::tls::CaTlsConfig;
 use iroh::{Endpoint, EndpointAddr, EndpointId, RelayConfig, RelayMap, RelayMode, RelayUrl, SecretKey, TransportAddr};
 use napi::bindgen_prelude::{Error, Result, Status};
@@ -16,6 +19,7 @@ use rustls_pki_types::CertificateDer;
 use crate::connections::{STREAM_WINDOW, WINDOW};
 use crate::errors::{chain, connect_code};
 use crate::queue::Kind;
+use crate::quiet::Quiet;
 use crate::{BindOptions, Core, lock, runtime};
 
 /// Handshakes in progress plus connections that JavaScript has not accepted yet. Further connections are refused.
@@ -26,6 +30,28 @@ const UNPROVEN_INBOUND: u32 = 32;
 pub struct Bound {
     pub endpoint: Endpoint,
     pending: AtomicU32,
+    quiet: Option<Quiet>,
+}
+
+impl Bound {
+    pub fn set_alpns(&self, alpns: Vec<String>) {
+        if let Some(quiet) = &self.quiet {
+            quiet.set_accepted(&alpns);
+        }
+        self.endpoint.set_alpns(alpns.into_iter().map(String::into_bytes).collect());
+    }
+
+    fn accept(&self, incoming: Incoming) -> std::result::Result<Accepting, ConnectionError> {
+        match self.quiet.as_ref().and_then(|quiet| quiet.for_incoming(&self.endpoint, &incoming)) {
+            Some(config) => incoming.accept_with(config),
+            None => incoming.accept(),
+        }
+    }
+
+    async fn connect(&self, target: EndpointAddr, alpn: &str) -> std::result::Result<Connection, ConnectError> {
+        let options = self.quiet.as_ref().and_then(|quiet| quiet.for_dial(alpn)).unwrap_or_default();
+        Ok(self.endpoint.connect_with_opts(target, alpn.as_bytes(), options).await?.await?)
+    }
 }
 
 pub fn invalid(text: impl ToString) -> Error {
@@ -34,6 +60,7 @@ pub fn invalid(text: impl ToString) -> Error {
 
 impl Core {
     pub fn bind(self: &Arc<Self>, secret: &[u8], options: BindOptions) -> Result<u32> {
+        let quiet = options.quiet.as_ref().map(|quiet| Quiet::new(quiet, &options.alpns)).transpose()?;
         let builder = builder(secret, options)?;
         let (core, handle) = (self.clone(), self.next_handle());
         runtime().spawn(async move {
@@ -41,7 +68,7 @@ impl Core {
                 Ok(endpoint) => {
                     let sockets = endpoint.bound_sockets().into_iter().map(|socket| socket.to_string());
                     let text: Vec<_> = std::iter::once(endpoint.id().to_string()).chain(sockets).collect();
-                    let bound = Arc::new(Bound { endpoint, pending: AtomicU32::new(0) });
+                    let bound = Arc::new(Bound { endpoint, pending: AtomicU32::new(0), quiet });
                     lock(&core.endpoints).insert(handle, bound.clone());
                     if core.queue.is_closed() {
                         // The JavaScript thread ended meanwhile, and may not have seen this endpoint.
@@ -71,7 +98,7 @@ impl Core {
             let (core, bound) = (self.clone(), bound.clone());
             runtime().spawn(async move {
                 // A handshake fails if the peer asks for another protocol or gives up. Nobody waits for it.
-                if let Ok(accepting) = incoming.accept()
+                if let Ok(accepting) = bound.accept(incoming)
                     && let Ok(connection) = accepting.await
                 {
                     core.adopt(Kind::Incoming, handle, core.next_handle(), connection);
@@ -98,7 +125,7 @@ impl Core {
         alpn: String,
         limit: Duration,
     ) -> Result<u32> {
-        let endpoint = self.endpoint(endpoint).ok_or_else(|| invalid("no such endpoint"))?.endpoint.clone();
+        let bound = self.endpoint(endpoint).ok_or_else(|| invalid("no such endpoint"))?;
         let id: [u8; 32] = id.try_into().map_err(|_| invalid("an id has 32 bytes"))?;
         let mut target = EndpointAddr::new(EndpointId::from_bytes(&id).map_err(invalid)?);
         for address in addresses {
@@ -108,7 +135,7 @@ impl Core {
         // The lock is held until the attempt is listed, so that it cannot end before.
         let mut attempts = lock(&self.attempts);
         let task = runtime().spawn(async move {
-            let outcome = tokio::time::timeout(limit, endpoint.connect(target, alpn.as_bytes())).await;
+            let outcome = tokio::time::timeout(limit, bound.connect(target, &alpn)).await;
             lock(&core.attempts).remove(&handle);
             match outcome {
                 Ok(Ok(connection)) => core.adopt(Kind::Connected, handle, handle, connection),
@@ -182,19 +209,8 @@ fn transport_address(text: &str) -> Result<TransportAddr> {
 
 fn builder(secret: &[u8], options: BindOptions) -> Result<Builder> {
     let secret: [u8; 32] = secret.try_into().map_err(|_| invalid("the secret key has 32 bytes"))?;
-    let idle = Duration::from_millis(options.idle_timeout_ms.into());
-    let keep_alive = Duration::from_millis(options.keep_alive_ms.into());
-    // Fewer acknowledgements (`ack_frequency_config`) would save a tenth of the time of a request. But noq, also in 1.6.0, writes the frame that
-    // asks for them without looking for room, and can panic: with 1.4.0, five nodes ended in a soak with 600 new ones an hour.
-    let transport = QuicTransportConfig::builder()
-        .max_idle_timeout(Some(idle.try_into().map_err(invalid)?))
-        .default_path_max_idle_timeout(Duration::from_millis(options.path_idle_timeout_ms.into()))
-        .keep_alive_interval(keep_alive)
-        .default_path_keep_alive_interval(keep_alive)
-        .max_concurrent_bidi_streams(options.max_streams.into())
-        .max_concurrent_uni_streams(options.max_streams.into())
-        .stream_receive_window(VarInt::from_u32(STREAM_WINDOW))
-        .receive_window(VarInt::from_u32(WINDOW));
+    let BindOptions { keep_alive_ms, idle_timeout_ms, path_idle_timeout_ms, max_streams, .. } = options;
+    let transport = transport_config(keep_alive_ms, idle_timeout_ms, path_idle_timeout_ms, max_streams)?;
     // An endpoint that starts without relays can get some later only if it starts with an empty list.
     let relays = if options.relays { RelayMode::Custom(RelayMap::empty()) } else { RelayMode::Disabled };
     let certificates = options.relay_certificates.iter().map(|der| CertificateDer::from(der.to_vec()));
@@ -210,4 +226,24 @@ fn builder(secret: &[u8], options: BindOptions) -> Result<Builder> {
         builder = builder.bind_addr(SocketAddr::from_str(address).map_err(invalid)?).map_err(invalid)?;
     }
     Ok(builder)
+}
+
+pub fn transport_config(
+    keep_alive_ms: u32,
+    idle_timeout_ms: u32,
+    path_idle_timeout_ms: u32,
+    max_streams: u32,
+) -> Result<QuicTransportConfigBuilder> {
+    let millis = |ms: u32| Duration::from_millis(ms.into());
+    // Fewer acknowledgements (`ack_frequency_config`) would save a tenth of the time of a request. But noq, also in 1.6.0, writes the frame that
+    // asks for them without looking for room, and can panic: with 1.4.0, five nodes ended in a soak with 600 new ones an hour.
+    Ok(QuicTransportConfig::builder()
+        .max_idle_timeout(Some(millis(idle_timeout_ms).try_into().map_err(invalid)?))
+        .default_path_max_idle_timeout(millis(path_idle_timeout_ms))
+        .keep_alive_interval(millis(keep_alive_ms))
+        .default_path_keep_alive_interval(millis(keep_alive_ms))
+        .max_concurrent_bidi_streams(max_streams.into())
+        .max_concurrent_uni_streams(max_streams.into())
+        .stream_receive_window(VarInt::from_u32(STREAM_WINDOW))
+        .receive_window(VarInt::from_u32(WINDOW)))
 }

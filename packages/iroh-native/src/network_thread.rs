@@ -6,7 +6,7 @@
 #![cfg_attr(not(target_os = "linux"), allow(dead_code))]
 
 use std::sync::atomic::{AtomicBool, Ordering};
-use std::sync::{Arc, Mutex, OnceLock};
+use std::sync::{Arc, Mutex, OnceLock, TryLockError};
 use std::thread::{self, Thread};
 use std::time::{Duration, Instant};
 
@@ -81,8 +81,12 @@ fn wait_for_return() {
 
 /// Whether `core` has the loan. If nobody has it and `wants_it`, `core` is woken once it has.
 pub fn has_loan(core: &Arc<Core>, wants_it: bool) -> bool {
-    // Another borrower may be in its turn.
-    let Ok(mut loan) = CURRENT.try_lock() else { return false };
+    let mut loan = match CURRENT.try_lock() {
+        Ok(loan) => loan,
+        Err(TryLockError::Poisoned(poisoned)) => poisoned.into_inner(),
+        // Another borrower is in its turn.
+        Err(TryLockError::WouldBlock) => return false,
+    };
     if wants_it && matches!(*loan, Loan::None) {
         *loan = Loan::Asked(core.clone());
         ASKED.notify_one();

@@ -5,6 +5,7 @@
 use std::ffi::{CStr, c_int};
 use std::mem::transmute_copy;
 use std::os::fd::{AsRawFd, BorrowedFd, OwnedFd};
+use std::panic::{AssertUnwindSafe, catch_unwind};
 use std::ptr::{null, null_mut};
 
 use napi::bindgen_prelude::{Env, Function, Result};
@@ -165,7 +166,9 @@ impl Drop for Handle {
 
 unsafe extern "C" fn on_event(raw: *mut RawHandle) {
     // SAFETY: `Handle::new` has set the field.
-    unsafe { (*(*raw).callback)() }
+    let callback = unsafe { &*(*raw).callback };
+    // A panic that reached libuv would abort the process. A loan that is not renewed returns to the network thread.
+    let _ = catch_unwind(AssertUnwindSafe(callback));
 }
 
 unsafe extern "C" fn on_poll(raw: *mut RawHandle, _status: c_int, _events: c_int) {
