@@ -18,6 +18,8 @@ export interface EventsHost {
   /** The users of the node share its memory and its time through these pools. */
   readonly shares: Shares;
   readonly members: Members;
+  /** Set if this node is a leaf. */
+  readonly leaf?: LeafHost | undefined;
   readonly access: TopicAccess;
   readonly tracing: EventTracing;
   /** A program has begun a loop over events. The host calls back if the client for which the loop reads has left. */
@@ -25,6 +27,17 @@ export interface EventsHost {
   /** A table has copied this many bytes out of the buffers of a long read, so the host may free those buffers. */
   readonly onBytesCopied?: (bytes: number) => void;
   readonly report: (notice: Notice) => void;
+}
+
+/**
+ * A leaf's `members` are only the leaf itself and the keepers that it may use now, with the best keeper first. Each
+ * change of them is reported as `lagged`. While the leaf has no home, it has no keepers, and does not know its mesh.
+ */
+export interface LeafHost {
+  /** The leaf gathers its events for this long before it sends them, unless a program waits for them. */
+  readonly sendEveryMs: number;
+  /** Call this when a topic opens. Until the home has named the topic's keepers, the leaf does not know its mesh. */
+  readonly uses: (topic: string) => void;
 }
 
 /** This node, as the writer of its events. */
@@ -54,12 +67,17 @@ export interface Randomness {
 /** Names a node that keeps a topic, for requests and for messages to people. */
 export type KeeperRef = Pick<DirectoryEntry, "id" | "name">;
 
-/** The live members of the meshes in which this node takes part, this node included. */
+/**
+ * The live members of the meshes in which this node takes part, this node included. A home also lists its leaves here,
+ * and a keeper of the roster lists the leaves of all homes.
+ */
 export interface Members {
   byId(id: string): DirectoryEntry | undefined;
   entries(mesh?: string): readonly DirectoryEntry[];
   /** Whether the node is known to have died or left. A node that is merely unknown has not departed. */
   hasDeparted(id: string): boolean;
+  /** Returns the home of a leaf. Returns undefined for all other nodes. */
+  homeOf?(id: string): string | undefined;
   onChange(listener: (change: DirectoryChange) => void): () => void;
   /** Whether this node has learned who the members of the mesh are. */
   knows(mesh: string): boolean;

@@ -124,6 +124,14 @@ export const MESH_ERRORS = {
     what: "too many events wait for a node that keeps their topic",
     hint: "start a node with { keep: [TOPIC] }, or those in the message",
   },
+  MESH_E_LEAF: {
+    what: "a leaf cannot do this",
+    hint: "a leaf appends, reads, follows tables, calls members and is called; for anything else, use a node without --leaf",
+  },
+  MESH_E_COSTLY_UPLINK: {
+    what: "this leaf uses far more data than it should",
+    hint: "the message names the cause; `mesh status` on the leaf shows its bytes",
+  },
   MESH_E_NO_ROSTER: {
     what: "the list of sites is not available",
     hint: "issuers keep the list, and so do nodes with --keep mesh.sites or --keep '*'; start one of them",

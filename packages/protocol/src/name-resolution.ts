@@ -27,7 +27,7 @@ interface Query {
 
 /** Throws MESH_E_UNKNOWN_NAME or MESH_E_AMBIGUOUS_NAME. */
 export function resolveName<T extends Named>(entries: Iterable<T>, text: string): T {
-  const query = parseQuery(text);
+  const query = parseNameQuery(text);
   const matches: T[] = [];
   if (query !== undefined) for (const entry of entries) if (matchesQuery(entry, query)) matches.push(entry);
   return only(matches, entries, text);
@@ -57,11 +57,21 @@ export class NameIndex<T extends Named> {
 
   /** Throws MESH_E_UNKNOWN_NAME or MESH_E_AMBIGUOUS_NAME. */
   resolve(text: string): T {
-    const query = parseQuery(text);
+    const query = parseNameQuery(text);
     if (query === undefined || query.idPrefix.length < NAME_ID_DIGITS) return resolveName(this.values(), text);
-    const bucket = this.#byDigits.get(query.idPrefix.slice(0, NAME_ID_DIGITS)) ?? [];
-    const matches = bucket.filter((entry) => matchesQuery(entry, query));
+    const matches = this.#matching(query);
     return matches.length === 1 ? matches[0]! : only(matches, this.values(), text);
+  }
+
+  /** Returns all entries that a name, or at least six digits of an id, can mean. */
+  matching(text: string): T[] {
+    const query = parseNameQuery(text);
+    return query === undefined ? [] : this.#matching(query);
+  }
+
+  #matching(query: Query): T[] {
+    const bucket = this.#byDigits.get(query.idPrefix.slice(0, NAME_ID_DIGITS)) ?? [];
+    return bucket.filter((entry) => matchesQuery(entry, query));
   }
 
   *values(): IterableIterator<T> {
@@ -69,7 +79,8 @@ export class NameIndex<T extends Named> {
   }
 }
 
-function parseQuery(text: string): Query | undefined {
+/** Returns undefined if the string is neither a name nor the start of an id. */
+export function parseNameQuery(text: string): Query | undefined {
   const lower = text.trim().toLowerCase();
   if (BARE_ID.test(lower)) return { mesh: undefined, type: undefined, idPrefix: lower };
   return parseName(lower);

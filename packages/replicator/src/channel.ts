@@ -46,6 +46,10 @@ export interface Network {
   open(to: string, operation: string, body: Uint8Array): Promise<Channel>;
   /** Without `timeoutMs`, the answer has to come within five seconds. */
   request(to: string, operation: string, body: Uint8Array, timeoutMs?: number): Promise<Uint8Array>;
+  /** Whether events to and from this node should travel compressed. It may connect to the node first, and never rejects. */
+  compresses?(peer: string): Promise<boolean>;
+  /** If true, this node agrees to no compression. */
+  readonly refusesCompression?: boolean;
 }
 
 /** How many of a writer's incarnations are listed on a lane. No keeper should ever be this many incarnations behind. */

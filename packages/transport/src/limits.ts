@@ -18,6 +18,8 @@ export const DEFAULT_LIMITS = {
   drainMs: 2_000,
   maxConnectionsPerPeer: 4,
   maxConnections: 1_024,
+  /** The connections of leaves do not count in `maxConnections`, so they cannot keep members out. */
+  maxLeafConnections: 4_096,
   /** A connection without holds is closed after this time without frames. */
   idleMs: 30_000,
   /** The same, if a stream other than gossip and probes is open on the connection. */

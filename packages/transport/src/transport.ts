@@ -5,7 +5,7 @@
  * Owner: the node. `close()` takes at most 2 s and leaves no timer or handle behind.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
-import { type Hello, MeshError, Shares } from "@meshwork/protocol";
+import { type Hello, MeshError, Shares, type UplinkCounters } from "@meshwork/protocol";
 import { type Gatekeeper, OPEN_GATE } from "./admission/gatekeeper.js";
 import { Guests } from "./admission/guests.js";
 import { refusedPeer } from "./admission/refusals.js";
@@ -18,6 +18,7 @@ import { Loopback } from "./connections/loopback.js";
 import { ConnectedPeer, type PeerConnection } from "./connections/peer-connection.js";
 import { PeerSetup } from "./connections/peer-setup.js";
 import { Registry } from "./connections/registry.js";
+import { type Traffic, withTrafficOf } from "./connections/traffic.js";
 import { TransportCounters } from "./counters.js";
 import { GossipStreams } from "./gossip/gossip-streams.js";
 import { Inbound } from "./inbound.js";
@@ -55,6 +56,8 @@ export interface TransportOptions {
   readonly lookUp?: LookUpPeer;
   /** False: inbound connections wait in the endpoint until `start()`. Default true. */
   readonly accepting?: boolean;
+  /** Whether this node is a leaf, which dials quiet connections. */
+  readonly isLeaf?: boolean;
 }
 
 /** After the last write, peers get this long to acknowledge it before the connections are closed. */
@@ -131,6 +134,7 @@ export class Transport {
       gate: this.#gate,
       guests: this.#guests,
       mayStrangerCall: options.mayStrangerCall ?? (() => true),
+      isLeaf: options.isLeaf === true,
       isClosing: () => this.#closing !== undefined,
       onAdmitted: (connection, isNews) => this.#onAdmitted(connection, isNews),
       onEnded: (connection, reason) => this.#onEnded(connection, reason),
@@ -140,6 +144,7 @@ export class Transport {
       ...parts,
       endpoint: this.#endpoint,
       addressesOf: (peerId) => this.#addresses.known(peerId),
+      isLeaf: options.isLeaf === true,
       lookUp: options.lookUp ?? (async () => []),
       establish: (link, forCalls) => this.#setup.establish(link, forCalls),
       onLate: (link) => this.#setup.admitLate(link),
@@ -304,6 +309,18 @@ export class Transport {
    */
   lastHeardMs(peerId: string): number | undefined {
     return this.#registry.lastHeardMs(peerId);
+  }
+
+  /** Reads the counters of the connection to a peer. Unlike `lastHeardMs`, it sends nothing. */
+  countersOf(peerId: string): UplinkCounters | undefined {
+    const current = this.#registry.current(peerId);
+    return current && { ...current.link.stats(), unheardMs: current.lastUsedMs - current.lastHeardMs };
+  }
+
+  /** Returns the bytes of all connections that a leaf has had. */
+  traffic(): Traffic {
+    const open = [...this.#registry.peerIds()].flatMap((peerId) => this.#registry.connections(peerId));
+    return open.reduce((sum, { link }) => withTrafficOf(sum, link), this.#setup.closedTraffic);
   }
 
   peers(): readonly PeerInfo[] {

@@ -6,6 +6,10 @@ import type { Hello, Refusal, Share } from "@meshwork/protocol";
 import type { LinkedPeer } from "./admission/gatekeeper.js";
 
 export const ALPN_MESHWORK = "/meshwork/1";
+/** Leaves speak `/meshwork/1` under this name. It makes the connection quiet: only the leaf keeps it alive, and rarely. */
+export const ALPN_LEAF = "/meshwork-leaf/1";
+/** Returns the protocol that a connection speaks. */
+export const protocolOf = ({ alpn }: { readonly alpn: string }): string => (alpn === ALPN_LEAF ? ALPN_MESHWORK : alpn);
 export const ALPN_GOSSIP = "/iroh-gossip/1";
 /** For guests: nodes without a pass that redeem an invitation (admission/guests.ts). */
 export const ALPN_ADMISSION = "/meshwork-admission/1";
@@ -51,6 +55,8 @@ export interface PeerInfo {
   /** Set if the peer belongs to no mesh of this node, but to a linked one. */
   readonly linked?: LinkedPeer | undefined;
   readonly alpn: string;
+  /** Whether one end of the connection is a leaf. Nothing may be sent on such a connection without need. */
+  readonly isQuiet?: boolean;
   readonly direction: "inbound" | "outbound";
   readonly path: { readonly address: string; readonly kind: "direct" | "relay" } | undefined;
   readonly rttMs: number | undefined;

@@ -76,7 +76,8 @@ export class CharterKeeper {
     if (this.#parts.followed.size === 0) return;
     this.#save.run();
     this.rules.start();
-    this.#saveTimer = setInterval(() => this.#save.run(), SAVE_SEEDS_MS).unref();
+    // A leaf lists no members, so it would write the same file to its card every minute.
+    if (!this.#parts.options.isLeaf) this.#saveTimer = setInterval(() => this.#save.run(), SAVE_SEEDS_MS).unref();
   }
 
   /** This node's addresses have changed. `mesh invite` reads them from the file. */

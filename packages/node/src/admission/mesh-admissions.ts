@@ -35,6 +35,7 @@ import {
 import {
   ALPN_ADMISSION,
   ALPN_GOSSIP,
+  ALPN_LEAF,
   ALPN_MESHWORK,
   type Gatekeeper,
   type Judgement,
@@ -49,6 +50,8 @@ export interface MeshAdmissionsOptions {
   readonly self: string;
   /** The type of this node. */
   readonly type: string;
+  /** A leaf accepts no connections. */
+  readonly isLeaf?: boolean;
   readonly topics: readonly Swarm[];
   /** By mesh. A mesh without an entry has no authority. */
   readonly followed: ReadonlyMap<string, StoredMesh>;
@@ -167,8 +170,13 @@ export class MeshAdmissions implements Gatekeeper {
 
   /** A node whose meshes are all closed does not speak plain iroh-gossip, which has no hello and could show no pass. */
   alpns(): readonly string[] {
+    if (this.#options.isLeaf) return [];
     const isOpen = this.#topics.some(({ mesh }) => this.modeOf(mesh) !== "closed");
-    return [ALPN_MESHWORK, ...(isOpen ? [ALPN_GOSSIP] : []), ...(this.#followed.size > 0 ? [ALPN_ADMISSION] : [])];
+    return [
+      ALPN_MESHWORK,
+      ...(isOpen ? [ALPN_GOSSIP] : []),
+      ...(this.#followed.size > 0 ? [ALPN_ADMISSION, ALPN_LEAF] : []),
+    ];
   }
 
   /** Takes the mesh's charter, its links, vouchers, and the charters of other meshes. */
@@ -245,7 +253,8 @@ export class MeshAdmissions implements Gatekeeper {
       const standing = standingOf(admission, peerId, hello);
       if (!standing.admitted) {
         deniedTopics.add(mesh.topic);
-        if (hello?.topics.includes(mesh.topic) === true) refused = standing.why;
+        // A leaf names no topics, and should learn of its removal too.
+        if (hello?.topics.includes(mesh.topic) === true || standing.why === "revoked") refused = standing.why;
       } else if (mesh.role === "member" && standing.pass !== undefined && standing.pass.types.length > 0) {
         provenType = typeOf(hello);
       }

@@ -106,6 +106,30 @@ export interface NodeOptions {
    */
   readonly keeperTypes?: readonly string[];
   /**
+   * Makes the node a leaf: it takes no part in gossip, and holds one quiet connection to a keeper of its closed mesh. Use it on metered lines.
+   * Default MESH_LEAF. See docs/how-to/leaves.md.
+   */
+  readonly leaf?: boolean;
+  /** A leaf prefers keepers with these tags as its home. Default MESH_HOME_TAGS. */
+  readonly homeTags?: Readonly<Record<string, string>>;
+  /** A leaf gathers its events for this long before it sends them. From 0 to 3,600,000. Default MESH_SEND_EVERY_MS, then 0. */
+  readonly sendEveryMs?: number;
+  /**
+   * An idle leaf sends a packet at this interval, so that its NAT keeps the port open. From 2,000 to 600,000. Default MESH_KEEP_ALIVE_MS, then
+   * 25,000.
+   */
+  readonly keepAliveMs?: number;
+  /**
+   * A leaf syncs its events to the disk at this interval instead of at each append. A power cut can then lose the events of that interval. From 0 to
+   * 3,600,000. Default MESH_SYNC_EVERY_MS, then 0.
+   */
+  readonly syncEveryMs?: number;
+  /**
+   * Whether events travel compressed. With auto, they do for leaves, through relays, and if a round trip takes over 5 ms. Default MESH_COMPRESS, then
+   * auto.
+   */
+  readonly compress?: "auto" | "on" | "off";
+  /**
    * Serve programs that are no nodes at this address (`ip:port`), over HTTP. Each needs a token from `mesh client add`. Default MESH_HTTP. See
    * docs/how-to/clients.md.
    */

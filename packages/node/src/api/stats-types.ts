@@ -69,6 +69,8 @@ export interface NodeStats {
   readonly overflows?: Readonly<Record<string, number>>;
   /** The disk of the node's `dataDir`. Absent while it is unknown, and in figures from older versions. */
   readonly disk?: DiskFigures;
+  /** Only a leaf has these figures. */
+  readonly leaf?: LeafStats;
   /** Sizes of the node's internal collections, by name. A size that keeps growing indicates a leak. */
   readonly sizes: Readonly<Record<string, number>>;
 }
@@ -78,6 +80,20 @@ export interface NodeStats {
  * slept.
  */
 export type LateBecause = "computing" | "no-processor" | "stopped";
+
+/** What a leaf says of its uplink. The bytes count since its start, with the headers of UDP and IP. */
+export interface LeafStats {
+  /** The name of the leaf's home. Absent while it has none. */
+  readonly home?: string;
+  /** Whether the leaf reaches its home through a relay. The bytes leave out what the relay itself costs. */
+  readonly isRelayed?: boolean;
+  /** Explains why the leaf has no home. */
+  readonly trouble?: string;
+  readonly sentBytes: number;
+  readonly receivedBytes: number;
+  /** The bytes of 30 days in both directions, at the rate so far. Absent in the first two minutes. */
+  readonly bytesPerMonth?: number;
+}
 
 export interface DiskFigures {
   /** What ordinary processes can still use. 0 if the disk has refused to store something, until it takes something again. */

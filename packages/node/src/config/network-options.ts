@@ -50,7 +50,7 @@ export function networkOptions(options: NodeOptions, env: Environment) {
   };
 }
 
-function switchOf(env: Environment, name: NodeVariable): boolean {
+export function switchOf(env: Environment, name: NodeVariable): boolean {
   const text = readVariable(env, name) ?? "0";
   const isOn = readSwitch(text);
   if (isOn === undefined) throw bad(name, text, "0 or 1");

@@ -26,7 +26,7 @@ import { authorityList } from "../values/user-paths.js";
 import { contactsOf } from "./contacts.js";
 import { keeperTypes, keptTopics } from "./kept-topics.js";
 import { checkedOptions, numberOptions } from "./known-options.js";
-import { bindOfTicket, networkOptions } from "./network-options.js";
+import { bindOfTicket, networkOptions, switchOf } from "./network-options.js";
 import { OPTIONS } from "./option-table.js";
 import { otelOptions, warnOfUnsupported } from "./otel-variables.js";
 import { availableResources } from "./resource-limits.js";
@@ -38,6 +38,7 @@ export type ResolvedOptions = Readonly<ReturnType<typeof resolveOptions>>;
 const MAX_SEEDS = 64;
 const MAX_OBSERVED = 32;
 const PROFILING = ["mesh", "off"] as const;
+const COMPRESSION = ["auto", "on", "off"] as const;
 const TELEMETRY_MESH = ["auto", "always", "off"] as const;
 
 export function resolveOptions(given: NodeOptions, env: Environment) {
@@ -71,9 +72,16 @@ export function resolveOptions(given: NodeOptions, env: Environment) {
   const available = availableResources();
   const numbers = numberOptions(OPTIONS, options, (name) => readVariable(env, name as NodeVariable));
   const directory = resolve(dataDir ?? join(".mesh", `${mesh}.${type}`));
+  const isLeaf = options.leaf ?? switchOf(env, "MESH_LEAF");
+  if (typeof isLeaf !== "boolean") throw badOption("leaf", isLeaf, "true or false");
   return {
     mesh,
     type,
+    isLeaf,
+    homeTags: checkedTags(options.homeTags ?? pairs(env, "MESH_HOME_TAGS")),
+    compress:
+      oneOf("MESH_COMPRESS (or its option)", options.compress ?? readVariable(env, "MESH_COMPRESS"), COMPRESSION) ??
+      "auto",
     dataDir: directory,
     /** Undefined: the key is in the data directory. */
     secretKeyFile: options.secretKeyFile ?? readVariable(env, "MESH_SECRET_KEY_FILE"),
@@ -112,9 +120,10 @@ export function resolveOptions(given: NodeOptions, env: Environment) {
     /** The application's own OpenTelemetry SDK. */
     tracerProvider: checkedProvider(options),
     /** Whether telemetry for the console may travel over the mesh (`auto`), must (`always`), or must not (`off`). */
-    telemetryMesh: isDisabled
-      ? "off"
-      : (oneOf("MESH_TELEMETRY_MESH", readVariable(env, "MESH_TELEMETRY_MESH"), TELEMETRY_MESH) ?? "auto"),
+    telemetryMesh:
+      isDisabled || isLeaf
+        ? "off"
+        : (oneOf("MESH_TELEMETRY_MESH", readVariable(env, "MESH_TELEMETRY_MESH"), TELEMETRY_MESH) ?? "auto"),
     ...otel,
     sharedProcess: options.sharedProcess ?? false,
     /** If undefined, the bound addresses decide (profile-operation.ts). */
@@ -143,7 +152,7 @@ function authorities(given: readonly string[]): readonly string[] {
 
 /** The label has a variable of its own, because a comma in MESH_TAGS begins the next tag. */
 function tagsOf(options: NodeOptions, env: Environment): Readonly<Record<string, string>> {
-  const tags = checkedTags(options.tags ?? pairs(readVariable(env, "MESH_TAGS")));
+  const tags = checkedTags(options.tags ?? pairs(env, "MESH_TAGS"));
   const label = readVariable(env, "MESH_LABEL");
   if (label === undefined || options.tags?.label !== undefined) return tags;
   if (isTagValue(label)) return { ...tags, label };
@@ -156,9 +165,10 @@ function tagsOf(options: NodeOptions, env: Environment): Readonly<Record<string,
 }
 
 /** `key=value,…` */
-function pairs(text: string | undefined): Record<string, string> {
+function pairs(env: Environment, name: NodeVariable): Record<string, string> {
+  const text = readVariable(env, name);
   if (text !== undefined && /=[^,]*;[^,;]*=/.test(text))
-    throw badOption("MESH_TAGS", text, "a list with commas between the tags, not semicolons");
+    throw badOption(name, text, "a list with commas between the tags, not semicolons");
   const split = (pair: string): [string, string] => {
     const at = pair.indexOf("=");
     return at < 0 ? [pair, ""] : [pair.slice(0, at).trim(), pair.slice(at + 1).trim()];

@@ -10,7 +10,7 @@ const DEFAULT_TIMEOUT_MS = 30_000;
 
 /** Resolves with the members that match, without this node. Rejects with MESH_E_NO_CANDIDATE, MESH_E_CANCELLED or MESH_E_CLOSED. */
 export function joined(
-  directory: NodeDirectory,
+  directory: Pick<NodeDirectory, "entries" | "onChange">,
   own: { readonly id: string; readonly mesh: string },
   options: JoinedOptions,
   /** Has the function called when the node closes. Returns how to take that back. */

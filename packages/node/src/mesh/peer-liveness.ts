@@ -102,7 +102,7 @@ export class PeerLiveness {
     return this.#transport.peer(id)?.hello?.bootNonce;
   }
 
-  /** Until its connection ends, or the mesh lists it again. */
+  /** Until its connection ends, or the mesh lists it again. A leaf watches its connections by itself, at no cost. */
   watchStranger(id: string): void {
     if (!this.#strangers.has(id)) this.#strangers.set(id, 0);
     this.#timer ??= this.#inOwnContext(() => setInterval(() => this.#lookAtStrangers(), LOOK_MS).unref());
@@ -115,8 +115,8 @@ export class PeerLiveness {
 
   #lookAtStrangers(): void {
     for (const [id, before] of [...this.#strangers]) {
-      const isConnected = this.#transport.heartbeat(id, false);
-      const looks = this.isSilent(id) ? before + 1 : 0;
+      const isConnected = !this.#transport.peer(id)?.isQuiet && this.#transport.heartbeat(id, false);
+      const looks = isConnected && this.isSilent(id) ? before + 1 : 0;
       this.#strangers.set(id, looks);
       if (isConnected && looks < SILENT_LOOKS) continue;
       this.#forgetStranger(id);

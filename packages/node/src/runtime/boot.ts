@@ -5,10 +5,11 @@
 
 import { randomBytes } from "node:crypto";
 import { join } from "node:path";
-import { type Hello, nodeName, PROTOCOL_VERSION } from "@meshwork/protocol";
+import { type Hello, MeshError, nodeName, PROTOCOL_VERSION } from "@meshwork/protocol";
 import { ATTR, BootTrace, createTelemetry, SPAN } from "@meshwork/telemetry";
 import {
   ALPN_GOSSIP,
+  ALPN_LEAF,
   ALPN_MESHWORK,
   answersAt,
   askAsGuest,
@@ -25,6 +26,7 @@ import type { MeshNode, NodeOptions } from "../api/types.js";
 import { VERSION } from "../api/version.js";
 import { Speaker } from "../backbone/speaker.js";
 import { warnOfUnknownVariables } from "../config/known-variables.js";
+import { checkLeafOptions } from "../config/leaf-options.js";
 import { createHash, swarmsOfMeshes } from "../config/meshes.js";
 import { usesRelays } from "../config/network-options.js";
 import { resolveOptions } from "../config/options.js";
@@ -36,6 +38,7 @@ import { isReadable } from "../identity/is-readable.js";
 import { lastSockets, rememberSockets } from "../identity/last-sockets.js";
 import type { StoredMesh } from "../identity/stored-membership.js";
 import { Verifier } from "../identity/verifier.js";
+import { directFirst } from "../leaves/leaf-dialer.js";
 import { createShares } from "../limits/node-shares.js";
 import { PeerLiveness } from "../mesh/peer-liveness.js";
 import { mayStrangerCall } from "../network/opened-port.js";
@@ -73,6 +76,8 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
   const env = hooks.env ?? process.env;
   if (hooks.reportsVariables) warnOfUnknownVariables(env);
   const resolved = resolveOptions(options, env);
+  checkLeafOptions(resolved);
+  const { isLeaf } = resolved;
   let identify: (self?: { readonly id: string; readonly name: string }) => void = () => {};
   const identified = new Promise<Parameters<typeof identify>[0]>((resolve) => {
     identify = resolve;
@@ -130,7 +135,8 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
         (await bindIrohEndpoint({
           secretKey: identity.secretKey,
           // Peers that know the address may dial from now on. If they were refused, they would take this node for a foreign one.
-          alpns: [ALPN_MESHWORK],
+          alpns: [ALPN_MESHWORK, ALPN_LEAF],
+          leafKeepAliveMs: isLeaf ? resolved.keepAliveMs : undefined,
           relays: usesRelays(resolved.bind, resolved.network),
           relayCertificates: resolved.network.relayCertificates,
           lastSockets: sockets,
@@ -146,7 +152,7 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
 
     await boot.step(SPAN.bootAlpnRegistered, { [ATTR.alpn]: `${ALPN_MESHWORK},${ALPN_GOSSIP}` }, async () => {
       await step("alpn_registered");
-      endpoint.setAlpns([ALPN_MESHWORK, ALPN_GOSSIP]);
+      endpoint.setAlpns([ALPN_MESHWORK, ALPN_LEAF, ALPN_GOSSIP]);
     });
 
     const { runtime, transport } = await boot.step(SPAN.bootGossipStarted, {}, async (span) => {
@@ -157,19 +163,27 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
       const verifier = new Verifier();
       // A guest whose network blocks UDP reaches its issuer only through the relay in the ticket.
       const ticketRelays = resolved.tickets.flatMap(({ seeds }) => seeds.flatMap(({ relay }) => relay ?? []));
-      if (ticketRelays.length > 0) await endpoint.network?.setRelays([...new Set(ticketRelays)]);
+      if (ticketRelays.length > 0 && !isLeaf) await endpoint.network?.setRelays([...new Set(ticketRelays)]);
       const ask: AskIssuer = (id, addresses, request, timeoutMs) =>
         askAsGuest(endpoint, systemClock, { id, addresses }, request, timeoutMs);
-      const followed = hooks.follow?.(identity.id) ?? (await followAuthorities(resolved, identity.id, topics, ask));
+      const followed =
+        hooks.follow?.(identity.id) ??
+        (await followAuthorities(resolved, identity.id, topics, isLeaf ? directFirst(ask) : ask));
       const admissions = new MeshAdmissions({
         self: identity.id,
         type: resolved.type,
+        isLeaf,
         topics,
         followed,
         verify: verifier.verify,
       });
       checkClosed(resolved, admissions);
       const isClosed = () => admissions.modeOf(resolved.mesh) === "closed";
+      if (isLeaf && admissions.passOf(resolved.mesh) === undefined)
+        throw new MeshError(
+          "MESH_E_LEAF",
+          `it needs a pass for the closed mesh ${resolved.mesh}; start it with a ticket from mesh invite`,
+        );
       const discovery = new NodeDiscovery({
         id: identity.id,
         node: name,
@@ -198,6 +212,7 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
           gate: admissions,
           shares: createShares(resolved.ramBudgetBytes, resolved.memoryLimitBytes),
           accepting: false,
+          isLeaf,
           lookUp: (id, known) => discovery.lookUp(id, known),
           mayStrangerCall: (address) => mayStrangerCall(address, endpoint.binding, resolved, isClosed),
         });

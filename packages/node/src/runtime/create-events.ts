@@ -4,7 +4,7 @@ import { randomBytes } from "node:crypto";
 import { join } from "node:path";
 import { Events, type EventsHost, type EventsOptions } from "@meshwork/events";
 import { NodeFolder } from "@meshwork/log";
-import { excessOf, keepsTopic, rightsRuleFor, SITES_TOPIC } from "@meshwork/protocol";
+import { excessOf, keepsTopic, rightsRuleFor, SITES_TOPIC, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { ATTR, SPAN } from "@meshwork/telemetry";
 import { SpanKind } from "@opentelemetry/api";
 import type { Handler } from "../api/types.js";
@@ -13,18 +13,22 @@ import { channelOf } from "../events/channels.js";
 import { HOST_CLOCK } from "../events/clock.js";
 import { onBrowserGone, watchHttpRequests } from "../events/http-clients.js";
 import { showNotice } from "../events/notices.js";
+import type { Leaf } from "../leaves/leaf.js";
+import type { MemberLeaves } from "../leaves/member-leaves.js";
 import { ReadGarbage } from "../limits/read-garbage.js";
 import type { OwnLabels } from "../mesh/own-labels.js";
 import type { Handlers } from "../messages/handlers.js";
 import type { ByteStreams } from "../streams/byte-streams.js";
 import type { RemoteMeshes } from "../targets/remote-meshes.js";
-import type { Finder, Requests } from "../targets/requests.js";
+import type { Requests, TargetFinder } from "../targets/requests.js";
 import { outsideTraces } from "../telemetry/outside-traces.js";
 import { observeTopics } from "../telemetry/topic-metrics.js";
 import type { MeshMember } from "./mesh-member.js";
 import type { NodeParts } from "./node-parts.js";
 
 const OPENING_MS = 5_000;
+/** Events travel compressed to nodes that are further away than this round trip. */
+const NEAR_MS = 5;
 
 /** The parts of a node through which events reach other nodes. */
 export interface EventsLinks {
@@ -32,7 +36,10 @@ export interface EventsLinks {
   readonly labels: OwnLabels;
   readonly streams: ByteStreams;
   readonly handlers: Handlers<Handler>;
-  readonly finder: Finder;
+  readonly finder: TargetFinder;
+  /** Set if this node is a leaf. */
+  readonly leaf: Leaf | undefined;
+  readonly leaves: MemberLeaves;
   readonly requests: Requests;
   readonly remote: RemoteMeshes;
 }
@@ -57,7 +64,7 @@ export function createEvents(parts: NodeParts, links: EventsLinks): Events {
 function withRoster({ options, admissions }: NodeParts, labels: OwnLabels): EventsOptions["keep"] {
   const { keep, mesh, type } = options;
   const keeps = [...keep.keys()];
-  if (!admissions.canIssue(mesh) || keepsTopic(keeps, SITES_TOPIC)) return keep;
+  if (options.isLeaf || !admissions.canIssue(mesh) || keepsTopic(keeps, SITES_TOPIC)) return keep;
   const rule = rightsRuleFor(admissions.of(mesh)?.rules?.rules ?? [], SITES_TOPIC);
   const isAllowed = !rule?.isDeleted && ((rule?.keepers ?? rule?.writers)?.includes(type) ?? true);
   const fits = excessOf({ ...labels.current, keeps: [...keeps, SITES_TOPIC] }) === undefined;
@@ -68,14 +75,17 @@ function hostOf(parts: NodeParts, links: EventsLinks): EventsHost {
   const { name, identity, verifier, options } = parts;
   const { type, mesh, dataDir } = options;
   const reporter = { name, mesh, dataDir, directories: links.member.directories };
+  const { leaf } = links;
+  const members = leaf?.members ?? links.leaves.among(membersOf(links));
   return {
     self: { id: identity.id, type, mesh, sign: (message) => identity.sign(message), verify: verifier.verify },
     clock: HOST_CLOCK,
     random: { next: Math.random, bytes: randomBytes },
     diskAt: (directory) => new NodeFolder(join(dataDir, directory)),
-    network: networkOf(links),
+    network: networkOf(parts, links, members),
     shares: parts.transport.shares,
-    members: membersOf(links),
+    members,
+    leaf: leaf && { sendEveryMs: options.sendEveryMs, uses: (topic) => leaf.uses(topic) },
     access: accessOf(parts, links),
     tracing: tracingOf(parts),
     onClientGone: onBrowserGone,
@@ -88,7 +98,11 @@ function hostOf(parts: NodeParts, links: EventsLinks): EventsHost {
  * Each stream and request begins a trace of its own. Topics, tables and groups go on calling other nodes for as long as
  * the node runs, and each call can cause the next one. All these calls would otherwise join the trace of the first.
  */
-function networkOf({ finder, streams, requests }: EventsLinks): EventsHost["network"] {
+function networkOf(
+  { options, transport }: NodeParts,
+  { finder, streams, requests, leaves }: EventsLinks,
+  members: EventsHost["members"],
+): EventsHost["network"] {
   const open: EventsHost["network"]["open"] = async (id, operation, body) => {
     const limits = { signal: undefined, timeoutMs: OPENING_MS };
     const entry = await finder.find(id, { operation, ...limits });
@@ -99,8 +113,17 @@ function networkOf({ finder, streams, requests }: EventsLinks): EventsHost["netw
   return {
     open: (id, operation, body) => outsideTraces(() => open(id, operation, body)),
     request: async (id, operation, body, timeoutMs) => {
+      const home = operation === TOPIC_OPERATIONS.status ? members.homeOf?.(id) : undefined;
+      if (home !== undefined && home !== transport.id)
+        return leaves.calls.status(id, home, body, timeoutMs ?? OPENING_MS);
       const limits = timeoutMs === undefined ? undefined : { timeoutMs };
       return (await outsideTraces(() => requests.request(id, operation, body, limits))).body;
+    },
+    refusesCompression: options.compress === "off",
+    compresses: async (id) => {
+      if (options.compress !== "auto" || options.isLeaf) return options.compress !== "off";
+      const { path, rttMs = 0 } = transport.peer(id) ?? {};
+      return path?.kind === "relay" || rttMs > NEAR_MS;
     },
   };
 }

@@ -83,6 +83,7 @@ function ownDescription(
       ...(credential === undefined ? {} : { credential }),
       ...labels.current,
       readsIncrements: true,
+      ...(credential !== undefined && (labels.current.keeps?.length ?? 0) > 0 && { takesLeaves: true }),
       // Its mesh has an authority, which can link it with others.
       ...(admissions.of(options.mesh) !== undefined && { admitsGuests: true }),
       ...(relayUrl !== undefined && options.network.relay !== undefined && { servesRelay: true }),

@@ -51,6 +51,8 @@ export class MeshMember {
   load: ProcessLoad | undefined;
   /** Another member tells of a node of a linked mesh (`Greetings`). */
   onCaller: (content: Uint8Array) => void = () => {};
+  /** Called when the machine has joined another network. */
+  onMoved: () => void = () => {};
   onAdmitted: AdmissionParts["onAdmitted"] = () => {};
   readonly #parts: NodeParts;
   readonly #gossip: GossipDriver;
@@ -90,6 +92,7 @@ export class MeshMember {
       moved: () => {
         this.#publishAddresses();
         parts.liveness.onOwnAddressesChanged();
+        this.onMoved();
       },
     });
     this.#gossip = this.#createGossip(topics, {
@@ -148,7 +151,7 @@ export class MeshMember {
     this.#reports.published(this.network.addresses, this.network.relayUrl);
     // The first record leaves as soon as there is a neighbour to hear it.
     this.#membership.tellAll({ kind: "boot" });
-    this.#seeds.start(this.joinSeeds);
+    if (!options.isLeaf) this.#seeds.start(this.joinSeeds);
     this.admission.start();
     this.network.watch();
     const isOpen = admissions.modeOf(options.mesh) !== "closed" && !options.network.allowOpen;

@@ -150,7 +150,8 @@ export class NodeNetwork {
     this.#ownRelay = await startOwnRelay(options, admissions, isKnown, () => this.#own.list());
     discovery.start(() => ({ addresses: this.addresses, relayUrl: this.relayUrl }), onMember);
     const { network } = transport;
-    if (network === undefined) return;
+    // A leaf has no relay of its own choice, because the connection to it would cost 100 MB a month.
+    if (network === undefined || options.isLeaf) return;
     // The members of an open mesh could otherwise choose the relays that a node of a closed one uses.
     const mayUseRelaysOf = (name: string) => settings.allowOpen || admissions.modeOf(name) === "closed";
     this.#relays = new RelayChoice({

@@ -7,7 +7,7 @@
 import type { Duplex } from "node:stream";
 import type { Events } from "@meshwork/events";
 import { checkedSignal, codeOf, describe, textOf } from "@meshwork/events/values";
-import { allSettled, type DirectoryEntry, MeshError, parseSeedList } from "@meshwork/protocol";
+import { allSettled, type DirectoryEntry, MeshError, parseSeedList, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { ATTR, SPAN } from "@meshwork/telemetry";
 import { StreamTag, type TransportEvent } from "@meshwork/transport";
 import type { NodeProfile } from "../api/profile-types.js";
@@ -52,6 +52,10 @@ import { checkedTags } from "../config/options.js";
 import { joined } from "../directory/joined.js";
 import { PeerViews } from "../directory/peer-view.js";
 import { decodeRemoteDirectory } from "../directory/remote-directory.js";
+import { Leaf } from "../leaves/leaf.js";
+import { LeafFinder } from "../leaves/leaf-finder.js";
+import { leafHandlers } from "../leaves/leaf-handlers.js";
+import { MemberLeaves } from "../leaves/member-leaves.js";
 import { log, logTo } from "../logging/log.js";
 import { stackOf } from "../logging/stack-of.js";
 import { warnOnce } from "../logging/warn.js";
@@ -71,7 +75,7 @@ import { ByteStreams } from "../streams/byte-streams.js";
 import { DIRECTORY_OPERATION, DirectoryAnswers } from "../targets/directory-answers.js";
 import { Greetings } from "../targets/greetings.js";
 import { RemoteMeshes } from "../targets/remote-meshes.js";
-import { Finder, Requests } from "../targets/requests.js";
+import { Finder, Requests, type TargetFinder } from "../targets/requests.js";
 import { callMetrics, observeNode } from "../telemetry/node-metrics.js";
 import { type StoreTelemetry, TelemetryForwarder } from "../telemetry/telemetry-forwarder.js";
 import { LONGEST_TIMER_MS } from "../timers/shared-timer.js";
@@ -114,7 +118,10 @@ export class NodeRuntime implements MeshNode {
   readonly #member: MeshMember;
   readonly #remote: RemoteMeshes;
   readonly #greetings: Greetings;
-  readonly #finder: Finder;
+  /** Set if this node is a leaf. */
+  readonly #leaf: Leaf | undefined;
+  readonly #leaves: MemberLeaves;
+  readonly #finder: TargetFinder;
   readonly #requests: Requests;
   readonly #handlers = new Handlers<Handler>("handlers");
   readonly #requestServer: RequestServer;
@@ -168,8 +175,17 @@ export class NodeRuntime implements MeshNode {
     this.#greetings = new Greetings(this.type, admissions.links, transport, this.#remote, broadcast, [
       ...options.keep.keys(),
     ]);
+    // Linked meshes cannot connect to a leaf, so it need not tell them where it is.
+    if (options.isLeaf) this.#greetings.stop();
     this.#member.onCaller = (content) => this.#greetings.told(content);
-    this.#finder = new Finder(directories, this.#remote, transport);
+    const leafParts = { ...parts, directories, labels: this.#labels, calls: this.#calls };
+    const leaf = options.isLeaf ? new Leaf(leafParts, admission) : undefined;
+    this.#leaf = leaf;
+    this.#leaves = new MemberLeaves(leafParts);
+    this.#member.onMoved = () => leaf?.retryNow();
+    this.#finder = leaf
+      ? new LeafFinder(leafParts, leaf)
+      : new Finder(directories, this.#remote, transport, (name) => this.#leaves.calls.reach(name));
     this.#requests = new Requests(this.mesh, this.#calls, this.#finder, liveness);
 
     // Calls of other nodes.
@@ -187,7 +203,7 @@ export class NodeRuntime implements MeshNode {
     this.#requestServer = new RequestServer(runner);
     this.#messageServer = new MessageServer(runner);
     this.#streams = new ByteStreams(incoming, runner, (peerId) => {
-      if (directories.byId(peerId) === undefined) liveness.watchStranger(peerId);
+      if (leaf === undefined && directories.byId(peerId) === undefined) liveness.watchStranger(peerId);
     });
 
     // Topics.
@@ -204,7 +220,14 @@ export class NodeRuntime implements MeshNode {
       finder: this.#finder,
       requests: this.#requests,
       remote: this.#remote,
+      leaf,
+      leaves: this.#leaves,
     });
+    const status = this.events.peerHandlers.requests[TOPIC_OPERATIONS.status]!;
+    if (leaf === undefined) this.#leaves.open(this.#handlers, this.#streams);
+    else
+      for (const [operation, handler] of Object.entries(leafHandlers(leafParts, leaf, status)))
+        this.#handlers.register(operation, handler);
 
     // What others may learn of this node.
     const views = new PeerViews(topics, transport, directories);
@@ -251,6 +274,7 @@ export class NodeRuntime implements MeshNode {
     this.bootMs = boot.bootMs;
     this.bootTraceId = boot.bootTraceId;
     this.#member.start();
+    this.#leaf?.start(this.#member.joinSeeds);
     void this.events.start();
     this.#parts.spool.attach((kind, body) => this.#telemetryForwarder.deliver(kind, body));
     this.#loadTimer = setInterval(() => this.#sampleLoad(), LOAD_SAMPLE_INTERVAL_MS).unref();
@@ -295,11 +319,13 @@ export class NodeRuntime implements MeshNode {
 
   async publish(topic: string, body?: unknown, options?: TopicOptions): Promise<void> {
     this.#guardCalls();
+    this.#guardMember("publish needs gossip; use append");
     return this.#topics.publish(topic, body, options);
   }
 
   subscribe(topic: string, listener: TopicListener, options?: TopicOptions): Subscription {
     this.#guardOpen();
+    this.#guardMember("subscribe needs gossip; use a live read");
     return this.#topics.subscribe(topic, listener, options);
   }
 
@@ -382,7 +408,7 @@ export class NodeRuntime implements MeshNode {
 
   async joined(options: JoinedOptions = {}): Promise<readonly DirectoryEntry[]> {
     this.#guardOpen();
-    return joined(this.directory, this, options, (end) => {
+    return joined(this.#leaf?.members.asDirectory() ?? this.directory, this, options, (end) => {
       this.#onClosing.add(end);
       return () => this.#onClosing.delete(end);
     });
@@ -391,11 +417,12 @@ export class NodeRuntime implements MeshNode {
   setTags(tags: Readonly<Record<string, string>>): void {
     this.#guardOpen();
     this.#labels.set({ tags: checkedTags(tags) });
+    this.#leaf?.visitAgain();
   }
 
   join(seeds: readonly string[]): void {
     this.#guardOpen();
-    this.#member.join(parseSeedList(String(seeds /* a single text is accepted too */)));
+    (this.#leaf ?? this.#member).join(parseSeedList(String(seeds /* a single text is accepted too */)));
   }
 
   /** A copy, because gossip changes its list in place. A subscription to the stats compares each reading with the previous one. */
@@ -466,6 +493,7 @@ export class NodeRuntime implements MeshNode {
       this.#greetings.stop();
       const leftMs = await this.events.drain(restMs, HAND_OVER_MS);
       await this.#member.leave();
+      this.#leaves.stop();
       const drainedAtMs = performance.now() + leftMs;
       // Handlers of requests may use streams, so these end afterwards.
       this.#streams.refuse();
@@ -474,6 +502,7 @@ export class NodeRuntime implements MeshNode {
       await this.#streams.drain(Math.max(0, drainedAtMs - performance.now()));
       this.#isDrained = true;
       this.#remote.stop();
+      this.#leaf?.stop();
       this.#topics.stop();
       await this.events.close();
       this.#statsServer.stop();
@@ -496,6 +525,10 @@ export class NodeRuntime implements MeshNode {
     if (this.#isDrained) throw new MeshError("MESH_E_CLOSED", this.name);
   }
 
+  #guardMember(why: string): void {
+    if (this.#leaf !== undefined) throw new MeshError("MESH_E_LEAF", why);
+  }
+
   #guardOpen(): void {
     if (this.#closing !== undefined) throw new MeshError("MESH_E_CLOSED", this.name);
   }
@@ -504,6 +537,7 @@ export class NodeRuntime implements MeshNode {
     if (event.kind === "peer-connected") this.#parts.spool.retryNow();
     this.#member.onTransportEvent(event);
     this.#topics.onTransportEvent(event);
+    (this.#leaf ?? this.#leaves.home).onTransportEvent(event);
     if (event.kind === "guest-called") this.#greetings.called(event);
     if (event.kind !== "peer-lost") return;
     this.#calls.peerLost(event.peerId);
@@ -540,6 +574,7 @@ export class NodeRuntime implements MeshNode {
       topics: this.#topics.stats(),
       streams: this.#streams.stats(),
       directorySize: this.directory.size,
+      ...(this.#leaf && { leaf: this.#leaf.stats() }),
       overflows: {
         calls: this.#calls.refused,
         ...transport.shares.overflows(),
@@ -558,6 +593,7 @@ export class NodeRuntime implements MeshNode {
         ...this.#topics.sizes(),
         ...this.events.sizes(),
         ...this.#remote.sizes(),
+        ...(this.#leaf ?? this.#leaves).sizes(),
         handlers: this.#handlers.size,
         statsSubscribers: this.#statsServer.size,
         ...this.#telemetryForwarder.sizes(),

@@ -24,6 +24,7 @@ export interface PartFigures {
   readonly topics: NonNullable<NodeStats["topics"]>;
   readonly streams: NonNullable<NodeStats["streams"]>;
   readonly directorySize: number;
+  readonly leaf?: NonNullable<NodeStats["leaf"]>;
   readonly sizes: NodeStats["sizes"];
   readonly overflows: NonNullable<NodeStats["overflows"]>;
 }

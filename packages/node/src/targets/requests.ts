@@ -2,7 +2,7 @@
  * Requests and one-way messages to whatever a program names. `Finder` turns the target into a node, and `Calls` calls it. If a node of a selection fails,
  * the next one gets the request.
  */
-import { type DirectoryEntry, isNodeId, isThenable, parseName, toName } from "@meshwork/protocol";
+import { type DirectoryEntry, isNodeId, isThenable, type MeshError, parseName, toName } from "@meshwork/protocol";
 import { ATTR } from "@meshwork/telemetry";
 import type { Transport } from "@meshwork/transport";
 import { SpanKind } from "@opentelemetry/api";
@@ -11,21 +11,30 @@ import type { Reply, RequestOptions, SendOptions, Target } from "../api/types.js
 import type { Directories } from "../directory/directories.js";
 import type { MemberFilter } from "../directory/remote-directory.js";
 import type { PeerLiveness } from "../mesh/peer-liveness.js";
-import type { Call, Calls } from "../messages/calls.js";
+import type { Call, Callee, Calls } from "../messages/calls.js";
 import { deadlineOf, type TimeLimit, within } from "../timers/shared-timer.js";
 import { checkTarget } from "../values/arguments.js";
 import { withFailover } from "./failover.js";
 import type { RemoteNode } from "./remote-answers.js";
 import type { RemoteMeshes } from "./remote-meshes.js";
 
+/** Turns the target of a call into a node. A member has a `Finder`, and a leaf has a `LeafFinder`. */
+export interface TargetFinder {
+  find(target: Target, call: TimeLimit): Callee | Promise<Callee>;
+  listed(target: Target): DirectoryEntry;
+  another(target: Exclude<Target, string>, except: ReadonlySet<string>): Callee | undefined;
+  /** Takes only what `another` has returned. */
+  reach(node: Callee): Promise<void>;
+}
+
 export class Requests {
   readonly #mesh: string;
   readonly #calls: Calls;
-  readonly #finder: Finder;
+  readonly #finder: TargetFinder;
   readonly #liveness: PeerLiveness;
 
   /** `mesh`: the node's own. */
-  constructor(mesh: string, calls: Calls, finder: Finder, liveness: PeerLiveness) {
+  constructor(mesh: string, calls: Calls, finder: TargetFinder, liveness: PeerLiveness) {
     this.#mesh = mesh;
     this.#calls = calls;
     this.#finder = finder;
@@ -40,7 +49,7 @@ export class Requests {
   }
 
   send(target: Target, operation: string, body: unknown, options?: SendOptions): Promise<void> {
-    const tell = (node: Found, call: Call) => this.#calls.tell(node, call);
+    const tell = (node: Callee, call: Call) => this.#calls.tell(node, call);
     return this.#call(SpanKind.PRODUCER, target, operation, body, options, tell);
   }
 
@@ -50,7 +59,7 @@ export class Requests {
     operation: string,
     body: unknown,
     options: RequestOptions | undefined,
-    work: (node: Found, call: Call) => Promise<T>,
+    work: (node: Callee, call: Call) => Promise<T>,
   ): Promise<T> {
     const find = (call: Call) => {
       const found = this.#finder.find(target, call);
@@ -66,7 +75,7 @@ export class Requests {
   }
 
   /** Asks one node of a selection, and others if that fails. */
-  #askAny(target: Exclude<Target, string>, first: Found, call: Call): Promise<Reply> {
+  #askAny(target: Exclude<Target, string>, first: Callee, call: Call): Promise<Reply> {
     return withFailover({
       first,
       signal: call.signal,
@@ -84,33 +93,58 @@ export class Requests {
 const NO_ANSWER = "no answer from its mesh";
 
 type Found = DirectoryEntry | RemoteNode;
+type ReachLeaf = (name: string) => Promise<Callee | undefined> | undefined;
 
 /**
  * Turns what a call addresses into a node: a name, an id or a selection, in this node's own directories or in a mesh that it only calls. Only the
  * latter takes time.
  */
-export class Finder {
+export class Finder implements TargetFinder {
   readonly #directories: Directories;
   readonly #remote: RemoteMeshes;
   readonly #transport: Transport;
+  readonly #reachLeaf: ReachLeaf;
 
-  constructor(directories: Directories, remote: RemoteMeshes, transport: Transport) {
+  constructor(directories: Directories, remote: RemoteMeshes, transport: Transport, reachLeaf: ReachLeaf) {
+    this.#reachLeaf = reachLeaf;
     this.#directories = directories;
     this.#remote = remote;
     this.#transport = transport;
   }
 
   /** `call` limits the search for a node of another mesh. */
-  find(target: Target, call: TimeLimit): Found | Promise<Found> {
+  find(target: Target, call: TimeLimit): Callee | Promise<Callee> {
     const id = typeof target === "string" ? target : target?.id;
     // Most callers use the same few targets, and an id needs no search among the names.
     const known = id === undefined ? undefined : this.#directories.byId(id);
     if (known !== undefined) return introduce(this.#transport, known);
-    if (typeof id === "string" && isNodeId(id) && !this.#directories.hasDeparted(id))
-      return within(deadlineOf(call), this.#remote.byId(id), NO_ANSWER).then((found) => found ?? this.listed(target));
+    if (
+      typeof id === "string" &&
+      isNodeId(id) &&
+      !this.#directories.hasDeparted(id) &&
+      !this.#transport.peer(id)?.isQuiet
+    )
+      return within(deadlineOf(call), this.#remote.byId(id), NO_ANSWER).then(
+        (found) => found ?? this.#memberOrLeaf(target, call),
+      );
     const elsewhere = this.#elsewhere(target);
-    if (elsewhere === undefined) return this.listed(target);
+    if (elsewhere === undefined) return this.#memberOrLeaf(target, call);
     return within(deadlineOf(call), this.#remote.select(elsewhere.mesh, elsewhere), NO_ANSWER);
+  }
+
+  /** Leaves are in no directory, so a name that is not listed may be that of a leaf. */
+  #memberOrLeaf(target: Target, call: TimeLimit): Callee | Promise<Callee> {
+    try {
+      return this.listed(target);
+    } catch (error) {
+      const name = typeof target === "string" ? target : target?.id;
+      const isUnknown = (error as MeshError).code === "MESH_E_UNKNOWN_NAME";
+      const reaching = isUnknown && name !== undefined ? this.#reachLeaf(name) : undefined;
+      if (reaching === undefined) throw error;
+      return within(deadlineOf(call), reaching, "no connection from the leaf").then(
+        (leaf) => leaf ?? this.listed(target),
+      );
+    }
   }
 
   /** A node in this node's own directories. */

@@ -53,6 +53,7 @@ test("records and envelopes", () => {
     keeps: ["*", "sales"],
     servesGroups: true,
     readsIncrements: true,
+    takesLeaves: true,
     admitsGuests: true,
     servesRelay: true,
   });

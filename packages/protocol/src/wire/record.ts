@@ -70,6 +70,8 @@ export interface NodeRecord {
   readonly servesGroups?: boolean;
   /** The node reads the increments of groups and named readers. Earlier versions read only whole records. */
   readonly readsIncrements?: true;
+  /** The node can be the home of leaves. Each keeper of a closed mesh can, except in earlier versions. */
+  readonly takesLeaves?: true;
   /** The node lets in guests of linked meshes. Earlier versions of closed meshes do not. */
   readonly admitsGuests?: true;
   /** The relay in `relayUrl` is the node's own. */
@@ -146,6 +148,7 @@ const RECORD = new Message({
   keepsAll: optional(flag(27)),
   servesGroups: optional(flag(28)),
   readsIncrements: optional(flag(29)),
+  takesLeaves: optional(flag(30)),
 });
 
 /**
@@ -198,6 +201,7 @@ function slim(fields: ReturnType<typeof RECORD.read>): NodeRecord {
     ...(keeps === undefined ? {} : { keeps: keeps.slice() }),
     ...(fields.servesGroups ? { servesGroups: true } : {}),
     ...(fields.readsIncrements ? { readsIncrements: true } : {}),
+    ...(fields.takesLeaves ? { takesLeaves: true } : {}),
     ...(admitsGuests ? { admitsGuests } : {}),
     ...(servesRelay ? { servesRelay } : {}),
   };

@@ -26,7 +26,7 @@ import { type Clock, Deferred } from "../clock.js";
 import { closeToken } from "../close-tokens.js";
 import type { TransportLimits } from "../limits.js";
 import { type LinkConnection, type LinkEndpoint, LinkError } from "../link/link.js";
-import { ALPN_GOSSIP, ALPN_MESHWORK, CloseCode } from "../types.js";
+import { ALPN_GOSSIP, ALPN_LEAF, ALPN_MESHWORK, CloseCode } from "../types.js";
 import type { PeerConnection } from "./peer-connection.js";
 
 const BUSY_RETRY_MS = 40;
@@ -44,6 +44,8 @@ export interface DialerOptions {
   readonly limits: TransportLimits;
   readonly addressesOf: (peerId: string) => readonly string[];
   readonly lookUp: LookUpPeer;
+  /** A leaf asks for a quiet connection, and takes an ordinary one from an earlier version. */
+  readonly isLeaf?: boolean;
   /** Exchanges hellos and registers the connection. Rejects if that fails. */
   readonly establish: (link: LinkConnection, forCalls: boolean) => Promise<PeerConnection>;
   readonly onLate: (link: LinkConnection) => void;
@@ -148,7 +150,8 @@ export class Dialer {
     const { peerId, forCalls } = wanted;
     const target = { ...wanted, deadlineMs: clock.now() + this.#timeout.timeoutMs(clock.now()) };
     const isForeign = this.#isForeign(peerId);
-    const [first, second] = isForeign ? [ALPN_GOSSIP, ALPN_MESHWORK] : [ALPN_MESHWORK, ALPN_GOSSIP];
+    const first = this.#options.isLeaf ? ALPN_LEAF : isForeign ? ALPN_GOSSIP : ALPN_MESHWORK;
+    const second = first === ALPN_MESHWORK ? ALPN_GOSSIP : ALPN_MESHWORK;
     const link = (await this.#connectIfSpoken(target, first)) ?? (await this.#connect(target, second));
     if (link.alpn !== ALPN_GOSSIP) this.#foreignUntilMs.delete(peerId);
     else if (!isForeign) return this.#establish(await this.#confirmForeign(target, link), forCalls);

@@ -12,7 +12,7 @@ import type { TransportLimits } from "../limits.js";
 import type { LinkConnection, LinkNetwork } from "../link/link.js";
 import { BufferBudget, type SharedBuffers } from "../streams/stream-reader.js";
 import { Turns } from "../streams/turns.js";
-import { ALPN_MESHWORK, CloseCode, type PeerInfo } from "../types.js";
+import { ALPN_LEAF, ALPN_MESHWORK, CloseCode, type PeerInfo, protocolOf } from "../types.js";
 
 /** How long a draining connection without streams stays open, in addition to two round trips. */
 const EMPTY_MS = 100;
@@ -56,7 +56,7 @@ export class PeerConnection {
   ) {
     this.link = link;
     this.peerId = link.remoteId;
-    this.alpn = link.alpn;
+    this.alpn = protocolOf(link);
     this.direction = link.direction;
     this.sentHello = hello;
     this.#judgement = judgement;
@@ -80,6 +80,10 @@ export class PeerConnection {
   /** One side only calls the other. Gossip needs a connection of its own. */
   get isForCalls(): boolean {
     return this.sentHello?.topics.length === 0;
+  }
+
+  get isQuiet(): boolean {
+    return this.link.alpn === ALPN_LEAF;
   }
 
   /** The peer's type, if a pass proves it. */
@@ -284,6 +288,10 @@ export class ConnectedPeer implements PeerInfo {
     const path = this.#connection.link.path();
     if (path?.kind !== "relay" || this.#network === undefined) return path;
     return { ...path, address: this.#network.publishedUrl(path.address) };
+  }
+
+  get isQuiet(): boolean {
+    return this.#connection.isQuiet;
   }
 
   get rttMs(): number | undefined {

@@ -15,9 +15,10 @@ import type { TransportCounters } from "../counters.js";
 import type { TransportLimits } from "../limits.js";
 import type { LinkConnection, LinkEndpoint } from "../link/link.js";
 import type { SharedBuffers } from "../streams/stream-reader.js";
-import { ALPN_ADMISSION, ALPN_MESHWORK, CloseCode, type TransportEvent } from "../types.js";
+import { ALPN_ADMISSION, ALPN_MESHWORK, CloseCode, protocolOf, type TransportEvent } from "../types.js";
 import { PeerConnection } from "./peer-connection.js";
 import type { Registry } from "./registry.js";
+import { type Traffic, withTrafficOf } from "./traffic.js";
 
 export interface PeerSetupOptions {
   readonly endpoint: LinkEndpoint;
@@ -33,6 +34,8 @@ export interface PeerSetupOptions {
   readonly guests: Guests;
   /** Whether a peer that is in no directory may connect from this socket address. */
   readonly mayStrangerCall: (address: string) => boolean;
+  /** All connections of a leaf are only for calls. */
+  readonly isLeaf: boolean;
   readonly isClosing: () => boolean;
   /** The connection is registered. `isNews`: the peer had no connection, or it has restarted. */
   readonly onAdmitted: (connection: PeerConnection, isNews: boolean) => void;
@@ -43,6 +46,8 @@ export interface PeerSetupOptions {
 }
 
 export class PeerSetup {
+  /** A leaf counts the bytes of its connections that have ended. */
+  closedTraffic: Traffic = { sentBytes: 0, receivedBytes: 0 };
   readonly #options: PeerSetupOptions;
   readonly #inbound: PendingHellos;
   #outbound = 0;
@@ -69,7 +74,7 @@ export class PeerSetup {
       if (isClosing()) link.close(CloseCode.shutdown, closeToken(CloseCode.shutdown));
       else if (this.#isUnwanted(link)) link.close(CloseCode.notAdmitted, "no-pass");
       else if (link.alpn === ALPN_ADMISSION) guests.accept(link);
-      else if (link.alpn !== ALPN_MESHWORK || this.#inbound.add(link)) this.establish(link).catch(() => {});
+      else if (protocolOf(link) !== ALPN_MESHWORK || this.#inbound.add(link)) this.establish(link).catch(() => {});
     }
   }
 
@@ -89,8 +94,8 @@ export class PeerSetup {
   }
 
   /** If the connection is not admitted, closes it and rejects. `forCalls` is explained at `ConnectOptions`. */
-  async establish(link: LinkConnection, forCalls = false): Promise<PeerConnection> {
-    const { clock, limits, counters, registry, buffers, isClosing } = this.#options;
+  async establish(link: LinkConnection, forCalls = this.#options.isLeaf): Promise<PeerConnection> {
+    const { clock, limits, counters, registry, buffers, isClosing, isLeaf } = this.#options;
     counters.connectionsOpened[link.direction] += 1;
     let registered: PeerConnection | undefined;
     let ended = false;
@@ -98,14 +103,15 @@ export class PeerSetup {
       ended = true;
       const token = reasonToken(reason);
       counters.countClosed(token);
+      if (isLeaf) this.closedTraffic = withTrafficOf(this.closedTraffic, link);
       const refusal = refusalOf(reason);
-      // A refused call fails, and says nothing about the meshes of this node.
-      if (refusal !== undefined && !forCalls)
+      // A refused call fails, and says nothing about the meshes of this node. A leaf calls only its own mesh.
+      if (refusal !== undefined && (isLeaf || !forCalls))
         this.#options.emit({ kind: "refused", peerId: link.remoteId, why: refusal });
       if (registered !== undefined) this.#options.onEnded(registered, token);
     });
     const { hello, judgement } =
-      link.alpn === ALPN_MESHWORK ? await this.#greet(link, forCalls) : this.#judgeForeign(link);
+      protocolOf(link) === ALPN_MESHWORK ? await this.#greet(link, forCalls) : this.#judgeForeign(link);
     // If the connection ended during the hello, its `closed` callback has already run, and nothing would ever remove the entry.
     if (ended) throw new MeshError("MESH_E_UNREACHABLE", `${link.remoteId}: the connection ended`);
     if (isClosing()) {

@@ -45,6 +45,8 @@ export class Registry {
   /** Holds outlive connections: if a held peer is dialled again, the hold still applies. Each is removed by its release function. */
   readonly #holds = new Set<{ readonly peerId: string }>();
   #count = 0;
+  /** This many of the connections are from leaves, which have a limit of their own. */
+  #leafCount = 0;
   #sweep: TimerHandle | undefined;
 
   constructor(ownId: string, clock: Clock, limits: TransportLimits) {
@@ -60,6 +62,7 @@ export class Registry {
       connections: this.#count,
       /** Those that others have replaced, and that stay open for their last streams. */
       replacedConnections: connections.filter(({ retired, streams }) => retired && streams.other > 0).length,
+      leafConnections: this.#leafCount,
       holds: this.#holds.size,
     };
   }
@@ -100,6 +103,7 @@ export class Registry {
       connection.close(CloseCode.overCapacity);
       return "refused";
     }
+    if (isFromLeaf(connection)) this.#leafCount += 1;
     const entry = this.#entries.get(connection.peerId);
     if (entry === undefined) {
       this.#entries.set(connection.peerId, { connections: new Set([connection]), current: connection });
@@ -181,6 +185,7 @@ export class Registry {
     const entry = this.#entries.get(connection.peerId);
     if (entry === undefined || !entry.connections.delete(connection)) return false;
     this.#count -= 1;
+    if (isFromLeaf(connection)) this.#leafCount -= 1;
     if (entry.connections.size === 0) {
       this.#entries.delete(connection.peerId);
       if (this.#count === 0) this.stop();
@@ -259,7 +264,7 @@ export class Registry {
 
   /** Undefined if there is a place for the new connection. Otherwise says which ones have taken it. */
   #crowdOf(added: PeerConnection): ((other: PeerConnection) => boolean) | undefined {
-    const { maxConnections } = this.#limits;
+    const { maxConnections, maxLeafConnections } = this.#limits;
     const mesh = guestMeshOf(added);
     if (mesh !== undefined) {
       const guests = [...this.#entries.values()]
@@ -269,7 +274,9 @@ export class Registry {
       if (guests.filter(isOfMesh).length >= maxConnections * LINKED_MESH_SHARES.one) return isOfMesh;
       if (guests.length >= maxConnections * LINKED_MESH_SHARES.all) return (other) => guestMeshOf(other) !== undefined;
     }
-    return this.#count >= maxConnections ? () => true : undefined;
+    const isLeaf = isFromLeaf(added);
+    const isFull = isLeaf ? this.#leafCount >= maxLeafConnections : this.#count - this.#leafCount >= maxConnections;
+    return isFull ? (other) => isFromLeaf(other) === isLeaf : undefined;
   }
 
   /** Makes room for a new connection: closes the one of the crowd that is unused for longest, if it has no holds and no open streams. */
@@ -297,6 +304,8 @@ export class Registry {
     this.#sweep = undefined;
   }
 }
+
+const isFromLeaf = ({ isQuiet, direction }: PeerConnection): boolean => isQuiet && direction === "inbound";
 
 /** The linked mesh of a node that has called this one. */
 function guestMeshOf({ direction, linked }: PeerConnection): string | undefined {

@@ -21,6 +21,8 @@ export interface IrohEndpointOptions {
   readonly relayCertificates?: readonly string[];
   /** A connection ends after this time without a packet. Default 30 s. The npm package always uses 30 s. */
   readonly idleTimeoutMs?: number;
+  /** A leaf keeps its connections alive at this interval, and they end after three missed ones. Needs the native library. */
+  readonly leafKeepAliveMs?: number | undefined;
   readonly clock?: Clock | undefined;
   /** Default: MESH_IROH_BINDING, then `native` if it can be loaded, then `npm`. */
   readonly binding?: BindingName | undefined;

@@ -88,6 +88,8 @@ export interface LinkConnection {
     readonly receivedBytes: number;
     readonly sentPackets: number;
     readonly receivedPackets: number;
+    /** Counts how often the peer has checked a new address of this end. Only the native library tells that. */
+    readonly pathChallenges?: number | undefined;
   };
   /** Idempotent. `reason` is a fixed ASCII token of at most 64 bytes. */
   close(code: number, reason: string): void;

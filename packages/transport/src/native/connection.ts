@@ -132,8 +132,14 @@ export class NativeConnection implements LinkConnection, Receiver {
   }
 
   stats() {
-    const { sentBytes = 0, receivedBytes = 0, sentPackets = 0, receivedPackets = 0 } = this.#stats() ?? {};
-    return { sentBytes, receivedBytes, sentPackets, receivedPackets };
+    const {
+      sentBytes = 0,
+      receivedBytes = 0,
+      sentPackets = 0,
+      receivedPackets = 0,
+      pathChallenges,
+    } = this.#stats() ?? {};
+    return { sentBytes, receivedBytes, sentPackets, receivedPackets, pathChallenges };
   }
 
   /** After the end, the last figures. */

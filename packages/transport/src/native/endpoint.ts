@@ -18,6 +18,7 @@ import {
   type LinkErrorCode,
 } from "../link/link.js";
 import { AsyncQueue, limitDial, MAX_CONCURRENT_STREAMS } from "../link/link-rules.js";
+import { ALPN_LEAF } from "../types.js";
 import { NativeConnection } from "./connection.js";
 import { NativeEvents, type Receiver, textOf } from "./events.js";
 import { type BindOptions, Kind, type NativeModule } from "./interface.js";
@@ -30,6 +31,10 @@ const CLOSE_LIMIT_MS = 1_500;
 const LATE_LIMIT_MS = 60_000;
 const IDLE_TIMEOUT_MS = 30_000;
 const KEEP_ALIVE_MS = 5_000;
+/** The other end of a leaf's connection sends no keep-alives. QUIC uses the shorter timeout, which is that of the leaf. */
+const HOME_KEEP_ALIVE_MS = 3_600_000;
+/** QUIC reserves memory for each stream that a peer may open, and a home has thousands of connections. */
+const LEAF_STREAMS = 256;
 const FOREVER_MS = 0x7fff_ffff;
 /** iroh's own value is 15 s. A connection whose direct path dies is silent for this long before it goes on through a relay. */
 const PATH_IDLE_TIMEOUT_MS = 8_000;
@@ -78,6 +83,7 @@ export function nativeBackend(module: NativeModule): Backend {
 
 function bindOptionsOf(options: IrohEndpointOptions, sockets: readonly string[]): BindOptions {
   const idleTimeoutMs = options.idleTimeoutMs ?? IDLE_TIMEOUT_MS;
+  const quietMs = Math.round(options.leafKeepAliveMs ?? HOME_KEEP_ALIVE_MS);
   return {
     alpns: options.alpns,
     bind: sockets,
@@ -88,6 +94,7 @@ function bindOptionsOf(options: IrohEndpointOptions, sockets: readonly string[])
     idleTimeoutMs,
     pathIdleTimeoutMs: PATH_IDLE_TIMEOUT_MS,
     maxStreams: MAX_CONCURRENT_STREAMS,
+    quiet: { alpn: ALPN_LEAF, keepAliveMs: quietMs, idleTimeoutMs: 3 * quietMs, maxStreams: LEAF_STREAMS },
   };
 }
 

@@ -33,6 +33,8 @@ export interface BindOptions {
   readonly idleTimeoutMs: number;
   readonly pathIdleTimeoutMs: number;
   readonly maxStreams: number;
+  /** These values apply to the connections of one protocol. Earlier builds ignore them. */
+  readonly quiet?: { readonly alpn: string } & Pick<BindOptions, "keepAliveMs" | "idleTimeoutMs" | "maxStreams">;
 }
 
 export interface NativeStats extends ReturnType<LinkConnection["stats"]> {

@@ -1,0 +1,47 @@
+/** An earlier version does not know visits. As a last resort, a leaf builds the answer from that node's directory. */
+import { LEAF_LIMITS, type LeafWelcome, type NodeRecord, stableRecord } from "@meshwork/protocol";
+import { decodeRemoteDirectory } from "../directory/remote-directory.js";
+import { DIRECTORY_OPERATION } from "../targets/directory-answers.js";
+import { ask, type LeafParts } from "./leaf-parts.js";
+
+const UNKNOWN_BOOT = "0".repeat(16);
+
+/** `isEarlier` tells which keepers have turned out to be earlier versions. The leaf tries all other keepers first. */
+export async function welcomeOfEarlier(
+  parts: LeafParts,
+  asked: string,
+  topics: readonly string[],
+  isEarlier: (id: string) => boolean,
+): Promise<LeafWelcome> {
+  const { mesh } = parts.options;
+  const keepers = new Map<string, NodeRecord>();
+  const add = async (filter: object, kept: readonly string[]) => {
+    for (const { id, type, addresses, relayUrl } of decodeRemoteDirectory(
+      await ask(parts, asked, DIRECTORY_OPERATION, filter),
+    )) {
+      const hello = parts.transport.peer(id)?.hello;
+      const credential = hello?.credentials?.find((each) => each.mesh === mesh)?.pass;
+      keepers.set(
+        id,
+        stableRecord({
+          ...{ id, mesh, type, addresses, bootNonce: hello?.bootNonce ?? UNKNOWN_BOOT, servesGroups: true },
+          keeps: [...(keepers.get(id)?.keeps ?? []), ...kept],
+          ...(relayUrl !== undefined && { relayUrl }),
+          ...(credential && { credential }),
+          ...(id !== asked && !isEarlier(id) && { takesLeaves: true }),
+        }),
+      );
+    }
+  };
+  await add({ id: asked }, []);
+  for (const topic of topics) await add({ keeps: topic }, [topic]);
+  const listed = [...keepers.values()].slice(0, LEAF_LIMITS.keepers);
+  return {
+    isHome: keepers.has(asked),
+    keepers: listed,
+    keepersDigest: 0,
+    isPartial: true,
+    rulesSerial: 0,
+    rulesDigest: 0,
+  };
+}

@@ -1,0 +1,38 @@
+/** `homes.json` holds the keepers that a leaf knows. Without the file, the leaf asks the seeds of its ticket again. */
+import { join } from "node:path";
+import { decodeRecord, encodeRecord, type HomeChoice } from "@meshwork/protocol";
+import { listField, readPrivateJson } from "../identity/private-json.js";
+import { writePrivateFile } from "../identity/write-private-file.js";
+
+export class HomesFile {
+  readonly #path: string;
+  #written = "";
+
+  constructor(dataDir: string) {
+    this.#path = join(dataDir, "homes.json");
+  }
+
+  /** Throws if the file is damaged. */
+  restore(choice: HomeChoice): void {
+    readPrivateJson(
+      this.#path,
+      (json) => {
+        choice.keepersAre(listField(json, "keepers").map((text) => decodeRecord(Buffer.from(text, "base64"))));
+        choice.prefer(String(json.home));
+        this.#written = JSON.stringify(json);
+      },
+      "MESH_E_DATA_DIR",
+      "MESH_E_DATA_DIR",
+    );
+  }
+
+  /** Writes the file only if it has changed. */
+  save(choice: HomeChoice): void {
+    const records = choice.ids.toSorted().flatMap((id) => choice.recordOf(id) ?? []);
+    const keepers = records.map((record) => Buffer.from(encodeRecord(record)).toString("base64"));
+    const content = { version: 1, home: choice.home, keepers };
+    if (JSON.stringify(content) === this.#written) return;
+    writePrivateFile(this.#path, content);
+    this.#written = JSON.stringify(content);
+  }
+}

@@ -1,0 +1,69 @@
+/**
+ * The leaves that a member knows: its own, and on a keeper of the roster also those that other homes report. If two
+ * homes list a leaf, the later contact counts.
+ *
+ * Owner: MemberLeaves. An entry leaves with its visit, or with the stream of its home's reports.
+ */
+import { type DirectoryChange, type DirectoryEntry, type LeafReport, NameIndex } from "@meshwork/protocol";
+
+interface Stay {
+  readonly entry: DirectoryEntry;
+  readonly home: string;
+}
+
+export type Departure = Pick<LeafReport, "hasStopped" | "silentMs">;
+
+export class KnownLeaves {
+  readonly names = new NameIndex<DirectoryEntry>();
+  /** Holds the stays of each leaf, the latest one last. */
+  readonly #stays = new Map<string, readonly Stay[]>();
+  readonly #listeners = new Set<(change: DirectoryChange) => void>();
+
+  get size(): number {
+    return this.#stays.size;
+  }
+
+  get(id: string): Stay | undefined {
+    return this.#stays.get(id)?.at(-1);
+  }
+
+  onChange(listener: (change: DirectoryChange) => void): () => void {
+    this.#listeners.add(listener);
+    return () => this.#listeners.delete(listener);
+  }
+
+  /** Replaces what this home has said of the leaf. Returns a function that ends the stay, unless a newer one has replaced it. */
+  add(entry: DirectoryEntry, home: string): (departure: Departure) => void {
+    const stay = { entry, home };
+    const previous = this.get(entry.id)?.entry;
+    const others = this.#stays.get(entry.id)?.filter((each) => each.home !== home) ?? [];
+    this.#stays.set(entry.id, [...others, stay]);
+    this.names.add(entry);
+    const atMs = performance.now();
+    this.#notify(previous === undefined ? { kind: "joined", entry, atMs } : { kind: "updated", entry, previous, atMs });
+    return (departure) => this.#remove(stay, departure);
+  }
+
+  #remove(stay: Stay, { hasStopped, silentMs = 0 }: Departure): void {
+    const { id, mesh } = stay.entry;
+    const stays = this.#stays.get(id);
+    if (!stays?.includes(stay)) return;
+    if (stays.length > 1)
+      return void this.#stays.set(
+        id,
+        stays.filter((each) => each !== stay),
+      );
+    this.#stays.delete(id);
+    this.names.remove(mesh, id);
+    const atMs = performance.now();
+    this.#notify({
+      kind: hasStopped ? "left" : "expired",
+      entry: { ...stay.entry, receivedAtMs: atMs - silentMs },
+      atMs,
+    });
+  }
+
+  #notify(change: DirectoryChange): void {
+    for (const listener of this.#listeners) listener(change);
+  }
+}

@@ -1,0 +1,162 @@
+/**
+ * Lets a member call a leaf. The member asks the homes who has the leaf, and that home tells the leaf to dial the member.
+ * Requests and streams then use that connection, so no home can read them or forge their sender.
+ *
+ * Owner: MemberLeaves. Bounds: `MAX_CALLED` remembered names, and one search for each name that is being called.
+ */
+import { randomBytes } from "node:crypto";
+import {
+  LEAF_DIAL,
+  LEAF_LIMITS,
+  LEAF_OPERATIONS,
+  LEAF_STATUS,
+  LEAF_STATUS_REPLY,
+  LEAVES_FOUND,
+  MeshError,
+  nodeName,
+  parseNameQuery,
+  resolveName,
+  setNewest,
+} from "@meshwork/protocol";
+import { CloseCode } from "@meshwork/transport";
+import { introduce } from "../addresses/reachable-at.js";
+import type { Handler } from "../api/types.js";
+import { SILENT_MS } from "../mesh/peer-liveness.js";
+import type { Callee } from "../messages/calls.js";
+import type { Home } from "./home.js";
+import type { KnownLeaves } from "./known-leaves.js";
+import { ANSWER_MS, ask, type LeafParts } from "./leaf-parts.js";
+import { isWitness } from "./leaf-reports.js";
+import { statusMessage } from "./proofs.js";
+
+const MAX_CALLED = 4_096;
+/** A search asks this many homes. The keepers of the roster go first, because they know the leaves of all homes. */
+const MAX_ASKED = 16;
+const MAX_NAME_BYTES = 256;
+
+interface Located {
+  readonly id: string;
+  readonly type: string;
+  readonly home: string;
+}
+
+export class LeafCalls {
+  readonly #parts: LeafParts;
+  readonly #known: KnownLeaves;
+  readonly #home: Home;
+  readonly #called = new Map<string, Callee>();
+  readonly #searches = new Map<string, Promise<Callee | undefined>>();
+
+  readonly handlers: Readonly<Record<string, Handler>> = {
+    [LEAF_OPERATIONS.find]: ({ body }) => {
+      const name = Buffer.from(body.subarray(0, MAX_NAME_BYTES)).toString();
+      return { body: LEAVES_FOUND.encode({ leaves: this.#matching(name) }) };
+    },
+    [LEAF_OPERATIONS.dial]: ({ from, body }) => {
+      const { id, ...caller } = LEAF_DIAL.decode(body);
+      return this.#forward(id, LEAF_OPERATIONS.dial, LEAF_DIAL.encode({ ...caller, id: from.id }));
+    },
+    [LEAF_OPERATIONS.status]: ({ body }) => this.#forward(LEAF_STATUS.decode(body).id, LEAF_OPERATIONS.status, body),
+  };
+
+  constructor(parts: LeafParts, known: KnownLeaves, home: Home) {
+    this.#parts = parts;
+    this.#known = known;
+    this.#home = home;
+  }
+
+  sizes(): Record<string, number> {
+    return { leavesCalled: this.#called.size, leafSearches: this.#searches.size };
+  }
+
+  async #forward(leaf: string, operation: string, body: Uint8Array): Promise<{ readonly body: Uint8Array }> {
+    if (!this.#home.has(leaf)) throw new MeshError("MESH_E_REFUSED", "the leaf has left this home");
+    return { body: await ask(this.#parts, leaf, operation, body) };
+  }
+
+  #matching(name: string): Located[] {
+    const entries = this.#known.names.matching(name).slice(0, LEAF_LIMITS.found);
+    return entries.map(({ id, type }) => ({ id, type, home: this.#known.get(id)!.home }));
+  }
+
+  /** Connects to the leaf with this name or id. Resolves with undefined if there is none, and returns undefined if that is clear at once. */
+  reach(name: string): Promise<Callee | undefined> | undefined {
+    const mayBeElsewhere = () =>
+      parseNameQuery(name) !== undefined && !this.#parts.directories.hasDeparted(name) && this.#otherHomes().length > 0;
+    if (this.#matching(name).length === 0 && !this.#called.has(name) && !mayBeElsewhere()) return undefined;
+    const search = this.#searches.get(name) ?? this.#reach(name).finally(() => this.#searches.delete(name));
+    this.#searches.set(name, search);
+    return search;
+  }
+
+  async #reach(name: string): Promise<Callee | undefined> {
+    const { options, identity } = this.#parts;
+    const called = this.#called.get(name);
+    if (called !== undefined && (await this.#isConnected(called.id))) return called;
+    this.#called.delete(name);
+    const own = this.#matching(name);
+    const found = own.length > 0 ? own : await this.#search(name);
+    if (found.length === 0) return undefined;
+    const { mesh } = options;
+    const { id, type } = resolveName([...new Map(found.map((each) => [each.id, { ...each, mesh }])).values()], name);
+    const leaf = { id, name: nodeName(mesh, type, id) };
+    const homes = [...new Set(found.map(({ home }) => home))];
+    if (homes.includes(identity.id) && this.#home.has(id)) return leaf;
+    if (!(await this.#isConnected(id))) await this.#letDial(leaf, homes);
+    setNewest(this.#called, name, leaf, MAX_CALLED);
+    return leaf;
+  }
+
+  /** A leaf's connection looks open for over a minute after the leaf has lost its power or its address. */
+  async #isConnected(id: string): Promise<boolean> {
+    const { transport, liveness } = this.#parts;
+    if (transport.isConnected(id) && (await liveness.isAlive(id))) return true;
+    transport.disconnect(id, CloseCode.probeTimeout);
+    return false;
+  }
+
+  /** A leaf that has moved is listed at its former home for a while, so all of these homes are asked. */
+  async #letDial({ id, name }: Callee, homes: readonly string[]): Promise<void> {
+    const { directories, identity } = this.#parts;
+    const { addresses, relayUrl } = directories.resolve(identity.id).record;
+    const body = LEAF_DIAL.encode({ id, addresses, relayUrl });
+    await Promise.any(homes.map((home) => this.#askHome(home, LEAF_OPERATIONS.dial, body))).catch(
+      ({ errors: [cause] }) => {
+        throw new MeshError(
+          "MESH_E_UNREACHABLE",
+          `the leaf ${name} could not connect to this node: ${cause.detail ?? cause.message}`,
+          { cause },
+        );
+      },
+    );
+  }
+
+  #otherHomes(): string[] {
+    const { directories, options, identity } = this.#parts;
+    return directories
+      .entries({ mesh: options.mesh })
+      .filter(({ id, record }) => record.takesLeaves && id !== identity.id)
+      .sort((one, other) => Number(isWitness(other)) - Number(isWitness(one)))
+      .slice(0, MAX_ASKED)
+      .map(({ id }) => id);
+  }
+
+  async #search(name: string): Promise<Located[]> {
+    const askOne = async (home: string) =>
+      LEAVES_FOUND.decode(await this.#askHome(home, LEAF_OPERATIONS.find, Buffer.from(name), SILENT_MS)).leaves;
+    return (await Promise.all(this.#otherHomes().map((home) => askOne(home).catch(() => [])))).flat();
+  }
+
+  async #askHome(home: string, operation: string, body: Uint8Array, timeoutMs = ANSWER_MS): Promise<Uint8Array> {
+    introduce(this.#parts.transport, this.#parts.directories.resolve(home));
+    return ask(this.#parts, home, operation, body, timeoutMs);
+  }
+
+  /** Asks `mesh.topic.status` through the leaf's home, which spares the leaf a connection. */
+  async status(id: string, home: string, body: Uint8Array, timeoutMs?: number): Promise<Uint8Array> {
+    const question = LEAF_STATUS.encode({ id, nonce: randomBytes(16), body });
+    const reply = LEAF_STATUS_REPLY.decode(await this.#askHome(home, LEAF_OPERATIONS.status, question, timeoutMs));
+    if (this.#parts.verifier.verify(id, statusMessage(question, reply.body), reply.signature)) return reply.body;
+    throw new MeshError("MESH_E_PROTOCOL", `${home} has answered in the name of the leaf ${id}`);
+  }
+}

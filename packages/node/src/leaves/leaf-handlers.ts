@@ -1,0 +1,30 @@
+/** The operations that a leaf answers for its home. */
+import { isSocketAddress, LEAF_DIAL, LEAF_OPERATIONS, LEAF_STATUS, LEAF_STATUS_REPLY } from "@meshwork/protocol";
+import { CloseCode } from "@meshwork/transport";
+import type { Handler, IncomingRequest } from "../api/types.js";
+import type { Leaf } from "./leaf.js";
+import type { LeafParts } from "./leaf-parts.js";
+import { statusMessage } from "./proofs.js";
+
+/** Answers `mesh.topic.status`. */
+type AnswerStatus = (call: Pick<IncomingRequest, "from" | "body" | "signal">) => Promise<Uint8Array>;
+
+export function leafHandlers(
+  { identity, transport, liveness }: LeafParts,
+  leaf: Leaf,
+  status: AnswerStatus,
+): Readonly<Record<string, Handler>> {
+  return {
+    [LEAF_OPERATIONS.news]: () => leaf.visitAgain(),
+    [LEAF_OPERATIONS.dial]: async ({ body }) => {
+      const { id, addresses, relayUrl } = LEAF_DIAL.decode(body);
+      // The caller has no connection, so the one that this leaf has may be to an earlier process.
+      if (transport.isConnected(id) && !(await liveness.isAlive(id))) transport.disconnect(id, CloseCode.probeTimeout);
+      await leaf.dialer.connect({ id, addresses: addresses.filter(isSocketAddress), relayUrl });
+    },
+    [LEAF_OPERATIONS.status]: async ({ from, body: question, signal }) => {
+      const body = await status({ from, body: LEAF_STATUS.decode(question).body, signal });
+      return { body: LEAF_STATUS_REPLY.encode({ body, signature: identity.sign(statusMessage(question, body)) }) };
+    },
+  };
+}

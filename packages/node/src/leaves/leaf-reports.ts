@@ -1,0 +1,142 @@
+/**
+ * A home tells each keeper of the roster which leaves come and go. A stream begins with all present leaves, and the
+ * leaves count as gone when it ends. So the roster lists a leaf even if its home may not write the roster.
+ */
+import type { Duplex } from "node:stream";
+import {
+  type DirectoryEntry,
+  encodeFrame,
+  FrameDecoder,
+  type Hold,
+  keepsTopic,
+  LEAF_LIMITS,
+  LEAF_OPERATIONS,
+  LEAF_REPORT,
+  type LeafReport,
+  MeshError,
+  peerUser,
+  SITES_TOPIC,
+} from "@meshwork/protocol";
+import { introduce } from "../addresses/reachable-at.js";
+import type { StreamHandler } from "../api/stream-types.js";
+import type { ByteStreams } from "../streams/byte-streams.js";
+import { outsideTraces } from "../telemetry/outside-traces.js";
+import type { Home } from "./home.js";
+import type { Departure, KnownLeaves } from "./known-leaves.js";
+import { ANSWER_MS, type LeafParts } from "./leaf-parts.js";
+import { provenLeaf } from "./proofs.js";
+
+/** A stream whose reader is this far behind begins anew. The reports of 4,096 leaves take about 1.5 MB. */
+const MAX_UNSENT_BYTES = 8 * 2 ** 20;
+/** A home reports to at most this many keepers of the roster. */
+const MAX_WITNESSES = 16;
+const RETRY_MS = 5_000;
+/** A reported leaf takes about this much memory, besides three times the bytes of its report. */
+const LEAF_BYTES = 2_048;
+
+export const isWitness = ({ record }: DirectoryEntry): boolean =>
+  record.takesLeaves === true && keepsTopic(record.keeps, SITES_TOPIC);
+
+/** Owner: MemberLeaves, which ends it with `stop`. Bound: `MAX_WITNESSES` streams. */
+export class LeafReporter {
+  readonly #parts: LeafParts;
+  readonly #streams: ByteStreams;
+  readonly #home: Home;
+  /** Holds the stream to each witness, or undefined while it opens. */
+  readonly #open = new Map<string, Duplex | undefined>();
+  #notBeforeMs = 0;
+  #isStopped = false;
+
+  constructor(parts: LeafParts, streams: ByteStreams, home: Home) {
+    this.#parts = parts;
+    this.#streams = streams;
+    this.#home = home;
+    home.onCheck = () => this.#openAll();
+    home.onReport = (report) => {
+      for (const stream of this.#open.values()) if (stream !== undefined) send(stream, [report]);
+      this.#openAll();
+    };
+  }
+
+  get size(): number {
+    return this.#open.size;
+  }
+
+  #openAll(): void {
+    const { directories, options, identity } = this.#parts;
+    if (this.#isStopped || performance.now() < this.#notBeforeMs) return;
+    this.#notBeforeMs = performance.now() + RETRY_MS;
+    for (const witness of directories.entries({ mesh: options.mesh }).filter(isWitness)) {
+      if (witness.id === identity.id || this.#open.has(witness.id) || this.#open.size >= MAX_WITNESSES) continue;
+      this.#open.set(witness.id, undefined);
+      outsideTraces(() => this.#openTo(witness)).catch(() => this.#open.delete(witness.id));
+    }
+  }
+
+  async #openTo(witness: DirectoryEntry): Promise<void> {
+    const limits = { body: new Uint8Array(0), isEndless: true, timeoutMs: ANSWER_MS, signal: undefined };
+    const stream = await this.#streams.open(introduce(this.#parts.transport, witness), LEAF_OPERATIONS.report, limits);
+    stream
+      .on("error", () => {})
+      .on("close", () => this.#open.delete(witness.id))
+      .resume();
+    this.#open.set(witness.id, stream);
+    if (this.#isStopped) stream.destroy();
+    else send(stream, this.#home.reports());
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    for (const stream of this.#open.values()) stream?.destroy();
+  }
+}
+
+function send(stream: Duplex, reports: readonly LeafReport[]): void {
+  if (stream.writableLength > MAX_UNSENT_BYTES) stream.destroy();
+  else if (reports.length > 0)
+    stream.write(Buffer.concat(reports.map((report) => encodeFrame(LEAF_REPORT.encode(report)))));
+}
+
+/** Takes the reports of one home. Its leaves count in its share of the pool `overhead`. */
+export const reportHandler =
+  (parts: LeafParts, known: KnownLeaves): StreamHandler =>
+  async (stream, { from, signal }) => {
+    const share = parts.transport.shares.open(peerUser(from.id));
+    const frames = new FrameDecoder(LEAF_LIMITS.questionBytes);
+    const stays = new Map<string, { readonly hold: Hold; readonly depart: (departure: Departure) => void }>();
+    const apply = (frame: Uint8Array) => {
+      const { id, presence, ...departure } = LEAF_REPORT.decode(frame);
+      const before = stays.get(id);
+      const entry = presence && leafOrNothing(() => provenLeaf(parts, id, from.id, presence));
+      if (entry === undefined) stays.delete(id);
+      else
+        stays.set(id, {
+          hold: share.hold("overhead", LEAF_BYTES + 3 * frame.length),
+          depart: known.add(entry, from.id),
+        });
+      before?.hold.release();
+      before?.depart(departure);
+    };
+    signal.addEventListener("abort", () => stream.destroy());
+    try {
+      for await (const chunk of stream) {
+        for (let at = 0; at < chunk.length && !stream.destroyed; at += LEAF_LIMITS.questionBytes) {
+          await share.turn();
+          for (const frame of frames.push(chunk.subarray(at, at + LEAF_LIMITS.questionBytes))) apply(frame);
+        }
+      }
+    } finally {
+      for (const { depart } of stays.values()) depart({});
+      share.close();
+    }
+  };
+
+/** This node can know of a revocation a moment before the home does, and that must not end the other leaves' stays. */
+function leafOrNothing(prove: () => DirectoryEntry): DirectoryEntry | undefined {
+  try {
+    return prove();
+  } catch (error) {
+    if (error instanceof MeshError && error.code === "MESH_E_REFUSED") return undefined;
+    throw error;
+  }
+}

@@ -1,0 +1,274 @@
+/**
+ * Keeps a leaf at a home. `HomeChoice` decides whom to visit, and this class makes the visits, one at a time. Each visit
+ * brings the keepers, the charter and the rules. The home asks for another visit when any of these has changed.
+ *
+ * Owner: NodeRuntime, which ends it with `stop`. Bounds: those of `HomeChoice`.
+ */
+import { textOf } from "@meshwork/events/values";
+import {
+  HomeChoice,
+  isKeepName,
+  LEAF_OPERATIONS,
+  LEAF_VISIT,
+  LEAF_WELCOME,
+  type LeafWelcome,
+  MeshError,
+  type Seed,
+  type UplinkVerdict,
+} from "@meshwork/protocol";
+import { CloseCode, type TransportEvent } from "@meshwork/transport";
+import type { NodeAdmission } from "../admission/node-admission.js";
+import type { LeafStats } from "../api/stats-types.js";
+import { log } from "../logging/log.js";
+import { warnOnce } from "../logging/warn.js";
+import { sample } from "../values/sample.js";
+import { welcomeOfEarlier } from "./earlier-home.js";
+import { HomesFile } from "./homes-file.js";
+import { LeafDialer } from "./leaf-dialer.js";
+import { LeafMembers } from "./leaf-members.js";
+import { ask, type LeafParts } from "./leaf-parts.js";
+import { presenceAt } from "./proofs.js";
+import { Uplink } from "./uplink.js";
+
+const HOUR_MS = 3_600_000;
+/** A revoked home could hide its revocation, so the leaf asks another member an hour after its start, and then daily. */
+const CROSS_CHECK_MS = 24 * HOUR_MS;
+
+export class Leaf {
+  readonly dialer: LeafDialer;
+  readonly members: LeafMembers;
+  readonly #parts: LeafParts;
+  readonly #admission: NodeAdmission;
+  readonly #choice: HomeChoice;
+  readonly #file: HomesFile;
+  readonly #uplink: Uplink;
+  #list = { digest: 0, isPartial: true, topics: [] as readonly string[] };
+  #isOutdated = false;
+  #crossCheckAtMs = performance.now() + HOUR_MS;
+  #lastFailure: string | undefined;
+  #releaseHome = () => {};
+  #wake = () => {};
+  #isStopped = false;
+
+  constructor(parts: LeafParts, admission: NodeAdmission) {
+    this.#parts = parts;
+    this.#admission = admission;
+    this.#choice = new HomeChoice({ homeTags: Object.entries(parts.options.homeTags), random: Math.random });
+    this.#file = new HomesFile(parts.options.dataDir);
+    this.#uplink = new Uplink(parts, (id, verdict) => this.#onVerdict(id, verdict));
+    this.members = new LeafMembers(parts);
+    this.dialer = new LeafDialer(parts, (id, leastPauseMs) => {
+      this.#choice.failed(id, performance.now(), leastPauseMs);
+      this.#changed();
+    });
+  }
+
+  get home(): string | undefined {
+    return this.#choice.home;
+  }
+
+  start(seeds: readonly Seed[]): void {
+    if (this.#parts.transport.binding === "npm")
+      this.#warnOfCost("library", "without the native library, it idles on over 200 MB a month");
+    this.#withFile(() => this.#file.restore(this.#choice));
+    this.join(seeds);
+    void this.#run();
+  }
+
+  join(seeds: readonly Seed[]): void {
+    for (const seed of seeds.filter(({ id }) => id !== this.#parts.identity.id)) {
+      this.dialer.addSeed(seed);
+      this.#choice.addSeed(seed.id);
+    }
+    this.retryNow();
+  }
+
+  retryNow(): void {
+    this.#choice.retryAll();
+    this.#changed();
+  }
+
+  visitAgain(): void {
+    this.#isOutdated = true;
+    this.#wake();
+  }
+
+  uses(topic: string): void {
+    if (isKeepName(topic) && this.#choice.uses(topic)) this.#changed();
+  }
+
+  /** Whether the home has to be asked for the keepers of a new topic. */
+  get #lacksKeepers(): boolean {
+    return this.#list.isPartial && this.#list.topics !== this.#choice.wishes.topics;
+  }
+
+  #changed(): void {
+    this.members.set(this.#choice.keepers(performance.now()), this.home !== undefined && !this.#lacksKeepers);
+    this.#wake();
+  }
+
+  async #run(): Promise<void> {
+    while (!this.#isStopped) {
+      this.#changed();
+      const { home } = this;
+      const nowMs = performance.now();
+      const next = home !== undefined && (this.#isOutdated || this.#lacksKeepers) ? home : this.#choice.next(nowMs);
+      if (typeof next === "string") await this.#visit(next).catch((error) => this.#visitFailed(next, error));
+      else if (home !== undefined && nowMs >= this.#crossCheckAtMs) await this.#crossCheck();
+      else await this.#sleep(Math.min(next - nowMs, HOUR_MS));
+    }
+  }
+
+  #sleep(ms: number): Promise<void> {
+    return new Promise((resolve) => {
+      const timer = setTimeout(resolve, Math.ceil(ms)).unref();
+      this.#wake = () => resolve(clearTimeout(timer));
+    });
+  }
+
+  async #visit(id: string): Promise<void> {
+    const choice = this.#choice;
+    const wantsHome = choice.isListed(id);
+    const { topics } = choice.wishes;
+    this.#isOutdated = false;
+    const { isHome, keepers, keepersDigest: digest, isPartial } = await this.#welcomeOf(id, wantsHome);
+    if (this.#isStopped) return;
+    if (!this.#parts.transport.isConnected(id)) throw new MeshError("MESH_E_UNREACHABLE", "the connection has ended");
+    if (digest === 0 || digest !== this.#list.digest) choice.keepersAre(keepers);
+    this.#list = { digest, isPartial, topics };
+    if (isHome && choice.isListed(id)) return this.#settle(id);
+    choice.asked(performance.now());
+    if (wantsHome) throw new MeshError("MESH_E_REFUSED", "it takes no leaves now");
+    if (!choice.ids.some((each) => choice.isListed(each))) this.#lastFailure = "no running member keeps a topic";
+  }
+
+  /** Asks a member, and applies the charter and the rules in its answer. */
+  async #welcomeOf(id: string, wantsHome: boolean): Promise<LeafWelcome> {
+    const [parts, choice] = [this.#parts, this.#choice];
+    const { admissions, transport, options } = parts;
+    await this.dialer.connect(choice.recordOf(id) ?? { id, addresses: [] });
+    if (!transport.peer(id)?.isQuiet) {
+      const isEarlier = (keeper: string) =>
+        choice.recordOf(keeper) !== undefined && !choice.recordOf(keeper)?.takesLeaves;
+      return welcomeOfEarlier(parts, id, choice.wishes.topics, isEarlier);
+    }
+    const visit = LEAF_VISIT.encode({
+      ...choice.wishes,
+      presence: wantsHome ? presenceAt(parts, id) : undefined,
+      keepersDigest: this.#list.digest,
+      charterSerial: admissions.of(options.mesh)?.serial,
+    });
+    const welcome = LEAF_WELCOME.decode(await ask(parts, id, LEAF_OPERATIONS.visit, visit));
+    if (welcome.charter !== undefined) admissions.learnCharter(welcome.charter);
+    await this.#admission.charters.rules.peerHas(
+      options.mesh,
+      { serial: welcome.rulesSerial, digest: welcome.rulesDigest },
+      id,
+    );
+    return welcome;
+  }
+
+  #settle(id: string): void {
+    const { transport, name, options } = this.#parts;
+    const before = this.home;
+    this.#choice.settled(id, performance.now());
+    this.#lastFailure = undefined;
+    this.#withFile(() => this.#file.save(this.#choice));
+    if (id === before) return;
+    this.#releaseHome();
+    this.#releaseHome = transport.hold(id, "home");
+    // The end of the connection tells the former home that the leaf has moved.
+    if (before !== undefined) transport.disconnect(before, CloseCode.idle);
+    this.#admission.admitted(options.mesh);
+    const peer = transport.peer(id);
+    log("info", name, () => `the home of this leaf is ${peer?.hello?.name}`);
+    if (!peer?.isQuiet)
+      this.#warnOfCost(
+        "earlier",
+        `its home ${peer?.hello?.name} is an earlier version, so it idles on up to 440 MB a month, and is neither listed nor called; upgrade a keeper`,
+      );
+  }
+
+  #visitFailed(id: string, error: unknown): void {
+    this.#lastFailure = textOf(error);
+    this.#choice.failed(id, performance.now());
+    // The node may count itself as the home, although its answer has not arrived.
+    this.#parts.transport.disconnect(id, CloseCode.probeTimeout);
+    this.#lost(id, false);
+  }
+
+  async #crossCheck(): Promise<void> {
+    const others = this.#choice.ids.filter((id) => id !== this.home);
+    this.#crossCheckAtMs = performance.now() + CROSS_CHECK_MS;
+    for (const id of sample(others, others.length, Math.random)) {
+      if (this.#isStopped || this.home === undefined) return;
+      if (await this.#welcomeOf(id, false).catch(() => undefined)) return;
+    }
+  }
+
+  onTransportEvent(event: TransportEvent): void {
+    if (event.kind !== "peer-lost" || event.peerId !== this.home || this.#isStopped) return;
+    const wasReplaced = event.reason === "superseded";
+    this.#lastFailure = `the connection to its home has ended (${event.reason})`;
+    log("info", this.#parts.name, () => `this leaf has lost its home (${event.reason})`);
+    this.#lost(event.peerId, wasReplaced);
+  }
+
+  #lost(id: string, wasReplaced: boolean): void {
+    if (id !== this.home) return;
+    this.#releaseHome();
+    this.#choice.lostHome(performance.now(), wasReplaced);
+    this.#changed();
+  }
+
+  #onVerdict(id: string, verdict: UplinkVerdict): void {
+    const { transport, options } = this.#parts;
+    if (verdict === "silent") transport.disconnect(id, CloseCode.probeTimeout);
+    else if (verdict === "forgetful-nat")
+      this.#warnOfCost(
+        "nat",
+        `its NAT forgets the port within ${options.keepAliveMs / 1_000} s, which also delays calls; lower keepAliveMs (--keep-alive)`,
+      );
+    else if (id === this.home) this.visitAgain();
+  }
+
+  #warnOfCost(kind: string, why: string): void {
+    warnOnce(`uplink ${kind}`, new MeshError("MESH_E_COSTLY_UPLINK", `${this.#parts.name}: ${why}`));
+  }
+
+  /** A leaf has to run on a full or damaged card too. The next visit writes the file again. */
+  #withFile(work: () => void): void {
+    try {
+      work();
+    } catch (error) {
+      warnOnce(
+        "homes file",
+        new MeshError("MESH_E_DATA_DIR", `the leaf goes on without its stored list of keepers: ${textOf(error)}`),
+      );
+    }
+  }
+
+  /** Explains why the leaf has no home. */
+  get trouble(): string {
+    return this.#lastFailure ?? "no member has answered yet";
+  }
+
+  stats(): LeafStats {
+    const home = this.home === undefined ? undefined : this.members.byId(this.home);
+    const path = home && this.#parts.transport.peer(home.id)?.path;
+    const where = home ? { home: home.name, isRelayed: path?.kind === "relay" } : { trouble: this.trouble };
+    return { ...where, ...this.#uplink.traffic() };
+  }
+
+  sizes(): Record<string, number> {
+    return { leafCandidates: this.#choice.ids.length };
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#wake();
+    this.#uplink.stop();
+    this.dialer.stop();
+    this.members.stop();
+  }
+}

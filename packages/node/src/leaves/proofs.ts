@@ -1,0 +1,59 @@
+/** A leaf signs what its home passes on. So a home can neither claim a leaf that never came, nor answer in its name. */
+import {
+  type DirectoryEntry,
+  decodeRecord,
+  encodeRecord,
+  type LeafPresence,
+  MeshError,
+  type NodeRecord,
+  nodeName,
+  stableRecord,
+} from "@meshwork/protocol";
+import type { LeafParts } from "./leaf-parts.js";
+
+const presenceMessage = (home: string, record: Uint8Array): Buffer =>
+  Buffer.concat([Buffer.from(`meshwork leaf presence ${home}\0`), record]);
+
+/** The question holds a nonce, so an old answer does not fit a new question. */
+export const statusMessage = (question: Uint8Array, answer: Uint8Array): Buffer =>
+  Buffer.concat([Buffer.from(`meshwork leaf status ${question.length}\0`), question, answer]);
+
+export function presenceAt({ identity, directories, labels }: LeafParts, home: string): LeafPresence {
+  const record = encodeRecord(
+    stableRecord({ ...directories.resolve(identity.id).record, ...labels.current, addresses: [] }),
+  );
+  return { record, signature: identity.sign(presenceMessage(home, record)) };
+}
+
+/** Returns the leaf as an entry. Throws unless it has signed its presence at this home, and has a valid pass. */
+export function provenLeaf(
+  { options, admissions, verifier }: LeafParts,
+  id: string,
+  home: string,
+  presence: LeafPresence,
+): DirectoryEntry {
+  const record = decodeRecord(presence.record);
+  const isLeaf = record.id === id && record.mesh === options.mesh && record.keeps === undefined;
+  if (
+    isLeaf &&
+    admissions.of(options.mesh)?.admits(record) &&
+    verifier.verify(id, presenceMessage(home, presence.record), presence.signature)
+  )
+    return entryOfRecord(record);
+  throw new MeshError("MESH_E_REFUSED", `${id} is not a leaf of ${options.mesh}`);
+}
+
+export function entryOfRecord(record: NodeRecord): DirectoryEntry {
+  const { id, mesh, type } = record;
+  const nowMs = performance.now();
+  return {
+    id,
+    mesh,
+    type,
+    name: nodeName(mesh, type, id),
+    record,
+    state: "alive",
+    receivedAtMs: nowMs,
+    firstSeenAtMs: nowMs,
+  };
+}

@@ -1,0 +1,58 @@
+/**
+ * Watches the connections of a leaf, and counts their bytes.
+ *
+ * Owner: Leaf, which ends it with `stop`. Bound: one entry for each connected peer.
+ */
+import { UPLINK_CHECK_MS, type UplinkVerdict, UplinkWatch } from "@meshwork/protocol";
+import type { LeafStats } from "../api/stats-types.js";
+import type { LeafParts } from "./leaf-parts.js";
+
+const MONTH_MS = 30 * 86_400_000;
+/** The first connection takes as many bytes as an idle hour, so the rate leaves out this time after the start. */
+const START_MS = 30_000;
+/** A rate needs at least this time. */
+const LEAST_RATE_MS = 90_000;
+
+export class Uplink {
+  readonly #parts: LeafParts;
+  readonly #timer: NodeJS.Timeout;
+  readonly #startedAtMs = performance.now();
+  #watches = new Map<string, UplinkWatch>();
+  #rateSince: { readonly atMs: number; readonly bytes: number } | undefined;
+
+  constructor(parts: LeafParts, onVerdict: (id: string, verdict: UplinkVerdict) => void) {
+    this.#parts = parts;
+    this.#timer = setInterval(() => this.#check(onVerdict), UPLINK_CHECK_MS).unref();
+  }
+
+  #check(onVerdict: (id: string, verdict: UplinkVerdict) => void): void {
+    const { transport, options } = this.#parts;
+    this.#watches = new Map(
+      transport.peers().map(({ id }) => [id, this.#watches.get(id) ?? new UplinkWatch(options.keepAliveMs)]),
+    );
+    for (const [id, watch] of this.#watches) {
+      const counters = transport.countersOf(id);
+      const verdict = counters && watch.check(counters);
+      if (verdict !== undefined) onVerdict(id, verdict);
+    }
+    const atMs = performance.now();
+    if (this.#rateSince !== undefined || atMs - this.#startedAtMs < START_MS) return;
+    const { sentBytes, receivedBytes } = transport.traffic();
+    this.#rateSince = { atMs, bytes: sentBytes + receivedBytes };
+  }
+
+  traffic(): Pick<LeafStats, "sentBytes" | "receivedBytes" | "bytesPerMonth"> {
+    const traffic = this.#parts.transport.traffic();
+    const { atMs = Number.POSITIVE_INFINITY, bytes = 0 } = this.#rateSince ?? {};
+    const forMs = performance.now() - atMs;
+    if (forMs < LEAST_RATE_MS) return traffic;
+    return {
+      ...traffic,
+      bytesPerMonth: Math.round(((traffic.sentBytes + traffic.receivedBytes - bytes) * MONTH_MS) / forMs),
+    };
+  }
+
+  stop(): void {
+    clearInterval(this.#timer);
+  }
+}

@@ -1,0 +1,191 @@
+/**
+ * Decides which node a leaf visits, and when. A visit returns a list of keepers, and makes a listed keeper the home.
+ *
+ * 1. A leaf without a home visits the keeper that fits it best. Among equal keepers, it picks one at random.
+ * 2. If no listed keeper is due, it asks a seed or a former keeper for a new list.
+ * 3. A leaf stays at its home, unless another keeper fits it better.
+ * 4. After each failure, a node is left alone for a random pause, which grows to five minutes.
+ * 5. A leaf without a home uses no keeper, so its topics dial nobody.
+ *
+ * Pure. Owner: a leaf. Bounds: its seeds, `LEAF_LIMITS.keepers` listed keepers, and `LEAF_LIMITS.homes` former ones.
+ */
+import { ownerOfTopic } from "../topics/companions.js";
+import { SITES_TOPIC } from "../topics/sites.js";
+import type { NodeRecord } from "../wire/record.js";
+import { fitOf, type LeafWishes } from "./keeper-list.js";
+import { LEAF_LIMITS } from "./leaf-messages.js";
+
+const FIRST_PAUSE_MS = 1_000;
+const MAX_PAUSE_MS = 300_000;
+/** A leaf that has a home gives up on a better keeper after this many attempts, because each costs several kB. */
+const MOVE_ATTEMPTS = 3;
+/** A home that is lost sooner than this makes the next pause longer. */
+const SHORT_STAY_MS = 10_000;
+
+interface Candidate {
+  readonly id: string;
+  /** Undefined for a seed that was never listed as a keeper. */
+  record: NodeRecord | undefined;
+  isListed: boolean;
+  isSeed: boolean;
+  /** The lower number wins among equal candidates. */
+  luck: number;
+  failures: number;
+  notBeforeMs: number;
+}
+
+export interface HomeChoiceOptions {
+  readonly homeTags: LeafWishes["homeTags"];
+  readonly random: () => number;
+}
+
+export class HomeChoice {
+  readonly #options: HomeChoiceOptions;
+  readonly #candidates = new Map<string, Candidate>();
+  #topics: readonly string[] = [];
+  #home: { readonly id: string; readonly sinceMs: number } | undefined;
+  #shortStays = 0;
+
+  constructor(options: HomeChoiceOptions) {
+    this.#options = options;
+  }
+
+  get home(): string | undefined {
+    return this.#home?.id;
+  }
+
+  get wishes(): LeafWishes {
+    return { topics: this.#topics, homeTags: this.#options.homeTags };
+  }
+
+  /** The ids of all seeds and keepers. */
+  get ids(): readonly string[] {
+    return [...this.#candidates.keys()];
+  }
+
+  recordOf(id: string): NodeRecord | undefined {
+    return this.#candidates.get(id)?.record;
+  }
+
+  isListed(id: string): boolean {
+    return this.#candidates.get(id)?.isListed === true;
+  }
+
+  addSeed(id: string): void {
+    this.#candidateOf(id).isSeed = true;
+  }
+
+  /** Lets this keeper win among equal ones, because it has the leaf's latest events. */
+  prefer(id: string): void {
+    const candidate = this.#candidates.get(id);
+    if (candidate !== undefined)
+      candidate.luck = Math.min(...[...this.#candidates.values()].map(({ luck }) => luck)) - 1;
+  }
+
+  /** Returns true if the topic is new among the leaf's wishes. */
+  uses(topic: string): boolean {
+    const name = ownerOfTopic(topic) ?? topic;
+    if (name === SITES_TOPIC || this.#topics.includes(name)) return false;
+    this.#topics = [...this.#topics, name].slice(-LEAF_LIMITS.topics);
+    return true;
+  }
+
+  keepersAre(records: readonly NodeRecord[]): void {
+    for (const candidate of this.#candidates.values()) candidate.isListed = false;
+    for (const record of records) {
+      const candidate = this.#candidateOf(record.id);
+      if (candidate.record?.bootNonce !== record.bootNonce) forgive(candidate);
+      Object.assign(candidate, { record, isListed: true });
+    }
+    const former = [...this.#candidates.values()].filter(({ isListed, isSeed }) => !isListed && !isSeed);
+    for (const { id } of former.slice(0, -LEAF_LIMITS.homes)) this.#candidates.delete(id);
+  }
+
+  /** Returns the id of the node to visit now. Otherwise it returns the time at which to ask again. */
+  next(nowMs: number): string | number {
+    const ranked = this.#ranked();
+    const home = ranked.find(({ id }) => id === this.home);
+    const isWanted = (each: Candidate) =>
+      home === undefined || (each.failures < MOVE_ATTEMPTS && this.#fitOf(each) > this.#fitOf(home));
+    const due = ranked.filter((each) => each.notBeforeMs <= nowMs && isWanted(each));
+    // Dials take longer than the first pauses, so the nodes that have failed least go first.
+    const [first] = due.sort((one, other) => one.failures - other.failures);
+    return first?.id ?? Math.min(...ranked.map(({ notBeforeMs }) => notBeforeMs).filter((atMs) => atMs > nowMs));
+  }
+
+  /** Returns the keepers that the leaf's topics may use now, in the order in which they should. The home is the first. */
+  keepers(nowMs: number): readonly NodeRecord[] {
+    if (this.#home === undefined) return [];
+    const rankOf = ({ id, failures }: Candidate) => (id === this.home ? -1 : failures);
+    return this.#ranked()
+      .filter(({ id, isListed, notBeforeMs }) => isListed && (id === this.home || notBeforeMs <= nowMs))
+      .sort((one, other) => rankOf(one) - rankOf(other))
+      .map(({ record }) => record!);
+  }
+
+  /** The keeper has agreed to be the home. */
+  settled(id: string, nowMs: number): void {
+    // The leaf may have had no network, so its failures say nothing about the other nodes.
+    if (this.#home === undefined) this.retryAll();
+    if (id !== this.home) this.#home = { id, sinceMs: nowMs };
+    this.prefer(id);
+  }
+
+  /** A node has sent a list, and is not the home. The other seeds would send the same list. */
+  asked(nowMs: number): void {
+    for (const { id, isListed } of this.#candidates.values()) if (!isListed) this.failed(id, nowMs);
+  }
+
+  failed(id: string, nowMs: number, leastPauseMs = 0): void {
+    const candidate = this.#candidates.get(id);
+    if (candidate === undefined) return;
+    // Several topics can wait for the same dial.
+    if (candidate.notBeforeMs <= nowMs) candidate.notBeforeMs = nowMs + this.#pauseMs(candidate.failures++);
+    candidate.notBeforeMs = Math.max(candidate.notBeforeMs, nowMs + leastPauseMs);
+  }
+
+  /** `wasReplaced` means that another process has connected with this leaf's identity. */
+  lostHome(nowMs: number, wasReplaced = false): void {
+    if (this.#home === undefined) return;
+    const { id, sinceMs } = this.#home;
+    this.#home = undefined;
+    this.#shortStays = wasReplaced || nowMs - sinceMs < SHORT_STAY_MS ? this.#shortStays + 1 : 0;
+    this.retryAll();
+    this.failed(id, nowMs);
+    const notBeforeMs = nowMs + this.#pauseMs(this.#shortStays);
+    for (const candidate of this.#candidates.values()) candidate.notBeforeMs = notBeforeMs;
+  }
+
+  /** Ends all pauses, for example because the machine has joined another network. */
+  retryAll(): void {
+    for (const candidate of this.#candidates.values()) forgive(candidate);
+  }
+
+  #pauseMs(failures: number): number {
+    return Math.min(FIRST_PAUSE_MS * 2 ** failures, MAX_PAUSE_MS) * (0.5 + this.#options.random() / 2);
+  }
+
+  #fitOf({ record, isListed }: Candidate): number {
+    return isListed ? fitOf(record!, this.wishes) : -1;
+  }
+
+  #ranked(): Candidate[] {
+    return [...this.#candidates.values()].sort(
+      (one, other) => this.#fitOf(other) - this.#fitOf(one) || one.luck - other.luck,
+    );
+  }
+
+  #candidateOf(id: string): Candidate {
+    const candidate = this.#candidates.get(id) ?? {
+      ...{ id, record: undefined, isListed: false, isSeed: false },
+      ...{ luck: this.#options.random(), failures: 0, notBeforeMs: 0 },
+    };
+    this.#candidates.set(id, candidate);
+    return candidate;
+  }
+}
+
+function forgive(candidate: Candidate): void {
+  candidate.failures = 0;
+  candidate.notBeforeMs = 0;
+}

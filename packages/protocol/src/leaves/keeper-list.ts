@@ -1,0 +1,57 @@
+/** Chooses the keepers that a leaf is told of. Each change of that list costs the leaf bytes, so it is short and stable. */
+import { keepsTopic } from "../topics/companions.js";
+import { SITES_TOPIC } from "../topics/sites.js";
+import type { NodeRecord } from "../wire/record.js";
+import { LEAF_LIMITS } from "./leaf-messages.js";
+
+/** A list has up to this many keepers of each topic, so that the leaf can wait for as many copies. */
+const KEEPERS_OF_TOPIC = 3;
+
+export interface LeafWishes {
+  readonly topics: readonly string[];
+  readonly homeTags: readonly (readonly [key: string, value: string])[];
+}
+
+/** A leaf prefers a keeper of this version, then one that keeps more of its topics, and then one with its tags. */
+export function fitOf({ takesLeaves, keeps, tags }: NodeRecord, { topics, homeTags }: LeafWishes): number {
+  const kept = topics.filter((topic) => keepsTopic(keeps, topic)).length;
+  const hasTags = homeTags.every(([key, value]) => tags?.[key] === value);
+  return 2 * ((takesLeaves ? LEAF_LIMITS.topics + 1 : 0) + kept) + (hasTags ? 1 : 0);
+}
+
+/** `home` is always in the list if it is a keeper. Among equal keepers, the leaf's id decides, which spreads the leaves. */
+export function keepersFor(
+  leaf: string,
+  home: string,
+  keepers: readonly NodeRecord[],
+  wishes: LeafWishes,
+): readonly NodeRecord[] {
+  if (keepers.length <= LEAF_LIMITS.homes) return keepers;
+  const ranked = keepers
+    .map((record) => ({ record, fit: fitOf(record, wishes), distance: prefixOf(record.id) ^ prefixOf(leaf) }))
+    .sort((one, other) => other.fit - one.fit || one.distance - other.distance)
+    .map(({ record }) => record);
+  const ofTopics = [...wishes.topics, SITES_TOPIC].map((topic) =>
+    ranked.filter(({ keeps }) => keepsTopic(keeps, topic)),
+  );
+  const chosen = new Set(ranked.filter(({ id }) => id === home));
+  // Each topic gets its first keeper before any topic gets a second one.
+  for (let rank = 0; rank < KEEPERS_OF_TOPIC; rank++)
+    for (const record of ofTopics.flatMap((own) => own[rank] ?? []))
+      if (chosen.size < LEAF_LIMITS.keepers) chosen.add(record);
+  for (const record of ranked) if (chosen.size < LEAF_LIMITS.homes) chosen.add(record);
+  return keepers.filter((record) => chosen.has(record));
+}
+
+const prefixOf = (id: string): number => Number.parseInt(id.slice(0, 7), 16);
+
+type Stable = Pick<NodeRecord, "id" | "mesh" | "type" | "bootNonce" | "addresses"> & Partial<NodeRecord>;
+
+/** Returns a record without the figures that change all the time. */
+export function stableRecord({ cpuUsedCores: _, ramUsedBytes: __, topics: ___, ...record }: Stable): NodeRecord {
+  return {
+    ...{ version: "", generation: 0, startedAtMs: 0, ...record },
+    ...{ sequence: 0, neighbors: [], status: "alive", loadClass: "normal", refreshIntervalMs: 0 },
+    ...{ cpuBudgetCores: 0, ramBudgetBytes: 0, framesSent: 0, framesReceived: 0 },
+  };
+}

@@ -1,0 +1,151 @@
+/** The messages between leaves, their homes and other members. docs/protocol/leaves.proto explains each field. */
+import { isKeepName } from "../names.js";
+import {
+  bytes,
+  copied,
+  duration,
+  exactBytes,
+  flag,
+  list,
+  Message,
+  mapped,
+  nested,
+  nodeId,
+  nodeType,
+  optional,
+  orElse,
+  printableText,
+  text,
+  uint,
+} from "../wire/fields.js";
+import { decodeRecord, encodeRecord, RECORD_LIMITS } from "../wire/record.js";
+import { LABEL_LIMITS, tagField } from "../wire/record-labels.js";
+
+export const LEAF_OPERATIONS = {
+  /** A leaf asks a member for keepers, and may ask it to be its home. */
+  visit: "mesh.leaf.visit",
+  /** A member asks a home for the leaves with a name. */
+  find: "mesh.leaf.find",
+  /** A member asks a leaf, through its home, to connect to that member. */
+  dial: "mesh.leaf.dial",
+  /** A keeper of the roster asks a leaf, through its home, where its log ends. */
+  status: "mesh.leaf.status",
+  /** On this stream, a home tells a keeper of the roster which leaves come and go. */
+  report: "mesh.leaf.report",
+  /** A home tells its leaf to repeat the visit, because the answer has changed. */
+  news: "mesh.leaf.news",
+} as const;
+
+export const LEAF_LIMITS = {
+  /** A leaf names the topics that it has used last. */
+  topics: 64,
+  /** A list has this many keepers, unless the leaf's topics need further ones. */
+  homes: 8,
+  keepers: 32,
+  /** More leaves than this make a name ambiguous in any case. */
+  found: 8,
+  questionBytes: 16 * 1024,
+  answerBytes: 256 * 1024,
+} as const;
+
+const SIGNATURE_BYTES = 64;
+const recordBytes = (number: number) => bytes(number, RECORD_LIMITS.payloadBytes, "record");
+
+const PRESENCE = new Message({
+  record: copied(recordBytes(1)),
+  signature: copied(exactBytes(2, SIGNATURE_BYTES, "signature")),
+});
+/** A leaf's record, with its signature over that record and the id of its home. */
+export type LeafPresence = ReturnType<typeof PRESENCE.read>;
+const presence = (number: number) => optional(nested(number, LEAF_LIMITS.questionBytes, "presence", PRESENCE));
+
+/** Binds a message to its limit. `decode` throws only `DecodeError`. */
+function codec<Written, Read>(
+  what: string,
+  maxBytes: number,
+  message: { encode(values: Written): Uint8Array; decode(bytes: Uint8Array, maxBytes: number, what: string): Read },
+) {
+  return {
+    encode: (values: Written): Uint8Array => message.encode(values),
+    // `slice` of a Buffer does not copy, so a field that is kept would keep the network's whole buffer in memory.
+    decode: ({ buffer, byteOffset, byteLength }: Uint8Array): Read =>
+      message.decode(new Uint8Array(buffer, byteOffset, byteLength), maxBytes, what),
+  };
+}
+
+export const LEAF_VISIT = codec(
+  "visit",
+  LEAF_LIMITS.questionBytes,
+  new Message({
+    presence: presence(1),
+    topics: list(LEAF_LIMITS.topics, "topics", text(2, RECORD_LIMITS.stringBytes, "topic", isKeepName)),
+    homeTags: list(LABEL_LIMITS.tags, "tags", tagField(3)),
+    keepersDigest: orElse(uint(4), 0),
+    charterSerial: orElse(uint(5), 0),
+  }),
+);
+export type LeafVisit = ReturnType<typeof LEAF_VISIT.decode>;
+
+export const LEAF_WELCOME = codec(
+  "welcome",
+  LEAF_LIMITS.answerBytes,
+  new Message({
+    isHome: orElse(flag(1), false),
+    keepersDigest: orElse(uint(2), 0),
+    keepers: list(LEAF_LIMITS.keepers, "keepers", mapped(copied(recordBytes(3)), decodeRecord, encodeRecord)),
+    isPartial: orElse(flag(4), false),
+    charter: optional(copied(bytes(5))),
+    rulesSerial: orElse(uint(6), 0),
+    rulesDigest: orElse(uint(7), 0),
+  }),
+);
+export type LeafWelcome = ReturnType<typeof LEAF_WELCOME.decode>;
+
+const FOUND_LEAF = new Message({ id: nodeId(1, "id"), type: nodeType(2), home: nodeId(3, "home") });
+export const LEAVES_FOUND = codec(
+  "found leaves",
+  LEAF_LIMITS.questionBytes,
+  new Message({
+    leaves: list(LEAF_LIMITS.found, "leaves", nested(1, LEAF_LIMITS.questionBytes, "leaf", FOUND_LEAF)),
+  }),
+);
+
+export const LEAF_DIAL = codec(
+  "dial",
+  LEAF_LIMITS.questionBytes,
+  new Message({
+    id: nodeId(1, "id"),
+    addresses: list(RECORD_LIMITS.addresses, "addresses", printableText(2, RECORD_LIMITS.stringBytes, "address")),
+    relayUrl: optional(printableText(3, RECORD_LIMITS.stringBytes, "relay_url")),
+  }),
+);
+
+export const LEAF_STATUS = codec(
+  "question",
+  LEAF_LIMITS.questionBytes,
+  new Message({
+    id: nodeId(1, "id"),
+    nonce: exactBytes(2, 16, "nonce"),
+    body: bytes(3),
+  }),
+);
+export const LEAF_STATUS_REPLY = codec(
+  "answer",
+  LEAF_LIMITS.answerBytes,
+  new Message({
+    body: bytes(1),
+    signature: exactBytes(2, SIGNATURE_BYTES, "signature"),
+  }),
+);
+
+export const LEAF_REPORT = codec(
+  "report",
+  LEAF_LIMITS.questionBytes,
+  new Message({
+    id: nodeId(1, "id"),
+    presence: presence(2),
+    hasStopped: orElse(flag(3), false),
+    silentMs: orElse(duration(4), 0),
+  }),
+);
+export type LeafReport = Parameters<typeof LEAF_REPORT.encode>[0];
