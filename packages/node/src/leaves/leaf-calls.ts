@@ -52,11 +52,12 @@ export class LeafCalls {
       const name = Buffer.from(body.subarray(0, MAX_NAME_BYTES)).toString();
       return { body: LEAVES_FOUND.encode({ leaves: this.#matching(name) }) };
     },
-    [LEAF_OPERATIONS.dial]: ({ from, body }) => {
+    [LEAF_OPERATIONS.dial]: ({ from, body, signal }) => {
       const { id, ...caller } = LEAF_DIAL.decode(body);
-      return this.#forward(id, LEAF_OPERATIONS.dial, LEAF_DIAL.encode({ ...caller, id: from.id }));
+      return this.#forward(id, LEAF_OPERATIONS.dial, LEAF_DIAL.encode({ ...caller, id: from.id }), signal);
     },
-    [LEAF_OPERATIONS.status]: ({ body }) => this.#forward(LEAF_STATUS.decode(body).id, LEAF_OPERATIONS.status, body),
+    [LEAF_OPERATIONS.status]: ({ body, signal }) =>
+      this.#forward(LEAF_STATUS.decode(body).id, LEAF_OPERATIONS.status, body, signal),
   };
 
   constructor(parts: LeafParts, known: KnownLeaves, home: Home) {
@@ -69,9 +70,14 @@ export class LeafCalls {
     return { leavesCalled: this.#called.size, leafSearches: this.#searches.size };
   }
 
-  async #forward(leaf: string, operation: string, body: Uint8Array): Promise<{ readonly body: Uint8Array }> {
+  async #forward(
+    leaf: string,
+    operation: string,
+    body: Uint8Array,
+    signal: AbortSignal,
+  ): Promise<{ readonly body: Uint8Array }> {
     if (!this.#home.has(leaf)) throw new MeshError("MESH_E_REFUSED", "the leaf has left this home");
-    return { body: await ask(this.#parts, leaf, operation, body) };
+    return { body: await ask(this.#parts, leaf, operation, body, { signal }) };
   }
 
   #matching(name: string): Located[] {
@@ -149,7 +155,7 @@ export class LeafCalls {
 
   async #askHome(home: string, operation: string, body: Uint8Array, timeoutMs = ANSWER_MS): Promise<Uint8Array> {
     introduce(this.#parts.transport, this.#parts.directories.resolve(home));
-    return ask(this.#parts, home, operation, body, timeoutMs);
+    return ask(this.#parts, home, operation, body, { timeoutMs });
   }
 
   /** Asks `mesh.topic.status` through the leaf's home, which spares the leaf a connection. */

@@ -1,6 +1,7 @@
 /** The parts of a node that leaves and their homes need. */
 import type { Transport } from "@meshwork/transport";
 import type { MeshAdmissions } from "../admission/mesh-admissions.js";
+import type { RequestOptions } from "../api/types.js";
 import type { Swarm } from "../config/meshes.js";
 import type { ResolvedOptions } from "../config/options.js";
 import type { Directories } from "../directory/directories.js";
@@ -35,8 +36,9 @@ export async function ask(
   id: string,
   operation: string,
   body?: unknown,
-  timeoutMs = ANSWER_MS,
+  limits: RequestOptions = {},
 ): Promise<Uint8Array> {
   const callee = { id, name: transport.peer(id)?.hello?.name ?? id };
-  return (await outsideTraces(() => calls.request(() => callee, operation, body, { timeoutMs }))).body;
+  return (await outsideTraces(() => calls.request(() => callee, operation, body, { timeoutMs: ANSWER_MS, ...limits })))
+    .body;
 }
