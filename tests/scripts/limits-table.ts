@@ -42,6 +42,7 @@ function rowOf([name, limits]: [string, PoolLimits]): Row {
 const OTHERS: readonly Row[] = [
   ["HTTP connections that have not shown a token", FAIR, MAX_STRANGERS],
   ["connections of nodes", TRANSPORT.maxConnectionsPerPeer, TRANSPORT.maxConnections],
+  ["connections of leaves", TRANSPORT.maxConnectionsPerPeer, TRANSPORT.maxLeafConnections],
   ["connections of nodes before the greeting", MAX_PER_PEER, TRANSPORT.maxPendingHellos],
   ["connections that redeem a ticket", "", newest(TRANSPORT.maxGuests)],
   ["connections to `--health`", "", newest(MAX_PROBES)],

@@ -62,7 +62,7 @@ export function stream({ link }: GreedyPeer, name: string, operation: string, bo
     : { name, open, opening, unit: (n) => encodeFrame(unit(n)) };
 }
 
-const operation = (
+export const operation = (
   entrance: string,
   right: "member" | "guest",
   bodies: (peer: GreedyPeer, stand: Stand) => Record<string, Body>,
