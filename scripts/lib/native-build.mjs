@@ -84,6 +84,15 @@ export function buildReproducibly(cargo, platform) {
   const { failure, crates } = patchCrates(cargo, workspace);
   if (failure !== undefined) return { failure };
   env.RUSTFLAGS = `--remap-path-prefix=${workspace}=/meshwork --remap-path-prefix=${crates}=/crates`;
+  // Not every distribution of Rust has a compiled standard library for ARM, but each has its source.
+  const buildsStd = platform === "linux-arm64-gnu";
+  if (buildsStd) {
+    const sysroot = spawnSync("rustc", ["--print", "sysroot"], { env, encoding: "utf8" }).stdout.trim();
+    const std = join(sysroot, "lib", "rustlib", "src", "rust");
+    if (!existsSync(std)) return { failure: `needs rust-src: rustup component add --toolchain ${RUST} rust-src` };
+    env.RUSTFLAGS += ` --remap-path-prefix=${std}=/rust`;
+    env.RUSTC_BOOTSTRAP = "1";
+  }
   const sizes = RARELY_RUN.flatMap((name) => ["--config", `profile.release.package.${name}.opt-level="s"`]);
   const args = [
     "zigbuild",
@@ -93,6 +102,7 @@ export function buildReproducibly(cargo, platform) {
     "2",
     "--target",
     `${target}.${GLIBC}`,
+    ...(buildsStd ? ["-Zbuild-std=std,panic_unwind"] : []),
     ...patchOptions("."),
     ...sizes,
   ];
