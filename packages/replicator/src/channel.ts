@@ -15,6 +15,7 @@ import {
   QUESTION,
 } from "@meshwork/log";
 import { encodeTopicSeen, type Hold, MeshError, type Share, type TopicSeen, takeTopicSeen } from "@meshwork/protocol";
+import { Expansion, type ExpansionOptions } from "./expansion.js";
 import type { KeeperHas } from "./topic-core.js";
 
 export interface Channel {
@@ -46,10 +47,10 @@ export interface Network {
   open(to: string, operation: string, body: Uint8Array): Promise<Channel>;
   /** Without `timeoutMs`, the answer has to come within five seconds. */
   request(to: string, operation: string, body: Uint8Array, timeoutMs?: number): Promise<Uint8Array>;
-  /** Whether events to and from this node should travel compressed. It may connect to the node first, and never rejects. */
-  compresses?(peer: string): Promise<boolean>;
-  /** If true, this node agrees to no compression. */
-  readonly refusesCompression?: boolean;
+  /** With "auto", events travel compressed if the other node is far away or wants that. Default "off". */
+  readonly compression?: "auto" | "on" | "off" | undefined;
+  /** Whether a connected node is so far away that compression pays. */
+  isFar?(peer: string): boolean;
 }
 
 /** How many of a writer's incarnations are listed on a lane. No keeper should ever be this many incarnations behind. */
@@ -130,10 +131,13 @@ export interface AnswerSink {
   readonly leftOut?: (events: Position) => void;
   /** Receives the size of the incomplete batch after each chunk. */
   readonly unfinished?: (bytes: number) => void;
+  /** Set this if the request has offered frames. */
+  readonly frames?: ExpansionOptions;
 }
 
 /** Reads a keeper's answer to a read request. The keeper first reports what it has, and then sends its batches. */
-export async function readAnswer(channel: Channel, { seen, take, leftOut, unfinished }: AnswerSink): Promise<void> {
+export async function readAnswer(channel: Channel, sink: AnswerSink): Promise<void> {
+  const { seen, take, leftOut, unfinished, frames } = sink;
   const splitter = new BatchSplitter();
   let head: Uint8Array | undefined = new Uint8Array(0);
   const takeAll = (bytes: Uint8Array) => {
@@ -144,16 +148,25 @@ export async function readAnswer(channel: Channel, { seen, take, leftOut, unfini
     if (splitter.leftOut !== undefined && batches.length === 0) return take(batches);
     return batches.length > 0 ? take(batches) : undefined;
   };
-  await channel.read((chunk) => {
-    if (head === undefined) return takeAll(chunk);
+  let expansion: Expansion | undefined;
+  const takeRest = (bytes: Uint8Array) => (expansion === undefined ? takeAll(bytes) : expansion.push(bytes));
+  const reading = channel.read((chunk) => {
+    if (head === undefined) return takeRest(chunk);
     head = Buffer.concat([head, chunk]);
     const taken = takeTopicSeen(head);
     if (taken === undefined) return undefined;
     head = undefined;
+    if (taken.seen.isFramed && frames !== undefined) expansion = new Expansion(frames, takeAll);
     const handled = seen(taken.seen);
-    return handled === undefined ? takeAll(taken.rest) : handled.then(() => takeAll(taken.rest));
+    return handled === undefined ? takeRest(taken.rest) : handled.then(() => takeRest(taken.rest));
   });
+  try {
+    await reading;
+  } finally {
+    expansion?.decoder.discard();
+  }
   if (head !== undefined) throw new Error("the keeper did not answer");
+  expansion?.decoder.end();
   splitter.end();
 }
 
@@ -216,7 +229,7 @@ export function adoptIncarnationsOf(
 const MAX_BYTES = 64 * 1024;
 
 interface OutboxOptions {
-  readonly channel: Channel;
+  readonly write: Channel["write"];
   readonly clock: Clock;
   /** Returns how long the keeper allows events to be gathered, or 0 if somebody waits for them. */
   readonly mayWaitMs: () => number;
@@ -274,7 +287,7 @@ export class Outbox {
     }
     if (this.#isAsking) parts.push(QUESTION);
     this.#isAsking = false;
-    return parts.length > 0 ? this.#options.channel.write(joined(parts)) : undefined;
+    return parts.length > 0 ? this.#options.write(joined(parts)) : undefined;
   }
 
   /** Cancels the pending flush. Unsent events are not lost, because they stay on the disk. */

@@ -1,6 +1,7 @@
 export { askKeeper } from "./ask-keeper.js";
 export type { Channel, Network } from "./channel.js";
 export { readHas, readSeen } from "./channel.js";
+export { agreesToFrames, expandedPush } from "./compression.js";
 export * from "./invariants.js";
 export { askForLosses, type KeeperLoss } from "./losses.js";
 export { refusalIn } from "./refusals.js";

@@ -48,8 +48,10 @@ import {
   readHas,
   readSeen,
 } from "./channel.js";
+import { offerOf } from "./compression.js";
 import { addStored, Copies, type CopyGroup, endWait } from "./copies.js";
 import { Deadlines } from "./deadlines.js";
+import { type FrameCounts, FrameEncoder } from "./frames.js";
 import type { Invariant } from "./invariants.js";
 import { decodeLimits } from "./limits.js";
 import { withChannel } from "./opening.js";
@@ -163,6 +165,7 @@ export class Replicator {
   readonly #lanes = new Map<string, Lane>();
   readonly #waits = new Map<Wait, (answer: Answer) => void>();
   readonly refusals = new Refusals();
+  readonly frameCounts: FrameCounts = { plainBytes: 0, framedBytes: 0 };
   readonly deadlines: Deadlines;
   readonly catchUp: CatchUp;
   #keepers: readonly Keeper[] = [];
@@ -310,13 +313,15 @@ export class Replicator {
     open: Open,
     onReport: (theirs: KeeperHas) => void,
   ): Promise<void> {
-    const { topic, id, log, clock } = this.options;
+    const { topic, id, log, clock, network } = this.options;
     const pushesAll = has !== undefined;
     const offered = pushesAll ? log.seen : log.seen.onlyWriter(this.#writer);
     const told = this.#core.toldBy(keeper);
     // A keeper learns the incarnations of all events that it gets, and usually lacks only the last few.
     const incarnations = told ? encodeForRequest(offered, told) : encodeForRequest(offered, undefined, FIRST_NAMED);
-    const channel = await open(TOPIC_OPERATIONS.give, encodeTopicGive({ topic, starts: incarnations }));
+    const request = { topic, starts: incarnations, frames: offerOf(network) };
+    const channel = await open(TOPIC_OPERATIONS.give, encodeTopicGive(request));
+    let encoder: FrameEncoder | undefined;
     let own: Position | undefined;
     let mayWaitMs = 0;
     let onAnswer = () => {};
@@ -325,7 +330,7 @@ export class Replicator {
     });
     const { end } = lane;
     const outbox = new Outbox({
-      channel,
+      write: (bytes) => channel.write(encoder?.encode(bytes) ?? bytes),
       clock,
       mayWaitMs: () => (this.#core.isAwaited ? 0 : mayWaitMs),
       onSend: () => this.handle({ kind: "sent", keeper }),
@@ -335,6 +340,8 @@ export class Replicator {
       // A node that was restored from an old backup does not know its own later incarnations. Only the keeper's first
       // answer lists them.
       if (own === undefined) adoptIncarnations(log, theirs.seen);
+      if (own === undefined && seen.isFramed && request.frames !== undefined)
+        encoder = new FrameEncoder(this.frameCounts);
       own = theirs.seen;
       mayWaitMs = seen.mayWaitMs ?? 0;
       // The keeper allows no delay once somebody reads live there, so the gathered events are sent now.
@@ -399,7 +406,7 @@ export class Replicator {
     open: Open,
     onReport: (theirs: KeeperHas) => void,
   ): Promise<void> {
-    const { topic, log, network, receiverOf } = this.options;
+    const { topic, log, network, clock, receiverOf } = this.options;
     const steps = this.catchUp.beginPull(keeper);
     if (!isMismatchKnown) {
       const seen = log.seen.copy();
@@ -412,12 +419,13 @@ export class Replicator {
       }
     }
     const request = { topic, after: encodePosition(log.seen), live: false, isKeeper: true };
-    const channel = await open(TOPIC_OPERATIONS.read, encodeTopicRead(request));
+    const channel = await open(TOPIC_OPERATIONS.read, encodeTopicRead({ ...request, frames: offerOf(network) }));
     channel.end();
     const receive = receiverOf(keeper);
     let theirs = new Position();
     let refusal: MeshError | undefined;
     await readAnswer(channel, {
+      frames: { counts: this.frameCounts, clock },
       seen: (seen) => {
         const has = decodeHas(seen, log.seen.incarnations);
         theirs = has.seen;

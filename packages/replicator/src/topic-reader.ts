@@ -14,7 +14,6 @@ import {
   addSpan,
   type Batch,
   type Beginning,
-  type Clock,
   decodePosition,
   encodePosition,
   Incarnations,
@@ -28,6 +27,7 @@ import {
 } from "@meshwork/log";
 import { DecodeError, encodeTaken, encodeTopicRead, MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { type Channel, Chunks, readAnswer } from "./channel.js";
+import { offerOf } from "./compression.js";
 import { openedUnlessAborted } from "./opening.js";
 import { countEvents, FEW_EVENTS, inPortions, portionsOf } from "./portions.js";
 import { readerRefusalIn } from "./refusals.js";
@@ -401,7 +401,16 @@ export class TopicReader<T> {
     const { position, live, signal, looks, key, client } = reading;
     const { topic, network, clock } = this.#replicator.options;
     const openedAtMs = clock.nowMs();
-    const request = { topic, after: encodePosition(position), live, isKeeper: false, looks, key, client };
+    const request = {
+      topic,
+      after: encodePosition(position),
+      live,
+      isKeeper: false,
+      looks,
+      key,
+      client,
+      frames: offerOf(network),
+    };
     // A second attempt would count the last events anew.
     const unchecked = !this.#hasSeenDamage && reading.beginning?.last === undefined;
     const body = encodeTopicRead({ ...request, unchecked, ...this.#beginningNow(reading, travelMs) });
@@ -416,7 +425,7 @@ export class TopicReader<T> {
       if (live && !this.#replicator.keepers.some(({ id }) => id === keeper)) return;
       if (!live) channel.end();
       const { last } = reading.beginning ?? {};
-      const { seen, skipped, takenEveryMs, chunks } = await answerOf(channel, reading, clock);
+      const { seen, skipped, takenEveryMs, chunks } = await answerOf(channel, reading, this.#replicator);
       const tookMs = clock.nowMs() - openedAtMs;
       if (last !== undefined && live && tookMs > travelMs && travelMs < MAX_TRAVEL_MS) {
         channel.destroy();
@@ -597,9 +606,11 @@ interface KeeperAnswer {
  * Returns the keeper's first message, and a queue that delivers its batches one chunk at a time. Events that the keeper
  * leaves out because of a key filter count as read.
  */
-async function answerOf(channel: Channel, { position, key, share }: Reading, clock: Clock) {
+async function answerOf(channel: Channel, { position, key, share }: Reading, { options, frameCounts }: Replicator) {
+  const { clock } = options;
   const chunks = new Chunks(clock, share);
   const unfinished = share?.count("memory");
+  const framed = share?.count("memory");
   let onSeen: (answer: KeeperAnswer) => void = () => {};
   const answered = new Promise<KeeperAnswer>((resolve) => {
     onSeen = resolve;
@@ -610,6 +621,7 @@ async function answerOf(channel: Channel, { position, key, share }: Reading, clo
       return undefined;
     },
     take: (batches) => chunks.put(batches),
+    frames: { counts: frameCounts, clock, share, onHeld: (bytes) => framed?.set(bytes) },
     // The parts keep their whole chunks in memory, and are copied when the batch is complete.
     unfinished: (bytes) => unfinished?.set(2 * bytes),
     leftOut: (events) => {
@@ -623,6 +635,7 @@ async function answerOf(channel: Channel, { position, key, share }: Reading, clo
     () => chunks.end(),
     (error) => {
       unfinished?.release();
+      framed?.release();
       chunks.fail(error);
     },
   );

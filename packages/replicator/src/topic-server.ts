@@ -42,6 +42,7 @@ import {
   encodeWithLineages,
   sendSeen,
 } from "./channel.js";
+import { DICTIONARY_BYTES, FrameEncoder } from "./frames.js";
 import { GrowthBudget } from "./growth-budget.js";
 import { encodeLimits } from "./limits.js";
 import { digestOf, type Receiver, type Replicator } from "./replicator.js";
@@ -88,6 +89,11 @@ export interface ReaderHooks {
 export interface TopicServerOptions {
   /** Whether a limit deletes the oldest events now, even if they hold the newest value of a key. */
   readonly dropsEvents?: () => boolean;
+}
+
+interface PushOptions {
+  /** The keeper agrees to frames. The channel has to expand them (`expandedPush`). */
+  readonly isFramed?: boolean;
 }
 
 interface PushStream {
@@ -156,7 +162,13 @@ export class TopicServer {
   }
 
   /** `theirs` is the position with which the writer has opened the stream, as `Log.admit` has decoded it. */
-  async acceptPush(channel: Channel, theirs: Position, from: string, receive: Receiver): Promise<void> {
+  async acceptPush(
+    channel: Channel,
+    theirs: Position,
+    from: string,
+    receive: Receiver,
+    { isFramed }: PushOptions = {},
+  ): Promise<void> {
     const { log, omit } = this.#replicator.options;
     const { catchUp } = this.#replicator;
     // A node that offers no events only asks what this keeper has.
@@ -177,6 +189,8 @@ export class TopicServer {
       if (mayWaitMs !== before) channel.wakeOnlyFor?.(mayWaitMs === 0 ? undefined : QUESTION.readUInt32BE());
       const { position, deleted } = encodeHas(log, writer, writerHas);
       const seen = deleted === undefined ? { position, mayWaitMs } : { position, deleted, mayWaitMs };
+      // Only the first answer gets `writerHas`.
+      if (isFramed && writerHas !== undefined) Object.assign(seen, { isFramed });
       return sendSeen(channel, isCatchingUp ? { ...seen, isCatchingUp } : seen);
     };
     const hurry = () => void confirm()?.catch(() => {});
@@ -268,13 +282,14 @@ export class TopicServer {
     return seen.writerCount < MAX_WRITERS - OWN_PLACES || seen.endsOf(writer).length > 0;
   }
 
-  /** The read takes its memory and its time from `share`. */
+  /** The read takes its memory and its time from `share`. With `isFramed`, it sends compressed frames. */
   async read(
     channel: Channel,
     body: Uint8Array,
     signal: AbortSignal,
     hooks: ReaderHooks = {},
     share?: Share,
+    isFramed = false,
   ): Promise<void> {
     if (this.#endedBy !== undefined) throw this.#endedBy;
     const request = decodeTopicRead(body);
@@ -295,7 +310,7 @@ export class TopicServer {
     readingReports.then(() => hasReported && stop(), stop);
     this.#channels.add(channel);
     try {
-      await this.#read(channel, request, end.signal, hooks, share);
+      await this.#read(channel, request, end.signal, hooks, share, isFramed);
       // An aborted read must fail, so that the reader does not mistake it for the end of the topic.
       signal.throwIfAborted();
       channel.end();
@@ -312,14 +327,15 @@ export class TopicServer {
     signal: AbortSignal,
     hooks: ReaderHooks,
     share: Share | undefined,
+    isFramed: boolean,
   ): Promise<void> {
-    const { topic: _, after, live, isKeeper, looks, key, client: __, unchecked: isUnchecked, ...since } = request;
+    const { after, live, isKeeper, looks, key, unchecked: isUnchecked, last, sinceMs, askedMsAgo } = request;
     const isWanted = wantedBy(key);
-    const beginning = { ...since, key, signal, share };
+    const beginning = { last, sinceMs, askedMsAgo, key, signal, share };
     const { log } = this.#replicator.options;
     share?.checkOpen();
     const position = log.admit(after, log.seen.incarnations);
-    share?.hold("overhead", memoryOf(position));
+    share?.hold("overhead", memoryOf(position) + (isFramed ? DICTIONARY_BYTES : 0));
     const dropped = beginning.last === 0 && !live ? this.countDropped(position) : undefined;
     const isPartial = beginning.last !== undefined || beginning.sinceMs !== undefined;
     const skipped = isPartial ? await log.leftOut(beginning) : undefined;
@@ -328,6 +344,7 @@ export class TopicServer {
     const has = isKeeper ? encodeHas(log, undefined, position) : { position: encodePosition(log.seen) };
     await sendSeen(channel, {
       ...has,
+      ...(isFramed && { isFramed }),
       ...(isKeeper && encodeLimits(this.#replicator.options.limits?.())),
       ...(dropped !== undefined && { dropped }),
       ...(skipped !== undefined && { skipped: encodeSkipped(skipped, log.seen) }),
@@ -337,8 +354,10 @@ export class TopicServer {
     onStart?.(position);
     const clarify = (writer: string) => this.#replicator.clarify(position, writer, signal);
     const leftOut = new LeftOut(key === undefined ? new Position() : position);
+    const encoder = isFramed ? new FrameEncoder(this.#replicator.frameCounts) : undefined;
     const send = async (parts: readonly Uint8Array[]) => {
-      const isFull = channel.write(joined(parts));
+      const bytes = joined(parts);
+      const isFull = channel.write(encoder?.encode(bytes) ?? bytes);
       if (isFull !== undefined) await isFull;
     };
     const sendWanted = async (found: readonly Batch[], isWanted: (event: Uint8Array) => boolean) => {

@@ -19,7 +19,7 @@ import {
   type Share,
   TOPIC_OPERATIONS,
 } from "@meshwork/protocol";
-import { type Channel, digestOf, type Receiver } from "@meshwork/replicator";
+import { agreesToFrames, type Channel, digestOf, expandedPush, type Receiver } from "@meshwork/replicator";
 import type { Peer } from "../host.js";
 import { every } from "../timers.js";
 import { TopicRefusal } from "./access/refusal.js";
@@ -89,9 +89,9 @@ export class TopicPeerHandlers {
   }
 
   async #acceptPush(stream: Channel, call: SharedCall): Promise<void> {
-    const { realms, rights, passes, receivers, claims, intake } = this.#topics;
+    const { host, realms, rights, passes, receivers, claims, intake } = this.#topics;
     const { body, from, signal, share } = call;
-    const { topic: name, starts: offered, source } = decodeTopicGive(body);
+    const { topic: name, starts: offered, source, frames } = decodeTopicGive(body);
     const key = realms.keyFor(from, name, "write");
     await this.#serve(key, share, async (replica) => {
       await share.turn();
@@ -104,7 +104,10 @@ export class TopicPeerHandlers {
       // The pass of a new writer is stored with its first event instead.
       if (replica.hasEventsOf(from.id)) passes.remember(key, from.id);
       const guarded = intake.guarded(key, from, replica.log, receivers.forWriter(key, call));
-      const [channel, receive] = pacedPush(stream, guarded, share, replica.log);
+      const isFramed = agreesToFrames(host.network, from.id, frames);
+      const counts = replica.replicator.frameCounts;
+      const plain = isFramed ? expandedPush(stream, { counts, clock: host.clock, share }) : stream;
+      const [channel, receive] = pacedPush(plain, guarded, share, replica.log);
       const claim = source === undefined ? undefined : claims.take(key, source, channel.reset);
       const receiveClaimed: Receiver | undefined =
         claim && ((batches, store) => receive(batches, (admitted) => claim.write(() => store(admitted))));
@@ -121,6 +124,7 @@ export class TopicPeerHandlers {
           theirs,
           from.id,
           receiveClaimed ?? receive,
+          { isFramed },
         );
       } finally {
         stopWatching();
@@ -131,8 +135,8 @@ export class TopicPeerHandlers {
   }
 
   async #serveRead(channel: Channel, { body, from, signal, share }: SharedCall): Promise<void> {
-    const { realms, rights, keepers, reserve, replicas } = this.#topics;
-    const { topic: name, after, live, isKeeper, client } = decodeTopicRead(body);
+    const { host, realms, rights, keepers, reserve, replicas } = this.#topics;
+    const { topic: name, after, live, isKeeper, client, frames } = decodeTopicRead(body);
     const key = realms.keyFor(from, name, "read");
     rights.check(key, from, "readers");
     await this.#serve(key, share, async (replica) => {
@@ -152,7 +156,7 @@ export class TopicPeerHandlers {
       try {
         // A new rule may have arrived while the read has waited for its turn.
         rights.check(key, from, "readers");
-        await replica.server.read(channel, body, signal, tracker, share);
+        await replica.server.read(channel, body, signal, tracker, share, agreesToFrames(host.network, from.id, frames));
       } finally {
         stopWatching();
         stopCheckingOffer?.();

@@ -51,7 +51,9 @@ export class Status {
     await replica.awaitConfirmation();
     const position = positionToText(log.seen);
     const { groups = [] } = keeps ? await this.#usersOf(key) : {};
-    return { keeps, bytes: log.bytes, waiting: keeps ? 0 : unconfirmed.count, position, troubles, groups };
+    const { frameCounts } = replica.replicator;
+    const framed = frameCounts.framedBytes > 0 && { compression: { ...frameCounts } };
+    return { keeps, bytes: log.bytes, waiting: keeps ? 0 : unconfirmed.count, position, troubles, groups, ...framed };
   }
 
   /** Returns the types whose events this node has in the topics that a rule for `pattern` would cover. */

@@ -7,6 +7,7 @@ import { NodeFolder } from "@meshwork/log";
 import { excessOf, keepsTopic, rightsRuleFor, SITES_TOPIC, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { ATTR, SPAN } from "@meshwork/telemetry";
 import { SpanKind } from "@opentelemetry/api";
+import { isLoopback } from "../addresses/advertised-addresses.js";
 import type { Handler } from "../api/types.js";
 import { isAloneIn } from "../directory/directories.js";
 import { channelOf } from "../events/channels.js";
@@ -119,11 +120,11 @@ function networkOf(
       const limits = timeoutMs === undefined ? undefined : { timeoutMs };
       return (await outsideTraces(() => requests.request(id, operation, body, limits))).body;
     },
-    refusesCompression: options.compress === "off",
-    compresses: async (id) => {
-      if (options.compress !== "auto" || options.isLeaf) return options.compress !== "off";
+    compression: options.isLeaf && options.compress === "auto" ? "on" : options.compress,
+    isFar: (id) => {
       const { path, rttMs = 0 } = transport.peer(id) ?? {};
-      return path?.kind === "relay" || rttMs > NEAR_MS;
+      // On a busy machine, even a round trip over loopback can take longer than `NEAR_MS`.
+      return path?.kind === "relay" || (rttMs > NEAR_MS && !isLoopback(path?.address ?? ""));
     },
   };
 }

@@ -40,6 +40,9 @@ export const TOPIC_OPERATIONS = {
   sites: "mesh.topic.sites",
 } as const;
 
+/** A keeper agrees to offered frames if the other node is far away, and to wanted frames at any distance. */
+export const FRAMES = { offered: 1, wanted: 2 } as const;
+
 const LENGTH_BYTES = 4;
 const MAX_CLIENT_BYTES = 128;
 /** That of 10,000 writers with 100 starts each. */
@@ -56,6 +59,8 @@ export interface TopicStatus {
   readonly position: string;
   /** Earlier versions do not tell. */
   readonly troubles?: readonly KeeperTrouble[];
+  /** The sizes of all compressed streams since the topic has opened. Absent if there were none. */
+  readonly compression?: { readonly plainBytes: number; readonly framedBytes: number };
   /** Of keepers. */
   readonly groups?: readonly GroupFigures[];
 }
@@ -212,6 +217,8 @@ export interface TopicGive {
   readonly starts: Uint8Array;
   /** The stream carries the results that the writer derives from this topic. Earlier versions ignore the field. */
   readonly source?: string | undefined;
+  /** One of `FRAMES`. Without it, the stream is not compressed. */
+  readonly frames?: number | undefined;
 }
 
 export interface TopicRead {
@@ -235,6 +242,8 @@ export interface TopicRead {
   readonly client?: string | undefined;
   /** The keeper need not check the hashes of the batches, because the reader asks again without this flag if one is wrong. */
   readonly unchecked?: boolean | undefined;
+  /** One of `FRAMES`. Without it, the stream is not compressed. */
+  readonly frames?: number | undefined;
 }
 
 export interface TopicCompare {
@@ -278,6 +287,8 @@ export interface TopicSeen {
   readonly dropped?: number;
   /** Tells a writer that the keeper is still pulling from other keepers. Earlier versions count as complete. */
   readonly isCatchingUp?: boolean;
+  /** In its first answer, the keeper agrees that the batches travel in compressed frames. */
+  readonly isFramed?: boolean;
   /** These three fields tell another keeper the `TopicLimits`. A keeper without limits leaves all of them out. */
   readonly maxAgeMs?: number;
   readonly maxBytes?: number;
@@ -298,6 +309,7 @@ const REQUEST = new Message({
   client: optional(printableText(10, MAX_CLIENT_BYTES, "client")),
   source: optional(text(11, MAX_SOURCE_BYTES, "source")),
   unchecked: optional(flag(12)),
+  frames: optional(uint(13)),
 });
 const PASS = new Message({
   pass: bytes(1, MAX_PASS_BYTES, "pass"),
@@ -314,15 +326,16 @@ const SEEN = new Message({
   maxAgeMs: optional(uint(8)),
   maxBytes: optional(uint(9)),
   compacts: optional(flag(10)),
+  isFramed: optional(flag(11)),
 });
 
-export function encodeTopicGive({ topic, starts, source }: TopicGive): Uint8Array {
-  return REQUEST.encode({ topic, position: starts, source });
+export function encodeTopicGive({ topic, starts, source, frames }: TopicGive): Uint8Array {
+  return REQUEST.encode({ topic, position: starts, source, frames });
 }
 
 export function decodeTopicGive(content: Uint8Array): TopicGive {
-  const { topic, position, source } = decodeRequest(content);
-  return { topic, starts: position, ...(source !== undefined && { source }) };
+  const { topic, position, source, frames } = decodeRequest(content);
+  return { topic, starts: position, ...(source !== undefined && { source }), ...(frames !== undefined && { frames }) };
 }
 
 export function encodeTopicCompare({ topic, digest }: TopicCompare): Uint8Array {

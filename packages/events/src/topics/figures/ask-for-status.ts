@@ -22,10 +22,11 @@ interface Requester {
 /** A member can answer anything, so each field is checked. */
 function isStatus(status: Partial<TopicStatus> | null): boolean {
   const isSize = (value: unknown) => typeof value === "number" && value >= 0;
-  const { bytes, waiting, position, troubles = [], groups = [] } = status ?? {};
+  const { bytes, waiting, position, troubles = [], groups = [], compression } = status ?? {};
   return (
     isSize(bytes) &&
     isSize(waiting) &&
+    (compression === undefined || (isSize(compression?.plainBytes) && isSize(compression.framedBytes))) &&
     typeof position === "string" &&
     Array.isArray(groups) &&
     groups.every((group: Partial<GroupFigures> | null) => {

@@ -3,7 +3,7 @@
 import { askForStatus } from "@meshwork/events";
 import { Position, writerOf } from "@meshwork/log";
 import type { MeshNode } from "@meshwork/node";
-import type { KeeperTrouble } from "@meshwork/protocol";
+import type { KeeperTrouble, TopicStatus } from "@meshwork/protocol";
 import { type CommandContext, printJson } from "../../terminal/command.js";
 import { type Column, table } from "../../terminal/table.js";
 import { keeperAppears, notKept } from "../topic-keepers.js";
@@ -44,7 +44,9 @@ export async function showTopic(
     .filter(({ branches }) => branches > 1);
   const writers = all.writerCount;
   const groups = await withFilters(node, mesh, topic, newestOf(answers.map(({ status }) => status.groups ?? [])));
-  if (json) return printJson(context, { topic, writers, keepers, waiting, troubles, forks, silent, groups });
+  const compressionFactor = factorOf(kept.map(({ status }) => status));
+  if (json)
+    return printJson(context, { topic, writers, keepers, waiting, troubles, forks, silent, groups, compressionFactor });
   const { io } = context;
   const number = (value: number) => value.toLocaleString("en");
   const columns: Column<(typeof keepers)[number]>[] = [
@@ -55,6 +57,8 @@ export async function showTopic(
   if (keepers.length > 0) io.out(table(columns, keepers, io.columns));
   else io.out(isUnknown ? `no keeper of ${topic} has answered\n` : `no node keeps ${topic}\n`);
   if (!isUnknown) io.out(`${number(writers)} ${writers === 1 ? "node has" : "nodes have"} written to ${topic}\n`);
+  if (compressionFactor !== undefined)
+    io.out(`events that travel compressed shrink by a factor of ${compressionFactor.toFixed(1)}\n`);
   showGroups(context, groups);
   for (const { name, events } of waiting) io.out(`events of ${name} that no keeper has: ${number(events)}\n`);
   for (const trouble of troubles.slice(0, MAX_TROUBLES)) io.out(`${inWords(trouble)}\n`);
@@ -65,6 +69,13 @@ export async function showTopic(
       `${writer} has ${branches} branches: an old backup was restored, its disk was copied, or a write failed. No event is lost\n`,
     );
   if (silent.length > 0) io.err(`no answer from ${silent.join(", ")}\n`);
+}
+
+/** Returns undefined if no keeper has sent or received compressed events since its start. */
+function factorOf(keepers: readonly TopicStatus[]): number | undefined {
+  const sumOf = (field: "plainBytes" | "framedBytes") =>
+    keepers.reduce((sum, { compression }) => sum + (compression?.[field] ?? 0), 0);
+  return sumOf("framedBytes") > 0 ? sumOf("plainBytes") / sumOf("framedBytes") : undefined;
 }
 
 function inWords({ node, keeper, lacks = 0, error, retryMs }: KeeperTrouble & { readonly node: string }): string {

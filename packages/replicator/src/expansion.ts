@@ -1,0 +1,65 @@
+/**
+ * Expands received frames a portion at a time. A frame can grow a thousandfold, so a whole chunk could fill the memory
+ * and block the process.
+ *
+ * Owner: the reader of a stream. Bound: one portion, and what its `FrameDecoder` holds.
+ */
+import type { Clock } from "@meshwork/log";
+import type { Share } from "@meshwork/protocol";
+import { FRAME_BYTES, type FrameCounts, FrameDecoder } from "./frames.js";
+
+/** A portion ends with the frame that reaches one of these limits. */
+const PORTION_BYTES = 4 * FRAME_BYTES;
+const PORTION_FRAMES = 64;
+
+export interface ExpansionOptions {
+  readonly counts: FrameCounts;
+  readonly clock: Clock;
+  /** The time counts against this share. Without a share, other work runs between any two portions. */
+  readonly share?: Share | undefined;
+  /** Receives the size of the frames that wait in memory. */
+  readonly onHeld?: (bytes: number) => void;
+}
+
+type Take = (plain: Buffer) => Promise<void> | undefined;
+
+export class Expansion {
+  readonly decoder: FrameDecoder;
+  readonly #options: ExpansionOptions;
+  readonly #take: Take;
+
+  constructor(options: ExpansionOptions, take: Take) {
+    this.decoder = new FrameDecoder(options.counts);
+    this.#options = options;
+    this.#take = take;
+  }
+
+  /** Resolves when all complete frames of the chunk are taken. The next chunk has to wait for that. */
+  async push(chunk: Uint8Array): Promise<void> {
+    const { decoder } = this;
+    const { clock, share, onHeld } = this.#options;
+    onHeld?.(decoder.unfinishedBytes + chunk.length);
+    decoder.push(chunk);
+    while (!decoder.isDrained) {
+      const turn = share?.step();
+      if (turn !== undefined) await turn;
+      share?.checkOpen();
+      await this.#takePortion();
+      if (share === undefined && !decoder.isDrained) await new Promise<void>((resolve) => clock.after(0, resolve));
+    }
+    onHeld?.(decoder.unfinishedBytes);
+  }
+
+  #takePortion(): Promise<void> | undefined {
+    const parts: Uint8Array[] = [];
+    let bytes = 0;
+    while (bytes < PORTION_BYTES && parts.length < PORTION_FRAMES) {
+      const plain = this.decoder.next();
+      if (plain === undefined) break;
+      parts.push(plain);
+      bytes += plain.length;
+    }
+    // Even a single part is copied, because it can be a view of a much larger buffer that no share would count.
+    return bytes > 0 ? this.#take(Buffer.concat(parts, bytes)) : undefined;
+  }
+}

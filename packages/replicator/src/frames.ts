@@ -1,0 +1,160 @@
+/**
+ * Turns a stream into compressed frames, and back (docs/protocol/topics.proto).
+ *
+ * Each frame is deflated by a call of its own, with the end of the stream so far as its dictionary. A zlib stream would
+ * hold about 256 KiB between frames, and a keeper has thousands of streams.
+ */
+import { deflateRawSync, inflateRawSync } from "node:zlib";
+import { QUESTION } from "@meshwork/log";
+import { DecodeError } from "@meshwork/protocol";
+
+export const FRAME_BYTES = 64 * 1024;
+export const DICTIONARY_BYTES = 4 * 1024;
+const HEAD_BYTES = 4;
+const DEFLATED = 2 ** 31;
+const LEVEL = 3;
+const NOTHING: Buffer = Buffer.alloc(0);
+
+/** zlib would otherwise allocate 16 KiB for the output of each small frame. */
+const chunkSizeFor = (bytes: number): number => Math.min(Math.max(bytes, 1_024), FRAME_BYTES);
+
+/** Holds a copy of the last bytes of a stream, so that no chunk stays in memory. */
+class Dictionary {
+  #buffer: Buffer | undefined;
+  #length = 0;
+
+  get bytes(): Buffer {
+    return this.#buffer?.subarray(0, this.#length) ?? NOTHING;
+  }
+
+  add(bytes: Uint8Array): void {
+    const added = bytes.subarray(-DICTIONARY_BYTES);
+    const kept = Math.min(this.#length, DICTIONARY_BYTES - added.length);
+    this.#buffer ??= Buffer.alloc(DICTIONARY_BYTES);
+    this.#buffer.copyWithin(0, this.#length - kept, this.#length).set(added, kept);
+    this.#length = kept + added.length;
+  }
+}
+
+/** All framed streams of a topic add to these counts. */
+export interface FrameCounts {
+  plainBytes: number;
+  framedBytes: number;
+}
+
+export class FrameEncoder {
+  readonly #dictionary = new Dictionary();
+  readonly #counts: FrameCounts;
+
+  constructor(counts: FrameCounts) {
+    this.#counts = counts;
+  }
+
+  /** A question at the end stays as it is, in a frame of its own, because the keeper wakes for its four bytes. */
+  encode(bytes: Uint8Array): Buffer {
+    const asks = QUESTION.equals(bytes.subarray(-QUESTION.length));
+    const events = asks ? bytes.subarray(0, -QUESTION.length) : bytes;
+    const parts: Uint8Array[] = [];
+    for (let at = 0; at < events.length; at += FRAME_BYTES) {
+      const plain = events.subarray(at, at + FRAME_BYTES);
+      const options = { level: LEVEL, dictionary: this.#dictionary.bytes, chunkSize: chunkSizeFor(plain.length) };
+      const deflated = deflateRawSync(plain, options);
+      parts.push(...this.#frameOf(plain, deflated.length < plain.length ? deflated : undefined));
+    }
+    if (asks) parts.push(...this.#frameOf(QUESTION));
+    const frames = Buffer.concat(parts);
+    this.#counts.plainBytes += bytes.length;
+    this.#counts.framedBytes += frames.length;
+    return frames;
+  }
+
+  #frameOf(plain: Uint8Array, deflated?: Uint8Array): Uint8Array[] {
+    const head = Buffer.allocUnsafe(HEAD_BYTES);
+    head.writeUInt32BE(deflated === undefined ? plain.length : DEFLATED + deflated.length);
+    this.#dictionary.add(plain);
+    return [head, deflated ?? plain];
+  }
+}
+
+/** Bound: the dictionary, one chunk, and one incomplete frame. */
+export class FrameDecoder {
+  readonly #dictionary = new Dictionary();
+  readonly #counts: FrameCounts;
+  #chunk: Uint8Array = NOTHING;
+  /** Collects a head or a body that spans several chunks. */
+  #partial: Buffer = NOTHING;
+  #filled = 0;
+  /** The head of the frame whose body comes next. */
+  #head: number | undefined;
+
+  constructor(counts: FrameCounts) {
+    this.#counts = counts;
+  }
+
+  /** Whether `next` has used up the last chunk. */
+  get isDrained(): boolean {
+    return this.#chunk.length === 0;
+  }
+
+  /** The memory that an incomplete frame takes. */
+  get unfinishedBytes(): number {
+    return this.#partial.length;
+  }
+
+  /** The decoder must be drained. */
+  push(chunk: Uint8Array): void {
+    this.#chunk = chunk;
+  }
+
+  /** Expands one frame. Returns undefined if no frame is complete. Throws only `DecodeError`. */
+  next(): Uint8Array | undefined {
+    this.#head ??= this.#take(HEAD_BYTES)?.reduce((head, byte) => 256 * head + byte, 0);
+    if (this.#head === undefined) return undefined;
+    const length = this.#head % DEFLATED;
+    if (length === 0 || length > FRAME_BYTES) throw new DecodeError(`a frame of ${length} bytes`);
+    const body = this.#take(length);
+    if (body === undefined) return undefined;
+    const plain = this.#head >= DEFLATED ? this.#inflate(body) : body;
+    this.#head = undefined;
+    this.#dictionary.add(plain);
+    this.#counts.plainBytes += plain.length;
+    this.#counts.framedBytes += HEAD_BYTES + length;
+    return plain;
+  }
+
+  /** Call this at the end of the stream. It throws if the last frame is incomplete. */
+  end(): void {
+    if (this.#head !== undefined || this.#filled > 0) throw new DecodeError("the last frame is cut off");
+  }
+
+  /** Frees the received bytes, because an error can keep a failed stream in memory. */
+  discard(): void {
+    this.#chunk = NOTHING;
+    this.#partial = NOTHING;
+  }
+
+  #take(length: number): Uint8Array | undefined {
+    if (this.isDrained) return undefined;
+    const part = this.#chunk.subarray(0, length - this.#filled);
+    this.#chunk = part.length < this.#chunk.length ? this.#chunk.subarray(part.length) : NOTHING;
+    if (part.length === length) return part;
+    const whole = this.#filled === 0 ? Buffer.alloc(length) : this.#partial;
+    whole.set(part, this.#filled);
+    this.#filled = (this.#filled + part.length) % length;
+    this.#partial = this.#filled === 0 ? NOTHING : whole;
+    return this.#filled === 0 ? whole : undefined;
+  }
+
+  #inflate(body: Uint8Array): Uint8Array {
+    const dictionary = this.#dictionary.bytes;
+    try {
+      return inflateRawSync(body, {
+        dictionary,
+        maxOutputLength: FRAME_BYTES,
+        chunkSize: chunkSizeFor(8 * body.length),
+      });
+    } catch {
+      throw new DecodeError(`a frame is damaged, or expands beyond ${FRAME_BYTES} bytes`);
+    }
+  }
+}
