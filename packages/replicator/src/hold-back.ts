@@ -10,6 +10,8 @@
  *   confirmed. If no other keeper answers, the writer waits only for `ANSWERS_MS`.
  * - `release-when-needed`: The writer pushes nevertheless if a program has waited for `AWAITED_MS`.
  *
+ * A leaf has no answers to compare, so it holds its events back from every incomplete keeper.
+ *
  * Owner: a TopicCore, which has one for each keeper and drops it when that keeper leaves or restarts.
  */
 import type { Position } from "@meshwork/log";
@@ -81,6 +83,15 @@ export class HoldBack {
     this.isHolding = nowMs < untilMs;
     if (!this.isHolding) return Number.POSITIVE_INFINITY;
     return needs.reduce((earliest, need) => Math.min(earliest, dueAtMs(need)), untilMs);
+  }
+
+  /** Like `decide`, for a leaf. Waits count from the keeper's answer, so the leaf has time to turn to another keeper. */
+  decideForLeaf(needs: readonly Need[], isClosing: boolean, nowMs: number): number {
+    const dueOf = (need: Need) => (isClosing ? dueAtMs(need) : Math.max(need.sinceMs, this.#sinceMs ?? 0) + AWAITED_MS);
+    const untilMs = needs.reduce((earliest, need) => Math.min(earliest, dueOf(need)), Number.POSITIVE_INFINITY);
+    this.#isReleased ||= nowMs >= untilMs;
+    this.isHolding = this.isIncomplete && !this.#isReleased;
+    return this.isHolding ? untilMs : Number.POSITIVE_INFINITY;
   }
 }
 

@@ -53,8 +53,10 @@ import { addStored, Copies, type CopyGroup, endWait } from "./copies.js";
 import { Deadlines } from "./deadlines.js";
 import { type FrameCounts, FrameEncoder } from "./frames.js";
 import type { Invariant } from "./invariants.js";
+import { LeafKeepers } from "./leaf-keepers.js";
 import { decodeLimits } from "./limits.js";
 import { withChannel } from "./opening.js";
+import { whenIdle, whenUnconfirmed } from "./push-watch.js";
 import { Refusals, refusalIn } from "./refusals.js";
 import {
   type CoreEvent,
@@ -67,7 +69,9 @@ import {
   type Wait,
 } from "./topic-core.js";
 
-const IDLE_MS = 30_000;
+/** A leaf turns from an incomplete keeper to the next keeper after this time, or after `HELD_CHECK_MS` if a program waits. */
+const HELD_MS = 30_000;
+const HELD_CHECK_MS = 1_000;
 /** How long a node that has no events of its own waits for a keeper that may have some of them. */
 const RESUME_WAIT_MS = 1_000;
 const MAX_REQUEST_BYTES = 256 * 1024;
@@ -103,6 +107,8 @@ export interface ReplicatorOptions {
   readonly limits?: (() => TopicLimits | undefined) | undefined;
   /** The keepers are in a linked mesh. */
   readonly isRemote: boolean;
+  /** Set if this node is a leaf, which gathers its events for `sendEveryMs`. */
+  readonly leaf?: { readonly sendEveryMs: number } | undefined;
   /** How many bytes of the topic this node may store if it is not a keeper. */
   readonly maxOwnBytes: number;
   readonly network: Network;
@@ -120,8 +126,8 @@ export interface ReplicatorOptions {
   /** Searches the linked mesh for keepers. It should pass the result to `keepersAre`. */
   readonly search: () => void;
   readonly onFailed: (keeper: string, error: unknown) => void;
-  /** Maps a writer's name in positions to its node id. Returns undefined if that node is not in the mesh now. */
-  readonly writerAt: (writer: string) => string | undefined;
+  /** Maps the names of writers in positions to node ids. It leaves out the nodes that are not in the mesh now. */
+  readonly idsOf: (writers: readonly string[]) => readonly string[];
   /** Called when this machine turns out to be cloned together with its memory, and the clone writes, too. */
   readonly onCopied: () => void;
   /** The simulator uses `omit` to switch off one invariant, and `trace` to see what the core decides. */
@@ -168,6 +174,10 @@ export class Replicator {
   readonly frameCounts: FrameCounts = { plainBytes: 0, framedBytes: 0 };
   readonly deadlines: Deadlines;
   readonly catchUp: CatchUp;
+  /** Undefined unless this node is a leaf. */
+  readonly leafKeepers: LeafKeepers | undefined;
+  /** Called when a leaf has chosen its keepers anew. */
+  onChosen = () => {};
   #keepers: readonly Keeper[] = [];
   #cancelTick = () => {};
   #tickAtMs = Number.POSITIVE_INFINITY;
@@ -188,7 +198,18 @@ export class Replicator {
     options.log.onTake = () => this.#copies.seal();
     options.log.onAppended = () => this.#changed();
     this.#writer = writerOf(options.id);
-    this.#core = new TopicCore({ ...options, self: this.#writer });
+    this.#core = new TopicCore({ ...options, self: this.#writer, isLeaf: options.leaf !== undefined });
+    this.leafKeepers =
+      options.leaf &&
+      new LeafKeepers({
+        clock: options.clock,
+        awaitedCopies: () =>
+          [...this.#waits.keys()].reduce((most, wait) => Math.max(most, wait.kind === "copies" ? wait.count : 0), 0),
+        onChosen: (keepers) => {
+          this.#use(keepers);
+          this.onChosen();
+        },
+      });
     this.catchUp = new CatchUp({ ...options, self: this.#writer, onAdopted: () => this.handle({ kind: "changed" }) });
     this.handle({ kind: "tick" });
   }
@@ -211,8 +232,15 @@ export class Replicator {
     for (const decision of decisions) this.#do(decision);
   }
 
+  /** The keepers that this node uses. Only a leaf uses fewer than it knows. */
   get keepers(): readonly Keeper[] {
     return this.#keepers;
+  }
+
+  /** A read that ends has to ask these keepers. The first keeper of a leaf answers for all other keepers. */
+  get keepersToRead(): readonly Keeper[] {
+    if (this.leafKeepers === undefined) return this.#keepers;
+    return this.#keepers[0]?.takesLeaves ? this.#keepers.slice(0, 1) : this.leafKeepers.listed;
   }
 
   get states(): readonly KeeperState[] {
@@ -231,6 +259,11 @@ export class Replicator {
 
   /** Sets the list of all current keepers. The list does not include this node. */
   keepersAre(keepers: readonly Keeper[]): void {
+    if (this.leafKeepers === undefined) this.#use(keepers);
+    else this.leafKeepers.keepersAre(keepers);
+  }
+
+  #use(keepers: readonly Keeper[]): void {
     this.refusals.keepersChange(this.#keepers, keepers);
     this.#keepers = keepers;
     this.catchUp.keepersAre(keepers);
@@ -285,15 +318,17 @@ export class Replicator {
     if (!isOpen()) return;
     this.#lanes.delete(name);
     if (failure !== undefined) {
-      if (this.refusals.record(kind, keeper, failure.cause)) this.#refused();
+      if (this.refusals.record(kind, keeper, failure.cause)) this.#refusedBy(keeper);
       this.options.onFailed(keeper, failure.cause);
     }
     const error = failure === undefined ? undefined : String((failure.cause as Error)?.message ?? failure.cause);
     this.handle({ kind: "ended", keeper, lane: kind, error });
+    if (kind === "push") this.leafKeepers?.pushEnded(keeper, failure?.cause);
   }
 
   /** Fails all waits for copies if every keeper refuses this node's events. */
-  #refused(): void {
+  #refusedBy(keeper: string): void {
+    this.leafKeepers?.avoid(keeper);
     if (this.refusals.ofAll("push", this.#keepers) === undefined) return;
     for (const [wait, end] of this.#waits) {
       if (wait.kind !== "copies") continue;
@@ -305,7 +340,7 @@ export class Replicator {
 
   /**
    * Sends the events that a keeper lacks, even while this disk is still syncing them. A lane that pushes only this
-   * node's events stays open for new events, until there have been none for `IDLE_MS`.
+   * node's events stays open for new events, until a timer of `push-watch.ts` ends it.
    */
   async #push(
     { keeper, has, wasRefused }: OpenLane,
@@ -313,17 +348,20 @@ export class Replicator {
     open: Open,
     onReport: (theirs: KeeperHas) => void,
   ): Promise<void> {
-    const { topic, id, log, clock, network } = this.options;
+    const { topic, id, log, clock, network, leaf } = this.options;
     const pushesAll = has !== undefined;
     const offered = pushesAll ? log.seen : log.seen.onlyWriter(this.#writer);
     const told = this.#core.toldBy(keeper);
     // A keeper learns the incarnations of all events that it gets, and usually lacks only the last few.
     const incarnations = told ? encodeForRequest(offered, told) : encodeForRequest(offered, undefined, FIRST_NAMED);
-    const request = { topic, starts: incarnations, frames: offerOf(network) };
+    const request = { topic, starts: incarnations, frames: offerOf(network), isLeaf: leaf && true };
     const channel = await open(TOPIC_OPERATIONS.give, encodeTopicGive(request));
     let encoder: FrameEncoder | undefined;
     let own: Position | undefined;
     let mayWaitMs = 0;
+    /** A leaf sends these events without delay, because they have waited already. Undefined once they are sent. */
+    let backlog: Position | undefined;
+    let endsBacklog = false;
     let onAnswer = () => {};
     const answered = new Promise<void>((resolve) => {
       onAnswer = resolve;
@@ -332,8 +370,8 @@ export class Replicator {
     const outbox = new Outbox({
       write: (bytes) => channel.write(encoder?.encode(bytes) ?? bytes),
       clock,
-      mayWaitMs: () => (this.#core.isAwaited ? 0 : mayWaitMs),
-      onSend: () => this.handle({ kind: "sent", keeper }),
+      mayWaitMs: () => (this.#core.isAwaited || backlog !== undefined ? 0 : mayWaitMs),
+      onSend: () => this.handle({ kind: "sent", keeper, endsBacklog }),
     });
     const ended = readSeen(channel, (seen: TopicSeen) => {
       const theirs = decodeHas(seen, log.seen.incarnations);
@@ -343,7 +381,7 @@ export class Replicator {
       if (own === undefined && seen.isFramed && request.frames !== undefined)
         encoder = new FrameEncoder(this.frameCounts);
       own = theirs.seen;
-      mayWaitMs = seen.mayWaitMs ?? 0;
+      mayWaitMs = leaf?.sendEveryMs || (seen.mayWaitMs ?? 0);
       // The keeper allows no delay once somebody reads live there, so the gathered events are sent now.
       if (mayWaitMs === 0) void outbox.flush()?.catch(() => {});
       if (log.leaveCopiedIncarnation(own)) this.options.onCopied();
@@ -362,8 +400,16 @@ export class Replicator {
       .rebasedOn(new Incarnations(log.seen.incarnations))
       .withWriter(this.#writer, own!);
     // The stream stays open while events are held back, because the keeper says on it when it is complete.
-    if (this.#core.holdsBack(keeper)) return ended;
-    let cancelIdle = clock.after(IDLE_MS, () => end.abort());
+    if (this.#core.holdsBack(keeper)) return this.#whileHeld(keeper, ended);
+    const ownEvents = () => log.heldOf(this.#writer);
+    if (leaf !== undefined && !position.contains(ownEvents())) backlog = ownEvents();
+    let usedAtMs = clock.nowMs();
+    // A backlog may take hours.
+    const expected = () => (backlog === undefined ? ownEvents() : new Position());
+    const stopWatching =
+      leaf === undefined
+        ? whenIdle(clock, () => usedAtMs, stop)
+        : whenUnconfirmed(clock, { ...leaf, offered: expected, confirmed: () => own! }, stop);
     try {
       for await (const batches of log.read(position, { live: !pushesAll, unsynced: true, signal: end.signal })) {
         if (this.#core.holdsBack(keeper)) break;
@@ -371,32 +417,51 @@ export class Replicator {
         if (offers.length === 0) continue;
         // If the keeper left out events, this disk may have damaged a signature unnoticed. So they are signed again.
         const toPush = wasRefused ? offers.map((batch) => log.signedAgain(batch)) : offers;
+        // The log may have deleted or lost a part of the backlog meanwhile.
+        endsBacklog = backlog !== undefined && (position.contains(backlog) || position.contains(ownEvents()));
         const isFull = outbox.add(toPush);
-        cancelIdle();
-        cancelIdle = clock.after(IDLE_MS, () => end.abort());
+        if (endsBacklog) [backlog, endsBacklog] = [undefined, false];
+        usedAtMs = clock.nowMs();
         if (isFull !== undefined) await isFull;
       }
     } finally {
-      cancelIdle();
+      stopWatching();
     }
     await outbox.flush();
     if (!this.#core.holdsBack(keeper)) channel.end();
     await ended;
   }
 
+  /** Settles like `ended`. Meanwhile a leaf may turn to another keeper, because its new events reach nobody. */
+  #whileHeld(keeper: string, ended: Promise<void>): Promise<void> {
+    const { leafKeepers } = this;
+    if (leafKeepers === undefined) return ended;
+    const { clock } = this.options;
+    const untilMs = clock.nowMs() + HELD_MS;
+    const check = () => {
+      cancel = clock.after(HELD_CHECK_MS, check);
+      if (this.#core.isAwaited || clock.nowMs() >= untilMs) leafKeepers.avoid(keeper);
+    };
+    let cancel = clock.after(HELD_CHECK_MS, check);
+    return ended.finally(() => cancel());
+  }
+
   /** Asks a keeper which events it has, of all writers. */
   async #query(open: Open): Promise<KeeperHas> {
-    const { topic, log } = this.options;
+    const { topic, log, leaf } = this.options;
     const request = { topic, after: encodePosition(log.seen), live: false, isKeeper: true };
     const ask = async (operation: string, body: Uint8Array) => {
       const channel = await open(operation, body);
       return readHas(channel, log.seen.incarnations).finally(() => channel.destroy());
     };
+    const own = log.seen.onlyWriter(this.#writer);
+    const askForOwn = () => ask(TOPIC_OPERATIONS.give, encodeTopicGive({ topic, starts: encodeForRequest(own) }));
+    // The answer to a read would list thousands of other leaves, and their events would follow it.
+    if (leaf !== undefined && own.writerCount === log.seen.writerCount) return askForOwn();
     return ask(TOPIC_OPERATIONS.read, encodeTopicRead(request)).catch((error) => {
       if (refusalIn(error) === undefined) throw error;
       // A node that may only write still has to learn which of its own events it may delete.
-      const starts = encodeForRequest(log.seen.onlyWriter(this.#writer));
-      return ask(TOPIC_OPERATIONS.give, encodeTopicGive({ topic, starts }));
+      return askForOwn();
     });
   }
 
@@ -476,7 +541,15 @@ export class Replicator {
         resolve(answer);
       });
       this.handle({ kind: "wait", wait });
+      if (this.leafKeepers !== undefined) this.#hurryLeaf(this.leafKeepers, wait);
     });
+  }
+
+  #hurryLeaf(keepers: LeafKeepers, wait: Wait): void {
+    // The event for whose copies a program waits is written next, and takes the gathered events along.
+    if (wait.kind === "copies") keepers.wantCopies(wait.count);
+    else if (wait.kind === "handed-over" || this.#waits.has(wait))
+      for (const { outbox } of this.#lanes.values()) void outbox?.flush()?.catch(() => {});
   }
 
   /** Resolves when the event is on this disk and `copies` keepers have confirmed it. */
@@ -676,14 +749,13 @@ export class Replicator {
    * that this keeper still has the events, so it sends them its digest.
    */
   lost(events: Position): void {
-    const { topic, log, keeps, network, writerAt } = this.options;
+    const { topic, log, keeps, network, idsOf } = this.options;
     this.catchUpAgain();
     if (!keeps) return;
     const body = encodeTopicCompare({ topic, digest: digestOf(log.seen) });
-    for (const writer of events.writers) {
-      const id = writerAt(writer);
+    for (const id of idsOf([...events.writers])) {
       // A writer of an earlier version refuses this request. It pushes the lost events again after its next event.
-      if (id !== undefined) network.request(id, TOPIC_OPERATIONS.compare, body).catch(() => {});
+      network.request(id, TOPIC_OPERATIONS.compare, body).catch(() => {});
     }
   }
 
@@ -738,6 +810,7 @@ export class Replicator {
     this.#waits.clear();
     this.deadlines.fireAll();
     this.catchUp.stop();
+    this.leafKeepers?.stop();
   }
 }
 

@@ -50,6 +50,8 @@ export interface Keeper {
   readonly boot?: string | undefined;
   /** The name that messages to people show. */
   readonly name?: string | undefined;
+  /** False for earlier versions, which do not pull before they answer a leaf's read. */
+  readonly takesLeaves?: boolean | undefined;
 }
 
 export interface KeeperHas {
@@ -100,7 +102,7 @@ export type CoreEvent =
   | { readonly kind: "digest-mismatch"; readonly keeper: string }
   /** A keeper has reported which events it has. */
   | { readonly kind: "reported"; readonly keeper: string; readonly lane: LaneKind; readonly has: KeeperHas }
-  | { readonly kind: "sent"; readonly keeper: string }
+  | { readonly kind: "sent"; readonly keeper: string; readonly endsBacklog?: boolean }
   | { readonly kind: "ended"; readonly keeper: string; readonly lane: LaneKind; readonly error?: string | undefined }
   | { readonly kind: "wait"; readonly wait: Wait }
   /** The events of a `copies` wait have been written, so their names are known. */
@@ -148,6 +150,8 @@ export interface TopicCoreOptions {
   readonly keeps: boolean;
   /** The keepers are in a linked mesh, so this node has to search for them. */
   readonly isRemote: boolean;
+  /** A leaf spares its uplink. Its core hears only of the keepers that `LeafKeepers` has chosen. */
+  readonly isLeaf?: boolean;
   /** Returns a random number from 0 to 1. */
   readonly random: () => number;
   /** The simulator sets this to switch off one invariant. */
@@ -185,6 +189,8 @@ interface View {
   /** Whether the keeper has been asked to confirm since the last event was sent to it. */
   isAsked: boolean;
   askedAtMs: number;
+  /** A leaf asks at this time, unless it has asked since it last sent events. */
+  askAtMs: number;
   queriedAtMs: number;
   readonly lanes: Readonly<Record<LaneKind, Lane>>;
   readonly holdBack: HoldBack;
@@ -203,10 +209,16 @@ export interface KeeperState {
 const NEVER = Number.POSITIVE_INFINITY;
 const FIRST_PAUSE_MS = 500;
 const MAX_PAUSE_MS = 30_000;
+/** Each attempt of a leaf can upload a part of its backlog in vain. */
+const MAX_LEAF_PAUSE_MS = 300_000;
 /** The delay between a change and the next comparison with other keepers. */
 const COMPARE_MS = 10_000;
 /** While no program waits, a push lane asks the keeper to confirm new events at most this often. */
 const ASK_MS = 10_000;
+/** A leaf asks together with the first events that it sends this long after its last question. */
+const LEAF_ASK_MS = 55_000;
+/** If no further events follow, a leaf sends the question alone after this time. */
+const LONE_ASK_MS = 80_000;
 /**
  * If a trim frees too little space, the node queries the keepers again, because they may have more events by then. It
  * does so after `SPACE_MS` while a program waits for space, and otherwise no sooner than after `NO_SPACE_MS`.
@@ -228,6 +240,8 @@ export class TopicCore {
    */
   readonly #pendingPulls = new Map<Wait, { readonly above: number; readonly keepers: Set<string> }>();
   #lanesOpened = 0;
+  /** A leaf reads only from this keeper. */
+  #first: string | undefined;
   /** The time from which the log needs space. `NEVER` if it needs none. */
   #fullAtMs = NEVER;
   /** Until this time, the node tries to free space only if a program waits for space. */
@@ -312,8 +326,14 @@ export class TopicCore {
     if (view === undefined) return;
     if (event.kind === "digest-mismatch") this.#digestMismatch(view, nowMs);
     else if (event.kind === "reported") this.#reported(view, event.lane, event.has, nowMs);
-    else if (event.kind === "sent") view.isAsked = false;
+    else if (event.kind === "sent") this.#sent(view, event.endsBacklog === true, nowMs);
     else this.#ended(view, event.lane, event.error, nowMs);
+  }
+
+  #sent(view: View, endsBacklog: boolean, nowMs: number): void {
+    if (endsBacklog || nowMs >= view.askedAtMs + LEAF_ASK_MS) view.askAtMs = nowMs;
+    else if (view.isAsked) view.askAtMs = nowMs + LONE_ASK_MS;
+    view.isAsked = false;
   }
 
   #digestMismatch(view: View, nowMs: number): void {
@@ -329,6 +349,7 @@ export class TopicCore {
   }
 
   #replace(keepers: readonly Keeper[], nowMs: number): void {
+    this.#first = keepers[0]?.id;
     const ids = new Set(keepers.map(({ id }) => id));
     for (const [id, { lanes }] of this.#views) {
       if (ids.has(id)) continue;
@@ -430,7 +451,10 @@ export class TopicCore {
     }
     lane.failures++;
     lane.lastError = error;
-    const pauseMs = Math.min(FIRST_PAUSE_MS * 2 ** (lane.failures - 1), MAX_PAUSE_MS);
+    const pauseMs = Math.min(
+      FIRST_PAUSE_MS * 2 ** (lane.failures - 1),
+      this.#options.isLeaf ? MAX_LEAF_PAUSE_MS : MAX_PAUSE_MS,
+    );
     lane.notBeforeMs =
       this.#omits("retry-after-failure") && kind === "push"
         ? NEVER
@@ -467,7 +491,7 @@ export class TopicCore {
   #holdBack(view: View, nowMs: number): void {
     const { holdBack } = view;
     const wasHolding = holdBack.isHolding;
-    const mayRelease = !this.#omits("release-when-needed");
+    const needs = this.#omits("release-when-needed") ? [] : this.#needs;
     const others = [...this.#views.values()]
       .filter((other) => other !== view)
       .map((other) => ({
@@ -475,7 +499,10 @@ export class TopicCore {
         isAnswering: other.has !== undefined,
         isComplete: !other.holdBack.isIncomplete,
       }));
-    this.#isDue(holdBack.decide(view.lastReported!, others, mayRelease ? this.#needs : [], nowMs), nowMs);
+    const untilMs = this.#options.isLeaf
+      ? holdBack.decideForLeaf(needs, this.#isClosing, nowMs)
+      : holdBack.decide(view.lastReported!, others, needs, nowMs);
+    this.#isDue(untilMs, nowMs);
     if (!wasHolding || holdBack.isHolding) return;
     // The keeper has pulled events in the meantime. A new lane begins with what the keeper has now.
     this.#cancelPush(view);
@@ -509,7 +536,8 @@ export class TopicCore {
 
   #ask(view: View, nowMs: number): void {
     const isUrgent = (this.isAwaited || view.has === undefined) && !this.#omits("ask-while-awaited");
-    if (!isUrgent && nowMs < view.askedAtMs + ASK_MS) return;
+    const isDue = this.#options.isLeaf ? this.#isDue(view.askAtMs, nowMs) : nowMs >= view.askedAtMs + ASK_MS;
+    if (!isUrgent && !isDue) return;
     view.isAsked = true;
     view.askedAtMs = nowMs;
     this.#decisions.push({ kind: "ask", keeper: view.keeper.id });
@@ -581,7 +609,8 @@ export class TopicCore {
       }
       case "keeper": {
         const has = (view: View) => wait.having.writerCount === 0 || view.has?.seen.contains(wait.having) === true;
-        const complete = views.filter((view) => !wait.not.has(view.keeper.id) && has(view));
+        const usable = this.#options.isLeaf ? views.filter(({ keeper }) => keeper.id === this.#first) : views;
+        const complete = usable.filter((view) => !wait.not.has(view.keeper.id) && has(view));
         const choice = complete[Math.floor(this.#options.random() * complete.length)];
         return choice && { keeper: choice.keeper.id };
       }
@@ -623,6 +652,7 @@ function newView(keeper: Keeper, nowMs: number): View {
     isMismatchKnown: false,
     isAsked: true,
     askedAtMs: nowMs,
+    askAtMs: nowMs,
     queriedAtMs: Number.NEGATIVE_INFINITY,
     lanes: { query: lane(), push: lane(), pull: lane() },
     holdBack: new HoldBack(),

@@ -8,6 +8,7 @@
  * A read that is not live returns all events that the mesh had at the time of the call, or it fails and says what it
  * could not ask. No single node knows what the mesh has, so every keeper is asked. A node that keeps the topic first
  * pulls the events that it lacks. Any other node reads from each keeper the events that the earlier keepers lacked.
+ * A leaf asks one keeper, which pulls from the other keepers before it answers.
  */
 
 import {
@@ -28,6 +29,7 @@ import {
 import { DecodeError, encodeTaken, encodeTopicRead, MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { type Channel, Chunks, readAnswer } from "./channel.js";
 import { offerOf } from "./compression.js";
+import { isLostConnection } from "./leaf-keepers.js";
 import { openedUnlessAborted } from "./opening.js";
 import { countEvents, FEW_EVENTS, inPortions, portionsOf } from "./portions.js";
 import { readerRefusalIn } from "./refusals.js";
@@ -35,6 +37,8 @@ import type { Replicator } from "./replicator.js";
 import type { TopicServer } from "./topic-server.js";
 
 const PAUSE_MS = 500;
+/** While keepers keep failing a leaf's live read, the pause doubles up to this time. */
+const MAX_LEAF_PAUSE_MS = 60_000;
 /** A node's directory fills within this time, so a reader waits this long before it assumes that there is no keeper. */
 const NO_KEEPER_MS = 5_000;
 /**
@@ -109,6 +113,7 @@ export class TopicReader<T> {
     this.#options = options;
     this.#replicator = options.replicator;
     this.#log = options.replicator.options.log;
+    options.replicator.onChosen = () => this.leaveFormerKeepers();
   }
 
   /** Ends the streams from nodes that are no longer keepers, because those get no new events. The reads go on elsewhere. */
@@ -224,6 +229,7 @@ export class TopicReader<T> {
     const not = new Set<string>();
     const refusing = new Set<string>();
     let rest = reading;
+    let failures = 0;
     while (!signal.aborted) {
       const ended = this.#options.refusal?.();
       if (ended !== undefined) throw ended;
@@ -246,6 +252,7 @@ export class TopicReader<T> {
         for await (const events of this.#readFrom(keeper, rest, () => (rest = afterAnswer(reading)))) {
           not.clear();
           refusing.delete(keeper);
+          failures = 0;
           yield events;
         }
       } catch (error) {
@@ -254,13 +261,22 @@ export class TopicReader<T> {
         const isClosed = refusing.size > 0 && (error as MeshError).code === "MESH_E_NOT_ADMITTED";
         const refusal = isClosed ? (error as MeshError) : readerRefusalIn(error);
         if (refusal !== undefined) refusing.add(keeper);
+        failures = this.#avoidOnLeaf(keeper, error) ? failures + 1 : 0;
         if (refusal !== undefined && this.#replicator.keepers.every(({ id }) => refusing.has(id))) throw refusal;
         onFailed(keeper, error);
         // Other nodes may keep the topic by now.
         if (this.#replicator.options.isRemote) this.#replicator.options.search();
-        await this.#pause(signal);
+        await this.#pause(signal, Math.min(PAUSE_MS * 2 ** failures, MAX_LEAF_PAUSE_MS));
       }
     }
+  }
+
+  /** A leaf turns from a keeper that has failed its read to the next keeper. Returns whether the error is of that kind. */
+  #avoidOnLeaf(keeper: string, error: unknown): boolean {
+    const { leafKeepers } = this.#replicator;
+    if (leafKeepers === undefined || isLostConnection(error)) return false;
+    leafKeepers.avoid(keeper);
+    return true;
   }
 
   /**
@@ -342,7 +358,7 @@ export class TopicReader<T> {
     const asked = new Set<string>();
     const failed = new Map<string, unknown>();
     for (let progress = 0; ; ) {
-      const keeper = this.#replicator.keepers.find(({ id }) => !asked.has(id) && !failed.has(id))?.id;
+      const keeper = this.#replicator.keepersToRead.find(({ id }) => !asked.has(id) && !failed.has(id))?.id;
       if (keeper === undefined) {
         const { isKnown, isAlone } = this.#options.mesh();
         const isOnlyKeeper = this.#replicator.options.keeps && asked.size === 0;
@@ -371,6 +387,7 @@ export class TopicReader<T> {
         const refusal = readerRefusalIn(error);
         if (refusal !== undefined) throw refusal;
         failed.set(keeper, error);
+        if (!limit.signal.aborted) this.#avoidOnLeaf(keeper, error);
       } finally {
         limit.stop();
       }
@@ -399,7 +416,7 @@ export class TopicReader<T> {
     travelMs = TRAVEL_MS,
   ): AsyncGenerator<readonly T[]> {
     const { position, live, signal, looks, key, client } = reading;
-    const { topic, network, clock } = this.#replicator.options;
+    const { topic, network, clock, leaf } = this.#replicator.options;
     const openedAtMs = clock.nowMs();
     const request = {
       topic,
@@ -413,7 +430,12 @@ export class TopicReader<T> {
     };
     // A second attempt would count the last events anew.
     const unchecked = !this.#hasSeenDamage && reading.beginning?.last === undefined;
-    const body = encodeTopicRead({ ...request, unchecked, ...this.#beginningNow(reading, travelMs) });
+    const body = encodeTopicRead({
+      ...request,
+      unchecked,
+      isLeaf: leaf && true,
+      ...this.#beginningNow(reading, travelMs),
+    });
     const channel = await openedUnlessAborted(network.open(keeper, TOPIC_OPERATIONS.read, body), signal);
     let stop = () => channel.destroy();
     const onAbort = () => stop();
@@ -520,14 +542,14 @@ export class TopicReader<T> {
     return live ? { ...beginning, askedMsAgo, key } : { ...beginning, key };
   }
 
-  #pause(signal: AbortSignal): Promise<void> {
+  #pause(signal: AbortSignal, ms = PAUSE_MS): Promise<void> {
     return new Promise((resolve) => {
       const end = () => {
         cancel();
         signal.removeEventListener("abort", end);
         resolve();
       };
-      const cancel = this.#replicator.options.clock.after(PAUSE_MS, end);
+      const cancel = this.#replicator.options.clock.after(ms, end);
       signal.addEventListener("abort", end);
     });
   }

@@ -44,6 +44,7 @@ import {
 } from "./channel.js";
 import { DICTIONARY_BYTES, FrameEncoder } from "./frames.js";
 import { GrowthBudget } from "./growth-budget.js";
+import { LeafPulls } from "./leaf-pulls.js";
 import { encodeLimits } from "./limits.js";
 import { digestOf, type Receiver, type Replicator } from "./replicator.js";
 
@@ -67,6 +68,7 @@ const LEFT_OUT_BYTES_OF_WRITER = 16 * 1024;
 const LEFT_OUT_BYTES = 4 * 1024 * 1024;
 /** A live reader reports at this interval how many events its program has taken, if that number has changed. */
 const TAKEN_EVERY_MS = 2_000;
+const LEAF_TAKEN_EVERY_MS = 60_000;
 /**
  * The number of a topic's writer slots that are reserved for nodes that push their own events. Without the reserve, one
  * node could fill all slots with invented writers.
@@ -94,6 +96,8 @@ export interface TopicServerOptions {
 interface PushOptions {
   /** The keeper agrees to frames. The channel has to expand them (`expandedPush`). */
   readonly isFramed?: boolean;
+  /** A leaf is not told when a live reader comes, because each message costs it bytes. */
+  readonly isLeaf?: boolean | undefined;
 }
 
 interface PushStream {
@@ -115,12 +119,14 @@ export class TopicServer {
   readonly #channels = new Set<Channel>();
   #endedBy: MeshError | undefined;
   readonly #growth: GrowthBudget;
+  readonly #leafPulls: LeafPulls;
   #liveReaders = 0;
   #isClosing = false;
 
   constructor(replicator: Replicator, options: TopicServerOptions = {}) {
     this.#replicator = replicator;
     this.#options = options;
+    this.#leafPulls = new LeafPulls(replicator);
     this.#growth = new GrowthBudget(replicator.options.clock);
   }
 
@@ -167,7 +173,7 @@ export class TopicServer {
     theirs: Position,
     from: string,
     receive: Receiver,
-    { isFramed }: PushOptions = {},
+    { isFramed, isLeaf }: PushOptions = {},
   ): Promise<void> {
     const { log, omit } = this.#replicator.options;
     const { catchUp } = this.#replicator;
@@ -218,7 +224,7 @@ export class TopicServer {
       // A failure is thrown where the stream awaits `storing`.
       return finishing.catch(() => {});
     };
-    const stream = { hurry, finish };
+    const stream = { hurry: isLeaf ? () => {} : hurry, finish };
     this.#writers.add(stream);
     this.#channels.add(channel);
     try {
@@ -310,6 +316,8 @@ export class TopicServer {
     readingReports.then(() => hasReported && stop(), stop);
     this.#channels.add(channel);
     try {
+      const pulling = request.isLeaf && !request.live ? this.#leafPulls.pull() : undefined;
+      if (pulling !== undefined) await (share?.unlessClosed(pulling).then(() => share.turn()) ?? pulling);
       await this.#read(channel, request, end.signal, hooks, share, isFramed);
       // An aborted read must fail, so that the reader does not mistake it for the end of the topic.
       signal.throwIfAborted();
@@ -348,7 +356,7 @@ export class TopicServer {
       ...(isKeeper && encodeLimits(this.#replicator.options.limits?.())),
       ...(dropped !== undefined && { dropped }),
       ...(skipped !== undefined && { skipped: encodeSkipped(skipped, log.seen) }),
-      ...(live && !isKeeper && { takenEveryMs: TAKEN_EVERY_MS }),
+      ...reportsWantedOf(request),
     });
     const { onStart, onFile = () => {}, onSent } = isKeeper || looks ? {} : hooks;
     onStart?.(position);
@@ -397,6 +405,12 @@ export class TopicServer {
     const [writer = ""] = log.admit(decodeTopicGive(body).starts).writers;
     return encodeWithLineages(log.seen.onlyWriter(writer));
   }
+}
+
+/** Says how often a reader should report its progress. A leaf does so rarely, and only if the progress is shown. */
+function reportsWantedOf({ live, isKeeper, isLeaf, looks }: TopicRead): { takenEveryMs?: number } {
+  if (!live || isKeeper || (isLeaf && looks)) return {};
+  return { takenEveryMs: isLeaf ? LEAF_TAKEN_EVERY_MS : TAKEN_EVERY_MS };
 }
 
 /**

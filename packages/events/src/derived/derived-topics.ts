@@ -44,6 +44,11 @@ export class DerivedTopics {
 
   async open<T>(options: DeriveOptions<T>, result: DeriveFunction<T>): Promise<DerivedTopic> {
     const topics = this.#topics;
+    if (topics.host.leaf !== undefined)
+      throw new MeshError(
+        "MESH_E_LEAF",
+        "it derives no topics, because that needs a lease, which only full members hold",
+      );
     reportUnknown(topics.host, "derive", options, ["from", "to", "mesh", "labels", "signal"]);
     const { mesh, labels } = options;
     for (const [name, value] of Object.entries({ result, labels }))

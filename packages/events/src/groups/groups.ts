@@ -117,6 +117,8 @@ export class Groups {
   join(topic: Topic, { onJob, onJoined, onLost, onLeft, finished, user, ...join }: Joining): Membership {
     const { host } = this.#topics;
     const { clock } = host;
+    if (host.leaf !== undefined)
+      throw new MeshError("MESH_E_LEAF", "it joins no groups, because a group's leader has to watch its members");
     checkGroupOf(this.#topics, topic, join.group);
     this.#topics.removals.check(topic.key);
     if (this.#isClosing) throw new MeshError("MESH_E_CLOSED", "the node is closing");

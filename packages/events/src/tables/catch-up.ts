@@ -68,13 +68,19 @@ export class CatchUp {
   start(): void {
     const { topics, topic, signal } = this.#options;
     if (signal.aborted) return;
-    const listKeepers = () => topics.keepers.of(topic).map(({ id, boot }) => `${id} ${boot}`);
+    const isLeaf = topics.host.leaf !== undefined;
+    // A leaf asks only its first keeper, so changes of the other keepers cost it nothing.
+    const listKeepers = () =>
+      topics.keepers
+        .of(topic)
+        .slice(0, isLeaf ? 1 : undefined)
+        .map(({ id, boot }) => `${id} ${boot}`);
     let known = listKeepers().join();
     const stopWatching = topics.host.members.onChange(() => {
       const keepers = listKeepers().join();
       if (keepers === known) return;
       known = keepers;
-      this.isCurrent &&= this.#mayHaveKeeper;
+      this.isCurrent &&= isLeaf ? keepers !== "" : this.#mayHaveKeeper;
       this.#mustRepeat = true;
       this.#begin();
     });

@@ -37,9 +37,13 @@ export class Keepers {
     });
   }
 
-  /** Returns the keepers of a topic, without this node. */
+  /** Returns the keepers of a topic, without this node. On a leaf, the best keeper comes first. */
   of(key: string): readonly KnownKeeper[] {
-    return this.#trusted(key, new Map([...this.#ofOwner(key), ...this.#listedFor(key)]));
+    const { leaf, members } = this.#host;
+    const keepers = this.#trusted(key, new Map([...this.#ofOwner(key), ...this.#listedFor(key)]));
+    return leaf === undefined
+      ? keepers
+      : members.entries().flatMap((entry) => keepers.filter(({ id }) => id === entry.id));
   }
 
   /** Returns the keepers that can lead the topic's groups, without this node. */
@@ -95,8 +99,8 @@ export class Keepers {
     const { id, name, record } = entry;
     for (const key of keysOf(entry)) {
       const keepers = this.#byName.get(key) ?? new Map<string, KnownKeeper>();
-      const { bootNonce: boot, startedAtMs, servesGroups = false } = record;
-      this.#byName.set(key, keepers.set(id, { id, name, boot, startedAtMs, servesGroups }));
+      const { bootNonce: boot, startedAtMs, servesGroups = false, takesLeaves } = record;
+      this.#byName.set(key, keepers.set(id, { id, name, boot, startedAtMs, servesGroups, takesLeaves }));
       this.#gone.delete(key);
     }
     return keysOf(entry);

@@ -91,7 +91,7 @@ export class TopicPeerHandlers {
   async #acceptPush(stream: Channel, call: SharedCall): Promise<void> {
     const { host, realms, rights, passes, receivers, claims, intake } = this.#topics;
     const { body, from, signal, share } = call;
-    const { topic: name, starts: offered, source, frames } = decodeTopicGive(body);
+    const { topic: name, starts: offered, source, frames, isLeaf } = decodeTopicGive(body);
     const key = realms.keyFor(from, name, "write");
     await this.#serve(key, share, async (replica) => {
       await share.turn();
@@ -124,7 +124,7 @@ export class TopicPeerHandlers {
           theirs,
           from.id,
           receiveClaimed ?? receive,
-          { isFramed },
+          { isFramed, isLeaf },
         );
       } finally {
         stopWatching();

@@ -89,7 +89,8 @@ export class Status {
         return undefined;
       });
     const opened = (await Promise.all(keys.map(open))).filter((replica) => replica !== undefined);
-    await Promise.all(opened.map((replica) => replica.awaitConfirmation()));
+    // Figures are polled, and each wait would make a leaf send the events that it gathers.
+    if (host.leaf === undefined) await Promise.all(opened.map((replica) => replica.awaitConfirmation()));
     for (const replica of opened) {
       const isRoster = isSitesTopic(replica.key);
       const figures = await figuresOf(replica, isRoster ? {} : await this.#usersOf(replica.key), host.clock);

@@ -24,7 +24,7 @@ import { FamilyBytes } from "./companions/family-bytes.js";
 import { ProgramEvents } from "./companions/program-events.js";
 import { Keepers } from "./keepers.js";
 import { covers, KeptSet } from "./kept-set.js";
-import { meshOf, realmOf } from "./keys.js";
+import { meshOf, nameOf, realmOf } from "./keys.js";
 import { Readings } from "./reading/readings.js";
 import { Appends } from "./storage/appends.js";
 import { Claims } from "./storage/claims.js";
@@ -181,6 +181,8 @@ export class Topics {
     for (const key of this.kept.named) this.replicas.open(key).catch((error) => this.#cannotKeep(error));
     const keys = await this.folders.keys();
     this.replicas.inherit(keys);
+    // A leaf may hear of the keepers of a topic only after it has named the topic.
+    for (const key of keys) this.host.leaf?.uses(nameOf(key));
     // The limit of a topic also counts those of its companions that nobody uses now.
     for (const key of keys) if (this.family.sharedOwnerOf(key) !== undefined) this.#openToPush(key);
     for (const key of keys) if (this.realms.isRemote(key) || this.keepers.of(key).length > 0) this.#openToPush(key);

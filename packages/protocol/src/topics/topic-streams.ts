@@ -219,6 +219,8 @@ export interface TopicGive {
   readonly source?: string | undefined;
   /** One of `FRAMES`. Without it, the stream is not compressed. */
   readonly frames?: number | undefined;
+  /** The keeper does not tell a leaf when a live reader comes. */
+  readonly isLeaf?: boolean | undefined;
 }
 
 export interface TopicRead {
@@ -244,6 +246,8 @@ export interface TopicRead {
   readonly unchecked?: boolean | undefined;
   /** One of `FRAMES`. Without it, the stream is not compressed. */
   readonly frames?: number | undefined;
+  /** Before the keeper answers a leaf's read that is not live, it pulls from all other keepers. */
+  readonly isLeaf?: boolean | undefined;
 }
 
 export interface TopicCompare {
@@ -310,6 +314,7 @@ const REQUEST = new Message({
   source: optional(text(11, MAX_SOURCE_BYTES, "source")),
   unchecked: optional(flag(12)),
   frames: optional(uint(13)),
+  isLeaf: optional(flag(14)),
 });
 const PASS = new Message({
   pass: bytes(1, MAX_PASS_BYTES, "pass"),
@@ -329,13 +334,19 @@ const SEEN = new Message({
   isFramed: optional(flag(11)),
 });
 
-export function encodeTopicGive({ topic, starts, source, frames }: TopicGive): Uint8Array {
-  return REQUEST.encode({ topic, position: starts, source, frames });
+export function encodeTopicGive({ topic, starts, source, frames, isLeaf }: TopicGive): Uint8Array {
+  return REQUEST.encode({ topic, position: starts, source, frames, isLeaf });
 }
 
 export function decodeTopicGive(content: Uint8Array): TopicGive {
-  const { topic, position, source, frames } = decodeRequest(content);
-  return { topic, starts: position, ...(source !== undefined && { source }), ...(frames !== undefined && { frames }) };
+  const { topic, position, source, frames, isLeaf } = decodeRequest(content);
+  return {
+    topic,
+    starts: position,
+    ...(source !== undefined && { source }),
+    ...(frames !== undefined && { frames }),
+    ...(isLeaf && { isLeaf }),
+  };
 }
 
 export function encodeTopicCompare({ topic, digest }: TopicCompare): Uint8Array {

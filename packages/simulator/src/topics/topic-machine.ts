@@ -185,7 +185,7 @@ export class TopicMachine {
       mayFindKeepers: () => this.view.size === 0 || !this.isIntroduced,
       lastSeen: () => [],
       search: () => around.search(this, topic, life),
-      writerAt: around.writerAt,
+      idsOf: (writers) => writers.flatMap((writer) => around.writerAt(writer) ?? []),
       onFailed: () => {},
       onCopied: () => {},
       trace: (event, decisions) => around.trace(this, event, decisions),

@@ -30,10 +30,12 @@ export class TopicRealms {
   readonly #ownMesh: string;
   readonly #ownType: string;
   readonly #ownId: string;
+  readonly #isLeaf: boolean;
   /** Each append under a rule asks for the type of this node. */
   readonly #namesType = new WeakMap<Uint8Array, boolean>();
 
-  constructor({ self, access }: EventsHost) {
+  constructor({ self, access, leaf }: EventsHost) {
+    this.#isLeaf = leaf !== undefined;
     this.#access = access;
     this.#ownMesh = self.mesh;
     this.#ownType = self.type;
@@ -47,6 +49,11 @@ export class TopicRealms {
   keyOf(topic: string, mesh: string = this.#ownMesh): string {
     const name = typeof topic === "string" ? parseKeptName(topic) : undefined;
     const takesPart = this.#access.meshes.includes(mesh);
+    if (this.#isLeaf && !takesPart)
+      throw new MeshError(
+        "MESH_E_LEAF",
+        `it reaches only the topics of its own mesh, and not those of ${describe(mesh)}`,
+      );
     if (name === undefined || (name.tenant !== undefined && !takesPart))
       throw new MeshError("MESH_E_BAD_OPERATION", `the topic ${describe(topic)}`);
     if (takesPart || this.#linkTo(mesh) !== undefined) return `${mesh}/${topic}`;

@@ -17,6 +17,8 @@ import type { HostClock } from "../../host.js";
 const FILE = "confirmed";
 /** While keepers answer, the file is written at most this often. After a crash, the latest confirmations are missing. */
 const STORE_MS = 60_000;
+/** A leaf spares its card. It loses its keepers with each gap in coverage, so that causes no write either. */
+const LEAF_STORE_MS = 3_600_000;
 
 export class Confirmations {
   readonly #replicator: Replicator;
@@ -51,9 +53,10 @@ export class Confirmations {
   storeIfDue(): void {
     const positions = this.update();
     if (!this.#hasChanged) return;
+    const isLeaf = this.#replicator.options.leaf !== undefined;
     const isDue =
-      this.#clock.nowMs() - this.#storedAtMs >= STORE_MS ||
-      this.#replicator.keepers.length === 0 ||
+      this.#clock.nowMs() - this.#storedAtMs >= (isLeaf ? LEAF_STORE_MS : STORE_MS) ||
+      (!isLeaf && this.#replicator.keepers.length === 0) ||
       !this.#stored.every((stored) => positions.some((position) => position.contains(stored)));
     if (isDue) this.store();
   }

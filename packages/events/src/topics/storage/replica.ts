@@ -87,6 +87,7 @@ export class Replica {
 
   static async open(key: string, context: ReplicaContext): Promise<Replica> {
     const { host, kept, folders, onShort } = context;
+    host.leaf?.uses(nameOf(key));
     let replica: Replica | undefined;
     const freedBytes = () => (replica === undefined ? 0 : replica.#freedBytes);
     const space = new TopicSpace({ folder: diskOf(host, key), clock: host.clock, freedBytes, onShort });
@@ -208,6 +209,7 @@ export class Replica {
       keeps: this.limits !== undefined,
       limits: () => this.limits && topicLimitsOf(this.limits, this.ruleDays.expectedDays),
       isRemote,
+      leaf: host.leaf,
       network: host.network,
       maxOwnBytes: ownBytesOn(this.space.last),
       clock: host.clock,
@@ -221,7 +223,10 @@ export class Replica {
       lastSeen: () => keepers.lastSeen(key),
       search: () => void this.search(),
       onFailed: (keeper, error) => this.#reportFailure(this.#keeperRef(keeper).name, error),
-      writerAt: (writer) => this.#memberNamed(writer)?.id,
+      idsOf: (writers) => {
+        const ids = new Map(members.entries(meshOf(key)).map(({ id }) => [writerOf(id), id]));
+        return writers.flatMap((writer) => ids.get(writer) ?? []);
+      },
       onCopied: () => host.report({ kind: "copied-machine", topic: key, writer: self.id }),
     });
   }
@@ -243,7 +248,11 @@ export class Replica {
         const isKnown = isRemote || host.members.knows(meshOf(key));
         return { isKnown, isAlone: isKnown && host.members.isAloneIn(meshOf(key)) };
       },
-      onNoKeeper: () => host.report({ kind: "no-keeper", topic: key, isRemote }),
+      onNoKeeper: () => {
+        // A leaf without a home cannot tell whether the topic has a keeper.
+        if (host.leaf === undefined || host.members.knows(meshOf(key)))
+          host.report({ kind: "no-keeper", topic: key, isRemote });
+      },
       refusal: () => this.#refusal,
     });
   }

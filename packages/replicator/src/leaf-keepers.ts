@@ -1,0 +1,122 @@
+/**
+ * Chooses which of a topic's keepers a leaf uses. Each further keeper costs a connection, and each event once more.
+ *
+ * 1. The leaf uses the first listed keeper, which is its home if the home keeps the topic.
+ * 2. A wait for several copies adds the next keepers, until no program has wanted them for `LINGER_MS`.
+ * 3. The leaf avoids a keeper that does not serve it, if another keeper is free to take its place. The time doubles
+ *    with each repetition. A restart of the keeper ends it.
+ *
+ * Owner: a replicator, which ends it with `stop`. Bounds: one timer, and the troubles of `MAX_TROUBLES` keepers.
+ */
+import type { Clock } from "@meshwork/log";
+import { type MeshError, setNewest } from "@meshwork/protocol";
+import type { Keeper } from "./topic-core.js";
+
+/** A new connection costs about as much as a reading every ten seconds does in this time. */
+const LINGER_MS = 300_000;
+const FIRST_AVOID_MS = 30_000;
+const MAX_AVOID_MS = 3_600_000;
+const PUSH_ATTEMPTS = 3;
+const MAX_TROUBLES = 32;
+
+interface Trouble {
+  failedPushes: number;
+  avoidMs: number;
+  avoidedUntilMs: number;
+  lastAtMs: number;
+}
+
+export interface LeafKeepersOptions {
+  readonly clock: Clock;
+  /** Returns the most copies for which a program waits now. */
+  readonly awaitedCopies: () => number;
+  readonly onChosen: (keepers: readonly Keeper[]) => void;
+}
+
+/** Such an error says nothing about a keeper's topic. The leaf's host stops listing a keeper that it cannot reach. */
+export const isLostConnection = (error: unknown): boolean =>
+  ["MESH_E_PEER_LOST", "MESH_E_UNREACHABLE"].includes((error as MeshError | undefined)?.code ?? "");
+
+const runOf = ({ id, boot }: Keeper): string => `${id} ${boot}`;
+
+export class LeafKeepers {
+  listed: readonly Keeper[] = [];
+  readonly #options: LeafKeepersOptions;
+  readonly #troubles = new Map<string, Trouble>();
+  #copies = 1;
+  #copiesUntilMs = 0;
+  #cancelTimer = () => {};
+  #isStopped = false;
+
+  constructor(options: LeafKeepersOptions) {
+    this.#options = options;
+  }
+
+  keepersAre(keepers: readonly Keeper[]): void {
+    this.listed = keepers;
+    this.#choose();
+  }
+
+  wantCopies(count: number): void {
+    if (count >= this.#copies) this.#copiesUntilMs = this.#options.clock.nowMs() + LINGER_MS;
+    if (count <= this.#copies) return;
+    this.#copies = count;
+    this.#choose();
+  }
+
+  /** A leaf's push lane ends only if something is wrong. */
+  pushEnded(id: string, error: unknown): void {
+    const trouble = isLostConnection(error) ? undefined : this.#troubleOf(id);
+    if (trouble !== undefined && ++trouble.failedPushes >= PUSH_ATTEMPTS) this.avoid(id);
+  }
+
+  avoid(id: string): void {
+    const free = this.#free();
+    if (free.length <= this.#copies || !free.some((keeper) => keeper.id === id)) return;
+    const trouble = this.#troubleOf(id)!;
+    trouble.avoidedUntilMs = this.#options.clock.nowMs() + trouble.avoidMs;
+    trouble.avoidMs = Math.min(2 * trouble.avoidMs, MAX_AVOID_MS);
+    this.#choose();
+  }
+
+  #troubleOf(id: string): Trouble | undefined {
+    const keeper = this.listed.find((each) => each.id === id);
+    if (keeper === undefined) return undefined;
+    const lastAtMs = this.#options.clock.nowMs();
+    const known = this.#troubles.get(runOf(keeper));
+    const isRecent = known !== undefined && lastAtMs - known.lastAtMs < 2 * MAX_AVOID_MS;
+    const trouble = { failedPushes: 0, avoidMs: FIRST_AVOID_MS, avoidedUntilMs: 0, ...(isRecent && known), lastAtMs };
+    setNewest(this.#troubles, runOf(keeper), trouble, MAX_TROUBLES);
+    return trouble;
+  }
+
+  #avoidedUntilMs(keeper: Keeper): number {
+    return this.#troubles.get(runOf(keeper))?.avoidedUntilMs ?? 0;
+  }
+
+  #free(): Keeper[] {
+    return this.listed.filter((keeper) => this.#avoidedUntilMs(keeper) <= this.#options.clock.nowMs());
+  }
+
+  #choose(): void {
+    const { clock, awaitedCopies, onChosen } = this.#options;
+    if (this.#isStopped) return;
+    const nowMs = clock.nowMs();
+    if (nowMs >= this.#copiesUntilMs) {
+      this.#copies = Math.max(1, awaitedCopies());
+      this.#copiesUntilMs = nowMs + LINGER_MS;
+    }
+    const free = this.#free();
+    const avoided = this.listed.filter((keeper) => !free.includes(keeper));
+    const times = avoided.map((keeper) => this.#avoidedUntilMs(keeper));
+    if (this.#copies > 1) times.push(this.#copiesUntilMs);
+    this.#cancelTimer();
+    if (times.length > 0) this.#cancelTimer = clock.after(Math.min(...times) - nowMs, () => this.#choose());
+    onChosen([...free, ...avoided].slice(0, this.#copies));
+  }
+
+  stop(): void {
+    this.#isStopped = true;
+    this.#cancelTimer();
+  }
+}

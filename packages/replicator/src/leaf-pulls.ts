@@ -1,0 +1,47 @@
+/**
+ * A leaf's read that ends asks only one keeper, so that keeper first pulls from all other keepers. Thousands of leaves
+ * can ask at once, so all reads that arrive during one round of pulls share the next round.
+ *
+ * Owner: a TopicServer. Bound: one running round and one waiting round, which end when the replicator stops.
+ */
+import { MeshError } from "@meshwork/protocol";
+import type { Replicator } from "./replicator.js";
+
+/** The mesh notices a dead keeper within this time, and the leaf has time left to ask elsewhere. */
+const ROUND_MS = 10_000;
+/** A keeper that has just started checks at this interval whether it knows the members. */
+const CHECK_MS = 250;
+
+export class LeafPulls {
+  readonly #replicator: Replicator;
+  #last: Promise<void> = Promise.resolve();
+  #waiting: Promise<void> | undefined;
+
+  constructor(replicator: Replicator) {
+    this.#replicator = replicator;
+  }
+
+  /** Resolves when this keeper has all events that the other keepers have now. */
+  pull(): Promise<void> {
+    if (this.#waiting !== undefined) return this.#waiting;
+    this.#waiting = this.#last.then(() => this.#round());
+    this.#last = this.#waiting.catch(() => {});
+    return this.#waiting;
+  }
+
+  async #round(): Promise<void> {
+    const replicator = this.#replicator;
+    const { clock, name, mayFindKeepers } = replicator.options;
+    this.#waiting = undefined;
+    for (const untilMs = clock.nowMs() + ROUND_MS; clock.nowMs() < untilMs; ) {
+      const knowsKeepers = !mayFindKeepers();
+      if (!(await replicator.wait({ kind: "everything", untilMs })).isMet) break;
+      if (knowsKeepers) return;
+      await new Promise<void>((resolve) => replicator.deadlines.after(CHECK_MS, resolve));
+    }
+    throw new MeshError(
+      "MESH_E_OVERLOADED",
+      `this keeper has not got all events of ${name} from the other keepers yet`,
+    );
+  }
+}

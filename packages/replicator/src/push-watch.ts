@@ -1,0 +1,42 @@
+/** These timers end a push lane. Neither is set anew for each batch, because that would slow a fast writer. */
+import type { Clock, Position } from "@meshwork/log";
+
+const IDLE_MS = 30_000;
+/** A leaf asks for a confirmation within 80 s. The rest of this time is for a slow uplink. */
+const UNCONFIRMED_MS = 300_000;
+
+/** Calls `end` when the lane has had no events for `IDLE_MS`. Returns a function that cancels the call. */
+export function whenIdle(clock: Clock, usedAtMs: () => number, end: () => void): () => void {
+  const check = () => {
+    const leftMs = usedAtMs() + IDLE_MS - clock.nowMs();
+    if (leftMs > 0) cancel = clock.after(leftMs, check);
+    else end();
+  };
+  let cancel = clock.after(IDLE_MS, check);
+  return () => cancel();
+}
+
+interface LeafLane {
+  readonly sendEveryMs: number;
+  /** Returns the events that the keeper should confirm before the next check. */
+  readonly offered: () => Position;
+  readonly confirmed: () => Position;
+}
+
+/**
+ * Like `whenIdle`, for a leaf, whose lanes stay open while they are idle. It calls `end` when events stay unconfirmed.
+ * The keeper has then left them out, and only a new lane sends them again.
+ */
+export function whenUnconfirmed(
+  clock: Clock,
+  { sendEveryMs, offered, confirmed }: LeafLane,
+  end: () => void,
+): () => void {
+  const watch = (events: Position): (() => void) =>
+    clock.after(sendEveryMs + UNCONFIRMED_MS, () => {
+      if (confirmed().contains(events)) cancel = watch(offered());
+      else end();
+    });
+  let cancel = watch(offered());
+  return () => cancel();
+}
