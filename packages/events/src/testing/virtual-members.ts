@@ -7,6 +7,7 @@ export class VirtualMembers implements Members {
   isKnown = false;
   readonly setServesGroups: Members["setServesGroups"];
   readonly #entries = new Map<string, DirectoryEntry>();
+  readonly #homes = new Map<string, string>();
   readonly #departed = new Set<string>();
   readonly #listeners = new Set<(change: DirectoryChange) => void>();
 
@@ -36,7 +37,7 @@ export class VirtualMembers implements Members {
   }
 
   isAloneIn(): boolean {
-    return this.#entries.size <= 1;
+    return this.#entries.size - this.#homes.size <= 1;
   }
 
   /** A virtual mesh has no links. */
@@ -52,10 +53,35 @@ export class VirtualMembers implements Members {
     this.#tell(previous === undefined ? { kind: "joined", entry, atMs } : { kind: "updated", entry, previous, atMs });
   }
 
+  homeOf(id: string): string | undefined {
+    return this.#homes.get(id);
+  }
+
+  learnLeaf(entry: DirectoryEntry, home: string, atMs: number): void {
+    this.#homes.set(entry.id, home);
+    this.learn(entry, atMs);
+  }
+
+  /** A leaf gets all its members at once. */
+  replace(entries: readonly DirectoryEntry[], isKnown: boolean, atMs: number): void {
+    const before = this.entries();
+    if (
+      isKnown === this.isKnown &&
+      entries.length === before.length &&
+      entries.every((each, at) => each === before[at])
+    )
+      return;
+    this.isKnown = isKnown;
+    this.#entries.clear();
+    for (const entry of entries) this.#entries.set(entry.id, entry);
+    this.#tell({ kind: "lagged", missed: 0, atMs });
+  }
+
   remove(id: string, kind: "left" | "dead", atMs: number): void {
     const entry = this.#entries.get(id);
     if (entry === undefined) return;
     this.#entries.delete(id);
+    this.#homes.delete(id);
     this.#departed.add(id);
     this.#tell({ kind, entry, by: [], atMs });
   }

@@ -3,12 +3,14 @@
  * stands in for gossip: each node learns of another node's start, end or change after a random delay. The same seed
  * always gives the same run.
  */
-import { testId, VirtualClock } from "@meshwork/log/testing";
-import type { Rule, Rules } from "@meshwork/protocol";
+import { testId, testSign, testVerify, VirtualClock } from "@meshwork/log/testing";
+import { Admission, REVOKED_DIGITS, type Rule, type Rules, signCharter } from "@meshwork/protocol";
 import { Random } from "@meshwork/protocol/testing";
+import type { Network } from "@meshwork/replicator";
 import type { Link } from "@meshwork/replicator/testing";
 import type { KeepLimits } from "../api/types.js";
 import { VirtualDrive } from "./virtual-drive.js";
+import { LEAF_SILENCE_MS, VirtualLeaf } from "./virtual-leaf.js";
 import { VirtualNode } from "./virtual-node.js";
 
 /** The wall clocks begin at the first moment of 2026. */
@@ -19,12 +21,17 @@ const NEWS_MS = [5, 400] as const;
 const DEATH_MS = [1_000, 5_000] as const;
 /** A frozen node is declared dead after this time. */
 const FROZEN_MS = 8_000;
+/** A bad uplink has a round trip of 600 ms, and loses 2 % of its packets. */
+const BAD_UPLINK = { latencyMs: 300, loss: 0.02, packetBytes: 1_200 };
 const MAX_TEST_MS = 30 * 86_400_000;
 
 export interface MachineOptions {
   readonly keep?: readonly string[] | Readonly<Record<string, KeepLimits>>;
   /** Unlike a real node, a virtual one accepts tiny files and limits. */
   readonly fileBytes?: number;
+  readonly leaf?: { readonly sendEveryMs?: number; readonly hasBadUplink?: boolean };
+  /** The default is that of the mesh, and "on" for a leaf. */
+  readonly compression?: Network["compression"];
 }
 
 export class VirtualMachine {
@@ -38,6 +45,9 @@ export class VirtualMachine {
   rules: Rules | undefined;
   /** The running process, or the last one. */
   node: VirtualNode | undefined;
+  leaf: VirtualLeaf | undefined;
+  /** Holds the newest charter that has reached the machine. It decides only which connections the machine accepts. */
+  readonly admission = new Admission({ mesh: "shop", root: testId(0), verify: testVerify });
 
   constructor(id: string, name: string, drive: VirtualDrive, options: MachineOptions) {
     this.id = id;
@@ -60,7 +70,12 @@ export class VirtualMesh {
   onEnded: ((node: VirtualNode) => void) | undefined;
   /** Called when newer rules have reached a machine. */
   onRules: ((machine: VirtualMachine) => void) | undefined;
+  compression: Network["compression"];
   #serial = 0;
+  readonly #revoked: string[] = [];
+  #splitOff: readonly string[] = [];
+  /** The NATs of these leaves drop all packets now. */
+  readonly #forgotten = new Set<string>();
   readonly #links = new Map<string, Link>();
   /** Holds since when each observer has had no answer from each machine. An answer calls off the verdict of death. */
   readonly #silentSinceMs = new Map<string, number>();
@@ -90,7 +105,8 @@ export class VirtualMesh {
   start(name: string, options?: MachineOptions): VirtualNode {
     const machine = this.machine(name, options);
     if (machine.isRunning) throw new Error(`${name} already runs`);
-    const { keep = [], fileBytes } = machine.options;
+    const { keep = [], fileBytes, compression } = machine.options;
+    const leaf = machine.options.leaf && this.#newLeaf(machine);
     const node = new VirtualNode({
       ...{ id: machine.id, name, drive: machine.drive, clock: this.clock, fileBytes, keeperTypes: [] },
       generation: (machine.node?.entry.record.generation ?? 0) + 1,
@@ -98,6 +114,12 @@ export class VirtualMesh {
       keep: new Map(Array.isArray(keep) ? keep.map((topic) => [topic, {}]) : Object.entries(keep)),
       wallMs: () => Math.floor(EPOCH_MS + this.clock.nowMs() + machine.clockErrorMs),
       rules: () => machine.rules,
+      leaf: leaf && {
+        sendEveryMs: machine.options.leaf?.sendEveryMs ?? 0,
+        uses: (topic) => void leaf.choice.uses(topic),
+      },
+      compression: compression ?? (leaf === undefined ? this.compression : "on"),
+      admits: (id) => !machine.admission.isRevoked(id),
       routeTo: (id) => {
         const other = this.machines.find((each) => each.id === id)!;
         return { link: this.#linkBetween(machine, other), target: other.isRunning ? other.node!.network : undefined };
@@ -112,13 +134,50 @@ export class VirtualMesh {
       },
     });
     machine.node = node;
+    machine.leaf = leaf;
+    if (leaf !== undefined) {
+      void leaf.run(node);
+      return node;
+    }
     // A new node gets the whole directory at once.
     node.life.after(this.random.intBetween(...NEWS_MS), () => {
-      for (const other of this.machines) if (other !== machine) this.#update(machine, other);
+      for (const other of this.#members) if (other !== machine) this.#update(machine, other);
       node.members.isKnown = true;
     });
     this.#spreadNews(machine);
     return node;
+  }
+
+  get #members(): VirtualMachine[] {
+    return this.machines.filter(({ options }) => options.leaf === undefined);
+  }
+
+  #newLeaf(machine: VirtualMachine): VirtualLeaf {
+    return new VirtualLeaf({
+      clock: this.clock,
+      random: this.random.fork().next,
+      members: () => this.#members.flatMap(({ node }) => node ?? []),
+      answers: (from, to) => {
+        const target = this.machine(to.name);
+        return (
+          to.life.isAlive && this.#answers(target, this.machine(from.name)) && !target.admission.isRevoked(from.id)
+        );
+      },
+      onVisit: ({ name }) => this.#storeRules(machine, this.machine(name).rules),
+    });
+  }
+
+  /** The authority revokes a leaf, and gives the charter to one machine. The charter spreads as rules do. */
+  revoke(leaf: string, at: string): void {
+    const serial = this.#revoked.push(this.machine(leaf).id.slice(0, REVOKED_DIGITS));
+    const charter = { mesh: "shop", root: testId(0), serial, issuers: [], revoked: this.#revoked.toSorted() };
+    this.#storeCharter(this.machine(at), signCharter({ ...charter, admission: "closed" }, testSign(testId(0))).bytes);
+  }
+
+  #storeCharter(machine: VirtualMachine, charter: Uint8Array | undefined): void {
+    if (charter === undefined || machine.admission.offer(charter) !== "applied" || !machine.isRunning) return;
+    for (const { id } of this.machines) if (machine.admission.isRevoked(id)) machine.node!.network.peerLost(id);
+    this.#spreadNews(machine);
   }
 
   /**
@@ -151,10 +210,25 @@ export class VirtualMesh {
 
   /** Cuts these machines off from all others. Without names, it heals the network. */
   split(...names: string[]): void {
-    for (const one of this.machines)
-      for (const other of this.machines)
-        this.#linkBetween(one, other).isCut = names.includes(one.name) !== names.includes(other.name);
+    this.#splitOff = names;
+    this.#cutLinks();
     for (const machine of this.machines) this.#spreadNews(machine);
+  }
+
+  /** The NAT of a leaf forgets its port. The leaf's connections fall silent until the leaf has given them up. */
+  forgetPort(leaf: string): void {
+    this.#forgotten.add(leaf);
+    this.#cutLinks();
+    this.clock.after(LEAF_SILENCE_MS + 1_000, () => {
+      this.#forgotten.delete(leaf);
+      this.#cutLinks();
+    });
+  }
+
+  #cutLinks(): void {
+    const sideOf = ({ name }: VirtualMachine) => (this.#forgotten.has(name) ? name : this.#splitOff.includes(name));
+    for (const one of this.machines)
+      for (const other of this.machines) this.#linkBetween(one, other).isCut = sideOf(one) !== sideOf(other);
   }
 
   heal(): void {
@@ -168,14 +242,24 @@ export class VirtualMesh {
 
   #linkBetween(one: VirtualMachine, other: VirtualMachine): Link {
     const name = [one.id, other.id].sort().join();
-    const link = this.#links.get(name) ?? { latencyMs: this.random.intBetween(1, 60), isCut: false, ends: [] };
+    const link = this.#links.get(name) ?? this.#newLink([one, other].some(({ options }) => options.leaf?.hasBadUplink));
     this.#links.set(name, link);
     return link;
   }
 
+  #newLink(isBad: boolean): Link {
+    if (!isBad) return { latencyMs: this.random.intBetween(1, 60), isCut: false, ends: [] };
+    const { latencyMs, loss, packetBytes } = BAD_UPLINK;
+    // QUIC sends a lost packet again after about one and a half round trips, and that packet can be lost too.
+    const lossDelayMs = (bytes: number): number =>
+      this.random.chance((1 - loss) ** (1 + Math.floor(bytes / packetBytes))) ? 0 : 3 * latencyMs + lossDelayMs(0);
+    return { latencyMs, lossDelayMs, isCut: false, ends: [] };
+  }
+
   /** Each other node will find out what has become of this machine. */
   #spreadNews(subject: VirtualMachine): void {
-    for (const observer of this.machines) {
+    if (subject.options.leaf !== undefined) return;
+    for (const observer of this.#members) {
       if (observer === subject || !observer.isRunning) continue;
       const { life, members } = observer.node!;
       const delayMs = this.#linkBetween(observer, subject).latencyMs + this.random.intBetween(...NEWS_MS);
@@ -198,6 +282,7 @@ export class VirtualMesh {
     if (this.#answers(subject, observer)) {
       network.peerLost(id, node!.network);
       this.#storeRules(observer, subject.rules);
+      this.#storeCharter(observer, subject.admission.charter?.bytes);
       return void members.learn(node!.entry, nowMs);
     }
     const sinceMs = this.#silentSinceMs.get(pair) ?? nowMs;

@@ -11,11 +11,16 @@ import type { VirtualProcess } from "./virtual-process.js";
 
 const TIMEOUT_MS = 5_000;
 const RETRY_MS = 200;
+/** About half of the links between members have a longer latency than this. */
+const NEAR_MS = 30;
 
 export interface VirtualNetworkOptions {
   readonly clock: VirtualClock;
   readonly life: VirtualProcess;
   readonly self: Peer;
+  readonly compression: Network["compression"];
+  /** Whether this node accepts a connection from that node. */
+  readonly admits: (id: string) => boolean;
   readonly handlers: () => PeerHandlers;
   /** Returns the link to a node, and that node's network if it runs. */
   readonly routeTo: (id: string) => { readonly link: Link; readonly target: VirtualNetwork | undefined };
@@ -31,6 +36,19 @@ export class VirtualNetwork implements Network {
   constructor(options: VirtualNetworkOptions) {
     this.#options = options;
     setMaxListeners(0, this.#closed.signal);
+  }
+
+  get compression(): Network["compression"] {
+    return this.#options.compression;
+  }
+
+  isFar(peer: string): boolean {
+    return this.#options.routeTo(peer).link.latencyMs > NEAR_MS;
+  }
+
+  /** Resolves after a round trip to the node. Rejects if the node does not answer, or does not admit this node. */
+  async connect(to: string): Promise<void> {
+    await this.#options.life.sleep((await this.#reach(to)).link.latencyMs);
   }
 
   /** Counts the streams that this node has opened, and that have not ended. */
@@ -71,7 +89,7 @@ export class VirtualNetwork implements Network {
       const reply = (deliver: () => void) => {
         if (link.isCut || !target.#options.life.isAlive) return;
         cancel();
-        life.after(link.latencyMs, deliver);
+        life.after(link.latencyMs + (link.lossDelayMs?.(body.length) ?? 0), deliver);
       };
       answer({ from: self, body, signal: target.#closed.signal }).then(
         (bytes) => reply(() => resolve(bytes)),
@@ -88,6 +106,8 @@ export class VirtualNetwork implements Network {
       const { link, target } = routeTo(id);
       if (target !== undefined && !link.isCut && !target.#options.life.isFrozen) {
         if (target.refusesCalls) throw new MeshError("MESH_E_REFUSED", "the node is closing");
+        if (!target.#options.admits(this.#options.self.id))
+          throw new MeshError("MESH_E_PASS_REVOKED", "the node is revoked");
         return { link, target };
       }
       await life.sleep(RETRY_MS);

@@ -19,7 +19,8 @@ const MESH = "shop";
 const DRAIN_MS = 10_000;
 const HAND_OVER_MS = 1_000;
 
-export interface VirtualNodeOptions extends EventsOptions {
+export interface VirtualNodeOptions extends EventsOptions, Pick<VirtualNetworkOptions, "compression" | "admits"> {
+  readonly leaf: EventsHost["leaf"];
   readonly id: string;
   readonly name: string;
   readonly generation: number;
@@ -61,13 +62,13 @@ export class VirtualNode {
   readonly #rulesListeners = new Set<() => void>();
 
   constructor(options: VirtualNodeOptions) {
-    const { id, name, generation, clock, random, drive, wallMs, keep, routeTo } = options;
+    const { id, name, generation, clock, random, drive, wallMs, keep, routeTo, compression, admits } = options;
     const life = new VirtualProcess({
       ...{ clock, random, wallMs },
       crash: () => this.crash(),
       onUncaught: (error) => options.onUncaught(this, error),
     });
-    const keeping = keep.size > 0 && { keeps: [...keep.keys()], servesGroups: true };
+    const keeping = keep.size > 0 && { keeps: [...keep.keys()], servesGroups: true, takesLeaves: true };
     // Events read no other field of a record in an open mesh.
     const record: object = {
       id,
@@ -93,7 +94,7 @@ export class VirtualNode {
     this.members = new VirtualMembers((servesGroups) => this.#setServesGroups(servesGroups));
     this.members.learn(this.entry, clock.nowMs());
     const handlers = () => this.events.peerHandlers;
-    this.network = new VirtualNetwork({ clock, life, self: { id, name }, handlers, routeTo });
+    this.network = new VirtualNetwork({ clock, life, self: { id, name }, handlers, routeTo, compression, admits });
     this.host = {
       self: { id, type: name, mesh: MESH, sign: testSign(id), verify: testVerify },
       clock: life.clock,
@@ -102,6 +103,7 @@ export class VirtualNode {
       network: this.network,
       shares: new Shares(),
       members: this.members,
+      leaf: options.leaf,
       access: {
         ...OPEN_MESH,
         rulesOf: options.rules,

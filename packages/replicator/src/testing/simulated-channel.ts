@@ -15,6 +15,8 @@ const RETRY_MS = 200;
 export interface Link {
   readonly latencyMs: number;
   isCut: boolean;
+  /** Returns how much later a message of this size arrives, because lost packets are sent again. */
+  readonly lossDelayMs?: (bytes: number) => number;
   ends: ChannelEnd[];
 }
 
@@ -108,8 +110,9 @@ export class ChannelEnd implements Channel {
 
   #send(message: Buffer | undefined): void {
     this.#onMessage();
-    this.#outbox.push({ message, atMs: this.#clock.nowMs() + this.#link.latencyMs });
-    if (this.#outbox.length === 1) this.#deliver(this.#link.latencyMs);
+    const delayMs = this.#link.latencyMs + (this.#link.lossDelayMs?.(message?.length ?? 0) ?? 0);
+    this.#outbox.push({ message, atMs: this.#clock.nowMs() + delayMs });
+    if (this.#outbox.length === 1) this.#deliver(delayMs);
   }
 
   #deliver(afterMs: number): void {
