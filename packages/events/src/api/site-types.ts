@@ -23,6 +23,10 @@ export interface Site {
   readonly version?: string;
   /** `present`, `away`, `stopped`, `invited`, `unknown` or `retired`. */
   readonly state: SiteState;
+  /** True if the site ran as a leaf at its last contact. Absent for full members. */
+  readonly isLeaf?: boolean;
+  /** The name of a leaf's home. Absent unless the leaf is present. */
+  readonly home?: string;
   /** The Unix time at which a witness first saw or admitted the site. */
   readonly firstContactMs: number;
   /** The Unix time at which a witness last saw the site. */

@@ -28,7 +28,7 @@ export const isExpectation = (value: unknown): value is Expectation =>
 export const isSite = shaped<Site>({
   ...{ id: isText, name: isText, label: optional(isText), type: isText, version: optional(isText), state: isText },
   ...{ firstContactMs: isTime, lastContactMs: isTime, expectMs: optional(isTime), writes: listOf(isText) },
-  ...{ isOverdue: isFlag, isSilent: isFlag },
+  ...{ isOverdue: isFlag, isSilent: isFlag, isLeaf: optional(isFlag), home: optional(isText) },
 });
 
 export const isSitesPage = shaped<SitesPage>({

@@ -174,13 +174,11 @@ export class RosterClient {
   /** Returns the keepers of the roster. Those that also keep `topic` come first, and among them this node. */
   #keepersFor(mesh: string, topic?: string): { readonly id: string; readonly name: string }[] {
     const { host, keepers, rights } = this.#topics;
-    const idsOf = (key: string) => [
-      ...(rights.isKeeper(key) ? [host.self.id] : []),
-      ...keepers
-        .of(key)
-        .map(({ id }) => id)
-        .sort(),
-    ];
+    const idsOf = (key: string) => {
+      const others = keepers.of(key).map(({ id }) => id);
+      // A leaf lists its home first, and would need another connection for any other keeper.
+      return [...(rights.isKeeper(key) ? [host.self.id] : []), ...(host.leaf === undefined ? others.sort() : others)];
+    };
     const preferred = topic === undefined ? [] : idsOf(`${mesh}/${topic}`);
     return idsOf(`${mesh}/${SITES_TOPIC}`)
       .sort((one, other) => Number(preferred.includes(other)) - Number(preferred.includes(one)))

@@ -79,8 +79,8 @@ export class Rounds {
     const due = [...this.#returned].filter(([, atMs]) => atMs <= clock.nowMs()).map(([id]) => id);
     this.#minute = Math.floor(nowMs / 60_000);
     for (const id of due) this.#returned.delete(id);
-    if (!this.#isAsker()) return;
-    for (const id of due.filter((each) => members.byId(each) !== undefined)) {
+    const isAsker = this.#askerTest();
+    for (const id of due.filter((each) => members.byId(each) !== undefined && isAsker(each))) {
       this.#askedAtMs.set(id, clock.nowMs());
       const expected = this.#topicsOf(id);
       // Only a keeper of a topic sees who writes to it.
@@ -92,7 +92,7 @@ export class Rounds {
         void watermarks.ask({ topic, id, isExpected: expected.includes(topic) }, nowMs - AFTER_RETURN_MS);
     }
     for (const { id } of isHourly ? members.entries(self.mesh) : [])
-      for (const topic of this.#declaredOf(id))
+      for (const topic of isAsker(id) ? this.#declaredOf(id) : [])
         void watermarks.ask({ topic, id, isExpected: true }, nowMs - (nowMs % HOUR_MS));
   }
 
@@ -158,14 +158,24 @@ export class Rounds {
     return kept.has(realms.keyOf(topic)) || keepers.of(realms.keyOf(topic)).length > 0;
   }
 
-  /** Of the running witnesses, the one with the lowest id asks. If two believe that they are the one, both ask. */
-  #isAsker(): boolean {
+  /**
+   * Returns a test for whether this keeper asks a site. Of the running witnesses, the one with the lowest id asks. A leaf
+   * is asked by its home if that is a witness, and never by an earlier version. If two witnesses disagree, both may ask.
+   */
+  #askerTest(): (site: string) => boolean {
     const { topics, store } = this.#parts;
     const { clock, members, self } = topics.host;
     const keepers = new Set(topics.keepers.of(topics.realms.keyOf(SITES_TOPIC)).map(({ id }) => id));
     const runs = (id: string) => keepers.has(id) && members.byId(id) !== undefined;
-    return ![...store.roster.heartbeats.values()].some(
-      ({ id, atMs }) => id < self.id && runs(id) && clock.wallMs() - atMs < FRESH_HEARTBEAT_MS,
-    );
+    const others = [...store.roster.heartbeats.values()]
+      .filter(({ id, atMs }) => runs(id) && clock.wallMs() - atMs < FRESH_HEARTBEAT_MS)
+      .map(({ id }) => id);
+    const lower = others.filter((id) => id < self.id);
+    const asksLeaves = !lower.some((id) => members.byId(id)?.record.takesLeaves);
+    return (site) => {
+      const home = members.homeOf?.(site);
+      if (home === undefined) return lower.length === 0;
+      return home === self.id || (asksLeaves && !others.includes(home));
+    };
   }
 }

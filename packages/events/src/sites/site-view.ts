@@ -17,6 +17,8 @@ export interface Viewpoint {
   /** Returns the keeper's own contact, including a change that it has not stored yet. */
   contactOf(site: string): Contact | undefined;
   isMember(id: string): boolean;
+  /** Returns the name of the home of a leaf that is present. */
+  homeOf(id: string): string | undefined;
   isRevoked(id: string): boolean;
   /** Whether the site has had enough time to find this keeper since the keeper has started. */
   hasHadTime(site: string): boolean;
@@ -51,9 +53,13 @@ export function viewOf(roster: Roster, key: string, viewpoint: Viewpoint): SiteV
   const [own, ofType] = [records?.expectation, roster.types.get(type)];
   const withinMs = own?.withinMs ?? ofType?.withinMs ?? (label === undefined ? "never" : DEFAULT_EXPECT_MS);
   const isOverdue = state !== "retired" && withinMs !== "never" && nowMs - lastContactMs > withinMs;
+  const home = viewpoint.homeOf(id);
+  const isLeaf = state === "present" ? home !== undefined : latest.isLeaf;
   const site: Site = {
     ...{ id, name: nodeName(mesh, type, id), ...(label !== undefined && { label }), type },
     ...(version !== undefined && { version }),
+    ...(isLeaf && { isLeaf }),
+    ...(home !== undefined && { home }),
     ...{ state, firstContactMs: Math.min(...contacts.map(({ firstMs }) => firstMs)), lastContactMs },
     ...(withinMs !== "never" && { expectMs: withinMs }),
     writes: [...new Set([...(own?.writes ?? []), ...(ofType?.writes ?? [])])],

@@ -112,6 +112,10 @@ export class Witness {
       knowsMembers: members.knows(self.mesh),
       contactOf: (site) => this.#contactOf(site),
       isMember: (id) => members.byId(id)?.mesh === self.mesh,
+      homeOf: (id) => {
+        const home = members.homeOf?.(id);
+        return home && (members.byId(home)?.name ?? home);
+      },
       isRevoked: (id) => access.admissionOf(self.mesh)?.isRevoked(id) === true,
       hasHadTime: (site) => this.#seen.has(site) || clock.nowMs() - this.#startedAtMs >= FIND_AGAIN_MS,
     };
@@ -152,6 +156,7 @@ export class Witness {
     const { version } = record;
     const label = suggestedLabel(record.tags?.[SITE_TAG.label]);
     const keeps = record.keeps?.length ? record.keeps : undefined;
+    const isLeaf = this.#host.members.homeOf?.(id) !== undefined || undefined;
     const retiredMs = this.#retiredMsOf(site);
     // A site that was retired while this keeper was off has come back since, although the keeper has not seen it go.
     const stays = known?.state === "present" && (this.#seen.has(site) || retiredMs < known.cameMs);
@@ -160,11 +165,12 @@ export class Witness {
       known.type === type &&
       known.version === version &&
       known.label === label &&
+      known.isLeaf === isLeaf &&
       `${known.keeps}` === `${keeps}`;
     // The retirement may have a time from a faster clock.
     const cameMs = stays ? known.cameMs : Math.max(nowMs, retiredMs + 1);
     const times = { firstMs: known?.firstMs ?? nowMs, cameMs, lastMs: nowMs };
-    if (isSame || this.#note(site, { id, type, version, label, keeps, state: "present", ...times }))
+    if (isSame || this.#note(site, { id, type, version, label, keeps, isLeaf, state: "present", ...times }))
       this.#seen.add(site);
   }
 
@@ -174,7 +180,8 @@ export class Witness {
     const nowMs = this.#nowMs();
     const lastMs = Math.max(Math.min(known.lastMs, nowMs), Math.min(this.#vouchedMs(), nowMs - Math.floor(silentMs)));
     this.#note(writerOf(id), { ...known, state, lastMs });
-    if (state === "away") this.#noteCutOff(writerOf(id));
+    // Leaves come and go by the thousand, which says nothing about this keeper.
+    if (state === "away" && !known.isLeaf) this.#noteCutOff(writerOf(id));
   }
 
   /** A keeper that loses all members at once was probably cut off or asleep itself, and they have gone on without it. */
