@@ -22,7 +22,9 @@ test("the roster shows a leaf with its home, and that home asks for the hourly w
     await mesh.sleep(900_000);
     expect(requests.map(({ mock }) => mock.calls.filter(([to]) => to === truck.id).length)).toEqual([0, 1]);
 
-    for (const node of [truck, south, north]) await node.close();
+    await truck.close();
+    await mesh.until(() => [north, south].every(({ members }) => members.hasDeparted(truck.id)));
+    for (const node of [south, north]) await node.close();
     const site = await siteAt(mesh.start("north"));
     expect(site).toMatchObject({ state: "stopped", isLeaf: true });
     expect(site).not.toHaveProperty("home");
