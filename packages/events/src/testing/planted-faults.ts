@@ -4,7 +4,8 @@
  */
 
 import { intersect, Log, Position } from "@meshwork/log";
-import { TopicCore } from "@meshwork/replicator";
+import { Admission, HomeChoice } from "@meshwork/protocol";
+import { Replicator, TopicCore } from "@meshwork/replicator";
 import { Progress } from "../derived/progress.js";
 import { type CoreJob, GroupCore } from "../groups/group-core.js";
 import { GroupLeader } from "../groups/group-leader.js";
@@ -111,6 +112,15 @@ export const PLANTED_FAULTS = {
     };
   },
   "hold-back-confirmed": () => replace(TopicCore, "holdsBack", () => () => false),
+  "move-home": () => replace(HomeChoice, "lostHome", () => () => {}),
+  "refuse-revoked": () => replace(Admission, "isRevoked", () => () => false),
+  "push-again-after-move": () => {
+    const confirmed = new WeakSet<Replicator>();
+    return replace(Replicator, "keepersAre", (keepersAre, replicator) => (keepers) => {
+      if (replicator.options.leaf && replicator.states.some(({ lacks }) => lacks === 0)) confirmed.add(replicator);
+      keepersAre(confirmed.has(replicator) ? [] : keepers);
+    });
+  },
   "remove-files": () => replace(TopicFolders, "remove", () => async () => {}),
   "refuse-deleted": () => replace(Removals, "refusalOf", () => () => undefined),
   "spare-lookalikes": () =>

@@ -33,14 +33,16 @@ test.each([
   [4718, "a split has lost a request, and the next one meets old attempts"],
   [5313, "a keeper can lead again after its disk was full"],
 ])("the promises of the manual hold in schedule %i, in which %s", async (seed) => {
-  expect((await runEvents({ seed, plan: { hasRules: false, roster: "none" } })).failure).toBeUndefined();
+  expect(
+    (await runEvents({ seed, plan: { hasRules: false, roster: "none", leaves: 0, compresses: false } })).failure,
+  ).toBeUndefined();
 });
 
 test.each<[number, string, Plan["faults"]]>([
   [331, "a full disk leaves a keeper an empty first file", ["crash", "power", "stop", "freeze", "full-disk"]],
   [749, "a keeper restarts after the days were cleared", ["power", "split", "lost-file"]],
 ])("the rules hold in schedule %i, in which %s", async (seed, _, faults) => {
-  const plan = { hasRules: true, roster: "none", programs: [], flood: 0, largeShare: 0, faults };
+  const plan = { hasRules: true, roster: "none", compresses: false, programs: [], flood: 0, largeShare: 0, faults };
   expect((await runEvents({ seed, plan })).failure).toBeUndefined();
 });
 
@@ -58,9 +60,12 @@ const ORDINARY = {
   hasRules: false,
   roster: "none",
   faults: [],
+  leaves: 0,
+  compresses: false,
 };
 const rules = { programs: [], hasRules: true, fileBytes: 2_048 } as const;
 const roster = { programs: [], roster: "keepers" } as const;
+const leaves = { programs: [], leaves: 2 } as const;
 const workers = { programs: ["workers"] } as const;
 
 type Rule = [PlantedFault, Verdict, seed: number, Partial<Plan>];
@@ -99,6 +104,11 @@ test.each<Rule>([
   ["spare-lookalikes", "deletion/took-others", 1, rules],
   ["ask-writers", "complete/late-event", 1, { ...roster, faults: ["split"] }],
   ["store-watermarks", "complete/never", 1, roster],
+  ["move-home", "leaves/homeless", 1, { ...leaves, faults: ["crash"] }],
+  ["push-again-after-move", "leaves/confirmed-lost", 1, leaves],
+  ["hold-back-confirmed", "leaves/uploaded-again", 1, leaves],
+  ["refuse-revoked", "leaves/revoked-got-in", 1, leaves],
+  ["ask-writers", "complete/late-event", 1, { ...roster, ...leaves }],
   ...(IS_FULL ? [WITH_FLOOD] : []),
 ])("without the rule %s, a judge finds %s", async (omit, verdict, first, changes) => {
   const plan = { ...ORDINARY, ...changes };

@@ -27,6 +27,8 @@ export const JUDGES = {
   replacement: ["uploaded-again", "deleted-returned", "newest-lost"],
   /** No earlier event arrives after "complete". In a healed mesh, each site is listed and the topic becomes complete. */
   complete: ["late-event", "never", "site-unlisted"],
+  /** A leaf finds a home, loses no confirmed event with that home, spares its uplink, and stays out once it is revoked. */
+  leaves: ["homeless", "confirmed-lost", "uploaded-again", "revoked-got-in"],
   /** Each promise settles, no error ends a process, and no timer, stream or file outlives `close`. */
   ends: ["unsettled", "uncaught", "left-open"],
   /** No single step costs more than a fixed amount of work, and no position comes near to being refused. */

@@ -12,9 +12,15 @@ export type Fault = (typeof FAULTS)[number];
 const PROGRAMS = { workers: 0.6, readers: 0.3, tables: 0.35, derive: 0.3, streams: 0.25, forger: 0.1 };
 export type Program = keyof typeof PROGRAMS;
 
+/** A schedule with leaves has only the programs that run on any node. */
+const OF_LEAVES: readonly Program[] = ["readers", "tables", "streams"];
+
 export interface Plan {
   readonly keepers: number;
   readonly others: number;
+  readonly leaves: number;
+  /** Whether full members compress events on their longer links. */
+  readonly compresses: boolean;
   readonly programs: readonly Program[];
   readonly faults: readonly Fault[];
   /** Whether the machines start one after the other, while programs already run. */
@@ -40,7 +46,14 @@ export interface Plan {
   readonly computingShare: number;
 }
 
-export function drawPlan(random: Random, seed: number): Plan {
+/** `changes` replace parts of what the seed draws. */
+export function drawPlan(random: Random, seed: number, changes: Partial<Plan>): Plan {
+  const plan = { ...draw(random, seed), ...changes };
+  if (plan.leaves === 0) return plan;
+  return { ...plan, flood: 0, compresses: true, programs: plan.programs.filter((each) => OF_LEAVES.includes(each)) };
+}
+
+function draw(random: Random, seed: number): Plan {
   const sometimes = (chance: number, value: number) => (random.chance(chance) ? value : 0);
   const all = Object.keys(PROGRAMS) as Program[];
   const programs = all.filter((program) => random.chance(PROGRAMS[program]));
@@ -54,6 +67,8 @@ export function drawPlan(random: Random, seed: number): Plan {
     faults: FAULTS.filter(() => random.chance(faultChance)),
     isStaggered: random.chance(0.2),
     // These draw no random number, so that the other schedules do not depend on them.
+    leaves: seed % 5 === 0 && seed % 4 !== 0 ? 1 + (seed % 3) : 0,
+    compresses: seed % 5 === 1,
     hasRules: seed % 4 === 0,
     roster: seed % 4 !== 3 ? "none" : seed % 16 === 3 ? "apart" : "keepers",
     fileBytes,

@@ -2,8 +2,7 @@
  * Replaces a keeper as the manual says, in a small mesh of its own that has no signed rules. The old keeper has a limit,
  * and has deleted events that their writer still has.
  */
-import { VirtualMesh, type VirtualNode } from "@meshwork/events/testing";
-import { TOPIC_OPERATIONS } from "@meshwork/protocol";
+import { bytesOf, recordTraffic, VirtualMesh, type VirtualNode } from "@meshwork/events/testing";
 import type { World } from "./world.js";
 
 const TOPIC = "readings";
@@ -31,7 +30,7 @@ export function replaceKeeper(world: World, seed: number): Promise<void> {
       truck.crash();
       truck = mesh.start("truck");
     }
-    const uploaded = countUploads(truck);
+    const traffic = recordTraffic(truck);
     await mesh.sleep(30_000);
     await old.close();
     await mesh.sleep(30_000);
@@ -41,7 +40,8 @@ export function replaceKeeper(world: World, seed: number): Promise<void> {
       if (back.length > 0) world.find("replacement/deleted-returned", `${keeper.name} has ${back}`);
       if (!found.includes(EVENTS - 1)) world.find("replacement/newest-lost", `${keeper.name} has only ${found}`);
     }
-    if (uploaded.bytes >= EVENT_BYTES) world.find("replacement/uploaded-again", `${uploaded.bytes} bytes`);
+    const uploaded = bytesOf(traffic, "sent");
+    if (uploaded >= EVENT_BYTES) world.find("replacement/uploaded-again", `${uploaded} bytes`);
     for (const node of [truck, ...added]) await node.close();
   }, seed);
 }
@@ -50,20 +50,4 @@ async function numbersOn(node: VirtualNode): Promise<number[]> {
   const numbers: number[] = [];
   for await (const event of node.read(TOPIC, { live: false, from: "disk" })) numbers.push(Number(event.text()));
   return numbers;
-}
-
-/** Counts the bytes that the node writes to the push streams that it opens from now on. */
-function countUploads({ network }: VirtualNode): { bytes: number } {
-  const uploaded = { bytes: 0 };
-  const open = network.open.bind(network);
-  network.open = async (to, operation, body) => {
-    const channel = await open(to, operation, body);
-    const write = channel.write.bind(channel);
-    channel.write = (bytes) => {
-      if (operation === TOPIC_OPERATIONS.give) uploaded.bytes += bytes.length;
-      return write(bytes);
-    };
-    return channel;
-  };
-  return uploaded;
 }

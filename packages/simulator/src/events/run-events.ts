@@ -16,6 +16,8 @@ import type { Finding } from "./findings.js";
 import { Forger } from "./forger.js";
 import { RECOVERY_MS } from "./history.js";
 import { isKnown } from "./known-failures.js";
+import { Leaves } from "./leaves.js";
+import { loseHome } from "./lost-home.js";
 import type { Plan } from "./plan.js";
 import { Readers } from "./readers.js";
 import { replaceKeeper } from "./replacement.js";
@@ -72,6 +74,7 @@ export async function runEvents({ seed, omit, traced, plan }: EventsOptions): Pr
       .catch((error) => world.find("ends/unsettled", `the schedule has not ended: ${stackOf(error)}`)),
   );
   if (seed % 4 === 2) await replaceKeeper(world, seed).catch(onUncaught);
+  if (world.plan.leaves > 0) await loseHome(world, seed).catch(onUncaught);
   restore?.();
   restoreIncrements();
   if (weighed.heaviest > MAX_WEIGHT) world.find("bounded/heavy-position", `a position weighs ${weighed.heaviest}`);
@@ -95,6 +98,7 @@ function addWorkloads(world: World): { readonly writers: Writers; readonly group
   writers.onStored = (offered) => {
     for (const group of groups) group.onStored(offered);
   };
+  if (plan.leaves > 0) workloads.push(new Leaves(world));
   workloads.push(writers, ...groups);
   if (plan.programs.includes("readers")) workloads.push(new Readers(world));
   if (plan.programs.includes("tables")) workloads.push(new Tables(world));

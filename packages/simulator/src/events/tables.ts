@@ -60,7 +60,9 @@ export class Tables implements Workload {
     world.log(`${node.name} opens the table`);
     const handle = { node, table: await world.call(node, "table", node.table<Price>(TOPICS.table)) };
     if (!world.history.isCalmSince(calledAtMs)) return handle;
-    const stale = this.#staleIn(handle, calledAtMs - (isShared ? 2_000 : 0));
+    // A leaf gives its change to one keeper, and the other keepers pull it ten seconds later.
+    const behindMs = world.plan.leaves > 0 ? 15_000 : 2_000;
+    const stale = this.#staleIn(handle, calledAtMs - (isShared ? behindMs : 0));
     if (stale) world.find(verdict, stale);
     return handle;
   }

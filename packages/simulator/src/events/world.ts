@@ -48,7 +48,7 @@ export class World {
   constructor(seed: number, isTraced: boolean, changes: Partial<Plan> = {}) {
     this.mesh = new VirtualMesh(seed);
     this.random = new Random(seed, "events");
-    this.plan = { ...drawPlan(this.random, seed), ...changes };
+    this.plan = drawPlan(this.random, seed, changes);
     this.history = new History(this.mesh.clock);
     this.trace = isTraced ? [JSON.stringify(this.plan)] : undefined;
     const { keepers, others, fileBytes, tableLimits, hasRules, roster } = this.plan;
@@ -57,6 +57,11 @@ export class World {
     const keep = { [TOPICS.events]: {}, [TOPICS.table]: tableLimits, [TOPICS.derived]: {}, ...ruled, ...sites };
     for (let n = 1; n <= keepers; n++) this.mesh.machine(`keeper${n}`, { keep, fileBytes });
     for (let n = 1; n <= others; n++) this.mesh.machine(`node${n}`, { fileBytes });
+    for (let n = 1; n <= this.plan.leaves; n++) {
+      const leaf = { sendEveryMs: this.random.pick([0, 5_000, 60_000]), hasBadUplink: this.random.chance(0.5) };
+      this.mesh.machine(`leaf${n}`, { leaf, fileBytes });
+    }
+    if (this.plan.compresses) this.mesh.compression = "auto";
     if (roster === "apart") this.mesh.machine("node1", { keep: [SITES_TOPIC], fileBytes });
     for (const { name } of this.mesh.machines) this.#downtimes.set(name, this.history.begin("off", name));
     this.mesh.onEnded = (node) => this.#ended(node);
