@@ -6,7 +6,7 @@ import { FRAME_BYTES, FrameEncoder } from "../../packages/replicator/src/frames.
 import type { Row } from "./checks.js";
 import { stream, TOPICS } from "./peer-rows.js";
 
-const GIVE = encodeTopicGive({ topic: "framed", starts: encodePosition(new Position()), frames: FRAMES.wanted });
+const GIVE = encodeTopicGive({ topic: "greedy.a", starts: encodePosition(new Position()), frames: FRAMES.wanted });
 const CHUNK_BYTES = 60_000;
 
 /** Fills a chunk with copies of the frames. The first frame needs no dictionary, so each copy is valid. */
@@ -29,7 +29,7 @@ export const FRAME_ROWS: readonly Row[] = [
       const content = { before: NO_HASH, first: 1, timeMs: Date.now(), events: [Buffer.alloc(15 * FRAME_BYTES)] };
       const chunks = {
         "tiny frames that expand to large batches": chunkOf(
-          encodeBatch("m/framed", { ...head, ...content }, peer.sign).bytes,
+          encodeBatch("m/greedy.a", { ...head, ...content }, peer.sign).bytes,
         ),
         "tiny frames that expand to 64 KiB of questions": chunkOf(Buffer.alloc(FRAME_BYTES, QUESTION)),
         "thousands of frames in a chunk": chunkOf(Buffer.alloc(32, QUESTION)),
