@@ -424,7 +424,7 @@ export class Transport {
     if (connection?.alpn !== ALPN_MESHWORK) return false;
     const by = connection.needsPing(this.id < peerId);
     if (by === undefined) return true;
-    connection.pinged();
+    connection.pinged(by);
     const ping = this.#prober.ping(peerId, asNeighbor);
     if (by === "datagram") this.#inbound.sendProbe(connection, ping);
     else this.#probes.ping(connection, ping);

@@ -40,6 +40,7 @@ export class PeerConnection {
   #judgement: Judgement;
   #hello: Hello | undefined;
   readonly #retireListeners = new Set<() => void>();
+  #wantsAck = false;
   #retired = false;
   #closing = false;
   #closed = false;
@@ -142,15 +143,28 @@ export class PeerConnection {
   lifeMs(leads: boolean): number {
     const nowMs = this.#clock.now();
     const isDue = this.#signs.look(this.link.stats().receivedPackets, leads, nowMs);
-    if (isDue && this.alpn === ALPN_MESHWORK) this.link.requestAck();
+    if (isDue && this.alpn === ALPN_MESHWORK) this.#requestAck();
     return this.#signs.lifeMs(nowMs);
+  }
+
+  /**
+   * Waits for the end of the current task, because a ping often follows a look. QUIC acknowledges that ping too, so a request
+   * beside it would only add two packets.
+   */
+  #requestAck(): void {
+    this.#wantsAck = true;
+    queueMicrotask(() => {
+      if (this.#wantsAck) this.link.requestAck();
+    });
   }
 
   needsPing(leads: boolean): "datagram" | "stream" | undefined {
     return this.#signs.needsPing(this.#clock.now(), () => this.lifeMs(leads));
   }
 
-  pinged(): void {
+  pinged(by: "datagram" | "stream"): void {
+    // A ping on a stream does not replace the request, because flow control can hold it back.
+    if (by === "datagram") this.#wantsAck = false;
     this.#signs.pinged(this.#clock.now());
   }
 
