@@ -90,7 +90,10 @@ class IrohEndpoint implements LinkEndpoint {
   #closing: Promise<void> | undefined;
 
   constructor(binding: Binding, native: Endpoint, bound: readonly string[], options: IrohEndpointOptions) {
-    this.network = options.relays === true ? new IrohNetwork(this.#networkCalls()) : undefined;
+    this.network =
+      options.relays === true
+        ? new IrohNetwork(this.#networkCalls(), options.leafKeepAliveMs !== undefined)
+        : undefined;
     this.#library = binding;
     this.#objects.add(this, native);
     this.#bound = bound;

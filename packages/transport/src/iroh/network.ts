@@ -19,12 +19,15 @@ export interface NetworkCalls {
 
 export class IrohNetwork implements LinkNetwork {
   readonly #native: NetworkCalls;
+  readonly #isLeaf: boolean;
   readonly #relays = new Set<string>();
   readonly #external = new Set<string>();
   #aliases: ReadonlyMap<string, string> = new Map();
   #avoided: ReadonlySet<string> = new Set();
 
-  constructor(native: NetworkCalls) {
+  /** A leaf has no relay of its own, and still dials through the relays of others. */
+  constructor(native: NetworkCalls, isLeaf = false) {
+    this.#isLeaf = isLeaf;
     this.#native = native;
   }
 
@@ -45,7 +48,8 @@ export class IrohNetwork implements LinkNetwork {
 
   /** The URL to dial a peer's relay. Undefined while this endpoint uses no relays: it then ignores those of others, too. */
   dialUrl(url: string | undefined): string | undefined {
-    return url === undefined || this.#relays.size === 0 || this.isAvoided(url) ? undefined : this.localUrl(url);
+    const usesRelays = this.#isLeaf || this.#relays.size > 0;
+    return url === undefined || !usesRelays || this.isAvoided(url) ? undefined : this.localUrl(url);
   }
 
   /** The URL under which this endpoint itself reaches the relay. */

@@ -137,7 +137,10 @@ class NativeEndpoint implements LinkEndpoint, Receiver {
     this.#bound = bound;
     this.#clock = options.clock ?? systemClock;
     this.#closeSockets = closeSockets;
-    this.network = options.relays === true ? new IrohNetwork(networkCalls(events, handle)) : undefined;
+    this.network =
+      options.relays === true
+        ? new IrohNetwork(networkCalls(events, handle), options.leafKeepAliveMs !== undefined)
+        : undefined;
     retained.nativeEndpoints.add(this);
     events.receivers.set(handle, this);
   }
