@@ -54,6 +54,15 @@ export function natRules(kind: NatKind, sides: NatSides): string {
   return `${lines.join("\n")}\n`;
 }
 
+/** Returns rules that track all packets in this conntrack zone. nftables cannot delete flows, but a new zone has none. */
+export function zoneRules(zone: number): string {
+  const chains = ["prerouting", "output"].flatMap((hook) => [
+    `add chain ip zones ${hook} { type filter hook ${hook} priority raw; }`,
+    `add rule ip zones ${hook} ct zone set ${zone}`,
+  ]);
+  return `${["add table ip zones", "flush table ip zones", ...chains].join("\n")}\n`;
+}
+
 /** Accepts inbound packets only for known flows or mappings. Other packets are dropped silently, because a rejection would reveal the router. */
 function filterRules({ device, hubAddress }: NatSides): string[] {
   return [

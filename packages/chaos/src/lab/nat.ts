@@ -10,7 +10,7 @@ import type { Abilities } from "./abilities.js";
 import { run } from "./command.js";
 import { type BridgePort, connectToBridge, type LabHost, setAddress } from "./host.js";
 import { type Ledger, labPrefix } from "./ledger.js";
-import { type NatKind, type NatSides, natRules, ROUTER_SETTINGS } from "./nat-rules.js";
+import { type NatKind, type NatSides, natRules, ROUTER_SETTINGS, zoneRules } from "./nat-rules.js";
 import { MTU } from "./shape.js";
 
 /** Hosts behind a single NAT. */
@@ -21,10 +21,11 @@ const DEVICE = "lan";
 export class Nat {
   readonly name: string;
   readonly router: LabHost;
-  readonly #sides: NatSides;
+  #sides: NatSides;
   readonly #abilities: Abilities;
   #kind: NatKind;
   #places = 0;
+  #zone = 0;
 
   static up(number: number, kind: NatKind, lab: LabParts): Nat {
     const nat = new Nat(number, kind, lab);
@@ -57,6 +58,14 @@ export class Nat {
     demandKind(this.#abilities, kind);
     run("ip", ["netns", "exec", this.router.namespace, "nft", "-f", "-"], natRules(kind, this.#sides));
     this.#kind = kind;
+  }
+
+  /** Forgets all flows, as a router does when it restarts. Each inside socket gets a new public port with its next packet. */
+  forget(): void {
+    this.#sides = { ...this.#sides, seed: randomInt(1, 2 ** 32) };
+    this.#zone += 1;
+    const rules = natRules(this.#kind, this.#sides) + zoneRules(this.#zone);
+    run("ip", ["netns", "exec", this.router.namespace, "nft", "-f", "-"], rules);
   }
 
   /** Number of unsolicited packets that the router has dropped since its rules were last replaced. */
