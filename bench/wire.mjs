@@ -1,69 +1,102 @@
 /**
- * Counts the packets of an idle node on its network interface, as the operator of a metered connection would. The node
- * is a member of a closed mesh, and has a network namespace of its own. The other members are at the far end of its cable.
+ * Counts the IP packets of boxes, as the operator of a metered connection would. Leaves, a full member and clients of Mosquitto
+ * each have an uplink with a NAT and a round trip of 60 ms. Two more members have a plain cable. All boxes run at the same time.
  */
-import { join } from "node:path";
-import { Authority } from "@meshwork/node";
-import { temporaryDirectory } from "../tests/kit/leftovers.mjs";
-import { listEachOther } from "../tests/kit/listing.mjs";
-import { cable, namespaceProblem } from "../tests/kit/namespaces.mjs";
+import { detectAbilities, Lab } from "@meshwork/chaos";
+import { namespaceProblem } from "../tests/kit/namespaces.mjs";
 import { Hosts } from "../tests/kit/node-hosts.mjs";
-import { sleep } from "../tests/kit/wait.mjs";
-import { round } from "./lib/stats.mjs";
+import { cabledMember } from "./lib/wire/cabled-member.mjs";
+import { findMqttTools, MqttBoxes } from "./lib/wire/mqtt-boxes.mjs";
+import { idleMember, leafBacklog, steadyLeaf } from "./lib/wire/node-boxes.mjs";
+import { Uplink } from "./lib/wire/uplink.mjs";
 
-export const title = "Idle on the wire: IP packets of one node in both directions";
-/** `seconds` is the time in which packets are counted. It covers a renewal of every record, and four syncs. */
-export const options = { seconds: 180 };
+export const title = "On the wire: IP packets of one box in both directions";
+/**
+ * `seconds` is the time in which packets are counted. It covers a renewal of every record, and four syncs. `backlog` is a number
+ * of readings. A run with less than these values only shows that the benchmark works, and skips the limits.
+ */
+export const options = { seconds: 180, backlog: 100_000 };
 
 const MESH_SIZES = [6, 18];
 /** Connections that were opened only for joining close after 30 s. */
 const SETTLE_MS = 45_000;
-const SECONDS_A_MONTH = 30 * 86_400;
+const READINGS = { everyMs: 10_000 };
+/** Each limit names its box, and the option that must not be lowered for it. */
+const LIMITS = [
+  ["an idle leaf ≤ 20 MB a month", "leafIdle", "seconds", (box) => box.MBPerMonth <= 20],
+  ["a leaf with a reading every 10 s ≤ 120 MB a month", "leafReadings", "seconds", (box) => box.MBPerMonth <= 120],
+  ["a leaf that sends every 60 s ≤ 70 MB a month", "leafGathered", "seconds", (box) => box.MBPerMonth <= 70],
+  ["a backlog of 100,000 readings ≤ 26 MB", "leafBacklog", "backlog", (box) => box.MB <= 26],
+  [
+    "an idle member with 4 neighbours ≤ 800 B/s",
+    "member",
+    "seconds",
+    (box) => box.bytesPerSecond <= 800 && box.neighbors === 4,
+  ],
+];
 
-export async function run({ log, options: { seconds } }) {
-  const problem = namespaceProblem();
+export async function run({ log, options: chosen }) {
+  const abilities = detectAbilities();
+  const needed = ["namespaces", "cuts", "delay", "nat-port-restricted"].map((name) => abilities[name]);
+  const problem = namespaceProblem() ?? needed.find(({ ok }) => !ok)?.detail;
   if (problem !== undefined) return { figures: {}, checks: [], skipped: [{ id: "all", reason: problem }] };
+  const lab = await Lab.up({ hosts: 1, abilities });
   const hosts = new Hosts();
-  const cables = new Map();
   try {
-    for (const size of MESH_SIZES) {
-      cables.set(size, cable(`mww${size}`, `10.96.${size}`));
-      await startMesh(hosts, cables.get(size), size);
+    const settleMs = Math.min(SETTLE_MS, chosen.seconds * 1_000);
+    const mosquitto = findMqttTools();
+    const boxes = await prepare({ ...chosen, lab, hosts, cloud: lab.hosts[0], settleMs }, mosquitto);
+    log(`settling ${settleMs / 1_000} s, then counting ${chosen.seconds} s`);
+    const results = await Promise.allSettled(boxes.map(([, measure]) => measure()));
+    const figures = { backlog: chosen.backlog };
+    const failures = [];
+    for (const [at, [name]] of boxes.entries()) {
+      if (results[at].status === "fulfilled") figures[name] = results[at].value;
+      else failures.push(`${name}: ${results[at].reason.stack}`);
     }
-    log(`settling ${SETTLE_MS / 1_000} s, then counting ${seconds} s`);
-    await sleep(SETTLE_MS);
-    const measured = await Promise.all([...cables].map(async ([size, each]) => [size, await count(each, seconds)]));
-    const goals = measured.map(([size, { bytesPerSecond }]) => ({
-      id: `mesh of ${size}: idle traffic per node ≤ 1,000 B/s`,
-      ok: bytesPerSecond <= 1_000,
-    }));
-    return { figures: Object.fromEntries(measured), checks: [], goals };
+    if (failures.length === 0) return judge(figures, chosen, mosquitto);
+    for (const [name, measured] of Object.entries(figures)) log(`${name}: ${JSON.stringify(measured)}`);
+    throw new Error(failures.join("\n"));
   } finally {
     await hosts.stop();
-    for (const each of cables.values()) each.remove();
+    await lab.down();
   }
 }
 
-/** The measured node joins in the middle, because the first and the last node have unusual numbers of neighbours. */
-async function startMesh(hosts, { names, addresses }, size) {
-  const ends = [await hosts.spawn({}, names[0]), await hosts.spawn({}, names[1])];
-  const start = (end, more) => ends[end].startAndJoin({ bind: `${addresses[end]}:0`, sharedProcess: true, ...more });
-  const authority = join(temporaryDirectory(), "fleet.authority");
-  Authority.create(authority, "fleet", "closed");
-  const nodes = [await ends[0].start({ mesh: "fleet", authority, bind: `${addresses[0]}:0`, sharedProcess: true })];
-  const ticket = await nodes[0].invite({ uses: size });
-  while (nodes.length < size) nodes.push(await start(nodes.length === size / 2 ? 1 : 0, { ticket }));
-  await listEachOther(nodes);
+/** Builds the network. Returns the name of each box, and a function that starts and measures it. */
+async function prepare(stage, mosquitto) {
+  const mqtt = new MqttBoxes(stage);
+  if (mosquitto !== undefined) await mqtt.startBroker(mosquitto.program);
+  const behindNats = {
+    member: (uplink) => idleMember(stage, uplink),
+    leafIdle: (uplink) => steadyLeaf(stage, uplink),
+    leafReadings: (uplink) => steadyLeaf(stage, uplink, READINGS),
+    leafGathered: (uplink) => steadyLeaf(stage, uplink, { ...READINGS, sendEveryMs: 60_000 }),
+    leafBacklog: (uplink) => leafBacklog(stage, uplink),
+    ...(mosquitto && {
+      mqttIdle: (uplink) => mqtt.steady(uplink),
+      mqttReadings: (uplink) => mqtt.steady(uplink, READINGS),
+      mqttBacklog: (uplink) => mqtt.backlog(uplink),
+    }),
+  };
+  const boxes = MESH_SIZES.map((size) => [size, () => cabledMember(stage, size)]);
+  for (const [name, measure] of Object.entries(behindNats)) {
+    const uplink = await Uplink.add(stage.lab, stage.cloud);
+    boxes.push([name, () => measure(uplink)]);
+  }
+  return boxes;
 }
 
-async function count({ traffic }, seconds) {
-  const [before, startMs] = [traffic(), performance.now()];
-  await sleep(seconds * 1_000);
-  const [after, passedSeconds] = [traffic(), (performance.now() - startMs) / 1_000];
-  const bytesPerSecond = (after.bytes - before.bytes) / passedSeconds;
-  return {
-    bytesPerSecond: Math.round(bytesPerSecond),
-    packetsPerSecond: round((after.packets - before.packets) / passedSeconds, 1),
-    GBPerMonth: round((bytesPerSecond * SECONDS_A_MONTH) / 1e9, 1),
-  };
+function judge(figures, chosen, mosquitto) {
+  const checks = [];
+  const skipped = mosquitto ? [] : [{ id: "Mosquitto", reason: "needs mosquitto, its clients and openssl" }];
+  for (const [id, name, option, holds] of LIMITS) {
+    if (chosen[option] < options[option]) skipped.push({ id, reason: `needs --${option} ${options[option]}` });
+    else checks.push({ id, ok: holds(figures[name]) });
+  }
+  const goals = MESH_SIZES.map((size) => ({
+    id: `mesh of ${size}: idle traffic per node ≤ 1,000 B/s`,
+    ok: figures[size].bytesPerSecond <= 1_000,
+  }));
+  return { figures, checks, goals, skipped, peers: mosquitto && { Mosquitto: mosquitto.version } };
 }

@@ -1,0 +1,63 @@
+/** The boxes of `wire` that run a node. Each box has a closed mesh of its own, whose other nodes run in the cloud. */
+import { homeOf, memoryDirectory, newFleet, spawnFleetHost } from "../../../tests/kit/fleet-hosts.mjs";
+import { eventually, sleep } from "../../../tests/kit/wait.mjs";
+
+const OTHER_MEMBERS = 4;
+const BACKLOG_LIMIT_MS = 300_000;
+
+/** Measures a leaf that follows a table. With `everyMs`, it also appends readings. */
+export async function steadyLeaf(stage, uplink, { everyMs = 0, sendEveryMs = 0 } = {}) {
+  const { keeper, leaf, arrived } = await startFleet(stage, uplink, { sendEveryMs });
+  const changeTable = async (key) => {
+    await keeper.call("set", { key });
+    await eventually("the leaf's table follows a change", () => leaf.call("has", { key }));
+  };
+  for (const node of [keeper, leaf]) await node.call("followSettings");
+  await changeTable("before");
+  if (everyMs > 0) await leaf.call("drive", { everyMs });
+  await sleep(stage.settleMs);
+  const figures = await uplink.rate(stage.seconds, { cycleMs: Math.max(everyMs, sendEveryMs), arrived });
+  // A leaf that has lost its home would be quiet too.
+  await changeTable("after");
+  return figures;
+}
+
+/** The count includes the new connection. The leaf restarts, because it would otherwise pause for minutes before it dials. */
+export async function leafBacklog(stage, uplink) {
+  const { leaf, options, arrived } = await startFleet(stage, uplink, {});
+  await uplink.pull();
+  await leaf.call("appendReadings", { count: stage.backlog });
+  await leaf.host.kill();
+  await uplink.plug();
+  return uplink.total(async () => {
+    await (await spawnFleetHost(stage.hosts, uplink.box.namespace)).start(options);
+    await eventually("the backlog arrives", async () => (await arrived()) === stage.backlog, BACKLOG_LIMIT_MS);
+  });
+}
+
+/** The member dials all others, because they cannot dial through its NAT and it would then have fewer neighbours to watch. */
+export async function idleMember({ hosts, cloud, settleMs, seconds }, uplink) {
+  const office = await spawnFleetHost(hosts, cloud.namespace);
+  const inCloud = { bind: `${cloud.address}:0`, sharedProcess: true };
+  const others = [await office.start({ ...inCloud, ...newFleet() })];
+  const ticket = await others[0].invite({ uses: OTHER_MEMBERS });
+  while (others.length < OTHER_MEMBERS) others.push(await office.start({ ...inCloud, ticket }));
+  const box = await spawnFleetHost(hosts, uplink.box.namespace);
+  const member = await box.start({ ticket, bind: `${uplink.box.address}:0`, seeds: others.map(({ seed }) => seed) });
+  await sleep(settleMs);
+  return { ...(await uplink.rate(seconds)), neighbors: (await member.neighbors()).length };
+}
+
+/** Starts two keepers, so that the figures show if a leaf talks to more than its home. */
+async function startFleet({ hosts, cloud }, { box }, more) {
+  const office = await spawnFleetHost(hosts, cloud.namespace);
+  const keeping = { type: "office", keep: ["readings", "settings"], bind: `${cloud.address}:0`, sharedProcess: true };
+  const first = await office.start({ ...keeping, ...newFleet() });
+  const second = await office.start({ ...keeping, ticket: await first.invite({ type: "office" }) });
+  const ticket = await first.invite({ type: "truck" });
+  const options = { ticket, type: "truck", leaf: true, bind: `${box.address}:0`, dataDir: memoryDirectory(), ...more };
+  const leaf = await (await spawnFleetHost(hosts, box.namespace)).start(options);
+  const keeper = (await homeOf(leaf)) === first.name ? first : second;
+  await keeper.call("countReadings");
+  return { keeper, leaf, options, arrived: async () => (await keeper.call("counts"))[leaf.id] ?? 0 };
+}
