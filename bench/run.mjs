@@ -20,6 +20,7 @@ const LONG = [
   "console",
   "kafka",
   "keeper",
+  "leaves",
   "lifecycle",
   "membership",
   "messages",
