@@ -13,11 +13,43 @@ const ROWS = {
     ["the same: memory (PSS)", "% and %2 MB", "topics.with.pssMB", "topics.without.pssMB"],
     ["the same: payload", "% and %2 B/s", "topics.with.bytesPerSecond", "topics.without.bytesPerSecond"],
   ],
-  wire: [6, 18].map((size) => [
-    `IP packets of an idle node in a closed mesh of ${size}, in both directions`,
-    "% B/s in %2 packets a second, %3 GB a month",
-    ...["bytesPerSecond", "packetsPerSecond", "GBPerMonth"].map((figure) => `${size}.${figure}`),
-  ]),
+  wire: [
+    ...[6, 18].map((size) => [
+      `IP packets of an idle node in a closed mesh of ${size}, in both directions`,
+      "% B/s in %2 packets a second, %3 GB a month",
+      ...["bytesPerSecond", "packetsPerSecond", "GBPerMonth"].map((figure) => `${size}.${figure}`),
+    ]),
+    [
+      "behind a NAT, with a round trip of 60 ms: an idle member of a mesh of 5",
+      "% B/s, %2 MB a month",
+      "member.bytesPerSecond",
+      "member.MBPerMonth",
+    ],
+    ["an idle leaf that follows a table", "% MB a month", "leafIdle.MBPerMonth"],
+    ["a leaf with a reading of 200 B every 10 s", "% MB a month", "leafReadings.MBPerMonth"],
+    ["the same with `sendEveryMs: 60_000`", "% MB a month", "leafGathered.MBPerMonth"],
+    ["a leaf delivers a backlog, with one reading in each batch", "% MB for %2 readings", "leafBacklog.MB", "backlog"],
+    ["an idle client of Mosquitto", "% MB a month", "mqttIdle.MBPerMonth"],
+    ["a client of Mosquitto with a reading every 10 s", "% MB a month", "mqttReadings.MBPerMonth"],
+    ["a client of Mosquitto delivers the backlog", "% MB", "mqttBacklog.MB"],
+  ],
+  leaves: [
+    ["a keeper without leaves: memory (RSS), CPU", "% MB, %2 core", "alone.rssMB", "alone.cores"],
+    [
+      "with leaves that each append a reading of 200 B every 10 s",
+      "% leaves: %2 MB, %3 core",
+      "leaves",
+      "serving.rssMB",
+      "serving.cores",
+    ],
+    [
+      "extrapolated linearly from these two rows, not measured",
+      "% leaves: %2 MB, %3 core",
+      "extrapolated.leaves",
+      "extrapolated.rssMB",
+      "extrapolated.cores",
+    ],
+  ],
   request: [
     ["request and response of 200 B, traced: p50, p99", "% and %2 ms", "traced.p50Ms", "traced.p99Ms"],
     [
@@ -344,6 +376,7 @@ export function measurementsPage({ node, machine, measured }, networks) {
 
 /** How each benchmark runs the programs that it compares with. */
 const COMPARISONS = {
+  wire: "`mosquitto_pub` uses TLS, QoS 1 and a keep-alive of 60 s, and may have 2,000 messages in flight. All boxes run once and at the same time, each behind a NAT of its own. A month is extrapolated from a few minutes on an open connection, so it leaves out reconnections and what a leaf does hourly or daily.",
   kafka:
     "Kafka has one broker and one partition, `acks=all`, and a sync for each write, which it does not do by default. Its broker and its Java clients run throughout, and three rounds of a million events warm up both sides. It counts with the faster of two batch sizes (128 KiB, 1 MB) and of two fetch sizes (1 MiB, 8 MiB).",
   topics:
