@@ -1,5 +1,6 @@
 export * from "./batches/batch.js";
 export * from "./batches/event-packer.js";
+export { DeferredSyncs, syncLog } from "./disk/deferred-syncs.js";
 export * from "./disk/disk.js";
 export * from "./disk/folder.js";
 export { makeDirectory } from "./disk/make-directory.js";

@@ -1,7 +1,8 @@
 /**
  * A log stores the events of one topic on one disk. It holds the batches of all writers in the order of their arrival.
  *
- * 1. A confirmed event is on disk. The log never tells other nodes that it has more than what is on disk.
+ * 1. A confirmed event is on disk. The log never tells other nodes that it has more than what is on disk. On a
+ *    leaf with `DeferredSyncs`, a power failure can take the last events back, as the restore of a backup would.
  * 2. Each process draws a random incarnation. Two events therefore never get the same name, even if the disk was
  *    restored from an old backup or was cloned.
  * 3. After a failed write, it is unknown which of its events are on this disk, and other disks may already have them.

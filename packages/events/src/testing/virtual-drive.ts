@@ -1,5 +1,5 @@
 /** The data directory of a virtual machine. It outlives the machine's processes. */
-import type { DiskFile, DiskSpace, Folder } from "@meshwork/log";
+import { DeferredSyncs, type Disk, type DiskFile, type DiskSpace, type Folder } from "@meshwork/log";
 import { diskOf, SimulatedDisk, type VirtualClock } from "@meshwork/log/testing";
 import type { Random } from "@meshwork/protocol/testing";
 import type { VirtualProcess } from "./virtual-process.js";
@@ -15,6 +15,8 @@ interface Directory {
 
 export class VirtualDrive {
   space: DiskSpace = { freeBytes: 50 * GIB, sizeBytes: 100 * GIB };
+  /** Like the option of a leaf. It applies to the topics that open afterwards. Tables do not sync their logs here. */
+  syncEveryMs = 0;
   readonly #clock: VirtualClock;
   readonly #random: Random;
   readonly #directories = new Map<string, Directory>();
@@ -76,7 +78,13 @@ export class VirtualDrive {
   folderAt(given: string, life: VirtualProcess): Folder {
     const path = given.replace(/\/$/, "");
     const found = () => this.#directories.get(path);
-    const disk = () => diskOf(this.#make(path).disk, life, this.#clock);
+    const syncs = { everyMs: this.syncEveryMs, clock: life.clock, onFailed: () => {} };
+    let deferred: Disk | undefined;
+    const disk = () => {
+      const simulated = this.#make(path).disk;
+      if (syncs.everyMs > 0) deferred ??= new DeferredSyncs(simulated, syncs);
+      return diskOf(deferred ?? simulated, life, this.#clock);
+    };
     const space = () => (this.#isFull ? { ...this.space, freeBytes: 0 } : this.space);
     const readText = (name: string) => found()?.texts.get(name) ?? fail("ENOENT");
     const replaceText = (name: string, text: string) => {

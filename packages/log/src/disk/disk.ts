@@ -29,6 +29,15 @@ export interface DiskFile {
   close(): Promise<void>;
 }
 
+/** A write to this file survives a crash of the process at once, but a power failure only after `sync`. */
+export interface BufferedFile extends DiskFile {
+  sync(): Promise<void>;
+}
+
+export interface BufferingDisk extends Disk {
+  openBuffered(name: string): Promise<BufferedFile>;
+}
+
 /** Opens a file, runs `work` with it, and closes it again. */
 export async function withFile<T>(disk: Pick<Disk, "open">, name: string, work: (file: DiskFile) => Promise<T>) {
   const file = await disk.open(name);
@@ -57,7 +66,7 @@ const NO_SYNC = new Set(["EINVAL", "ENOSYS", "ENOTSUP", "EOPNOTSUPP", "EISDIR", 
 /** Windows and some network shares refuse to sync a directory, and a process may lack the right to open a parent. */
 const NO_DIRECTORY_SYNC = new Set([...NO_SYNC, "EPERM", "EACCES", "EBADF"]);
 
-export class NodeDisk implements Disk {
+export class NodeDisk implements BufferingDisk {
   readonly #directory: string;
 
   constructor(directory: string) {
@@ -97,6 +106,10 @@ export class NodeDisk implements Disk {
     return new NodeFile(await open(join(this.#directory, name), constants.O_RDWR | SYNCED));
   }
 
+  async openBuffered(name: string): Promise<BufferedFile> {
+    return new NodeFile(await open(join(this.#directory, name), constants.O_RDWR), false);
+  }
+
   async remove(name: string): Promise<void> {
     await unlink(join(this.#directory, name));
     await syncDirectory(this.#directory);
@@ -132,10 +145,12 @@ const isMissing = (error: unknown): boolean => (error as NodeJS.ErrnoException).
  */
 const abandonedFiles = new FinalizationRegistry<FileHandle>((handle) => void handle.close().catch(() => {}));
 
-class NodeFile implements DiskFile {
+class NodeFile implements BufferedFile {
   readonly #handle: FileHandle;
+  readonly #syncsAfterWrite: boolean;
 
-  constructor(handle: FileHandle) {
+  constructor(handle: FileHandle, syncsAfterWrite = SYNCED === 0) {
+    this.#syncsAfterWrite = syncsAfterWrite;
     this.#handle = handle;
     abandonedFiles.register(this, handle, this);
   }
@@ -174,7 +189,11 @@ class NodeFile implements DiskFile {
   /** Writes in a loop, because a nearly full disk accepts a part of the bytes and fails only on the next call. */
   async write(bytes: Uint8Array, at: number): Promise<void> {
     for (let written = 0; written < bytes.length; ) written += await this.#writePart(bytes, written, at + written);
-    if (SYNCED === 0) await ifPossible(NO_SYNC, () => this.#handle.datasync());
+    if (this.#syncsAfterWrite) await this.sync();
+  }
+
+  sync(): Promise<void> {
+    return ifPossible(NO_SYNC, () => this.#handle.datasync());
   }
 
   /**

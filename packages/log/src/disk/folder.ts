@@ -2,7 +2,8 @@
 import { appendFileSync, readFileSync, renameSync, rmSync, type StatsFs, writeFileSync } from "node:fs";
 import { readFile, rename, rm, rmdir, statfs, writeFile } from "node:fs/promises";
 import { join } from "node:path";
-import { type Disk, NodeDisk, PRIVATE_FOLDER } from "./disk.js";
+import { type DeferredSyncOptions, DeferredSyncs } from "./deferred-syncs.js";
+import { type Disk, type DiskFile, NodeDisk, PRIVATE_FOLDER } from "./disk.js";
 import { makeDirectory } from "./make-directory.js";
 
 export interface DiskSpace {
@@ -99,6 +100,28 @@ export class NodeFolder extends NodeDisk implements Folder {
 
   appendTextSync(name: string, text: string): void {
     appendFileSync(join(this.path, name), text, PRIVATE_FILE);
+  }
+}
+
+/** A folder whose log is synced at an interval. */
+export class DeferredFolder extends NodeFolder {
+  readonly #disk: DeferredSyncs;
+
+  constructor(path: string, options: DeferredSyncOptions) {
+    super(path);
+    this.#disk = new DeferredSyncs(new NodeDisk(path), options);
+  }
+
+  override create(name: string, content: Uint8Array): Promise<DiskFile> {
+    return this.#disk.create(name, content);
+  }
+
+  override open(name: string): Promise<DiskFile> {
+    return this.#disk.open(name);
+  }
+
+  override remove(name: string): Promise<void> {
+    return this.#disk.remove(name);
   }
 }
 

@@ -5,7 +5,7 @@
  * created may be missing, and a file that was being removed may return.
  */
 import type { Random } from "@meshwork/protocol/testing";
-import type { Disk, DiskFile } from "../disk/disk.js";
+import type { BufferedFile, BufferingDisk, DiskFile } from "../disk/disk.js";
 
 const SECTOR_BYTES = 512;
 /**
@@ -20,7 +20,7 @@ interface Content {
   synced: Buffer | undefined;
 }
 
-export class SimulatedDisk implements Disk {
+export class SimulatedDisk implements BufferingDisk {
   readonly #random: Random;
   readonly #files: Map<string, Content>;
   /** The removed files that a crash can still bring back. */
@@ -31,6 +31,9 @@ export class SimulatedDisk implements Disk {
   capacityBytes = Number.POSITIVE_INFINITY;
   /** If true, the next write stores its bytes but fails before the sync, so a crash can lose them. */
   failsNextWrite = false;
+  failsNextSync = false;
+  /** Counts the syncs of buffered files. */
+  syncs = 0;
   writes = 0;
   reads = 0;
   readBytes = 0;
@@ -117,6 +120,23 @@ export class SimulatedDisk implements Disk {
     return this.#fileOf(content);
   }
 
+  async openBuffered(name: string): Promise<BufferedFile> {
+    await this.#operate();
+    const content = this.#files.get(name);
+    if (content === undefined) throw failure("ENOENT", name);
+    const sync = async () => {
+      await this.#operate();
+      this.#checkRuns();
+      this.syncs++;
+      if (this.failsNextSync) {
+        this.failsNextSync = false;
+        throw failure("EIO", "the disk could not sync");
+      }
+      content.synced = Buffer.from(content.bytes);
+    };
+    return { ...this.#fileOf(content, true), sync };
+  }
+
   async remove(name: string): Promise<void> {
     const content = this.#files.get(name);
     if (content === undefined) throw failure("ENOENT", name);
@@ -129,7 +149,7 @@ export class SimulatedDisk implements Disk {
     this.#removed.delete(name);
   }
 
-  #fileOf(content: Content): DiskFile {
+  #fileOf(content: Content, isBuffered = false): DiskFile {
     const resize = (size: number) => {
       const bytes = Buffer.alloc(size);
       content.bytes.copy(bytes);
@@ -166,7 +186,7 @@ export class SimulatedDisk implements Disk {
           this.failsNextWrite = false;
           throw failure("EIO", "the disk could not write everything");
         }
-        content.synced = Buffer.from(content.bytes);
+        if (!isBuffered) content.synced = Buffer.from(content.bytes);
       },
       truncate: async (size) => {
         await this.#operate();

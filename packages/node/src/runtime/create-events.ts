@@ -1,9 +1,7 @@
 /** Builds the host on which a node's events run, and routes the calls of other nodes to them. */
 
 import { randomBytes } from "node:crypto";
-import { join } from "node:path";
 import { Events, type EventsHost, type EventsOptions } from "@meshwork/events";
-import { NodeFolder } from "@meshwork/log";
 import { excessOf, keepsTopic, rightsRuleFor, SITES_TOPIC, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { ATTR, SPAN } from "@meshwork/telemetry";
 import { SpanKind } from "@opentelemetry/api";
@@ -12,6 +10,7 @@ import type { Handler } from "../api/types.js";
 import { isAloneIn } from "../directory/directories.js";
 import { channelOf } from "../events/channels.js";
 import { HOST_CLOCK } from "../events/clock.js";
+import { dataFolder } from "../events/data-folder.js";
 import { onBrowserGone, watchHttpRequests } from "../events/http-clients.js";
 import { showNotice } from "../events/notices.js";
 import type { Leaf } from "../leaves/leaf.js";
@@ -82,7 +81,7 @@ function hostOf(parts: NodeParts, links: EventsLinks): EventsHost {
     self: { id: identity.id, type, mesh, sign: (message) => identity.sign(message), verify: verifier.verify },
     clock: HOST_CLOCK,
     random: { next: Math.random, bytes: randomBytes },
-    diskAt: (directory) => new NodeFolder(join(dataDir, directory)),
+    diskAt: (directory) => dataFolder(dataDir, directory, options.syncEveryMs),
     network: networkOf(parts, links, members),
     shares: parts.transport.shares,
     members,

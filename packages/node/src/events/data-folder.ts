@@ -1,0 +1,46 @@
+/** Opens a folder of the node's data directory for its events. */
+import { basename, join, relative } from "node:path";
+import { textOf } from "@meshwork/events/values";
+import { DeferredFolder, type Folder, NodeFolder, syncLog, type Text } from "@meshwork/log";
+import { MeshError } from "@meshwork/protocol";
+import { warn } from "../logging/warn.js";
+import { HOST_CLOCK } from "./clock.js";
+
+export function dataFolder(dataDir: string, directory: string, syncEveryMs: number): Folder {
+  const path = join(dataDir, directory);
+  if (syncEveryMs === 0) return new NodeFolder(path);
+  if (directory.startsWith("tables/"))
+    return new TablesFolder(path, join(dataDir, "topics", relative("tables", directory)));
+  const onFailed = (cause: unknown) => {
+    const why = `a sync of ${path} has failed, so the disk may lack the events of the last ${syncEveryMs / 1_000} s`;
+    warn(new MeshError("MESH_E_DATA_DIR", `${why}: ${textOf(cause)}`, { cause }));
+  };
+  return new DeferredFolder(path, { everyMs: syncEveryMs, clock: HOST_CLOCK, onFailed });
+}
+
+/**
+ * Syncs the log of a table before the table's file changes. Otherwise a power cut could leave a value in that file whose
+ * event is lost, and this node would keep a value that no other node ever gets.
+ */
+class TablesFolder extends NodeFolder {
+  readonly #topicsPath: string;
+
+  constructor(path: string, topicsPath: string) {
+    super(path);
+    this.#topicsPath = topicsPath;
+  }
+
+  override async replaceText(name: string, text: Text): Promise<void> {
+    await this.#syncLogOf(name);
+    await super.replaceText(name, text);
+  }
+
+  override async appendText(name: string, text: Text): Promise<void> {
+    await this.#syncLogOf(name);
+    await super.appendText(name, text);
+  }
+
+  #syncLogOf(name: string): Promise<void> {
+    return syncLog(new NodeFolder(join(this.#topicsPath, basename(name, ".table"))));
+  }
+}
