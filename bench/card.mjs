@@ -1,13 +1,14 @@
-/** Measures what an MQTT hub writes to its card while devices send ten messages a second with QoS 0. */
+/** Measures what an MQTT hub writes to its card while devices send ten messages a second with QoS 0, and what leaves write. */
 import { join } from "node:path";
 import mqtt from "mqtt";
 import { freePort } from "../tests/kit/free-port.mjs";
 import { Hosts } from "../tests/kit/node-hosts.mjs";
 import { sleep } from "../tests/kit/wait.mjs";
 import { mountCard } from "./lib/card.mjs";
+import { leafWrites } from "./lib/leaf-card.mjs";
 
-export const title = "What an MQTT hub writes to its card";
-export const options = { messages: 600 };
+export const title = "What an MQTT hub and a leaf write to their cards";
+export const options = { messages: 600, readings: 30 };
 
 const PAYLOAD = Buffer.alloc(200, "x");
 const PAUSE_MS = 100;
@@ -16,7 +17,7 @@ const DEVICES = 300;
 const WARM_UP = 50;
 const GOAL_BYTES = 2_500;
 
-export async function run({ options: { messages } }) {
+export async function run({ options: { messages, readings } }) {
   const card = mountCard();
   if (card === undefined)
     return { figures: {}, checks: [], skipped: [{ id: "card", reason: "needs root and a loop device" }] };
@@ -45,7 +46,7 @@ export async function run({ options: { messages } }) {
       id: `a ${kind} message with QoS 0 costs ≤ 2.5 kB of writes`,
       ok: bytes <= GOAL_BYTES,
     }));
-    return { figures: { bytesEach }, checks: [], goals };
+    return { figures: { bytesEach, leafBytesEach: await leafWrites(readings) }, checks: [], goals };
   } finally {
     await hosts.stop();
     card.unmount();
