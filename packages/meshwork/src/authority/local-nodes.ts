@@ -7,6 +7,7 @@ import { isOfOtherUser } from "../console-client/file-owner.js";
 import { directoriesOfNodes, isInUse } from "../control/node-directories.js";
 import { listedDirectories } from "../control/running-list.js";
 import { CONSOLE_TYPE } from "../process/node-types.js";
+import { wasLeaf } from "../settings/last-start.js";
 import type { Place } from "../terminal/io.js";
 
 export interface LocalNode {
@@ -59,10 +60,10 @@ export function seedsOf({ id, membership }: LocalNode): Seed[] {
   return addresses.map((address) => ({ id, address, relay: membership.relay }));
 }
 
-/** Seeds of the running members of a mesh. */
+/** Seeds of the running members of a mesh. Nobody can join through a leaf. */
 export function localSeeds(nodes: readonly LocalNode[], mesh: string): string[] {
   return nodes
-    .filter(({ membership, isRunning }) => isRunning && membership.mesh === mesh)
+    .filter(({ membership, isRunning, dataDir }) => isRunning && membership.mesh === mesh && !wasLeaf(dataDir))
     .flatMap((node) => seedsOf(node).map(formatSeed));
 }
 

@@ -21,8 +21,25 @@ export function givenFlags(command: Command): Values {
   return Object.fromEntries(entries);
 }
 
+/** Demands a unit, and keeps the time as it was typed, so that `mesh.env` and the remembered flags stay readable. */
+function time(text: string): string {
+  quantity("time", 0)(text);
+  return text;
+}
+
+/** `mesh init` has these flags too. */
+export function withUplinkFlags(command: Command): Command {
+  return command
+    .option("--leaf", "for metered uplinks: hold one quiet connection to a keeper, and take no part in gossip")
+    .option("--send-every <time>", "a leaf gathers its events for this long before it sends them, e.g. 60s", time)
+    .option("--sync-every <time>", "a leaf syncs its disk only this often; a power cut can lose that much", time)
+    .option("--keep-alive <time>", "an idle leaf sends a packet this often, for its NAT (default: 25s)", time)
+    .option("--home-tag <key=value>", "a leaf prefers keepers with this tag; repeat it for several", collect)
+    .option("--compress <when>", "whether events travel compressed: auto, on or off (default: auto)");
+}
+
 export function withSettingFlags(command: Command, cwd: string): Command {
-  return withLog(command)
+  withLog(command)
     .option("--config <file>", "file with its settings, or off (default: MESH_CONFIG, then ./mesh.env)")
     .option(
       "--ticket <ticket>",
@@ -129,4 +146,5 @@ export function withSettingFlags(command: Command, cwd: string): Command {
       "URL of the console that receives its telemetry (default: MESH_CONSOLE_URL, then ./.mesh/console.json)",
     )
     .option("--token <token>", "token of that console");
+  return withUplinkFlags(command).option("--no-leaf", "turn a leaf into a full member");
 }

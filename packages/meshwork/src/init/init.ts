@@ -1,12 +1,14 @@
 /** Runs `mesh init`. All checks come before the first file is written. */
 import { resolve } from "node:path";
 import { ticketOptions } from "@meshwork/node";
-import { resolveOptions } from "@meshwork/node/parts";
-import { listItems, parseListenAddress, withLoopback } from "@meshwork/protocol";
+import { checkLeafOptions, resolveOptions } from "@meshwork/node/parts";
+import { listItems, MeshError, parseListenAddress, withLoopback } from "@meshwork/protocol";
 import { checkedMesh } from "../authority/find-authority.js";
 import { ticketInFile, ticketOf } from "../authority/ticket-source.js";
 import { DEFAULT_PORT } from "../console-server/listen-address.js";
 import { CONSOLE_TYPE } from "../process/node-types.js";
+import type { Values, Variable } from "../settings/flag-table.js";
+import { saysLeaf } from "../settings/last-start.js";
 import { undecided, usage } from "../terminal/failure.js";
 import type { Io } from "../terminal/io.js";
 import { initMember } from "./member.js";
@@ -17,6 +19,14 @@ import { checkSettingsFiles, consolePathsOf, pathsOf, readSettings, type Site } 
 
 /** The port is fixed, because tickets contain it. */
 const OFFICE_BIND = "0.0.0.0:4711,[::]:4711";
+const UPLINK: readonly Variable[] = [
+  "MESH_LEAF",
+  "MESH_SEND_EVERY_MS",
+  "MESH_SYNC_EVERY_MS",
+  "MESH_KEEP_ALIVE_MS",
+  "MESH_HOME_TAGS",
+  "MESH_COMPRESS",
+];
 
 export interface InitFlags {
   readonly ticket?: string;
@@ -38,6 +48,7 @@ export interface InitResult {
   readonly keep: readonly string[];
   /** True if the node replaces an office whose data directory is lost. */
   readonly isReplacement: boolean;
+  readonly isLeaf: boolean;
   readonly files: readonly WrittenFile[];
   /** Empty without `--service`. */
   readonly units: readonly string[];
@@ -47,12 +58,20 @@ export interface InitResult {
     | undefined;
 }
 
-export async function init(io: Io, name: string | undefined, flags: InitFlags): Promise<InitResult> {
+/** `given` has the flags as the values of their variables. */
+export async function init(io: Io, name: string | undefined, flags: InitFlags, given: Values): Promise<InitResult> {
   const ticket = ticketOfFlags(io, name, flags);
   const names = ticket === undefined ? namesOfOffice(name, flags) : namesOfTicket(ticket, flags);
   const bind = flags.bind === undefined ? undefined : checkedBind(flags.bind, ticket === undefined);
-  const values = { MESH_BIND_ADDR: bind, MESH_ADVERTISE: flags.advertise?.join(), MESH_LABEL: flags.label?.trim() };
-  resolveOptions(names, values);
+  const values = {
+    MESH_BIND_ADDR: bind,
+    MESH_ADVERTISE: flags.advertise?.join(),
+    MESH_LABEL: flags.label?.trim(),
+    ...Object.fromEntries(UPLINK.map((variable) => [variable, given[variable]])),
+  };
+  if (ticket === undefined && saysLeaf(values))
+    throw new MeshError("MESH_E_LEAF", "the first node of a mesh keeps its topics; a leaf joins with --ticket-file");
+  checkLeafOptions(resolveOptions(names, values));
   const serviceRoot = flags.service ? resolve(io.cwd, flags.root ?? "/") : undefined;
   const isThisSystem = serviceRoot !== undefined && flags.root === undefined;
   if (isThisSystem) checkSystemd();
@@ -82,6 +101,7 @@ export async function init(io: Io, name: string | undefined, flags: InitFlags): 
     dataDir: pathsOf(site).dataDir,
     keep: listItems(readSettings(site)?.MESH_KEEP),
     isReplacement,
+    isLeaf: saysLeaf(readSettings(site)),
     files,
     units,
     console: ticket === undefined ? console : undefined,

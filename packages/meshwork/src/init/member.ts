@@ -4,6 +4,7 @@ import { readMembership, Verifier } from "@meshwork/node";
 import { isRedeemed, REMOVED_NODE, readStoredRules, replacePass, resolveOptions } from "@meshwork/node/parts";
 import { Admission, MeshError, parseTicket } from "@meshwork/protocol";
 import type { Values } from "../settings/flag-table.js";
+import { saysLeaf, wasLeaf } from "../settings/last-start.js";
 import { ReportedError, undecided } from "../terminal/failure.js";
 import { defined } from "../terminal/optional.js";
 import { admitNode } from "./admit-node.js";
@@ -23,11 +24,17 @@ export async function initMember(site: Site, text: string, values: Values): Prom
       "move that directory away if the node and its events are no longer needed",
     );
   const earlier = readSettings(site);
+  if (saysLeaf(values) && earlier !== undefined && !saysLeaf(earlier))
+    throw undecided(
+      `${pathsOf(site).config} configures a full member, and \`mesh init\` replaces no file`,
+      "add the line MESH_LEAF=1 to that file",
+    );
+  const leaf = earlier === undefined ? saysLeaf(values) || wasLeaf(dataDir) : saysLeaf(earlier);
   const given = defined({
     bind: values.MESH_BIND_ADDR ?? earlier?.MESH_BIND_ADDR,
     secretKeyFile: earlier?.MESH_SECRET_KEY_FILE,
   });
-  const options = { mesh, type, dataDir, ticket: text, ...given };
+  const options = { mesh, type, dataDir, ticket: text, leaf, ...given };
   try {
     if (known?.pass === undefined) {
       makeDataDirectory(site, dataDir);
@@ -36,6 +43,7 @@ export async function initMember(site: Site, text: string, values: Values): Prom
   } catch (error) {
     throw explained(error, site);
   }
+  if (leaf) return writeSettings(site, { ...values, MESH_LEAF: "1" });
   return writeSettings(site, { ...values, MESH_KEEP: isKeeper(site, ticket.root) ? "*" : undefined });
 }
 

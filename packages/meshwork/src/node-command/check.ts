@@ -1,8 +1,9 @@
 /** `mesh node --check`: checks the settings of a plan, and prints each value with its source. It opens no port and writes no file. */
 import { accessSync, constants, statSync } from "node:fs";
 import { httpAddress, localPrograms } from "@meshwork/clients";
+import { readMembership } from "@meshwork/node";
 import { warnOfUnknownVariables } from "@meshwork/node/known-variables";
-import { resolveOptions } from "@meshwork/node/parts";
+import { checkLeafOptions, resolveOptions } from "@meshwork/node/parts";
 import { listItems, MeshError, parseListenAddress, withLoopback } from "@meshwork/protocol";
 import { prepareMqtt } from "../control/prepare-mqtt.js";
 import { clientOptions } from "../control/start-node.js";
@@ -40,8 +41,15 @@ export async function checkNode(context: CommandContext, plan: Plan, isJson: boo
   const { env } = plan.io;
   warnOfUnknownVariables(env);
   const { options } = processSettings(plan);
-  const { mesh, type, dataDir, authorities } = resolveOptions(options, env);
-  await prepareMqtt(options, env);
+  const { mesh, type, dataDir, authorities, isLeaf } = resolveOptions(options, env);
+  const mqtt = await prepareMqtt(options, env);
+  checkLeafOptions(resolveOptions(mqtt === undefined ? options : { ...options, keep: mqtt.keep }, env));
+  const getsPass = options.ticket !== undefined || authorities.length > 0;
+  if (isLeaf && !getsPass && readMembership(dataDir)?.meshes.get(mesh)?.pass === undefined)
+    throw new MeshError(
+      "MESH_E_LEAF",
+      `it needs a pass for the closed mesh ${mesh}; give it a ticket from mesh invite`,
+    );
   httpAddress(clientOptions(options, env));
   localPrograms(clientOptions(options, env));
   logEnvironment({}, env);

@@ -6,7 +6,7 @@ import { readLocalNode } from "../authority/local-nodes.js";
 import { type Choice, chooseNode } from "../authority/node-choice.js";
 import { type ConfigFile, readConfigFile } from "../settings/config-file.js";
 import { asCommandLine, flagOf, type Values } from "../settings/flag-table.js";
-import { dropWarnings, hasFlags, type LastStart, readLastStart, startOf } from "../settings/last-start.js";
+import { dropWarnings, hasFlags, type LastStart, readLastStart, startOf, wasLeaf } from "../settings/last-start.js";
 import { mergeSettings, type Setting, type Sources, withSettings } from "../settings/settings.js";
 import { withOrigin } from "../settings/with-origin.js";
 import type { Io } from "../terminal/io.js";
@@ -40,7 +40,9 @@ export async function planStart(given: Io, flags: Values, isCheck: boolean): Pro
   const { dataDir } = first.choice;
   const last = dataDir === undefined ? undefined : lastStartIn(dataDir, warn);
   const taken = hasFlags(flags) ? undefined : last;
-  const remembered = taken?.flags ?? namesOfOpenNode(first.choice, last);
+  // A full member costs gigabytes a month, so a leaf stays a leaf until a setting says otherwise.
+  const leaf = dataDir !== undefined && wasLeaf(dataDir) && { MESH_LEAF: "1" };
+  const remembered = { ...(taken?.flags ?? namesOfOpenNode(first.choice, last)), ...leaf };
   const plan = dataDir === undefined ? first : await again(first, dataDir, remembered);
   checkPass(plan.io, plan.choice);
   const start = startOf(plan.settings, taken);

@@ -1,8 +1,10 @@
 /** Reads the settings of `mesh node` that concern its process, and that `startNode` therefore does not know. */
 import type { NodeOptions } from "@meshwork/node";
+import { MeshError } from "@meshwork/protocol";
 import { findConsoleIfAny } from "../console-client/console-client.js";
 import { DEFAULT_MAX_BYTES } from "../inbox/inbox.js";
 import { commandSwitch } from "../settings/command-switch.js";
+import { saysLeaf } from "../settings/last-start.js";
 import { defined } from "../terminal/optional.js";
 import { readCommandQuantity, readCommandVariable } from "../terminal/variables.js";
 import type { Plan } from "./plan.js";
@@ -16,16 +18,23 @@ export interface ProcessSettings {
   readonly hasTraffic: boolean;
 }
 
-export function processSettings({ io, choice }: Plan): ProcessSettings {
+export function processSettings({ io, choice, settings }: Plan): ProcessSettings {
   const { env } = io;
+  const isLeaf = saysLeaf(env);
+  const hasTraffic = commandSwitch(env, "MESH_TRAFFIC") ?? false;
+  if (isLeaf && (hasTraffic || commandSwitch(env, "MESH_DEMO")))
+    throw new MeshError("MESH_E_LEAF", "it runs no demo, because the demo needs gossip and sends all the time");
+  if (isLeaf && settings.some(({ origin }) => origin === "--url"))
+    throw new MeshError("MESH_E_LEAF", "it sends no telemetry to a console; remove --url");
   // A node can run without a console.
-  const telemetry = env.MESH_TELEMETRY_URL === undefined ? findConsoleIfAny(io, {}, "telemetryToken") : undefined;
+  const telemetry =
+    !isLeaf && env.MESH_TELEMETRY_URL === undefined ? findConsoleIfAny(io, {}, "telemetryToken") : undefined;
   const directory = readCommandVariable(env, "MESH_INBOX");
   const maxBytes = readCommandQuantity(env, "MESH_INBOX_LIMIT", "bytes") ?? DEFAULT_MAX_BYTES;
   return {
     options: { ...choice, ...defined({ backbone: backboneTicketOf(io), telemetry }) },
     inbox: directory === undefined ? undefined : { directory, maxBytes },
-    hasDemo: commandSwitch(env, "MESH_DEMO") ?? true,
-    hasTraffic: commandSwitch(env, "MESH_TRAFFIC") ?? false,
+    hasDemo: commandSwitch(env, "MESH_DEMO") ?? !isLeaf,
+    hasTraffic,
   };
 }

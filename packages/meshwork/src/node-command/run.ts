@@ -7,7 +7,7 @@ import { FILE_OPERATION, inbox } from "../inbox/inbox.js";
 import { startLog } from "../process/log.js";
 import { onShutdown } from "../process/shutdown.js";
 import { watchOver } from "../process/watch-over.js";
-import { saveLastStart } from "../settings/last-start.js";
+import { saveLastStart, saysLeaf } from "../settings/last-start.js";
 import { type CommandContext, printJson } from "../terminal/command.js";
 import { ReportedError } from "../terminal/failure.js";
 import type { Io } from "../terminal/io.js";
@@ -32,7 +32,8 @@ export async function runNode(context: CommandContext, plan: Plan, isJson: boole
   });
   remember(node, plan);
   const hasSeeds = (choice.seeds ?? io.env.MESH_SEED_NODES ?? "").length > 0 || choice.ticket !== undefined;
-  watchers.booted(node, hasSeeds);
+  // A leaf never has a neighbour, and takes appends without a home.
+  watchers.booted(node, hasSeeds && !saysLeaf(io.env));
   onShutdown(async (reason) => {
     watchers.stopping();
     if (!isJson) io.err(`leaving ${node.mesh} (${reason})\n`);
@@ -70,6 +71,7 @@ function printReady(context: CommandContext, node: MeshNode, io: Io, isJson: boo
   io.out(
     pairs([["name", context.colours.bold(name)], ["seed", seed], ...ports, ["ready in", `${bootMs.toFixed(0)} ms`]]),
   );
+  if (saysLeaf(io.env)) io.err("this node is a leaf; `mesh status` shows its home and its bytes\n");
   io.err("press Ctrl+C to leave the mesh\n");
 }
 

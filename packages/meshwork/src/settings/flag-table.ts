@@ -22,6 +22,13 @@ export const VARIABLE_OF_FLAG = {
   "--no-authority": "MESH_AUTHORITY",
   "--observe": "MESH_OBSERVE",
   "--keep": "MESH_KEEP",
+  "--leaf": "MESH_LEAF",
+  "--no-leaf": "MESH_LEAF",
+  "--send-every": "MESH_SEND_EVERY_MS",
+  "--sync-every": "MESH_SYNC_EVERY_MS",
+  "--keep-alive": "MESH_KEEP_ALIVE_MS",
+  "--home-tag": "MESH_HOME_TAGS",
+  "--compress": "MESH_COMPRESS",
   "--http": "MESH_HTTP",
   "--http-host": "MESH_HTTP_HOSTS",
   "--http-certificate": "MESH_HTTP_CERTIFICATE",
@@ -62,6 +69,8 @@ export const VARIABLE_OF_FLAG = {
 /** The values of the flags that take no argument. */
 export const VALUE_OF_SWITCH: Values = {
   "--no-authority": "off",
+  "--leaf": "1",
+  "--no-leaf": "0",
   "--mqtt-plain": "1",
   "--mqtt-login": "1",
   "--no-demo": "0",

@@ -3,10 +3,11 @@
  * start without flags takes again. It also has the kept topics and the ports from all sources, so that a start can warn
  * if it drops one. The file never contains a secret.
  */
+import { existsSync } from "node:fs";
 import { join } from "node:path";
 import { writePrivateFile } from "@meshwork/node";
 import { keptTopics, listField, readPrivateJson } from "@meshwork/node/parts";
-import { listItems } from "@meshwork/protocol";
+import { listItems, readSwitch } from "@meshwork/protocol";
 import { attempt } from "../terminal/optional.js";
 import { flagOf, flagsOf, type Values, type Variable } from "./flag-table.js";
 import { isSecret } from "./secrets.js";
@@ -18,7 +19,7 @@ export interface LastStart {
   readonly flags: Values;
   /** The flags that are missing in `flags`, because they contained a secret. */
   readonly withheld: readonly string[];
-  /** The values of MESH_KEEP and of the variables in `PORTS`. */
+  /** The values of MESH_KEEP, of MESH_LEAF and of the variables in `PORTS`. */
   readonly served: Values;
 }
 
@@ -27,7 +28,7 @@ const OF_ONE_RUN: readonly string[] = ["MESH_CONFIG", "MESH_DATA_DIR", "MESH_LOG
 /** A node needs its ticket only once. */
 const USED_ONCE: readonly string[] = ["MESH_TICKET", "MESH_TICKET_FILE"];
 const PORTS: readonly Variable[] = ["MESH_BIND_ADDR", "MESH_HTTP", "MESH_MQTT", "MESH_RELAY_LISTEN", "MESH_HEALTH"];
-const SERVED: readonly string[] = ["MESH_KEEP", ...PORTS];
+const SERVED: readonly string[] = ["MESH_KEEP", "MESH_LEAF", ...PORTS];
 
 export const hasFlags = (flags: Values): boolean => Object.keys(flags).some((name) => !OF_ONE_RUN.includes(name));
 
@@ -39,6 +40,14 @@ export function readLastStart(dataDir: string): LastStart | undefined {
     served: valuesField(json, "served"),
   });
   return readPrivateJson(join(dataDir, LAST_START_FILE), read, "MESH_E_DATA_DIR", "MESH_E_DATA_DIR");
+}
+
+export const saysLeaf = (values: Values | undefined): boolean => readSwitch(values?.MESH_LEAF ?? "0") === true;
+
+/** Whether the node last ran as a leaf. A program's node has no last start, but only a leaf stores its homes. */
+export function wasLeaf(dataDir: string): boolean {
+  const last = attempt(() => readLastStart(dataDir));
+  return last === undefined ? existsSync(join(dataDir, "homes.json")) : saysLeaf(last.served);
 }
 
 /** Skips the variables that only a later version knows. */

@@ -9,6 +9,7 @@ import { shellWord } from "../../settings/flag-table.js";
 import { type CommandContext, collect, examples, jsonOption, printJson, quantity } from "../../terminal/command.js";
 import { ownLines } from "../../terminal/plain-text.js";
 import { pairs } from "../../terminal/table.js";
+import { givenFlags, withUplinkFlags } from "../node-flags.js";
 
 const OUTCOME_TEXT: Readonly<Record<FileOutcome, string>> = {
   created: "",
@@ -20,7 +21,7 @@ const REPLACED = `The mesh had an office before, whose data is not here. This no
 Give each site a new ticket, as docs/how-to/close-a-mesh.md#a-lost-data-directory describes.`;
 
 export function addInit(program: Command, context: CommandContext): void {
-  program
+  const command = program
     .command("init")
     .description("set up this machine: as the first node of a new closed mesh, or as a further node with a ticket")
     .argument("[mesh]", "name of the new mesh")
@@ -35,7 +36,8 @@ export function addInit(program: Command, context: CommandContext): void {
       "--console-port <port>",
       `port of a new mesh's console (default: ${DEFAULT_PORT})`,
       quantity("whole", 0, 65_535),
-    )
+    );
+  withUplinkFlags(command)
     // For tests: the files of the services go below this directory, and systemd is not called.
     .addOption(new Option("--root <dir>").implies({ service: true }).hideHelp())
     .addOption(jsonOption())
@@ -49,7 +51,7 @@ ${examples(["mesh init shop --service", "mesh invite --type till > ticket.txt", 
     .action(async (name: string | undefined, flags: InitFlags & { readonly json?: boolean }) => {
       // Imported here, because no other command needs it.
       const { init } = await import("../../init/init.js");
-      const result = await init(context.io, name, flags);
+      const result = await init(context.io, name, flags, givenFlags(command));
       if (flags.json) printJson(context, { ...result, console: result.console ?? null });
       else printResult(context, result, flags.root === undefined);
     });
@@ -80,9 +82,10 @@ function printResult({ io, colours }: CommandContext, result: InitResult, isStar
   io.err(pairs(nextSteps(result).map(([command, what]) => [`  ${command}`, `# ${what}`])));
 }
 
-function nextSteps({ mesh, units, console }: InitResult): (readonly [command: string, what: string])[] {
+function nextSteps({ mesh, units, console, isLeaf }: InitResult): (readonly [command: string, what: string])[] {
   const isService = units.length > 0;
   const start = isService ? [] : [["mesh node", "start the node, in this directory"] as const];
+  if (isLeaf) return [...start, ["mesh status", "show the home of this leaf, and its bytes"]];
   if (console === undefined) return [...start, ["mesh members", "list the nodes of the mesh"]];
   const port = console.port === DEFAULT_PORT ? "" : ` --port ${console.port}`;
   const page = [

@@ -17,10 +17,11 @@ export function addNode(program: Command, context: CommandContext): void {
       "after",
       `
 Each setting has a variable, which can also be a line of mesh.env, such as MESH_KEEP=sales=30d. Flags win over variables, and variables over the file.
-Without flags, it starts the node again that ran here before, with the flags of its last start.
+Without flags, it starts the node again that ran here before, with the flags of its last start. A leaf stays a leaf until --no-leaf.
 ${examples([
   'mesh node --mesh mesh1 --type broker --seed "$(mesh seed)"',
   "mesh node --ticket-file ticket.txt",
+  "mesh node --ticket - --leaf --send-every 60s",
   "mesh node",
   "mesh node --config office.env --check",
   "mesh node --mesh lab --type sensor --bind 192.0.2.7:4711 --no-demo",
