@@ -31,7 +31,8 @@ export function siteRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
 
   routes.openapi(endpoints.siteLabels, async (c) => {
     await rosters.firstAnswers();
-    return c.json({ labels: Object.fromEntries(rosters.labels) }, 200);
+    const leaves = rosters.leafNames;
+    return c.json({ labels: Object.fromEntries(rosters.labels), ...(leaves.length > 0 && { leaves }) }, 200);
   });
 
   const change = async (mesh: string, kind: string, ask: () => Promise<Site>, what: (site: Site) => string) => {

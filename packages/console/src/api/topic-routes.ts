@@ -22,11 +22,12 @@ const MAX_POSITION = 8_000;
 export function topicRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
   const { node, live } = model;
   const searches = new TopicSearches(node);
+  const named = (event: TopicEvent) => eventOf(event, event.from.name ?? model.rosters.leafNameOf(event.from.id));
   const textsOf = (table: Table) => model.options.repairs?.textsOf(table) ?? roundedTextsOf(table);
 
   routes.openapi(endpoints.topics, async (c) => {
     const { answers, silent, unasked } = await model.topicQuestions.ask();
-    const nameOf = (id: string) => live.find(id).row?.name ?? undefined;
+    const nameOf = (id: string) => live.find(id).row?.name ?? model.rosters.leafNameOf(id);
     const cutAt = answers.filter(({ topics }) => topics.length >= MAX_FIGURES.topics).map(({ name }) => name);
     const gaps = { ...(cutAt.length > 0 && { cutAt: cutAt.sort() }), ...(unasked > 0 && { unasked }) };
     return c.json({ topics: topicViews(answers, nameOf), silent, ...gaps }, 200);
@@ -56,14 +57,14 @@ export function topicRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
     });
     const position = isFull() || signal.aborted ? found.last?.position : undefined;
     const next = position !== undefined && position.length <= MAX_POSITION ? position : null;
-    return c.json({ events: found.events.map(eventOf), next }, 200);
+    return c.json({ events: found.events.map(named), next }, 200);
   });
 
   routes.openapi(endpoints.topicSearch, async (c) => {
     const question = c.req.valid("query");
     keepersOf(node, question.mesh, question.topic);
     const { events, ...state } = await searches.ask(question);
-    return c.json({ ...state, events: events.map(eventOf) }, 200);
+    return c.json({ ...state, events: events.map(named) }, 200);
   });
 
   routes.openapi(endpoints.topicTable, async (c) => {
@@ -93,7 +94,7 @@ export function topicRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
     const signal = AbortSignal.any([AbortSignal.timeout(SEARCH_MS), c.req.raw.signal]);
     for await (const event of read(node, mesh, topic, { since, signal }))
       if (event.id === id)
-        return c.json({ event: eventOf(event), base64: Buffer.from(event.body).toString("base64") }, 200);
+        return c.json({ event: named(event), base64: Buffer.from(event.body).toString("base64") }, 200);
     throw new ConsoleError("MESH_E_NO_SUCH_EVENT", id);
   });
 }
@@ -120,12 +121,12 @@ async function* read(node: MeshNode, mesh: string, topic: string, options: ReadT
   }
 }
 
-function eventOf(event: TopicEvent): api.TopicEvents["events"][number] {
+function eventOf(event: TopicEvent, writer: string | undefined): api.TopicEvents["events"][number] {
   const { id, time, from, key = null, n, missed, body } = event;
   return {
     id,
     atMs: time,
-    writer: from.name ?? null,
+    writer: writer ?? null,
     writerId: from.id,
     key,
     n,

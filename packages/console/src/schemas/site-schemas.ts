@@ -29,6 +29,10 @@ export const SiteView = z
     writes: z.array(z.string()),
     /** The events that wait at the site for a keeper. Null if the site has not told the console lately. */
     waiting: unknownOr(count),
+    /** True for a leaf. A leaf is not among the console's nodes, and the console never asks it for figures. */
+    isLeaf: z.boolean().optional(),
+    /** The name of a leaf's home. Absent unless the leaf is present. */
+    home: z.string().optional(),
   })
   .openapi("Site");
 
@@ -62,12 +66,18 @@ export const SiteTotals = z
     silent: count,
     /** Changes whenever the list of sites has changed. */
     revision: z.number(),
-    /** Changes whenever a label has changed. */
+    /** Changes whenever a label or the list of leaves has changed. */
     labelsRevision: z.number(),
   })
   .openapi("SiteTotals");
 
-export const SiteLabels = z.object({ labels: z.record(z.string(), z.string()) }).openapi("SiteLabels");
+export const SiteLabels = z
+  .object({
+    labels: z.record(z.string(), z.string()),
+    /** The names of the sites that are leaves. Absent if there are none. */
+    leaves: z.array(z.string()).optional(),
+  })
+  .openapi("SiteLabels");
 
 /** `site` is a label, the name of a node, or the beginning of its id. */
 const SiteRef = z.strictObject({ mesh: label, site: z.string().min(1).max(200) });

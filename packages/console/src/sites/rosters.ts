@@ -5,6 +5,7 @@
  * Owner: ConsoleModel, which ends it with `close`. Bounds: one copy and one running question for each mesh.
  */
 import { setTimeout as sleep } from "node:timers/promises";
+import { writerOf } from "@meshwork/log";
 import type { DirectoryChange, MeshNode, Site } from "@meshwork/node";
 import { keepsTopic, SITES_TOPIC } from "@meshwork/protocol";
 import { isWell } from "../live/deaths.js";
@@ -41,6 +42,8 @@ export class Rosters {
   readonly #closed = new AbortController();
   readonly #leaveDirectory: () => void;
   #labels: ReadonlyMap<string, string> = new Map();
+  /** Holds the name of each leaf by its writer, which is the start of its id. */
+  #leaves: ReadonlyMap<string, string> = new Map();
   #revision = 0;
   #labelsRevision = 0;
 
@@ -58,6 +61,15 @@ export class Rosters {
   /** The labels of all sites, by the names of their nodes. */
   get labels(): ReadonlyMap<string, string> {
     return this.#labels;
+  }
+
+  get leafNames(): string[] {
+    return [...this.#leaves.values()];
+  }
+
+  /** Leaves are in no directory, so only the roster can name them. Takes an id or a writer. */
+  leafNameOf(id: string): string | undefined {
+    return this.#leaves.get(writerOf(id));
   }
 
   get size(): number {
@@ -164,9 +176,10 @@ export class Rosters {
     this.#revision = Math.max(this.#revision + 1, Math.floor(this.#clock.wallMs()));
     const sites = this.copies.flatMap((copy) => copy.sites);
     const labels = new Map(sites.flatMap(({ name, label }) => (label === undefined ? [] : [[name, label] as const])));
-    if (labels.size !== this.#labels.size || [...labels].some(([name, label]) => this.#labels.get(name) !== label))
-      this.#labelsRevision = this.#revision;
+    const leaves = new Map(sites.filter(({ isLeaf }) => isLeaf).map(({ id, name }) => [writerOf(id), name]));
+    if (differ(labels, this.#labels) || differ(leaves, this.#leaves)) this.#labelsRevision = this.#revision;
     this.#labels = labels;
+    this.#leaves = leaves;
     this.onChange();
   }
 
@@ -193,6 +206,9 @@ export class Rosters {
     this.#closed.abort();
   }
 }
+
+const differ = (one: ReadonlyMap<string, string>, other: ReadonlyMap<string, string>): boolean =>
+  one.size !== other.size || [...one].some(([key, value]) => other.get(key) !== value);
 
 /** The last contact of a site that is present is the time of the answer, so it does not count as a change. */
 function areSame(before: readonly Site[], after: readonly Site[]): boolean {

@@ -26,6 +26,8 @@ export function siteViewOf(
     ...{ id, name, mesh: copy.mesh, type, label, version, state: stateOf(site, copy) },
     ...{ firstContactMs, lastContactMs, lastContactAgeMs },
     ...{ expectMs, writes: [...site.writes], waiting },
+    ...(site.isLeaf && { isLeaf: true }),
+    ...(site.home !== undefined && stateOf(site, copy) === "present" && { home: site.home }),
   };
 }
 

@@ -162,3 +162,11 @@ test("a large roster is asked for less often, and an older answer does not undo 
   copy.take(list, 15_100);
   expect(copy.sites[0]!.label).toBe("Paris");
 });
+
+test("a present leaf is healthy, although it is in no directory", async () => {
+  const truck = siteOf(1, { label: "Truck 7", isLeaf: true, home: "mesh1.office.00ffff" });
+  const shop = await start([truck]);
+  expect(await shop.cluster()).toMatchObject({ health: { state: "good" }, sites: { listed: 1, missing: 0 } });
+  expect((await shop.list()).sites).toMatchObject([{ state: "present", isLeaf: true, home: truck.home }]);
+  expect(await shop.get("/api/sites/labels")).toMatchObject({ leaves: [truck.name] });
+});

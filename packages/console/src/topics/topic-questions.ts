@@ -21,6 +21,7 @@ import type { ConsoleClock } from "../ports/clock.js";
 import type * as api from "../schemas/api-types.js";
 import { topicActivityOf, topicFiguresOf } from "../schemas/member-answers.js";
 import { isLive } from "../schemas/node-states.js";
+import type { Rosters } from "../sites/rosters.js";
 import { topicTotals } from "./topic-totals.js";
 import type { TopicsOfNode } from "./topic-views.js";
 
@@ -42,6 +43,7 @@ interface ModelParts {
   readonly clock: ConsoleClock;
   readonly live: LiveState;
   readonly topicChecks: TopicChecks;
+  readonly rosters: Pick<Rosters, "leafNameOf">;
 }
 
 export class TopicQuestions {
@@ -114,7 +116,11 @@ export function keepersOf({ directory }: MeshNode, mesh: string, topic: string):
 }
 
 /** Asks the keepers of a topic what happened with it. Each knows it since it began to watch, so the one that knows most answers for all. */
-export async function activityOf({ node, live }: ModelParts, mesh: string, topic: string): Promise<api.TopicActivity> {
+export async function activityOf(
+  { node, live, rosters }: ModelParts,
+  mesh: string,
+  topic: string,
+): Promise<api.TopicActivity> {
   const body = encodeTopicGive({ topic, starts: new Uint8Array(0) });
   const ask = async ({ id }: DirectoryEntry) => {
     const reply = await node.request(id, TOPIC_OPERATIONS.activity, body, { timeoutMs: TIMEOUT_MS });
@@ -135,7 +141,7 @@ export async function activityOf({ node, live }: ModelParts, mesh: string, topic
     known.flatMap(({ writers }) => writers),
     (writer) => writer.events,
   );
-  const nameOf = (id: string) => live.find(id).row?.name ?? id;
+  const nameOf = (id: string) => live.find(id).row?.name ?? rosters.leafNameOf(id) ?? id;
   return {
     events: events.map(countAt),
     readers: allReaders.map(({ id, name = nameOf(id), taken }) => ({ name, taken: taken.map(countAt) })),

@@ -10,12 +10,22 @@ import { useApi } from "../hooks/use-api.js";
 import { useLive } from "../hooks/use-live.js";
 
 const Labels = createContext<ReadonlyMap<string, string>>(new Map());
+const Leaves = createContext<ReadonlySet<string>>(new Set());
 
 export function SiteLabels({ children }: { readonly children: ReactNode }) {
   const revision = useLive().data?.cluster.value.sites?.labelsRevision ?? 0;
   const { data } = useApi(revision === 0 ? null : targetOf("GET /api/sites/labels"), revision);
   const labels = useMemo(() => new Map(Object.entries(data?.labels ?? {})), [data]);
-  return <Labels value={labels}>{children}</Labels>;
+  const leaves = useMemo(() => new Set(data?.leaves), [data]);
+  return (
+    <Labels value={labels}>
+      <Leaves value={leaves}>{children}</Leaves>
+    </Labels>
+  );
+}
+
+export function useIsLeaf(name: string): boolean {
+  return useContext(Leaves).has(name);
 }
 
 /** Returns the labels by the names of their nodes. */

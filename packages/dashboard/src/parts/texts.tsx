@@ -10,7 +10,7 @@ import type { Received } from "../state/live-state.js";
 import { momentText } from "../state/query.js";
 import { routeHash } from "../state/route.js";
 import { typeStyle } from "../state/type-colours.js";
-import { NodeText } from "./site-labels.js";
+import { NodeText, useIsLeaf } from "./site-labels.js";
 
 export interface AgeProps {
   readonly ageMs: number | null;
@@ -70,11 +70,14 @@ interface NodeNameProps {
 
 /** A node's label or name, linked to the node on the map. */
 export function NodeName({ name, brief = false }: NodeNameProps) {
+  // A leaf is not on the map.
+  const isLeaf = useIsLeaf(name);
+  const where = isLeaf ? "among the sites" : "on the map";
   return (
     <a
       className="mono name"
-      href={routeHash("topology", name)}
-      title={brief ? `${name}: show on the map` : "Show on the map"}
+      href={routeHash(isLeaf ? "sites" : "topology", name)}
+      title={brief ? `${name}: show ${where}` : `Show ${where}`}
     >
       <NodeText name={name} brief={brief} />
     </a>

@@ -26,9 +26,9 @@ export function matchingSites(
 ): SiteView[] {
   const { includes } = SITE_GROUPS.find(({ show }) => show === filter.show) ?? SITE_GROUPS[0]!;
   const words = folded(filter.site).match(/\S+/g) ?? [];
-  return sites.filter(includes).filter(({ label, name, version, id }) => {
+  return sites.filter(includes).filter(({ label, name, version, id, isLeaf }) => {
     if (words.length === 0) return true;
-    const text = folded(`${label ?? ""} ${name} ${version ?? ""}`);
+    const text = folded(`${label ?? ""} ${name} ${version ?? ""} ${isLeaf ? "leaf" : ""}`);
     return words.every((word) => text.includes(word) || id.startsWith(word));
   });
 }

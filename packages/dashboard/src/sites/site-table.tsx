@@ -3,7 +3,7 @@ import type { SiteView } from "@meshwork/console/api-types";
 import { useState } from "react";
 import { countText, minuteText, UNKNOWN } from "../format/texts.js";
 import { Button } from "../parts/fields.js";
-import { Age } from "../parts/texts.js";
+import { Age, NodeName } from "../parts/texts.js";
 import type { LiveData } from "../state/live-state.js";
 import { routeHash } from "../state/route.js";
 import { num, Table } from "../tables/table.js";
@@ -16,7 +16,10 @@ const HEADS = [
   "Last contact",
   { text: "May be silent", about: "The console raises an alert when the site has been out of contact for longer" },
   "Version",
-  num("Events that wait", "Events at the site that no keeper has yet. Only a site that is present can tell"),
+  num(
+    "Events that wait",
+    "Events at the site that no keeper has yet. Only a site that is present can tell. Leaves are not asked, to spare their data plans",
+  ),
 ];
 
 const STATES: Readonly<Record<SiteView["state"], readonly [tone: string, meaning: string]>> = {
@@ -91,6 +94,12 @@ function SiteRow({ site, receivedAtMs, isOnMap, onEdit }: SiteRowProps) {
         <span className={`badge ${tone}`} title={meaning}>
           {state}
         </span>
+        {site.isLeaf && (
+          <span className="muted small" data-testid="site-leaf">
+            {site.home === undefined ? " leaf" : " leaf at "}
+            {site.home !== undefined && <NodeName name={site.home} brief />}
+          </span>
+        )}
       </td>
       <td data-label="last contact" data-testid="site-contact">
         {state === "present" ? (
@@ -105,7 +114,7 @@ function SiteRow({ site, receivedAtMs, isOnMap, onEdit }: SiteRowProps) {
       <td data-label="may be silent">{state === "retired" ? UNKNOWN : silenceText(expectMs)}</td>
       <td data-label="version">{version ?? UNKNOWN}</td>
       <td className={waiting ? "num warn" : "num"} data-label="events that wait" data-testid="site-waiting">
-        {waiting === null ? <span className="muted">unknown</span> : countText(waiting)}
+        {waiting === null ? <span className="muted">{site.isLeaf ? "not asked" : "unknown"}</span> : countText(waiting)}
       </td>
       {onEdit !== null && (
         <td className="site-edit">

@@ -1,7 +1,7 @@
 /** The roster of each mesh: which sites are there, and which are missing. */
 import type { RosterView, SiteView } from "@meshwork/console/api-types";
 import { targetOf } from "@meshwork/console/client";
-import { useMemo, useState } from "react";
+import { useEffect, useMemo, useState } from "react";
 import { capitalized, countText } from "../format/texts.js";
 import { useApi, useThrottled } from "../hooks/use-api.js";
 import { useNow } from "../hooks/use-live.js";
@@ -20,11 +20,17 @@ import { SiteTable } from "./site-table.js";
 const RELOAD_MS = 10_000;
 const MIN_RELOAD_MS = 1_000;
 
-export function SitesTab({ data }: TabProps) {
+export function SitesTab({ data, item }: TabProps) {
   const { sites: totals, readOnly } = data.cluster.value;
   const version = useThrottled(`${totals?.revision} ${Math.floor(useNow() / RELOAD_MS)}`, MIN_RELOAD_MS);
   const { data: list, receivedAtMs, failure, refresh } = useApi(targetOf("GET /api/sites"), version);
   const filter = useParams(SITE_FILTER);
+  // A link to a leaf names it as the route's item. The name moves into the search, where the user can change it.
+  useEffect(() => {
+    if (item === null) return;
+    setParams({ site: item, show: "" });
+    window.location.replace(routeHash("sites"));
+  }, [item]);
   const [edited, setEdited] = useState<SiteView | null>(null);
   const shown = useMemo(() => matchingSites(list?.sites ?? [], filter), [list, filter]);
   const rosters = list?.rosters ?? [];

@@ -14,6 +14,11 @@ export interface ListFlags {
 
 const titleOf = ({ label, name }: Site): string => label ?? name;
 
+const HOME: Column<Site> = {
+  title: "leaf at",
+  cell: ({ isLeaf, home, state }) => (isLeaf ? (state === "present" && home) || "no home" : text(undefined)),
+};
+
 /** Sites that are overdue come first, then the others that are off. */
 const rankOf = ({ isOverdue, state }: Site): number =>
   isOverdue ? 0 : state === "retired" ? 3 : state === "present" ? 2 : 1;
@@ -35,6 +40,7 @@ export function showSites(context: CommandContext, list: SiteList, flags: ListFl
     { title: "label", cell: ({ label }) => text(label) },
     { title: "node", cell: ({ name }) => name },
     { title: "state", cell: ({ state, isOverdue }) => (isOverdue ? colours.red("silent") : state) },
+    ...(sites.some(({ isLeaf }) => isLeaf) ? [HOME] : []),
     { title: "last contact", cell: lastContact },
     { title: "may be silent", cell: ({ expectMs }) => (expectMs === undefined ? text(undefined) : exactly(expectMs)) },
     { title: "type", cell: ({ type }) => type },
