@@ -2,18 +2,17 @@
  * Routes that change something: processes through the supervisor, messages through the console's node, and demo traffic. Actions on processes and on
  * the demo traffic are logged as events.
  */
-import type { OpenAPIHono, z } from "@hono/zod-openapi";
-import type { MeshNode } from "@meshwork/node";
+import type { OpenAPIHono } from "@hono/zod-openapi";
 import { summarise, unseenCpuShare } from "@meshwork/node/cpu-profile";
 import { parseName } from "@meshwork/protocol";
 import type { ManagedNode } from "@meshwork/supervisor";
 import type { ActionOutcome, ProcessAction, SupervisorClient } from "../ports/supervisor-client.js";
 import { ConsoleError } from "../schemas/errors.js";
 import { isEnded, isLive } from "../schemas/node-states.js";
-import type { SendRequest, SendResult } from "../schemas/schemas.js";
 import { countOf, keepersWith, storedTopics } from "../topics/stored-topics.js";
 import { type ApiContext, rowOf } from "./context.js";
 import * as endpoints from "./endpoints/actions.js";
+import { sendMessage } from "./send-message.js";
 
 export function actionRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
   const { supervisor, demo } = model.options;
@@ -132,53 +131,6 @@ export function actionRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
   };
   routes.openapi(endpoints.demoStart, async (c) => c.json(await switchDemo("start"), 200));
   routes.openapi(endpoints.demoStop, async (c) => c.json(await switchDemo("stop"), 200));
-}
-
-async function sendMessage(
-  node: MeshNode,
-  order: z.output<typeof SendRequest>,
-  signal: AbortSignal,
-): Promise<z.output<typeof SendResult>> {
-  const { to, operation, oneWay, timeoutMs } = order;
-  const bytes: Uint8Array | string =
-    order.dataBase64 === undefined ? (order.data ?? "") : Buffer.from(order.dataBase64, "base64");
-  const target =
-    typeof to === "string" ? to : { mesh: to.mesh, type: to.type, ...(to.pick !== undefined && { pick: to.pick }) };
-  const blank = { replyBytes: null, replyBase64: null, replyText: null, roundTripMs: null, path: null, traceId: null };
-  if (oneWay) {
-    await node.send(target, operation, bytes, { timeoutMs, signal });
-    return { ...blank, from: node.name, to: typeof to === "string" ? nameOf(node, to) : null, operation, oneWay };
-  }
-  const reply = await node.request(target, operation, bytes, { timeoutMs, signal });
-  return {
-    from: node.name,
-    to: reply.from.name,
-    operation,
-    oneWay,
-    replyBytes: reply.body.length,
-    replyBase64: Buffer.from(reply.body).toString("base64"),
-    replyText: textOf(reply.body),
-    roundTripMs: reply.roundTripMs,
-    path: reply.path ?? null,
-    traceId: reply.traceId,
-  };
-}
-
-/** A node of a mesh that the console's node only calls is in no directory. */
-function nameOf({ directory }: MeshNode, target: string): string {
-  try {
-    return directory.resolve(target).name;
-  } catch {
-    return target;
-  }
-}
-
-function textOf(bytes: Uint8Array): string | null {
-  try {
-    return new TextDecoder("utf-8", { fatal: true }).decode(bytes);
-  } catch {
-    return null;
-  }
 }
 
 const MAX_UNDER_WAY = 4;

@@ -1,6 +1,6 @@
 /** Finds the nodes that keep a topic, for commands that append to it or read it. */
 import { inspect } from "node:util";
-import type { MeshNode } from "@meshwork/node";
+import type { DirectoryEntry, MeshNode } from "@meshwork/node";
 import {
   encodeEvent,
   encodeTopicGive,
@@ -12,13 +12,16 @@ import {
   TOPIC_OPERATIONS,
 } from "@meshwork/protocol";
 import { until } from "../authority/until.js";
+import { isLeaf } from "../control/leaf-commands.js";
 import { ReportedError } from "../terminal/failure.js";
+import { knownMembers, untilHome } from "./known-members.js";
 
 /** The directory of a command is young. A keeper that is there appears within this time. */
 const LISTED_MS = 5_000;
 
 /** Waits until the directory lists a node that keeps the topic. */
 export async function untilKept(node: MeshNode, mesh: string, topic: string): Promise<void> {
+  await untilHome(node);
   if (!(await keeperAppears(node, mesh, topic))) throw notKept(node, mesh, topic);
 }
 
@@ -37,8 +40,18 @@ export function notKept(node: MeshNode, mesh: string, topic: string): ReportedEr
 /** Whether the directory lists such a node in time. */
 export async function keeperAppears(node: MeshNode, mesh: string, topic: string): Promise<boolean> {
   if (parseKeptName(topic) === undefined) throw new MeshError("MESH_E_BAD_OPERATION", `the topic ${inspect(topic)}`);
-  return until(() => hasKeeper(node, mesh, topic), LISTED_MS);
+  if (await hasKeeper(node, mesh, topic)) return true;
+  if (!isLeaf(node)) return until(() => keeps(node.directory.entries({ mesh }), topic), LISTED_MS);
+  // A leaf knows only some keepers of a large mesh. A read of no events makes it ask its home for those of the topic.
+  const empty = node.read(topic, { live: false, looks: true, last: 0, signal: AbortSignal.timeout(LISTED_MS) });
+  await empty[Symbol.asyncIterator]()
+    .next()
+    .catch(() => {});
+  return hasKeeper(node, mesh, topic);
 }
+
+const keeps = (members: readonly DirectoryEntry[], topic: string): boolean =>
+  members.some(({ record }) => keepsTopic(record.keeps, topic));
 
 /** What `mesh append` says of an event besides its body. */
 export interface EventFlags {
@@ -78,19 +91,24 @@ export async function appendAtKeeper(
 }
 
 /** What the directory says now. There is none of a linked mesh, whose keepers count as present. */
-export function hasKeeper(node: MeshNode, mesh: string, topic: string): boolean {
+export async function hasKeeper(node: MeshNode, mesh: string, topic: string): Promise<boolean> {
   const isLinked = mesh !== node.mesh && !node.observes.includes(mesh);
-  return isLinked || node.directory.entries({ mesh }).some(({ record }) => keepsTopic(record.keeps, topic));
+  return isLinked || keeps(await knownMembers(node, mesh), topic);
 }
 
 /** Tells a cut connection from a topic that the reachable keepers do not keep, which may be misspelt. */
-export function whyNoKeeper(node: MeshNode, mesh: string, topic: string): string {
-  const others = node.directory
-    .entries({ mesh })
+export async function whyNoKeeper(node: MeshNode, mesh: string, topic: string): Promise<string> {
+  const others = (await knownMembers(node, mesh))
     .flatMap(({ record }) => record.keeps ?? [])
     .filter((name) => name !== SITES_TOPIC);
   if (others.length === 0) return "no keeper of the topic can be reached now, and the next one gets it";
   const nearest = nearestWord(others, topic);
   const hint = nearest === undefined ? "" : ` (did you mean ${nearest}?)`;
   return `keepers can be reached, but none of them keeps ${topic}${hint}; the next keeper of the topic gets it`;
+}
+
+/** Returns the members that may know something of a topic. Each connection costs a leaf about 16 kB, so it asks fewer. */
+export async function membersToAsk(node: MeshNode, mesh: string, topic: string): Promise<readonly DirectoryEntry[]> {
+  const members = await knownMembers(node, mesh);
+  return isLeaf(node) ? members.filter(({ id, record }) => id === node.id || keepsTopic(record.keeps, topic)) : members;
 }

@@ -16,6 +16,7 @@ import { usage } from "../terminal/failure.js";
 import type { Io } from "../terminal/io.js";
 import { readCommandVariable } from "../terminal/variables.js";
 import { askNode, NodeEnded } from "./ask-node.js";
+import { checkLeafCommand, isLeaf } from "./leaf-commands.js";
 import { findNode, type NodeChoice } from "./running-nodes.js";
 import { socketOf } from "./socket.js";
 
@@ -125,6 +126,10 @@ function directoryOfNode({ cwd }: Io, dataDir: string | undefined): string | und
 export async function prepareBeside(context: CommandContext, command: Command, beside: Beside): Promise<() => void> {
   const answerer = answererOf(command);
   if (answerer === undefined) throw usage("this command does not run in a node");
+  if (isLeaf(beside.node)) {
+    checkLeafCommand(beside.node, command);
+    return () => {};
+  }
   if (answerer === "node") return () => {};
   const load = async () => (await import("@meshwork/console")).startConsole;
   const { address, release } = await beside.console(load).catch((error: NodeJS.ErrnoException) => {

@@ -20,6 +20,7 @@ import { resolve } from "node:path";
 import { MeshError } from "@meshwork/protocol";
 import { DEFAULT_DATA_DIR } from "../console-client/console-client.js";
 import { isOfOtherUser } from "../console-client/file-owner.js";
+import { wasLeaf } from "../settings/last-start.js";
 import { ReportedError, undecided } from "../terminal/failure.js";
 import type { Io } from "../terminal/io.js";
 import { readCommandVariable } from "../terminal/variables.js";
@@ -79,7 +80,7 @@ export async function findNode(
     silent.push(...greeted.silent);
     const fitting = greeted.answered
       .filter(isFitting)
-      .sort((a, b) => Number(isMember(b)) - Number(isMember(a)) || byName(a, b));
+      .sort((a, b) => Number(isMember(b)) - Number(isMember(a)) || leavesLast(a, b) || byName(a, b));
     const [chosen] = fitting;
     for (const other of greeted.answered) if (other !== chosen) other.socket.destroy();
     if (chosen === undefined) {
@@ -172,6 +173,10 @@ function describeSilent(directories: readonly string[]): string {
     ? `the node in ${named} does not answer; it may be stopped (Ctrl+Z) or busy`
     : `the nodes in ${named} do not answer; they may be stopped (Ctrl+Z) or busy`;
 }
+
+/** A full member answers all commands, and its bytes are not metered. */
+const leavesLast = (a: Conversation, b: Conversation) =>
+  Number(wasLeaf(a.greeting.dataDir)) - Number(wasLeaf(b.greeting.dataDir));
 
 const byName = (a: Conversation, b: Conversation) => a.greeting.name.localeCompare(b.greeting.name);
 

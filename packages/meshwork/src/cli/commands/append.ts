@@ -43,7 +43,7 @@ export function addAppend(program: Command, context: CommandContext): void {
         const target = { node, mesh, topic, flags, isTemporary: context.node === undefined };
         const outcome =
           body === undefined ? await storeLines(context.io, target) : { count: await store(target, [body]) };
-        report(context, target, outcome);
+        await report(context, target, outcome);
       });
     });
 }
@@ -100,7 +100,7 @@ async function store(
   }
 }
 
-function report(context: CommandContext, { node, mesh, topic, flags }: Target, outcome: Outcome): void {
+async function report(context: CommandContext, { node, mesh, topic, flags }: Target, outcome: Outcome): Promise<void> {
   const { count, wasInterrupted, hasCutLine } = outcome;
   // A script must not believe that the whole input is stored.
   if (wasInterrupted) context.setExitCode(EXIT.failed);
@@ -111,7 +111,7 @@ function report(context: CommandContext, { node, mesh, topic, flags }: Target, o
   }
   if (wasInterrupted) context.io.err(hasCutLine ? "interrupted within a line, which is left out\n" : "interrupted\n");
   const what = flags.lines ? `${count} events stored` : "stored";
-  const waits = hasKeeper(node, mesh, topic) ? "" : ` on this node; ${whyNoKeeper(node, mesh, topic)}`;
+  const waits = (await hasKeeper(node, mesh, topic)) ? "" : ` on this node; ${await whyNoKeeper(node, mesh, topic)}`;
   context.io.err(`${what} in ${topic} of ${mesh}${waits}\n`);
 }
 

@@ -17,6 +17,7 @@ import {
 } from "../../terminal/command.js";
 import { undecided, usage } from "../../terminal/failure.js";
 import { ownLines } from "../../terminal/plain-text.js";
+import { knownMembers } from "../known-members.js";
 import { describeNetwork } from "../network-report.js";
 import type { NodeFlags } from "../node-access.js";
 
@@ -36,7 +37,7 @@ export function addNetcheck(program: Command, context: CommandContext): void {
     .addOption(jsonOption())
     .addHelpText("after", examples(["mesh netcheck", "mesh netcheck --ticket - < ticket.txt"]))
     .action(async (options: NetcheckOptions) => {
-      const seeds = membersToAsk(context, options);
+      const seeds = await membersToAsk(context, options);
       const { checkNetwork, relayCertificates } = await import("@meshwork/node");
       const relays = [...(options.relay ?? []).map(checkedRelay), ...seeds.flatMap(({ relay }) => relay ?? [])];
       const report = await checkNetwork(seeds, relays, relayCertificates(context.io.env));
@@ -45,13 +46,16 @@ export function addNetcheck(program: Command, context: CommandContext): void {
     });
 }
 
-function membersToAsk({ io, node }: CommandContext, { seed, ticket, relay }: NetcheckOptions): readonly Seed[] {
+async function membersToAsk(
+  { io, node }: CommandContext,
+  { seed, ticket, relay }: NetcheckOptions,
+): Promise<readonly Seed[]> {
   const given = [
     ...parseSeedList((seed ?? []).join(",")),
     ...(ticket === undefined ? [] : parseTicket(ticketOf(io, ticket)).seeds),
   ];
   if (given.length > 0) return given;
-  const known = node?.directory.entries().filter(({ id }) => id !== node.id) ?? [];
+  const known = node === undefined ? [] : (await knownMembers(node)).filter(({ id }) => id !== node.id);
   if (known.length > 0)
     return known
       .slice(0, MAX_ASKED)

@@ -2,16 +2,16 @@
 import { setTimeout as sleep } from "node:timers/promises";
 import type { SendResult } from "@meshwork/console/api-types";
 import type { Command } from "commander";
-import { type ClientOptions, clientOf, withConsole } from "../../console-client/console-client.js";
+import { type ClientOptions, withConsole } from "../../console-client/console-client.js";
 import { type CommandContext, examples, printJson, quantity } from "../../terminal/command.js";
 import { EXIT } from "../../terminal/failure.js";
 import { duration, pathLine } from "../../terminal/format.js";
+import { senderOf } from "../sender.js";
 import { targetOf } from "./send.js";
 
 /** Every node answers this operation, whatever its type. */
 const OPERATION = "mesh.ping";
 const TIMEOUT_MS = 5_000;
-const MARGIN_MS = 5_000;
 
 export function addPing(program: Command, context: CommandContext): void {
   withConsole(
@@ -27,17 +27,17 @@ export function addPing(program: Command, context: CommandContext): void {
     )
     .addHelpText("after", examples(["mesh ping mesh1.compute.239dc9", "mesh ping 239dc9 -c 60 -i 500"]))
     .action(async (name: string, options: ClientOptions & { readonly count: number; readonly interval: number }) => {
-      const client = clientOf(context, options);
+      const send = senderOf(context, options);
       const times: number[] = [];
       let to = targetOf(name);
       let lastPath = "";
       for (let number = 1; number <= options.count; number++) {
         if (number > 1) await sleep(options.interval);
         const body = { to, operation: OPERATION, timeoutMs: TIMEOUT_MS, oneWay: false };
-        const result = await client
-          .call("POST /api/send", { body }, { timeoutMs: TIMEOUT_MS + MARGIN_MS })
-          .catch((error: Error) => error);
+        const result = await send(body).catch((error: Error) => error);
         if (result instanceof Error) {
+          // A leaf cancels its request when the user ends the command.
+          if ("code" in result && result.code === "MESH_E_CANCELLED") throw result;
           // A wrong name or a missing console will not change with the next ping.
           if (times.length === 0 && !isSilence(result)) throw result;
           if (options.json) printJson(context, { number, error: result.message });

@@ -1,14 +1,12 @@
 /** `mesh send NAME OPERATION`: sends a request from the console's node and prints the reply, its network path and the round-trip time. */
-import type { SendRequest, SendResult } from "@meshwork/console/api-types";
+import type { SendResult } from "@meshwork/console/api-types";
 import type { Command } from "commander";
-import { type ClientOptions, clientOf, withConsole } from "../../console-client/console-client.js";
+import { type ClientOptions, withConsole } from "../../console-client/console-client.js";
 import { type CommandContext, examples, printJson, quantity } from "../../terminal/command.js";
 import { bytes, duration } from "../../terminal/format.js";
 import { pairs } from "../../terminal/table.js";
 import { type BodyFlags, bodyOf } from "../body-flags.js";
-
-/** Makes this timeout longer than that of the request, so that the console can report the latter. */
-const MARGIN_MS = 5_000;
+import { senderOf } from "../sender.js";
 
 export function addSend(program: Command, context: CommandContext): void {
   withConsole(
@@ -42,7 +40,7 @@ export function addSend(program: Command, context: CommandContext): void {
         options: ClientOptions & BodyFlags & { readonly timeout: number; readonly oneWay?: boolean },
       ) => {
         const body = await bodyOf(context.io, options);
-        const request: SendRequest = {
+        const request = {
           to: targetOf(name),
           operation,
           timeoutMs: options.timeout,
@@ -50,11 +48,7 @@ export function addSend(program: Command, context: CommandContext): void {
           ...(typeof body === "string" && { data: body }),
           ...(typeof body === "object" && { dataBase64: Buffer.from(body).toString("base64") }),
         };
-        const result = await clientOf(context, options).call(
-          "POST /api/send",
-          { body: request },
-          { timeoutMs: options.timeout + MARGIN_MS },
-        );
+        const result = await senderOf(context, options)(request);
         if (options.json) printJson(context, result);
         else context.io.out(describeReply(result));
       },

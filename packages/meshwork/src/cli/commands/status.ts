@@ -5,9 +5,12 @@ import { type ClientOptions, clientOf, withConsole } from "../../console-client/
 import { type CommandContext, examples, printJson } from "../../terminal/command.js";
 import { bytes, duration, number, UNKNOWN } from "../../terminal/format.js";
 import { pairs } from "../../terminal/table.js";
+import { showLeaf } from "./leaf-status.js";
 
 export function addStatus(program: Command, context: CommandContext): void {
-  withConsole(program.command("status").description("show a summary of the cluster"))
+  withConsole(
+    program.command("status").description("show a summary of the cluster, or the home and the bytes of a leaf"),
+  )
     .addHelpText(
       "after",
       examples([
@@ -18,6 +21,8 @@ export function addStatus(program: Command, context: CommandContext): void {
       ]),
     )
     .action(async (options: ClientOptions) => {
+      const stats = context.node?.stats();
+      if (stats?.leaf !== undefined) return showLeaf(context, stats, stats.leaf, options.json);
       const client = clientOf(context, options);
       const cluster = await client.call("GET /api/cluster");
       if (options.json) printJson(context, cluster);

@@ -49,7 +49,7 @@ type Values = Awaited<ReturnType<MeshNode["table"]>>;
 
 /** Without a keeper, the node knows what it had before. */
 async function openTable(node: MeshNode, mesh: string, topic: string): Promise<Values> {
-  if (hasKeeper(node, mesh, topic)) return node.table(topic, { mesh });
+  if (await hasKeeper(node, mesh, topic)) return node.table(topic, { mesh });
   const stored = await node.table(topic, { mesh, from: "disk" });
   try {
     // A second handle does not fail without a keeper. It only waits briefly if the node is still joining its mesh.

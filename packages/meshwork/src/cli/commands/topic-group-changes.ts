@@ -1,7 +1,8 @@
 /** What an operator does with a group or named reader: `mesh topics sales --retry fraud` and its relatives. */
 import { askForStatus, forEachFailed } from "@meshwork/events";
 import type { MeshNode } from "@meshwork/node";
-import { FAILED_HEADER, type GroupFigures, readQuantity } from "@meshwork/protocol";
+import { FAILED_HEADER, type GroupFigures, MeshError, readQuantity } from "@meshwork/protocol";
+import { isLeaf } from "../../control/leaf-commands.js";
 import { changeGroup, type GroupRef, targetOf } from "../../repairs/group-changes.js";
 import { type CommandContext, printJson } from "../../terminal/command.js";
 import { ReportedError, usage } from "../../terminal/failure.js";
@@ -57,6 +58,7 @@ function isNoDay(text: string): boolean {
 
 export async function runGroupCommand(context: CommandContext, node: MeshNode, mesh: string, command: GroupCommand) {
   const { action, topic, json } = command;
+  if (isLeaf(node)) throw new MeshError("MESH_E_LEAF", `it takes no part in groups; use --${action} on a full member`);
   const group = await groupNamed(node, mesh, command);
   const change = { mesh, topic, group: group.name };
   const result =

@@ -6,6 +6,7 @@ test("says nothing about a topic whose keepers do not answer, except who they ar
   const node = {
     mesh: "home",
     observes: [],
+    stats: () => ({}),
     directory: { entries: () => [entry] },
     request: () => Promise.reject(new Error("no answer in time")),
   };

@@ -6,7 +6,8 @@ import type { MeshNode } from "@meshwork/node";
 import type { KeeperTrouble, TopicStatus } from "@meshwork/protocol";
 import { type CommandContext, printJson } from "../../terminal/command.js";
 import { type Column, table } from "../../terminal/table.js";
-import { keeperAppears, notKept } from "../topic-keepers.js";
+import { untilHome } from "../known-members.js";
+import { keeperAppears, membersToAsk, notKept } from "../topic-keepers.js";
 import { newestOf, showGroups, withFilters } from "./topic-groups.js";
 
 const MAX_TROUBLES = 10;
@@ -19,11 +20,14 @@ export async function showTopic(
   { json = false }: { readonly json?: boolean },
 ): Promise<void> {
   const isKept = await keeperAppears(node, mesh, topic);
-  const members = node.directory.entries({ mesh });
+  const members = await membersToAsk(node, mesh, topic);
   const { answers, silent } = await askForStatus(node, members, topic);
   const kept = answers.filter(({ status }) => status.keeps);
   // Without a keeper, writers still have what they wrote.
-  if (!isKept && answers.every(({ position }) => position.writerCount === 0)) throw notKept(node, mesh, topic);
+  if (!isKept && answers.every(({ position }) => position.writerCount === 0)) {
+    await untilHome(node);
+    throw notKept(node, mesh, topic);
+  }
   // Nobody else knows what the keepers have.
   const isUnknown = isKept && kept.length === 0 && silent.length > 0;
   const all = new Position();
@@ -55,6 +59,7 @@ export async function showTopic(
     { title: "events to fetch", cell: ({ lacks }) => number(lacks), align: "right" },
   ];
   if (keepers.length > 0) io.out(table(columns, keepers, io.columns));
+  else if (node.stats().leaf?.trouble !== undefined) io.out("this leaf has no home, so it knows only its own events\n");
   else io.out(isUnknown ? `no keeper of ${topic} has answered\n` : `no node keeps ${topic}\n`);
   if (!isUnknown) io.out(`${number(writers)} ${writers === 1 ? "node has" : "nodes have"} written to ${topic}\n`);
   if (compressionFactor !== undefined)

@@ -4,9 +4,11 @@ import type { MeshNode } from "@meshwork/node";
 import { keepsTopic, SITES_TOPIC } from "@meshwork/protocol";
 import type { Command } from "commander";
 import { topicsAt } from "../../authority/topic-use.js";
+import { isLeaf } from "../../control/leaf-commands.js";
 import { type CommandContext, examples, printJson } from "../../terminal/command.js";
 import { usage } from "../../terminal/failure.js";
 import { type Column, table } from "../../terminal/table.js";
+import { knownMembers, untilHome } from "../known-members.js";
 import { type NodeFlags, useNode, withNode } from "../node-access.js";
 import { type CompleteFlags, completeCommandIn, showComplete } from "./topic-complete.js";
 import { type GroupFlags, groupCommandIn, runGroupCommand } from "./topic-group-changes.js";
@@ -57,7 +59,10 @@ export function addTopics(program: Command, context: CommandContext): void {
         return useNode(context, flags, (node, mesh) => runGroupCommand(context, node, mesh, command));
       if (topic !== undefined)
         return useNode(context, flags, (node, mesh) => showTopic(context, node, mesh, topic, flags));
-      const rows = await useNode(context, flags, (node, mesh) => rowsOf(node, mesh));
+      const rows = await useNode(context, flags, async (node, mesh) => {
+        await untilHome(node);
+        return rowsOf(node, mesh);
+      });
       if (flags.json) printJson(context, rows);
       else if (rows.length === 0) context.io.err("no node keeps a topic or subscribes to one\n");
       else {
@@ -66,6 +71,8 @@ export function addTopics(program: Command, context: CommandContext): void {
           { title: "kept by", cell: ({ keepers }) => keepers.join(", ") || "nobody" },
           { title: "subscribers", cell: ({ subscribers }) => `${subscribers.length}`, align: "right" },
         ];
+        // Only gossip tells who subscribes.
+        if (context.node !== undefined && isLeaf(context.node)) columns.pop();
         context.io.out(table(columns, rows, context.io.columns));
       }
     });

@@ -1,0 +1,51 @@
+/** Answers `POST /api/send`. The commands of a leaf call it directly, because a leaf runs no console. */
+import type { z } from "@hono/zod-openapi";
+import type { MeshNode } from "@meshwork/node";
+import type { SendRequest, SendResult } from "../schemas/schemas.js";
+
+export async function sendMessage(
+  node: MeshNode,
+  order: z.output<typeof SendRequest>,
+  signal: AbortSignal,
+): Promise<z.output<typeof SendResult>> {
+  const { to, operation, oneWay, timeoutMs } = order;
+  const bytes: Uint8Array | string =
+    order.dataBase64 === undefined ? (order.data ?? "") : Buffer.from(order.dataBase64, "base64");
+  const target =
+    typeof to === "string" ? to : { mesh: to.mesh, type: to.type, ...(to.pick !== undefined && { pick: to.pick }) };
+  const blank = { replyBytes: null, replyBase64: null, replyText: null, roundTripMs: null, path: null, traceId: null };
+  if (oneWay) {
+    await node.send(target, operation, bytes, { timeoutMs, signal });
+    return { ...blank, from: node.name, to: typeof to === "string" ? nameOf(node, to) : null, operation, oneWay };
+  }
+  const reply = await node.request(target, operation, bytes, { timeoutMs, signal });
+  return {
+    from: node.name,
+    to: reply.from.name,
+    operation,
+    oneWay,
+    replyBytes: reply.body.length,
+    replyBase64: Buffer.from(reply.body).toString("base64"),
+    replyText: textOf(reply.body),
+    roundTripMs: reply.roundTripMs,
+    path: reply.path ?? null,
+    traceId: reply.traceId,
+  };
+}
+
+/** A node of a mesh that the console's node only calls is in no directory. */
+function nameOf({ directory }: MeshNode, target: string): string {
+  try {
+    return directory.resolve(target).name;
+  } catch {
+    return target;
+  }
+}
+
+function textOf(bytes: Uint8Array): string | null {
+  try {
+    return new TextDecoder("utf-8", { fatal: true }).decode(bytes);
+  } catch {
+    return null;
+  }
+}

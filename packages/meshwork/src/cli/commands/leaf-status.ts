@@ -1,0 +1,36 @@
+/** `mesh status` on a leaf. The leaf has all these figures itself, so the command sends nothing. */
+import type { NodeStats } from "@meshwork/node";
+import { type CommandContext, printJson } from "../../terminal/command.js";
+import { duration } from "../../terminal/format.js";
+import { pairs } from "../../terminal/table.js";
+
+type LeafStats = NonNullable<NodeStats["leaf"]>;
+
+export function showLeaf(
+  context: CommandContext,
+  { name, uptimeMs }: NodeStats,
+  leaf: LeafStats,
+  isJson = false,
+): void {
+  const { home, trouble, isRelayed, sentBytes, receivedBytes, bytesPerMonth } = leaf;
+  if (home === undefined) context.setExitCode(1);
+  if (isJson) return void printJson(context, { name, uptimeMs, leaf });
+  const path = isRelayed ? "through a relay, whose own bytes are not counted" : "direct";
+  const month =
+    bytesPerMonth === undefined ? "known two minutes after the start" : `${metered(bytesPerMonth)} at the rate so far`;
+  context.io.out(
+    pairs([
+      ["leaf", `${name} (pid ${process.pid}, up ${duration(uptimeMs)})`],
+      ["home", home === undefined ? `none: ${trouble}` : `${home} (${path})`],
+      ["sent", metered(sentBytes)],
+      ["received", metered(receivedBytes)],
+      ["a month", month],
+    ]),
+  );
+}
+
+/** Data plans are sold in decimal units. */
+function metered(bytes: number): string {
+  const [size, unit] = bytes < 1e6 ? [1e3, "kB"] : bytes < 1e9 ? [1e6, "MB"] : [1e9, "GB"];
+  return `${(bytes / size).toFixed(1)} ${unit}`;
+}

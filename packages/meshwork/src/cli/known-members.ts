@@ -1,0 +1,22 @@
+/** The members that a command can ask. A leaf's directory has only the leaf, but its home has named some keepers. */
+import type { DirectoryEntry, MeshNode } from "@meshwork/node";
+import { isLeaf } from "../control/leaf-commands.js";
+import { ReportedError } from "../terminal/failure.js";
+
+/** A leaf that has just started finds its home within this time. */
+const HOME_MS = 5_000;
+
+/** Includes the node itself. It neither waits for a home nor sends anything. */
+export async function knownMembers(node: MeshNode, mesh?: string): Promise<readonly DirectoryEntry[]> {
+  const listed = node.directory.entries(mesh === undefined ? {} : { mesh });
+  return isLeaf(node) ? [...(await node.joined({ timeoutMs: 1 }).catch(() => [])), ...listed] : listed;
+}
+
+/** Throws MESH_E_UNREACHABLE if the node is a leaf that finds no home. */
+export async function untilHome(node: MeshNode): Promise<void> {
+  if (!isLeaf(node)) return;
+  await node.joined({ timeoutMs: HOME_MS }).catch(() => {
+    const why = `this leaf has no home: ${node.stats().leaf?.trouble}`;
+    throw new ReportedError("MESH_E_UNREACHABLE", why, "it keeps trying; `mesh status` shows when it has a home");
+  });
+}

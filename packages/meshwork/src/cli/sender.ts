@@ -1,0 +1,20 @@
+/** Sends the requests of `mesh send` and `mesh ping`: through a console, or from the leaf in which the command runs. */
+import type { SendRequest, SendResult } from "@meshwork/console/api-types";
+import { type ClientOptions, clientOf } from "../console-client/console-client.js";
+import { isLeaf } from "../control/leaf-commands.js";
+import type { CommandContext } from "../terminal/command.js";
+
+/** The command waits this much longer than the request may take, so that the request's own timeout is reported. */
+const MARGIN_MS = 5_000;
+
+type Sender = (request: SendRequest & { timeoutMs: number; oneWay: boolean }) => Promise<SendResult>;
+
+export function senderOf(context: CommandContext, options: ClientOptions): Sender {
+  const { node } = context;
+  if (node !== undefined && isLeaf(node)) {
+    const signal = context.io.untilInterrupted();
+    return async (request) => (await import("@meshwork/console")).sendMessage(node, request, signal);
+  }
+  const client = clientOf(context, options);
+  return (body) => client.call("POST /api/send", { body }, { timeoutMs: body.timeoutMs + MARGIN_MS });
+}

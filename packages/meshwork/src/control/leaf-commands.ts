@@ -1,0 +1,29 @@
+/** Says which commands a leaf cannot answer, and why. */
+import type { MeshNode } from "@meshwork/node";
+import { MeshError } from "@meshwork/protocol";
+import type { Command } from "commander";
+import { answererOf } from "../terminal/command.js";
+
+export const isLeaf = (node: MeshNode): boolean => node.stats().leaf !== undefined;
+
+const NO_MEMBERS = "needs the list of members, which only gossip brings; `mesh sites` lists the sites";
+const REASONS: Readonly<Record<string, string>> = {
+  publish: "needs gossip; use `mesh append`",
+  subscribe: "needs gossip; use `mesh read --follow`",
+  console: "watches all members all the time; run it on a full member",
+  seed: "names a node to join through, and nobody can connect to a leaf",
+  trace: "needs telemetry, which a leaf neither sends nor collects",
+  meshes: "lists other meshes, and a leaf reaches only its own",
+};
+/** On a full member, these commands use a console. On a leaf, they do without it. */
+const WITHOUT_CONSOLE = ["status", "send", "ping"];
+
+/** Throws MESH_E_LEAF. */
+export function checkLeafCommand(node: MeshNode, command: Command): void {
+  const name = command.name();
+  const needsConsole = answererOf(command) === "console" && !WITHOUT_CONSOLE.includes(name);
+  const reason = REASONS[name] ?? (needsConsole ? NO_MEMBERS : undefined);
+  if (reason !== undefined) throw new MeshError("MESH_E_LEAF", `\`mesh ${name}\` ${reason}`);
+  const { mesh = node.mesh } = command.opts<{ mesh?: string }>();
+  if (mesh !== node.mesh) throw new MeshError("MESH_E_LEAF", `it reaches only its own mesh, and not ${mesh}`);
+}
