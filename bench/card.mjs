@@ -8,7 +8,7 @@ import { mountCard } from "./lib/card.mjs";
 import { leafWrites } from "./lib/leaf-card.mjs";
 
 export const title = "What an MQTT hub and a leaf write to their cards";
-export const options = { messages: 600, readings: 30 };
+export const options = { messages: 600, readings: 18 };
 
 const PAYLOAD = Buffer.alloc(200, "x");
 const PAUSE_MS = 100;

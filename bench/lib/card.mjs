@@ -12,7 +12,7 @@ const WRITTEN_FIELD = 6;
 const run = (program, ...args) => execFileSync(program, args, { encoding: "utf8", stdio: "pipe" }).trim();
 
 /** Returns undefined without root or a loop device. */
-export function mountCard() {
+export function mountCard(mountOptions = "defaults") {
   const home = temporaryDirectory();
   const [image, directory] = [join(home, "card.img"), join(home, "card")];
   writeFileSync(image, "");
@@ -20,7 +20,7 @@ export function mountCard() {
   mkdirSync(directory);
   try {
     run("mkfs.ext4", "-q", "-b", "4096", "-E", "lazy_itable_init=0,lazy_journal_init=0", image);
-    run("mount", "-o", "loop,noatime", image, directory);
+    run("mount", "-o", `loop,noatime,${mountOptions}`, image, directory);
   } catch {
     return undefined;
   }

@@ -7,10 +7,15 @@ import { mountCard } from "./card.mjs";
 
 const READING = Buffer.alloc(200, "x");
 const PAUSE_MS = 10_000;
+const EACH_MINUTE = { syncEveryMs: 60_000, sendEveryMs: 60_000 };
+/** By default, ext4 commits its journal 5 s after each write, also without a sync. The mount options delay that. */
+/** @type {Record<string, { mount?: string, syncEveryMs?: number, sendEveryMs?: number }>} */
 const SETTINGS = {
   eachAppend: {},
-  eachMinute: { syncEveryMs: 60_000, sendEveryMs: 60_000 },
-  eachFiveMinutes: { syncEveryMs: 300_000, sendEveryMs: 300_000 },
+  eachMinute: EACH_MINUTE,
+  eachAppendLateCommit: { mount: "commit=60" },
+  eachMinuteLateCommit: { ...EACH_MINUTE, mount: "commit=60" },
+  eachMinuteLazyTime: { ...EACH_MINUTE, mount: "lazytime" },
 };
 
 /** Resolves with the bytes for each reading, by the names in `SETTINGS`. */
@@ -20,8 +25,8 @@ export async function leafWrites(readings) {
   const keeper = await office.start("node");
   const [cards, nodes] = [[], []];
   try {
-    for (const settings of Object.values(SETTINGS)) {
-      const card = mountCard();
+    for (const { mount, ...settings } of Object.values(SETTINGS)) {
+      const card = mountCard(mount);
       if (card === undefined) throw new Error("no further loop device is free");
       cards.push(card);
       const ticket = await office.run("invite", "--type", "truck");
