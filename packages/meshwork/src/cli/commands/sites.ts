@@ -5,6 +5,7 @@ import type { Command } from "commander";
 import { type CommandContext, collect, examples, printJson } from "../../terminal/command.js";
 import { usage } from "../../terminal/failure.js";
 import { exactly } from "../../terminal/moments.js";
+import { untilHome } from "../known-members.js";
 import { type NodeFlags, useNode, withNode } from "../node-access.js";
 import { type ListFlags, showSites } from "./site-list.js";
 
@@ -29,7 +30,10 @@ export function addSites(program: Command, context: CommandContext): void {
     .option("--missing", "only sites that are not present")
     .option("--all", "also retired sites")
     .action((flags: NodeFlags & ListFlags) =>
-      useNode(context, flags, async (node, mesh) => showSites(context, await node.sites.list({ mesh }), flags)),
+      useNode(context, flags, async (node, mesh) => {
+        await untilHome(node);
+        showSites(context, await node.sites.list({ mesh }), flags);
+      }),
     );
 
   addPart("add", "list a node before its first contact, such as one that got its pass from `mesh admit`", [
