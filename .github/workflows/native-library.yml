@@ -24,13 +24,13 @@ jobs:
     strategy:
       fail-fast: false
       matrix:
-        include:
-          - { platform: linux-x64-gnu, target: x86_64-unknown-linux-gnu }
-          - { platform: linux-arm64-gnu, target: aarch64-unknown-linux-gnu }
+        platform: [linux-x64-gnu, linux-arm64-gnu]
     steps:
       - uses: actions/checkout@v7
       - uses: actions/setup-node@v7
         with:
           node-version: 24
-      - run: rustup toolchain install 1.95.0 --profile minimal --target ${{ matrix.target }}
+      - run: rustup toolchain install 1.95.0 --profile minimal
+      - if: matrix.platform == 'linux-arm64-gnu'
+        run: rustup component add --toolchain 1.95.0 rust-src
       - run: npm run native -- --check ${{ matrix.platform }}

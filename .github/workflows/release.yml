@@ -29,8 +29,8 @@ jobs:
         with:
           node-version: 24
       - run: rustup toolchain install 1.95.0 --profile minimal
-      - if: matrix.target
-        run: rustup target add --toolchain 1.95.0 ${{ matrix.target }}
+      - if: matrix.platform == 'linux-arm64-gnu'
+        run: rustup component add --toolchain 1.95.0 rust-src
       - run: npm ci --ignore-scripts
       # On Linux the same bytes as in the repository, on other systems with the compilers of the machine.
       - if: matrix.target
