@@ -8,6 +8,7 @@ import type { GreedyClient, Stand } from "./stand.js";
 import { overTcp } from "./wires.js";
 
 const MIB = 2 ** 20;
+const tinyChunks = () => [`${"1\r\nx\r\n".repeat(100_000)}0\r\n\r\n`, { "transfer-encoding": "chunked" }] as const;
 const LINES = { "content-type": "application/x-ndjson" };
 const TABLES = /^(httpTables|topicTables|topicTableKeys|topicReadings|topicReaders|pool\.(httpTables|stored))$/;
 const READERS = /^(httpReaders|topicReaders|pool\.(httpReaders|stored))$/;
@@ -75,6 +76,7 @@ export const HTTP_ROWS: readonly Row[] = [
         "short requests": ["GET /"],
         "the longest head": ["GET /", undefined, headersOf(30, 8_000)],
         "the most headers": ["OPTIONS /topics/history", undefined, headersOf(15_000, 1)],
+        "a chunk for each byte, which no route reads": ["OPTIONS /topics/history", ...tinyChunks()],
         "a body that is refused": ["POST /topics/history", Buffer.alloc(8 * MIB)],
       }),
   },
@@ -162,14 +164,13 @@ export const HTTP_ROWS: readonly Row[] = [
     "append",
     (name) => {
       const post = `POST /topics/greedy.${name}`;
-      const chunks = `${"1\r\nx\r\n".repeat(100_000)}0\r\n\r\n`;
       return {
         "the largest events": [post, Buffer.alloc(MIB - 100, 1)],
         "the most lines": [post, "1\n".repeat(100_000), { ...LINES, "idempotency-key": "same" }],
         "far too many lines": [post, gzipSync("1\n".repeat(4 * MIB)), { ...LINES, "content-encoding": "gzip" }],
         "empty lines": [post, "\n".repeat(8 * MIB), LINES],
         "headers times lines": [post, "1\n".repeat(500), { ...LINES, ...headersOf(30, 8_000, "event") }],
-        "a chunk for each byte": [post, chunks, { "transfer-encoding": "chunked" }],
+        "a chunk for each byte": [post, ...tinyChunks()],
         "another character set": [
           post,
           Buffer.alloc(8 * MIB, 0xe4),

@@ -26,6 +26,9 @@ const MAX_JOINED = 1_024;
 const USUAL_HEADERS = 100;
 const HEAD_BYTES_PER_MS = 64 * 1024;
 
+/** A connection that has just shown its token can wait for the time of its address and of its client. */
+type PauseReason = "waiting" | `time of ${string}`;
+
 export class Connection {
   /** With TLS, requests have another socket than this one. */
   readonly socket: Socket;
@@ -44,7 +47,7 @@ export class Connection {
   request: IncomingMessage | undefined;
   /** The route that runs for one of the requests. */
   route: Promise<unknown> | undefined;
-  readonly #pausedFor = new Set<"time" | "waiting">();
+  readonly #pausedFor = new Set<PauseReason>();
   /** Set while the socket is paused. */
   #unpause: (() => void) | undefined;
 
@@ -56,13 +59,13 @@ export class Connection {
   }
 
   /** Node's parser handles all that a socket has read, so the socket must not be read in the first place. */
-  pause(reason: "time" | "waiting"): void {
+  pause(reason: PauseReason): void {
     const socket = this.request?.socket ?? this.socket;
     this.#pausedFor.add(reason);
     this.#unpause ??= keepPaused(socket);
   }
 
-  resume(reason: "time" | "waiting"): void {
+  resume(reason: PauseReason): void {
     if (!this.#pausedFor.delete(reason) || this.#pausedFor.size > 0) return;
     this.#unpause?.();
     this.#unpause = undefined;
@@ -115,6 +118,7 @@ export class Connections {
   #list(connection: Connection): void {
     const { name } = connection.share.user;
     this.#byUser.set(name, (this.#byUser.get(name) ?? new Set()).add(connection));
+    this.#joinPause(connection);
   }
 
   #unlist(connection: Connection): void {
@@ -180,7 +184,10 @@ export class Connections {
    * Joins the chunks that one read from the socket brings, and charges their time. A client can send each byte as a
    * chunk, and Node would keep two objects for each.
    */
-  joinChunks(connection: Connection, request: IncomingMessage): void {
+  joinChunks(connection: Connection, request: IncomingMessage, response: ServerResponse): void {
+    // Node would discard a body that no route reads, and would parse its chunks without pushing them.
+    request.read(0);
+    response.once("finish", () => request.resume());
     const { push } = request;
     const chunks: Buffer[] = [];
     let bytes = 0;
@@ -232,17 +239,18 @@ export class Connections {
   #pauseAll({ user: { name } }: Share, time: Promise<void>): void {
     const paused = new Set(this.#byUser.get(name));
     this.#paused.set(name, paused);
-    for (const each of paused) each.pause("time");
+    for (const each of paused) each.pause(`time of ${name}`);
     void time.then(() => {
       this.#paused.delete(name);
-      for (const each of paused) each.resume("time");
+      for (const each of paused) each.resume(`time of ${name}`);
     });
   }
 
   /** Pauses the connection if its user's connections are paused, and returns whether they are. */
   #joinPause(connection: Connection): boolean {
-    const paused = this.#paused.get(connection.share.user.name)?.add(connection);
-    if (paused !== undefined) connection.pause("time");
+    const { name } = connection.share.user;
+    const paused = this.#paused.get(name)?.add(connection);
+    if (paused !== undefined) connection.pause(`time of ${name}`);
     return paused !== undefined;
   }
 

@@ -132,7 +132,7 @@ export class ClientServer {
   async #handle(request: IncomingMessage, response: ServerResponse): Promise<void> {
     const connection = this.#connections.of(request.socket);
     if (request.headers["transfer-encoding"] !== undefined && connection)
-      this.#connections.joinChunks(connection, request);
+      this.#connections.joinChunks(connection, request, response);
     const turn = connection && this.#connections.turnOf(connection, request, response);
     if (turn !== undefined) await turn;
     // Otherwise Node gives each request of a closed connection an error with a stack.
