@@ -79,7 +79,7 @@ export function addTopics(program: Command, context: CommandContext): void {
 }
 
 async function rowsOf(node: MeshNode, mesh: string): Promise<TopicRow[]> {
-  const members = node.directory.entries({ mesh });
+  const members = await knownMembers(node, mesh);
   // The directory has only the pattern of such a keeper, so the keeper has to name its topics.
   const byPattern = members.filter(({ record }) => record.keeps?.includes("*"));
   const { names } = await topicsAt(node, byPattern);
