@@ -10,6 +10,7 @@ import { StreamTag } from "@meshwork/transport";
 import { afterAll, describe, expect, test } from "vitest";
 import { PacketType } from "../../packages/mqtt/src/packets/packet-types.js";
 import { failuresOf, type Row } from "./checks.js";
+import { FRAME_ROWS } from "./frame-rows.js";
 import { HTTP_ROWS } from "./http-rows.js";
 import { LEAF_ROWS } from "./leaf-rows.js";
 import { MQTT_ROWS } from "./mqtt-rows.js";
@@ -17,7 +18,7 @@ import { PEER_ROWS, request, stream } from "./peer-rows.js";
 import { RECORD_ROWS } from "./record-rows.js";
 import { Stand } from "./stand.js";
 
-const ROWS = [...PEER_ROWS, ...LEAF_ROWS, ...RECORD_ROWS, ...HTTP_ROWS, ...MQTT_ROWS];
+const ROWS = [...PEER_ROWS, ...LEAF_ROWS, ...FRAME_ROWS, ...RECORD_ROWS, ...HTTP_ROWS, ...MQTT_ROWS];
 
 let current: Stand | undefined;
 afterAll(() => current?.stop());
