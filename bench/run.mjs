@@ -77,7 +77,7 @@ for (const [name, benchmark] of benchmarks) {
       log: (line) => report.log(`  ${line}`),
       options: { ...benchmark.options, ...Object.fromEntries(own.map((option) => [option, options.get(option)])) },
     });
-    measured[name] = { at: new Date().toISOString(), commit: commitOf(), ...result };
+    measured[name] = { at: new Date().toISOString(), commit: commitOf(), cpu: machineOf().cpu, ...result };
     for (const [peer, version] of Object.entries(result.peers ?? {})) report.log(`  beside ${peer} ${version}`);
     if (benchmark.tableOf === undefined) table(result.figures);
     else for (const line of benchmark.tableOf(result.figures)) report.log(`  ${line}`);
@@ -94,11 +94,12 @@ for (const [name, benchmark] of benchmarks) {
   }
 }
 // A report can be renewed in parts: with `--out`, benchmarks that did not run now keep their former results.
-process.exitCode = report.finish({ machine: machineOf(), measured: { ...formerResults(flags.out), ...measured } });
-
-function formerResults(path) {
-  return path !== undefined && existsSync(path) ? JSON.parse(readFileSync(path, "utf8")).measured : {};
-}
+const former = flags.out !== undefined && existsSync(flags.out) ? JSON.parse(readFileSync(flags.out, "utf8")) : {};
+const isPartial = Object.keys(former.measured ?? {}).some((name) => !(name in measured));
+process.exitCode = report.finish({
+  machine: isPartial ? former.machine : machineOf(),
+  measured: { ...former.measured, ...measured },
+});
 
 function table(figures, prefix = "") {
   for (const [key, value] of Object.entries(figures)) {

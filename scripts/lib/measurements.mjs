@@ -280,6 +280,11 @@ const ROWS = {
       "bytesEach.plain",
       "bytesEach.retained",
     ],
+    [
+      "a leaf's reading of 200 B every 10 s: synced at once, with `syncEveryMs: 60_000`, and also mounted with `commit=60`",
+      "%, %2 and %3 B",
+      ...["eachAppend", "eachMinute", "eachMinuteLateCommit"].map((name) => `leafBytesEach.${name}`),
+    ],
   ],
   sites: [
     [
@@ -412,7 +417,8 @@ export function filledIn(text, paths, figures) {
 function sourceLines(names, measured) {
   const groups = new Map();
   for (const name of names) {
-    const source = `${measured[name].at.slice(0, 10)}, ${measured[name].commit}`;
+    const { at, commit, cpu } = measured[name];
+    const source = `${at.slice(0, 10)}, ${commit}${cpu === undefined ? "" : `, on ${cpu}`}`;
     groups.set(source, [...(groups.get(source) ?? []), `\`${name}\``]);
   }
   return [
