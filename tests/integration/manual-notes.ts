@@ -44,6 +44,16 @@ export const NOTES: Readonly<Record<string, Notes>> = {
       ],
     ],
   },
+  "docs/how-to/leaves.md": {
+    skipped: [
+      [
+        "needs an office and a box, which tests/integration/leaf-commands.test.ts has",
+        "mesh invite --type truck",
+        "mesh node --ticket - --leaf --send-every 60s",
+        PROGRAM,
+      ],
+    ],
+  },
   "docs/how-to/bridge.md": {
     skipped: [
       [
