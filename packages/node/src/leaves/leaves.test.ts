@@ -127,7 +127,7 @@ test("a leaf gets new rules and charters from its home, and a revoked leaf stays
   await expect.poll(() => truck.admission.isRevoked(offline.id) && truck.admission.rulesOf()?.serial, SLOW).toBe(1);
   await expect(truck.append("prices", "1")).rejects.toMatchObject({ code: "MESH_E_NOT_ADMITTED" });
   const returned = await restart(offline, { onRefused });
-  await expect.poll(() => refusals, SLOW).toEqual(["MESH_E_PASS_REVOKED", "MESH_E_REVOKED"]);
+  await expect.poll(() => refusals, SLOW).toEqual(["MESH_E_PASS_REVOKED", "MESH_E_PASS_REVOKED"]);
   expect([online, returned].map(homeOf)).toEqual([undefined, undefined]);
   expect(depot.stats().sizes.leaves).toBe(1);
 });
