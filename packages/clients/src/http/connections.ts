@@ -118,7 +118,6 @@ export class Connections {
   #list(connection: Connection): void {
     const { name } = connection.share.user;
     this.#byUser.set(name, (this.#byUser.get(name) ?? new Set()).add(connection));
-    this.#joinPause(connection);
   }
 
   #unlist(connection: Connection): void {
@@ -138,6 +137,7 @@ export class Connections {
     connection.share = share;
     connection.unfinished = share.count("memory");
     this.#list(connection);
+    this.#joinPause(connection);
     this.#slots.trust(connection.socket);
   }
 
@@ -319,7 +319,7 @@ function keepPaused(socket: Socket): () => void {
     // The parser stops reading only at this event. `pause` emits none if the socket was paused again before it resumed.
     socket.pause().emit("pause");
   };
-  socket.on("resume", pauseAgain).pause();
+  socket.on("resume", pauseAgain).pause().emit("pause");
   return () => {
     socket.off("resume", pauseAgain);
     if (isWanted) socket.resume();
