@@ -12,10 +12,10 @@ import { Uplink } from "./lib/wire/uplink.mjs";
 
 export const title = "On the wire: IP packets of one box in both directions";
 /**
- * `seconds` is the time in which packets are counted. It covers a renewal of every record, and four syncs. `backlog` is a number
+ * `seconds` is the time in which packets are counted. It covers two renewals of every record, and six syncs. `backlog` is a number
  * of readings. A run with less than these values only shows that the benchmark works, and skips the limits.
  */
-export const options = { seconds: 180, backlog: 100_000 };
+export const options = { seconds: 240, backlog: 100_000 };
 
 const MESH_SIZES = [6, 18];
 /** Connections that were opened only for joining close after 30 s. */

@@ -3,12 +3,12 @@ import { expect, test } from "vitest";
 import { REFRESH_JITTER, refreshIntervalMs, stalenessLimitMs } from "./staleness.js";
 
 test.each([
-  [1, undefined, 90_000],
-  [18, undefined, 90_000],
+  [1, undefined, 120_000],
+  [18, undefined, 120_000],
   [25, undefined, 125_000],
   [2_000, undefined, 10_000_000],
   [18, 30_000, 10_000],
-  [1, 600_000, 90_000],
+  [1, 600_000, 120_000],
   [1, 1_000, 333],
 ])("%i members, bound %s: refresh every %i ms", (live, bound, intervalMs) => {
   expect(refreshIntervalMs(live, bound)).toBe(intervalMs);

@@ -1,11 +1,11 @@
 /**
  * How often a member renews its record, and how long a record lives without that.
  *
- * Each member publishes every max(90 s, 5 s × members). A node therefore receives at most one refresh every 5 s, in a mesh of any size. A record
+ * Each member publishes every max(120 s, 5 s × members). A node therefore receives at most one refresh every 5 s, in a mesh of any size. A record
  * lives for three of its intervals, so two broadcasts may be lost.
  */
 /** Shorter intervals cost an idle node of a small mesh more than anything else. */
-export const MIN_REFRESH_INTERVAL_MS = 90_000;
+export const MIN_REFRESH_INTERVAL_MS = 120_000;
 export const REFRESH_PER_MEMBER_MS = 5_000;
 /** Members that started together do not refresh together. */
 export const REFRESH_JITTER = 0.1;
