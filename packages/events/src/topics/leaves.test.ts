@@ -155,3 +155,22 @@ test("groups, derived topics and other meshes fail at once", () =>
     await expect(truck.derive({ from: "trips", to: "sums" }, () => 1)).rejects.toMatchObject(refusal);
     await expect(truck.append("trips", 1, { mesh: "peru" })).rejects.toMatchObject(refusal);
   }));
+
+test("a leaf that closes before it has a home waits for the home, but only for the hand-over time", () =>
+  VirtualMesh.test(async (mesh) => {
+    const { truck, home, other } = await fleet(mesh);
+    await truck.close();
+    const trip = async (dialMs: number) => {
+      const again = mesh.start("truck");
+      const connect = again.network.connect.bind(again.network);
+      again.network.connect = (id) =>
+        mesh.sleep(again.members.entries().length > 1 ? 0 : dialMs).then(() => connect(id));
+      await again.append("trips", `${dialMs}`);
+      const startedAtMs = mesh.clock.nowMs();
+      await again.close();
+      expect(mesh.clock.nowMs() - startedAtMs).toBeLessThan(2_500);
+    };
+    await trip(300);
+    await trip(10_000);
+    for (const keeper of [home, other]) expect(await textsOf(keeper, "trips")).toEqual(["first", "300"]);
+  }));

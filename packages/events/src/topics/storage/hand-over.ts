@@ -1,4 +1,5 @@
 /** Before a node closes, it passes the events of each topic on to a keeper that stays. A keeper also confirms what it has stored. */
+import { Position } from "@meshwork/log";
 import type { EventsHost } from "../../host.js";
 import type { Replica } from "./replica.js";
 
@@ -24,10 +25,23 @@ function confirmToWriters({ clock }: EventsHost, { server }: Replica, timeoutMs:
   });
 }
 
+/** A leaf that has just started uses no keeper until its first visit ends. Resolves with the time that is left. */
+async function awaitHome(
+  { clock }: EventsHost,
+  { replicator, unconfirmed }: Replica,
+  timeoutMs: number,
+): Promise<number> {
+  const untilMs = clock.nowMs() + timeoutMs;
+  if (replicator.options.mayFindKeepers() && unconfirmed.count > 0)
+    await replicator.wait({ kind: "keeper", having: new Position(), not: new Set(), untilMs });
+  return Math.max(0, untilMs - clock.nowMs());
+}
+
 /** Reports to the operator if no other keeper has confirmed the events in time. */
 async function passOn(host: EventsHost, replica: Replica, timeoutMs: number): Promise<void> {
   const { key: topic, log, replicator, hasCopies, limits, unconfirmed } = replica;
-  if (await replicator.close(timeoutMs)) return;
+  const leftMs = host.leaf === undefined ? timeoutMs : await awaitHome(host, replica, timeoutMs);
+  if (await replicator.close(leftMs)) return;
   if (limits === undefined && !hasCopies) {
     const { count } = unconfirmed;
     if (count > 0) host.report({ kind: "unsent-events", topic, count });
