@@ -3,7 +3,7 @@ import type { Clock, Position } from "@meshwork/log";
 
 const IDLE_MS = 30_000;
 /** A leaf asks for a confirmation within 80 s. The rest of this time is for a slow uplink. */
-const UNCONFIRMED_MS = 300_000;
+export const UNCONFIRMED_MS = 300_000;
 
 /** Calls `end` when the lane has had no events for `IDLE_MS`. Returns a function that cancels the call. */
 export function whenIdle(clock: Clock, usedAtMs: () => number, end: () => void): () => void {

@@ -56,7 +56,7 @@ import type { Invariant } from "./invariants.js";
 import { LeafKeepers } from "./leaf-keepers.js";
 import { decodeLimits } from "./limits.js";
 import { withChannel } from "./opening.js";
-import { whenIdle, whenUnconfirmed } from "./push-watch.js";
+import { UNCONFIRMED_MS, whenIdle, whenUnconfirmed } from "./push-watch.js";
 import { Refusals, refusalIn } from "./refusals.js";
 import {
   type CoreEvent,
@@ -343,7 +343,7 @@ export class Replicator {
    * node's events stays open for new events, until a timer of `push-watch.ts` ends it.
    */
   async #push(
-    { keeper, has, wasRefused }: OpenLane,
+    { keeper, has, wasRefused, needsProbe }: OpenLane,
     lane: Lane,
     open: Open,
     onReport: (theirs: KeeperHas) => void,
@@ -410,6 +410,21 @@ export class Replicator {
       leaf === undefined
         ? whenIdle(clock, () => usedAtMs, stop)
         : whenUnconfirmed(clock, { ...leaf, offered: expected, confirmed: () => own! }, stop);
+    // The keeper confirms only this node's events on this lane.
+    let mustProbe = needsProbe === true && backlog !== undefined && !pushesAll;
+    /** Sends one batch with a question. Resolves when the keeper has confirmed the batch, or when the lane ends. */
+    const probe = (batch: Batch) => {
+      const cancel = clock.after(UNCONFIRMED_MS, stop);
+      return new Promise<void>((resolve, reject) => {
+        if (end.signal.aborted) return resolve();
+        end.signal.addEventListener("abort", () => resolve());
+        onAnswer = () => {
+          if (own!.missing(batch.writer, batch.incarnation, batch.first, batch.last).length === 0) resolve();
+        };
+        outbox.add([batch])?.catch(reject);
+        outbox.ask();
+      }).finally(cancel);
+    };
     try {
       for await (const batches of log.read(position, { live: !pushesAll, unsynced: true, signal: end.signal })) {
         if (this.#core.holdsBack(keeper)) break;
@@ -417,6 +432,11 @@ export class Replicator {
         if (offers.length === 0) continue;
         // If the keeper left out events, this disk may have damaged a signature unnoticed. So they are signed again.
         const toPush = wasRefused ? offers.map((batch) => log.signedAgain(batch)) : offers;
+        if (mustProbe) {
+          mustProbe = false;
+          await probe(toPush.shift()!);
+          if (end.signal.aborted) break;
+        }
         // The log may have deleted or lost a part of the backlog meanwhile.
         endsBacklog = backlog !== undefined && (position.contains(backlog) || position.contains(ownEvents()));
         const isFull = outbox.add(toPush);

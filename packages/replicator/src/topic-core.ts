@@ -123,6 +123,8 @@ export interface OpenLane {
   readonly isMismatchKnown: boolean;
   /** The keeper left out events that the previous push sent to it. */
   readonly wasRefused: boolean;
+  /** A leaf's previous push has ended with an error, so the keeper must confirm one batch before it gets the rest. */
+  readonly needsProbe?: boolean;
 }
 
 export type Decision =
@@ -209,8 +211,10 @@ export interface KeeperState {
 const NEVER = Number.POSITIVE_INFINITY;
 const FIRST_PAUSE_MS = 500;
 const MAX_PAUSE_MS = 30_000;
-/** Each attempt of a leaf can upload a part of its backlog in vain. */
+/** Each attempt of a leaf can upload a batch in vain. */
 const MAX_LEAF_PAUSE_MS = 300_000;
+/** When a program begins to wait, a leaf repeats a failed push as soon as its last question is this old. */
+const AWAITED_PAUSE_MS = 3_000;
 /** The delay between a change and the next comparison with other keepers. */
 const COMPARE_MS = 10_000;
 /** While no program waits, a push lane asks the keeper to confirm new events at most this often. */
@@ -380,6 +384,9 @@ export class TopicCore {
   #begin(wait: Wait, nowMs: number): void {
     this.#waits.set(wait, nowMs);
     if (wait.kind === "space") this.#fullAtMs = Math.min(this.#fullAtMs, nowMs);
+    if (this.#options.isLeaf && (wait.kind === "copies" || wait.kind === "handed-over"))
+      for (const { lanes, askedAtMs } of this.#views.values())
+        lanes.push.notBeforeMs = Math.min(lanes.push.notBeforeMs, askedAtMs + AWAITED_PAUSE_MS);
     if (wait.kind !== "everything") return;
     this.#pendingPulls.set(wait, { above: this.#lanesOpened, keepers: new Set(this.#views.keys()) });
     for (const view of this.#views.values()) {
@@ -453,7 +460,7 @@ export class TopicCore {
     lane.lastError = error;
     const pauseMs = Math.min(
       FIRST_PAUSE_MS * 2 ** (lane.failures - 1),
-      this.#options.isLeaf ? MAX_LEAF_PAUSE_MS : MAX_PAUSE_MS,
+      this.#options.isLeaf && this.#needs.length === 0 ? MAX_LEAF_PAUSE_MS : MAX_PAUSE_MS,
     );
     lane.notBeforeMs =
       this.#omits("retry-after-failure") && kind === "push"
@@ -531,7 +538,15 @@ export class TopicCore {
     }
     const has = this.#offersAll ? view.has?.seen : undefined;
     const wasRefused = lane.failures > 0 && lane.lastError === undefined;
-    this.#decisions.push({ kind, keeper: keeper.id, has, isMismatchKnown, wasRefused });
+    const needsProbe = this.#options.isLeaf && kind === "push" && lane.failures > 0 && !wasRefused;
+    this.#decisions.push({
+      kind,
+      keeper: keeper.id,
+      has,
+      isMismatchKnown,
+      wasRefused,
+      ...(needsProbe && { needsProbe }),
+    });
   }
 
   #ask(view: View, nowMs: number): void {

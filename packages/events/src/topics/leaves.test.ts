@@ -174,3 +174,20 @@ test("a leaf that closes before it has a home waits for the home, but only for t
     await trip(10_000);
     for (const keeper of [home, other]) expect(await textsOf(keeper, "trips")).toEqual(["first", "300"]);
   }));
+
+test("a leaf does not upload its backlog again and again to an only keeper whose disk is full", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", { keep: ["trips"] });
+    const truck = mesh.start("truck", { leaf: {} });
+    const traffic = recordTraffic(truck);
+    await truck.append("trips", "first", { copies: 1 });
+    mesh.machine("office").drive.setFull(true);
+    for (let n = 0; n < 100; n++) await truck.append("trips", mesh.random.bytes(1_000));
+    await mesh.sleep(900_000);
+    traffic.length = 0;
+    await mesh.sleep(900_000);
+    expect(bytesOf(traffic, "sent")).toBeLessThan(10_000);
+    mesh.machine("office").drive.setFull(false);
+    await truck.append("trips", "last", { copies: 1 });
+    expect(await onDisk(office)).toHaveLength(102);
+  }));
