@@ -5,6 +5,8 @@ import { listField, readPrivateJson } from "../identity/private-json.js";
 import { writePrivateFile } from "../identity/write-private-file.js";
 
 export class HomesFile {
+  /** The Unix time of the last cross-check that a member has answered. */
+  crossCheckedAtMs: number | undefined;
   readonly #path: string;
   #written = "";
 
@@ -19,6 +21,7 @@ export class HomesFile {
       (json) => {
         choice.keepersAre(listField(json, "keepers").map((text) => decodeRecord(Buffer.from(text, "base64"))));
         choice.prefer(String(json.home));
+        if (typeof json.crossCheckedAtMs === "number") this.crossCheckedAtMs = json.crossCheckedAtMs;
         this.#written = JSON.stringify(json);
       },
       "MESH_E_DATA_DIR",
@@ -30,7 +33,7 @@ export class HomesFile {
   save(choice: HomeChoice): void {
     const records = choice.ids.toSorted().flatMap((id) => choice.recordOf(id) ?? []);
     const keepers = records.map((record) => Buffer.from(encodeRecord(record)).toString("base64"));
-    const content = { version: 1, home: choice.home, keepers };
+    const content = { version: 1, home: choice.home, keepers, crossCheckedAtMs: this.crossCheckedAtMs };
     if (JSON.stringify(content) === this.#written) return;
     writePrivateFile(this.#path, content);
     this.#written = JSON.stringify(content);

@@ -22,6 +22,7 @@ import type { LeafStats } from "../api/stats-types.js";
 import { log } from "../logging/log.js";
 import { warnOnce } from "../logging/warn.js";
 import { sample } from "../values/sample.js";
+import { CROSS_CHECK_MS, CROSS_CHECK_RETRY_MS, crossCheckDelayMs } from "./cross-check.js";
 import { welcomeOfEarlier } from "./earlier-home.js";
 import { HomesFile } from "./homes-file.js";
 import { LeafDialer } from "./leaf-dialer.js";
@@ -31,8 +32,6 @@ import { presenceAt } from "./proofs.js";
 import { Uplink } from "./uplink.js";
 
 const HOUR_MS = 3_600_000;
-/** A revoked home could hide its revocation, so the leaf asks another member an hour after its start, and then daily. */
-const CROSS_CHECK_MS = 24 * HOUR_MS;
 
 export class Leaf {
   readonly dialer: LeafDialer;
@@ -44,7 +43,7 @@ export class Leaf {
   readonly #uplink: Uplink;
   #list = { digest: 0, isPartial: true, topics: [] as readonly string[] };
   #isOutdated = false;
-  #crossCheckAtMs = performance.now() + HOUR_MS;
+  #crossCheckAtMs = performance.now() + CROSS_CHECK_RETRY_MS;
   #lastFailure: string | undefined;
   #releaseHome = () => {};
   #wake = () => {};
@@ -71,6 +70,9 @@ export class Leaf {
     if (this.#parts.transport.binding === "npm")
       this.#warnOfCost("library", "without the native library, it idles on over 200 MB a month");
     this.#withFile(() => this.#file.restore(this.#choice));
+    const hasRunBefore = this.#choice.ids.length > 0;
+    if (hasRunBefore)
+      this.#crossCheckAtMs = performance.now() + crossCheckDelayMs(this.#file.crossCheckedAtMs, Date.now());
     this.join(seeds);
     void this.#run();
   }
@@ -113,9 +115,10 @@ export class Leaf {
       const { home } = this;
       const nowMs = performance.now();
       const next = home !== undefined && (this.#isOutdated || this.#lacksKeepers) ? home : this.#choice.next(nowMs);
+      const checkInMs = home === undefined ? Number.POSITIVE_INFINITY : this.#crossCheckAtMs - nowMs;
       if (typeof next === "string") await this.#visit(next).catch((error) => this.#visitFailed(next, error));
-      else if (home !== undefined && nowMs >= this.#crossCheckAtMs) await this.#crossCheck();
-      else await this.#sleep(Math.min(next - nowMs, HOUR_MS));
+      else if (checkInMs <= 0) await this.#crossCheck();
+      else await this.#sleep(Math.min(next - nowMs, checkInMs, HOUR_MS));
     }
   }
 
@@ -199,10 +202,14 @@ export class Leaf {
 
   async #crossCheck(): Promise<void> {
     const others = this.#choice.ids.filter((id) => id !== this.home);
-    this.#crossCheckAtMs = performance.now() + CROSS_CHECK_MS;
+    this.#crossCheckAtMs = performance.now() + CROSS_CHECK_RETRY_MS;
     for (const id of sample(others, others.length, Math.random)) {
       if (this.#isStopped || this.home === undefined) return;
-      if (await this.#welcomeOf(id, false).catch(() => undefined)) return;
+      const welcome = await this.#welcomeOf(id, false).catch(() => undefined);
+      if (welcome === undefined || this.#isStopped) continue;
+      this.#crossCheckAtMs = performance.now() + CROSS_CHECK_MS;
+      this.#file.crossCheckedAtMs = Date.now();
+      return this.#withFile(() => this.#file.save(this.#choice));
     }
   }
 

@@ -1,5 +1,5 @@
 /** Leaves, their homes and other members, on a network inside this process. */
-import { rmSync, writeFileSync } from "node:fs";
+import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
 import { encodeRecord, LEAF_OPERATIONS, LEAF_VISIT, LEAF_WELCOME } from "@meshwork/protocol";
@@ -150,4 +150,17 @@ test("what a leaf cannot do fails at once, and says why", async () => {
   await expect(truck.publish("news", "")).rejects.toMatchObject(refused("use append"));
   expect(() => truck.subscribe("news", () => {})).toThrow("use a live read");
   await expect(truck.request({ mesh: "other" }, "who")).rejects.toMatchObject(refused("own mesh"));
+});
+
+test("a leaf makes an overdue cross-check at its start, and stores the time", async () => {
+  let truck = await truckAt(await member("depot", { keep: ["readings"] }));
+  const path = join(truck.dataDir, "homes.json");
+  const stored = () => JSON.parse(readFileSync(path, "utf8"));
+  for (const crossCheckedAtMs of [undefined, Date.now() - 25 * 3_600_000]) {
+    await truck.close();
+    writeFileSync(path, JSON.stringify({ ...stored(), crossCheckedAtMs }));
+    const startedAtMs = Date.now();
+    truck = await restart(truck);
+    await expect.poll(() => stored().crossCheckedAtMs, SLOW).toBeGreaterThanOrEqual(startedAtMs);
+  }
 });
