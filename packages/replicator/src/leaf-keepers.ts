@@ -4,7 +4,7 @@
  * 1. The leaf uses the first listed keeper, which is its home if the home keeps the topic.
  * 2. A wait for several copies adds the next keepers, until no program has wanted them for `LINGER_MS`.
  * 3. The leaf avoids a keeper that does not serve it, if another keeper is free to take its place. The time doubles
- *    with each repetition. A restart of the keeper ends it.
+ *    with each repetition. A restart of the keeper ends it. An avoided keeper still gets copies if too few are free.
  *
  * Owner: a replicator, which ends it with `stop`. Bounds: one timer, and the troubles of `MAX_TROUBLES` keepers.
  */
@@ -72,7 +72,7 @@ export class LeafKeepers {
 
   avoid(id: string): void {
     const free = this.#free();
-    if (free.length <= this.#copies || !free.some((keeper) => keeper.id === id)) return;
+    if (free.length <= 1 || !free.some((keeper) => keeper.id === id)) return;
     const trouble = this.#troubleOf(id)!;
     trouble.avoidedUntilMs = this.#options.clock.nowMs() + trouble.avoidMs;
     trouble.avoidMs = Math.min(2 * trouble.avoidMs, MAX_AVOID_MS);

@@ -191,3 +191,12 @@ test("a leaf does not upload its backlog again and again to an only keeper whose
     await truck.append("trips", "last", { copies: 1 });
     expect(await onDisk(office)).toHaveLength(102);
   }));
+
+test("a leaf's read turns to the next keeper, also after a wait for two copies", () =>
+  VirtualMesh.test(async (mesh) => {
+    const { truck, home, other } = await fleet(mesh);
+    await truck.append("trips", "twice", { copies: 2 });
+    mesh.machine(home.name).drive.setFull(true);
+    await other.append("trips", "elsewhere");
+    expect(await textsOf(truck, "trips")).toEqual(["first", "twice", "elsewhere"]);
+  }));
