@@ -70,6 +70,8 @@ const MAX_KEYS = 12;
 
 export interface LogOptions extends Partial<Omit<LogFilesOptions, "disk" | "onMissing">> {
   readonly disk: Disk;
+  /** Set if the disk defers the syncs of appends. The function syncs them now. */
+  readonly syncDeferred?: (() => Promise<void>) | undefined;
   readonly topic: string;
   /** The id of the node that appends to this log. */
   readonly id: string;
@@ -187,6 +189,7 @@ export class Log implements PositionGate {
     const options: Required<LogOptions> = {
       keeps: undefined,
       verify: undefined,
+      syncDeferred: undefined,
       maxFileBytes: MAX_FILE_BYTES,
       indexBlockBytes: Math.min(INDEX_BLOCK_BYTES, (given.maxFileBytes ?? MAX_FILE_BYTES) / LEAST_BLOCKS),
       indexCache: new IndexCache(),
@@ -340,6 +343,12 @@ export class Log implements PositionGate {
   /** Resolves when all events that have a number or are queued now are on this disk, and count in `seen`. */
   flush(): Promise<void> {
     return this.#turns.run(() => this.#storeOwn([]));
+  }
+
+  /** Like `flush`, but the events survive a power failure even if the disk defers its syncs. */
+  async sync(): Promise<void> {
+    await this.flush();
+    await this.#options.syncDeferred?.();
   }
 
   #storeOwn(batches: readonly Batch[]): Promise<void> {

@@ -139,6 +139,8 @@ interface Lane {
   readonly end: AbortController;
   channel?: Channel;
   outbox?: Outbox;
+  /** Makes a leaf's push lane send all events that the log has now. */
+  sendNow?: () => void;
 }
 
 interface Answer {
@@ -402,7 +404,13 @@ export class Replicator {
     // The stream stays open while events are held back, because the keeper says on it when it is complete.
     if (this.#core.holdsBack(keeper)) return this.#whileHeld(keeper, ended);
     const ownEvents = () => log.heldOf(this.#writer);
-    if (leaf !== undefined && !position.contains(ownEvents())) backlog = ownEvents();
+    if (leaf !== undefined) {
+      lane.sendNow = () => {
+        if (!position.contains(ownEvents())) backlog = ownEvents();
+        void outbox.flush()?.catch(() => {});
+      };
+      lane.sendNow();
+    }
     let usedAtMs = clock.nowMs();
     // A backlog may take hours.
     const expected = () => (backlog === undefined ? ownEvents() : new Position());
@@ -563,6 +571,11 @@ export class Replicator {
       this.handle({ kind: "wait", wait });
       if (this.leafKeepers !== undefined) this.#hurryLeaf(this.leafKeepers, wait);
     });
+  }
+
+  /** Makes a leaf send the events that it has gathered. */
+  sendNow(): void {
+    for (const lane of this.#lanes.values()) lane.sendNow?.();
   }
 
   #hurryLeaf(keepers: LeafKeepers, wait: Wait): void {

@@ -1,5 +1,5 @@
 /** The data directory of a virtual machine. It outlives the machine's processes. */
-import { DeferredSyncs, type Disk, type DiskFile, type DiskSpace, type Folder } from "@meshwork/log";
+import { DeferredSyncs, type DiskFile, type DiskSpace, type Folder } from "@meshwork/log";
 import { diskOf, SimulatedDisk, type VirtualClock } from "@meshwork/log/testing";
 import type { Random } from "@meshwork/protocol/testing";
 import type { VirtualProcess } from "./virtual-process.js";
@@ -79,7 +79,7 @@ export class VirtualDrive {
     const path = given.replace(/\/$/, "");
     const found = () => this.#directories.get(path);
     const syncs = { everyMs: this.syncEveryMs, clock: life.clock, onFailed: () => {} };
-    let deferred: Disk | undefined;
+    let deferred: DeferredSyncs | undefined;
     const disk = () => {
       const simulated = this.#make(path).disk;
       if (syncs.everyMs > 0) deferred ??= new DeferredSyncs(simulated, syncs);
@@ -98,6 +98,7 @@ export class VirtualDrive {
     const later = <T>(work: () => T) => life.sleep(life.writeMs()).then(work);
     return {
       path,
+      syncDeferred: syncs.everyMs > 0 ? () => later(() => deferred?.syncAll()).then(() => {}) : undefined,
       make: () => void this.#make(path),
       unmake: async () => {
         const slash = path.lastIndexOf("/");

@@ -1,5 +1,7 @@
+import { SITES_TOPIC } from "@meshwork/protocol";
 import { expect, test } from "vitest";
 import { VirtualMesh } from "../testing/index.js";
+import { textsOf } from "../testing/topic-helpers.js";
 
 const CUTS = 20;
 
@@ -26,3 +28,19 @@ test(
     }),
   100_000,
 );
+
+test("a leaf syncs and sends the events that it reports for a watermark", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", { keep: ["readings", SITES_TOPIC] });
+    mesh.machine("truck", { leaf: { sendEveryMs: 60_000 } }).drive.syncEveryMs = 60_000;
+    const truck = mesh.start("truck");
+    await truck.append("readings", "first", { copies: 1 });
+    await mesh.sleep(120_000);
+    await truck.append("readings", "second");
+    await mesh.sleep(1_000);
+    const askedAtMs = mesh.clock.nowMs();
+    await office.complete("readings", { until: Math.floor(office.life.clock.wallMs()) });
+    expect(mesh.clock.nowMs() - askedAtMs).toBeLessThan(10_000);
+    truck.crash({ losesPower: true });
+    expect(await textsOf(mesh.start("truck"), "readings", { from: "disk" })).toEqual(["first", "second"]);
+  }));

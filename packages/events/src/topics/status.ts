@@ -103,8 +103,16 @@ export class Status {
 /** Tells a keeper of the roster where this node's own log ends. The position has every event with an earlier time. */
 export async function ownLogEnd({ host, replicas }: Topics, key: string): Promise<{ nowMs: number; position: string }> {
   const nowMs = Math.floor(host.clock.wallMs());
-  const log = (await replicas.existing(key))?.log;
+  const replica = await replicas.existing(key);
+  if (replica === undefined) return { nowMs, position: "" };
+  const { log, replicator } = replica;
   // An event gets its time when its write begins, and counts in the position only when the write has ended.
-  await log?.flush();
-  return { nowMs, position: log === undefined ? "" : positionToText(log.seen.onlyWriter(writerOf(host.self.id))) };
+  await log.flush();
+  const position = positionToText(log.seen.onlyWriter(writerOf(host.self.id)));
+  if (host.leaf !== undefined) {
+    // The keeper waits for each reported event, so a power cut must not take one back.
+    await log.sync();
+    replicator.sendNow();
+  }
+  return { nowMs, position };
 }

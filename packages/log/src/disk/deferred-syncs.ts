@@ -41,7 +41,7 @@ export class DeferredSyncs implements Disk {
   }
 
   async create(name: string, content: Uint8Array): Promise<DiskFile> {
-    await this.#syncAll();
+    await this.syncAll();
     const file = await this.#disk.create(name, content);
     if (!name.endsWith(".log")) return file;
     await file.close();
@@ -77,7 +77,7 @@ export class DeferredSyncs implements Disk {
   }
 
   async remove(name: string): Promise<void> {
-    await this.#syncAll();
+    await this.syncAll();
     await this.#disk.remove(name);
   }
 
@@ -107,8 +107,8 @@ export class DeferredSyncs implements Disk {
     return this.#syncing;
   }
 
-  /** Rejects if one of these syncs fails. */
-  async #syncAll(): Promise<void> {
+  /** Syncs all appends now. Rejects if one of these syncs fails. */
+  async syncAll(): Promise<void> {
     const earlier = this.#failure;
     for (const file of this.#unsynced.keys()) void this.#sync(file);
     await this.#syncing;

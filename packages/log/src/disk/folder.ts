@@ -25,6 +25,8 @@ export type Text = string | AsyncIterable<string>;
 export interface Folder extends Disk {
   /** The path by which messages refer to the folder. */
   readonly path: string;
+  /** Set if the folder defers the syncs of appends. The function syncs them now. */
+  readonly syncDeferred?: (() => Promise<void>) | undefined;
   /** Creates the folder and its parents. */
   make(): void;
   /** Removes the folder, which has to be empty. */
@@ -111,6 +113,8 @@ export class DeferredFolder extends NodeFolder {
     super(path);
     this.#disk = new DeferredSyncs(new NodeDisk(path), options);
   }
+
+  readonly syncDeferred = (): Promise<void> => this.#disk.syncAll();
 
   override create(name: string, content: Uint8Array): Promise<DiskFile> {
     return this.#disk.create(name, content);

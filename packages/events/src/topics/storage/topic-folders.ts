@@ -28,7 +28,9 @@ export class TopicFolders {
   async openLog(key: string, options: Omit<LogOptions, "disk" | "topic">, guard: (disk: Disk) => Disk): Promise<Log> {
     const topic = this.#realms.signedNameOf(key);
     if (await this.has(key)) this.checkOwner(key, "MESH_E_DATA_DIR");
-    return this.#withPathInError(key, (disk) => Log.open({ ...options, disk: guard(disk), topic }));
+    return this.#withPathInError(key, (disk) =>
+      Log.open({ ...options, disk: guard(disk), syncDeferred: disk.syncDeferred, topic }),
+    );
   }
 
   /** Creates the folder before the topic's first event. Rejects with MESH_E_DATA_DIR. */
