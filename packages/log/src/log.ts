@@ -345,6 +345,10 @@ export class Log implements PositionGate {
     return this.#turns.run(() => this.#storeOwn([]));
   }
 
+  get defersSyncs(): boolean {
+    return this.#options.syncDeferred !== undefined;
+  }
+
   /** Like `flush`, but the events survive a power failure even if the disk defers its syncs. */
   async sync(): Promise<void> {
     await this.flush();

@@ -58,6 +58,7 @@ import { decodeLimits } from "./limits.js";
 import { withChannel } from "./opening.js";
 import { UNCONFIRMED_MS, whenIdle, whenUnconfirmed } from "./push-watch.js";
 import { Refusals, refusalIn } from "./refusals.js";
+import { SyncedWrites } from "./synced-writes.js";
 import {
   type CoreEvent,
   type Decision,
@@ -369,8 +370,10 @@ export class Replicator {
       onAnswer = resolve;
     });
     const { end } = lane;
+    const write = (bytes: Uint8Array) => channel.write(encoder?.encode(bytes) ?? bytes);
+    const synced = leaf !== undefined && log.defersSyncs ? new SyncedWrites(log, write) : undefined;
     const outbox = new Outbox({
-      write: (bytes) => channel.write(encoder?.encode(bytes) ?? bytes),
+      write: synced?.write ?? write,
       clock,
       mayWaitMs: () => (this.#core.isAwaited || backlog !== undefined ? 0 : mayWaitMs),
       onSend: () => this.handle({ kind: "sent", keeper, endsBacklog }),
@@ -456,6 +459,7 @@ export class Replicator {
       stopWatching();
     }
     await outbox.flush();
+    if (synced !== undefined) await synced.written;
     if (!this.#core.holdsBack(keeper)) channel.end();
     await ended;
   }

@@ -44,3 +44,16 @@ test("a leaf syncs and sends the events that it reports for a watermark", () =>
     truck.crash({ losesPower: true });
     expect(await textsOf(mesh.start("truck"), "readings", { from: "disk" })).toEqual(["first", "second"]);
   }));
+
+test("a leaf's card has each event that a keeper has, so power cuts add no branches", () =>
+  VirtualMesh.test(async (mesh) => {
+    mesh.start("office", { keep: ["readings"] });
+    mesh.machine("truck", { leaf: {} }).drive.syncEveryMs = 60_000;
+    for (let n = 0; n < CUTS; n++) {
+      const truck = mesh.start("truck");
+      expect(await textsOf(truck, "readings", { from: "disk" })).toHaveLength(n);
+      await truck.append("readings", n, { copies: 1 });
+      truck.crash({ losesPower: true });
+      await mesh.sleep(20_000);
+    }
+  }));
