@@ -37,8 +37,8 @@ import type { Replicator } from "./replicator.js";
 import type { TopicServer } from "./topic-server.js";
 
 const PAUSE_MS = 500;
-/** While keepers keep failing a leaf's live read, the pause doubles up to this time. */
-const MAX_LEAF_PAUSE_MS = 60_000;
+/** While keepers keep failing a leaf's read, the pause doubles up to this time. */
+const MAX_LEAF_PAUSE_MS = 300_000;
 /** A node's directory fills within this time, so a reader waits this long before it assumes that there is no keeper. */
 const NO_KEEPER_MS = 5_000;
 /**
@@ -108,12 +108,25 @@ export class TopicReader<T> {
   readonly #streams = new Map<Channel, string>();
   /** Checking hashes is two fifths of a keeper's work for a read. So only this node checks them, until one is wrong. */
   #hasSeenDamage = false;
+  /** Each function ends the pause of one read, and removes itself. */
+  readonly #pauses = new Set<() => void>();
+  #leafKeepers = "";
 
   constructor(options: TopicReaderOptions<T>) {
     this.#options = options;
     this.#replicator = options.replicator;
     this.#log = options.replicator.options.log;
-    options.replicator.onChosen = () => this.leaveFormerKeepers();
+    options.replicator.onChosen = () => this.#onChosen();
+  }
+
+  /** A leaf's reads try again at once when its keepers have changed. */
+  #onChosen(): void {
+    this.leaveFormerKeepers();
+    const { keepers, leafKeepers } = this.#replicator;
+    const current = [...keepers.slice(0, 1), ...leafKeepers!.listed].map(({ id, boot }) => `${id} ${boot}`).join();
+    if (current === this.#leafKeepers) return;
+    this.#leafKeepers = current;
+    for (const end of this.#pauses) end();
   }
 
   /** Ends the streams from nodes that are no longer keepers, because those get no new events. The reads go on elsewhere. */
@@ -357,6 +370,7 @@ export class TopicReader<T> {
     const idleTimeout = new IdleTimeout(this.#replicator, timeoutMs, signal);
     const asked = new Set<string>();
     const failed = new Map<string, unknown>();
+    let leafPauses = 0;
     for (let progress = 0; ; ) {
       const keeper = this.#replicator.keepersToRead.find(({ id }) => !asked.has(id) && !failed.has(id))?.id;
       if (keeper === undefined) {
@@ -366,9 +380,15 @@ export class TopicReader<T> {
         const isHopeless = asked.size === 0 && isAlone && idleTimeout.silentMs > NO_KEEPER_MS;
         if (isHopeless || idleTimeout.isOver(progress)) throw this.#unanswered(timeoutMs, failed);
         // Try again after a pause: the directory may still be filling, or a failed keeper may soon be removed from it.
-        failed.clear();
-        await this.#pause(signal);
+        const backsOff = this.#replicator.leafKeepers !== undefined && failed.size > 0;
+        const leftMs = timeoutMs - idleTimeout.silentMs;
+        await this.#pause(
+          signal,
+          backsOff ? Math.min(PAUSE_MS * 2 ** leafPauses++, MAX_LEAF_PAUSE_MS, leftMs) : PAUSE_MS,
+        );
         signal.throwIfAborted();
+        if (backsOff && idleTimeout.isOver(progress)) throw this.#unanswered(timeoutMs, failed);
+        failed.clear();
         continue;
       }
       const limit = idleTimeout.limit();
@@ -546,10 +566,12 @@ export class TopicReader<T> {
     return new Promise((resolve) => {
       const end = () => {
         cancel();
+        this.#pauses.delete(end);
         signal.removeEventListener("abort", end);
         resolve();
       };
       const cancel = this.#replicator.options.clock.after(ms, end);
+      this.#pauses.add(end);
       signal.addEventListener("abort", end);
     });
   }

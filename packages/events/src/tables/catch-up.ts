@@ -22,6 +22,8 @@ const WAIT_MS = 3_000;
 /** The pause after a failed attempt doubles from the first time to the second time. */
 const FIRST_RETRY_MS = 1_000;
 const MAX_RETRY_MS = 16_000;
+/** A leaf pays for each attempt, so its pause grows further. */
+const MAX_LEAF_RETRY_MS = 300_000;
 /** The delay between new events and the next attempt. Each attempt costs every keeper one stream. */
 const CHECK_MS = 30_000;
 
@@ -69,18 +71,16 @@ export class CatchUp {
     const { topics, topic, signal } = this.#options;
     if (signal.aborted) return;
     const isLeaf = topics.host.leaf !== undefined;
-    // A leaf asks only its first keeper, so changes of the other keepers cost it nothing.
-    const listKeepers = () =>
-      topics.keepers
-        .of(topic)
-        .slice(0, isLeaf ? 1 : undefined)
-        .map(({ id, boot }) => `${id} ${boot}`);
-    let known = listKeepers().join();
+    const listKeepers = () => topics.keepers.of(topic).map(({ id, boot }) => `${id} ${boot}`);
+    let known = listKeepers();
     const stopWatching = topics.host.members.onChange(() => {
-      const keepers = listKeepers().join();
-      if (keepers === known) return;
+      const keepers = listKeepers();
+      // A leaf asks only its first keeper. The other keepers matter only after a failure, which they may have caused.
+      const isFirstOnly = isLeaf && this.#retryMs === FIRST_RETRY_MS;
+      const isSame = isFirstOnly ? keepers[0] === known[0] : keepers.join() === known.join();
       known = keepers;
-      this.isCurrent &&= isLeaf ? keepers !== "" : this.#mayHaveKeeper;
+      if (isSame) return;
+      this.isCurrent &&= isLeaf ? keepers.length > 0 : this.#mayHaveKeeper;
       this.#mustRepeat = true;
       this.#begin();
     });
@@ -161,7 +161,8 @@ export class CatchUp {
       // The live read of the table reports the errors that an operator can do something about.
       this.#clearTimer();
       this.#beginAfter(this.#retryMs);
-      this.#retryMs = Math.min(2 * this.#retryMs, MAX_RETRY_MS);
+      const maxMs = this.#options.topics.host.leaf === undefined ? MAX_RETRY_MS : MAX_LEAF_RETRY_MS;
+      this.#retryMs = Math.min(2 * this.#retryMs, maxMs);
     }
   }
 

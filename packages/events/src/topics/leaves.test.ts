@@ -200,3 +200,20 @@ test("a leaf's read turns to the next keeper, also after a wait for two copies",
     await other.append("trips", "elsewhere");
     expect(await textsOf(truck, "trips")).toEqual(["first", "twice", "elsewhere"]);
   }));
+
+test("a leaf's table retries rarely while its keepers fail, and at once when they change", () =>
+  VirtualMesh.test(async (mesh) => {
+    const { truck, traffic, home, other } = await fleet(mesh);
+    const prices = await truck.table("prices");
+    mesh.split("truck");
+    await mesh.sleep(30_000);
+    for (const { network } of [home, other]) network.request = () => Promise.reject(new Error("the pull fails"));
+    mesh.heal();
+    await mesh.sleep(900_000);
+    traffic.length = 0;
+    await mesh.sleep(900_000);
+    expect(prices.isCurrent).toBe(false);
+    expect(countOf(traffic, "call")).toBeLessThan(40);
+    await (mesh.machine("truck").leaf!.home === home ? other : home).close();
+    await mesh.until(() => prices.isCurrent, 15_000);
+  }));
