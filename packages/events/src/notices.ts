@@ -17,7 +17,7 @@ export type Notice =
   | { kind: "cannot-keep"; error: MeshError }
   | { kind: "damaged-file"; topic: string; file: string }
   /** A reader waits, and no node keeps its topic. */
-  | { kind: "no-keeper"; topic: string; isRemote: boolean }
+  | { kind: "no-keeper"; topic: string; isRemote: boolean; isLeaf?: boolean }
   /** A program waits until a topic is complete, and no keeper can tell. */
   | { kind: "cannot-tell-complete"; topic: string; error: MeshError }
   /** This keeper could not store records of the roster. */

@@ -424,7 +424,9 @@ export class TopicReader<T> {
       const why = `a keeper may have events of ${topic} that others lack, but does not give them: ${(error as Error)?.message ?? error}`;
       return new MeshError("MESH_E_TIMEOUT", `${why}; ${hint}`);
     }
-    if (isKnown) return new MeshError("MESH_E_NO_CANDIDATE", `no node keeps the topic ${topic}; ${hint}`);
+    // A leaf does not list a keeper during the pause after a failed dial.
+    const orPaused = this.#replicator.leafKeepers === undefined ? "" : ", or this leaf cannot reach its keepers";
+    if (isKnown) return new MeshError("MESH_E_NO_CANDIDATE", `no node keeps the topic ${topic}${orPaused}; ${hint}`);
     const why = `no other node has answered for ${timeoutMs} ms, so nobody knows all events of ${topic}`;
     return new MeshError("MESH_E_UNREACHABLE", `${why}; ${hint}`);
   }

@@ -217,3 +217,16 @@ test("a leaf's table retries rarely while its keepers fail, and at once when the
     await (mesh.machine("truck").leaf!.home === home ? other : home).close();
     await mesh.until(() => prices.isCurrent, 15_000);
   }));
+
+test("a leaf that reaches no keeper of a topic does not claim that there is none", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", { keep: ["prices"] });
+    const depot = mesh.start("depot", { keep: ["trips"] });
+    await listEachOther(mesh, office, depot);
+    const truck = mesh.start("truck", { leaf: {} });
+    await truck.append("prices", "1", { copies: 1 });
+    await mesh.sleep(15_000);
+    mesh.machine("truck").leaf!.choice.failed(depot.id, mesh.clock.nowMs(), 300_000);
+    await mesh.sleep(1_000);
+    await expect(textsOf(truck, "trips")).rejects.toThrow("or this leaf cannot reach");
+  }));

@@ -38,7 +38,10 @@ export function showNotice(node: Reporter, notice: Notice): void {
       return void warn(new MeshError("MESH_E_DATA_DIR", why));
     }
     case "no-keeper": {
-      const error = new MeshError("MESH_E_NO_CANDIDATE", whyNoKeeper(node, notice.topic, notice.isRemote));
+      const error = new MeshError(
+        "MESH_E_NO_CANDIDATE",
+        whyNoKeeper(node, notice.topic, notice.isRemote, notice.isLeaf),
+      );
       return void warnOnce(`keeper ${name} ${notice.topic}`, error);
     }
     case "cannot-tell-complete":
@@ -162,8 +165,9 @@ export function showNotice(node: Reporter, notice: Notice): void {
   }
 }
 
-function whyNoKeeper(node: Reporter, key: string, isRemote: boolean): string {
+function whyNoKeeper(node: Reporter, key: string, isRemote: boolean, isLeaf = false): string {
   const { mesh, name: topic } = parseTopicKey(key);
+  if (isLeaf) return `no node keeps the topic ${topic}, or this leaf cannot reach its keepers`;
   if (isAloneIn(node.directories, mesh))
     return `this node has reached no other node of ${mesh}, so it cannot read ${topic}; check its seeds`;
   if (isRemote)

@@ -251,7 +251,7 @@ export class Replica {
       onNoKeeper: () => {
         // A leaf without a home cannot tell whether the topic has a keeper.
         if (host.leaf === undefined || host.members.knows(meshOf(key)))
-          host.report({ kind: "no-keeper", topic: key, isRemote });
+          host.report({ kind: "no-keeper", topic: key, isRemote, ...(host.leaf && { isLeaf: true }) });
       },
       refusal: () => this.#refusal,
     });
