@@ -114,6 +114,7 @@ test("the roster lists a leaf and asks for its watermark, although its home does
   expect(truck.stats().connectionsOpened).toBe(connectionsOpened);
   await truck.close();
   await expect.poll(() => siteOf(truck), SLOW).toMatchObject({ state: "stopped" });
+  await issuer.complete("readings", { until: new Date(), acceptStopped: true });
 });
 
 test("a leaf gets new rules and charters from its home, and a revoked leaf stays out", async () => {

@@ -79,7 +79,7 @@ import { Finder, Requests, type TargetFinder } from "../targets/requests.js";
 import { callMetrics, observeNode } from "../telemetry/node-metrics.js";
 import { type StoreTelemetry, TelemetryForwarder } from "../telemetry/telemetry-forwarder.js";
 import { LONGEST_TIMER_MS } from "../timers/shared-timer.js";
-import { HAND_OVER_MS, MESH_FLUSH_MS, TELEMETRY_FLUSH_MS } from "../timers/stop-time.js";
+import { HAND_OVER_MS, LEAF_HAND_OVER_PART, MESH_FLUSH_MS, TELEMETRY_FLUSH_MS } from "../timers/stop-time.js";
 import { checkedBody, checkedLimits, checkInterval, checkOperation } from "../values/arguments.js";
 import { warnOfUnknown } from "../values/unknown-names.js";
 import { createEvents } from "./create-events.js";
@@ -491,7 +491,7 @@ export class NodeRuntime implements MeshNode {
     await telemetry.withSpan(SPAN.nodeStopping, { attributes: { [ATTR.reason]: reason } }, async () => {
       clearInterval(this.#loadTimer);
       this.#greetings.stop();
-      const leftMs = await this.events.drain(restMs, HAND_OVER_MS);
+      const leftMs = await this.events.drain(restMs, this.#leaf ? LEAF_HAND_OVER_PART * restMs : HAND_OVER_MS);
       await this.#member.leave();
       this.#leaves.stop();
       const drainedAtMs = performance.now() + leftMs;
@@ -502,9 +502,10 @@ export class NodeRuntime implements MeshNode {
       await this.#streams.drain(Math.max(0, drainedAtMs - performance.now()));
       this.#isDrained = true;
       this.#remote.stop();
-      this.#leaf?.stop();
       this.#topics.stop();
       await this.events.close();
+      // A leaf may have to dial a keeper of the roster, to tell it where its logs have ended.
+      this.#leaf?.stop();
       this.#statsServer.stop();
       this.#member.stop();
       await transport.close("shutdown");

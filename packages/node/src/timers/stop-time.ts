@@ -5,6 +5,8 @@ import { DEFAULT_LIMITS } from "@meshwork/transport";
 export const MESH_FLUSH_MS = 500;
 /** The part of `drainMs` in which keepers may confirm the events of a node that closes. What they do not get stays on its disk. */
 export const HAND_OVER_MS = 1_000;
+/** A leaf takes this part of `drainMs` instead, because it may first have to dial a dead home and then a live one. */
+export const LEAF_HAND_OVER_PART = 0.9;
 export const DISCOVERY_CLOSE_MS = 1_000;
 export const TELEMETRY_FLUSH_MS = 2_000;
 
