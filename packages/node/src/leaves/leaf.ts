@@ -32,6 +32,8 @@ import { presenceAt } from "./proofs.js";
 import { Uplink } from "./uplink.js";
 
 const HOUR_MS = 3_600_000;
+/** A single connection can also be replaced because a pass has changed. */
+const SUSPICIOUS_REPLACEMENTS = 3;
 
 export class Leaf {
   readonly dialer: LeafDialer;
@@ -43,6 +45,7 @@ export class Leaf {
   readonly #uplink: Uplink;
   #list = { digest: 0, isPartial: true, topics: [] as readonly string[] };
   #isOutdated = false;
+  #replacements = 0;
   #crossCheckAtMs = performance.now() + CROSS_CHECK_RETRY_MS;
   #lastFailure: string | undefined;
   #releaseHome = () => {};
@@ -218,6 +221,11 @@ export class Leaf {
     const wasReplaced = event.reason === "superseded";
     this.#lastFailure = `the connection to its home has ended (${event.reason})`;
     log("info", this.#parts.name, () => `this leaf has lost its home (${event.reason})`);
+    this.#replacements = wasReplaced ? this.#replacements + 1 : 0;
+    if (this.#replacements === SUSPICIOUS_REPLACEMENTS) {
+      const why = `the home of ${this.#parts.name} keeps replacing its connection; another box may run a copy of its disk`;
+      warnOnce("cloned leaf", new MeshError("MESH_E_DUPLICATE_IDENTITY", why));
+    }
     this.#lost(event.peerId, wasReplaced);
   }
 
