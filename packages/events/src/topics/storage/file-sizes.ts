@@ -29,5 +29,7 @@ export function fileBytesFor(ownBytes: number, limits: KeepLimits | undefined, l
   const bytes = limits === undefined ? ownBytes : (limits.bytes ?? 4 * ownBytes);
   const most =
     limits?.whenFull === "delete" ? Math.min(YIELDING_FILE_BYTES, ownBytes / FILES_PER_LIMIT) : MAX_FILE_BYTES;
-  return Math.max(MIN_FILE_BYTES, Math.min(most, bytes / FILES_PER_LIMIT));
+  // A writer frees only closed files, so its limit has to hold two files.
+  const least = limits === undefined ? Math.min(MIN_FILE_BYTES, ownBytes / 2) : MIN_FILE_BYTES;
+  return Math.max(least, Math.min(most, bytes / FILES_PER_LIMIT));
 }
