@@ -22,6 +22,7 @@ afterAll(() => Promise.all([leaf?.stop(), home?.stop()]));
 
 test("a leaf appends, reads, changes a table, calls and is called", async () => {
   expect(await truck.run("status")).toContain(`${home.name} (direct)`);
+  expect(await truck.run("status")).toMatch(/waiting +0 unconfirmed events/);
   expect(await errorOf("append", "readings", "--data", "21 degrees")).toMatch(/^stored in readings of \w+\n$/);
   expect(await truck.run("read", "readings")).toContain("21 degrees");
   expect(await truck.run("table", "state", "door", "--set", "1", "--json")).toBe('{"door":1}\n');

@@ -1,20 +1,25 @@
 /** `mesh status` on a leaf. The leaf has all these figures itself, so the command sends nothing. */
-import type { NodeStats } from "@meshwork/node";
+import type { MeshNode, NodeStats } from "@meshwork/node";
+import { TOPIC_OPERATIONS, type TopicFigures } from "@meshwork/protocol";
 import { type CommandContext, printJson } from "../../terminal/command.js";
 import { duration } from "../../terminal/format.js";
 import { pairs } from "../../terminal/table.js";
 
 type LeafStats = NonNullable<NodeStats["leaf"]>;
 
-export function showLeaf(
+export async function showLeaf(
   context: CommandContext,
-  { name, uptimeMs }: NodeStats,
+  node: MeshNode,
   leaf: LeafStats,
   isJson = false,
-): void {
+): Promise<void> {
+  const { name, uptimeMs, disk } = node.stats();
+  const topics = (await node.request(node.id, TOPIC_OPERATIONS.figures)).json() as TopicFigures[];
+  const waiting = topics.reduce((sum, topic) => sum + topic.waiting, 0);
+  const isDiskFull = disk?.freeBytes === 0;
   const { home, trouble, isRelayed, sentBytes, receivedBytes, bytesPerMonth } = leaf;
-  if (home === undefined) context.setExitCode(1);
-  if (isJson) return void printJson(context, { name, uptimeMs, leaf });
+  if (home === undefined || isDiskFull) context.setExitCode(1);
+  if (isJson) return void printJson(context, { name, uptimeMs, leaf, waiting, disk });
   const path = isRelayed ? "through a relay, whose own bytes are not counted" : "direct";
   const month =
     bytesPerMonth === undefined ? "known two minutes after the start" : `${metered(bytesPerMonth)} at the rate so far`;
@@ -22,6 +27,8 @@ export function showLeaf(
     pairs([
       ["leaf", `${name} (pid ${process.pid}, up ${duration(uptimeMs)})`],
       ["home", home === undefined ? `none: ${trouble}` : `${home} (${path})`],
+      ["waiting", `${waiting} unconfirmed ${waiting === 1 ? "event" : "events"}`],
+      ["disk", isDiskFull ? "full, so appends fail" : disk ? `${metered(disk.freeBytes)} free` : "unknown"],
       ["sent", metered(sentBytes)],
       ["received", metered(receivedBytes)],
       ["a month", month],

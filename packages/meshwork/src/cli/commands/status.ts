@@ -21,8 +21,8 @@ export function addStatus(program: Command, context: CommandContext): void {
       ]),
     )
     .action(async (options: ClientOptions) => {
-      const stats = context.node?.stats();
-      if (stats?.leaf !== undefined) return showLeaf(context, stats, stats.leaf, options.json);
+      const leaf = context.node?.stats().leaf;
+      if (context.node && leaf) return showLeaf(context, context.node, leaf, options.json);
       const client = clientOf(context, options);
       const cluster = await client.call("GET /api/cluster");
       if (options.json) printJson(context, cluster);
