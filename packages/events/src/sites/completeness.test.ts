@@ -450,3 +450,31 @@ test("a program asks about ten topics at once while a writer is slow", () =>
     expect(answers.flatMap(reasonsIn)).toEqual(topics.map(() => "rome asking"));
     await mesh.sleep(MINUTE);
   }));
+
+test.each(["is dead", "answers without delivering", "had stopped before"])(
+  "a keeper that %s is missed, because this keeper has not caught up with it since its restart",
+  (how) =>
+    VirtualMesh.test(async (mesh) => {
+      let backup = mesh.start("backup", { keep: ["*"] });
+      const { office, ask } = await shop(mesh);
+      if (how === "had stopped before") await backup.close().then(() => mesh.sleep(MINUTE));
+      await office.close();
+      if (how === "had stopped before") backup = mesh.start("backup");
+      const van = mesh.start("van");
+      await van.append("sales", "only at the backup", { copies: 1 });
+      van.crash();
+      if (how !== "answers without delivering") backup.crash();
+      const again = mesh.start("office");
+      for (const { network } of [backup, again])
+        network.open = () => Promise.reject(new MeshError("MESH_E_UNREACHABLE", "no streams"));
+      // The tills still list the backup.
+      if (how === "is dead") again.members.learn(backup.entry, mesh.clock.nowMs());
+      await mesh.sleep(MINUTE);
+      backup.crash();
+      await mesh.sleep(MINUTE);
+      expect(await ask(nowOf(again) - 1, false, again)).toMatchObject({
+        isComplete: false,
+        missingKeepers: [{ id: backup.id }],
+      });
+    }),
+);

@@ -4,6 +4,7 @@ import { MeshError, type Share, SITES_TOPIC } from "@meshwork/protocol";
 import type { Completeness, MissingKeeper, MissingWriter } from "../api/site-types.js";
 import { sleep } from "../timers.js";
 import type { Topics } from "../topics/topics.js";
+import type { CaughtUp } from "./caught-up.js";
 import { positionsOfOthers, storedEventsOf } from "./holdings.js";
 import type { RosterStore } from "./roster-store.js";
 import { type Asked, standingOf, type WriterFacts, whyMissing } from "./verdict.js";
@@ -22,6 +23,7 @@ export interface RosterParts {
   readonly topics: Topics;
   readonly store: RosterStore;
   readonly witness: Witness;
+  readonly caughtUp: CaughtUp;
   readonly watermarks: Watermarks;
   /** Aborts when the keeper stops. */
   readonly signal: AbortSignal;
@@ -90,7 +92,7 @@ function openQuestions({ topics, witness, watermarks }: RosterParts, asked: Aske
 }
 
 async function judge(
-  { topics, store, witness, watermarks }: RosterParts,
+  { topics, store, witness, caughtUp, watermarks }: RosterParts,
   asked: Asked,
   { withEvents, silentKeepers, isAsked }: Survey,
   position: Position,
@@ -100,6 +102,7 @@ async function judge(
   const { clock, members, self } = topics.host;
   const missing: MissingWriter[] = [];
   const [keepers, absentKeepers]: [MissingKeeper[], MissingKeeper[]] = [[], []];
+  const possibleKeepers = witness.possibleKeepers(topic);
   let [writers, complete, judged] = [0, 0, 0];
   for (const site of new Set([...witness.keys(), ...withEvents])) {
     if (judged++ % WRITERS_PER_TURN === 0) await share.turn();
@@ -112,10 +115,10 @@ async function judge(
       emptyUntilMs: view === undefined ? 0 : watermarks.emptyUntilMs(view.site.id, topic),
       heard: watermarks.heardOf(site, topic),
     };
-    const absence = silentKeepers.has(site) ? "outlived" : witness.absenceOf(site, topic);
-    if (view !== undefined && !facts.isRetired && absence !== undefined) {
+    const isAbsent = possibleKeepers.has(site) && view?.site.state !== "present";
+    if (view !== undefined && !facts.isRetired && (isAbsent || silentKeepers.has(site))) {
       const { id, name, label, lastContactMs } = view.site;
-      const list = absence === "outlived" ? keepers : absentKeepers;
+      const list = caughtUp.has(id) && !silentKeepers.has(site) ? absentKeepers : keepers;
       if (list.length < MAX_MISSING) list.push({ id, name, ...(label !== undefined && { label }), lastContactMs });
     }
     const standing = standingOf(facts, asked);

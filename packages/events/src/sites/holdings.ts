@@ -15,15 +15,22 @@ export async function storedEventsOf(topics: Topics, topic: string): Promise<Pos
 }
 
 /** Asks the other running keepers. The position with the most events comes first. `silent` holds the ids of the rest. */
-export async function positionsOfOthers({ host, keepers, realms }: Topics, topic: string) {
-  const body = encodeTopicGive({ topic, starts: new Uint8Array(0) });
+export async function positionsOfOthers(topics: Topics, topic: string) {
+  const { host, keepers, realms } = topics;
   const ids = keepers.of(realms.keyOf(topic)).map(({ id }) => id);
   const answers = new Map<string, Position>();
   const asking = ids.map(async (id) => {
-    const { keeps, position } = fieldsIn(await host.network.request(id, TOPIC_OPERATIONS.status, body)) ?? {};
-    if (keeps === true && typeof position === "string") answers.set(id, positionFromText(position));
+    const position = await positionAt(topics, id, topic);
+    if (position !== undefined) answers.set(id, position);
   });
   await within(host.clock, ANSWER_MS, allSettled(asking.map((answer) => answer.catch(() => {}))));
   const positions = [...answers.values()].sort((one, other) => other.count - one.count);
   return { positions, silent: ids.filter((id) => !answers.has(id)) };
+}
+
+/** Asks another node for its position. Returns undefined if that node does not keep the topic. */
+export async function positionAt({ host }: Topics, id: string, topic: string): Promise<Position | undefined> {
+  const body = encodeTopicGive({ topic, starts: new Uint8Array(0) });
+  const { keeps, position } = fieldsIn(await host.network.request(id, TOPIC_OPERATIONS.status, body)) ?? {};
+  return keeps === true && typeof position === "string" ? positionFromText(position) : undefined;
 }

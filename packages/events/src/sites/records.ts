@@ -25,8 +25,6 @@ export interface Contact {
   /** The topics that the node keeps. */
   readonly keeps?: readonly string[] | undefined;
   readonly isLeaf?: true | undefined;
-  /** The site has gone while the witness was off or cut off. */
-  readonly wentUnseen?: true | undefined;
   /** `present` holds only up to the last heartbeat of the witness. */
   readonly state: "present" | "away" | "stopped" | "invited";
   readonly firstMs: number;
@@ -147,7 +145,7 @@ function recordOf(kind: string | undefined, first: string, second: string, field
 }
 
 function contactIn(fields: Fields, site: string): Contact | undefined {
-  const { id, type, version, label, keeps, isLeaf, wentUnseen, state, firstMs, cameMs, lastMs } = fields;
+  const { id, type, version, label, keeps, isLeaf, state, firstMs, cameMs, lastMs } = fields;
   if (!isIdOf(site, id) || typeof type !== "string" || !isNodeType(type) || !STATES.includes(state)) return undefined;
   if (!isTime(firstMs) || !isTime(cameMs) || !isTime(lastMs)) return undefined;
   return {
@@ -157,7 +155,6 @@ function contactIn(fields: Fields, site: string): Contact | undefined {
     label: isLabel(label) ? label : undefined,
     keeps: Array.isArray(keeps) && keeps.every((name) => isText(name, RECORD_LIMITS.stringBytes)) ? keeps : undefined,
     isLeaf: isLeaf === true || undefined,
-    wentUnseen: wentUnseen === true || undefined,
   };
 }
 

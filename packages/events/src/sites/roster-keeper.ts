@@ -10,6 +10,7 @@ import { type DirectoryChange, type Share, SITES_TOPIC } from "@meshwork/protoco
 import type { Site, SiteList } from "../api/site-types.js";
 import { every } from "../timers.js";
 import type { Topics } from "../topics/topics.js";
+import { CaughtUp } from "./caught-up.js";
 import { applyChange } from "./changes.js";
 import { completenessOf, type RosterParts } from "./completeness.js";
 import type { SitesRequest } from "./requests.js";
@@ -48,8 +49,10 @@ export class RosterKeeper {
     const store = new RosterStore(topics.get(SITES_TOPIC), topics.host, signal);
     await store.readDisk();
     signal.throwIfAborted();
-    const [witness, watermarks] = [new Witness(topics.host, store), new Watermarks(topics, store, signal)];
-    return new RosterKeeper({ topics, store, witness, watermarks, signal });
+    const caughtUp = new CaughtUp(topics, signal);
+    const witness = new Witness(topics.host, store, () => caughtUp.forgetAll());
+    const watermarks = new Watermarks(topics, store, signal);
+    return new RosterKeeper({ topics, store, witness, caughtUp, watermarks, signal });
   }
 
   private constructor(parts: RosterParts) {
@@ -78,7 +81,16 @@ export class RosterKeeper {
     if (kind === "lagged" || kind === "joined") this.#storeUrgentSoon();
     if (entry?.mesh !== topics.host.self.mesh) return;
     const hasRestarted = kind === "updated" && change.previous.record.bootNonce !== entry.record.bootNonce;
-    if (kind === "joined" || hasRestarted) this.#rounds.returned(entry.id);
+    if (kind !== "joined" && !hasRestarted) return;
+    this.#rounds.returned(entry.id);
+    this.#parts.caughtUp.forget(entry.id);
+  }
+
+  #checkKeepers(): void {
+    const { topics, witness, caughtUp } = this.#parts;
+    const { members, self } = topics.host;
+    for (const { id, record } of members.entries(self.mesh))
+      if (record.keeps?.length && id !== self.id && witness.viewOf(writerOf(id)) !== undefined) caughtUp.check(id);
   }
 
   #storeUrgentSoon(): void {
@@ -86,12 +98,14 @@ export class RosterKeeper {
     this.#cancelUrgent ??= topics.host.clock.inBackground(URGENT_MS, () => {
       this.#cancelUrgent = undefined;
       witness.storeUrgent().catch(() => {});
+      this.#checkKeepers();
     });
   }
 
   async #tick(): Promise<void> {
     const { store, witness, watermarks } = this.#parts;
     witness.tick();
+    this.#checkKeepers();
     if (this.#isTicking) return;
     this.#isTicking = true;
     try {

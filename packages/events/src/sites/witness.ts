@@ -46,6 +46,7 @@ export const isTemporary = ({ record }: DirectoryEntry): boolean => record.tags?
 export class Witness {
   readonly #host: EventsHost;
   readonly #store: RosterStore;
+  readonly #onCutOff: () => void;
   readonly #self: string;
   readonly #startedAtMs: number;
   readonly #unstored = new Map<string, Contact>();
@@ -62,8 +63,9 @@ export class Witness {
   readonly #lost = { sites: new Set<string>(), atMs: Number.NEGATIVE_INFINITY };
   #isStopped = false;
 
-  /** The store must have read this disk. */
-  constructor(host: EventsHost, store: RosterStore) {
+  /** The store must have read this disk. `onCutOff` is called when the mesh may have gone on without this keeper. */
+  constructor(host: EventsHost, store: RosterStore, onCutOff: () => void) {
+    this.#onCutOff = onCutOff;
     this.#host = host;
     this.#store = store;
     this.#self = writerOf(host.self.id);
@@ -78,7 +80,10 @@ export class Witness {
   /** Call this every few seconds. */
   tick(): void {
     const nowMs = this.#nowMs();
-    if (nowMs - this.#tickedMs > SLEEP_MS) this.#sleep = { fromMs: this.#tickedMs, toMs: nowMs };
+    if (nowMs - this.#tickedMs > SLEEP_MS) {
+      this.#sleep = { fromMs: this.#tickedMs, toMs: nowMs };
+      this.#onCutOff();
+    }
     this.#tickedMs = nowMs;
   }
 
@@ -190,11 +195,7 @@ export class Witness {
     if (clock.nowMs() - this.#lost.atMs > WAKING_MS) this.#lost.sites.clear();
     this.#lost.atMs = clock.nowMs();
     this.#lost.sites.add(site);
-    if (this.#lost.sites.size < 2 || !members.isAloneIn(self.mesh)) return;
-    for (const each of this.#lost.sites) {
-      const known = this.#contactOf(each)!;
-      if (known.state === "away") this.#note(each, { ...known, wentUnseen: true });
-    }
+    if (this.#lost.sites.size >= 2 && members.isAloneIn(self.mesh)) this.#onCutOff();
   }
 
   #note(site: string, contact: Contact): boolean {
@@ -226,15 +227,18 @@ export class Witness {
     return stored.cameMs <= retiredMs && cameMs > retiredMs;
   }
 
-  /**
-   * Tells how a keeper of the topic or of the roster has gone: while this keeper watched, or at some time after it has
-   * lost sight of it. Returns undefined for other sites, and for those that are present.
-   */
-  absenceOf(site: string, topic: string): "seen" | "outlived" | undefined {
-    const { id = "", state, keeps, wentUnseen } = this.#contactOf(site) ?? {};
-    const isKeeper = keeps !== undefined && (keepsTopic(keeps, topic) || keepsTopic(keeps, SITES_TOPIC));
-    if (!isKeeper || this.#host.members.byId(id) !== undefined) return undefined;
-    return wentUnseen || state === "present" ? "outlived" : "seen";
+  /** Returns the sites that may keep the topic or the roster, whether they run or not. */
+  possibleKeepers(topic: string): Set<string> {
+    const isKeeper = ({ keeps = [] }: Contact) => keepsTopic(keeps, topic) || keepsTopic(keeps, SITES_TOPIC);
+    const contacts = this.keys().flatMap((site) => this.#bestContactOf(site) ?? []);
+    return new Set(contacts.filter(isKeeper).map(({ id }) => writerOf(id)));
+  }
+
+  /** Returns the latest contact of any witness. An admission counts only if no witness has seen the site itself. */
+  #bestContactOf(site: string): Contact | undefined {
+    const stored = this.#store.roster.sites.get(site)?.contacts.values() ?? [];
+    const contacts = [this.#unstored.get(site) ?? [], ...stored].flat().sort((one, other) => other.lastMs - one.lastMs);
+    return contacts.find(({ state }) => state !== "invited") ?? contacts[0];
   }
 
   storeUrgent(): Promise<void> {
@@ -276,7 +280,7 @@ export class Witness {
       const lastMs = isGone ? Math.max(known.lastMs, heartbeatMs) : known.lastMs;
       if (!isGone && Math.max(known.firstMs, lastMs) <= nowMs + MAX_AHEAD_MS) continue;
       const times = { firstMs: Math.min(known.firstMs, nowMs), lastMs: Math.min(lastMs, nowMs) };
-      this.#note(site, { ...known, ...times, ...(isGone && { state: "away", wentUnseen: true }) });
+      this.#note(site, { ...known, ...times, ...(isGone && { state: "away" }) });
     }
   }
 

@@ -1,0 +1,88 @@
+/**
+ * Knows the other keepers that this keeper has caught up with: such a keeper has told its positions, and this disk has
+ * reached them. The directory cannot prove that, because other members go on listing a dead keeper for some seconds.
+ * Nothing is stored, because any keeper may run while this one is off.
+ *
+ * Owner: RosterKeeper. Bound: one entry for each site of the roster, and `MAX_RUNNING` positions.
+ */
+import { SITES_TOPIC } from "@meshwork/protocol";
+import { sleep } from "../timers.js";
+import { nameOf } from "../topics/keys.js";
+import type { Topics } from "../topics/topics.js";
+import { positionAt } from "./holdings.js";
+import { isOfPrograms } from "./rounds.js";
+
+const MAX_RUNNING = 16;
+/** A comparison waits this long for the events of one topic, and is otherwise repeated later. */
+const COPY_MS = 5_000;
+const COPY_STEP_MS = 250;
+const FIRST_RETRY_MS = 1_000;
+const MAX_RETRY_MS = 5 * 60_000;
+
+interface Progress {
+  state: "behind" | "comparing" | "caught-up";
+  failures: number;
+  dueMs: number;
+}
+
+export class CaughtUp {
+  readonly #topics: Topics;
+  readonly #signal: AbortSignal;
+  readonly #byId = new Map<string, Progress>();
+  #running = 0;
+
+  constructor(topics: Topics, signal: AbortSignal) {
+    this.#topics = topics;
+    this.#signal = signal;
+  }
+
+  has(id: string): boolean {
+    return this.#byId.get(id)?.state === "caught-up";
+  }
+
+  /** The other keeper has returned, and may have taken events while it was away. */
+  forget(id: string): void {
+    this.#byId.delete(id);
+  }
+
+  /** This keeper was asleep or cut off. */
+  forgetAll(): void {
+    this.#byId.clear();
+  }
+
+  /** Begins a comparison with a running keeper if one is due. Call it every few seconds. */
+  check(id: string): void {
+    const { clock } = this.#topics.host;
+    const progress: Progress = this.#byId.get(id) ?? { state: "behind", failures: 0, dueMs: 0 };
+    if (progress.state !== "behind" || clock.nowMs() < progress.dueMs || this.#running >= MAX_RUNNING) return;
+    this.#byId.set(id, progress);
+    progress.state = "comparing";
+    this.#running++;
+    void this.#compare(id)
+      .catch(() => false)
+      .then((isReached) => {
+        this.#running--;
+        progress.state = isReached ? "caught-up" : "behind";
+        if (!isReached)
+          progress.dueMs = clock.nowMs() + Math.min(MAX_RETRY_MS, FIRST_RETRY_MS * 2 ** progress.failures++);
+      });
+  }
+
+  /** Compares the topics that both nodes keep. The roster is always among the questions, so a dead node never passes. */
+  async #compare(id: string): Promise<boolean> {
+    const { host, replicas, rights, keepers, realms } = this.#topics;
+    const shared = replicas.opened
+      .map(({ key }) => key)
+      .filter((key) => isOfPrograms(host.self.mesh, key) && rights.isKeeper(key))
+      .filter((key) => keepers.of(key).some((keeper) => keeper.id === id));
+    for (const key of [realms.keyOf(SITES_TOPIC), ...shared]) {
+      const theirs = await positionAt(this.#topics, id, nameOf(key));
+      for (let waitedMs = 0; theirs !== undefined; waitedMs += COPY_STEP_MS) {
+        if (waitedMs > COPY_MS || this.#signal.aborted) return false;
+        if ((await this.#topics.at(key).position()).countLacking(theirs) === 0) break;
+        await sleep(host.clock, COPY_STEP_MS, this.#signal);
+      }
+    }
+    return true;
+  }
+}
