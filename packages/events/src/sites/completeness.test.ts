@@ -478,3 +478,14 @@ test.each(["is dead", "answers without delivering", "had stopped before"])(
       });
     }),
 );
+
+test("an invited site of a keeper's type is missed, because it may have run while this keeper was off", () =>
+  VirtualMesh.test(async (mesh) => {
+    const { office, ask, moment } = await shop(mesh);
+    const { id } = mesh.machine("second");
+    await office.events.admitted({ id, type: "office" });
+    await office.events.admitted({ id: mesh.machine("van").id, type: "paris" });
+    expect(await ask(await moment())).toMatchObject({ isComplete: false, missingKeepers: [{ id }] });
+    await office.events.sites.retire(id);
+    expect((await ask(await moment())).isComplete).toBe(true);
+  }));

@@ -231,7 +231,10 @@ export class Witness {
   possibleKeepers(topic: string): Set<string> {
     const isKeeper = ({ keeps = [] }: Contact) => keepsTopic(keeps, topic) || keepsTopic(keeps, SITES_TOPIC);
     const contacts = this.keys().flatMap((site) => this.#bestContactOf(site) ?? []);
-    return new Set(contacts.filter(isKeeper).map(({ id }) => writerOf(id)));
+    const types = new Set(contacts.filter(isKeeper).map(({ type }) => type));
+    // No witness has seen what an invited site keeps, so its type has to tell.
+    const mayKeep = (contact: Contact) => (contact.state === "invited" ? types.has(contact.type) : isKeeper(contact));
+    return new Set(contacts.filter(mayKeep).map(({ id }) => writerOf(id)));
   }
 
   /** Returns the latest contact of any witness. An admission counts only if no witness has seen the site itself. */
