@@ -489,3 +489,21 @@ test("an invited site of a keeper's type is missed, because it may have run whil
     await office.events.sites.retire(id);
     expect((await ask(await moment())).isComplete).toBe(true);
   }));
+
+test("a keeper that has just restarted waits for the sites that have not found it yet", () =>
+  VirtualMesh.test(async (mesh) => {
+    const { office, paris } = await shop(mesh);
+    await office.append("returns", "own");
+    office.crash();
+    await paris.append("returns", "first");
+    mesh.split("office");
+    const again = mesh.start("office");
+    const ask = () => again.events.sites.completeness("returns", { until: nowOf(again) - 1 });
+    const states = async () => (await again.events.sites.list()).sites.map(({ state }) => state).sort();
+    await mesh.sleep(3_000);
+    expect(await states()).toEqual(["present", "unknown", "unknown"]);
+    expect(reasonsIn(await ask()).sort()).toEqual(["paris asking", "rome asking"]);
+    await mesh.sleep(MINUTE);
+    expect(await states()).toEqual(["away", "away", "present"]);
+    expect((await ask()).isComplete).toBe(true);
+  }));

@@ -48,7 +48,7 @@ describe("the roster", () => {
       await office.close();
       await mesh.sleep(HOUR);
       const again = mesh.start("office");
-      await mesh.sleep(5_000);
+      await mesh.sleep(35_000);
       const [crashed, stopped] = [await siteOf(again, "till"), await siteOf(again, "van")];
       expect([crashed.state, stopped.state, crashed.version]).toEqual(["away", "stopped", "1.0.0"]);
       expect(Math.abs(crashed.lastContactMs - offAtMs)).toBeLessThan(15_000);
@@ -207,7 +207,7 @@ describe("the roster", () => {
       await mesh.sleep(5 * MINUTE);
       office.crash();
       const again = mesh.start("office");
-      await mesh.sleep(5_000);
+      await mesh.sleep(35_000);
       expect(await siteOf(again, "till")).toMatchObject({ state: "away" });
     }));
 

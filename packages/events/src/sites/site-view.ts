@@ -20,6 +20,8 @@ export interface Viewpoint {
   /** Returns the name of the home of a leaf that is present. */
   homeOf(id: string): string | undefined;
   isRevoked(id: string): boolean;
+  /** Whether the keeper has just started, and has not seen the site since. */
+  mayBeReconnecting(id: string): boolean;
   /** Whether the site has had enough time to find this keeper since the keeper has started. */
   hasHadTime(site: string): boolean;
 }
@@ -88,5 +90,6 @@ function stateOf({ id, state }: Contact, isRetired: boolean, viewpoint: Viewpoin
   if (viewpoint.isMember(id)) return "present";
   if (isRetired || viewpoint.isRevoked(id)) return "retired";
   if (!viewpoint.knowsMembers) return "unknown";
-  return state === "present" ? "away" : state;
+  if (state === "stopped" || state === "invited") return state;
+  return viewpoint.mayBeReconnecting(id) ? "unknown" : "away";
 }

@@ -52,7 +52,8 @@ export function standingOf(facts: WriterFacts, { topic, untilMs }: Asked): Stand
   const cannotAnswer =
     failure?.code === "MESH_E_NO_SUCH_OPERATION" ||
     (failure?.code === "MESH_E_UNREACHABLE" && failure.askedMs > untilMs);
-  return facts.isAsked && state === "present" && !hasAnswered && !cannotAnswer ? "checked" : "ignored";
+  const mayRun = state === "present" || state === "unknown";
+  return facts.isAsked && mayRun && !hasAnswered && !cannotAnswer ? "checked" : "ignored";
 }
 
 /** Returns undefined if the writer is complete in `stored`. */
@@ -72,7 +73,7 @@ export function whyMissing(facts: WriterFacts, asked: Asked, stored: Position): 
     return asked.acceptStopped ? undefined : { ...writer, reason: "stopped" };
   // Another keeper has stored the watermark, and this one has not copied the events yet.
   if (lacking !== undefined && mark!.untilMs > asked.untilMs) return { ...writer, reason: "sending", events: lacking };
-  if (state !== "present") return { ...writer, reason: "silent" };
+  if (state !== "present") return { ...writer, reason: state === "unknown" ? "asking" : "silent" };
   if (heard?.failure?.code === "MESH_E_NO_SUCH_OPERATION") return { ...writer, reason: "unknown" };
   const covering = heard?.waiting.find(({ untilMs }) => untilMs > asked.untilMs);
   if (covering !== undefined) return { ...writer, reason: "sending", events: stored.countLacking(covering.end) };

@@ -25,6 +25,8 @@ import { type SiteView, suggestedLabel, type Viewpoint, viewOf } from "./site-vi
 export const MIN_CHANGE_GAP_MS = 15 * 60_000;
 /** A site that has lost all its keepers needs up to this time to find one that has started again. */
 const FIND_AGAIN_MS = 15 * 60_000;
+/** After a short restart of this keeper, running sites were back within 10 s on one machine. The rest is a margin. */
+const RECONNECT_MS = 30_000;
 /** New sites leave a quarter of the roster free, for the labels and watermarks of the listed ones. */
 const SITES_BYTES = 0.75 * SITE_LIMITS.bytes;
 const HEARTBEAT_MS = 3_600_000;
@@ -122,6 +124,7 @@ export class Witness {
         return home && (members.byId(home)?.name ?? home);
       },
       isRevoked: (id) => access.admissionOf(self.mesh)?.isRevoked(id) === true,
+      mayBeReconnecting: (id) => !this.#seen.has(writerOf(id)) && clock.nowMs() - this.#startedAtMs < RECONNECT_MS,
       hasHadTime: (site) => this.#seen.has(site) || clock.nowMs() - this.#startedAtMs >= FIND_AGAIN_MS,
     };
   }
