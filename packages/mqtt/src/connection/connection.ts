@@ -389,7 +389,7 @@ export class Connection implements SessionClient {
   }
 
   get #silentSinceMs(): number {
-    return Math.max(this.#input.heardMs, this.#excusedUntilMs);
+    return Math.max(this.#input.silentSinceMs, this.#excusedUntilMs);
   }
 
   /** Whether the client has been silent for longer than its keep-alive allows. */

@@ -22,6 +22,8 @@ const READ_BYTES = 80 * 1024;
 const CHUNK_OBJECT_BYTES = 200;
 /** A socket that is read again delivers its waiting bytes within this time. */
 const SETTLE_MS = 100;
+/** For this time after a pause, bytes may be old ones from the buffers of both ends. It is a guess for a busy hub. */
+const BACKLOG_MS = 5_000;
 
 export interface InputOptions {
   readonly stream: Duplex;
@@ -43,8 +45,10 @@ export interface InputOptions {
 }
 
 export class Input {
-  /** The time at which bytes have last arrived, by the monotonic clock. */
+  /** The time at which bytes have last arrived that no pause has held back, by the monotonic clock. It dates the will. */
   heardMs: number = performance.now();
+  /** The keep-alive counts from this time, at which the hub has last read any bytes or has ended a pause. */
+  silentSinceMs: number = this.heardMs;
   readonly #options: InputOptions;
   readonly #chunks: Buffer[] = [];
   #bytes = 0;
@@ -113,7 +117,9 @@ export class Input {
   #arrived(chunk: Buffer): void {
     if (this.#isStopped) return;
     const { stream, onBytes, isTight, onChange } = this.#options;
-    this.heardMs = performance.now();
+    const nowMs = performance.now();
+    this.silentSinceMs = nowMs;
+    if (nowMs - this.#resumedMs > BACKLOG_MS && !this.isPaused) this.heardMs = nowMs;
     this.#chunks.push(chunk);
     this.#bytes += chunk.length + CHUNK_OBJECT_BYTES;
     onBytes(chunk.length);
@@ -178,8 +184,8 @@ export class Input {
   }
 
   #readsAgain(): void {
-    this.heardMs = performance.now();
-    this.#resumedMs = this.heardMs;
+    this.silentSinceMs = performance.now();
+    this.#resumedMs = this.silentSinceMs;
   }
 
   #resume(): void {
