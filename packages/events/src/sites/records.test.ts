@@ -36,7 +36,13 @@ test("no damaged record makes the decoder or the list of sites throw", () => {
   const odd = [null, -1, 1.5, 1e99, "", "A B", "x".repeat(300), [], [1], {}, true];
   const viewpoint = {
     ...{ mesh: "shop", witness: site, nowMs: 9, knowsMembers: true, contactOf: () => undefined },
-    ...{ isMember: () => false, isRevoked: () => false, mayBeReconnecting: () => false, hasHadTime: () => true },
+    ...{
+      isMember: () => false,
+      isRevoked: () => false,
+      homeOf: () => undefined,
+      mayBeReconnecting: () => false,
+      hasHadTime: () => true,
+    },
   };
   const roster = new Roster();
   let refused = 0;
