@@ -160,21 +160,22 @@ describe("the roster", () => {
       expect(new Set((await office.events.sites.list()).sites.map(({ id }) => id)).size).toBe(1_101);
     }));
 
-  test.runIf(env.MESH_TEST_FULL === "1")(
-    "takes no more sites beyond its limit until some are retired",
-    () =>
-      VirtualMesh.test(async (mesh) => {
-        const [office] = await started(mesh);
-        const [van] = addMembers(office, SITE_LIMITS.sites);
-        await mesh.sleep(2_000);
-        const full = await office.events.sites.list();
-        expect([new Set(full.sites.map(({ id }) => id)).size, full.isFull]).toEqual([SITE_LIMITS.sites, true]);
-        office.members.remove(van!.id, "left", 0);
-        await office.events.sites.retire(van!.id);
-        expect((await office.events.sites.list()).sites).toHaveLength(SITE_LIMITS.sites + 1);
-      }),
-    300_000,
-  );
+  if (env.MESH_TEST_FULL === "1")
+    test(
+      "takes no more sites beyond its limit until some are retired",
+      () =>
+        VirtualMesh.test(async (mesh) => {
+          const [office] = await started(mesh);
+          const [van] = addMembers(office, SITE_LIMITS.sites);
+          await mesh.sleep(2_000);
+          const full = await office.events.sites.list();
+          expect([new Set(full.sites.map(({ id }) => id)).size, full.isFull]).toEqual([SITE_LIMITS.sites, true]);
+          office.members.remove(van!.id, "left", 0);
+          await office.events.sites.retire(van!.id);
+          expect((await office.events.sites.list()).sites).toHaveLength(SITE_LIMITS.sites + 1);
+        }),
+      300_000,
+    );
 
   test("leaves out the nodes of commands, and takes a label from a node's tag", () =>
     VirtualMesh.test(async (mesh) => {

@@ -1,7 +1,7 @@
 /** Which peers a node with several meshes lets in, and into which topics. */
 import type { Hello } from "@meshwork/protocol";
 import { idOf } from "@meshwork/protocol/testing";
-import { ALPN_ADMISSION, ALPN_GOSSIP, ALPN_MESHWORK } from "@meshwork/transport";
+import { ALPN_ADMISSION, ALPN_GOSSIP, ALPN_LEAF, ALPN_MESHWORK } from "@meshwork/transport";
 import { afterAll, expect, test } from "vitest";
 import { createHash, type Swarm, swarmsOfMeshes } from "../config/meshes.js";
 import { Verifier } from "../identity/verifier.js";
@@ -81,9 +81,9 @@ test("a node offers plain gossip for open meshes, and takes guests if it follows
   const open = { ...issuer, bytes: mesh.authority.change({ issuers: [], admission: "ask" }).bytes };
   mesh.authority.change({ admission: "closed" });
   expect(admissionsOf([OPEN]).alpns()).toEqual([ALPN_MESHWORK, ALPN_GOSSIP]);
-  expect(admissionsOf([M], issuer).alpns()).toEqual([ALPN_MESHWORK, ALPN_ADMISSION]);
-  expect(admissionsOf([M, OPEN]).alpns()).toEqual([ALPN_MESHWORK, ALPN_GOSSIP, ALPN_ADMISSION]);
-  expect(admissionsOf([M], open).alpns()).toEqual([ALPN_MESHWORK, ALPN_GOSSIP, ALPN_ADMISSION]);
+  expect(admissionsOf([M], issuer).alpns()).toEqual([ALPN_MESHWORK, ALPN_ADMISSION, ALPN_LEAF]);
+  expect(admissionsOf([M, OPEN]).alpns()).toEqual([ALPN_MESHWORK, ALPN_GOSSIP, ALPN_ADMISSION, ALPN_LEAF]);
+  expect(admissionsOf([M], open).alpns()).toEqual([ALPN_MESHWORK, ALPN_GOSSIP, ALPN_ADMISSION, ALPN_LEAF]);
 });
 
 test("a revoked peer is not dialled, unless both share another mesh", () => {

@@ -27,8 +27,12 @@ function finder() {
     another: () => found,
     forget: () => {},
   };
-  const transport = { isConnected: () => true, learnAddresses: () => {} } as unknown as Transport;
-  const own = new Finder(directories, remote as unknown as RemoteMeshes, transport);
+  const transport = {
+    isConnected: () => true,
+    peer: () => undefined,
+    learnAddresses: () => {},
+  } as unknown as Transport;
+  const own = new Finder(directories, remote as unknown as RemoteMeshes, transport, () => undefined);
   const find = async (target: Target) => own.find(target, { operation: "x", timeoutMs: 60_000, signal: undefined });
   return { find, searches };
 }

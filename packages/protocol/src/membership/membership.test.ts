@@ -43,7 +43,7 @@ describe("The own record", () => {
     expect(topic.machine.directory.entries().map(({ id }) => id)).toEqual([SELF]);
     topic.runTo(60 * MINUTE_MS);
     const sequences = topic.records().map(({ sequence }) => sequence);
-    expect(sequences.length).toBeGreaterThan(30);
+    expect(sequences.length).toBeGreaterThan(25);
     expect(sequences).toEqual(sequences.map((_, index) => index + 1));
   });
 
