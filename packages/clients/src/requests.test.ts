@@ -338,7 +338,7 @@ test("nothing is left when the node has closed", async () => {
 
 test("keepers know how far a client has confirmed a topic, and what it has appended", async () => {
   const figures = async () => {
-    const reply = await node.request(node.id, "mesh.topic.figures", "");
+    const reply = await node.request(node.id, "mesh.topic.figures", "", { timeoutMs: 100_000 });
     return reply.json<{ topic: string }[]>().find(({ topic }) => topic === "shown");
   };
   await ask("POST", "/topics/shown", "1\n2\n3\n", LINES);

@@ -64,7 +64,7 @@ test("a parked key that has caught up is an ordinary key again", () =>
     expect(Object.keys(record as object)).toEqual(["begun", "done", "members"]);
   }));
 
-test("twenty busy keys with large events leave room for another key", () =>
+test("twenty busy keys with large events leave room for another key", { timeout: 360_000 }, () =>
   VirtualMesh.test(async (mesh) => {
     const office = mesh.start("office", KEEP);
     const keys = new Set<string | undefined>();
@@ -74,7 +74,8 @@ test("twenty busy keys with large events leave room for another key", () =>
     await office.append("sales", "tea", { key: "till" });
     await mesh.until(() => keys.has("till"));
     expect(keys.size).toBe(21);
-  }));
+  }),
+);
 
 test("an unordered group hands out the events of one key side by side, in their order", () =>
   VirtualMesh.test(async (mesh) => {

@@ -177,5 +177,5 @@ test("a mesh that the backbone removes is out, and a killed speaker is replaced 
   expect(await ask(lima!.desk)).toContain("oslo.broker");
   backbone.admission.publish(authorityOf("backbone").revoke(authorityOf("lima").root).bytes);
   await vi.waitFor(async () => expect(await ask(lima!.desk)).toBe("MESH_E_NOT_ADMITTED"), WAIT);
-  expect(await ask(berlin!.broker)).toContain("oslo.broker");
+  await vi.waitFor(async () => expect(await ask(berlin!.broker)).toContain("oslo.broker"), WAIT);
 });

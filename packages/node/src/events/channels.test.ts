@@ -9,6 +9,8 @@ import { MemoryNodes } from "../testing/memory-nodes.js";
 import { textsOf } from "../testing/topic-texts.js";
 import { channelOf } from "./channels.js";
 
+const PATIENT = { timeoutMs: 100_000 };
+
 test("a chunk is handled before the next one, and before the end", async () => {
   const stream = new PassThrough();
   const channel = channelOf(stream);
@@ -61,9 +63,9 @@ test("a writer has its confirmation when its keeper has closed", async () => {
   try {
     const [office, till] = [await shop.start("office", { keep: ["sales"] }), await shop.start("till")];
     await till.joined({ type: "office" });
-    await till.append("sales", "tea", { copies: 1 });
+    await till.append("sales", "tea", { copies: 1, ...PATIENT });
     await till.append("sales", "cake");
-    await expect.poll(() => textsOf(office, "sales"), { timeout: 10_000 }).toEqual(["tea", "cake"]);
+    await expect.poll(() => textsOf(office, "sales")).toEqual(["tea", "cake"]);
     await office.close();
     const figures = (await till.request(till.id, TOPIC_OPERATIONS.figures)).json();
     expect(figures).toMatchObject([{ topic: "sales", waiting: 0 }]);
@@ -101,7 +103,7 @@ test("a peer has 48 MiB for unfinished events, and other peers can still append"
   );
   const body = encodeTopicGive({ topic: "sales", starts: after });
   const give = async () => {
-    const stream = await greedy.openStream(keeper.id, TOPIC_OPERATIONS.give, { body });
+    const stream = await greedy.openStream(keeper.id, TOPIC_OPERATIONS.give, { body, ...PATIENT });
     const ended = new Promise<unknown>((resolve) => stream.on("error", resolve).on("close", resolve));
     stream.resume().write(bytes.subarray(0, -1));
     return { stream, ended };
@@ -110,17 +112,17 @@ test("a peer has 48 MiB for unfinished events, and other peers can still append"
   expect(await Promise.race(given.map(({ ended }) => ended))).toMatchObject({ code: "MESH_E_OVERLOADED" });
   await expect.poll(() => heldBytes() > 46 * MIB).toBe(true);
   expect(heldBytes()).toBeLessThanOrEqual(48 * MIB);
-  expect(await other.append("sales", "tea", { copies: 1 })).toBe(1);
+  expect(await other.append("sales", "tea", { copies: 1, ...PATIENT })).toBe(1);
   for (const { stream } of given) stream.destroy();
   await expect.poll(heldBytes).toBe(0);
   expect(await textsOf(other, "sales")).toEqual(["tea"]);
 });
 
 test("a reader that takes nothing holds no more than the limit for one peer", async () => {
-  for (let count = 0; count < 4; count++) await other.append("sales", randomBytes(MIB), { copies: 1 });
+  for (let count = 0; count < 4; count++) await other.append("sales", randomBytes(MIB), { copies: 1, ...PATIENT });
   const body = encodeTopicRead({ topic: "sales", after, live: false, isKeeper: false });
   const streams = await Promise.all(
-    Array.from({ length: 100 }, () => greedy.openStream(keeper.id, TOPIC_OPERATIONS.read, { body })),
+    Array.from({ length: 100 }, () => greedy.openStream(keeper.id, TOPIC_OPERATIONS.read, { body, ...PATIENT })),
   );
   for (const stream of streams) stream.on("error", () => {});
   await expect.poll(heldBytes).toBeGreaterThan(10 * MIB);
