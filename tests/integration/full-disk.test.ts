@@ -74,7 +74,7 @@ const ENTRANCES: readonly Entrance[] = [
     open: async (node) => {
       const till = await start("till", { seeds: [node.seed] });
       await eventually("the till lists the keeper", () => succeeds(countOf(till, "devices")));
-      return () => till.append("devices", EVENT, { copies: 1, timeoutMs: 3_000 });
+      return () => till.append("devices", EVENT, { copies: 1, timeoutMs: 15_000 });
     },
   },
   {

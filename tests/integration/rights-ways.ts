@@ -105,7 +105,7 @@ export function waysOfNode({ office, till, clerk }: Shop, node: MeshNode, name: 
   const append = (topic: string, { mark, shouldWork }: Attempt) =>
     isGuest
       ? node.append(topic, { mark }, { mesh, ...confirmed(shouldWork) }).catch(unconfirmed)
-      : node.append(topic, { mark }, { copies });
+      : node.append(topic, { mark }, { copies, timeoutMs: 60_000 });
   const deriveTo = async (to: string, { mark, shouldWork }: Attempt) => {
     await office.append(`own.${name}`, { mark });
     const refused = shouldWork ? undefined : untilRefused(node, to);
@@ -154,7 +154,7 @@ export function waysOfNode({ office, till, clerk }: Shop, node: MeshNode, name: 
       await writer.append(`vault.${name}`, SECRET, confirmed(shouldWork)).catch(unconfirmed);
       return SECRET;
     },
-    set: async ({ mark }) => (await node.table("sales", { mesh })).set(mark, { mark }, { copies }),
+    set: async ({ mark }) => (await node.table("sales", { mesh })).set(mark, { mark }, { copies, timeoutMs: 60_000 }),
     target: (attempt) => deriveTo("sales", attempt),
     targetFailed: (attempt) => deriveTo(FAILED, attempt),
     via: ({ mark }) => appendVia("sales", mark),

@@ -128,7 +128,7 @@ test("a new hub delivers the new messages of a hub whose clock is an hour behind
   const hub = await start({ seeds: [other.node.seed] });
   const lamp = await hub.connect({ clientId: "lamp" });
   await lamp.subscribe("lamp");
-  await expect.poll(() => hub.broker.store.readNote("begun")).toHaveProperty("history");
+  await expect.poll(() => hub.broker.store.readNote("begun")).toHaveProperty("met", [other.node.id]);
   const again = shiftClock(-HOUR_MS);
   await other.node.append("devices", "new", { key: "lamp" });
   again();
