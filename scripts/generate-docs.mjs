@@ -11,6 +11,7 @@ import { SUPERVISOR_ERRORS } from "@meshwork/supervisor";
 import { COMMAND_VARIABLES } from "meshwork";
 import { apiPage, optionsByVariable } from "./lib/api-page.mjs";
 import { withHeadlines } from "./lib/headlines.mjs";
+import { withLeafCosts } from "./lib/leaf-costs.mjs";
 import { measurementsPage } from "./lib/measurements.mjs";
 import { networksSection } from "./lib/networks-section.mjs";
 import { nodeOptionsSource } from "./lib/node-options.mjs";
@@ -106,6 +107,7 @@ for (const [path, lines] of [
   ["docs/monitoring/metrics.md", metrics],
   ["docs/measurements.md", measurementsPage(report, networksSection(report.measured.networks))],
   ["README.md", readme],
+  ["docs/how-to/leaves.md", withLeafCosts(readFileSync("docs/how-to/leaves.md", "utf8"), report.measured.wire.figures)],
 ]) {
   const text = `${lines.join("\n").trimEnd()}\n`;
   if (process.argv.includes("--check")) {
