@@ -507,3 +507,16 @@ test("a keeper that has just restarted waits for the sites that have not found i
     expect(await states()).toEqual(["away", "away", "present"]);
     expect((await ask()).isComplete).toBe(true);
   }));
+
+test.each([9_000, 15_000])("a keeper that was frozen for %i ms misses a keeper that has died meanwhile", (ms) =>
+  VirtualMesh.test(async (mesh) => {
+    const backup = mesh.start("backup", { keep: ["*"] });
+    const { office, ask } = await shop(mesh);
+    await mesh.sleep(MINUTE);
+    office.freeze(ms);
+    await mesh.sleep(ms - 1_000);
+    backup.crash();
+    await mesh.sleep(MINUTE);
+    expect(await ask(nowOf(office) - 1)).toMatchObject({ isComplete: false, missingKeepers: [{ id: backup.id }] });
+  }),
+);

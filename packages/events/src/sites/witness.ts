@@ -32,6 +32,8 @@ const SITES_BYTES = 0.75 * SITE_LIMITS.bytes;
 const HEARTBEAT_MS = 3_600_000;
 /** If this much time lies between two ticks, the process was frozen or its machine was suspended. */
 const SLEEP_MS = 30_000;
+/** Ticks are 5 s apart. After this much time between two, writers may already have given this keeper up for dead. */
+const STALL_MS = 8_000;
 /** After such a sleep, the directory lists sites for up to this time that went away long ago. */
 const WAKING_MS = 60_000;
 /** No roster is older than 2025-01-01. A clock that shows an earlier time has not been set since its machine started. */
@@ -82,10 +84,8 @@ export class Witness {
   /** Call this every few seconds. */
   tick(): void {
     const nowMs = this.#nowMs();
-    if (nowMs - this.#tickedMs > SLEEP_MS) {
-      this.#sleep = { fromMs: this.#tickedMs, toMs: nowMs };
-      this.#onCutOff();
-    }
+    if (nowMs - this.#tickedMs > SLEEP_MS) this.#sleep = { fromMs: this.#tickedMs, toMs: nowMs };
+    if (nowMs - this.#tickedMs > STALL_MS) this.#onCutOff();
     this.#tickedMs = nowMs;
   }
 
