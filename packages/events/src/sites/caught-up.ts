@@ -9,8 +9,7 @@ import { SITES_TOPIC } from "@meshwork/protocol";
 import { sleep } from "../timers.js";
 import { nameOf } from "../topics/keys.js";
 import type { Topics } from "../topics/topics.js";
-import { positionAt } from "./holdings.js";
-import { isOfPrograms } from "./rounds.js";
+import { isOfPrograms, positionAt } from "./holdings.js";
 
 const MAX_RUNNING = 16;
 /** A comparison waits this long for the events of one topic, and is otherwise repeated later. */

@@ -1,7 +1,8 @@
 /** Finds out which events of a topic the mesh has stored. The keeper of the roster need not keep the topic itself. */
 import { type Position, positionFromText } from "@meshwork/log";
-import { allSettled, encodeTopicGive, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import { allSettled, encodeTopicGive, isGroupsTopic, isSitesTopic, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { within } from "../timers.js";
+import { meshOf, tenantOf } from "../topics/keys.js";
 import type { Topics } from "../topics/topics.js";
 import { fieldsIn } from "./records.js";
 
@@ -34,3 +35,7 @@ export async function positionAt({ host }: Topics, id: string, topic: string): P
   const { keeps, position } = fieldsIn(await host.network.request(id, TOPIC_OPERATIONS.status, body)) ?? {};
   return keeps === true && typeof position === "string" ? positionFromText(position) : undefined;
 }
+
+/** Whether programs of the mesh write the topic. */
+export const isOfPrograms = (mesh: string, key: string): boolean =>
+  meshOf(key) === mesh && tenantOf(key) === undefined && !isGroupsTopic(key) && !isSitesTopic(key);

@@ -3,7 +3,8 @@ import { positionToText, writerOf } from "@meshwork/log";
 import { nameOf } from "../topics/keys.js";
 import type { Replica } from "../topics/storage/replica.js";
 import type { Topics } from "../topics/topics.js";
-import { isOfPrograms, type LastWords, MAX_LAST_END_CHARS, MAX_TOPICS } from "./rounds.js";
+import { isOfPrograms } from "./holdings.js";
+import { type LastWords, MAX_LAST_END_CHARS, MAX_TOPICS } from "./rounds.js";
 
 /** `replicas` were open before the node has closed them. */
 export async function lastWordsOf(topics: Topics, mesh: string, replicas: readonly Replica[]): Promise<LastWords> {

@@ -7,11 +7,11 @@
  */
 
 import { memoryOf, writerOf } from "@meshwork/log";
-import { isGroupsTopic, isSitesTopic, type Share, SITES_TOPIC } from "@meshwork/protocol";
-import { meshOf, nameOf, tenantOf } from "../topics/keys.js";
+import { type Share, SITES_TOPIC } from "@meshwork/protocol";
+import { nameOf } from "../topics/keys.js";
 import type { Topics } from "../topics/topics.js";
 import type { RosterParts } from "./completeness.js";
-import { storedEventsOf } from "./holdings.js";
+import { isOfPrograms, storedEventsOf } from "./holdings.js";
 import { endIn } from "./log-end.js";
 import { OVERHEAD_BYTES } from "./roster.js";
 import { MIN_CHANGE_GAP_MS } from "./witness.js";
@@ -27,10 +27,6 @@ const AFTER_RETURN_MS = 5_000;
 export const MAX_TOPICS = 100;
 /** With this limit, the last ends of all topics fit into one request. */
 export const MAX_LAST_END_CHARS = 500;
-
-/** Whether programs of the mesh write the topic. */
-export const isOfPrograms = (mesh: string, key: string): boolean =>
-  meshOf(key) === mesh && tenantOf(key) === undefined && !isGroupsTopic(key) && !isSitesTopic(key);
 
 /** Returns the names of the topics of programs in which this node has events of a writer. */
 function topicsWrittenBy(topics: Topics, id: string): string[] {
