@@ -29,6 +29,7 @@
  * @module @meshwork/events
  */
 export type * from "./api/types.js";
+export type { Bucket, ListedObject, Listing } from "./archive/bucket.js";
 export { DELETION } from "./derived/deletion.js";
 export { Events, type EventsOptions } from "./events.js";
 export type { Groups, Joining, Membership } from "./groups/groups.js";

@@ -1,0 +1,32 @@
+/** The four requests that an archive needs from its store. The node provides them for S3 and for a directory. */
+
+export interface ListedObject {
+  /** The name inside the listed folder. */
+  readonly name: string;
+  readonly bytes: number;
+  /** When the upload finished, by the bucket's clock. */
+  readonly storedAtMs: number;
+}
+
+export interface Listing {
+  /** All finished uploads, in the order of their names. */
+  readonly objects: readonly ListedObject[];
+  /** The time of the listing, by the bucket's clock. */
+  readonly nowMs: number;
+}
+
+/**
+ * A folder is a path such as `shop/sales`. A request that fails rejects with MESH_E_ARCHIVE, whose message names the
+ * cause. An upload that has failed or was aborted may still land at any later time.
+ */
+export interface Bucket {
+  /** The address for messages. It contains no secret. */
+  readonly url: string;
+  put(folder: string, name: string, body: Uint8Array, signal: AbortSignal): Promise<void>;
+  /** Resolves with undefined if the object does not exist. */
+  get(folder: string, name: string, signal: AbortSignal): Promise<Uint8Array | undefined>;
+  /** Lists the objects directly in the folder whose names come after `after`, through all pages. */
+  list(folder: string, after: string, signal: AbortSignal): Promise<Listing>;
+  /** Deleting an object that does not exist succeeds. */
+  delete(folder: string, name: string, signal: AbortSignal): Promise<void>;
+}
