@@ -96,6 +96,7 @@ export function startReporter(
   const ofAll = <T>(of: Readonly<Record<string, T>> | undefined, value: (topic: T) => number) =>
     Object.fromEntries(Object.entries(of ?? {}).map(([name, topic]) => [name, value(topic)]));
   const stored = () => ofAll({ ...figures.kept, ...figures.written }, () => 1);
+  const archived = () => ofAll(figures.kept, () => 0);
   const of = [
     [METRIC.topicEvents, () => ofAll(figures.kept, ({ events }) => events)],
     [METRIC.topicLateReaders, () => ofAll(figures.kept, ({ lateReaders }) => lateReaders)],
@@ -103,6 +104,11 @@ export function startReporter(
     [METRIC.topicWaitingAge, () => ofAll(figures.written, ({ waitingSeconds }) => waitingSeconds)],
     [METRIC.topicBytes, stored],
     [METRIC.topicDamagedFiles, stored],
+    [METRIC.archiveObjects, archived],
+    [METRIC.archiveBytes, archived],
+    [METRIC.archiveWaiting, archived],
+    [METRIC.archiveDamagedObjects, archived],
+    [METRIC.archiveFailingSeconds, archived],
   ] as const;
   for (const [metric, read] of of) observe(metric, topics(read));
   const ofReader = () =>

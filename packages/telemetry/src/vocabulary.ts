@@ -199,6 +199,28 @@ export const METRIC = {
     "Damaged files whose events no other node has given again",
     [ATTR.topic],
   ),
+  archiveObjects: gauge(
+    "mesh.topic.archive.objects",
+    "{object}",
+    "Objects in the topic's archive, as the keeper last listed them",
+    [ATTR.topic],
+  ),
+  archiveBytes: gauge("mesh.topic.archive.size", "By", "Size of the objects in the topic's archive", [ATTR.topic]),
+  archiveWaiting: gauge("mesh.topic.archive.waiting", "{event}", "Events that the keeper has and the archive lacks", [
+    ATTR.topic,
+  ]),
+  archiveDamagedObjects: gauge(
+    "mesh.topic.archive.damaged_objects",
+    "{object}",
+    "Objects that the keeper has found damaged or missing",
+    [ATTR.topic],
+  ),
+  archiveFailingSeconds: gauge(
+    "mesh.topic.archive.failing",
+    "s",
+    "How long the keeper's requests to the archive have been failing",
+    [ATTR.topic],
+  ),
   cpuUsed: gauge("mesh.cpu.used", "{cpu}", "CPU cores used by the process"),
   cpuBudget: gauge("mesh.cpu.budget", "{cpu}", "CPU cores that the node may use"),
   memoryUsed: gauge("mesh.memory.used", "By", "Resident memory of the process"),

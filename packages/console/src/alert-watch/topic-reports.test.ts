@@ -1,4 +1,6 @@
+import type { ArchiveFigures } from "@meshwork/protocol";
 import { expect, test } from "vitest";
+import { judgeArchive } from "../alerts/archive-rules.js";
 import type { NodeRow } from "../live/node-row.js";
 import type { AgedReport } from "../metrics/node-reports.js";
 import { TopicReports } from "./topic-reports.js";
@@ -79,6 +81,28 @@ test("a keeper stays behind while a page asks every five seconds", () => {
   const topics = new TopicReports((id) => ({ atMs, topics: [kept("sales", id === "a" ? 100 : 40)] }));
   for (; atMs < 600_000; atMs += 5_000)
     expect(topics.collect(rows, new Map(), atMs).map(({ lacks }) => lacks)).toEqual([0, atMs < 30_000 ? 0 : 60]);
+});
+
+const ARCHIVE: ArchiveFigures = { url: "/mnt/bucket", objects: 2, bytes: 9, waiting: 0, damagedObjects: 0 };
+
+test.each<[string, ArchiveFigures | undefined, string[]]>([
+  ["the same archive", ARCHIVE, []],
+  ["a short failure", { ...ARCHIVE, error: "@everyone", failingMs: 5_000 }, []],
+  ["a lasting failure", { ...ARCHIVE, error: "@everyone", failingMs: 61_000 }, ["M030 m.t.b"]],
+  ["a damaged object", { ...ARCHIVE, damagedObjects: 1 }, ["M031 m.t.b"]],
+  ["no archive", undefined, ["M032 m.t.b"]],
+  ["another archive", { ...ARCHIVE, url: "/@everyone" }, ["M032 m.t.a", "M032 m.t.b"]],
+])("the alerts for a second keeper with %s", (_, second, expected) => {
+  const topics = new TopicReports((id) => {
+    const archive = id === "a" ? ARCHIVE : second;
+    return { atMs: 0, topics: [{ ...kept("sales", 1), ...(archive && { archive }) }, kept("mails", 1)] };
+  });
+  const bad = topics
+    .collect(rows, new Map(), 0)
+    .flatMap(judgeArchive)
+    .filter(({ judgement }) => judgement === "bad");
+  expect(bad.map(({ code, node }) => `${code} ${node}`)).toEqual(expected);
+  expect(JSON.stringify(bad)).not.toContain("@everyone");
 });
 
 test("writers are not compared with each other", () => {

@@ -6,7 +6,7 @@
  * Owner: FactsCollector. Bound: `MAX_COUNTS` counts for each topic that a live keeper reports.
  */
 import { knowsMore, reportOfFigures, type TopicReport } from "@meshwork/protocol";
-import type { GroupFacts, ReaderFacts, TopicFacts } from "../alerts/facts.js";
+import type { ArchiveFacts, GroupFacts, ReaderFacts, TopicFacts } from "../alerts/facts.js";
 import type { NodeRow } from "../live/node-row.js";
 import type { TopicAnswer } from "../live/topic-checks.js";
 import type { AgedReport } from "../metrics/node-reports.js";
@@ -25,6 +25,8 @@ interface Entry {
   readonly row: NodeRow;
   readonly topic: string;
   readonly said: TopicReport;
+  /** Only answers have the address of the archive, and pushed reports do not. */
+  readonly archiveUrl?: string | undefined;
   readonly atMs: number;
 }
 
@@ -63,7 +65,13 @@ export class TopicReports {
     const { topics = [], atMs = Number.NEGATIVE_INFINITY } = this.#answerOf(row.id!) ?? {};
     const entries = new Map<string, Entry>();
     for (const figures of topics)
-      entries.set(figures.topic, { row, topic: figures.topic, said: reportOfFigures(figures), atMs });
+      entries.set(figures.topic, {
+        row,
+        topic: figures.topic,
+        said: reportOfFigures(figures),
+        archiveUrl: figures.archive?.url,
+        atMs,
+      });
     if (pushed !== undefined && pushed.atMs > atMs && nowMs - pushed.atMs <= FRESH_MS)
       for (const [topic, said] of pushed.report.topics)
         if (entries.get(topic)?.said.events === undefined) entries.set(topic, { row, topic, said, atMs: pushed.atMs });
@@ -90,6 +98,7 @@ export class TopicReports {
       lacks: said.events === undefined ? 0 : Math.max(0, this.#eventsBefore(keepers, atMs - SETTLED_MS) - said.events),
       lateReaders: said.lateReaders ?? 0,
       damagedFiles: said.damagedFiles ?? 0,
+      archive: archiveOf(entry, keepers),
       readers: readersOf(entry, keepers),
       groups: groupsOf(entry, keepers),
     };
@@ -102,6 +111,21 @@ export class TopicReports {
     );
     return Math.max(0, ...counts.map((count) => count?.events ?? 0));
   }
+}
+
+function archiveOf({ said, archiveUrl }: Entry, keepers: readonly Entry[]): ArchiveFacts | undefined {
+  const archiving = keepers.filter((keeper) => keeper.said.archiveObjects !== undefined);
+  const hasArchive = said.archiveObjects !== undefined;
+  // A keeper that cannot open its log reports no events and no archive, whatever its options are.
+  if (archiving.length === 0 || !(hasArchive || said.events)) return undefined;
+  const differs = (other: Entry): boolean =>
+    !hasArchive || (archiveUrl !== undefined && other.archiveUrl !== undefined && other.archiveUrl !== archiveUrl);
+  return {
+    hasArchive,
+    failingMs: 1_000 * (said.archiveFailingSeconds ?? 0),
+    damagedObjects: said.archiveDamagedObjects ?? 0,
+    differsFrom: archiving.filter(differs).map(({ row }) => row.name ?? row.key),
+  };
 }
 
 /** A reader can use one keeper after the other. Earlier ones have not seen since what it takes. */

@@ -24,7 +24,9 @@ const MAX_OPEN = 256;
  * Calls and topics have names that any member can invent in its telemetry. Each of these alerts gets so many places, so that the others keep theirs.
  */
 const MAX_INVENTED = 32;
-const INVENTED: ReadonlySet<string> = new Set("M013 M014 M019 M020 M021 M022 M024 M025 M026 M028".split(" "));
+const INVENTED: ReadonlySet<string> = new Set(
+  "M013 M014 M019 M020 M021 M022 M024 M025 M026 M028 M030 M031 M032".split(" "),
+);
 /** If their figure rises after somebody has dismissed the alert, that is news. */
 const COUNTING: ReadonlySet<AlertCode> = new Set<AlertCode>(["M026", "M027"]);
 const MAX_RESOLVED = 128;

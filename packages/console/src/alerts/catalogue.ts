@@ -319,6 +319,39 @@ export const ALERT_RULES = {
     raiseAfterMs: 0,
     clearAfterMs: 0,
   },
+  M030: {
+    title: "Archive fails",
+    severity: "error",
+    meaning:
+      "For over a minute, the topic's bucket has been unreachable or has refused the keeper. The keeper's disk grows beyond its limit, and reads of old events can fail.",
+    advice:
+      "Read the error in the Topics tab or with `mesh topics TOPIC`, and check the network, the address and the key. The keeper retries by itself.",
+    unit: "ms",
+    raiseAfterMs: 0,
+    clearAfterMs: 0,
+  },
+  M031: {
+    title: "Archive is damaged",
+    severity: "error",
+    meaning:
+      "Objects of the topic's archive are damaged or missing. Readers miss their events, and the keeper deletes no more files from its disk.",
+    advice:
+      "Find the objects with `mesh archive check TOPIC`, put them back from a copy of the bucket, and restart the keeper.",
+    unit: "files",
+    raiseAfterMs: 0,
+    clearAfterMs: 0,
+  },
+  M032: {
+    title: "Keepers differ in their archive",
+    severity: "warn",
+    meaning:
+      "Another keeper archives the topic, and this keeper has no archive or another address. A live reader at this keeper can miss old events.",
+    advice:
+      "Give all keepers of the topic `--keep TOPIC=archive` and the same `--archive`. Upgrade keepers of earlier versions.",
+    unit: "nodes",
+    raiseAfterMs: 0,
+    clearAfterMs: 0,
+  },
 } as const satisfies Record<string, AlertRule>;
 
 export type AlertCode = keyof typeof ALERT_RULES;

@@ -63,10 +63,21 @@ export interface TopicFacts {
   readonly lacks: number;
   readonly lateReaders: number;
   readonly damagedFiles: number;
+  /** Undefined if no keeper archives the topic, or if this node is not a keeper. */
+  readonly archive?: ArchiveFacts | undefined;
   /** Readers that this keeper knows best. */
   readonly readers: readonly ReaderFacts[];
   /** Groups that this keeper knows best. */
   readonly groups: readonly GroupFacts[];
+}
+
+/** One keeper of a topic that at least one keeper archives. */
+export interface ArchiveFacts {
+  readonly hasArchive: boolean;
+  readonly failingMs: number;
+  readonly damagedObjects: number;
+  /** The names of the keepers that have an archive which this keeper does not have. */
+  readonly differsFrom: readonly string[];
 }
 
 /** A topic that has or had a keeper. A pattern such as `*` counts as one topic. */

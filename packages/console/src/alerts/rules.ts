@@ -4,6 +4,7 @@
  */
 
 import type { DeathFacts } from "../live/deaths.js";
+import { judgeArchive } from "./archive-rules.js";
 import { judgeCalls } from "./call-rules.js";
 import type { AlertCode } from "./catalogue.js";
 import type { ConsoleFacts, Facts, Figure, MeshFacts, NodeFacts, ReaderFacts, TopicFacts } from "./facts.js";
@@ -92,6 +93,7 @@ function judgeTopic(facts: TopicFacts): Verdict[] {
       `Stored events of ${topic} are damaged`,
       `${damagedFiles} file(s) of ${topic} are damaged`,
     ),
+    ...judgeArchive(facts),
     ...facts.readers.map((reader) => judgeReader(facts, reader)),
     ...facts.groups.flatMap((group) => judgeGroup(facts, group)),
   ];

@@ -60,7 +60,16 @@ const ALONE_ADVICE = "This node reaches no other node, so check its own connecti
 const OF_LOST_KEEPERS: ReadonlySet<string> = new Set<AlertCode>(["M019", "M028"]);
 const CHAOS_ADVICE = "A chaos run causes this.";
 /** Events and messages that are lost, refused or in danger. */
-const ABOUT_DATA: ReadonlySet<string> = new Set<AlertCode>(["M016", "M017", "M019", "M021", "M022", "M027"]);
+const ABOUT_DATA: ReadonlySet<string> = new Set<AlertCode>([
+  "M016",
+  "M017",
+  "M019",
+  "M021",
+  "M022",
+  "M027",
+  "M030",
+  "M031",
+]);
 /** What faults cause besides deaths and suspicions. */
 const OF_CHAOS: ReadonlySet<string> = new Set<AlertCode>([
   "M003",

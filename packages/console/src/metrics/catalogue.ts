@@ -112,6 +112,23 @@ const NODE_FAMILIES = {
   meshwork_topic_group_programs: gauge("Programs that take part in it", ...GROUP),
   meshwork_topic_group_standstill_seconds: gauge("How long events have waited while it has done none", ...GROUP),
   meshwork_topic_damaged_files: gauge("Damaged files whose events no other node has given again", ...NODE, "topic"),
+  meshwork_topic_archive_objects: gauge(
+    "Objects in the topic's archive, as the keeper last listed them",
+    ...NODE,
+    "topic",
+  ),
+  meshwork_topic_archive_bytes: gauge("Size of the objects in the topic's archive", ...NODE, "topic"),
+  meshwork_topic_archive_waiting_events: gauge("Events that the keeper has and the archive lacks", ...NODE, "topic"),
+  meshwork_topic_archive_damaged_objects: gauge(
+    "Objects that the keeper has found damaged or missing",
+    ...NODE,
+    "topic",
+  ),
+  meshwork_topic_archive_failing_seconds: gauge(
+    "How long the keeper's requests to the archive have been failing",
+    ...NODE,
+    "topic",
+  ),
   meshwork_node_event_loop_delay_seconds: gauge("99th percentile of the event-loop delay", ...NODE),
 };
 

@@ -103,6 +103,11 @@ function writeTopics(out: Exposition, labels: Labels, topics: NodeReport["topics
     out.add("meshwork_topic_waiting_age_seconds", own, figures.waitingSeconds);
     out.add("meshwork_topic_late_readers", own, figures.lateReaders);
     out.add("meshwork_topic_damaged_files", own, figures.damagedFiles);
+    out.add("meshwork_topic_archive_objects", own, figures.archiveObjects);
+    out.add("meshwork_topic_archive_bytes", own, figures.archiveBytes);
+    out.add("meshwork_topic_archive_waiting_events", own, figures.archiveWaiting);
+    out.add("meshwork_topic_archive_damaged_objects", own, figures.archiveDamagedObjects);
+    out.add("meshwork_topic_archive_failing_seconds", own, figures.archiveFailingSeconds);
     for (const [reader, { behind, delaySeconds }] of figures.readers ?? []) {
       out.add("meshwork_topic_reader_behind_events", { ...own, reader }, behind);
       out.add("meshwork_topic_reader_delay_seconds", { ...own, reader }, delaySeconds);

@@ -4,7 +4,13 @@
  */
 import { z } from "@hono/zod-openapi";
 import type { NodeStats } from "@meshwork/node";
-import { isGroupName, parseKeptName, type TopicActivity, type TopicFigures } from "@meshwork/protocol";
+import {
+  isGroupName,
+  MAX_ARCHIVE_TEXT,
+  parseKeptName,
+  type TopicActivity,
+  type TopicFigures,
+} from "@meshwork/protocol";
 import { ByteStream, FrameCounts, TopicTraffic } from "./node-schemas.js";
 
 /** More than a node has. */
@@ -23,6 +29,17 @@ const Topic = z.object({
   events: size,
   writers: size,
   damagedFiles: size,
+  archive: z
+    .object({
+      url: z.string().max(MAX_ARCHIVE_TEXT),
+      objects: size,
+      bytes: size,
+      waiting: size,
+      damagedObjects: size,
+      error: z.string().max(MAX_ARCHIVE_TEXT).optional(),
+      failingMs: size.optional(),
+    })
+    .optional(),
   isTroubled: z.boolean().optional(),
   maxBytes: size.optional(),
   compacts: z.boolean().optional(),

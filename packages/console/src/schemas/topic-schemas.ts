@@ -3,6 +3,20 @@ import { z } from "@hono/zod-openapi";
 import { fails, get, REQUIRED } from "./endpoint-parts.js";
 import { count, label, unknownOr } from "./schema-parts.js";
 
+const TopicArchive = z
+  .object({
+    url: z.string(),
+    objects: count,
+    bytes: count,
+    /** The events that the keeper has and the archive lacks. */
+    waiting: count,
+    /** The objects that the keeper has found damaged or missing. */
+    damagedObjects: count,
+    /** Why the keeper's last request failed. Null if it succeeded. */
+    error: z.string().nullable(),
+  })
+  .openapi("TopicArchive");
+
 const TopicKeeper = z
   .object({
     name: z.string(),
@@ -12,6 +26,8 @@ const TopicKeeper = z
     /** Events that another keeper has and this one has not. */
     lacks: count,
     damagedFiles: count,
+    /** Absent if the keeper does not archive the topic. */
+    archive: TopicArchive.optional(),
   })
   .openapi("TopicKeeper");
 

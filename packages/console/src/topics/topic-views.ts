@@ -1,5 +1,6 @@
 /** Makes one view of each kept topic from what the nodes say that store some of it. */
 import {
+  type ArchiveFigures,
   failedTopicOf,
   MAX_FIGURES,
   newestGroups,
@@ -56,6 +57,7 @@ export function topicViews(
         maxBytes: said.maxBytes ?? null,
         damagedFiles: said.damagedFiles,
         lacks: events - said.events,
+        ...(said.archive && { archive: archiveOf(said.archive) }),
       })),
       waiting: writers.map(({ node: { name }, said: { waiting, waitingMs = 0 } }) => {
         return { name, events: waiting, forMs: Math.round(waitingMs) };
@@ -71,6 +73,17 @@ export function topicViews(
     };
   });
   return views.sort((one, other) => one.mesh.localeCompare(other.mesh) || one.topic.localeCompare(other.topic));
+}
+
+function archiveOf({
+  url,
+  objects,
+  bytes,
+  waiting,
+  damagedObjects,
+  error,
+}: ArchiveFigures): NonNullable<TopicView["keepers"][number]["archive"]> {
+  return { url, objects, bytes, waiting, damagedObjects, error: error ?? null };
 }
 
 /** A reader can use one keeper after the other. The one to which it is connected knows it best, and then the one that it left last. */

@@ -4,6 +4,7 @@ import { ageText, bytesText, countText, minuteText } from "../format/texts.js";
 import { State } from "../parts/page.js";
 import { LinkedText, NodeName } from "../parts/texts.js";
 import { NumberCell, num, Table } from "../tables/table.js";
+import { ArchiveTable, archiveTroublesOf } from "./archive-table.js";
 import { GroupTable, groupRowsOf, standsStill } from "./group-table.js";
 import { GroupsCutNote } from "./use-topics.js";
 
@@ -62,6 +63,7 @@ export function TopicDetail({ topic, activity, nowMs, onChange }: TopicDetailPro
           ))}
         </Table>
       )}
+      <ArchiveTable keepers={keepers} />
       {waiting.length > 0 && <h3>Events without a copy</h3>}
       {waiting.length > 0 && (
         <Table heads={WAITING} testId="topic-waiting">
@@ -216,6 +218,7 @@ export function troublesOf({ keepers, waiting, readers, groups, forks }: TopicVi
     told(groups.filter(standsStill).length, "group stands still", "groups stand still"),
     told(failed, "event has failed", "events have failed"),
     damaged > 0 ? `damaged files at ${damaged} ${damaged === 1 ? "keeper" : "keepers"}` : "",
+    ...archiveTroublesOf(keepers),
     forks.length > 0 ? `branches of ${countText(forks.length)}` : "",
   ].filter((text) => text !== "");
 }

@@ -19,6 +19,11 @@ export function observeTopics({ meter }: Telemetry, read: () => Promise<readonly
     readerBehind: gauge(METRIC.topicReaderBehind),
     readerDelay: gauge(METRIC.topicReaderDelay),
     damagedFiles: gauge(METRIC.topicDamagedFiles),
+    archiveObjects: gauge(METRIC.archiveObjects),
+    archiveBytes: gauge(METRIC.archiveBytes),
+    archiveWaiting: gauge(METRIC.archiveWaiting),
+    archiveDamagedObjects: gauge(METRIC.archiveDamagedObjects),
+    archiveFailingSeconds: gauge(METRIC.archiveFailingSeconds),
     groupDone: gauge(METRIC.groupDone),
     groupRunning: gauge(METRIC.groupRunning),
     groupWaiting: gauge(METRIC.groupWaiting),
@@ -41,6 +46,11 @@ export function observeTopics({ meter }: Telemetry, read: () => Promise<readonly
       ofTopic("waiting", report.waiting);
       ofTopic("waitingAge", report.waitingSeconds);
       ofTopic("ownShare", report.ownShare);
+      ofTopic("archiveObjects", report.archiveObjects);
+      ofTopic("archiveBytes", report.archiveBytes);
+      ofTopic("archiveWaiting", report.archiveWaiting);
+      ofTopic("archiveDamagedObjects", report.archiveDamagedObjects);
+      ofTopic("archiveFailingSeconds", report.archiveFailingSeconds);
       for (const [name, reader] of report.readers ?? []) {
         const ofReader = observerOf({ ...attributes, [ATTR.reader]: name });
         ofReader("readerBehind", reader.behind);

@@ -11,6 +11,12 @@ export interface TopicReport {
   ownShare?: number;
   lateReaders?: number;
   damagedFiles?: number;
+  /** The figures of the archive are undefined if the node does not archive the topic. */
+  archiveObjects?: number;
+  archiveBytes?: number;
+  archiveWaiting?: number;
+  archiveDamagedObjects?: number;
+  archiveFailingSeconds?: number;
   /** The readers that are connected, or were connected for a while, by name. */
   readers?: ReadonlyMap<string, ReaderReport>;
   groups?: ReadonlyMap<string, GroupReport>;
@@ -37,7 +43,7 @@ export function reportOfFigures(figures: TopicFigures): TopicReport {
     const ownShare = waiting === 0 || maxBytes === 0 ? 0 : bytes / maxBytes;
     return { bytes, damagedFiles, waiting, waitingSeconds: waitingMs / 1_000, ownShare };
   }
-  const { readers, groups = [] } = figures;
+  const { readers, groups = [], archive } = figures;
   const ofReaders = readers
     .filter(({ isConstant }) => isConstant)
     .map(
@@ -54,5 +60,20 @@ export function reportOfFigures(figures: TopicFigures): TopicReport {
       ] as const;
     });
   const lateReaders = [...readers, ...groups].filter(({ isLate }) => isLate).length;
-  return { bytes, damagedFiles, events, lateReaders, readers: new Map(ofReaders), groups: new Map(ofGroups) };
+  const ofArchive = archive && {
+    archiveObjects: archive.objects,
+    archiveBytes: archive.bytes,
+    archiveWaiting: archive.waiting,
+    archiveDamagedObjects: archive.damagedObjects,
+    archiveFailingSeconds: (archive.failingMs ?? 0) / 1_000,
+  };
+  return {
+    ...ofArchive,
+    bytes,
+    damagedFiles,
+    events,
+    lateReaders,
+    readers: new Map(ofReaders),
+    groups: new Map(ofGroups),
+  };
 }

@@ -63,6 +63,28 @@ export interface TopicStatus {
   readonly compression?: { readonly plainBytes: number; readonly framedBytes: number };
   /** Of keepers. */
   readonly groups?: readonly GroupFigures[];
+  /** Undefined if the node does not archive the topic. */
+  readonly archive?: ArchiveFigures;
+}
+
+/** A keeper cuts the address and the error in its `ArchiveFigures` to this many characters. */
+export const MAX_ARCHIVE_TEXT = 1_000;
+
+/** What a keeper knows of a topic's archive, as of its last listing. */
+export interface ArchiveFigures {
+  /** The address of the bucket or directory. It contains no secret. */
+  readonly url: string;
+  readonly objects: number;
+  /** The size of the objects in the bucket. */
+  readonly bytes: number;
+  /** The number of events that the keeper has and the archive lacks. */
+  readonly waiting: number;
+  /** The number of objects that the keeper has found damaged or missing. */
+  readonly damagedObjects: number;
+  /** Why the last request failed. Undefined if it succeeded. */
+  readonly error?: string;
+  /** How long requests have been failing. */
+  readonly failingMs?: number;
 }
 
 /** How far a group or a named reader of a topic is. */
@@ -102,7 +124,7 @@ export interface KeeperTrouble {
 export const MAX_FIGURES = { topics: 200, groups: 50 } as const;
 
 /** For the console. */
-export interface TopicFigures extends Pick<TopicStatus, "keeps" | "bytes" | "waiting"> {
+export interface TopicFigures extends Pick<TopicStatus, "keeps" | "bytes" | "waiting" | "archive"> {
   readonly topic: string;
   /** The size at which the node deletes old events, or takes no further ones because no keeper has them. Undefined: no limit. */
   readonly maxBytes?: number;

@@ -11,9 +11,11 @@ export const isGroupTroubled = (group: GroupFigures): boolean =>
   group.failed > 0 || group.isLate === true || standstillMs(group) > DELAY_MS;
 
 export function isTopicTroubled(figures: TopicFigures): boolean {
-  const { damagedFiles, waitingMs = 0, readers, groups = [] } = figures;
+  const { damagedFiles, waitingMs = 0, readers, groups = [], archive } = figures;
   return (
     damagedFiles > 0 ||
+    archive?.error !== undefined ||
+    (archive?.damagedObjects ?? 0) > 0 ||
     waitingMs > DELAY_MS ||
     (reportOfFigures(figures).ownShare ?? 0) > OWN_SHARE ||
     readers.some(({ isLate, isConstant, behindMs = 0 }) => isLate || (isConstant && behindMs > DELAY_MS)) ||

@@ -1,6 +1,7 @@
 /** Asks other nodes what they have of a topic. */
 import { type Position, positionFromText } from "@meshwork/log";
 import {
+  type ArchiveFigures,
   type DirectoryEntry,
   encodeTopicGive,
   forEachLimited,
@@ -19,13 +20,24 @@ interface Requester {
   request(id: string, operation: string, body: Uint8Array, options: { readonly timeoutMs: number }): Promise<Content>;
 }
 
+const isSize = (value: unknown): boolean => typeof value === "number" && value >= 0;
+
+function isArchive(archive: Partial<ArchiveFigures> | null): boolean {
+  const { url, objects, bytes, waiting, damagedObjects, error = "", failingMs = 0 } = archive ?? {};
+  return (
+    typeof url === "string" &&
+    typeof error === "string" &&
+    [objects, bytes, waiting, damagedObjects, failingMs].every(isSize)
+  );
+}
+
 /** A member can answer anything, so each field is checked. */
 function isStatus(status: Partial<TopicStatus> | null): boolean {
-  const isSize = (value: unknown) => typeof value === "number" && value >= 0;
-  const { bytes, waiting, position, troubles = [], groups = [], compression } = status ?? {};
+  const { bytes, waiting, position, troubles = [], groups = [], compression, archive } = status ?? {};
   return (
     isSize(bytes) &&
     isSize(waiting) &&
+    (archive === undefined || isArchive(archive)) &&
     (compression === undefined || (isSize(compression?.plainBytes) && isSize(compression.framedBytes))) &&
     typeof position === "string" &&
     Array.isArray(groups) &&

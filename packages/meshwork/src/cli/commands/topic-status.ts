@@ -8,6 +8,7 @@ import { type CommandContext, printJson } from "../../terminal/command.js";
 import { type Column, table } from "../../terminal/table.js";
 import { untilHome } from "../known-members.js";
 import { keeperAppears, membersToAsk, notKept } from "../topic-keepers.js";
+import { showArchives } from "./topic-archives.js";
 import { newestOf, showGroups, withFilters } from "./topic-groups.js";
 
 const MAX_TROUBLES = 10;
@@ -37,6 +38,7 @@ export async function showTopic(
     bytes: status.bytes,
     // Events that another keeper has and this one has not.
     lacks: position.countLacking(all),
+    archive: status.archive,
   }));
   const waiting = answers.flatMap(({ name, status }) => (status.waiting > 0 ? [{ name, events: status.waiting }] : []));
   const nameOf = new Map(members.map(({ id, name }) => [writerOf(id), name]));
@@ -64,6 +66,7 @@ export async function showTopic(
   if (!isUnknown) io.out(`${number(writers)} ${writers === 1 ? "node has" : "nodes have"} written to ${topic}\n`);
   if (compressionFactor !== undefined)
     io.out(`events that travel compressed shrink by a factor of ${compressionFactor.toFixed(1)}\n`);
+  showArchives(io, topic, keepers);
   showGroups(context, groups);
   for (const { name, events } of waiting) io.out(`events of ${name} that no keeper has: ${number(events)}\n`);
   for (const trouble of troubles.slice(0, MAX_TROUBLES)) io.out(`${inWords(trouble)}\n`);

@@ -1,0 +1,27 @@
+/** The rules for a topic's archive. Alerts reach chats, so they quote neither a keeper's error nor its address. */
+import type { AlertCode } from "./catalogue.js";
+import type { TopicFacts } from "./facts.js";
+import { above, listOf, type Verdict, verdict } from "./verdict.js";
+
+/** Single requests to a bucket fail now and then, and the keeper retries them. */
+const FAILING_MS = 60_000;
+
+export function judgeArchive({ node: name, mesh, topic, ageMs, archive }: TopicFacts): Verdict[] {
+  if (archive === undefined) return [];
+  const { hasArchive, failingMs, damagedObjects, differsFrom } = archive;
+  const of = (code: AlertCode, value: number, limit: number, headline: string, cause: string): Verdict => {
+    const figure = { value, ageMs };
+    const judged = verdict(code, `${name} ${topic}`, { name, mesh }, figure, limit, above(figure, limit, 0), cause);
+    return { ...judged, headline, about: { mesh, topic } };
+  };
+  const failing = `the node's requests to the archive of ${topic} have failed for ${Math.round(failingMs / 60_000)} min`;
+  const damaged = `the archive of ${topic} has ${damagedObjects} damaged or missing ${damagedObjects === 1 ? "object" : "objects"}`;
+  const differs = hasArchive
+    ? `the node archives ${topic} at a different address than ${listOf(differsFrom)}`
+    : `the node keeps ${topic} without the archive of ${listOf(differsFrom)}`;
+  return [
+    of("M030", failingMs, FAILING_MS, `A keeper cannot use the archive of ${topic}`, failing),
+    of("M031", damagedObjects, 0, `The archive of ${topic} is damaged`, damaged),
+    of("M032", differsFrom.length, 0, `The keepers of ${topic} do not share one archive`, differs),
+  ];
+}
