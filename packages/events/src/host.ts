@@ -6,6 +6,7 @@ import type { Clock, Folder } from "@meshwork/log";
 import type { Admission, DirectoryChange, DirectoryEntry, MeshLinks, Rules, Shares, Verify } from "@meshwork/protocol";
 import type { Channel, Network } from "@meshwork/replicator";
 import type { TopicEvent } from "./api/types.js";
+import type { Bucket } from "./archive/bucket.js";
 import type { Notice } from "./notices.js";
 
 export interface EventsHost {
@@ -14,6 +15,8 @@ export interface EventsHost {
   readonly random: Randomness;
   /** Returns a folder by its path below the node's data directory. The folder need not exist yet. */
   readonly diskAt: (directory: string) => Folder;
+  /** Set if the node has an archive. */
+  readonly bucket?: Bucket | undefined;
   readonly network: Network;
   /** The users of the node share its memory and its time through these pools. */
   readonly shares: Shares;

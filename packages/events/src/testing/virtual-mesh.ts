@@ -9,6 +9,7 @@ import { Random } from "@meshwork/protocol/testing";
 import type { Network } from "@meshwork/replicator";
 import type { Link } from "@meshwork/replicator/testing";
 import type { KeepLimits } from "../api/types.js";
+import { VirtualBucket } from "./virtual-bucket.js";
 import { VirtualDrive } from "./virtual-drive.js";
 import { LEAF_SILENCE_MS, VirtualLeaf } from "./virtual-leaf.js";
 import { VirtualNode } from "./virtual-node.js";
@@ -64,6 +65,8 @@ export class VirtualMachine {
 export class VirtualMesh {
   readonly clock = new VirtualClock();
   readonly random: Random;
+  /** All nodes have this bucket. A keeper uses it for the topics that it keeps with `archive`. */
+  readonly bucket: VirtualBucket;
   readonly machines: VirtualMachine[] = [];
   /** Each of these errors has ended a process. */
   readonly uncaught: { readonly node: VirtualNode; readonly error: unknown }[] = [];
@@ -82,6 +85,9 @@ export class VirtualMesh {
 
   constructor(seed = 1) {
     this.random = new Random(seed, "mesh");
+    this.bucket = new VirtualBucket(this.clock, new Random(seed, "bucket"), () =>
+      Math.floor(EPOCH_MS + this.clock.nowMs()),
+    );
   }
 
   /** Runs a test, and lets virtual time pass for as long as the test waits. Rejects if a process has thrown. */
@@ -109,6 +115,7 @@ export class VirtualMesh {
     const leaf = machine.options.leaf && this.#newLeaf(machine);
     const node = new VirtualNode({
       ...{ id: machine.id, name, drive: machine.drive, clock: this.clock, fileBytes, keeperTypes: [] },
+      bucket: this.bucket,
       generation: (machine.node?.entry.record.generation ?? 0) + 1,
       random: this.random.fork(),
       keep: new Map(Array.isArray(keep) ? keep.map((topic) => [topic, {}]) : Object.entries(keep)),

@@ -10,6 +10,7 @@ import { Events, type EventsOptions } from "../events.js";
 import type { EventsHost } from "../host.js";
 import type { Notice } from "../notices.js";
 import { readersOf } from "../values/user-values.js";
+import type { VirtualBucket } from "./virtual-bucket.js";
 import type { VirtualDrive } from "./virtual-drive.js";
 import { VirtualMembers } from "./virtual-members.js";
 import { VirtualNetwork, type VirtualNetworkOptions } from "./virtual-network.js";
@@ -27,6 +28,7 @@ export interface VirtualNodeOptions extends EventsOptions, Pick<VirtualNetworkOp
   readonly clock: VirtualClock;
   readonly random: Random;
   readonly drive: VirtualDrive;
+  readonly bucket: VirtualBucket;
   readonly wallMs: () => number;
   /** Returns the rules that the machine has stored. */
   readonly rules: () => Rules | undefined;
@@ -100,6 +102,7 @@ export class VirtualNode {
       clock: life.clock,
       random: { next: random.next, bytes: (length) => random.bytes(length) },
       diskAt: (directory) => drive.folderAt(directory, life),
+      bucket: options.bucket.clientOf(life),
       network: this.network,
       shares: new Shares(),
       members: this.members,
