@@ -1,10 +1,10 @@
 /**
- * An open mesh named `shop` on virtual time, for tests and for the simulator. Its nodes run the real `Events`. A model
+ * A mesh named `shop` on virtual time, for tests and for the simulator. Its nodes run the real `Events`. A model
  * stands in for gossip: each node learns of another node's start, end or change after a random delay. The same seed
  * always gives the same run.
  */
 import { testId, testSign, testVerify, VirtualClock } from "@meshwork/log/testing";
-import { Admission, REVOKED_DIGITS, type Rule, type Rules, signCharter } from "@meshwork/protocol";
+import { Admission, REVOKED_DIGITS, type Rule, type Rules, signCharter, signPass } from "@meshwork/protocol";
 import { Random } from "@meshwork/protocol/testing";
 import type { Network } from "@meshwork/replicator";
 import type { Link } from "@meshwork/replicator/testing";
@@ -39,6 +39,8 @@ export class VirtualMachine {
   readonly id: string;
   readonly name: string;
   readonly drive: VirtualDrive;
+  /** The machine shows this pass while it runs in a closed mesh. */
+  readonly pass: Uint8Array;
   options: MachineOptions;
   /** The machine's wall clock is ahead by this time. */
   clockErrorMs = 0;
@@ -54,6 +56,9 @@ export class VirtualMachine {
     this.id = id;
     this.name = name;
     this.drive = drive;
+    const root = testId(0).slice(0, 16);
+    const pass = { role: "member", types: [], season: 0, issuer: root, root, issuedAtS: 0 } as const;
+    this.pass = signPass(pass, { mesh: "shop", id }, testSign(testId(0))).bytes;
     this.options = options;
   }
 
@@ -74,6 +79,8 @@ export class VirtualMesh {
   /** Called when newer rules have reached a machine. */
   onRules: ((machine: VirtualMachine) => void) | undefined;
   compression: Network["compression"];
+  /** In a closed mesh, events count only with their writer's pass. Set this before the first node starts. */
+  isClosed = false;
   #serial = 0;
   readonly #revoked: string[] = [];
   #splitOff: readonly string[] = [];
@@ -121,6 +128,8 @@ export class VirtualMesh {
       keep: new Map(Array.isArray(keep) ? keep.map((topic) => [topic, {}]) : Object.entries(keep)),
       wallMs: () => Math.floor(EPOCH_MS + this.clock.nowMs() + machine.clockErrorMs),
       rules: () => machine.rules,
+      admission: this.isClosed ? machine.admission : undefined,
+      passOf: (id) => this.machines.find((each) => each.id === id && each.isRunning)?.pass,
       leaf: leaf && {
         sendEveryMs: machine.options.leaf?.sendEveryMs ?? 0,
         uses: (topic) => void leaf.choice.uses(topic),

@@ -3,7 +3,14 @@
  * program.
  */
 import { testSign, testVerify, type VirtualClock } from "@meshwork/log/testing";
-import { type DirectoryEntry, MeshError, type NodeRecord, type Rules, Shares } from "@meshwork/protocol";
+import {
+  type Admission,
+  type DirectoryEntry,
+  MeshError,
+  type NodeRecord,
+  type Rules,
+  Shares,
+} from "@meshwork/protocol";
 import type { Random } from "@meshwork/protocol/testing";
 import type { AppendOptions, Content } from "../api/types.js";
 import { Events, type EventsOptions } from "../events.js";
@@ -32,6 +39,9 @@ export interface VirtualNodeOptions extends EventsOptions, Pick<VirtualNetworkOp
   readonly wallMs: () => number;
   /** Returns the rules that the machine has stored. */
   readonly rules: () => Rules | undefined;
+  /** Undefined in an open mesh. */
+  readonly admission: Admission | undefined;
+  readonly passOf: (id: string) => Uint8Array | undefined;
   readonly routeTo: VirtualNetworkOptions["routeTo"];
   /** Other nodes have to learn that this node has changed its record, has left, is frozen or has ended. */
   readonly onChange: (node: VirtualNode) => void;
@@ -109,6 +119,7 @@ export class VirtualNode {
       leaf: options.leaf,
       access: {
         ...OPEN_MESH,
+        ...(options.admission && { admissionOf: () => options.admission, credentialOf: (_, id) => options.passOf(id) }),
         rulesOf: options.rules,
         onRulesChange: (listener) => {
           this.#rulesListeners.add(listener);
