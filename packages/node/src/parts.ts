@@ -6,6 +6,7 @@
 export { isRedeemed } from "./admission/follow-authorities.js";
 export { REMOVED_NODE } from "./admission/redeem-server.js";
 export { replacePass } from "./admission/replace-pass.js";
+export { openBucket } from "./archive/open-bucket.js";
 export { keptTopics } from "./config/kept-topics.js";
 export { checkLeafOptions } from "./config/leaf-options.js";
 export { createHash, type Hash, type Swarm, swarmsOfMeshes } from "./config/meshes.js";

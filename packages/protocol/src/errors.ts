@@ -124,6 +124,10 @@ export const MESH_ERRORS = {
     what: "too many events wait for a node that keeps their topic",
     hint: "start a node with { keep: [TOPIC] }, or those in the message",
   },
+  MESH_E_ARCHIVE: {
+    what: "the archive cannot be used",
+    hint: "check the bucket's address, its key file and the store",
+  },
   MESH_E_LEAF: {
     what: "a leaf cannot do this",
     hint: "a leaf appends, reads, follows tables, calls members and is called; for anything else, use a node without --leaf",

@@ -117,7 +117,7 @@ export class NodeDisk implements BufferingDisk {
 }
 
 /** Without this sync, a power failure can lose the name of a synced file, or bring back a removed file. */
-function syncDirectory(path: string): Promise<void> {
+export function syncDirectory(path: string): Promise<void> {
   return ifPossible(NO_DIRECTORY_SYNC, async () => {
     const directory = await open(path, "r");
     try {
@@ -126,6 +126,11 @@ function syncDirectory(path: string): Promise<void> {
       await directory.close();
     }
   });
+}
+
+/** Resolves when the file's content would survive a power failure, if the file system can promise that. */
+export function syncHandle(file: FileHandle): Promise<void> {
+  return ifPossible(NO_SYNC, () => file.sync());
 }
 
 async function ifPossible(ignored: ReadonlySet<string>, sync: () => Promise<void>): Promise<void> {

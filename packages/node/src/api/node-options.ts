@@ -101,6 +101,11 @@ export interface NodeOptions {
    */
   readonly keep?: readonly string[] | Readonly<Record<string, KeepLimits>>;
   /**
+   * Where the history of topics that are kept with `archive: true` goes: an S3-compatible bucket as `{ url, keyFile }`, or the path of an existing
+   * directory. Default MESH_ARCHIVE and MESH_ARCHIVE_KEY_FILE.
+   */
+  readonly archive?: string | { readonly url: string; readonly keyFile?: string };
+  /**
    * In a closed mesh: the types of nodes that may keep topics, such as `["office"]`. This node gives its events to no others, and reads from no
    * others. Default MESH_KEEPER_TYPES, then all.
    */

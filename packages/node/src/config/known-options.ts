@@ -36,7 +36,7 @@ const READERS: Readonly<Record<OptionKind, (name: string, value: unknown) => unk
   other: (_, value) => value,
 };
 
-function textOption(name: string, value: unknown): string {
+export function textOption(name: string, value: unknown): string {
   if (typeof value === "string") return value;
   // Modules often build paths as `new URL("./data", import.meta.url)`.
   // Not `instanceof`: test runners have a class of their own.

@@ -256,6 +256,16 @@ export const OPTIONS = {
     about:
       'Topics whose events this node keeps for readers, also when their writers are gone: `["sales"]`, or `{ sales: { days: 30 }, prices: { compact: true } }` with limits. `"*"` stands for all topics of its mesh. At most 64. Default MESH_KEEP, then none.',
   },
+  archive: {
+    kind: "other",
+    type: "string | { readonly url: string; readonly keyFile?: string }",
+    variable: "MESH_ARCHIVE",
+    unit: "URL or path",
+    default: "none",
+    text: "The bucket or the existing directory that holds the history of topics that are kept with `archive`.",
+    about:
+      "Where the history of topics that are kept with `archive: true` goes: an S3-compatible bucket as `{ url, keyFile }`, or the path of an existing directory. Default MESH_ARCHIVE and MESH_ARCHIVE_KEY_FILE.",
+  },
   keeperTypes: {
     kind: "list",
     variable: "MESH_KEEPER_TYPES",
@@ -499,6 +509,11 @@ export const OTHER_VARIABLES = {
     unit: "text",
     default: "none",
     text: "What people call the node, such as `Berlin, till 2`, in at most 64 bytes. It becomes the tag `label`.",
+  },
+  MESH_ARCHIVE_KEY_FILE: {
+    unit: "path",
+    default: "none",
+    text: "The file with the access key for the bucket in MESH_ARCHIVE.",
   },
   MESH_TELEMETRY_URL: {
     unit: "URL",

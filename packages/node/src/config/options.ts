@@ -23,6 +23,7 @@ import { MAX_ADDRESSES } from "../addresses/advertised-addresses.js";
 import { BOUND } from "../addresses/own-addresses.js";
 import type { Logger, NodeOptions } from "../api/types.js";
 import { authorityList } from "../values/user-paths.js";
+import { archiveOptions } from "./archive-options.js";
 import { contactsOf } from "./contacts.js";
 import { keeperTypes, keptTopics } from "./kept-topics.js";
 import { checkedOptions, numberOptions } from "./known-options.js";
@@ -108,6 +109,7 @@ export function resolveOptions(given: NodeOptions, env: Environment) {
     tags: tagsOf(options, env),
     /** Topics whose events this node keeps. */
     keep: keptTopics(options.keep ?? listItems(readVariable(env, "MESH_KEEP"))),
+    archive: archiveOptions(options, env),
     // The hub itself says what is wrong with the name.
     mqttTopic:
       String(options.mqttTopic ?? env.MESH_MQTT_TOPIC ?? "")

@@ -24,6 +24,7 @@ import { MeshAdmissions } from "../admission/mesh-admissions.js";
 import type { AskIssuer } from "../admission/redeem-client.js";
 import type { MeshNode, NodeOptions } from "../api/types.js";
 import { VERSION } from "../api/version.js";
+import { openBucket } from "../archive/open-bucket.js";
 import { Speaker } from "../backbone/speaker.js";
 import { warnOfUnknownVariables } from "../config/known-variables.js";
 import { checkLeafOptions } from "../config/leaf-options.js";
@@ -77,7 +78,9 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
   if (hooks.reportsVariables) warnOfUnknownVariables(env);
   const resolved = resolveOptions(options, env);
   checkLeafOptions(resolved);
-  const { isLeaf } = resolved;
+  const { isLeaf, archive } = resolved;
+  // A node that keeps nothing may have inherited a keeper's variables without the right to read its key file.
+  const bucket = archive && resolved.keep.size > 0 ? openBucket(archive, resolved.dataDir) : undefined;
   let identify: (self?: { readonly id: string; readonly name: string }) => void = () => {};
   const identified = new Promise<Parameters<typeof identify>[0]>((resolve) => {
     identify = resolve;
@@ -230,6 +233,7 @@ export async function bootNode(options: NodeOptions, hooks: BootHooks = {}): Pro
           followed,
           admissions,
           discovery,
+          bucket,
           hash,
           // An in-process network has no host names that lead to several nodes.
           answersAt: async (id, address) =>

@@ -82,6 +82,7 @@ function hostOf(parts: NodeParts, links: EventsLinks): EventsHost {
     clock: HOST_CLOCK,
     random: { next: Math.random, bytes: randomBytes },
     diskAt: (directory) => dataFolder(dataDir, directory, options.syncEveryMs),
+    ...(parts.bucket && { bucket: parts.bucket }),
     network: networkOf(parts, links, members),
     shares: parts.transport.shares,
     members,

@@ -3,6 +3,7 @@ import type { Hello } from "@meshwork/protocol";
 import type { Telemetry } from "@meshwork/telemetry";
 import type { Transport } from "@meshwork/transport";
 import type { MeshAdmissions } from "../admission/mesh-admissions.js";
+import type { OpenedBucket } from "../archive/opened-bucket.js";
 import type { Hash, Swarm } from "../config/meshes.js";
 import type { ResolvedOptions } from "../config/options.js";
 import type { NodeDiscovery } from "../discovery/node-discovery.js";
@@ -28,6 +29,8 @@ export interface NodeParts {
   readonly followed: ReadonlyMap<string, StoredMesh>;
   readonly admissions: MeshAdmissions;
   readonly discovery: NodeDiscovery;
+  /** Set if the node keeps topics and has an archive. */
+  readonly bucket: OpenedBucket | undefined;
   readonly hash: Hash;
   readonly answersAt: (id: string, address: string) => Promise<boolean>;
 }

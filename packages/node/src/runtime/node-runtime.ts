@@ -504,6 +504,7 @@ export class NodeRuntime implements MeshNode {
       this.#remote.stop();
       this.#topics.stop();
       await this.events.close();
+      this.#parts.bucket?.close();
       // A leaf may have to dial a keeper of the roster, to tell it where its logs have ended.
       this.#leaf?.stop();
       this.#statsServer.stop();

@@ -1,0 +1,169 @@
+/**
+ * A directory as a bucket, which several keepers may share.
+ *
+ * An upload is written under a temporary name, synced and renamed, so a crash leaves the whole object or none. The
+ * directory itself is never created, because a missing directory usually means that its disk is not mounted.
+ */
+import { randomUUID } from "node:crypto";
+import { mkdir, open, readdir, readFile, rename, stat, unlink } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import type { ListedObject, Listing } from "@meshwork/events";
+import { syncDirectory, syncHandle } from "@meshwork/log";
+import { DirectoryMarker, ignoreMissing, MARKER_FILE } from "./directory-marker.js";
+import {
+  archiveError,
+  compareNames,
+  MAX_LISTED_OBJECTS,
+  MAX_OBJECT_BYTES,
+  type OpenedBucket,
+  segmentsOf,
+} from "./opened-bucket.js";
+
+const UPLOAD_PREFIX = ".upload-";
+/** A temporary file of this age belongs to a keeper that has died. */
+const ABANDONED_MS = 24 * 3_600_000;
+/** The logs use the same thread pool, so a long listing must not fill its queue. */
+const STATS_AT_ONCE = 16;
+const MAX_SCANS = 20;
+
+export class DirectoryBucket implements OpenedBucket {
+  readonly url: string;
+  readonly #marker: DirectoryMarker;
+  #isClosed = false;
+
+  /** `root` is an absolute path. */
+  constructor(root: string, dataDir: string | undefined) {
+    this.url = root;
+    this.#marker = new DirectoryMarker(root, dataDir);
+  }
+
+  put(folder: string, name: string, body: Uint8Array, signal: AbortSignal): Promise<void> {
+    return this.#request(`writing ${folder}/${name}`, signal, async (isMarked) => {
+      const path = join(this.url, ...segmentsOf(folder, name));
+      await this.#deleteAbandonedUploads();
+      if (!isMarked) await this.#write(join(this.url, MARKER_FILE), new Uint8Array());
+      await this.#makeFolder(folder);
+      await this.#write(path, body);
+    });
+  }
+
+  get(folder: string, name: string, signal: AbortSignal): Promise<Uint8Array | undefined> {
+    return this.#request(`reading ${folder}/${name}`, signal, async () => {
+      const path = join(this.url, ...segmentsOf(folder, name));
+      const size = (await stat(path).catch(ignoreMissing))?.size ?? 0;
+      if (size > MAX_OBJECT_BYTES) throw archiveError(`${path} has more than ${MAX_OBJECT_BYTES} bytes`);
+      return readFile(path, { signal }).catch(ignoreMissing);
+    });
+  }
+
+  list(folder: string, after: string, signal: AbortSignal): Promise<Listing> {
+    return this.#request(`listing ${folder}`, signal, async () => {
+      const path = join(this.url, ...segmentsOf(folder));
+      const names = await stableNames(path, after);
+      const objects: ListedObject[] = [];
+      for (let at = 0; at < names.length; at += STATS_AT_ONCE) {
+        signal.throwIfAborted();
+        const found = await Promise.all(names.slice(at, at + STATS_AT_ONCE).map((name) => listed(path, name)));
+        objects.push(...found.filter((object) => object !== undefined));
+      }
+      return { objects, nowMs: Date.now() };
+    });
+  }
+
+  delete(folder: string, name: string, signal: AbortSignal): Promise<void> {
+    return this.#request(`deleting ${folder}/${name}`, signal, async () => {
+      const path = join(this.url, ...segmentsOf(folder, name));
+      await unlink(path).then(() => syncDirectory(dirname(path)), ignoreMissing);
+    });
+  }
+
+  close(): void {
+    this.#isClosed = true;
+  }
+
+  /** A call to a dead network share can hang and cannot be cancelled, so an aborted request does not wait for it. */
+  async #request<T>(action: string, signal: AbortSignal, work: (isMarked: boolean) => Promise<T>): Promise<T> {
+    let onAbort = (): void => {};
+    try {
+      signal.throwIfAborted();
+      if (this.#isClosed) throw new Error("the bucket is closed");
+      return await new Promise<T>((resolve, reject) => {
+        onAbort = () => reject(signal.reason);
+        signal.addEventListener("abort", onAbort);
+        this.#whileMounted(work).then(resolve, reject);
+      });
+    } catch (error) {
+      const { code, message = "it was aborted" } = Object(error) as Partial<NodeJS.ErrnoException>;
+      if (code === "MESH_E_ARCHIVE") throw error;
+      const hint = "check that the directory is mounted, has free space, and may be written by this user";
+      throw archiveError(`${action} in ${this.url} failed: ${message}`, hint, error);
+    } finally {
+      signal.removeEventListener("abort", onAbort);
+    }
+  }
+
+  async #whileMounted<T>(work: (isMarked: boolean) => Promise<T>): Promise<T> {
+    const result = await work(await this.#marker.check());
+    await this.#marker.check();
+    return result;
+  }
+
+  async #makeFolder(folder: string): Promise<void> {
+    let parent = this.url;
+    for (const segment of segmentsOf(folder)) {
+      await mkdir(join(parent, segment), 0o770).catch((error: NodeJS.ErrnoException) => {
+        if (error.code !== "EEXIST") throw error;
+      });
+      // An existing folder needs the sync too, because the keeper that created it may have died before its own sync.
+      await syncDirectory(parent);
+      parent = join(parent, segment);
+    }
+  }
+
+  async #write(path: string, body: Uint8Array): Promise<void> {
+    const temporary = join(this.url, UPLOAD_PREFIX + randomUUID());
+    const file = await open(temporary, "wx", 0o660);
+    try {
+      await file.writeFile(body);
+      await syncHandle(file);
+      await file.close();
+      await rename(temporary, path);
+    } catch (error) {
+      // The first error names the cause. A later upload deletes the temporary file if it stays now.
+      await file.close().catch(() => {});
+      await unlink(temporary).catch(() => {});
+      throw error;
+    }
+    await syncDirectory(dirname(path));
+  }
+
+  async #deleteAbandonedUploads(): Promise<void> {
+    for (const name of await readdir(this.url)) {
+      const upload = name.startsWith(UPLOAD_PREFIX) ? await listed(this.url, name) : undefined;
+      // The file of another user may be protected, which must not stop this keeper's upload.
+      if (upload && Date.now() - upload.storedAtMs > ABANDONED_MS) await unlink(join(this.url, name)).catch(() => {});
+    }
+  }
+}
+
+/**
+ * A file system lists in any order. So one scan can miss a file that arrives meanwhile, and still show a file that
+ * arrives later. The archive would then build on a late twin. A scan that finds no new name has no such gap.
+ */
+async function stableNames(path: string, after: string): Promise<string[]> {
+  let known = new Set<string>();
+  for (let scan = 0; scan < MAX_SCANS; scan++) {
+    const all = (await readdir(path).catch(ignoreMissing)) ?? [];
+    if (all.length > MAX_LISTED_OBJECTS) throw archiveError(`${path} has more than ${MAX_LISTED_OBJECTS} files`);
+    const names = all.filter((name) => !name.startsWith(".") && compareNames(name, after) > 0);
+    if (names.every((name) => known.has(name))) return names.sort(compareNames);
+    known = new Set(names);
+  }
+  throw archiveError(`${path} got new files during each of ${MAX_SCANS} attempts to list it`, "try again");
+}
+
+/** Returns undefined for a folder, and for a file that has just been deleted. */
+async function listed(path: string, name: string): Promise<ListedObject | undefined> {
+  const file = await stat(join(path, name)).catch(ignoreMissing);
+  return file?.isFile() ? { name, bytes: file.size, storedAtMs: Math.floor(file.mtimeMs) } : undefined;
+}

@@ -1,0 +1,67 @@
+/**
+ * Tells an empty archive from a directory whose disk is not mounted.
+ *
+ * The first upload puts a marker file into the archive's directory. A node that has seen the marker records the
+ * directory's path in its data directory. From then on, the directory counts as gone whenever the marker is missing.
+ */
+import { access, readFile } from "node:fs/promises";
+import { join } from "node:path";
+import { NodeDisk } from "@meshwork/log";
+import { archiveError } from "./opened-bucket.js";
+
+export const MARKER_FILE = ".meshwork-archive";
+const RECORD_FILE = "archive-directory";
+
+/** A handler for `catch` that turns a missing file into undefined. */
+export function ignoreMissing(error: NodeJS.ErrnoException): undefined {
+  if (error.code !== "ENOENT") throw error;
+  return undefined;
+}
+
+const exists = async (path: string): Promise<boolean> => (await access(path).then(() => true, ignoreMissing)) === true;
+
+export class DirectoryMarker {
+  readonly #root: string;
+  readonly #dataDir: string | undefined;
+  #wasSeen = false;
+  #recording: Promise<void> | undefined;
+
+  constructor(root: string, dataDir: string | undefined) {
+    this.#root = root;
+    this.#dataDir = dataDir;
+  }
+
+  /** Returns whether the directory has its marker. Throws if the directory is gone. */
+  async check(): Promise<boolean> {
+    // This comes first, because another request may create the marker while this one looks for it.
+    const isExpected = this.#wasSeen || (await this.#isRecorded());
+    const marker = join(this.#root, MARKER_FILE);
+    if (await exists(marker)) {
+      this.#wasSeen = true;
+      // A keeper whose own disk is full needs the archive to free space. The next request tries the record again.
+      this.#recording ??= this.#record().catch(() => {
+        this.#recording = undefined;
+      });
+      await this.#recording;
+      return true;
+    }
+    if (isExpected)
+      throw archiveError(
+        `${this.#root} held an archive, but its file ${MARKER_FILE} is gone`,
+        `mount the disk or restore the directory. To use the directory as it is, create the empty file ${marker}`,
+      );
+    if (await exists(this.#root)) return false;
+    throw archiveError(`the directory ${this.#root} does not exist`, "create the directory, or mount its disk");
+  }
+
+  async #isRecorded(): Promise<boolean> {
+    if (this.#dataDir === undefined) return false;
+    return (await readFile(join(this.#dataDir, RECORD_FILE), "utf8").catch(ignoreMissing)) === this.#root;
+  }
+
+  async #record(): Promise<void> {
+    if (this.#dataDir === undefined || (await this.#isRecorded())) return;
+    const file = await new NodeDisk(this.#dataDir).create(RECORD_FILE, Buffer.from(this.#root));
+    await file.close();
+  }
+}

@@ -1,0 +1,38 @@
+/** Chooses the kind of bucket by its address. */
+import { resolve } from "node:path";
+import { fileURLToPath } from "node:url";
+import { MeshError } from "@meshwork/protocol";
+import { userPath } from "../values/user-paths.js";
+import { DirectoryBucket } from "./directory-bucket.js";
+import type { OpenedBucket } from "./opened-bucket.js";
+
+export interface BucketOptions {
+  readonly url: string;
+  readonly keyFile?: string | undefined;
+}
+
+/**
+ * Sends no request and writes nothing, so a keeper also starts while its bucket is unreachable. Throws
+ * MESH_E_BAD_OPTION if the address or the key file is not valid. With `dataDir`, the bucket of a directory remembers
+ * across restarts that the directory held an archive.
+ */
+export function openBucket({ url, keyFile }: BucketOptions, dataDir?: string): OpenedBucket {
+  const directory = directoryOf(url.trim());
+  if (directory === undefined) throw bad("the archive must be a directory");
+  if (keyFile !== undefined)
+    throw bad("the archive's address is a directory, which needs no key file; a bucket's address begins with https://");
+  return new DirectoryBucket(directory, dataDir);
+}
+
+/** Returns undefined for the address of a server. A scheme of one letter is a drive of Windows. */
+function directoryOf(url: string): string | undefined {
+  if (url === "") throw bad("the archive's address is empty; name a bucket's URL or a directory");
+  if (!/^file:/i.test(url)) return /^[a-z][a-z\d+]+:\//i.test(url) ? undefined : resolve(userPath(url));
+  try {
+    return resolve(fileURLToPath(url));
+  } catch {
+    throw bad("the archive's address is not a valid file URL; write file:///mnt/archive, or only the path");
+  }
+}
+
+const bad = (why: string): MeshError => new MeshError("MESH_E_BAD_OPTION", why);

@@ -1,0 +1,31 @@
+/** What the buckets for a directory and for S3 have in common. */
+import type { Bucket } from "@meshwork/events";
+import { MeshError } from "@meshwork/protocol";
+
+export interface OpenedBucket extends Bucket {
+  /** Ends the bucket's connections. Later requests fail. */
+  close(): void;
+}
+
+/** An archive's objects hold about 8 MiB of events. A much larger object is foreign, and must not fill the memory. */
+export const MAX_OBJECT_BYTES = 64 << 20;
+/** A listing stays in memory. This many full objects hold 15 TiB of events. */
+export const MAX_LISTED_OBJECTS = 2_000_000;
+
+export function archiveError(detail: string, hint?: string, cause?: unknown): MeshError {
+  return new MeshError("MESH_E_ARCHIVE", detail, { hint, cause });
+}
+
+/** Splits the path of a folder or an object. Throws if the path could lead out of the archive. */
+export function segmentsOf(...path: readonly string[]): string[] {
+  const segments = path.flatMap((part) => part.split("/"));
+  if (segments.some((segment) => /^\.{0,2}$|[\\\0]/.test(segment)))
+    throw archiveError(`${JSON.stringify(path.join("/"))} is not a valid path in a bucket`);
+  return segments;
+}
+
+/** S3 sorts names by their bytes in UTF-8. JavaScript's own order differs only for names with surrogate pairs. */
+export function compareNames(one: string, other: string): number {
+  if (/[\ud800-\udfff]/.test(one + other)) return Buffer.compare(Buffer.from(one), Buffer.from(other));
+  return one < other ? -1 : Number(one > other);
+}

@@ -1,0 +1,23 @@
+/** Reads the option `archive` and its two variables. `openBucket` checks the address and the key file. */
+import { MeshError } from "@meshwork/protocol";
+import type { NodeOptions } from "../api/types.js";
+import type { BucketOptions } from "../archive/open-bucket.js";
+import { warnOfUnknown } from "../values/unknown-names.js";
+import { textOption } from "./known-options.js";
+import { type Environment, readVariable } from "./variables.js";
+
+export function archiveOptions({ archive }: NodeOptions, env: Environment): BucketOptions | undefined {
+  const given = archive ?? readVariable(env, "MESH_ARCHIVE");
+  if (given === undefined) return undefined;
+  const fields: { url?: unknown; keyFile?: unknown } =
+    typeof given !== "object" || isUrl(given) ? { url: given } : given;
+  warnOfUnknown("archive", Object.keys(fields), ["url", "keyFile"]);
+  const url = isUrl(fields.url) ? fields.url.href : fields.url;
+  // The message does not show the value, because people put keys there by mistake.
+  if (typeof url !== "string")
+    throw new MeshError("MESH_E_BAD_OPTION", "archive has no address; pass { url, keyFile }, or a directory's path");
+  const keyFile = fields.keyFile ?? readVariable(env, "MESH_ARCHIVE_KEY_FILE");
+  return { url, keyFile: keyFile === undefined ? undefined : textOption("archive.keyFile", keyFile) };
+}
+
+const isUrl = (value: unknown): value is URL => typeof (value as Partial<URL> | undefined)?.href === "string";
