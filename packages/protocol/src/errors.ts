@@ -128,6 +128,10 @@ export const MESH_ERRORS = {
     what: "the archive cannot be used",
     hint: "check the bucket's address, its key file and the store",
   },
+  MESH_E_UNPROVEN_EVENTS: {
+    what: "the read had to leave events out",
+    hint: "restore the keeper's file topics/MESH/.passes if a pass is missing; to go on without the events, revoke their writer or replace that keeper",
+  },
   MESH_E_LEAF: {
     what: "a leaf cannot do this",
     hint: "a leaf appends, reads, follows tables, calls members and is called; for anything else, use a node without --leaf",

@@ -69,6 +69,7 @@ import {
   TopicCore,
   type Wait,
 } from "./topic-core.js";
+import { Unproven, type UnprovenOptions } from "./unproven.js";
 
 /** A leaf turns from an incomplete keeper to the next keeper after this time, or after `HELD_CHECK_MS` if a program waits. */
 const HELD_MS = 30_000;
@@ -118,6 +119,7 @@ export interface ReplicatorOptions {
   readonly random: () => number;
   /** Returns the receiver that checks events pulled from this keeper. */
   readonly receiverOf: (keeper: string) => Receiver;
+  readonly lackingProofOf?: UnprovenOptions["lackingProofOf"];
   /** Called when this node, as a keeper, has stored new events. */
   readonly onStored: () => void;
   /** Whether there may be keepers that this node has not heard of yet. */
@@ -173,6 +175,8 @@ export class Replicator {
   /** The open lanes, keyed by kind and keeper. */
   readonly #lanes = new Map<string, Lane>();
   readonly #waits = new Map<Wait, (answer: Answer) => void>();
+  /** Holds what the last pull from each current keeper has left out. */
+  readonly #unproven = new Map<string, Unproven>();
   readonly refusals = new Refusals();
   readonly frameCounts: FrameCounts = { plainBytes: 0, framedBytes: 0 };
   readonly deadlines: Deadlines;
@@ -257,7 +261,7 @@ export class Replicator {
 
   /** The number of open lanes and waits, for metrics. */
   get size(): number {
-    return this.#lanes.size + this.#waits.size;
+    return [...this.#unproven.values()].reduce((sum, { size }) => sum + size, this.#lanes.size + this.#waits.size);
   }
 
   /** Sets the list of all current keepers. The list does not include this node. */
@@ -269,6 +273,8 @@ export class Replicator {
   #use(keepers: readonly Keeper[]): void {
     this.refusals.keepersChange(this.#keepers, keepers);
     this.#keepers = keepers;
+    for (const keeper of this.#unproven.keys())
+      if (!keepers.some(({ id }) => id === keeper)) this.#unproven.delete(keeper);
     this.catchUp.keepersAre(keepers);
     this.handle({ kind: "keepers", keepers });
   }
@@ -512,6 +518,7 @@ export class Replicator {
       // A digest does not show which events the keeper has deleted, so no event counts as held.
       if (digest.equals(theirs)) {
         onReport({ seen, held: new Position() });
+        this.#unproven.delete(keeper);
         return steps.onEnd();
       }
     }
@@ -519,6 +526,7 @@ export class Replicator {
     const channel = await open(TOPIC_OPERATIONS.read, encodeTopicRead({ ...request, frames: offerOf(network) }));
     channel.end();
     const receive = receiverOf(keeper);
+    const unproven = new Unproven(this.options);
     let theirs = new Position();
     let refusal: MeshError | undefined;
     await readAnswer(channel, {
@@ -533,6 +541,7 @@ export class Replicator {
       },
       take: (batches) =>
         receive(batches, async (admitted) => {
+          if (admitted.length < batches.length) unproven.add(this.nameOf(keeper), batches, admitted);
           adoptIncarnationsOf(log, theirs, admitted);
           const why = await this.store(await this.catchUp.wantedOf(admitted, "pulled"));
           refusal ??= why;
@@ -541,7 +550,17 @@ export class Replicator {
     });
     // The refusal is thrown only at the end, so that the batches after a refused batch are still stored.
     if (refusal !== undefined) throw refusal;
+    if (this.#keepers.some(({ id }) => id === keeper)) this.#unproven.set(keeper, unproven);
     steps.onEnd();
+  }
+
+  /** Throws if pulls have left out events that neither this log nor the reader with this position has. */
+  checkPulls(position: Position): void {
+    for (const unproven of this.#unproven.values()) unproven.check(this.options.log.seen, position);
+  }
+
+  nameOf(keeper: string): string {
+    return this.#keepers.find(({ id }) => id === keeper)?.name ?? keeper;
   }
 
   /**

@@ -8,7 +8,8 @@
  * A read that is not live returns all events that the mesh had at the time of the call, or it fails and says what it
  * could not ask. No single node knows what the mesh has, so every keeper is asked. A node that keeps the topic first
  * pulls the events that it lacks. Any other node reads from each keeper the events that the earlier keepers lacked.
- * A leaf asks one keeper, which pulls from the other keepers before it answers.
+ * A leaf asks one keeper, which pulls from the other keepers before it answers. If a keeper has events that it cannot
+ * prove, the read returns all other events and then fails (`unproven.ts`).
  */
 
 import {
@@ -35,6 +36,7 @@ import { countEvents, FEW_EVENTS, inPortions, portionsOf } from "./portions.js";
 import { readerRefusalIn } from "./refusals.js";
 import type { Replicator } from "./replicator.js";
 import type { TopicServer } from "./topic-server.js";
+import { Unproven, unprovenIn } from "./unproven.js";
 
 const PAUSE_MS = 500;
 /** While keepers keep failing a leaf's read, the pause doubles up to this time. */
@@ -79,6 +81,8 @@ export interface Reading extends Pacing {
   readonly offset?: ReadOffset | undefined;
   /** If true, the read also returns events that have expired. */
   readonly includeExpired?: boolean | undefined;
+  /** `read` sets this field for a read that is not live. */
+  readonly unproven?: Unproven;
 }
 
 export interface TopicReaderOptions<T> {
@@ -136,6 +140,20 @@ export class TopicReader<T> {
   }
 
   read(reading: Reading): AsyncGenerator<readonly T[]> {
+    return reading.live ? this.#read(reading) : this.#readToEnd(reading);
+  }
+
+  async *#readToEnd(reading: Reading): AsyncGenerator<readonly T[]> {
+    const unproven = new Unproven(this.#replicator.options);
+    try {
+      yield* this.#read({ ...reading, unproven });
+    } catch (error) {
+      throw unprovenIn(error) ?? error;
+    }
+    if (!reading.signal.aborted) unproven.check(reading.position);
+  }
+
+  #read(reading: Reading): AsyncGenerator<readonly T[]> {
     const last = reading.beginning?.last;
     if (this.#replicator.options.keeps && (reading.live || this.#hasEnough(last))) return this.#readKept(reading);
     if (reading.live) return this.#follow(reading);
@@ -154,7 +172,11 @@ export class TopicReader<T> {
   }
 
   async *#readKept(reading: Reading): AsyncGenerator<readonly T[]> {
-    if (!reading.live) return yield* this.#readComplete(reading);
+    if (!reading.live) {
+      yield* this.#readComplete(reading);
+      if (!reading.signal.aborted && reading.beginning?.last !== 0) this.#replicator.checkPulls(reading.position);
+      return;
+    }
     const stop = this.#options.server.readLive();
     try {
       yield* this.readDisk(reading);
@@ -404,7 +426,7 @@ export class TopicReader<T> {
         idleTimeout.isOver(++progress);
       } catch (error) {
         signal.throwIfAborted();
-        const refusal = readerRefusalIn(error);
+        const refusal = readerRefusalIn(error) ?? unprovenIn(error);
         if (refusal !== undefined) throw refusal;
         failed.set(keeper, error);
         if (!limit.signal.aborted) this.#avoidOnLeaf(keeper, error);
@@ -495,7 +517,9 @@ export class TopicReader<T> {
       }
       if (last !== undefined && live) yield* this.#appendedSince(reading);
       for (let batches = await chunks.next(); batches !== undefined; batches = await chunks.next()) {
-        for (const proven of portionsOf(await this.#options.prove(keeper, batches))) {
+        const admitted = await this.#options.prove(keeper, batches);
+        if (admitted.length < batches.length) reading.unproven?.add(this.#replicator.nameOf(keeper), batches, admitted);
+        for (const proven of portionsOf(admitted)) {
           learnIncarnations(position, seen, proven);
           if (reading.share === undefined) yield eventsOf(proven);
           else yield* inPortions(proven, reading, eventsOf);

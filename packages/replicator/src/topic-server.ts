@@ -389,6 +389,8 @@ export class TopicServer {
       }
     }
     if (leftOut.bytes > 0) await send([leftOut.take()]);
+    // A leaf asks only this keeper, so it would never hear of the events that this keeper has refused.
+    if (request.isLeaf && !live && last !== 0) this.#replicator.checkPulls(position);
   }
 
   /** Compares another keeper's digest with the digest of this log, and answers with the digest of this log. */

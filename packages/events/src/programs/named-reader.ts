@@ -35,7 +35,7 @@ const LAST_WRITE_MS = 2_000;
 /** If keepers answer within this time, they know what "now" is. After a longer wait, the writers' clocks decide. */
 const PROMPT_MS = 1_000;
 /** These errors end even a live reader, because no keeper's return would fix them. */
-const LASTING_CODES = ["MESH_E_NOT_ADMITTED", "MESH_E_DATA_DIR", "MESH_E_TOPIC_FULL"];
+const LASTING_CODES = ["MESH_E_NOT_ADMITTED", "MESH_E_DATA_DIR", "MESH_E_TOPIC_FULL", "MESH_E_UNPROVEN_EVENTS"];
 
 interface NamedRead {
   readonly topics: Topics;

@@ -10,7 +10,7 @@ import type { MeshNode } from "../api/types.js";
 import { createSecretKeyFile, privateKeyOf, readSecretKey } from "../identity/secret-key.js";
 import { peerWarnings } from "../logging/peer-warnings.js";
 import { MemoryNodes } from "../testing/memory-nodes.js";
-import { textsOf } from "../testing/topic-texts.js";
+import { provenTextsOf, textsOf } from "../testing/topic-texts.js";
 
 const keep = ["sales"];
 let nodes: MemoryNodes;
@@ -83,10 +83,10 @@ test("events that their writer stops signing are left out elsewhere, and hide no
   await push(stream, encodeBatch("m/sales", { ...next, before: NO_HASH, events: [Buffer.from("b")] }, wrong));
   await office.append("sales", "c");
   const page = await nodes.start("page");
-  expect(await textsOf(page, "sales")).toEqual(["a", "c"]);
+  expect(await provenTextsOf(page, "sales")).toEqual(["a", "c"]);
   const second = await nodes.start("branch", { keep });
   // The office pushes its own event while the branch pulls the till's event.
-  await expect.poll(async () => (await textsOf(second, "sales")).sort()).toEqual(["a", "c"]);
+  await expect.poll(async () => (await provenTextsOf(second, "sales")).sort()).toEqual(["a", "c"]);
   expect(warned.mock.calls.some(([, , { message }]) => message.includes(`${till.id} and no signature`))).toBe(true);
   warned.mockRestore();
 });

@@ -7,7 +7,7 @@ import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { ClosedMesh, listEachOther } from "../admission/testing/closed-mesh.js";
 import { loadIdentity } from "../identity/identity.js";
 import { peerWarnings } from "../logging/peer-warnings.js";
-import { textsOf } from "../testing/topic-texts.js";
+import { provenTextsOf, textsOf } from "../testing/topic-texts.js";
 
 let mesh: ClosedMesh;
 beforeEach(() => {
@@ -49,9 +49,9 @@ test("a keeper cannot invent a writer", async () => {
   const keeper = await mesh.issuer({ keep, dataDir });
   await keeper.append("sales", "real");
   const page = await mesh.join(keeper.admission.invite());
-  expect(await textsOf(page, "sales")).toEqual(["real"]);
+  expect(await provenTextsOf(page, "sales")).toEqual(["real"]);
   const second = await mesh.join(keeper.admission.invite(), { keep });
-  await expect.poll(() => textsOf(second, "sales")).toEqual(["real"]);
+  await expect.poll(() => provenTextsOf(second, "sales")).toEqual(["real"]);
   expect(warned.mock.calls.some(([, , { message }]) => message.includes(nobody.id))).toBe(true);
   warned.mockRestore();
 });

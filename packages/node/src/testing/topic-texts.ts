@@ -6,3 +6,15 @@ export async function textsOf(node: MeshNode, topic: string, options: ReadTopicO
   for await (const event of node.read(topic, { live: false, ...options })) texts.push(event.text());
   return texts;
 }
+
+/** Returns what a node reads of a topic before the read fails because of unproven events. Rejects if it does not fail. */
+export async function provenTextsOf(node: MeshNode, topic: string): Promise<string[]> {
+  const texts: string[] = [];
+  try {
+    for await (const event of node.read(topic, { live: false })) texts.push(event.text());
+  } catch (error) {
+    if ((error as { readonly code?: string }).code === "MESH_E_UNPROVEN_EVENTS") return texts;
+    throw error;
+  }
+  throw new Error(`the read of ${topic} has ended normally`);
+}

@@ -102,6 +102,18 @@ export class WriterPasses {
     return refused.size === 0 ? admitted : admitted.filter(({ id }) => !refused.has(id));
   }
 
+  /**
+   * Says which proof a refused batch lacks. Returns undefined if the batch is left out on purpose, because its writer is
+   * revoked or may not write to the topic.
+   */
+  lackingProofOf(key: string, batch: Batch): "pass" | "signature" | undefined {
+    const { realms, host } = this.#options;
+    const realm = realmOf(key);
+    if (realms.admissionOf(realm)?.isRevoked(batch.id)) return undefined;
+    if (realms.isClosed(realm) && this.#passOf(realm, batch.id) === undefined) return "pass";
+    return isSigned(realms.signedNameOf(key), batch, host.self.verify) ? undefined : "signature";
+  }
+
   /** Whether these batches of a writer hold only failed events. They count from every keeper of their group's topic. */
   #hasOnlySetAside(key: string, id: string, batches: readonly Batch[]): boolean {
     if (groupOfFailed(key) === undefined || tenantOf(key) !== undefined) return false;

@@ -215,6 +215,7 @@ export class Replica {
       clock: host.clock,
       random: host.random.next,
       receiverOf: (keeper) => receiverOf(key, this.#keeperRef(keeper)),
+      lackingProofOf: (batch) => this.#context.passes.lackingProofOf(key, batch),
       onStored: () => {
         this.#peakBytes = Math.max(this.#peakBytes, log.bytes);
         this.#retention?.apply();

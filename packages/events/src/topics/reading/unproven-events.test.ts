@@ -1,0 +1,87 @@
+/** A read that ends must not look complete if it had to leave events out. */
+import { expect, test } from "vitest";
+import { backUp, listEachOther, restore, textsOf } from "../../testing/topic-helpers.js";
+import { VirtualMesh } from "../../testing/virtual-mesh.js";
+import type { VirtualNode } from "../../testing/virtual-node.js";
+
+const keep = ["sales"];
+const UNPROVEN = { code: "MESH_E_UNPROVEN_EVENTS" };
+
+/** The office has an event of a till that has left, and has lost the till's pass. The other keepers are off. */
+async function loseThePass(mesh: VirtualMesh, ...others: string[]): Promise<VirtualNode> {
+  mesh.isClosed = true;
+  const keepers = ["office", ...others].map((name) => mesh.start(name, { keep }));
+  const till = mesh.start("till");
+  await till.append("sales", 1, { key: "a", copies: keepers.length });
+  for (const node of [till, ...keepers]) await node.close();
+  mesh.machine("office").drive.textsAt("topics/shop").delete(".passes");
+  const office = mesh.start("office");
+  await office.append("sales", 2, { key: "b" });
+  return office;
+}
+
+test.each<[string, (node: VirtualNode) => Promise<unknown>]>([
+  ["a read of all events", (node) => textsOf(node, "sales")],
+  ["a read of the last events", (node) => textsOf(node, "sales", { last: 5 })],
+  ["a read of a key", (node) => textsOf(node, "sales", { key: "a" })],
+  ["a named reader", (node) => textsOf(node, "sales", { reader: "billing" })],
+  ["a table", (node) => node.table("sales")],
+])("%s fails without a writer's pass, also at another keeper and on a leaf", (_, read) =>
+  VirtualMesh.test(async (mesh) => {
+    await loseThePass(mesh);
+    await expect(read(mesh.start("page"))).rejects.toMatchObject(UNPROVEN);
+    await expect(read(mesh.start("truck", { leaf: {} }))).rejects.toMatchObject(UNPROVEN);
+    await expect(read(mesh.start("branch", { keep }))).rejects.toMatchObject(UNPROVEN);
+    for (const name of ["a", "b", "c"])
+      await expect(read(mesh.start(name, { leaf: {} }))).rejects.toMatchObject(UNPROVEN);
+  }),
+);
+
+test("the read returns the other events first, and its error names the keeper and the writer", () =>
+  VirtualMesh.test(async (mesh) => {
+    await loseThePass(mesh);
+    const events = mesh.start("page").read("sales", { live: false });
+    expect((await events.next()).value?.text()).toBe("2");
+    await expect(events.next()).rejects.toThrow(
+      `office has events of shop/sales by ${mesh.machine("till").id} and no pass`,
+    );
+  }));
+
+test("a read succeeds if another keeper has the pass", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = await loseThePass(mesh, "branch");
+    const nodes = [mesh.start("branch"), mesh.start("page"), mesh.start("new", { keep })];
+    await listEachOther(mesh, office, ...nodes);
+    for (const node of nodes) expect((await textsOf(node, "sales")).sort()).toEqual(["1", "2"]);
+  }));
+
+test("unproven events of a revoked writer do not make the topic unreadable", () =>
+  VirtualMesh.test(async (mesh) => {
+    await loseThePass(mesh);
+    const nodes = [mesh.start("page"), mesh.start("branch", { keep })];
+    await mesh.sleep(5_000);
+    mesh.revoke("till", "office");
+    await mesh.sleep(5_000);
+    for (const node of nodes) expect(await textsOf(node, "sales")).toEqual(["2"]);
+  }));
+
+test("an empty keeper in place of the one with unproven events makes the topic readable", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = await loseThePass(mesh);
+    const nodes = [mesh.start("page"), mesh.start("branch", { keep })];
+    await mesh.sleep(5_000);
+    await office.close();
+    await mesh.sleep(5_000);
+    for (const node of nodes) expect(await textsOf(node, "sales")).toEqual(["2"]);
+  }));
+
+test("a read fails if the files of another topic were restored, because their signatures do not fit", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", { keep: ["sales", "visits"], fileBytes: 1_024 });
+    const till = mesh.start("till");
+    for (let n = 0; n < 10; n++) await till.append("visits", "x".repeat(500), { copies: 1 });
+    await office.close();
+    await restore(mesh, "office", "sales", await backUp(mesh, "office", "visits"));
+    mesh.start("office");
+    await expect(textsOf(mesh.start("page"), "sales")).rejects.toThrow("and no signature");
+  }));

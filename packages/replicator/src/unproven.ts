@@ -1,0 +1,74 @@
+/**
+ * Remembers the events that one read or one pull has left out because their keeper could not prove them. A read that
+ * ends fails if it still lacks such events, because its program would otherwise believe that it has the whole topic.
+ *
+ * Only the last such batch of each incarnation is remembered. If another keeper proves that batch, the reader sees any
+ * earlier gap as `missed`.
+ *
+ * Owner: the read, or the replicator until its next pull from the keeper. Bound: `MAX_WRITERS` batches without their
+ * bytes.
+ */
+import { type Batch, MAX_WRITERS, type Position } from "@meshwork/log";
+import { MESH_ERRORS, MeshError } from "@meshwork/protocol";
+
+const CODE = "MESH_E_UNPROVEN_EVENTS";
+
+export interface UnprovenOptions {
+  /** The name of the topic that people see. */
+  readonly name: string;
+  /** Says which proof a refused batch lacks. Returns undefined if the batch is left out on purpose. */
+  readonly lackingProofOf?: ((batch: Batch) => string | undefined) | undefined;
+}
+
+interface Entry extends Pick<Batch, "id" | "writer" | "incarnation" | "first" | "last"> {
+  readonly keeper: string;
+  readonly lacks: string;
+}
+
+export class Unproven {
+  readonly #options: UnprovenOptions;
+  readonly #entries = new Map<string, Entry>();
+  /** A batch for which there was no room. It fails the read in any case. */
+  #overflow: Entry | undefined;
+
+  constructor(options: UnprovenOptions) {
+    this.#options = options;
+  }
+
+  get size(): number {
+    return this.#entries.size;
+  }
+
+  /** Records those of the batches from the keeper of this name that are not among the proven ones. */
+  add(keeper: string, batches: readonly Batch[], proven: readonly Batch[]): void {
+    const isProven = new Set(proven);
+    for (const batch of batches) {
+      const lacks = isProven.has(batch) ? undefined : this.#options.lackingProofOf?.(batch);
+      if (lacks === undefined) continue;
+      const { id, writer, incarnation, first, last } = batch;
+      const entry = { id, writer, incarnation, first, last, keeper, lacks };
+      const key = `${id} ${incarnation}`;
+      const known = this.#entries.get(key);
+      if (known === undefined && this.#entries.size >= MAX_WRITERS) this.#overflow = entry;
+      else if (last > (known?.last ?? 0)) this.#entries.set(key, entry);
+    }
+  }
+
+  /** Throws if a recorded batch is in none of the positions. */
+  check(...positions: readonly Position[]): void {
+    const lacking = [...this.#entries.values()].filter(({ writer, incarnation, first, last }) =>
+      positions.every((each) => each.missing(writer, incarnation, first, last).length > 0),
+    );
+    const entry = lacking[0] ?? this.#overflow;
+    if (entry === undefined) return;
+    const writers = new Set(lacking.map(({ id }) => id)).size;
+    const why = `${entry.keeper} has events of ${this.#options.name} by ${entry.id} and no ${entry.lacks} of that node`;
+    throw new MeshError(CODE, writers > 1 ? `${why}; ${writers} writers are affected` : why);
+  }
+}
+
+/** Returns the error of `check` if a keeper has ended a leaf's read with it, and undefined for any other error. */
+export function unprovenIn(error: unknown): MeshError | undefined {
+  const { handlerCode, detail = "" } = (error ?? {}) as Partial<MeshError>;
+  return handlerCode === CODE ? new MeshError(CODE, detail.split(`${MESH_ERRORS[CODE].what}: `).at(-1)!) : undefined;
+}
