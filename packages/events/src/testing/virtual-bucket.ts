@@ -124,7 +124,7 @@ export class VirtualBucket {
         signal.removeEventListener("abort", onAbort);
         settle();
       };
-      const fail = (why: string) => end(() => reject(new MeshError("MESH_E_UNREACHABLE", `the virtual bucket ${why}`)));
+      const fail = (why: string) => end(() => reject(new MeshError("MESH_E_ARCHIVE", `the virtual bucket ${why}`)));
       const onAbort = () => end(() => reject(signal.reason));
       const cancelTimeout = life.clock.after(TIMEOUT_MS, () => fail("does not answer"));
       signal.addEventListener("abort", onAbort);
