@@ -7,6 +7,7 @@ import type { Admission, DirectoryChange, DirectoryEntry, MeshLinks, Rules, Shar
 import type { Channel, Network } from "@meshwork/replicator";
 import type { TopicEvent } from "./api/types.js";
 import type { Bucket } from "./archive/bucket.js";
+import type { Packer } from "./archive/packer.js";
 import type { Notice } from "./notices.js";
 
 export interface EventsHost {
@@ -18,6 +19,8 @@ export interface EventsHost {
   /** Set if the node has an archive. */
   readonly bucket?: Bucket | undefined;
   readonly network: Network;
+  /** Compresses the objects of archives. By default, other threads do that. */
+  readonly packer?: Packer | undefined;
   /** The users of the node share its memory and its time through these pools. */
   readonly shares: Shares;
   readonly members: Members;

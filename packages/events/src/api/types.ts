@@ -28,6 +28,11 @@ export interface KeepLimits {
    */
   readonly compact?: boolean | undefined;
   /**
+   * The keeper copies all events into the bucket that the node's option `archive` names. `bytes` then limits the disk,
+   * and `days` limits the bucket. This option cannot be combined with `compact`. Default false.
+   */
+  readonly archive?: boolean | undefined;
+  /**
    * In a closed mesh, only nodes of these types and of the keeper's own type may append to the topic. Default: all
    * members.
    */

@@ -13,6 +13,7 @@ import {
 } from "@meshwork/protocol";
 import type { Random } from "@meshwork/protocol/testing";
 import type { AppendOptions, Content } from "../api/types.js";
+import { INLINE_PACKER } from "../archive/packer.js";
 import { Events, type EventsOptions } from "../events.js";
 import type { EventsHost } from "../host.js";
 import type { Notice } from "../notices.js";
@@ -114,6 +115,7 @@ export class VirtualNode {
       diskAt: (directory) => drive.folderAt(directory, life),
       bucket: options.bucket.clientOf(life),
       network: this.network,
+      packer: INLINE_PACKER,
       shares: new Shares(),
       members: this.members,
       leaf: options.leaf,

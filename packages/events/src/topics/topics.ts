@@ -46,6 +46,8 @@ export interface TopicsOptions {
   readonly mqttTopic?: string | undefined;
   /** The simulator uses small files, so that a few events fill many of them. Default: as `fileBytesFor` says. */
   readonly fileBytes?: number | undefined;
+  /** An archive uploads events after this time, even if they do not fill an object. Default: an hour. */
+  readonly archiveEveryMs?: number | undefined;
 }
 
 const MAX_CACHED_HANDLES = 100;

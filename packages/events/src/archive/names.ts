@@ -1,0 +1,68 @@
+/** The names in a topic's folder of the bucket, and the chain of objects that they form (docs/archive-format.md). */
+import type { ListedObject } from "./bucket.js";
+
+export const HASH_CHARS = 16;
+export const NO_PARENT: string = "0".repeat(HASH_CHARS);
+const OBJECT = /^(\d{10})-([0-9a-f]{16})-([0-9a-f]{16})-(\d{1,9})$/;
+const MARKER = /^(expired|lost)-(\d{10})$/;
+
+export interface ObjectName {
+  readonly number: number;
+  readonly hash: string;
+  /** The hash of the previous object, or `NO_PARENT`. */
+  readonly parent: string;
+  /** The size of the object's batches before compression. */
+  readonly size: number;
+}
+
+export type ArchiveObject = ObjectName & ListedObject;
+
+/** A marker says that all objects up to its number have expired, or that the operator accepts their damage. */
+type MarkerKind = "expired" | "lost";
+
+export const numberText = (number: number): string => String(number).padStart(10, "0");
+
+export const objectName = ({ number, hash, parent, size }: ObjectName): string =>
+  `${numberText(number)}-${hash}-${parent}-${size}`;
+
+export const markerName = (kind: MarkerKind, number: number): string => `${kind}-${numberText(number)}`;
+
+/** Returns the objects of a listing, with their twins. Other names are left out. */
+export function objectsIn(listed: readonly ListedObject[]): ArchiveObject[] {
+  return listed.flatMap(({ name, bytes, storedAtMs }) => {
+    const [, number, hash = "", parent = "", size] = OBJECT.exec(name) ?? [];
+    if (number === undefined) return [];
+    return { name, bytes, storedAtMs, number: Number(number), hash, parent, size: Number(size) };
+  });
+}
+
+/** Returns the highest number among the markers of this kind, or 0 without such a marker. */
+export function markedUpTo(kind: MarkerKind, listed: readonly ListedObject[]): number {
+  return listed.reduce((highest, { name }) => {
+    const [, found, number] = MARKER.exec(name) ?? [];
+    return found === kind ? Math.max(highest, Number(number)) : highest;
+  }, 0);
+}
+
+/**
+ * Chooses among the objects with one number. The twin counts that the next object names. Without a next object, all
+ * keepers choose the largest twin, which leaves the least to upload again.
+ */
+export function chooseTwin(twins: readonly ArchiveObject[], next: ObjectName | undefined): ArchiveObject | undefined {
+  if (next !== undefined && next.parent !== NO_PARENT) return twins.find(({ hash }) => hash === next.parent);
+  return twins.reduce((best, each) => (each.size >= best.size ? each : best));
+}
+
+/** Returns the objects of a listing that count, oldest first. Expired objects and losing twins do not count. */
+export function chainOf(listed: readonly ListedObject[], choose = chooseTwin): ArchiveObject[] {
+  const expired = markedUpTo("expired", listed);
+  const objects = objectsIn(listed).filter(({ number }) => number > expired);
+  const chain: ArchiveObject[] = [];
+  while (objects.length > 0) {
+    const { number } = objects.at(-1)!;
+    const twins = objects.splice(objects.findLastIndex((each) => each.number !== number) + 1);
+    const chosen = choose(twins, chain.at(-1)?.number === number + 1 ? chain.at(-1) : undefined);
+    if (chosen !== undefined) chain.push(chosen);
+  }
+  return chain.reverse();
+}

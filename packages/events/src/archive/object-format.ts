@@ -1,0 +1,149 @@
+/**
+ * Encodes and decodes the objects of an archive. docs/archive-format.md describes the bytes.
+ *
+ * Whoever has the bucket's key can store any bytes. So the decoder checks each length before it allocates, and throws
+ * only `DecodeError`. It does not check signatures or passes.
+ */
+import {
+  type Batch,
+  batchLength,
+  decodeBatch,
+  decodePosition,
+  encodePosition,
+  type Incarnations,
+  MAX_BATCH_BYTES,
+  POSITION_LIMITS,
+  type Position,
+} from "@meshwork/log";
+import { DecodeError } from "@meshwork/protocol";
+import { HASH_CHARS, type ObjectName, objectName } from "./names.js";
+import { type Packer, THREAD_PACKER } from "./packer.js";
+
+/** An object ends with the batch that reaches this size. */
+export const OBJECT_BYTES: number = 8 * 2 ** 20;
+/** The positions, and also the passes, may expand to this size. */
+const MAX_SECTION_BYTES = 24 * 2 ** 20;
+const MARKER = Buffer.from([0xb7, 0x6d, 0x61, 0x31]);
+const AT = { number: 4, parent: 10, keeper: 18, newestMs: 50, beforeBytes: 56, lengths: 60, sections: 84 };
+const SECTION = { positions: 0, passes: 1, batches: 2 };
+
+export interface ObjectHead {
+  /** The id of the keeper that has uploaded the object. Nothing proves it. */
+  readonly keeper: string;
+  /** The time of the newest event in this object and all earlier objects. */
+  readonly newestMs: number;
+  /** The events of all earlier objects. */
+  readonly before: Position;
+  /** The events of this object and all earlier objects. */
+  readonly after: Position;
+}
+
+export interface ObjectBody {
+  /** The passes of the object's writers, as lines of the file `.passes`. */
+  readonly passes: string;
+  /** The batches follow each other as in a log file. `batchesIn` decodes them. */
+  readonly batches: Buffer;
+}
+
+export async function encodeObject(
+  content: ObjectHead & ObjectBody & Pick<ObjectName, "number" | "parent">,
+  packer: Packer = THREAD_PACKER,
+): Promise<{ readonly name: string; readonly bytes: Buffer }> {
+  const { number, parent, batches } = content;
+  const encode = (position: Position) => encodePosition(position, POSITION_LIMITS.incarnations / 2);
+  const before = encode(content.before);
+  const sections = [Buffer.concat([before, encode(content.after)]), Buffer.from(content.passes), batches];
+  const fixed = Buffer.alloc(AT.sections);
+  MARKER.copy(fixed);
+  fixed.writeUIntBE(number, AT.number, 6);
+  fixed.write(parent, AT.parent, "hex");
+  fixed.write(content.keeper, AT.keeper, "hex");
+  fixed.writeUIntBE(Math.floor(content.newestMs), AT.newestMs, 6);
+  fixed.writeUInt32BE(before.length, AT.beforeBytes);
+  const parts: Buffer[] = [fixed];
+  for (const [index, section] of sections.entries()) {
+    if (section.length > maxBytesOf(index)) throw new RangeError("the topic has too many writers for one object");
+    parts.push(await packer.compress(section));
+    fixed.writeUInt32BE(parts.at(-1)!.length, AT.lengths + 8 * index);
+    fixed.writeUInt32BE(section.length, AT.lengths + 8 * index + 4);
+  }
+  const bytes = Buffer.concat(parts);
+  return { name: objectName({ number, parent, hash: await hashOf(bytes, packer), size: batches.length }), bytes };
+}
+
+const maxBytesOf = (section: number): number =>
+  section === SECTION.batches ? OBJECT_BYTES + MAX_BATCH_BYTES : MAX_SECTION_BYTES;
+
+const hashOf = async (bytes: Uint8Array, packer: Packer): Promise<string> =>
+  (await packer.sha256(bytes)).toString("hex", 0, HASH_CHARS / 2);
+
+/** An object whose bytes match its name. Its parts are expanded only on demand. */
+export interface OpenObject {
+  /** `known` holds incarnations that the positions may use instead of copies. */
+  head(known?: Incarnations): Promise<ObjectHead>;
+  body(): Promise<ObjectBody>;
+}
+
+export async function openObject(
+  name: ObjectName,
+  content: Uint8Array,
+  packer: Packer = THREAD_PACKER,
+): Promise<OpenObject> {
+  const bytes = Buffer.from(content.buffer, content.byteOffset, content.length);
+  if ((await hashOf(bytes, packer)) !== name.hash) throw new DecodeError("the content does not match its hash");
+  if (bytes.length < AT.sections || !bytes.subarray(0, MARKER.length).equals(MARKER))
+    throw new DecodeError("not an object of an archive", 0);
+  const sections = sectionsOf(bytes);
+  const isNamed =
+    bytes.readUIntBE(AT.number, 6) === name.number &&
+    bytes.toString("hex", AT.parent, AT.keeper) === name.parent &&
+    sections[SECTION.batches]!.size === name.size;
+  if (!isNamed) throw new DecodeError("the object was stored under another name", AT.number);
+  const expand = async (index: number): Promise<Buffer> => {
+    const { packed, size } = sections[index]!;
+    const plain = await packer.expand(packed, size).catch(() => undefined);
+    if (plain?.length !== size) throw new DecodeError("a section cannot be expanded");
+    return plain;
+  };
+  return {
+    head: async (known) => {
+      const positions = await expand(SECTION.positions);
+      const middle = bytes.readUInt32BE(AT.beforeBytes);
+      return {
+        keeper: bytes.toString("hex", AT.keeper, AT.newestMs),
+        newestMs: bytes.readUIntBE(AT.newestMs, 6),
+        before: decodePosition(positions.subarray(0, middle), known),
+        after: decodePosition(positions.subarray(middle), known),
+      };
+    },
+    body: async () => ({ passes: String(await expand(SECTION.passes)), batches: await expand(SECTION.batches) }),
+  };
+}
+
+function sectionsOf(bytes: Buffer): { readonly packed: Buffer; readonly size: number }[] {
+  let end = AT.sections;
+  const sections = Object.values(SECTION).map((index) => {
+    const [at, start] = [AT.lengths + 8 * index, end];
+    const size = bytes.readUInt32BE(at + 4);
+    if (size > maxBytesOf(index)) throw new DecodeError("a section is too large", at);
+    end += bytes.readUInt32BE(at);
+    return { packed: bytes.subarray(start, end), size };
+  });
+  if (end !== bytes.length) throw new DecodeError("the sections do not fill the object", AT.lengths);
+  return sections;
+}
+
+/** Returns the offset after the batch that begins at `at`. */
+export function endOfBatch(batches: Buffer, at: number): number {
+  const end = at + (batchLength(batches.subarray(at)) ?? Number.POSITIVE_INFINITY);
+  if (end > batches.length) throw new DecodeError("the last batch is cut off", at);
+  return end;
+}
+
+/** Decodes batches and checks their hashes. They share their memory with `batches`. */
+export function* batchesIn(batches: Buffer): Generator<Batch> {
+  for (let at = 0, end = 0; at < batches.length; at = end) {
+    end = endOfBatch(batches, at);
+    yield decodeBatch(batches.subarray(at, end));
+  }
+}
