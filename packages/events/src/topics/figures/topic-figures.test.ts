@@ -1,4 +1,5 @@
 /** The console learns these figures of topics. */
+import type { Log } from "@meshwork/log";
 import {
   type GroupFigures,
   isTopicTroubled,
@@ -8,11 +9,12 @@ import {
   type TopicFigures,
 } from "@meshwork/protocol";
 import { expect, onTestFinished, test, vi } from "vitest";
+import type { HostClock } from "../../host.js";
 import { eventually, listEachOther } from "../../testing/topic-helpers.js";
 import { VirtualMesh } from "../../testing/virtual-mesh.js";
 import type { VirtualNode } from "../../testing/virtual-node.js";
 import { Replicas } from "../storage/replicas.js";
-import { mostImportant, mostImportantGroups } from "./topic-figures.js";
+import { isLate, mostImportant, mostImportantGroups } from "./topic-figures.js";
 
 const keep = ["sales"];
 
@@ -66,6 +68,13 @@ test("if a new keeper cannot take the events that the last keeper had, they coun
     await till.append("sales", "milk");
     expect(await figuresOf(till)).toMatchObject({ waiting: 2 });
   }));
+
+test("with an archive, only the limit of days makes a reader late", () => {
+  const log = { bytesSince: () => 100 } as unknown as Log;
+  const clock = { wallMs: () => 2 * 86_400_000 } as HostClock;
+  const all = [{ bytes: 100 }, { bytes: 100, archive: true }, { days: 2, archive: true }];
+  expect(all.map((limits) => isLate(log, { file: "", timeMs: 1 }, limits, clock))).toEqual([true, false, true]);
+});
 
 test("a keeper says how far behind its readers are", () =>
   VirtualMesh.test(async (mesh) => {

@@ -96,11 +96,12 @@ export function mostImportant(figures: readonly TopicFigures[]): TopicFigures[] 
 export function isLate(
   log: Log,
   { file, timeMs }: Pick<ReaderProgress, "file" | "timeMs">,
-  { bytes, days, compact }: KeepLimits,
+  { bytes, days, compact, archive }: KeepLimits,
   clock: HostClock,
 ): boolean {
   // A late reader of a compacted topic still gets the newest value of each key.
   if (compact) return false;
-  if (bytes !== undefined && log.bytesSince(file) > LATE_SHARE * bytes) return true;
+  // With an archive, the events that leave the disk stay readable.
+  if (!archive && bytes !== undefined && log.bytesSince(file) > LATE_SHARE * bytes) return true;
   return days !== undefined && timeMs > 0 && clock.wallMs() - timeMs > LATE_SHARE * days * DAY_MS;
 }
