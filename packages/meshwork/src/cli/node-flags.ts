@@ -38,6 +38,13 @@ export function withUplinkFlags(command: Command): Command {
     .option("--compress <when>", "whether events travel compressed: auto, on or off (default: auto)");
 }
 
+/** `mesh archive` has these flags too. */
+export function withArchiveFlags(command: Command): Command {
+  return command
+    .option("--archive <url>", "S3-compatible bucket or directory for the history of topics (default: MESH_ARCHIVE)")
+    .option("--archive-key-file <path>", "file with the key of that bucket (default: MESH_ARCHIVE_KEY_FILE)");
+}
+
 export function withSettingFlags(command: Command, cwd: string): Command {
   withLog(command)
     .option("--config <file>", "file with its settings, or off (default: MESH_CONFIG, then ./mesh.env)")
@@ -63,7 +70,7 @@ export function withSettingFlags(command: Command, cwd: string): Command {
     .option("--observe <mesh>", "another mesh whose members it lists; repeat it for several", collect)
     .option(
       "--keep <topic>",
-      "topic whose events it keeps for others, or * for all of its mesh; also with a limit: sales=30d, sales=50GB or prices=compact (default: MESH_KEEP); repeat it for several",
+      "topic whose events it keeps for others, or * for all of its mesh; also with a limit: sales=30d, sales=50GB, sales=archive or prices=compact (default: MESH_KEEP); repeat it for several",
       collect,
     )
     .option(
@@ -146,5 +153,5 @@ export function withSettingFlags(command: Command, cwd: string): Command {
       "URL of the console that receives its telemetry (default: MESH_CONSOLE_URL, then ./.mesh/console.json)",
     )
     .option("--token <token>", "token of that console");
-  return withUplinkFlags(command).option("--no-leaf", "turn a leaf into a full member");
+  return withUplinkFlags(withArchiveFlags(command)).option("--no-leaf", "turn a leaf into a full member");
 }

@@ -30,6 +30,19 @@ async function settings(args: readonly string[] = [], env = {}): Promise<Record<
   return Object.fromEntries(rows.map(({ variable, value, origin }) => [variable, `${value} (${origin})`]));
 }
 
+test("an archive is a URL or a path that counts from the file, and its key file is checked", async () => {
+  mkdirSync(join(cwd, "etc"));
+  write(`${NAMES}MESH_KEEP=sales=archive,sales=10GB\nMESH_ARCHIVE=history\n`, "etc/office.env");
+  const config = ["--config", "etc/office.env"];
+  expect((await settings(config)).MESH_ARCHIVE).toContain(join(cwd, "etc/history"));
+  const bucket = [...config, "--archive", "https://s3.example.org/events", "--archive-key-file", "bucket.key"];
+  expect(await check(bucket)).toMatchObject({ exitCode: 1, err: expect.stringContaining("bucket.key") });
+  write("AWS_ACCESS_KEY_ID=office\r\nAWS_SECRET_ACCESS_KEY=not-a-real-secret\r\n", "bucket.key");
+  expect((await settings(bucket)).MESH_ARCHIVE).toBe("https://s3.example.org/events (--archive)");
+  expect((await check([...config, "--archive", ""])).exitCode).toBe(1);
+  expect((await check([...config, "--keep", "sales=archive,sales=compact"])).exitCode).toBe(1);
+});
+
 test("every setting of `mesh node` has a documented variable", () => {
   const program = new Command();
   addNode(program, { io: { cwd } } as CommandContext);

@@ -3,7 +3,7 @@ import { accessSync, constants, statSync } from "node:fs";
 import { httpAddress, localPrograms } from "@meshwork/clients";
 import { readMembership } from "@meshwork/node";
 import { warnOfUnknownVariables } from "@meshwork/node/known-variables";
-import { checkLeafOptions, resolveOptions } from "@meshwork/node/parts";
+import { checkLeafOptions, openBucket, resolveOptions } from "@meshwork/node/parts";
 import { listItems, MeshError, parseListenAddress, withLoopback } from "@meshwork/protocol";
 import { prepareMqtt } from "../control/prepare-mqtt.js";
 import { clientOptions } from "../control/start-node.js";
@@ -41,7 +41,8 @@ export async function checkNode(context: CommandContext, plan: Plan, isJson: boo
   const { env } = plan.io;
   warnOfUnknownVariables(env);
   const { options } = processSettings(plan);
-  const { mesh, type, dataDir, authorities, isLeaf } = resolveOptions(options, env);
+  const { mesh, type, dataDir, authorities, isLeaf, archive } = resolveOptions(options, env);
+  if (archive !== undefined) openBucket(archive).close();
   const mqtt = await prepareMqtt(options, env);
   checkLeafOptions(resolveOptions(mqtt === undefined ? options : { ...options, keep: mqtt.keep }, env));
   const getsPass = options.ticket !== undefined || authorities.length > 0;

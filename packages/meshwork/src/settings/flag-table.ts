@@ -22,6 +22,8 @@ export const VARIABLE_OF_FLAG = {
   "--no-authority": "MESH_AUTHORITY",
   "--observe": "MESH_OBSERVE",
   "--keep": "MESH_KEEP",
+  "--archive": "MESH_ARCHIVE",
+  "--archive-key-file": "MESH_ARCHIVE_KEY_FILE",
   "--leaf": "MESH_LEAF",
   "--no-leaf": "MESH_LEAF",
   "--send-every": "MESH_SEND_EVERY_MS",

@@ -19,7 +19,7 @@ export interface LastStart {
   readonly flags: Values;
   /** The flags that are missing in `flags`, because they contained a secret. */
   readonly withheld: readonly string[];
-  /** The values of MESH_KEEP, of MESH_LEAF and of the variables in `PORTS`. */
+  /** The values of MESH_KEEP, of MESH_LEAF, of MESH_ARCHIVE and of the variables in `PORTS`. */
   readonly served: Values;
 }
 
@@ -28,7 +28,7 @@ const OF_ONE_RUN: readonly string[] = ["MESH_CONFIG", "MESH_DATA_DIR", "MESH_LOG
 /** A node needs its ticket only once. */
 const USED_ONCE: readonly string[] = ["MESH_TICKET", "MESH_TICKET_FILE"];
 const PORTS: readonly Variable[] = ["MESH_BIND_ADDR", "MESH_HTTP", "MESH_MQTT", "MESH_RELAY_LISTEN", "MESH_HEALTH"];
-const SERVED: readonly string[] = ["MESH_KEEP", "MESH_LEAF", ...PORTS];
+const SERVED: readonly string[] = ["MESH_KEEP", "MESH_LEAF", "MESH_ARCHIVE", ...PORTS];
 
 export const hasFlags = (flags: Values): boolean => Object.keys(flags).some((name) => !OF_ONE_RUN.includes(name));
 
@@ -60,7 +60,9 @@ function valuesField(json: Record<string, unknown>, name: string): Values {
 
 /** Returns what to remember of a start with these settings. `taken` is the last start, if this start has no flags. */
 export function startOf(settings: readonly Setting[], taken: LastStart | undefined): LastStart {
-  const served = valuesOf(settings.filter(({ variable, value }) => SERVED.includes(variable) && value !== ""));
+  const served = valuesOf(
+    settings.filter(({ variable, value }) => SERVED.includes(variable) && value !== "" && !isSecret(variable, value)),
+  );
   if (taken !== undefined) {
     // A flag that has moved into the file is forgotten. It would otherwise return when its line is deleted.
     const inFile = valuesOf(settings.filter(({ source }) => source === "file"));
@@ -106,6 +108,10 @@ export function dropWarnings({ served: before }: LastStart, { served: now }: Las
       : `this node no longer listens on ${closed.join(", ")}, as it did at its last start (${setting})`;
   });
   warnings.push(...retentionWarnings(before.MESH_KEEP, now.MESH_KEEP));
+  if (before.MESH_ARCHIVE && now.MESH_ARCHIVE && before.MESH_ARCHIVE !== now.MESH_ARCHIVE)
+    warnings.push(
+      `this node's archive is now ${now.MESH_ARCHIVE}, and was ${before.MESH_ARCHIVE} at its last start; the node does not copy old objects`,
+    );
   if (dropped.length === 0) return warnings;
   return [
     `this node no longer keeps ${topics}; its last start had ${dropped.join(",")} in --keep or MESH_KEEP`,
@@ -123,6 +129,9 @@ function retentionWarnings(before: string | undefined, now: string | undefined):
       (kept) => kept.get(topic) ?? [...kept].find(([name]) => covers(name, topic))?.[1],
     );
     if (old === undefined || limits === undefined) return false;
+    // With an archive, `bytes` deletes only what the archive has.
+    if (limits.archive) return isLower(limits.days, old.days);
+    if (old.archive) return true;
     return isLower(limits.days, old.days) || isLower(limits.bytes, old.bytes) || (limits.compact && !old.compact);
   });
   if (shortened.length === 0) return [];

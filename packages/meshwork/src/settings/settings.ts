@@ -63,8 +63,17 @@ const UNITS: Readonly<Record<string, { readonly unit: string }>> = { ...NODE_VAR
 /** Some variables take a public key or `off` in place of a path. */
 const NO_PATH = /^(?:[0-9a-f]{64}|off)$/i;
 
+/** A scheme has at least two letters, which tells it from a drive of Windows. */
+export const isUrl = (value: string): boolean => /^(?:file:|[a-z][a-z\d+]+:\/)/i.test(value);
+
+/** The address of an archive is a URL or the path of a directory. */
+function unitOf(variable: string, value: string): string {
+  if (variable === "MESH_ARCHIVE") return isUrl(value) ? "URL" : "path";
+  return UNITS[variable]?.unit ?? "";
+}
+
 function withAbsolutePaths(variable: string, value: string, base: string): string {
-  const unit = UNITS[variable]?.unit ?? "";
+  const unit = unitOf(variable, value);
   if (value === "" || !unit.startsWith("path")) return value;
   if (unit === "path") return resolve(base, userPath(value));
   const paths = unit.includes(",…") ? pathList(value, base) : [userPath(value)];
@@ -73,7 +82,7 @@ function withAbsolutePaths(variable: string, value: string, base: string): strin
 
 /** A path that begins with `~` counts as relative, because its meaning depends on the user. */
 export function hasRelativePath(variable: string, value: string): boolean {
-  const unit = UNITS[variable]?.unit ?? "";
+  const unit = unitOf(variable, value);
   if (value === "" || !unit.startsWith("path")) return false;
   const paths = unit.includes(",…") ? value.split(",").map((path) => path.trim()) : [value];
   return paths.some((path) => !isAbsolute(path) && !NO_PATH.test(path));

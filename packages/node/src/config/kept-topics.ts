@@ -15,6 +15,7 @@ const LIMITS = [
   "bytes",
   "days",
   "compact",
+  "archive",
   "whenFull",
   "topics",
   "eventsPerSecond",
@@ -32,11 +33,21 @@ export function keptTopics(keep: NonNullable<NodeOptions["keep"]> | string): Rea
     if (typeof limits !== "object" || limits === null)
       throw bad(`${name} is ${describe(limits)}; it must be an object such as { days: 30 }`);
     warnOfUnknown(`keep.${name}`, Object.keys(limits), LIMITS);
-    const { bytes, days, compact, whenFull, topics, eventsPerSecond, writers, readers } = limits;
+    const { bytes, days, compact, archive, whenFull, topics, eventsPerSecond, writers, readers } = limits;
     checkTypes(name, { writers, readers });
     if (days !== undefined && !(days > 0)) throw bad(`${name}.days is ${describe(days)}; it must be a number above 0`);
     if (compact !== undefined && typeof compact !== "boolean")
       throw bad(`${name}.compact is ${describe(compact)}; it must be true or false`);
+    if (archive !== undefined && typeof archive !== "boolean")
+      throw bad(
+        `${name}.archive is ${describe(archive)}; it must be true or false, and the node's option archive names the bucket`,
+      );
+    if (archive && compact)
+      throw bad(`${name} has archive and compact; an archive keeps every event, so leave out one of them`);
+    if (archive && whenFull === "delete")
+      throw bad(
+        `${name} has archive and whenFull: "delete"; a keeper deletes only what its archive has, so leave out one of them`,
+      );
     if (whenFull !== undefined && whenFull !== "refuse" && whenFull !== "delete")
       throw bad(`${name}.whenFull is ${describe(whenFull)}; it must be "refuse" or "delete"`);
     if (compact && whenFull === "delete")
@@ -57,6 +68,15 @@ export function keptTopics(keep: NonNullable<NodeOptions["keep"]> | string): Rea
     }
   }
   return new Map(entries);
+}
+
+/** Without a bucket, `bytes` would delete the events that the user wants archived. */
+export function checkArchived(keep: ReadonlyMap<string, KeepLimits>, hasBucket: boolean): void {
+  const [name] = [...keep].find(([, { archive }]) => archive) ?? [];
+  if (name !== undefined && !hasBucket)
+    throw bad(
+      `${name} needs an archive; name a bucket or a directory with the option archive, --archive or MESH_ARCHIVE`,
+    );
 }
 
 export function keeperTypes(types: readonly string[]): readonly string[] {
@@ -96,12 +116,13 @@ function fromTexts(items: readonly string[]): [name: string, limits: KeepLimits]
 /** Only days, because `500M` would be minutes. */
 function limitOf(item: string, text: string): KeepLimits {
   if (text.toLowerCase() === "compact") return { compact: true };
+  if (text.toLowerCase() === "archive") return { archive: true };
   const [, days] = /^(\d+(?:\.\d+)?)\s*d(?:ays?)?$/i.exec(text) ?? [];
   if (days !== undefined) return { days: Number(days) };
   const bytes = readQuantity("bytes", text);
   if (typeof bytes === "number") return { bytes };
   throw bad(
-    `the limit in ${describe(item)} must be days such as 30d, a size such as 50GB, compact, or a type such as readers:office`,
+    `the limit in ${describe(item)} must be days such as 30d, a size such as 50GB, compact, archive, or a type such as readers:office`,
   );
 }
 

@@ -25,7 +25,7 @@ import type { Logger, NodeOptions } from "../api/types.js";
 import { authorityList } from "../values/user-paths.js";
 import { archiveOptions } from "./archive-options.js";
 import { contactsOf } from "./contacts.js";
-import { keeperTypes, keptTopics } from "./kept-topics.js";
+import { checkArchived, keeperTypes, keptTopics } from "./kept-topics.js";
 import { checkedOptions, numberOptions } from "./known-options.js";
 import { bindOfTicket, networkOptions, switchOf } from "./network-options.js";
 import { OPTIONS } from "./option-table.js";
@@ -75,6 +75,9 @@ export function resolveOptions(given: NodeOptions, env: Environment) {
   const directory = resolve(dataDir ?? join(".mesh", `${mesh}.${type}`));
   const isLeaf = options.leaf ?? switchOf(env, "MESH_LEAF");
   if (typeof isLeaf !== "boolean") throw badOption("leaf", isLeaf, "true or false");
+  const keep = keptTopics(options.keep ?? listItems(readVariable(env, "MESH_KEEP")));
+  const archive = archiveOptions(options, env);
+  checkArchived(keep, archive !== undefined);
   return {
     mesh,
     type,
@@ -108,8 +111,8 @@ export function resolveOptions(given: NodeOptions, env: Environment) {
     memoryLimitBytes: available.memoryBytes,
     tags: tagsOf(options, env),
     /** Topics whose events this node keeps. */
-    keep: keptTopics(options.keep ?? listItems(readVariable(env, "MESH_KEEP"))),
-    archive: archiveOptions(options, env),
+    keep,
+    archive,
     // The hub itself says what is wrong with the name.
     mqttTopic:
       String(options.mqttTopic ?? env.MESH_MQTT_TOPIC ?? "")

@@ -22,6 +22,7 @@ ${examples([
   'mesh node --mesh mesh1 --type broker --seed "$(mesh seed)"',
   "mesh node --ticket-file ticket.txt",
   "mesh node --ticket - --leaf --send-every 60s",
+  "mesh node --mesh shop --type office --keep sales=archive,sales=10GB --archive /mnt/history",
   "mesh node",
   "mesh node --config office.env --check",
   "mesh node --mesh lab --type sensor --bind 192.0.2.7:4711 --no-demo",
