@@ -8,7 +8,7 @@ export { isNoSpace } from "./disk/no-space.js";
 export { inspectLog, type LogSummary } from "./files/inspect.js";
 export { MAX_WRITERS, type MayGrow } from "./files/intake.js";
 export type { Beginning } from "./files/left-out.js";
-export type { Damage } from "./files/log-file.js";
+export { type Damage, encodeFileHead } from "./files/log-file.js";
 export type { ReadOffset, ReadOptions } from "./files/read-log.js";
 export type { Pacing } from "./files/read-pace.js";
 export { IndexCache } from "./indexes/index-cache.js";

@@ -15,6 +15,7 @@ export { resolveOptions } from "./config/options.js";
 export { availableResources, findControlGroup, type GroupLimits, readGroupLimits } from "./config/resource-limits.js";
 export { channelOf } from "./events/channels.js";
 export { ownServers } from "./events/http-clients.js";
+export { takeLock } from "./identity/directory-lock.js";
 export { listField, readPrivateJson } from "./identity/private-json.js";
 export { readStoredRules } from "./identity/stored-rules.js";
 export { writePrivateFile } from "./identity/write-private-file.js";

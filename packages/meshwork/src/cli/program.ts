@@ -16,6 +16,7 @@ import { ownLines } from "../terminal/plain-text.js";
 import { readAsTyped } from "../terminal/typed-values.js";
 import { addAdmit } from "./commands/admit.js";
 import { addAppend } from "./commands/append.js";
+import { addArchive } from "./commands/archive.js";
 import { addAuthority } from "./commands/authority.js";
 import { addChaos } from "./commands/chaos.js";
 import { addClient } from "./commands/client.js";
@@ -51,8 +52,8 @@ import { addTopics } from "./commands/topics.js";
 import { addTrace } from "./commands/trace.js";
 import { addUp } from "./commands/up.js";
 
-/** These commands choose the data directories of their own nodes. */
-const STARTS_NODES = ["init", "node", "up", "lab", "chaos", "soak", "test"];
+/** These commands choose the data directories of their nodes by themselves. */
+const CHOOSES_NODES = ["init", "node", "archive", "up", "lab", "chaos", "soak", "test"];
 
 function createProgram(context: CommandContext): Command {
   const program = new Command("mesh");
@@ -107,6 +108,7 @@ Exit codes: 0 success, 1 failure, 2 wrong usage, 3 no console reachable, 4 timeo
     addRead,
     addTable,
     addTopics,
+    addArchive,
     addClient,
     addCp,
     addPing,
@@ -138,7 +140,7 @@ export async function runCommand(
   const setExitCode = (code: number) => {
     exitCode = code;
   };
-  const usesRunningNode = beside === undefined && !STARTS_NODES.includes(args[0] ?? "");
+  const usesRunningNode = beside === undefined && !CHOOSES_NODES.includes(args[0] ?? "");
   const context: CommandContext = {
     io: { ...io, env: readEnvironment(usesRunningNode ? withConfiguredNode(io) : io.env) },
     node: beside?.node,

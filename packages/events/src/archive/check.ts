@@ -1,0 +1,173 @@
+/**
+ * Reads a whole archive without a node, for `mesh archive`. It checks hashes, signatures, and that no object or event is
+ * missing. It cannot judge passes, because that needs the mesh's authority.
+ *
+ * Owner: one command. Bounds: the listing, two faults for each listed object, and the content of two objects.
+ */
+import { type Batch, encodeFileHead, isSigned, Position } from "@meshwork/log";
+import { DecodeError } from "@meshwork/protocol";
+import type { EventsHost } from "../host.js";
+import type { Bucket } from "./bucket.js";
+import { type ArchiveObject, chainOf, markedUpTo, markerName } from "./names.js";
+import { batchesIn, type ObjectHead, openObject } from "./object-format.js";
+
+interface ArchivePlace {
+  readonly bucket: Bucket;
+  /** The key of the topic, which is also its folder in the bucket. */
+  readonly key: string;
+  readonly signal: AbortSignal;
+}
+
+interface CheckOptions extends ArchivePlace {
+  /** The name that the topic has in signatures. */
+  readonly signedName: string;
+  readonly verify: EventsHost["self"]["verify"];
+  readonly onProgress: (done: number, total: number) => void;
+  readonly onObject?: ((object: RestoredObject) => Promise<void>) | undefined;
+}
+
+export interface RestoredObject {
+  /** Events are missing between the previous object and this one. */
+  readonly followsGap: boolean;
+  /** A log file with those batches of the object whose signatures are right. */
+  readonly file: Uint8Array;
+  /** The lines for the file `.passes`. */
+  readonly passes: readonly string[];
+}
+
+interface Fault {
+  readonly kind: "missing" | "damaged" | "signature" | "gap";
+  /** The fault concerns the objects from `number` to `lastNumber`. */
+  readonly number: number;
+  readonly lastNumber: number;
+  readonly message: string;
+  /** Whether the operator has accepted the loss. */
+  readonly isAccepted: boolean;
+}
+
+export interface ArchiveReport {
+  readonly objects: number;
+  /** The size of the objects in the bucket. */
+  readonly bytes: number;
+  /** The size of the log files that a restore writes. */
+  readonly logBytes: number;
+  /** The number of intact events. */
+  readonly events: number;
+  readonly writers: number;
+  readonly expiredObjects: number;
+  readonly faults: readonly Fault[];
+}
+
+interface Content extends ObjectHead {
+  readonly batches: readonly Batch[];
+  readonly passes: readonly string[];
+}
+
+/** Rejects with MESH_E_ARCHIVE if a request fails. */
+export async function checkArchive(options: CheckOptions): Promise<ArchiveReport> {
+  const { bucket, key, signal, signedName, verify, onProgress, onObject } = options;
+  const { objects: listed } = await bucket.list(key, "", signal);
+  const names = new Set(listed.map(({ name }) => name));
+  const chain = chainOf(listed);
+  const totals = { objects: chain.length, bytes: 0, logBytes: 0, events: 0, writers: 0 };
+  const faults: Fault[] = [];
+  const report = (kind: Fault["kind"], number: number, what: string, lastNumber: number = number): void => {
+    const subject = lastNumber > number ? `each object from ${number} to ${lastNumber}` : `object ${number}`;
+    const isAccepted = markersOf({ number, lastNumber }).every((name) => names.has(name));
+    faults.push({ kind, number, lastNumber, message: `${subject} ${what}`, isAccepted });
+  };
+  let expiredObjects = markedUpTo("expired", listed);
+  let previous = expiredObjects;
+  /** The last object that could be opened, and the number of faults up to it. */
+  let opened = { number: 0, after: new Position(), faults: 0 };
+  let done = 0;
+  for await (const [object, content] of contentsOf(options, chain)) {
+    const { number } = object;
+    if (number > previous + 1) report("missing", previous + 1, "is missing", number - 1);
+    previous = number;
+    totals.bytes += object.bytes;
+    if (content === undefined) {
+      // A keeper may have let the object expire since the listing.
+      if (number > expiredObjects) expiredObjects = await expiredNow(options);
+      if (number > expiredObjects) report("missing", number, "is missing");
+    } else if (content instanceof DecodeError)
+      report("damaged", number, `(${object.name}) is damaged: ${content.message}`);
+    else {
+      const { before, after, batches, passes } = content;
+      const followsGap = !opened.after.contains(before);
+      // A keeper that finds the last object damaged uploads its events again, and then nothing is lost.
+      if (!followsGap) faults.length = opened.faults;
+      const signed = batches.filter((batch) => isSigned(signedName, batch, verify));
+      const found = withBatches(before, signed);
+      if (signed.length < batches.length) report("signature", number, "has events with a wrong signature");
+      else if (!found.contains(after) || (followsGap && number === opened.number + 1))
+        report("gap", number, "names events that neither it nor the previous object has");
+      const parts = [encodeFileHead(before), ...signed.map(({ bytes }) => bytes)];
+      totals.logBytes += parts.reduce((sum, { length }) => sum + length, 0);
+      totals.events += before.countDistinctLacking(found);
+      totals.writers = found.writerCount;
+      opened = { number, after, faults: faults.length };
+      if (totals.events > 0) await onObject?.({ followsGap, file: Buffer.concat(parts), passes });
+    }
+    onProgress(++done, chain.length);
+  }
+  return { ...totals, expiredObjects, faults };
+}
+
+/** Tells keepers and later checks that these objects will not return. Resolves with the faults as they are then. */
+export async function acceptLoss({ bucket, key, signal }: ArchivePlace, faults: readonly Fault[]): Promise<Fault[]> {
+  for (const name of new Set(faults.filter(({ isAccepted }) => !isAccepted).flatMap(markersOf)))
+    await bucket.put(key, name, new Uint8Array(0), signal);
+  return faults.map((fault) => ({ ...fault, isAccepted: true }));
+}
+
+/** Keepers read only the highest marker. Each fault has its own markers, so that a check still finds new damage below it. */
+const markersOf = ({ number, lastNumber }: Pick<Fault, "number" | "lastNumber">): string[] =>
+  [number, lastNumber].map((end) => markerName("lost", end));
+
+async function expiredNow({ bucket, key, signal }: ArchivePlace): Promise<number> {
+  return markedUpTo("expired", (await bucket.list(key, markerName("expired", 0), signal)).objects);
+}
+
+/** Loads each object while the caller works on the object before it. */
+async function* contentsOf(
+  place: ArchivePlace,
+  chain: readonly ArchiveObject[],
+): AsyncGenerator<[ArchiveObject, Content | DecodeError | undefined]> {
+  let ahead: ReturnType<typeof load> | undefined;
+  for (const [index, object] of chain.entries()) {
+    const content = await (ahead ?? load(place, object));
+    place.signal.throwIfAborted();
+    const next = chain[index + 1];
+    ahead = next && load(place, next);
+    // The next round reports a failure.
+    ahead?.catch(() => {});
+    yield [object, content];
+  }
+}
+
+/** Resolves with undefined if the object is gone. */
+async function load(
+  { bucket, key, signal }: ArchivePlace,
+  object: ArchiveObject,
+): Promise<Content | DecodeError | undefined> {
+  const bytes = await bucket.get(key, object.name, signal);
+  if (bytes === undefined) return undefined;
+  try {
+    const opened = await openObject(object, bytes);
+    const { batches, passes } = await opened.body();
+    return { ...(await opened.head()), batches: [...batchesIn(batches)], passes: passes.split("\n").filter(Boolean) };
+  } catch (error) {
+    if (error instanceof DecodeError) return error;
+    throw error;
+  }
+}
+
+function withBatches(before: Position, batches: readonly Batch[]): Position {
+  const position = before.copy();
+  for (const { writer, incarnation, origin, first, last } of batches) {
+    position.incarnations.learn(writer, incarnation, origin);
+    position.add(writer, incarnation, first, last);
+  }
+  return position;
+}

@@ -1,0 +1,75 @@
+/** Finds the archive of a topic for `mesh archive`, in the sources from which `mesh node` takes its settings. */
+import { resolve } from "node:path";
+import { readMembership } from "@meshwork/node";
+import { parseKeptName } from "@meshwork/protocol";
+import { checkedMesh } from "../authority/find-authority.js";
+import { DEFAULT_DATA_DIR } from "../console-client/console-client.js";
+import { isOfOtherUser } from "../console-client/file-owner.js";
+import { subdirectories } from "../control/node-directories.js";
+import { readConfigFile } from "../settings/config-file.js";
+import type { Values } from "../settings/flag-table.js";
+import { readLastStart } from "../settings/last-start.js";
+import { isUrl, mergeSettings, type Sources, withSettings } from "../settings/settings.js";
+import { undecided, usage } from "../terminal/failure.js";
+import type { Io } from "../terminal/io.js";
+import { attempt } from "../terminal/optional.js";
+import { readCommandVariable } from "../terminal/variables.js";
+
+export interface FoundArchive {
+  readonly url: string;
+  readonly keyFile?: string;
+  /** The key of the topic, such as `shop/sales`. */
+  readonly key: string;
+  /** The name that the topic has in signatures. */
+  readonly signedName: string;
+}
+
+/** Throws MESH_E_USAGE if the settings name no archive or several. */
+export function findArchive(io: Io, topic: string, flags: Values): FoundArchive {
+  const name = parseKeptName(topic);
+  if (name === undefined) throw usage(`${JSON.stringify(topic)} is not the name of a topic`);
+  const warn = (text: string): void => io.err(`warning: ${text}\n`);
+  const file = readConfigFile(io.cwd, flags.MESH_CONFIG ?? readCommandVariable(io.env, "MESH_CONFIG"), warn);
+  const values = settingsOfKeeper({ flags, env: io.env, cwd: io.cwd, file });
+  const { MESH_ARCHIVE: url, MESH_ARCHIVE_KEY_FILE: keyFile, MESH_ID: id, MESH_DATA_DIR: dataDir } = values;
+  if (url === undefined) throw undecided("no setting names an archive", "add --archive with its URL or directory");
+  if (id === undefined) throw undecided(`no setting names the mesh of ${topic}`, "add --mesh");
+  const mesh = checkedMesh(id);
+  const key = `${mesh}/${topic}`;
+  const signedName = name.tenant === undefined ? key : `@${authorityOf(mesh, dataDir)}/${name.topic}`;
+  // A copy in a directory can be checked beside a node whose settings have the key of a bucket.
+  return { url, key, signedName, ...(keyFile !== undefined && isUrl(url) && { keyFile }) };
+}
+
+function settingsOfKeeper(sources: Sources): Values {
+  const merged = (remembered: Values): Values => withSettings({}, mergeSettings({ ...sources, remembered }));
+  const given = merged({});
+  if (given.MESH_DATA_DIR !== undefined) return merged(rememberedIn(given.MESH_DATA_DIR));
+  const root = resolve(sources.file?.directory ?? sources.cwd, DEFAULT_DATA_DIR);
+  const candidates = subdirectories(root)
+    .filter((dataDir) => !isOfOtherUser(dataDir, root))
+    .map(rememberedIn)
+    .filter(({ MESH_ID }) => given.MESH_ID === undefined || MESH_ID === given.MESH_ID)
+    .map(merged)
+    .filter(({ MESH_ID, MESH_ARCHIVE }) => MESH_ID !== undefined && MESH_ARCHIVE !== undefined);
+  if (new Set(candidates.map(({ MESH_ID, MESH_ARCHIVE }) => `${MESH_ID} ${MESH_ARCHIVE}`)).size > 1)
+    throw undecided("the nodes here have different meshes or archives", "add --data-dir, or --mesh and --archive");
+  return candidates.find(({ MESH_ARCHIVE_KEY_FILE }) => MESH_ARCHIVE_KEY_FILE) ?? candidates[0] ?? given;
+}
+
+/** A damaged directory is skipped, because that is when people need the archive. */
+function rememberedIn(dataDir: string): Values {
+  const last = attempt(() => readLastStart(dataDir));
+  const mesh = attempt(() => readMembership(dataDir))?.mesh;
+  return { ...last?.served, ...last?.flags, ...(mesh && { MESH_ID: mesh }), MESH_DATA_DIR: dataDir };
+}
+
+/** The writers of a linked mesh sign their events for the authority of the keepers. */
+function authorityOf(mesh: string, dataDir: string | undefined): string {
+  const root = dataDir === undefined ? undefined : readMembership(dataDir)?.meshes.get(mesh)?.root;
+  if (root !== undefined) return root;
+  throw undecided(
+    `the signatures of a linked mesh name the authority of ${mesh}`,
+    `add --data-dir with the directory of a node of ${mesh}`,
+  );
+}

@@ -1,0 +1,98 @@
+/**
+ * Writes the objects of an archive into a data directory, as the log files of one topic.
+ *
+ * The files go into a hidden folder, which gets the topic's name at the end. So a node never opens half a history, and
+ * the next run removes what a killed run has left. The directory's lock keeps nodes and other runs out meanwhile.
+ *
+ * Owner: one `mesh archive restore`. Bound: `MAX_PASSES` lines in memory.
+ */
+import { appendFile, rename, rm, rmdir } from "node:fs/promises";
+import { dirname, join } from "node:path";
+import type { RestoredObject } from "@meshwork/events";
+import { makeDirectory, NodeDisk, PRIVATE_FOLDER } from "@meshwork/log";
+import { takeLock } from "@meshwork/node/parts";
+import { MeshError } from "@meshwork/protocol";
+import { entriesOf, isInUse } from "../control/node-directories.js";
+import { undecided } from "../terminal/failure.js";
+
+/** A node loads no more lines of its file `.passes`. */
+const MAX_PASSES = 32_768;
+
+export class RestoredTopic {
+  /** The folder of the topic. */
+  readonly path: string;
+  readonly #dataDir: string;
+  readonly #unfinished: string;
+  readonly #passes = new Set<string>();
+  #fileNumber = 0;
+  /** Undefined until the first object, so that a wrong name or an unreachable bucket creates no directory. */
+  #lock: { release(): void } | undefined;
+
+  /** Throws MESH_E_USAGE if a node runs in the directory, or if the directory has the topic. */
+  constructor(dataDir: string, key: string) {
+    this.#dataDir = dataDir;
+    this.path = join(dataDir, "topics", key);
+    this.#unfinished = join(dirname(this.path), ".restoring");
+    if (isInUse(dataDir)) throw undecided(`another process uses ${dataDir}`, "stop its node, or name a new directory");
+    if (entriesOf(this.path).length > 0)
+      throw undecided(
+        `${this.path} already has files, and this command replaces none`,
+        "name a new directory, or move that folder away",
+      );
+  }
+
+  add({ followsGap, file, passes }: RestoredObject): Promise<void> {
+    return this.#onDisk(async () => {
+      if (this.#lock === undefined) {
+        makeDirectory(this.#dataDir, PRIVATE_FOLDER);
+        this.#lock = takeLock(this.#dataDir);
+        await rm(this.#unfinished, { recursive: true, force: true });
+      }
+      // A node takes a gap in the numbers for a lost file, and asks other nodes for its events.
+      this.#fileNumber += followsGap ? 2 : 1;
+      await (
+        await new NodeDisk(this.#unfinished).create(`${String(this.#fileNumber).padStart(10, "0")}.log`, file)
+      ).close();
+      for (const line of passes) this.#passes.add(line);
+      if (this.#passes.size >= MAX_PASSES) await this.#storePasses();
+    });
+  }
+
+  /** Resolves with false if no object was added. */
+  async finish(): Promise<boolean> {
+    if (this.#lock === undefined) return false;
+    await this.#onDisk(async () => {
+      // The passes come first, because a closed mesh accepts no events without them.
+      await this.#storePasses();
+      // Windows does not rename onto an empty folder. If the folder has files, `rename` reports that.
+      await rmdir(this.path).catch(() => {});
+      await rename(this.#unfinished, this.path);
+    });
+    return true;
+  }
+
+  /** Removes the files of a run that has not finished. */
+  async close(): Promise<void> {
+    if (this.#lock === undefined) return;
+    await rm(this.#unfinished, { recursive: true, force: true }).catch(() => {});
+    this.#lock.release();
+  }
+
+  /** The file may hold the passes for other topics, and a crash may have cut off its last line. */
+  async #storePasses(): Promise<void> {
+    if (this.#passes.size === 0) return;
+    await appendFile(join(dirname(this.path), ".passes"), `\n${[...this.#passes].join("\n")}\n`, {
+      mode: 0o600,
+      flush: true,
+    });
+    this.#passes.clear();
+  }
+
+  async #onDisk(work: () => Promise<void>): Promise<void> {
+    try {
+      await work();
+    } catch (cause) {
+      throw new MeshError("MESH_E_DATA_DIR", `${this.#dataDir}: ${(cause as Error).message}`, { cause });
+    }
+  }
+}

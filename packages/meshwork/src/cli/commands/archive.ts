@@ -1,0 +1,39 @@
+/** `mesh archive check` and `mesh archive restore`. They need no running node. The work is in ../../archive. */
+import type { Command } from "commander";
+import { type CommandContext, examples, jsonOption } from "../../terminal/command.js";
+import { givenFlags, withArchiveFlags } from "../node-flags.js";
+
+const NOTES = `
+Settings without a flag come from the variables, from mesh.env, or from the last start of the node in this directory.
+Exit codes: 0 intact, 1 faults or no objects, 2 wrong usage, 3 the archive is unreachable or refuses
+`;
+
+export function addArchive(program: Command, context: CommandContext): void {
+  const [check, restore] = ["mesh archive check sales", "mesh archive restore sales restored"];
+  const archive = program
+    .command("archive")
+    .description("check the history of a topic in its bucket, or restore it to a disk")
+    .addHelpText("after", examples([check, restore]));
+  const add = (name: string, example: string): Command =>
+    withArchiveFlags(archive.command(name))
+      .argument("<topic>", "name of the topic")
+      .option("--mesh <mesh>", "mesh of the topic (default: MESH_ID)")
+      .option("--config <file>", "file with a keeper's settings, or off (default: MESH_CONFIG, then ./mesh.env)")
+      .option("--data-dir <path>", "data directory of a keeper, whose last start names the archive")
+      .addOption(jsonOption())
+      .addHelpText("after", NOTES + examples([example, `${example} --mesh shop --archive /mnt/history`]));
+  const run = async (command: Command, topic: string, directory?: string): Promise<void> => {
+    // Imported here, because no other command needs it.
+    const { runArchive } = await import("../../archive/run.js");
+    const { json = false, acceptLoss = false } = command.opts<{ json?: boolean; acceptLoss?: boolean }>();
+    await runArchive(context, { topic, directory, flags: givenFlags(command), isJson: json, acceptsLoss: acceptLoss });
+  };
+  add("check", check)
+    .description("read all archived events of a topic, and check hashes, signatures and gaps")
+    .option("--accept-loss", "record that the damaged and missing objects will not return, so that keepers go on")
+    .action((topic: string, _: unknown, command: Command) => run(command, topic));
+  add("restore", restore)
+    .description("write all archived events of a topic as ordinary log files, with the passes of their writers")
+    .argument("<dir>", "data directory, either new or of a stopped node without this topic")
+    .action((topic: string, directory: string, _: unknown, command: Command) => run(command, topic, directory));
+}
