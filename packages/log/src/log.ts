@@ -34,8 +34,9 @@ import type { Disk } from "./disk/disk.js";
 import { Arrivals, CommitQueue, type Queued } from "./files/commit-queue.js";
 import type { Confirmed } from "./files/confirmed-expiry.js";
 import { sequenceOf } from "./files/file-names.js";
+import { type HistoryOptions, type LogArchive, readHistory } from "./files/history.js";
 import { Intake, type MayGrow } from "./files/intake.js";
-import { type Beginning, leftOut } from "./files/left-out.js";
+import { type Beginning, type LeftOut, leftOut } from "./files/left-out.js";
 import type { Damage, LogDisk } from "./files/log-file.js";
 import { LogFiles, type LogFilesOptions } from "./files/log-files.js";
 import { ReadHandles } from "./files/read-handles.js";
@@ -45,7 +46,7 @@ import { isNoInode, withSpareRoom } from "./files/spare-room.js";
 import { Turns } from "./files/turns.js";
 import { IndexCache } from "./indexes/index-cache.js";
 import { Incarnations } from "./positions/incarnations.js";
-import type { End, Position } from "./positions/position.js";
+import { type End, Position } from "./positions/position.js";
 import { INCARNATION_BYTES, MAX_NUMBER } from "./positions/position-text.js";
 import { gateOf, type PositionGate } from "./positions/position-weight.js";
 import { countOf } from "./positions/ranges.js";
@@ -224,6 +225,8 @@ export class Log implements PositionGate {
     );
   }
 
+  /** Set if an archive has the events that this disk deletes. */
+  archive: LogArchive | undefined;
   /** Called when events of this node are on disk: once for each write, and before `append` resolves. */
   onAppended: () => void = () => {};
   /** Called when the queue takes a group of events to write. Events appended after the call go into a later write. */
@@ -266,6 +269,32 @@ export class Log implements PositionGate {
   /** The events that are on this disk now. */
   get held(): Position {
     return this.deleted.writerCount === 0 ? this.seen : this.seen.without(this.deleted);
+  }
+
+  /** The deleted events that no reader can get here, not even from the archive. */
+  get gone(): Position {
+    return this.#withoutArchived(this.deleted);
+  }
+
+  goneOf(writer: string): Position {
+    return this.#withoutArchived(this.deleted.onlyWriter(writer), writer);
+  }
+
+  #withoutArchived(deleted: Position, writer?: string): Position {
+    if (this.archive === undefined) return deleted;
+    const { events } = this.archive;
+    if (events === undefined) return new Position();
+    return deleted.without(writer === undefined ? events : events.onlyWriter(writer));
+  }
+
+  /** The events that a reader can get here, from this disk or from the archive. */
+  get readable(): Position {
+    return this.archive === undefined ? this.held : this.seen.without(this.gone);
+  }
+
+  /** The size of all batches that the log has stored since it was opened. */
+  get writtenBytes(): number {
+    return this.#files.writtenBytes;
   }
 
   heldOf(writer: string): Position {
@@ -535,21 +564,31 @@ export class Log implements PositionGate {
   }
 
   /** Returns the events that a reader skips if it wants only the last events, or only the events since a time. */
-  async leftOut(beginning: Beginning): Promise<Position> {
-    const arrivals = [...this.#arrivals.since(this.#options.clock.nowMs() - (beginning.askedMsAgo ?? 0))];
-    const left = await this.#leftOut(beginning, this.seen.copy());
+  async leftOut(beginning: Beginning & HistoryOptions): Promise<Position> {
+    const { archive } = this;
+    const askedAtMs = this.#options.clock.nowMs() - (beginning.askedMsAgo ?? 0);
+    if (archive !== undefined) await archive.ready(beginning);
+    const sinceMs = beginning.askedMsAgo === undefined ? this.#options.clock.nowMs() : askedAtMs;
+    const arrivals = [...this.#arrivals.since(sinceMs)];
+    let { left, wanted } = await this.#leftOut(beginning, this.seen.copy());
+    if (archive !== undefined && wanted > 0) {
+      await this.#files.removed;
+      const deleted = left.sharedWith(this.deleted).rebasedOn(new Incarnations(this.seen.incarnations));
+      if (deleted.count > 0)
+        left = left.without(await archive.wantedOf(deleted, { ...beginning, last: wanted })).trimmed();
+    }
     for (const { writer, incarnation, first, last } of arrivals) left.remove(writer, incarnation, first, last);
     return left;
   }
 
   /** `asked` is what the log had seen when the reader asked. Events that arrive later are never left out. */
-  async #leftOut(beginning: Beginning, asked: Position): Promise<Position> {
+  async #leftOut(beginning: Beginning, asked: Position): Promise<LeftOut> {
     for (let seen = asked, failures = 0; ; seen = this.seen.copy()) {
       const { all, disk, indexes } = this.#files;
       try {
-        const left = await leftOut({ disk, files: [...all], indexes }, beginning, seen);
-        if (seen !== asked) left.removeAll(seen.without(asked));
-        return left;
+        const found = await leftOut({ disk, files: [...all], indexes }, beginning, seen);
+        if (seen !== asked) found.left.removeAll(seen.without(asked));
+        return found;
       } catch (error) {
         // If files were deleted during the search, try again with the current files.
         if ((error as NodeJS.ErrnoException).code !== "ENOENT") throw error;
@@ -565,6 +604,19 @@ export class Log implements PositionGate {
    */
   read(position: Position, options: ReadOptions = {}): AsyncGenerator<Batch[]> {
     return readLog(this.#source, position, options);
+  }
+
+  /** Like `read`, but the deleted events that the position lacks come first, if the log has an archive. */
+  readHistory(position: Position, options: HistoryOptions = {}): AsyncGenerator<Batch[]> {
+    const { archive } = this;
+    if (archive === undefined) return this.read(position, options);
+    return readHistory({ source: this.#source, files: this.#files, archive }, position, options);
+  }
+
+  /** Makes the running reads of `readHistory` ask the archive before they go on. */
+  interruptReads(): void {
+    this.#files.interruptions++;
+    this.#notify();
   }
 
   readonly #source: LogSource = {
@@ -608,6 +660,11 @@ export class Log implements PositionGate {
     return withSpareRoom(this.#options.disk, () => this.#files.trim(maxBytes, keptElsewhere));
   }
 
+  /** Like `trim`, for a keeper whose archive has the events in `settled` for good. */
+  trimArchived(maxBytes: number, settled: Position): Promise<number> {
+    return withSpareRoom(this.#options.disk, () => this.#files.trimArchived(maxBytes, settled));
+  }
+
   /** Begins a new file, because a log never deletes or compacts its newest file. */
   beginFile(): Promise<void> {
     return withSpareRoom(this.#options.disk, () => this.#files.beginFile());
@@ -617,9 +674,9 @@ export class Log implements PositionGate {
     return this.#files.all.at(-1)?.size ?? 0;
   }
 
-  /** Deletes the oldest files whose events are all older than `maxAgeMs`. */
-  expire(maxAgeMs: number): Promise<void> {
-    return this.#files.expire(maxAgeMs);
+  /** Deletes the oldest files whose events are all older than `maxAgeMs`, and all in `settled` if that is set. */
+  expire(maxAgeMs: number, settled?: Position): Promise<void> {
+    return this.#files.expire(maxAgeMs, settled);
   }
 
   /** Like `expire`, for a node that only writes. A file stays until a keeper has confirmed all of its events. */
@@ -629,7 +686,8 @@ export class Log implements PositionGate {
 
   /** Counts events as deleted that this log has never had, so that it does not take them from other nodes. */
   forgo(events: Position): Promise<void> {
-    return this.#files.forgo(events);
+    const forgoing = this.#files.forgo(events);
+    return this.archive === undefined ? forgoing : forgoing.then(() => this.#notify());
   }
 
   /**

@@ -78,7 +78,7 @@ export function encodeHas(log: Log, writer?: string, receiverHas?: Position): To
   const seen = writer === undefined ? log.seen : log.seen.onlyWriter(writer);
   const position = receiverHas === undefined ? encodePosition(seen) : encodeWithLineages(seen, receiverHas);
   if (log.deleted.writerCount === 0) return { position };
-  const deleted = writer === undefined ? log.deleted : upToLast(log.deleted, writer);
+  const deleted = writer === undefined ? log.gone : upToLast(log.goneOf(writer), writer);
   return deleted.count === 0 ? { position } : { position, deleted: encodePosition(deleted) };
 }
 

@@ -53,6 +53,7 @@ import { addStored, Copies, type CopyGroup, endWait } from "./copies.js";
 import { Deadlines } from "./deadlines.js";
 import { type FrameCounts, FrameEncoder } from "./frames.js";
 import type { Invariant } from "./invariants.js";
+import type { KeeperArchive } from "./keeper-archive.js";
 import { LeafKeepers } from "./leaf-keepers.js";
 import { decodeLimits } from "./limits.js";
 import { withChannel } from "./opening.js";
@@ -183,6 +184,10 @@ export class Replicator {
   readonly catchUp: CatchUp;
   /** Undefined unless this node is a leaf. */
   readonly leafKeepers: LeafKeepers | undefined;
+  /** Set if this keeper archives the topic. */
+  archive: KeeperArchive | undefined;
+  /** In their last pull, these keepers have offered events that they did not send, because only their archive has them. */
+  readonly #withholding = new Set<string>();
   /** Called when a leaf has chosen its keepers anew. */
   onChosen = () => {};
   #keepers: readonly Keeper[] = [];
@@ -275,6 +280,8 @@ export class Replicator {
     this.#keepers = keepers;
     for (const keeper of this.#unproven.keys())
       if (!keepers.some(({ id }) => id === keeper)) this.#unproven.delete(keeper);
+    for (const keeper of this.#withholding)
+      if (!keepers.some(({ id }) => id === keeper)) this.#withholding.delete(keeper);
     this.catchUp.keepersAre(keepers);
     this.handle({ kind: "keepers", keepers });
   }
@@ -511,6 +518,8 @@ export class Replicator {
   ): Promise<void> {
     const { topic, log, network, clock, receiverOf } = this.options;
     const steps = this.catchUp.beginPull(keeper);
+    const { archive } = this;
+    if (archive !== undefined) await archive.whileBehind();
     if (!isMismatchKnown) {
       const seen = log.seen.copy();
       const digest = digestOf(seen);
@@ -519,6 +528,7 @@ export class Replicator {
       if (digest.equals(theirs)) {
         onReport({ seen, held: new Position() });
         this.#unproven.delete(keeper);
+        this.#withholding.delete(keeper);
         return steps.onEnd();
       }
     }
@@ -528,12 +538,15 @@ export class Replicator {
     const receive = receiverOf(keeper);
     const unproven = new Unproven(this.options);
     let theirs = new Position();
+    let offered = theirs;
+    let hasRefused = false;
     let refusal: MeshError | undefined;
     await readAnswer(channel, {
       frames: { counts: this.frameCounts, clock },
       seen: (seen) => {
         const has = decodeHas(seen, log.seen.incarnations);
         theirs = has.seen;
+        offered = has.held;
         adoptIncarnations(log, theirs);
         onReport(has);
         steps.onAnswer({ ...has, limits: decodeLimits(seen) });
@@ -542,7 +555,9 @@ export class Replicator {
       take: (batches) =>
         receive(batches, async (admitted) => {
           if (admitted.length < batches.length) unproven.add(this.nameOf(keeper), batches, admitted);
+          hasRefused ||= admitted.length < batches.length;
           adoptIncarnationsOf(log, theirs, admitted);
+          if (archive !== undefined) await archive.beforeStore(admitted, "pulled");
           const why = await this.store(await this.catchUp.wantedOf(admitted, "pulled"));
           refusal ??= why;
           if (why === undefined) steps.onStored(admitted);
@@ -550,8 +565,16 @@ export class Replicator {
     });
     // The refusal is thrown only at the end, so that the batches after a refused batch are still stored.
     if (refusal !== undefined) throw refusal;
+    if (archive !== undefined && !log.seen.contains(offered)) await archive.catchUp();
+    if (hasRefused || log.seen.contains(offered)) this.#withholding.delete(keeper);
+    else this.#withholding.add(keeper);
     if (this.#keepers.some(({ id }) => id === keeper)) this.#unproven.set(keeper, unproven);
     steps.onEnd();
+  }
+
+  /** Whether another keeper can give readers events that this keeper cannot pull. */
+  get lacksArchived(): boolean {
+    return this.#withholding.size > 0;
   }
 
   /** Throws if pulls have left out events that neither this log nor the reader with this position has. */

@@ -27,7 +27,14 @@ import {
   type Span,
   writerOf,
 } from "@meshwork/log";
-import { DecodeError, encodeTaken, encodeTopicRead, MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
+import {
+  DecodeError,
+  encodeTaken,
+  encodeTopicRead,
+  MESH_ERRORS,
+  MeshError,
+  TOPIC_OPERATIONS,
+} from "@meshwork/protocol";
 import { type Channel, Chunks, readAnswer } from "./channel.js";
 import { offerOf } from "./compression.js";
 import { isLostConnection } from "./leaf-keepers.js";
@@ -168,7 +175,7 @@ export class TopicReader<T> {
    * still have.
    */
   #hasEnough(last = Number.POSITIVE_INFINITY): boolean {
-    return this.#log.deleted.count === 0 || this.#log.held.count >= last;
+    return this.#log.gone.count === 0 || this.#log.readable.count >= last;
   }
 
   async *#readKept(reading: Reading): AsyncGenerator<readonly T[]> {
@@ -197,6 +204,7 @@ export class TopicReader<T> {
       await this.#pullAll(reading);
       const wanted = log.held.copy();
       const { last } = reading.beginning ?? {};
+      if (last === undefined && this.#replicator.lacksArchived) return yield* this.#readAll(reading);
       if (last !== undefined && reading.key !== undefined)
         return yield* this.#readLastOfKey(reading, last, (each) => this.readDisk(each));
       yield* atMost(reading, this.readDisk(reading));
@@ -233,7 +241,7 @@ export class TopicReader<T> {
     position.incarnations.relyOn(log.seen.incarnations);
     const beginning = this.#beginningNow(reading);
     if (beginning !== undefined) {
-      const left = await log.leftOut({ ...beginning, share, signal });
+      const left = await log.leftOut({ ...beginning, share, signal, isPatient: live });
       if (seenBefore !== undefined) left.removeAll(log.seen.without(seenBefore));
       position.merge(left);
     }
@@ -243,7 +251,8 @@ export class TopicReader<T> {
       learnIncarnations(position, log.seen, events);
       for (const span of events) addSpan(position, span);
     };
-    for await (const batches of log.read(session, { live, signal, clarify, offset, share, pool, key, onSkipped })) {
+    const options = { live, signal, clarify, offset, share, pool, key, onSkipped, isPatient: live };
+    for await (const batches of log.readHistory(session, options)) {
       learnIncarnations(position, log.seen, batches);
       if (share === undefined || countEvents(batches) <= FEW_EVENTS) yield this.#options.eventsOf(batches, reading);
       else yield* inPortions(batches, reading, (portion) => this.#options.eventsOf(portion, reading));
@@ -319,8 +328,10 @@ export class TopicReader<T> {
    */
   async *#readAll(reading: Reading): AsyncGenerator<readonly T[]> {
     yield* this.#askEach(reading, (keeper, signal) => this.#readFrom(keeper, { ...reading, signal }));
-    const { seen, held } = this.#log;
-    if (!reading.position.rebasedOn(new Incarnations(seen.incarnations)).contains(held)) yield* this.readDisk(reading);
+    const { seen, readable, archive } = this.#log;
+    const hasAll = reading.position.rebasedOn(new Incarnations(seen.incarnations)).contains(readable);
+    // Only the archive knows whether it has lost events.
+    if (!hasAll || archive !== undefined) yield* this.readDisk(reading);
   }
 
   /**
@@ -442,6 +453,11 @@ export class TopicReader<T> {
     const [state] = this.#replicator.states.filter(({ error }) => error !== undefined);
     const [keeper, error] = [...failed][0] ?? (state === undefined ? [] : [state.keeper, state.error]);
     const { isKnown } = this.#options.mesh();
+    const { handlerCode, detail = "" } = (error ?? {}) as Partial<MeshError>;
+    if (handlerCode === "MESH_E_ARCHIVE") {
+      const why = detail.split(`${MESH_ERRORS.MESH_E_ARCHIVE.what}: `).at(-1);
+      return new MeshError("MESH_E_ARCHIVE", `at the keeper ${this.#replicator.nameOf(keeper!)}, ${why}`);
+    }
     if (keeper !== undefined) {
       const why = `a keeper may have events of ${topic} that others lack, but does not give them: ${(error as Error)?.message ?? error}`;
       return new MeshError("MESH_E_TIMEOUT", `${why}; ${hint}`);

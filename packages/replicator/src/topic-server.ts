@@ -133,7 +133,7 @@ export class TopicServer {
   /** Counts the events that the position lacks and that a limit has deleted. Returns undefined without such a limit. */
   countDropped(position: Position): number | undefined {
     if (!this.#options.dropsEvents?.()) return undefined;
-    return Math.min(position.countLacking(this.#replicator.options.log.deleted), Number.MAX_SAFE_INTEGER);
+    return Math.min(position.countLacking(this.#replicator.options.log.gone), Number.MAX_SAFE_INTEGER);
   }
 
   /**
@@ -176,9 +176,9 @@ export class TopicServer {
     { isFramed, isLeaf }: PushOptions = {},
   ): Promise<void> {
     const { log, omit } = this.#replicator.options;
-    const { catchUp } = this.#replicator;
+    const { catchUp, archive } = this.#replicator;
     // A node that offers no events only asks what this keeper has.
-    const waiting = theirs.writerCount > 0 ? catchUp.beforePush() : undefined;
+    const waiting = theirs.writerCount > 0 ? (archive?.whileBehind() ?? catchUp.beforePush()) : undefined;
     if (waiting !== undefined) await waiting;
     if (this.#endedBy !== undefined) throw this.#endedBy;
     const writer = writerOf(from);
@@ -251,6 +251,8 @@ export class TopicServer {
           const store = async (admitted: readonly Batch[]) => {
             const storable = admitted.filter((batch) => batch.writer === writer || this.#hasSlotFor(batch));
             adoptIncarnationsOf(log, theirs, storable, () => mayGrow("incarnation"));
+            const earlier = archive?.beforeStore(storable, "pushed");
+            if (earlier !== undefined) await earlier;
             const found = catchUp.wantedOf(storable);
             const toStore = isThenable(found) ? await found : found;
             const why = await this.#replicator.store(toStore, number <= wanted || this.#liveReaders > 0, mayGrow);
@@ -342,6 +344,7 @@ export class TopicServer {
     const beginning = { last, sinceMs, askedMsAgo, key, signal, share };
     const { log } = this.#replicator.options;
     share?.checkOpen();
+    if (log.archive !== undefined && !isKeeper) await log.archive.ready({ signal });
     const position = log.admit(after, log.seen.incarnations);
     share?.hold("overhead", memoryOf(position) + (isFramed ? DICTIONARY_BYTES : 0));
     const dropped = beginning.last === 0 && !live ? this.countDropped(position) : undefined;
@@ -381,7 +384,8 @@ export class TopicServer {
     // The keeper has to look into the batches for a reader of some keys.
     const unchecked = isUnchecked === true && key === undefined;
     const options = { live, signal, clarify, onFile, share, key, onSkipped, unchecked };
-    for await (const found of log.read(position, options)) {
+    // Keepers get only the disk. Writers ask as keepers do, and each of their queries would download an object.
+    for await (const found of isKeeper ? log.read(position, options) : log.readHistory(position, options)) {
       if (isWanted !== undefined) await sendWanted(found, isWanted);
       else if (found.length > 0) {
         await send(found.map(({ bytes }) => bytes));

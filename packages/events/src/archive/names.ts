@@ -3,7 +3,7 @@ import type { ListedObject } from "./bucket.js";
 
 export const HASH_CHARS = 16;
 export const NO_PARENT: string = "0".repeat(HASH_CHARS);
-const OBJECT = /^(\d{10})-([0-9a-f]{16})-([0-9a-f]{16})-(\d{1,9})$/;
+const OBJECT = /^(\d{10})-([0-9a-f]{16})-([0-9a-f]{16})-(\d{1,9})-(\d{1,15})-(\d{1,15})$/;
 const MARKER = /^(expired|lost)-(\d{10})$/;
 
 export interface ObjectName {
@@ -13,6 +13,9 @@ export interface ObjectName {
   readonly parent: string;
   /** The size of the object's batches before compression. */
   readonly size: number;
+  /** The times of the object's oldest and newest event, by their writers' clocks. */
+  readonly oldestMs: number;
+  readonly newestMs: number;
 }
 
 export type ArchiveObject = ObjectName & ListedObject;
@@ -22,17 +25,18 @@ type MarkerKind = "expired" | "lost";
 
 export const numberText = (number: number): string => String(number).padStart(10, "0");
 
-export const objectName = ({ number, hash, parent, size }: ObjectName): string =>
-  `${numberText(number)}-${hash}-${parent}-${size}`;
+export const objectName = ({ number, hash, parent, size, oldestMs, newestMs }: ObjectName): string =>
+  `${numberText(number)}-${hash}-${parent}-${size}-${oldestMs}-${newestMs}`;
 
 export const markerName = (kind: MarkerKind, number: number): string => `${kind}-${numberText(number)}`;
 
 /** Returns the objects of a listing, with their twins. Other names are left out. */
 export function objectsIn(listed: readonly ListedObject[]): ArchiveObject[] {
   return listed.flatMap(({ name, bytes, storedAtMs }) => {
-    const [, number, hash = "", parent = "", size] = OBJECT.exec(name) ?? [];
+    const [, number, hash = "", parent = "", size, oldest, newest] = OBJECT.exec(name) ?? [];
     if (number === undefined) return [];
-    return { name, bytes, storedAtMs, number: Number(number), hash, parent, size: Number(size) };
+    const times = { oldestMs: Number(oldest), newestMs: Number(newest) };
+    return { name, bytes, storedAtMs, number: Number(number), hash, parent, size: Number(size), ...times };
   });
 }
 

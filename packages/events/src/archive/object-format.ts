@@ -8,12 +8,15 @@ import {
   type Batch,
   batchLength,
   decodeBatch,
+  // biome-ignore lint/style/noRestrictedImports: an object counts as the answer of a keeper, and a new log has nothing to weigh it against
   decodePosition,
   encodePosition,
   type Incarnations,
   MAX_BATCH_BYTES,
+  MAX_NUMBER,
   POSITION_LIMITS,
   type Position,
+  timeOfBatchAt,
 } from "@meshwork/log";
 import { DecodeError } from "@meshwork/protocol";
 import { HASH_CHARS, type ObjectName, objectName } from "./names.js";
@@ -24,14 +27,21 @@ export const OBJECT_BYTES: number = 8 * 2 ** 20;
 /** The positions, and also the passes, may expand to this size. */
 const MAX_SECTION_BYTES = 24 * 2 ** 20;
 const MARKER = Buffer.from([0xb7, 0x6d, 0x61, 0x31]);
-const AT = { number: 4, parent: 10, keeper: 18, newestMs: 50, beforeBytes: 56, lengths: 60, sections: 84 };
+const AT = {
+  number: 4,
+  parent: 10,
+  keeper: 18,
+  oldestMs: 50,
+  newestMs: 56,
+  beforeBytes: 62,
+  lengths: 66,
+  sections: 90,
+};
 const SECTION = { positions: 0, passes: 1, batches: 2 };
 
 export interface ObjectHead {
   /** The id of the keeper that has uploaded the object. Nothing proves it. */
   readonly keeper: string;
-  /** The time of the newest event in this object and all earlier objects. */
-  readonly newestMs: number;
   /** The events of all earlier objects. */
   readonly before: Position;
   /** The events of this object and all earlier objects. */
@@ -58,7 +68,9 @@ export async function encodeObject(
   fixed.writeUIntBE(number, AT.number, 6);
   fixed.write(parent, AT.parent, "hex");
   fixed.write(content.keeper, AT.keeper, "hex");
-  fixed.writeUIntBE(Math.floor(content.newestMs), AT.newestMs, 6);
+  const times = timesOf(batches);
+  fixed.writeUIntBE(times.oldestMs, AT.oldestMs, 6);
+  fixed.writeUIntBE(times.newestMs, AT.newestMs, 6);
   fixed.writeUInt32BE(before.length, AT.beforeBytes);
   const parts: Buffer[] = [fixed];
   for (const [index, section] of sections.entries()) {
@@ -68,7 +80,19 @@ export async function encodeObject(
     fixed.writeUInt32BE(section.length, AT.lengths + 8 * index + 4);
   }
   const bytes = Buffer.concat(parts);
-  return { name: objectName({ number, parent, hash: await hashOf(bytes, packer), size: batches.length }), bytes };
+  return {
+    name: objectName({ number, parent, hash: await hashOf(bytes, packer), size: batches.length, ...times }),
+    bytes,
+  };
+}
+
+function timesOf(batches: Buffer): Pick<ObjectName, "oldestMs" | "newestMs"> {
+  let [oldestMs, newestMs] = [MAX_NUMBER, 0];
+  for (let at = 0; at < batches.length; at = endOfBatch(batches, at)) {
+    oldestMs = Math.min(oldestMs, timeOfBatchAt(batches, at));
+    newestMs = Math.max(newestMs, timeOfBatchAt(batches, at));
+  }
+  return { oldestMs, newestMs };
 }
 
 const maxBytesOf = (section: number): number =>
@@ -97,6 +121,8 @@ export async function openObject(
   const isNamed =
     bytes.readUIntBE(AT.number, 6) === name.number &&
     bytes.toString("hex", AT.parent, AT.keeper) === name.parent &&
+    bytes.readUIntBE(AT.oldestMs, 6) === name.oldestMs &&
+    bytes.readUIntBE(AT.newestMs, 6) === name.newestMs &&
     sections[SECTION.batches]!.size === name.size;
   if (!isNamed) throw new DecodeError("the object was stored under another name", AT.number);
   const expand = async (index: number): Promise<Buffer> => {
@@ -110,8 +136,7 @@ export async function openObject(
       const positions = await expand(SECTION.positions);
       const middle = bytes.readUInt32BE(AT.beforeBytes);
       return {
-        keeper: bytes.toString("hex", AT.keeper, AT.newestMs),
-        newestMs: bytes.readUIntBE(AT.newestMs, 6),
+        keeper: bytes.toString("hex", AT.keeper, AT.oldestMs),
         before: decodePosition(positions.subarray(0, middle), known),
         after: decodePosition(positions.subarray(middle), known),
       };

@@ -134,7 +134,7 @@ export class GroupProgress {
     const records = await known.records.flatMap((id, record, share) => {
       const [kind, group = ""] = id.split("/");
       if (kind !== "group" && kind !== "reader") return [];
-      const open = record.position.rest.countDistinctLacking(log.held) + record.position.behind;
+      const open = record.position.rest.countDistinctLacking(log.readable) + record.position.behind;
       const again = record.again.copy();
       again.merge(known.records.get(recordKey("again", group))?.again ?? new Position());
       return [
@@ -175,7 +175,7 @@ export class GroupProgress {
     const failed = kind === "group" ? await this.#logOf(failedTopicOf(key, name)) : undefined;
     await share.turn();
     const members = this.#membersOf(stored);
-    const lost = position.rest.countDistinctLacking(log.deleted);
+    const lost = position.rest.countDistinctLacking(log.gone);
     // A record names only the last incarnations of a writer. The log knows which of its ends share events.
     const done = position.rest.rebasedOn(new Incarnations(log.seen.incarnations)).distinctCount;
     const running = members.length === 0 ? 0 : Math.min(stored.running, open);
@@ -186,7 +186,7 @@ export class GroupProgress {
       done: Math.max(0, done - position.behind),
       running,
       waiting: open - running,
-      failed: failed === undefined ? 0 : again.countDistinctLacking(failed.held),
+      failed: failed === undefined ? 0 : again.countDistinctLacking(failed.readable),
       members: members.length,
       ...(lost > 0 && { lost }),
       idleMs: this.#msSince(atMs),

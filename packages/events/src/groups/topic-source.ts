@@ -88,9 +88,12 @@ export class TopicSource implements GroupSource {
     await this.#catchUp(key, signal);
     // A member that has waited for long has already told its program that the group exists.
     const isPrompt = topics.host.clock.wallMs() - this.#askedAtMs <= PROMPT_MS;
-    if (fromMs === undefined && isPrompt) return this.stored();
+    const isNow = fromMs === undefined && isPrompt;
+    // A new keeper may not know the events of its archive yet, and `leftOut` waits for them.
+    if (isNow && !topics.kept.limitsOf(key)?.archive) return this.stored();
     const { replica, release } = await topics.replicas.borrow(key);
-    return replica.log.leftOut({ sinceMs: fromMs ?? this.#askedAtMs, share, signal }).finally(release);
+    const beginning = isNow ? { last: 0 } : { sinceMs: fromMs ?? this.#askedAtMs };
+    return replica.log.leftOut({ ...beginning, share, signal, isPatient: true }).finally(release);
   }
 
   /** Pulls the events that other keepers have, if they answer. */

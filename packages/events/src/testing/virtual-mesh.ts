@@ -30,6 +30,7 @@ export interface MachineOptions {
   readonly keep?: readonly string[] | Readonly<Record<string, KeepLimits>>;
   /** Unlike a real node, a virtual one accepts tiny files and limits. */
   readonly fileBytes?: number;
+  readonly archiveEveryMs?: number;
   readonly leaf?: { readonly sendEveryMs?: number; readonly hasBadUplink?: boolean };
   /** The default is that of the mesh, and "on" for a leaf. */
   readonly compression?: Network["compression"];
@@ -123,6 +124,7 @@ export class VirtualMesh {
     const node = new VirtualNode({
       ...{ id: machine.id, name, drive: machine.drive, clock: this.clock, fileBytes, keeperTypes: [] },
       bucket: this.bucket,
+      archiveEveryMs: machine.options.archiveEveryMs,
       generation: (machine.node?.entry.record.generation ?? 0) + 1,
       random: this.random.fork(),
       keep: new Map(Array.isArray(keep) ? keep.map((topic) => [topic, {}]) : Object.entries(keep)),

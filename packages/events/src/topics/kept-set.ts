@@ -3,7 +3,13 @@ import type { LogOptions } from "@meshwork/log";
 import { isGroupsTopic, isSitesTopic, ownerOfTopic, patternOf } from "@meshwork/protocol";
 import type { KeepLimits } from "../api/types.js";
 
-const ROSTER_LIMITS: KeepLimits = { compact: true, days: undefined, bytes: undefined, whenFull: undefined };
+const ROSTER_LIMITS: KeepLimits = {
+  compact: true,
+  days: undefined,
+  bytes: undefined,
+  whenFull: undefined,
+  archive: undefined,
+};
 
 /** A node keeps topics by their name, all topics of its mesh with `*`, and all of a linked mesh with `@acme/*`. */
 export class KeptSet {
@@ -48,6 +54,7 @@ export class KeptSet {
   wantedOf(key: string): LogOptions["keeps"] {
     const limits = this.limitsOf(key);
     if (limits === undefined) return undefined;
+    if (limits.archive) return "within limits";
     const { bytes, days, compact, whenFull } = limits;
     return (bytes ?? days) === undefined && !compact && whenFull !== "delete" ? "everything" : "within limits";
   }

@@ -72,7 +72,7 @@ export class Status {
       if (!kept.has(key) || isOfMesh(key) || !isCovered(nameOf(key))) continue;
       // A log that cannot be opened has been reported to the operator.
       const replica = await replicas.open(key).catch(() => undefined);
-      for (const writer of replica?.log.held.writers ?? []) writers.add(writer);
+      for (const writer of replica?.log.readable.writers ?? []) writers.add(writer);
     }
     return passes.typesOf(mesh, writers);
   }

@@ -156,6 +156,7 @@ export class TopicHandle implements Topic {
 
   async position(): Promise<Position> {
     const { replica, release } = await this.#parts.replicas.borrow(this.key);
+    if (replica.archive !== undefined) await replica.archive.whileBehind();
     release();
     return replica.log.seen.copy();
   }

@@ -88,7 +88,7 @@ export class Topics {
   #cancelReport = () => {};
 
   /** Each part needs only those above it, or gets a function that runs later. */
-  constructor(host: EventsHost, { keep, keeperTypes, mqttTopic, fileBytes }: TopicsOptions) {
+  constructor(host: EventsHost, { keep, keeperTypes, mqttTopic, fileBytes, archiveEveryMs }: TopicsOptions) {
     const rules = new TopicRules(host, mqttTopic);
     const kept = new KeptSet(host.self.mesh, keep, (key) => rules.ownerOf(key));
     const family = new FamilyBytes(kept, rules);
@@ -108,11 +108,12 @@ export class Topics {
       isCompanion: (key) => rules.ownerOf(key) !== undefined,
     });
     const reserve = new DiskReserve(host, replicas);
-    this.removals = new Removals({ host, rules, folders, replicas, onRemoved: () => void this.#openForRules() });
+    this.removals = new Removals({ host, kept, rules, folders, replicas, onRemoved: () => void this.#openForRules() });
     const receivers = new Receivers({ host, kept, realms, rights, passes, tenants, reserve, share, replicas });
     const keepers = new Keepers(host, rights, (name) => void this.#keepersChanged(name));
     const context: ReplicaContext = {
-      ...{ host, kept, realms, rules, family, passes, folders, keepers, fileBytes },
+      ...{ host, kept, realms, rules, family, passes, folders, keepers, fileBytes, archiveEveryMs },
+      keepOpen: (key) => replicas.open(key),
       indexCache: this.#indexCache,
       onShort: (space) => void reserve.makeRoom(space),
       receiverOf: (key, keeper) => receivers.forKeeper(key, keeper),
@@ -183,6 +184,8 @@ export class Topics {
     for (const key of this.kept.named) this.replicas.open(key).catch((error) => this.#cannotKeep(error));
     const keys = await this.folders.keys();
     this.replicas.inherit(keys);
+    // A topic that is kept by a pattern may have events to upload or to expire.
+    for (const key of keys) if (this.kept.limitsOf(key)?.archive) this.#openToPush(key);
     // A leaf may hear of the keepers of a topic only after it has named the topic.
     for (const key of keys) this.host.leaf?.uses(nameOf(key));
     // The limit of a topic also counts those of its companions that nobody uses now.
@@ -261,8 +264,9 @@ export class Topics {
     if (this.kept.names.length > 0) void this.reserve.watch();
     const checksFiles = ++this.#ticks % CHECK_FILES_EVERY === 0;
     void this.removals.tick();
-    for (const { activity, log, ruleDays, unconfirmed } of this.replicas.opened) {
+    for (const { activity, archive, log, ruleDays, unconfirmed } of this.replicas.opened) {
       ruleDays.check();
+      archive?.schedule();
       activity?.sample();
       unconfirmed.confirmations.storeIfDue();
       // If the disk is gone, the next append or read fails with the reason.
@@ -275,6 +279,11 @@ export class Topics {
     return {
       topicLogs: opened.length,
       topicIndexBytes: this.#indexCache.bytes,
+      topicArchiveObjects: opened.reduce((sum, { archive }) => sum + (archive?.catalog.chain.objects.length ?? 0), 0),
+      topicArchiveHeadBytes: opened.reduce(
+        (sum, { archive }) => sum + (archive?.catalog.downloads.cachedBytes ?? 0),
+        0,
+      ),
       topicClaims: this.claims.size,
       topicHeldBytes: this.host.shares.pool("memory").taken,
       topicReadings: this.readings.size,

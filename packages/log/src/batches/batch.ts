@@ -144,6 +144,9 @@ export function decodeBatch(bytes: Buffer): Batch {
   return batch;
 }
 
+/** Returns the time of the batch that begins at this offset, without decoding the batch. */
+export const timeOfBatchAt = (bytes: Buffer, at: number): number => bytes.readUIntBE(at + AT.first + 10, 6);
+
 export const isDamaged = ({ bytes, hash }: Batch): boolean => hashOf(bytes) !== hash;
 
 /** Like `decodeBatch`, but it looks only at the head. Use the result only to pass its bytes to somebody who checks them. */

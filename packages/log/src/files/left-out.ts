@@ -33,8 +33,15 @@ const MAX_AHEAD_MS = 3_600_000;
 /** If more parts lie between two wanted events, the reader's position gets a gap there. */
 const MAX_PASSED = 512;
 
-/** Returns the events that the reader skips. `seen` holds all events of the log at the moment of the call. */
-export function leftOut(log: IndexedLog, beginning: Beginning, seen: Position): Promise<Position> {
+export interface LeftOut {
+  /** The events that the reader skips. */
+  readonly left: Position;
+  /** How many more events the reader wants than the disk has. */
+  readonly wanted: number;
+}
+
+/** `seen` holds all events of the log at the moment of the call. */
+export function leftOut(log: IndexedLog, beginning: Beginning, seen: Position): Promise<LeftOut> {
   return new Search(log, beginning, seen).run();
 }
 
@@ -69,7 +76,7 @@ class Search {
     this.#wanted = last;
   }
 
-  async run(): Promise<Position> {
+  async run(): Promise<LeftOut> {
     const { disk, files, indexes } = this.#log;
     for (const file of files.toReversed()) {
       if (this.#wanted <= 0) break;
@@ -79,7 +86,7 @@ class Search {
       // A laptop that was offline pushes old events late, so a file with only old events can follow a file with newer ones.
       else if ((await withFile(disk, file.name, (open) => open.modifiedMs())) < this.#sinceMs - MAX_AHEAD_MS) break;
     }
-    return this.#left.trimmed();
+    return { left: this.#left.trimmed(), wanted: this.#wanted };
   }
 
   async #pause(): Promise<void> {

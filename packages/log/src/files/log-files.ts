@@ -17,7 +17,7 @@ import { type Compaction, planCompaction, writeCompaction } from "./compaction.j
 import { type Confirmed, countExpired } from "./confirmed-expiry.js";
 import { isCompacted, logNames, nextName, removeLogFile } from "./file-names.js";
 import { Indexes, indexHeadOf } from "./indexes.js";
-import { completeSums, type Damage, encodeFileHead, type LogDisk, type LogFile } from "./log-file.js";
+import { completeSums, type Damage, encodeFileHead, type LogDisk, type LogFile, withLogFile } from "./log-file.js";
 import { filesWith, lostEvents, snapshotOf } from "./losses.js";
 import { checkFile, isKept, recordBatch, recover, timesOf } from "./recovery.js";
 import { SumsWriter, sumsOf } from "./signature-sums.js";
@@ -70,6 +70,12 @@ export class LogFiles {
   /** Writes the signature checksums of the current file. */
   #sums: SumsWriter | undefined;
   #checkedAtMs: number;
+  /** The size of all batches that this process has written. */
+  writtenBytes = 0;
+  /** This number grows whenever readers may have to turn to the archive. */
+  interruptions = 0;
+  /** Resolves when `deleted` has the events of the last file that has left the list. */
+  removed: Promise<void> = Promise.resolve();
 
   private constructor(options: LogFilesOptions) {
     const { disk, indexBlockBytes: blockBytes, indexCache: cache } = options;
@@ -199,6 +205,7 @@ export class LogFiles {
       at += batch.bytes.length;
     }
     entry.size = newest.read.next;
+    this.writtenBytes += bytes.length;
     entry.newest = bytes.length <= MAX_NEWEST_BYTES ? newest : undefined;
     const nowMs = this.#options.now();
     for (const batch of batches) {
@@ -366,6 +373,29 @@ export class LogFiles {
     return this.#delete(() => this.#trim(maxBytes, keptElsewhere));
   }
 
+  /** Like `trim`, but the log never wants the events back, because its archive has them. */
+  trimArchived(maxBytes: number, settled: Position): Promise<number> {
+    return this.#delete(async () => {
+      let deleted = 0;
+      for (; this.bytes > maxBytes && (await this.#isOldestIn(settled)); deleted++) await this.#removeOldest();
+      return deleted;
+    });
+  }
+
+  /** Whether the position has all events that would count as deleted with the oldest file, which must not be the last. */
+  async #isOldestIn(events: Position): Promise<boolean> {
+    const { disk } = this.#options;
+    await this.#repair;
+    const [oldest, next] = this.#files;
+    if (this.#isClosed || oldest === undefined || next === undefined) return false;
+    const known = events.rebasedOn(new Incarnations(this.seen.incarnations));
+    const before = await withLogFile(disk, next.name, async ({ head }) => head?.before);
+    const isIn = before
+      ? known.contains(before.sharedWith(this.seen).without(this.deleted))
+      : await isKept(disk, oldest, known);
+    return isIn && this.#files[0] === oldest;
+  }
+
   /**
    * Queues work that deletes files. `close` waits for this work, because another process may open the log as soon as it
    * is closed.
@@ -397,11 +427,11 @@ export class LogFiles {
    * node's clock or of a writer's clock cannot delete everything. Events from the future have no age. A file that holds
    * only such events is deleted when a later file expires.
    */
-  expire(maxAgeMs: number): Promise<void> {
-    return this.#delete(() => this.#expire(maxAgeMs));
+  expire(maxAgeMs: number, settled?: Position): Promise<void> {
+    return this.#delete(() => this.#expire(maxAgeMs, settled));
   }
 
-  async #expire(maxAgeMs: number): Promise<void> {
+  async #expire(maxAgeMs: number, settled: Position | undefined): Promise<void> {
     const nowMs = this.#options.now();
     const ageOf = (timeMs: number) => Math.min(nowMs, this.#newestMs) - timeMs;
     let expired = 0;
@@ -413,7 +443,10 @@ export class LogFiles {
       if (hasYoungFile) break;
       expired = index + 1;
     }
-    for (; expired > 0 && !this.#isClosed; expired--) await this.#removeOldest();
+    for (; expired > 0 && !this.#isClosed; expired--) {
+      if (settled !== undefined && !(await this.#isOldestIn(settled))) break;
+      await this.#removeOldest();
+    }
     // Only whole files can be deleted, and a topic with few events would never fill its only file. So begin a new file
     // when the oldest event has reached half the maximum age. Earlier files without an age, such as an empty file that
     // a full disk has left, must not prevent that.
@@ -460,6 +493,7 @@ export class LogFiles {
         if (this.#isClosed || unseen.count === 0) return;
         await this.#absences.forgo(unseen);
         this.seen.merge(unseen);
+        this.interruptions++;
       }),
     );
   }
@@ -541,7 +575,10 @@ export class LogFiles {
     const [file, ...left] = this.#files;
     this.#files = left;
     void this.indexes.remove(file!.name);
-    await this.#absences.deleteOldest(file!, left);
+    const removing = this.#absences.deleteOldest(file!, left);
+    this.interruptions++;
+    this.removed = removing.catch(() => {});
+    await removing;
   }
 
   async close(): Promise<void> {

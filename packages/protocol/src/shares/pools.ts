@@ -32,6 +32,7 @@ const STORED = { isBytes: true, within: { pool: "stored", bytes: 1 } } as const;
 const TABLE = {
   memory: { what: "bytes on their way: bodies, unfinished messages and unread answers", isBytes: true, perUser: 64 * MIB, total: 512 * MIB, partOfMemory: 1 / 8, least: 2 * MIB },
   readAhead: { what: "bytes that were read from the disk for readers", perUser: 40 * MIB, total: 256 * MIB, partOfMemory: 1 / 16, ...IN_MEMORY },
+  archiveObjects: { what: "memory of objects on their way to or from an archive (further ones wait)", isBytes: true, perUser: 64 * MIB, total: 256 * MIB, partOfMemory: 1 / 8 },
   readEvents: { what: "memory of events that were decoded for readers", perUser: 16 * MIB, total: 128 * MIB, partOfMemory: 1 / 32, ...IN_MEMORY },
   pushedBatches: { what: "bytes of events that are arriving from other nodes", perUser: 48 * MIB, total: 512 * MIB, ...IN_MEMORY },
   diskQueue: { what: "bytes of events that wait for the disk", isBytes: true, perUser: 8 * MIB, total: 48 * MIB, partOfMemory: 1 / 32 },

@@ -215,7 +215,30 @@ export class WriterPasses {
     return encodeWriterPass(all.find((proof) => lists.every((types) => this.#names(proof, types))) ?? all[0]);
   }
 
+  /** Returns the passes of these writers as lines of the file, each writer's newest pass last. */
+  linesOf(key: string, ids: Iterable<string>): string {
+    const realm = realmOf(key);
+    if (!this.#options.realms.isClosed(realm)) return "";
+    return [...ids]
+      .flatMap((id) =>
+        this.#allPassesOf(realm, id)
+          .toReversed()
+          .map((proof) => lineOf(id, proof)),
+      )
+      .join("");
+  }
+
+  /** Stores a pass from an archive, if it is valid and names other types than the known passes of its writer. */
+  learnLine(key: string, line: string): void {
+    const realm = realmOf(key);
+    if (!this.#options.realms.isClosed(realm)) return;
+    const [id, proof] = parseLine(line);
+    const isAlike = (known: WriterPass) => `${this.#typesIn(known)}` === `${this.#typesIn(proof)}`;
+    if (!this.#allPassesOf(realm, id).some(isAlike)) this.#learn(realm, id, proof);
+  }
+
   async #ask(key: string, keeper: KeeperRef, id: string): Promise<boolean> {
+    if (keeper.id === this.#options.host.self.id) return false;
     const body = encodeTopicGive({ topic: nameOf(key), starts: nodeIdToBytes(id) });
     const proof = decodeWriterPass(await this.#options.host.network.request(keeper.id, TOPIC_OPERATIONS.pass, body));
     return proof !== undefined && this.#learn(realmOf(key), id, proof);
@@ -259,10 +282,7 @@ export class WriterPasses {
     const lineBreak = this.#appendedTo.has(realm) ? "" : "\n";
     this.#appendedTo.add(realm);
     try {
-      folderOf(this.#options.host, realm).appendTextSync(
-        FILE,
-        `${lineBreak}${id} ${base64(pass)} ${base64(charter)}\n`,
-      );
+      folderOf(this.#options.host, realm).appendTextSync(FILE, `${lineBreak}${lineOf(id, proof)}`);
     } catch {
       // A mere reader has no such folder. A keeper with a full disk learns the pass again from another node.
     }
@@ -286,11 +306,7 @@ export class WriterPasses {
       const lines = all.slice(-MAX_WRITERS);
       if (lines.length < all.length) shorten(folder, lines);
       return lines.filter(Boolean).map((line) => {
-        const [id = "", pass = "", charter = ""] = line.split(" ");
-        const stored = {
-          pass: Buffer.from(pass, "base64"),
-          charter: charter ? Buffer.from(charter, "base64") : undefined,
-        };
+        const [id, stored] = parseLine(line);
         this.#unverified.add(stored);
         return [id, stored];
       });
@@ -307,6 +323,17 @@ function shorten(folder: Folder, lines: readonly string[]): void {
   } catch {
     // The disk may be full. The next process tries again.
   }
+}
+
+const lineOf = (id: string, { pass, charter }: WriterPass): string => `${id} ${base64(pass)} ${base64(charter)}\n`;
+
+function parseLine(line: string): [id: string, proof: WriterPass] {
+  const [id = "", pass = "", charter = ""] = line.split(" ", 3);
+  // The id is copied, because a part of a string keeps the whole string in memory.
+  return [
+    Buffer.from(id).toString(),
+    { pass: Buffer.from(pass, "base64"), charter: charter ? Buffer.from(charter, "base64") : undefined },
+  ];
 }
 
 const base64 = (bytes: Uint8Array | undefined): string =>

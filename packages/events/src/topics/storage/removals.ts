@@ -9,10 +9,12 @@
  *
  * Owner: Topics, which ends it with `close`. Bounds: the rules of each mesh, and the topics on this disk.
  */
-import { groupOfFailed, MeshError } from "@meshwork/protocol";
+import { groupOfFailed, groupsTopicOf, MeshError } from "@meshwork/protocol";
+import { erase } from "../../archive/expiry.js";
 import type { EventsHost } from "../../host.js";
 import { textOf } from "../../values/user-values.js";
 import type { TopicRules } from "../access/topic-rules.js";
+import type { KeptSet } from "../kept-set.js";
 import { nameOf } from "../keys.js";
 import { holdsFailedEvents } from "./failed-events.js";
 import type { Replicas } from "./replicas.js";
@@ -34,6 +36,7 @@ export class TopicDeleted extends MeshError {
 export interface RemovalsOptions {
   readonly host: EventsHost;
   readonly rules: TopicRules;
+  readonly kept: KeptSet;
   readonly folders: TopicFolders;
   readonly replicas: Replicas;
   /** Called when a removal has ended, so that a name may be free again. */
@@ -52,6 +55,7 @@ export class Removals {
   #running: Promise<void> | undefined;
   #ending: Promise<unknown> | undefined;
   #mustRepeat = false;
+  readonly #stop = new AbortController();
   #isClosed = false;
 
   constructor(options: RemovalsOptions) {
@@ -155,7 +159,8 @@ export class Removals {
       this.#forgetFailed();
       if (!this.#isClosed) onRemoved();
     } catch (cause) {
-      const why = `a deleted topic is still on this disk, and the node tries again: ${textOf(cause)}`;
+      const where = (cause as MeshError).code === "MESH_E_ARCHIVE" ? "in the archive" : "on this disk";
+      const why = `a deleted topic is still ${where}, and the node tries again: ${textOf(cause)}`;
       if (!this.#isClosed)
         host.report({ kind: "cannot-keep", error: new MeshError("MESH_E_DATA_DIR", why, { cause }) });
     } finally {
@@ -175,6 +180,17 @@ export class Removals {
         if (this.#isReady(`${mesh}/${TABLE_FILE.exec(file)?.[1] ?? file}`)) await tables.remove(file);
     }
     for (const key of keys.toReversed()) if (this.#isReady(key)) await folders.remove(key);
+    for (const key of [...this.#pending, ...this.#failed])
+      if (this.#options.kept.limitsOf(key)?.archive) await this.#eraseArchive(key);
+  }
+
+  /** Once the rule is cleared, the bucket may have objects of a new topic with this name, so nothing is deleted then. */
+  async #eraseArchive(key: string): Promise<void> {
+    const { bucket } = this.#options.host;
+    const isDeleted = () => this.#deleted.has(this.#deletedWith(key) ?? "");
+    for (const folder of [key, groupsTopicOf(key)])
+      if (bucket !== undefined && this.#isReady(key) && isDeleted())
+        await erase(bucket, folder, isDeleted, this.#stop.signal);
   }
 
   /** If a further rule has arrived, the users of its topic may still write. The next round removes that topic. */
@@ -202,6 +218,7 @@ export class Removals {
   /** Waits for the running removal. */
   async close(): Promise<void> {
     this.#isClosed = true;
+    this.#stop.abort();
     await this.#running;
   }
 }

@@ -9,6 +9,7 @@ import { INCARNATION_BYTES, type IndexCache, type Log, Position, writerOf } from
 import { type KeeperTrouble, MeshError, parseTopicKey } from "@meshwork/protocol";
 import { type Keeper, type Receiver, Replicator, TopicReader, TopicServer } from "@meshwork/replicator";
 import type { KeepLimits } from "../../api/types.js";
+import type { Archive } from "../../archive/archive.js";
 import type { EventsHost, KeeperRef } from "../../host.js";
 import { REFUSED_MS } from "../access/linked-topics.js";
 import type { TopicRealms } from "../access/realms.js";
@@ -24,6 +25,7 @@ import { newEvents, type ReadEvent } from "../reading/read-event.js";
 import { diskOf, lacksInodes } from "./disk-space.js";
 import { dropConfirmed } from "./drop-confirmed.js";
 import { fileBytesFor, ownBytesOn } from "./file-sizes.js";
+import { openArchive } from "./open-archive.js";
 import { Retention, topicLimitsOf } from "./retention.js";
 import { RuleDays, ruleDaysOf } from "./rule-days.js";
 import type { TopicFolders } from "./topic-folders.js";
@@ -40,6 +42,9 @@ export interface ReplicaContext {
   readonly folders: TopicFolders;
   readonly keepers: Keepers;
   readonly fileBytes: number | undefined;
+  readonly archiveEveryMs: number | undefined;
+  /** Creates a topic's folder, and keeps its replica open until the node closes. */
+  readonly keepOpen: (key: string) => Promise<unknown>;
   readonly indexCache: IndexCache;
   readonly receiverOf: (key: string, keeper: KeeperRef) => Receiver;
   /** Called when a topic finds its disk below the reserve. */
@@ -72,6 +77,8 @@ export class Replica {
   /** Undefined if this node does not keep the topic. */
   readonly activity: TopicActivity | undefined;
   readonly ruleDays: RuleDays;
+  /** Undefined unless this node keeps the topic with `archive`. */
+  readonly archive: Archive | undefined;
   readonly space: TopicSpace;
   readonly #context: ReplicaContext;
   readonly #retention: Retention | undefined;
@@ -114,6 +121,7 @@ export class Replica {
           damaged.set(file, all);
           host.report({ kind: "damaged-file", topic: key, file: join(folders.of(key).path, file) });
           replica?.replicator.lost(lost);
+          replica?.archive?.refresh();
         },
         onCopied: (writer) => host.report({ kind: "copied-machine", topic: key, writer }),
       },
@@ -146,6 +154,7 @@ export class Replica {
         limits,
         ruleDays,
         partOf,
+        settled: () => this.archive?.settled,
         fileBytes,
         space,
         clock: host.clock,
@@ -157,12 +166,14 @@ export class Replica {
       ...{ host, rules, key, replicator: this.replicator },
       applyLimits: () => this.#retention?.apply(),
     });
+    this.archive = this.#openArchive(fileBytes);
     this.server = new TopicServer(this.replicator, {
       // Events that a rule has expired stay deleted after the rule is cleared.
       dropsEvents: () =>
         limits !== undefined &&
         !limits.compact &&
-        ((limits.bytes ?? limits.days ?? ruleDays()) !== undefined || log.deleted.count > 0),
+        (((limits.archive ? undefined : limits.bytes) ?? limits.days ?? ruleDays()) !== undefined ||
+          log.gone.count > 0),
     });
     this.reader = this.#createReader();
     this.unconfirmed = new Unconfirmed(this.replicator, folders.of(key), host.clock);
@@ -197,6 +208,21 @@ export class Replica {
     host.report({ kind: "cannot-keep", error: new MeshError("MESH_E_DATA_DIR", why) });
   }
 
+  #openArchive(fileBytes: number): Archive | undefined {
+    const { key, log, limits, replicator } = this;
+    const { host, passes, folders, archiveEveryMs: everyMs, keepOpen } = this.#context;
+    if (!limits?.archive || host.bucket === undefined) return undefined;
+    return openArchive({
+      ...{ host, key, log, replicator, passes, fileBytes, everyMs },
+      bucket: host.bucket,
+      folder: folders.of(key),
+      maxBytes: limits.bytes,
+      maxAgeMs: () => topicLimitsOf(limits, this.ruleDays.days)?.maxAgeMs,
+      keepOpen: () => keepOpen(key),
+      onSettled: () => void this.#retention?.idle().then(() => this.#isClosed || this.#retention?.apply()),
+    });
+  }
+
   #createReplicator(): Replicator {
     const { key, log, isRemote } = this;
     const { host, keepers, receiverOf } = this.#context;
@@ -207,7 +233,9 @@ export class Replica {
       id: self.id,
       log,
       keeps: this.limits !== undefined,
-      limits: () => this.limits && topicLimitsOf(this.limits, this.ruleDays.expectedDays),
+      // A keeper with an archive wants all events. Only its bucket tells it which of them have expired.
+      limits: () =>
+        this.limits?.archive ? undefined : this.limits && topicLimitsOf(this.limits, this.ruleDays.expectedDays),
       isRemote,
       leaf: host.leaf,
       network: host.network,
@@ -219,6 +247,7 @@ export class Replica {
       onStored: () => {
         this.#peakBytes = Math.max(this.#peakBytes, log.bytes);
         this.#retention?.apply();
+        this.archive?.onStored();
       },
       mayFindKeepers: () => (isRemote ? this.isSearching : !members.knows(meshOf(key))),
       lastSeen: () => keepers.lastSeen(key),
@@ -280,6 +309,9 @@ export class Replica {
 
   setKeepers(keepers: readonly Keeper[]): void {
     this.unconfirmed.beforeKeepersChange(keepers);
+    // A keeper that has gone may have uploaded events that it has sent to no other keeper.
+    const hasGone = (old: Keeper) => !keepers.some(({ id, boot }) => id === old.id && boot === old.boot);
+    if (this.archive !== undefined && this.replicator.keepers.some(hasGone)) this.archive.refresh();
     this.replicator.keepersAre(keepers);
   }
 
@@ -353,6 +385,7 @@ export class Replica {
     this.#leaveFamily();
     this.replicator.stop(reason);
     if (reason !== undefined) this.server.end(reason);
+    if (this.archive !== undefined) await this.archive.close(reason === undefined);
     await this.ruleDays.close();
     await this.#retention?.idle();
     this.activity?.store();

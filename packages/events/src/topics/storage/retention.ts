@@ -3,7 +3,7 @@
  *
  * Owner: a Replica. Bound: one deletion at a time.
  */
-import type { Clock, Log } from "@meshwork/log";
+import type { Clock, Log, Position } from "@meshwork/log";
 import type { TopicLimits } from "@meshwork/protocol";
 import type { KeepLimits } from "../../api/types.js";
 import { reserveOf } from "./disk-space.js";
@@ -53,6 +53,8 @@ export interface RetentionOptions {
   readonly ruleDays?: () => number | undefined;
   /** Returns the part of `limits.bytes` that this log may fill, because a topic shares them with its companions. */
   readonly partOf?: (bytes: number) => number;
+  /** With `limits.archive`, only the events that this function returns may be deleted. */
+  readonly settled?: () => Position | undefined;
   readonly fileBytes: number;
   readonly clock: Clock;
   readonly space: TopicSpace;
@@ -70,6 +72,8 @@ export class Retention {
   /** The days that the last check for expired events has applied. */
   #expiredDays: number | undefined;
   #compactedBytes: number;
+  /** The archive had settled only these events when a trim last left the log too large. */
+  #blockedAt: Position | undefined;
   /** The size of the log and the free space after the last compaction on a short disk. */
   #squeezed = { bytes: 0, writableBytes: 0 };
   #running: Promise<void> | undefined;
@@ -106,14 +110,24 @@ export class Retention {
     const isLate = clock.nowMs() - this.#expiredAtMs >= expireEveryMs(ruleDays);
     const isDue = days !== undefined && (isLate || days !== this.#expiredDays);
     if (log.bytes <= bytes && !isDue) return;
+    const settled = this.#options.settled?.();
+    if (limits.archive && (settled === undefined || (settled === this.#blockedAt && !isDue))) return;
     this.#run(async () => {
       const before = log.bytes;
-      if ((await log.trim(bytes)) > 0) this.#countTrimmed(before - log.bytes, bytes);
+      if ((await this.#trim(bytes)) > 0 && !limits.archive) this.#countTrimmed(before - log.bytes, bytes);
+      this.#blockedAt = log.bytes > bytes ? settled : undefined;
       if (!isDue) return;
       this.#expiredAtMs = clock.nowMs();
       this.#expiredDays = days;
-      await log.expire(days * DAY_MS);
+      await log.expire(days * DAY_MS, settled);
     });
+  }
+
+  #trim(bytes: number): Promise<number> {
+    const { log, limits } = this.#options;
+    if (!limits.archive) return log.trim(bytes);
+    const settled = this.#options.settled?.();
+    return settled === undefined ? Promise.resolve(0) : log.trimArchived(bytes, settled);
   }
 
   /** Call this when the disk is short of space. The log may not grow then, so no new event would apply its limits. */
@@ -134,19 +148,21 @@ export class Retention {
     const before = log.bytes;
     // The reserve is for other programs, and the topic may hold as much as they may. A trim can end a file below its limit.
     const keptBytes = Math.max(MIN_KEPT_BYTES, reserveOf(space.last)) + fileBytes;
-    await log.trim(Math.max(log.bytes - space.lackingBytes, keptBytes));
+    await this.#trim(Math.max(log.bytes - space.lackingBytes, keptBytes));
     await space.measure();
     if (space.isTight) await this.#trimTo(Math.max(log.bytes - space.tightBytes, MIN_KEPT_BYTES));
-    if (log.bytes < before) onDeletedForRoom();
+    if (log.bytes < before && !limits.archive) onDeletedForRoom();
   }
 
   /** A file that was written under a higher limit can exceed the limit alone. The next event would delete it, too. */
   async #trimTo(bytes: number): Promise<void> {
     const { log, fileBytes } = this.#options;
-    await log.trim(bytes);
+    await this.#trim(bytes);
     if (log.bytes <= Math.max(bytes, fileBytes)) return;
+    // While the bucket fails, each call would begin another file.
+    if (this.#options.limits.archive && log.newestFileBytes <= fileBytes) return;
     await log.beginFile();
-    await log.trim(bytes);
+    await this.#trim(bytes);
   }
 
   /** Compacts without waiting until the log has doubled. Each compaction frees room for a larger one. */

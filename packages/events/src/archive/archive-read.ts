@@ -1,0 +1,87 @@
+/**
+ * Gives one reader the events that it lacks and that the disk has deleted (rule 7).
+ *
+ * Owner: one read of the log. Bound: one position, and one walk at a time.
+ */
+import { addSpan, type Batch, type HistoryOptions, type OwedEvents, Position } from "@meshwork/log";
+import { Unproven } from "@meshwork/replicator";
+import type { Catalog } from "./catalog.js";
+import type { ArchiveContext } from "./context.js";
+import { walk } from "./walk.js";
+
+export interface ReadSource {
+  readonly context: ArchiveContext;
+  readonly catalog: Catalog;
+  /** Resolves when the log knows of the bucket's events, and the catalog has a view if `needsView`. */
+  prepare(needsView: boolean, signal: AbortSignal | undefined): Promise<void>;
+  /** Throws the error, or resolves when the reader should try again. */
+  afterFailure(error: unknown, options: HistoryOptions): Promise<void>;
+  checkFetched(position: Position): void;
+}
+
+export class ArchiveRead implements OwedEvents {
+  readonly #source: ReadSource;
+  readonly #position: Position;
+  readonly #options: HistoryOptions;
+  readonly #unproven: Unproven;
+  /** The events that a walk has not delivered. The read does not search for them again after each deletion. */
+  readonly #givenUp = new Position();
+
+  constructor(source: ReadSource, position: Position, options: HistoryOptions) {
+    this.#source = source;
+    this.#position = position;
+    this.#options = options;
+    this.#unproven = new Unproven(source.context.replicator.options);
+  }
+
+  async *owed(): AsyncGenerator<Batch[]> {
+    while (!this.#options.signal?.aborted) {
+      try {
+        return yield* this.#owed();
+      } catch (error) {
+        if (!this.#options.signal?.aborted) await this.#source.afterFailure(error, this.#options);
+      }
+    }
+  }
+
+  async *#owed(): AsyncGenerator<Batch[]> {
+    const { context, catalog } = this.#source;
+    const { share, pool, signal, clarify } = this.#options;
+    const position = this.#position;
+    await this.#source.prepare(!position.contains(context.log.deleted), signal);
+    const wanted = context.log.deleted.without(this.#givenUp);
+    if (position.contains(wanted)) return;
+    for (const writer of wanted.writers) if (!position.isClear(writer)) await clarify?.(writer);
+    const passed = position.copy();
+    passed.merge(this.#givenUp);
+    const how = { share, pool, signal, passed, wanted, use: "read", unproven: this.#unproven } as const;
+    for await (const batches of walk(context, catalog, how)) {
+      for (const batch of batches) addSpan(position, batch);
+      yield batches;
+    }
+    this.#givenUp.merge(wanted.without(position));
+  }
+
+  /** A later event of the same writer counts lost events in `missed`. Without such an event, the read has to fail. */
+  checkEnd(): void {
+    const { context, catalog } = this.#source;
+    const position = this.#position;
+    this.#unproven.check(position);
+    this.#source.checkFetched(position);
+    const { view } = catalog;
+    if (view === undefined || view.losses.length === 0) return;
+    const lost = [context.log.deleted.without(view.uploaded), ...view.losses.map(({ events }) => events)];
+    // If the disk has nothing to upload again, it lacks the events of a damaged last object.
+    const lacksEnd = view.losses.at(-1)!.next === undefined && view.uploaded.contains(context.log.seen);
+    if (lacksEnd || lost.some((events) => lacksUnnoticed(position, events))) throw catalog.lossError;
+  }
+}
+
+function lacksUnnoticed(position: Position, events: Position): boolean {
+  const read = position.trimmed();
+  return [...read.lacks(events)].some(([writer, incarnation, [, last]]) =>
+    read
+      .endsOf(writer)
+      .every((end) => read.incarnations.shared(writer, end.incarnation, end.n, incarnation, last) < last),
+  );
+}

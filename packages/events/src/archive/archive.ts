@@ -1,0 +1,324 @@
+/**
+ * The archive of one topic at one keeper. The bucket is one more log of the topic, to which every keeper may append.
+ * docs/archive-format.md has the ten rules. This class decides when its parts run, and who has to wait for them.
+ *
+ * A keeper is behind while the bucket may have events that come before those on its disk, and of which its log does
+ * not know. That is so for a keeper without files, and after it has received events that follow a gap. A keeper that
+ * is behind takes events from writers, but serves no reader, because the reader would skip history.
+ *
+ * Owner: a Replica, which ends it with `close`. Bounds: one timer, one round and one catch-up at a time.
+ */
+import { setMaxListeners } from "node:events";
+import {
+  addSpan,
+  type Batch,
+  type Beginning,
+  type HistoryOptions,
+  Incarnations,
+  type LogArchive,
+  Position,
+} from "@meshwork/log";
+import { type ArchiveFigures, MeshError } from "@meshwork/protocol";
+import type { KeeperArchive } from "@meshwork/replicator";
+import { sleep, unlessAborted, within } from "../timers.js";
+import { ArchiveRead, type ReadSource } from "./archive-read.js";
+import { BeginningSearch } from "./beginning.js";
+import { Catalog } from "./catalog.js";
+import type { ArchiveContext, ArchiveOptions } from "./context.js";
+import { Expiry } from "./expiry.js";
+import { Fetcher } from "./fetcher.js";
+import { FreshRun } from "./fresh-run.js";
+import { ObjectStream } from "./object-stream.js";
+import { StateFile } from "./state-file.js";
+import { Uploader } from "./uploader.js";
+
+const NEVER = Number.POSITIVE_INFINITY;
+/** Work that can do without the bucket waits at most this long after a catch-up has become necessary. */
+const PATIENCE_MS = 2_000;
+const FIRST_RETRY_MS = 1_000;
+const MAX_RETRY_MS = 60_000;
+/** While objects are lost, the keeper checks at this interval whether they are back. */
+const REVIEW_MS = 300_000;
+const CLOSING_MS = 5_000;
+/** Keepers that close together upload one after the other at this interval. */
+const CLOSING_STEP_MS = 300;
+/** Node fires a timer at once if its delay exceeds 24 days. */
+const MAX_TIMER_MS = 86_400_000;
+
+export class Archive implements LogArchive, KeeperArchive, ReadSource {
+  readonly context: ArchiveContext;
+  readonly catalog: Catalog;
+  readonly #stop = new AbortController();
+  readonly #file: StateFile;
+  readonly #fetcher: Fetcher;
+  readonly #uploader: Uploader;
+  readonly #expiry: Expiry;
+  readonly #catchUps = new FreshRun(() => this.#catchUp());
+  /** Counts the reasons for being behind that no catch-up has dealt with. */
+  #doubts: number;
+  /** Resolves when the wanted catch-up has ended, or after `PATIENCE_MS`. */
+  #catchingUp: Promise<void> | undefined;
+  #round: Promise<void> | undefined;
+  #wantsRound = false;
+  #failure: { readonly error: string; readonly sinceMs: number } | undefined;
+  #retryAtMs = 0;
+  #reviewAtMs = NEVER;
+  #timer = { atMs: NEVER, cancel: () => {} };
+  #isClosing = false;
+
+  constructor(options: ArchiveOptions) {
+    // Each reader of the bucket listens to the signal.
+    setMaxListeners(0, this.#stop.signal);
+    this.context = { ...options, signal: this.#stop.signal };
+    this.#file = new StateFile(options.folder);
+    this.#doubts = Number(this.#file.state.isBehind || options.log.seen.writerCount === 0);
+    this.catalog = new Catalog(this.context, this.#file.state.highest, () => this.#onLooked());
+    this.#fetcher = new Fetcher(this.context, this.catalog);
+    this.#uploader = new Uploader(this.context, this.catalog);
+    this.#expiry = new Expiry(this.context, this.catalog);
+    this.refresh();
+  }
+
+  get events(): Position | undefined {
+    return this.catalog.view?.readable;
+  }
+
+  /** The events that the disk may delete (rule 5). Undefined before the bucket has answered, and while objects are lost. */
+  get settled(): Position | undefined {
+    const { view } = this.catalog;
+    return view?.losses.length === 0 ? view.settled : undefined;
+  }
+
+  get figures(): ArchiveFigures {
+    const { bucket, log, host } = this.context;
+    const { objects = [], losses = [], uploaded = new Position() } = this.catalog.view ?? {};
+    const failure = this.#failure;
+    return {
+      url: bucket.url,
+      objects: objects.length,
+      bytes: objects.reduce((sum, { bytes }) => sum + bytes, 0),
+      waiting: uploaded.countDistinctLacking(log.held),
+      damagedObjects: losses.reduce((sum, { first, last }) => sum + last - first + 1, 0),
+      ...(failure && { error: failure.error, failingMs: Math.round(host.clock.nowMs() - failure.sinceMs) }),
+    };
+  }
+
+  /** Call this when the log has grown. */
+  onStored(): void {
+    if (this.#doubts > 0) this.#storeState();
+    this.#uploader.onStored();
+    this.schedule();
+  }
+
+  /** Call this when the bucket may have events that no running keeper would send. */
+  refresh(): void {
+    if (this.#isClosing || this.#failure !== undefined) return;
+    const caughtUp = this.catchUp().catch(() => {});
+    this.#catchingUp ??= within(this.context.host.clock, PATIENCE_MS, caughtUp, this.context.signal);
+    const waiting = this.#catchingUp;
+    void caughtUp.then(() => {
+      if (this.#catchingUp === waiting) this.#catchingUp = undefined;
+    });
+  }
+
+  whileBehind(): Promise<void> | undefined {
+    return this.#doubts > 0 ? this.#catchingUp : undefined;
+  }
+
+  beforeStore(batches: readonly Batch[], way: "pushed" | "pulled"): Promise<void> | undefined {
+    if (!leavesGap(this.context.log.seen, batches)) return undefined;
+    if (way === "pulled") return this.catchUp();
+    this.#doubts++;
+    this.#storeState();
+    this.context.log.interruptReads();
+    this.refresh();
+    return this.#catchingUp;
+  }
+
+  async catchUp(): Promise<void> {
+    try {
+      await this.#catchUps.run();
+    } catch (error) {
+      this.#fail(error);
+      throw error;
+    }
+  }
+
+  async #catchUp(): Promise<void> {
+    const doubts = this.#doubts;
+    await this.catalog.look();
+    if (this.#isClosing) return;
+    await this.#fetcher.fetch();
+    this.#doubts -= doubts;
+    this.#storeState();
+  }
+
+  #storeState(): void {
+    const { log, signal } = this.context;
+    if (log.seen.writerCount > 0 && !signal.aborted)
+      this.#file.store({ highest: this.catalog.chain.highest, isBehind: this.#doubts > 0 });
+  }
+
+  #onLooked(): void {
+    const { host, everyMs, log, onSettled } = this.context;
+    const { lossError: error, view } = this.catalog;
+    if (error === undefined) this.#reviewAtMs = NEVER;
+    else if (this.#reviewAtMs === NEVER) {
+      this.#reviewAtMs = host.clock.nowMs() + Math.min(REVIEW_MS, everyMs);
+      // A damaged last object costs nothing if this disk can repeat it.
+      const willHeal = view!.losses[0]!.next === undefined && !view!.uploaded.contains(log.held);
+      if (willHeal) this.#reviewAtMs = NEVER;
+      else host.report({ kind: "cannot-keep", error });
+    }
+    this.#storeState();
+    // The uploader has to measure against each new view, because a twin may have replaced its last object.
+    this.#wantsRound ||= !view!.uploaded.contains(log.held);
+    if (!this.#isClosing) onSettled();
+    this.schedule();
+  }
+
+  /** Sets the timer for the next round. Call this when the days of a rule may have changed. */
+  schedule(): void {
+    if (this.#round !== undefined || this.#isClosing) return;
+    const { clock } = this.context.host;
+    const atMs = this.#dueAtMs;
+    if (atMs >= this.#timer.atMs) return;
+    this.#timer.cancel();
+    const cancel = clock.inBackground(Math.min(MAX_TIMER_MS, Math.max(0, Math.ceil(atMs - clock.nowMs()))), () => {
+      this.#timer.atMs = NEVER;
+      if (this.#dueAtMs > clock.nowMs()) return this.schedule();
+      this.#round = this.#runRound().finally(() => {
+        this.#round = undefined;
+        this.schedule();
+      });
+    });
+    this.#timer = { atMs, cancel };
+  }
+
+  get #dueAtMs(): number {
+    if (this.#failure !== undefined) return this.#retryAtMs;
+    return this.#wantsRound ? 0 : Math.min(this.#uploader.dueAtMs, this.#expiry.dueAtMs, this.#reviewAtMs);
+  }
+
+  async #runRound(): Promise<void> {
+    const { catalog } = this;
+    const { host, everyMs } = this.context;
+    const failure = this.#failure;
+    try {
+      if (this.#reviewAtMs <= host.clock.nowMs()) {
+        this.#reviewAtMs = host.clock.nowMs() + Math.min(REVIEW_MS, everyMs);
+        await catalog.review();
+      }
+      const catchingUp = this.#catchUps.run();
+      // A full disk takes no events from the bucket until uploads have made room.
+      await catchingUp.catch((error: MeshError) => (error.code === "MESH_E_ARCHIVE" ? catchingUp : undefined));
+      while (!this.#isClosing && catalog.view !== undefined) {
+        if (this.#expiry.dueAtMs <= host.clock.nowMs()) await this.#expiry.run();
+        const { view } = catalog;
+        this.#wantsRound = false;
+        if (!(await this.#uploader.measure(view))) break;
+        if (!(await this.#uploader.upload(view))) break;
+        if (this.#failure === failure) this.#failure = undefined;
+      }
+      await catchingUp;
+      if (this.#failure === failure) this.#failure = undefined;
+    } catch (error) {
+      this.#fail(error);
+      const failingMs = host.clock.nowMs() - (this.#failure?.sinceMs ?? 0);
+      const pauseMs = Math.min(MAX_RETRY_MS, Math.max(FIRST_RETRY_MS, failingMs / 2));
+      this.#retryAtMs = host.clock.nowMs() + pauseMs * (1 - host.random.next() / 4);
+    }
+  }
+
+  #fail(cause: unknown): void {
+    const { host, key, signal } = this.context;
+    if (signal.aborted || (cause as MeshError).code === "MESH_E_CLOSED") return;
+    const error = cause instanceof MeshError ? cause : new MeshError("MESH_E_ARCHIVE", `${key}: ${cause}`, { cause });
+    if (this.#failure === undefined) {
+      this.#retryAtMs = host.clock.nowMs() + FIRST_RETRY_MS;
+      host.report({ kind: "cannot-keep", error });
+    }
+    this.#failure = { error: error.detail ?? error.message, sinceMs: this.#failure?.sinceMs ?? host.clock.nowMs() };
+    this.schedule();
+  }
+
+  read(position: Position, options: HistoryOptions): ArchiveRead {
+    return new ArchiveRead(this, position, options);
+  }
+
+  ready(options: HistoryOptions): Promise<void> {
+    return this.#retrying(options, () => this.prepare(false, options.signal));
+  }
+
+  wantedOf(deleted: Position, beginning: Beginning & HistoryOptions): Promise<Position> {
+    return this.#retrying(beginning, async () => {
+      await this.prepare(true, beginning.signal);
+      const stream = new ObjectStream(this.context, this.catalog.downloads, beginning);
+      return new BeginningSearch(this.catalog, stream, deleted, beginning).run().finally(stream.close);
+    });
+  }
+
+  async #retrying<T>(options: HistoryOptions, work: () => Promise<T>): Promise<T> {
+    for (;;) {
+      options.signal?.throwIfAborted();
+      try {
+        return await work();
+      } catch (error) {
+        await this.afterFailure(error, options);
+      }
+    }
+  }
+
+  async prepare(needsView: boolean, signal: AbortSignal = this.context.signal): Promise<void> {
+    if (this.#catchingUp !== undefined) await unlessAborted(this.#catchingUp, signal);
+    if (this.#doubts === 0 && (!needsView || this.catalog.view !== undefined)) return;
+    await unlessAborted(this.catchUp(), signal);
+    if (this.#isClosing) throw new MeshError("MESH_E_CLOSED", `the topic ${this.context.key}`);
+  }
+
+  async afterFailure(error: unknown, { isPatient, signal }: HistoryOptions): Promise<void> {
+    if ((error as MeshError).code !== "MESH_E_ARCHIVE" || signal?.aborted) throw error;
+    this.#fail(error);
+    if (!isPatient || this.#isClosing) throw error;
+    const { clock } = this.context.host;
+    await sleep(clock, Math.max(FIRST_RETRY_MS, this.#retryAtMs - clock.nowMs()), signal);
+  }
+
+  checkFetched(position: Position): void {
+    this.#fetcher.unproven.check(this.context.log.seen, position);
+  }
+
+  /** With `uploads`, the keeper first uploads what the bucket lacks, for at most `CLOSING_MS`. */
+  async close(uploads: boolean): Promise<void> {
+    const { host, key } = this.context;
+    this.#isClosing = true;
+    this.#timer.cancel();
+    const uploading = uploads ? this.#uploadRest().catch((error) => this.#fail(error)) : undefined;
+    if (uploading !== undefined) await within(host.clock, CLOSING_MS, uploading);
+    this.#stop.abort(new MeshError("MESH_E_CLOSED", `the topic ${key}`));
+    await Promise.all([uploading, this.#round, this.#catchUps.idle(), this.catalog.idle()]);
+  }
+
+  async #uploadRest(): Promise<void> {
+    const { log, host, signal } = this.context;
+    await log.flush().catch(() => {});
+    if ((this.catalog.view?.uploaded ?? new Position()).contains(log.held)) return;
+    await this.#round;
+    await sleep(host.clock, this.#uploader.place * CLOSING_STEP_MS, signal);
+    await this.catalog.look();
+    while (await this.#uploader.upload(this.catalog.view!));
+  }
+}
+
+/** Whether one of the batches follows an event that neither the log nor an earlier one of them has. */
+function leavesGap(seen: Position, batches: readonly Batch[]): boolean {
+  const coming = new Position(new Incarnations(seen.incarnations));
+  return batches.some((batch) => {
+    const { writer, first, origin } = batch;
+    const incarnation = first === origin.from ? origin.previous : batch.incarnation;
+    const lacksPrevious = (events: Position) => events.missing(writer, incarnation!, first - 1, first - 1).length > 0;
+    if (incarnation !== undefined && lacksPrevious(seen) && lacksPrevious(coming)) return true;
+    if (batches.length > 1) addSpan(coming, batch);
+    return false;
+  });
+}

@@ -1,0 +1,111 @@
+/**
+ * Continues the search for `last` and `since` in the bucket, after the log has searched its disk.
+ *
+ * The name of an object tells its oldest and its newest time, and two heads tell the events between them. So the
+ * search reads batches only where an object has both wanted and other events, or where it counts the events of a key.
+ *
+ * Owner: one read. Bound: the ranges of one object's batches.
+ */
+import { addSpan, type Beginning, eventsOf, Position, type Span } from "@meshwork/log";
+import { keyMatcher, keyOf } from "@meshwork/protocol";
+import type { Catalog } from "./catalog.js";
+import type { ArchiveObject } from "./names.js";
+import type { ObjectStream } from "./object-stream.js";
+
+export class BeginningSearch {
+  readonly #catalog: Catalog;
+  readonly #stream: ObjectStream;
+  /** The search chooses among these events, which are not on the disk. */
+  readonly #deleted: Position;
+  readonly #sinceMs: number;
+  readonly #matches: ((key: string | undefined) => boolean) | undefined;
+  readonly #found: Position;
+  /** The events with other keys since the last match. They join the next match, so that the position gets no gaps. */
+  #passed: Position;
+  #wanted: number;
+  /** The lowest number that the search has reached. */
+  #reached = Number.POSITIVE_INFINITY;
+
+  constructor(catalog: Catalog, stream: ObjectStream, deleted: Position, beginning: Beginning) {
+    const { last = Number.POSITIVE_INFINITY, sinceMs = 0, key } = beginning;
+    this.#catalog = catalog;
+    this.#stream = stream;
+    this.#deleted = deleted;
+    this.#sinceMs = sinceMs;
+    this.#matches = key === undefined || !Number.isFinite(last) ? undefined : keyMatcher(key);
+    this.#wanted = last;
+    this.#found = new Position(deleted.incarnations);
+    this.#passed = this.#found.copy();
+  }
+
+  /** Resolves with the deleted events that the reader wants. */
+  async run(): Promise<Position> {
+    const catalog = this.#catalog;
+    const { objects } = catalog.view!;
+    for (let end = objects.length, start = end - 1; end > 0; end = start--) {
+      while (start > 0 && this.#isAllNew(objects[start]!) && this.#isAllNew(objects[start - 1]!)) start--;
+      if (objects[start]!.newestMs >= this.#sinceMs) await this.#search(objects.slice(start, end));
+    }
+    if (objects.some(({ name }) => catalog.downloads.damaged.has(name))) await catalog.look();
+    // The reader has to learn of lost events that it may have wanted.
+    for (const { last, events } of catalog.view!.losses)
+      if (last + Number(this.#wanted > 0) >= this.#reached) this.#found.merge(events.sharedWith(this.#deleted));
+    return this.#found;
+  }
+
+  #isAllNew({ oldestMs }: ArchiveObject): boolean {
+    return oldestMs >= this.#sinceMs;
+  }
+
+  /** Takes one object, or consecutive objects whose events are all new enough. */
+  async #search(objects: readonly ArchiveObject[]): Promise<void> {
+    if (this.#wanted <= 0) return;
+    const first = objects[0]!;
+    const events = await this.#deletedIn(first, objects.at(-1)!);
+    const count = events?.distinctCount ?? 0;
+    const isAllWanted = this.#matches === undefined && this.#isAllNew(first) && count <= this.#wanted;
+    if (events !== undefined && (count === 0 || isAllWanted)) {
+      this.#found.merge(events);
+      this.#wanted -= count;
+    } else if (objects.length > 1) {
+      const middle = objects.length >> 1;
+      await this.#search(objects.slice(middle));
+      return this.#search(objects.slice(0, middle));
+    } else if (events !== undefined) await this.#searchBatches(first);
+    this.#reached = first.number;
+  }
+
+  /** Resolves with undefined if one of the two objects is damaged. */
+  async #deletedIn(first: ArchiveObject, last: ArchiveObject): Promise<Position | undefined> {
+    const { downloads } = this.#catalog;
+    const [start, end] = [await downloads.head(first, this.#stream), await downloads.head(last, this.#stream)];
+    await this.#stream.share.turn();
+    return start && end && this.#deleted.sharedWith(end.after).without(start.before);
+  }
+
+  async #searchBatches(object: ArchiveObject): Promise<void> {
+    const matches = this.#matches;
+    const candidates: (Span & { readonly indexes: readonly number[] | undefined })[] = [];
+    for await (const chunk of this.#stream.chunksOf(object)) {
+      for (const batch of chunk) {
+        const { writer, incarnation, origin, first, last, timeMs } = batch;
+        if (timeMs < this.#sinceMs || this.#deleted.missing(writer, incarnation, first, last).length > 0) continue;
+        const indexes = matches && eventsOf(batch).flatMap((event, index) => (matches(keyOf(event)) ? index : []));
+        candidates.push({ writer, incarnation, origin, first, last, indexes });
+      }
+    }
+    this.#stream.release();
+    for (const { indexes, ...span } of candidates.reverse()) {
+      if (this.#wanted <= 0) return;
+      const turn = this.#stream.share.step();
+      if (turn !== undefined) await turn;
+      const count = indexes?.length ?? span.last - span.first + 1;
+      const surplus = count - this.#wanted;
+      addSpan(this.#passed, surplus > 0 ? { ...span, first: span.first + (indexes?.[surplus] ?? surplus) } : span);
+      if (count === 0) continue;
+      this.#found.merge(this.#passed);
+      this.#passed = new Position(this.#found.incarnations);
+      this.#wanted -= count;
+    }
+  }
+}

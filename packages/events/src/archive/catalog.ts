@@ -1,0 +1,169 @@
+/**
+ * What a keeper knows of a topic's bucket: its objects, their events, and their damage.
+ *
+ * Each look downloads the last object, also if this keeper has uploaded it. So no keeper builds on a damaged upload, or
+ * deletes a file because of one.
+ *
+ * Owner: an Archive. Bounds: a few positions, and one more for each hole.
+ */
+import { Position } from "@meshwork/log";
+import { MeshError } from "@meshwork/protocol";
+import { Chain, type Hole } from "./chain.js";
+import type { ArchiveContext } from "./context.js";
+import { Downloads, type Requester, roomFor } from "./downloads.js";
+import { FreshRun } from "./fresh-run.js";
+import { type ArchiveObject, markerName, NO_PARENT, numberText } from "./names.js";
+
+/** A keeper that starts looks for a settled object among this many, so that it need not list all objects twice. */
+const RECENT_OBJECTS = 100;
+
+interface Loss extends Hole {
+  /** The events of the hole. They are unknown if no object follows it. */
+  readonly events: Position;
+}
+
+/** The result of one look. Nothing changes it, so its parts always belong together. */
+export interface View {
+  /** The objects that count and are not known to be damaged, oldest first. */
+  readonly objects: readonly ArchiveObject[];
+  /** The events that were ever uploaded. */
+  readonly uploaded: Position;
+  /** The uploaded events that have not expired and are not lost. */
+  readonly readable: Position;
+  /** The events up to the last settled object. */
+  readonly settled: Position;
+  /** The holes that have cost events, unless the operator has accepted them. */
+  readonly losses: readonly Loss[];
+  /** The id of the keeper that has uploaded the last object. */
+  readonly keeper: string | undefined;
+  readonly next: { readonly number: number; readonly parent: string };
+}
+
+export class Catalog {
+  readonly chain: Chain;
+  readonly downloads: Downloads;
+  /** The keeper's own downloads count against the node itself. */
+  readonly own: Requester;
+  /** Undefined until the bucket has answered. */
+  view: View | undefined;
+  readonly #context: ArchiveContext;
+  readonly #onLooked: () => void;
+  readonly #looks = new FreshRun(() => this.#look());
+  /** Caches the events of each hole by the names of its neighbours. */
+  #holes = new Map<string, Position>();
+  #listsAll = true;
+  #clockOffsetMs = 0;
+
+  constructor(context: ArchiveContext, highest: number, onLooked: () => void) {
+    this.#context = context;
+    this.#onLooked = onLooked;
+    this.chain = new Chain(highest);
+    this.downloads = new Downloads(context);
+    this.own = { share: context.host.shares.own, signal: context.signal };
+  }
+
+  /** Converts a time of the bucket's clock into one of this node's monotonic clock. */
+  localMs(bucketMs: number): number {
+    return bucketMs - this.#clockOffsetMs;
+  }
+
+  /** Lists the end of the bucket. */
+  async look(): Promise<View> {
+    await this.#looks.run();
+    return this.view!;
+  }
+
+  /** Finds out whether somebody has put damaged or missing objects back. */
+  async review(): Promise<void> {
+    const { downloads, own } = this;
+    for (const object of this.chain.objects.filter(({ name }) => downloads.damaged.has(name))) {
+      const hold = await roomFor(own, object.bytes + object.size);
+      const body = await downloads.read(object, own.signal, (open) => open.body()).finally(() => hold.release());
+      if (body !== undefined) downloads.damaged.delete(object.name);
+    }
+    this.#listsAll = true;
+    await this.look();
+  }
+
+  idle(): Promise<void> {
+    return this.#looks.idle();
+  }
+
+  async #look(): Promise<void> {
+    const { chain } = this;
+    const { damaged } = this.downloads;
+    for (let view: View | undefined; view === undefined; this.view = view ?? this.view) {
+      const { highest } = chain;
+      await this.#list(this.#listsAll ? 0 : chain.settled);
+      // Only a second listing can settle the objects that the first one has found.
+      if (chain.highest > highest) await this.#list(chain.settled || Math.max(0, chain.highest - RECENT_OBJECTS));
+      const names = new Set(damaged.size === 0 ? [] : chain.objects.map(({ name }) => name));
+      for (const name of damaged) if (!names.has(name)) damaged.delete(name);
+      // An object that cannot be read may just have expired, which the next listing shows.
+      view = await this.#survey();
+    }
+    this.#onLooked();
+  }
+
+  async #list(from: number): Promise<void> {
+    const { bucket, key, signal, host } = this.#context;
+    const { chain } = this;
+    const nameAtStart = () => chain.objects.findLast(({ number }) => number === from)?.name;
+    const known = nameAtStart();
+    signal.throwIfAborted();
+    const { objects, nowMs } = await bucket.list(key, from === 0 ? "" : numberText(from), signal);
+    this.#clockOffsetMs = nowMs - host.clock.nowMs();
+    chain.update(objects, from);
+    // If the listing does not continue the known chain, the earlier objects may have changed too.
+    this.#listsAll = from > 0 && (this.#listsAll || nameAtStart() !== known);
+    if (this.#listsAll) await this.#list(0);
+  }
+
+  /** Resolves with undefined if it has found further damage. */
+  async #survey(): Promise<View | undefined> {
+    const { chain, downloads } = this;
+    const damagedBefore = downloads.damaged.size;
+    const objects = chain.objects.filter(({ name }) => !downloads.damaged.has(name));
+    const headOf = async (object: ArchiveObject | undefined) => object && downloads.head(object, this.own);
+    const none = new Position();
+    const { after: uploaded = none, keeper } = (await headOf(objects.at(-1))) ?? {};
+    const { after: settled = none } = (await headOf(objects.findLast(({ number }) => number <= chain.settled))) ?? {};
+    const { before: expired = none } = (await headOf(chain.expired > 0 ? objects[0] : undefined)) ?? {};
+    const readable = uploaded.without(expired);
+    const holes = new Map<string, Position>();
+    const losses: Loss[] = [];
+    for (const hole of chain.holesBetween(objects)) {
+      const { previous, next } = hole;
+      const name = `${previous?.name} ${next?.name}`;
+      const events =
+        this.#holes.get(name) ?? (await headOf(next))?.before.without((await headOf(previous))?.after ?? none) ?? none;
+      holes.set(name, events);
+      readable.removeAll(events);
+      if (hole.last > chain.accepted && !this.#isHealed(hole, events, uploaded)) losses.push({ ...hole, events });
+    }
+    if (downloads.damaged.size !== damagedBefore) return undefined;
+    this.#holes = holes;
+    const last = chain.objects.at(-1);
+    const next = { number: chain.highest + 1, parent: last?.number === chain.highest ? last.hash : NO_PARENT };
+    return { objects, uploaded, readable, settled: settled.sharedWith(uploaded), losses, keeper, next };
+  }
+
+  /** Whether the hole was the end of the chain, and the objects after it repeat its events. */
+  #isHealed({ first, last, next }: Hole, events: Position, uploaded: Position): boolean {
+    if (next === undefined || events.count > 0) return false;
+    // No keeper deletes the events of the very last object.
+    return first === last || uploaded.contains(this.#context.log.deleted);
+  }
+
+  /** Describes the losses for people. Returns undefined if there are none. */
+  get lossError(): MeshError | undefined {
+    const { bucket, key } = this.#context;
+    const { losses = [] } = this.view ?? {};
+    if (losses.length === 0) return undefined;
+    const numbers = losses.slice(0, 5).map(({ first, last }) => (first === last ? first : `${first} to ${last}`));
+    const marker = `${key}/${markerName("lost", losses.at(-1)!.last)}`;
+    const why = `objects of ${key} in ${bucket.url} are damaged or missing (number ${numbers.join(", ")}), so the keeper deletes no more files`;
+    const hint = `Put the objects back from a copy. To accept the loss instead, store an empty object named ${marker}.`;
+    return new MeshError("MESH_E_ARCHIVE", why, { hint });
+  }
+}

@@ -1,0 +1,64 @@
+/**
+ * Decides from listings alone which objects count (rule 3), and which of them are settled (rule 4).
+ *
+ * Owner: a Catalog. Bound: one entry for each object that has not expired.
+ */
+import type { ListedObject } from "./bucket.js";
+import { type ArchiveObject, chainOf, chooseTwin, markedUpTo, objectsIn } from "./names.js";
+
+/** A range of numbers whose objects are damaged or missing, with the intact objects around it. */
+export interface Hole {
+  readonly first: number;
+  readonly last: number;
+  readonly previous: ArchiveObject | undefined;
+  readonly next: ArchiveObject | undefined;
+}
+
+export class Chain {
+  objects: readonly ArchiveObject[] = [];
+  /** The highest number that this keeper has ever seen. */
+  highest: number;
+  /** No twin can replace an object up to this number. */
+  settled = 0;
+  expired = 0;
+  /** The operator accepts the damage of objects up to this number. */
+  accepted = 0;
+
+  constructor(highest: number) {
+    this.highest = highest;
+  }
+
+  /** Takes a listing of all names from the number `from` on. The listing must have begun after the last call. */
+  update(listed: readonly ListedObject[], from: number): void {
+    this.expired = markedUpTo("expired", listed);
+    this.accepted = markedUpTo("lost", listed);
+    const earlier = this.objects.filter(({ number }) => number > this.expired && number < from);
+    this.objects = earlier.concat(chainOf(listed, (twins, next) => this.choose(twins, next)));
+    // Only objects before a settled one expire.
+    this.settled = Math.max(this.settled, this.settledIn(listed), this.expired && this.expired + 1);
+    this.highest = Math.max(this.highest, this.expired, this.objects.at(-1)?.number ?? 0);
+  }
+
+  choose(twins: readonly ArchiveObject[], next: Parameters<typeof chooseTwin>[1]): ArchiveObject | undefined {
+    return chooseTwin(twins, next);
+  }
+
+  /**
+   * Returns the last number that has only one object, although a higher number was seen before the listing. Whoever
+   * sees a later twin of that object also sees the higher number, so nobody builds on the twin.
+   */
+  settledIn(listed: readonly ListedObject[]): number {
+    const numbers = objectsIn(listed).map(({ number }) => number);
+    const isAlone = (at: number) => numbers[at - 1] !== numbers[at] && numbers[at + 1] !== numbers[at];
+    return numbers.findLast((number, at) => number < this.highest && isAlone(at)) ?? 0;
+  }
+
+  holesBetween(intact: readonly ArchiveObject[]): Hole[] {
+    return [...intact, undefined].flatMap((next, at) => {
+      const previous = intact[at - 1];
+      const first = (previous?.number ?? this.expired) + 1;
+      const last = next === undefined ? this.highest : next.number - 1;
+      return first <= last ? { first, last, previous, next } : [];
+    });
+  }
+}

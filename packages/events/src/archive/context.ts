@@ -1,0 +1,38 @@
+/** What the parts of one topic's archive need from their replica. */
+import type { Batch, Folder, Log } from "@meshwork/log";
+import type { Replicator } from "@meshwork/replicator";
+import type { EventsHost } from "../host.js";
+import type { Bucket } from "./bucket.js";
+
+export interface ArchiveOptions {
+  readonly host: EventsHost;
+  readonly bucket: Bucket;
+  /** The topic's key, which is also its folder in the bucket. */
+  readonly key: string;
+  readonly log: Log;
+  /** The topic's folder on this disk. */
+  readonly folder: Folder;
+  readonly replicator: Replicator;
+  readonly objectBytes: number;
+  /** Events that do not fill an object are uploaded after this time. */
+  readonly everyMs: number;
+  /** The limit `bytes` of the disk. */
+  readonly maxBytes: number | undefined;
+  /** Returns the age at which objects expire now, or undefined if they stay for ever. */
+  readonly maxAgeMs: () => number | undefined;
+  readonly passes: {
+    linesOf(ids: ReadonlySet<string>): string;
+    learnLine(line: string): void;
+    /** Returns the batches that have a signature, a pass and the right to be in the topic. */
+    proven(batches: readonly Batch[], use: "read" | "store"): Promise<readonly Batch[]>;
+  };
+  /** Creates the topic's folder, and keeps its replica open. */
+  readonly keepOpen: () => Promise<unknown>;
+  /** Called when the disk may be able to delete further files. */
+  readonly onSettled: () => void;
+}
+
+export interface ArchiveContext extends ArchiveOptions {
+  /** Aborts when the archive has closed. */
+  readonly signal: AbortSignal;
+}

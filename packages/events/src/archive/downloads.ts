@@ -1,0 +1,94 @@
+/**
+ * Downloads the objects of one topic, and remembers which of them are damaged. It caches heads, because each search
+ * begins with the same objects.
+ *
+ * Owner: a Catalog. Bounds: `CACHE_BYTES` of heads, and the names of the damaged objects in the chain.
+ */
+import { memoryOf } from "@meshwork/log";
+import { DecodeError, type Hold, type Share } from "@meshwork/protocol";
+import type { ArchiveContext } from "./context.js";
+import type { ArchiveObject } from "./names.js";
+import { OBJECT_BYTES, type ObjectHead, type OpenObject, openObject } from "./object-format.js";
+
+const CACHE_BYTES = 256 * 1024;
+/** Each look needs the first, the last and the last settled head, however large they are. */
+const LEAST_HEADS = 4;
+/** A user who holds nothing has room for this amount, even on a small machine. */
+export const MAX_WANTED_BYTES: number = 2.5 * OBJECT_BYTES;
+
+/** The user for whom objects are downloaded. */
+export interface Requester {
+  readonly share: Share;
+  readonly signal: AbortSignal;
+}
+
+/** Waits for room in memory. The caller must hold no other object, or two callers could wait for each other. */
+export async function roomFor({ share, signal }: Requester, bytes: number): Promise<Hold> {
+  const hold = await share.queue("archiveObjects", Math.min(bytes, MAX_WANTED_BYTES), signal);
+  if (signal.aborted) hold.release();
+  signal.throwIfAborted();
+  share.checkOpen();
+  return hold;
+}
+
+export class Downloads {
+  /** Holds the names of the objects that were listed, and then could not be read. */
+  readonly damaged = new Set<string>();
+  readonly #context: ArchiveContext;
+  readonly #heads = new Map<string, { readonly head: ObjectHead; readonly bytes: number }>();
+  cachedBytes = 0;
+
+  constructor(context: ArchiveContext) {
+    this.#context = context;
+  }
+
+  /** Resolves with undefined if the object is damaged or gone. Rejects if the bucket fails. */
+  async read<T>(
+    object: ArchiveObject,
+    signal: AbortSignal,
+    take: (open: OpenObject) => Promise<T>,
+  ): Promise<T | undefined> {
+    const { bucket, key, host } = this.#context;
+    // The first download may have been damaged on its way.
+    for (let attempt = 0; attempt < 2; attempt++) {
+      const bytes = await bucket.get(key, object.name, signal);
+      if (bytes === undefined) break;
+      try {
+        return await take(await openObject(object, bytes, host.packer));
+      } catch (error) {
+        if (!(error instanceof DecodeError)) throw error;
+      }
+    }
+    this.damaged.add(object.name);
+    return undefined;
+  }
+
+  /** Like `read`, for the head alone. The caller must not change its positions. */
+  async head(object: ArchiveObject, requester: Requester): Promise<ObjectHead | undefined> {
+    if (this.damaged.has(object.name)) return undefined;
+    let head = this.#heads.get(object.name)?.head;
+    if (head === undefined) {
+      const { incarnations } = this.#context.log.seen;
+      const hold = await roomFor(requester, object.bytes);
+      head = await this.read(object, requester.signal, (open) => open.head(incarnations)).finally(() => hold.release());
+    }
+    if (head !== undefined) this.#cache(object.name, head);
+    return head;
+  }
+
+  #cache(name: string, head: ObjectHead): void {
+    const bytes = 1_000 + memoryOf(head.before) + memoryOf(head.after);
+    this.#drop(name);
+    this.#heads.set(name, { head, bytes });
+    this.cachedBytes += bytes;
+    for (const oldest of this.#heads.keys()) {
+      if (this.cachedBytes <= CACHE_BYTES || this.#heads.size <= LEAST_HEADS) break;
+      this.#drop(oldest);
+    }
+  }
+
+  #drop(name: string): void {
+    this.cachedBytes -= this.#heads.get(name)?.bytes ?? 0;
+    this.#heads.delete(name);
+  }
+}

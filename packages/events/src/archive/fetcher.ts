@@ -1,0 +1,76 @@
+/**
+ * Brings a keeper's log up to the bucket (rule 6). The keeper stores the events that it lacks. It only counts settled
+ * events as deleted instead if it is new, if they exceed its limit, or if it already has later events of their writers.
+ * Its readers then get those events from the bucket, in their order.
+ *
+ * Owner: an Archive. Bound: one position, and one walk at a time.
+ */
+import { Incarnations, Position } from "@meshwork/log";
+import { Unproven } from "@meshwork/replicator";
+import type { Catalog, View } from "./catalog.js";
+import type { ArchiveContext } from "./context.js";
+import { seek, walk } from "./walk.js";
+
+export class Fetcher {
+  readonly unproven: Unproven;
+  readonly #context: ArchiveContext;
+  readonly #catalog: Catalog;
+  /** The events that a walk has passed and the log has not taken. They are not downloaded again. */
+  #refused = new Position();
+  #isNew: boolean;
+
+  constructor(context: ArchiveContext, catalog: Catalog) {
+    this.#context = context;
+    this.#catalog = catalog;
+    this.#isNew = context.log.seen.writerCount === 0;
+    this.unproven = new Unproven(context.replicator.options);
+  }
+
+  async fetch(): Promise<void> {
+    const { log, keepOpen } = this.#context;
+    const view = this.#catalog.view!;
+    if (!log.seen.contains(view.uploaded)) {
+      await keepOpen();
+      await this.#skipSettled(view);
+      await this.#download(view);
+    }
+    this.#isNew = false;
+  }
+
+  async #skipSettled(view: View): Promise<void> {
+    const { log, replicator } = this.#context;
+    const lacking = view.settled.without(log.seen);
+    // Another keeper or a writer may still have the events of a damaged object.
+    for (const { events } of view.losses) lacking.removeAll(events);
+    if (lacking.count === 0) return;
+    const stored = lacking.sharedWith(view.readable);
+    const isTooMuch = !this.#isNew && (await this.#exceedsLimit(view, stored));
+    const skipsAll = this.#isNew || isTooMuch || hasLaterEvents(log.seen, stored);
+    await log.forgo(skipsAll ? lacking : lacking.without(stored));
+    replicator.handle({ kind: "changed" });
+    if (!isTooMuch || view.losses.length > 0) return;
+    // The skipped events would have pushed the old files out. A read of the last events must not find those files.
+    await log.beginFile();
+    await log.trimArchived(0, view.settled);
+  }
+
+  async #exceedsLimit({ objects }: View, events: Position): Promise<boolean> {
+    const { maxBytes } = this.#context;
+    if (maxBytes === undefined || events.count === 0) return false;
+    const first = await seek(this.#catalog, objects, events, this.#catalog.own);
+    return objects.slice(first).reduce((sum, { size }) => sum + size, 0) > maxBytes;
+  }
+
+  async #download({ readable: wanted }: View): Promise<void> {
+    const { log, replicator } = this.#context;
+    const had = log.seen.copy();
+    const passed = had.rebasedOn(new Incarnations(log.seen.incarnations));
+    passed.merge(this.#refused);
+    const how = { passed, wanted, use: "store", unproven: this.unproven } as const;
+    for await (const batches of walk(this.#context, this.#catalog, how)) await replicator.store(batches);
+    this.#refused = passed.without(had).without(log.seen);
+  }
+}
+
+const hasLaterEvents = (seen: Position, events: Position): boolean =>
+  [...seen.lacks(events)].some(([writer, , [first]]) => seen.endsOf(writer).some(({ gaps }) => gaps.around(first)));

@@ -1,0 +1,24 @@
+/** Runs some work for many callers, one run at a time. Each caller gets a run that begins after its call. */
+export class FreshRun {
+  readonly #work: () => Promise<void>;
+  #last: Promise<void> = Promise.resolve();
+  #next: Promise<void> | undefined;
+
+  constructor(work: () => Promise<void>) {
+    this.#work = work;
+  }
+
+  run(): Promise<void> {
+    this.#next ??= this.#last.then(() => {
+      this.#next = undefined;
+      return this.#work();
+    });
+    this.#last = this.#next.catch(() => {});
+    return this.#next;
+  }
+
+  /** Resolves when the runs that were asked for have ended in any way. */
+  idle(): Promise<void> {
+    return this.#last;
+  }
+}

@@ -1,0 +1,156 @@
+/**
+ * Turns objects into chunks of batches for one reader, and downloads the next object meanwhile.
+ *
+ * A reader may pause for ever. So its chunks are copies, and it loses its objects if it is slow while their memory is
+ * short. It downloads its object again when it goes on.
+ *
+ * Owner: one read, which ends it with `close`. Bound: two objects and one chunk, which count in the reader's share.
+ */
+import { type Batch, type Pacing, ReadPace } from "@meshwork/log";
+import { DecodeError, type Hold } from "@meshwork/protocol";
+import { every } from "../timers.js";
+import type { ArchiveContext } from "./context.js";
+import { type Downloads, MAX_WANTED_BYTES, type Requester, roomFor } from "./downloads.js";
+import type { ArchiveObject } from "./names.js";
+import { batchesIn, endOfBatch } from "./object-format.js";
+
+const GIVE_WAY_MS = 2_000;
+
+interface Content {
+  readonly batches: Buffer;
+  /** Holds the lines of the passes that the node has not been shown yet, by the ids of their writers. */
+  readonly passes: Map<string, string[]>;
+}
+
+interface Loading {
+  readonly name: string;
+  readonly content: Promise<Content | undefined>;
+  readonly release: () => void;
+}
+
+export class ObjectStream implements Requester {
+  readonly share: Requester["share"];
+  readonly #context: ArchiveContext;
+  readonly #downloads: Downloads;
+  readonly #end = new AbortController();
+  readonly signal: AbortSignal = this.#end.signal;
+  readonly #endedBy: readonly AbortSignal[];
+  readonly #pace: ReadPace;
+  readonly #stopChecks: () => void;
+  #current: Loading | undefined;
+  #ahead: Loading | undefined;
+  /** When the current object arrived. Infinite while the reader waits for an object. */
+  #loadedAtMs = Number.POSITIVE_INFINITY;
+
+  constructor(context: ArchiveContext, downloads: Downloads, { share, pool, signal }: Pacing) {
+    const { clock, shares } = context.host;
+    this.#context = context;
+    this.#downloads = downloads;
+    this.share = share ?? shares.own;
+    this.#pace = new ReadPace({ share, pool, signal: this.signal });
+    this.#stopChecks = every(clock, GIVE_WAY_MS, () => {
+      const isSlow = clock.nowMs() - this.#loadedAtMs >= GIVE_WAY_MS;
+      if (isSlow && !this.share.hasRoom("archiveObjects", MAX_WANTED_BYTES)) this.release();
+    });
+    this.#endedBy = signal === undefined ? [context.signal] : [context.signal, signal];
+    for (const each of this.#endedBy) each.addEventListener("abort", this.close);
+    if (this.#endedBy.some(({ aborted }) => aborted)) this.close();
+  }
+
+  /** Ends early if the object is damaged, which `Downloads` then knows. The batches are not proven yet. */
+  async *chunksOf(object: ArchiveObject, following?: ArchiveObject): AsyncGenerator<Batch[]> {
+    for (let at = 0; at < object.size; ) {
+      await this.#pace.beforeChunk(object.size - at);
+      const batches = await this.#chunkAt(object, at, following);
+      if (batches === undefined) return;
+      for (const { bytes } of batches) at += bytes.length;
+      await this.#pace.afterChunk(batches);
+      yield batches;
+    }
+  }
+
+  async #chunkAt(object: ArchiveObject, at: number, following?: ArchiveObject): Promise<Batch[] | undefined> {
+    this.signal.throwIfAborted();
+    if (this.#current?.name !== object.name) await this.#turnTo(object, following);
+    const content = await this.#current?.content;
+    const { clock } = this.#context.host;
+    this.#loadedAtMs = Math.min(this.#loadedAtMs, clock.nowMs());
+    // Without a pause, a whole object would be decoded and proven in one turn of the event loop.
+    await new Promise<void>(clock.soon);
+    await this.#pace.turn();
+    this.signal.throwIfAborted();
+    try {
+      return content && this.#decode(content, at);
+    } catch (error) {
+      if (!(error instanceof DecodeError)) throw error;
+      this.#downloads.damaged.add(object.name);
+      return undefined;
+    }
+  }
+
+  #decode({ batches, passes }: Content, at: number): Batch[] {
+    let end = at;
+    while (end < batches.length && end - at < this.#pace.chunkBytes) end = endOfBatch(batches, end);
+    const chunk = [...batchesIn(Buffer.from(batches.subarray(at, end)))];
+    for (const { id } of passes.size > 0 ? chunk : []) {
+      for (const line of passes.get(id) ?? []) this.#context.passes.learnLine(line);
+      passes.delete(id);
+    }
+    return chunk;
+  }
+
+  async #turnTo(object: ArchiveObject, following: ArchiveObject | undefined): Promise<void> {
+    const ready = this.#ahead?.name === object.name ? this.#ahead : undefined;
+    if (ready !== undefined) this.#ahead = undefined;
+    this.release();
+    this.#current = ready ?? this.#load(object, await roomFor(this, memoryFor(object)));
+    if (this.signal.aborted) return this.release();
+    // Reading ahead must leave room for the object of another reader.
+    if (following !== undefined && this.share.hasRoom("archiveObjects", 2 * memoryFor(following)))
+      this.#ahead = this.#load(following, this.share.count("archiveObjects", memoryFor(following)));
+  }
+
+  #load(object: ArchiveObject, hold: Hold): Loading {
+    const end = new AbortController();
+    const content = this.#downloads.read(object, end.signal, async (open) => {
+      const { batches, passes } = await open.body();
+      if (!end.signal.aborted) hold.set(batches.length + passes.length);
+      return { batches, passes: linesByWriter(passes) };
+    });
+    // The reader gets the failure when it needs the object.
+    content.catch(() => {});
+    const release = () => {
+      end.abort(this.signal.reason);
+      hold.release();
+    };
+    return { name: object.name, content, release };
+  }
+
+  /** Frees the objects. Call this before waiting for any other download. */
+  release(): void {
+    for (const loading of [this.#current, this.#ahead]) loading?.release();
+    this.#current = undefined;
+    this.#ahead = undefined;
+    this.#loadedAtMs = Number.POSITIVE_INFINITY;
+  }
+
+  readonly close = (): void => {
+    this.#end.abort(this.#endedBy.find(({ aborted }) => aborted)?.reason);
+    for (const each of this.#endedBy) each.removeEventListener("abort", this.close);
+    this.#stopChecks();
+    this.release();
+    this.#pace.release();
+  };
+}
+
+const memoryFor = ({ bytes, size }: ArchiveObject): number => bytes + size;
+
+/** A keeper stores no more passes of one writer. */
+const MAX_PASSES = 8;
+
+function linesByWriter(text: string): Map<string, string[]> {
+  const lines = new Map<string, string[]>();
+  for (const [line, id = ""] of text.matchAll(/^([0-9a-f]{64}) .*$/gm))
+    lines.set(id, [...(lines.get(id) ?? []), line].slice(-MAX_PASSES));
+  return lines;
+}

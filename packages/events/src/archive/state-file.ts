@@ -1,0 +1,39 @@
+/**
+ * The file `archive` beside a topic's log holds the two facts that the bucket cannot tell after a restart. Without the
+ * file, a keeper works as usual, but does not notice that its bucket was emptied while it was off.
+ */
+import type { Folder } from "@meshwork/log";
+
+const FILE = "archive";
+
+export interface ArchiveState {
+  /** The highest number of an object that the keeper has seen. */
+  readonly highest: number;
+  /** Whether the bucket may have events that come before events on this disk, and of which the log does not know. */
+  readonly isBehind: boolean;
+}
+
+export class StateFile {
+  readonly #folder: Folder;
+  state: ArchiveState = { highest: 0, isBehind: false };
+
+  constructor(folder: Folder) {
+    this.#folder = folder;
+    try {
+      const { highest, isBehind } = JSON.parse(folder.readTextSync(FILE));
+      if (Number.isSafeInteger(highest) && highest >= 0) this.state = { highest, isBehind: isBehind === true };
+    } catch {
+      // The file is missing, or a power failure has emptied it.
+    }
+  }
+
+  store(state: ArchiveState): void {
+    if (state.highest === this.state.highest && state.isBehind === this.state.isBehind) return;
+    try {
+      this.#folder.replaceTextSync(FILE, JSON.stringify(state));
+      this.state = state;
+    } catch {
+      // The disk may be full. The next call tries again.
+    }
+  }
+}

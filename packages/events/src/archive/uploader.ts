@@ -1,0 +1,140 @@
+/**
+ * Appends the events of this disk to the bucket (rule 1), and decides when to do so (rule 2).
+ *
+ * The keeper that has uploaded the last object leads. Another keeper waits for twice as many bytes or twice as long.
+ * Then it also waits until the chain has stood still for a while, because the leader may only be slower than the writers.
+ *
+ * Owner: an Archive. Bound: one object, which counts in the node's own share.
+ */
+import { addSpan, Incarnations, type Position } from "@meshwork/log";
+import { MeshError } from "@meshwork/protocol";
+import type { Catalog, View } from "./catalog.js";
+import type { ArchiveContext } from "./context.js";
+import { roomFor } from "./downloads.js";
+import { encodeObject } from "./object-format.js";
+
+const NEVER = Number.POSITIVE_INFINITY;
+/** Keepers take over one after the other at this interval, or at three times the duration of their last upload. */
+const TAKE_OVER_MS = 3_000;
+
+export class Uploader {
+  readonly #context: ArchiveContext;
+  readonly #catalog: Catalog;
+  /** The bucket has about this many of the log's `writtenBytes`. */
+  #uploadedBytes = 0;
+  /** Since when the oldest event that the bucket lacks has waited. */
+  #waitingSinceMs = NEVER;
+  /** The number of the next object when `measure` last ran. */
+  #number = 0;
+  /** Since when this keeper has been ready to upload the object with that number. */
+  #readySinceMs = NEVER;
+  #uploadMs = 0;
+  /** This keeper's place in the order in which keepers take over. The leader has place 0. */
+  place = 0;
+
+  constructor(context: ArchiveContext, catalog: Catalog) {
+    this.#context = context;
+    this.#catalog = catalog;
+  }
+
+  get #factor(): number {
+    return this.place === 0 ? 1 : 2;
+  }
+
+  get #isFull(): boolean {
+    const { log, objectBytes } = this.#context;
+    return log.writtenBytes - this.#uploadedBytes >= this.#factor * objectBytes;
+  }
+
+  /** When `measure` should run next. */
+  get dueAtMs(): number {
+    if (this.#readySinceMs < NEVER) return this.#readySinceMs + this.place * Math.max(TAKE_OVER_MS, 3 * this.#uploadMs);
+    return this.#isFull ? 0 : this.#waitingSinceMs + this.#factor * this.#context.everyMs;
+  }
+
+  onStored(): void {
+    const { log, host } = this.#context;
+    if (this.#waitingSinceMs === NEVER && log.writtenBytes > this.#uploadedBytes)
+      this.#waitingSinceMs = host.clock.nowMs();
+  }
+
+  /** Finds out how much the bucket lacks. Resolves with whether this keeper should upload now. */
+  async measure(view: View): Promise<boolean> {
+    const { log, host, objectBytes, signal } = this.#context;
+    const { writtenBytes } = log;
+    this.place = this.#placeAfter(view);
+    let [bytes, oldestMs] = [0, NEVER];
+    for await (const batches of log.read(this.#copyOf(view.uploaded), { signal, unchecked: true })) {
+      for (const batch of batches) [bytes, oldestMs] = [bytes + batch.bytes.length, Math.min(oldestMs, batch.timeMs)];
+      if (bytes >= this.#factor * objectBytes) break;
+    }
+    const nowMs = host.clock.nowMs();
+    if (bytes === 0 || view.next.number !== this.#number) [this.#waitingSinceMs, this.#readySinceMs] = [NEVER, NEVER];
+    this.#number = view.next.number;
+    this.#uploadedBytes = writtenBytes - bytes;
+    this.onStored();
+    if (bytes === 0) return false;
+    // The wait must outlast restarts, so it counts from the oldest event. A wrong clock cannot move it before the last object.
+    const lastMs = this.#catalog.localMs(view.objects.at(-1)?.storedAtMs ?? 0);
+    this.#waitingSinceMs = Math.min(this.#waitingSinceMs, Math.max(lastMs, nowMs - (host.clock.wallMs() - oldestMs)));
+    const isEndDamaged = view.losses.some(({ next }) => next === undefined);
+    if (isEndDamaged || this.dueAtMs <= nowMs) this.#readySinceMs = Math.min(this.#readySinceMs, nowMs);
+    return this.dueAtMs <= nowMs;
+  }
+
+  #placeAfter({ keeper }: View): number {
+    const { host, replicator } = this.#context;
+    if (keeper === host.self.id) return 0;
+    const earlier = replicator.keepers.filter(({ id }) => id !== keeper && id < host.self.id).length;
+    return earlier + Number(keeper !== undefined);
+  }
+
+  #copyOf(position: Position): Position {
+    return position.rebasedOn(new Incarnations(this.#context.log.seen.incarnations));
+  }
+
+  /** Appends one object, and reads it back. Resolves with false if the bucket lacks nothing. */
+  async upload(view: View): Promise<boolean> {
+    const { bucket, key, host, objectBytes, signal } = this.#context;
+    const hold = await roomFor(this.#catalog.own, 2 * objectBytes);
+    try {
+      const startedAtMs = host.clock.nowMs();
+      const object = await this.#pack(view);
+      if (object === undefined) return false;
+      hold.set(object.bytes.length);
+      await bucket.put(key, object.name, object.bytes, signal);
+      this.#uploadMs = host.clock.nowMs() - startedAtMs;
+    } finally {
+      hold.release();
+    }
+    const { objects } = await this.#catalog.look();
+    if ((objects.at(-1)?.number ?? 0) >= view.next.number) return true;
+    const why = `${bucket.url} has confirmed object ${view.next.number} of ${key}, but does not return it intact`;
+    throw new MeshError("MESH_E_ARCHIVE", why, { hint: "The keeper uploads the events again. Check the store." });
+  }
+
+  async #pack({ uploaded, next }: View): Promise<{ name: string; bytes: Buffer } | undefined> {
+    const { log, host, objectBytes, passes, signal } = this.#context;
+    const after = this.#copyOf(uploaded);
+    const parts: Buffer[] = [];
+    const ids = new Set<string>();
+    let bytes = 0;
+    for await (const batches of log.read(after.copy(), { signal })) {
+      const taken: Buffer[] = [];
+      for (const batch of batches) {
+        if (bytes >= objectBytes) break;
+        bytes += batch.bytes.length;
+        taken.push(batch.bytes);
+        ids.add(batch.id);
+        addSpan(after, batch);
+      }
+      // Without a copy, one small batch would keep its whole chunk in memory.
+      parts.push(Buffer.concat(taken));
+      if (bytes >= objectBytes) break;
+    }
+    signal.throwIfAborted();
+    if (bytes === 0) return undefined;
+    const body = { passes: passes.linesOf(ids), batches: Buffer.concat(parts.splice(0)) };
+    return encodeObject({ ...next, ...body, keeper: host.self.id, before: uploaded, after }, host.packer);
+  }
+}

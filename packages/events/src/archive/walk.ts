@@ -1,0 +1,77 @@
+/** Reads the chain from a position, and proves what it finds (rule 8). */
+import { addSpan, type Batch, type Pacing, type Position } from "@meshwork/log";
+import type { Unproven } from "@meshwork/replicator";
+import { unlessAborted } from "../timers.js";
+import type { Catalog } from "./catalog.js";
+import type { ArchiveContext } from "./context.js";
+import type { Requester } from "./downloads.js";
+import type { ArchiveObject } from "./names.js";
+import { ObjectStream } from "./object-stream.js";
+
+export interface Walk extends Pacing {
+  /** The events that the caller has or does not want. The walk adds each batch that it passes. */
+  readonly passed: Position;
+  /** The walk ends when it has passed these events. It also yields the events before them, to keep each writer's order. */
+  readonly wanted: Position;
+  readonly use: "read" | "store";
+  readonly unproven: Unproven;
+}
+
+/** The catalog must have a view. */
+export async function* walk(context: ArchiveContext, catalog: Catalog, options: Walk): AsyncGenerator<Batch[]> {
+  const { passed, wanted, use, unproven } = options;
+  const { downloads } = catalog;
+  const stream = new ObjectStream(context, downloads, options);
+  const isNew = (batch: Batch) => {
+    passed.incarnations.learnIfUnknown(batch.writer, batch.incarnation, batch.origin);
+    const lacks = passed.missing(batch.writer, batch.incarnation, batch.first, batch.last).length > 0;
+    if (lacks) addSpan(passed, batch);
+    return lacks;
+  };
+  try {
+    for (let number = 0, mustSeek = true; ; ) {
+      const { objects, readable } = catalog.view!;
+      if (passed.contains(wanted.sharedWith(readable))) return;
+      const later = objects.filter((object) => object.number > number);
+      if (later.length === 0) return;
+      if (mustSeek) stream.release();
+      const at: number =
+        mustSeek && passed.count > 0 ? await seek(catalog, later, readable.without(passed), stream) : 0;
+      const object = later[at]!;
+      mustSeek = true;
+      for await (const chunk of stream.chunksOf(object, later[at + 1])) {
+        const batches = chunk.filter(isNew);
+        if (batches.length === 0) continue;
+        mustSeek = false;
+        const proven = await context.passes.proven(batches, use);
+        if (proven.length < batches.length) unproven.add(context.bucket.url, batches, proven);
+        if (proven.length > 0) yield [...proven];
+      }
+      number = object.number;
+      if (!downloads.damaged.has(object.name)) continue;
+      stream.release();
+      await unlessAborted(catalog.look(), stream.signal);
+    }
+  } finally {
+    stream.close();
+  }
+}
+
+/** Bisects the objects. Returns an index before which no object has one of the events. */
+export async function seek(
+  { downloads }: Catalog,
+  objects: readonly ArchiveObject[],
+  events: Position,
+  requester: Requester,
+): Promise<number> {
+  let [low, high] = [0, objects.length - 1];
+  // Keepers mostly lack only the last object, whose head is cached.
+  for (let middle = high; low < high; middle = Math.ceil((low + high) / 2)) {
+    const head = await downloads.head(objects[middle]!, requester);
+    await requester.share.turn();
+    if (head === undefined || events.sharedWith(head.before).count > 0) high = middle - 1;
+    else if (events.sharedWith(head.after).count > 0) return middle;
+    else low = middle;
+  }
+  return low;
+}

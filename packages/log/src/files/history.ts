@@ -1,0 +1,52 @@
+/** Reads a log together with an archive that has the events which the disk has deleted. */
+import type { Batch } from "../batches/batch.js";
+import type { Position } from "../positions/position.js";
+import type { Beginning } from "./left-out.js";
+import type { LogFiles } from "./log-files.js";
+import { type LogSource, type ReadOptions, readLog } from "./read-log.js";
+
+export interface HistoryOptions extends ReadOptions {
+  /** If true, the read waits for an archive that fails. Otherwise the read fails too. */
+  readonly isPatient?: boolean | undefined;
+}
+
+/** The archive's part of one read. */
+export interface OwedEvents {
+  /** Yields the deleted events that the reader lacks now, and adds them to its position. */
+  owed(): AsyncGenerator<Batch[]>;
+  /** Throws if a read that ends has left out events, and its reader could not notice that. */
+  checkEnd(): void;
+}
+
+export interface LogArchive {
+  /** The events that the archive can return. Undefined until the archive has answered. */
+  readonly events: Position | undefined;
+  /** Resolves when the log counts the archive's events as seen. */
+  ready(options: HistoryOptions): Promise<void>;
+  read(position: Position, options: HistoryOptions): OwedEvents;
+  /** Returns those of the deleted events that a reader with this beginning wants. */
+  wantedOf(deleted: Position, beginning: Beginning & HistoryOptions): Promise<Position>;
+}
+
+/** Each deletion interrupts the read of the disk, because it may have overtaken the reader. */
+export async function* readHistory(
+  { source, files, archive }: { readonly source: LogSource; readonly files: LogFiles; readonly archive: LogArchive },
+  position: Position,
+  given: HistoryOptions,
+): AsyncGenerator<Batch[]> {
+  const clarified = new Set<string>();
+  const clarify = async (writer: string) => {
+    if (!clarified.has(writer) && clarified.add(writer)) await given.clarify?.(writer);
+  };
+  const options = { ...given, clarify, offset: given.offset ?? {} };
+  const archived = archive.read(position, options);
+  const isOver = () => source.isClosed() || options.signal?.aborted === true;
+  while (!isOver()) {
+    const { interruptions } = files;
+    const isInterrupted = () => files.interruptions !== interruptions || isOver();
+    await files.removed;
+    yield* archived.owed();
+    if (!isInterrupted()) yield* readLog({ ...source, isClosed: isInterrupted }, position, options);
+    if (!isInterrupted()) return archived.checkEnd();
+  }
+}
