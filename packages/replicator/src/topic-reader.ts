@@ -27,16 +27,10 @@ import {
   type Span,
   writerOf,
 } from "@meshwork/log";
-import {
-  DecodeError,
-  encodeTaken,
-  encodeTopicRead,
-  MESH_ERRORS,
-  MeshError,
-  TOPIC_OPERATIONS,
-} from "@meshwork/protocol";
+import { DecodeError, encodeTaken, encodeTopicRead, MeshError, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { type Channel, Chunks, readAnswer } from "./channel.js";
 import { offerOf } from "./compression.js";
+import { archiveErrorIn } from "./keeper-archive.js";
 import { isLostConnection } from "./leaf-keepers.js";
 import { openedUnlessAborted } from "./opening.js";
 import { countEvents, FEW_EVENTS, inPortions, portionsOf } from "./portions.js";
@@ -155,7 +149,7 @@ export class TopicReader<T> {
     try {
       yield* this.#read({ ...reading, unproven });
     } catch (error) {
-      throw unprovenIn(error) ?? error;
+      throw unprovenIn(error) ?? archiveErrorIn(error) ?? error;
     }
     if (!reading.signal.aborted) unproven.check(reading.position);
   }
@@ -404,6 +398,9 @@ export class TopicReader<T> {
     const asked = new Set<string>();
     const failed = new Map<string, unknown>();
     let leafPauses = 0;
+    // The last attempt usually ends by the timeout, which would hide why the earlier ones have failed.
+    const archiveErrors = new Map<string | undefined, MeshError>();
+    const unanswered = () => archiveErrors.get([...failed.keys()][0]) ?? this.#unanswered(timeoutMs, failed);
     for (let progress = 0; ; ) {
       const keeper = this.#replicator.keepersToRead.find(({ id }) => !asked.has(id) && !failed.has(id))?.id;
       if (keeper === undefined) {
@@ -411,7 +408,7 @@ export class TopicReader<T> {
         const isOnlyKeeper = this.#replicator.options.keeps && asked.size === 0;
         if (failed.size === 0 && (asked.size > 0 || isOnlyKeeper) && isKnown) return;
         const isHopeless = asked.size === 0 && isAlone && idleTimeout.silentMs > NO_KEEPER_MS;
-        if (isHopeless || idleTimeout.isOver(progress)) throw this.#unanswered(timeoutMs, failed);
+        if (isHopeless || idleTimeout.isOver(progress)) throw unanswered();
         // Try again after a pause: the directory may still be filling, or a failed keeper may soon be removed from it.
         const backsOff = this.#replicator.leafKeepers !== undefined && failed.size > 0;
         const leftMs = timeoutMs - idleTimeout.silentMs;
@@ -420,7 +417,7 @@ export class TopicReader<T> {
           backsOff ? Math.min(PAUSE_MS * 2 ** leafPauses++, MAX_LEAF_PAUSE_MS, leftMs) : PAUSE_MS,
         );
         signal.throwIfAborted();
-        if (backsOff && idleTimeout.isOver(progress)) throw this.#unanswered(timeoutMs, failed);
+        if (backsOff && idleTimeout.isOver(progress)) throw unanswered();
         failed.clear();
         continue;
       }
@@ -440,6 +437,8 @@ export class TopicReader<T> {
         const refusal = readerRefusalIn(error) ?? unprovenIn(error);
         if (refusal !== undefined) throw refusal;
         failed.set(keeper, error);
+        const ofArchive = archiveErrorIn(error, this.#replicator.nameOf(keeper));
+        if (ofArchive !== undefined) archiveErrors.set(keeper, ofArchive);
         if (!limit.signal.aborted) this.#avoidOnLeaf(keeper, error);
       } finally {
         limit.stop();
@@ -453,11 +452,6 @@ export class TopicReader<T> {
     const [state] = this.#replicator.states.filter(({ error }) => error !== undefined);
     const [keeper, error] = [...failed][0] ?? (state === undefined ? [] : [state.keeper, state.error]);
     const { isKnown } = this.#options.mesh();
-    const { handlerCode, detail = "" } = (error ?? {}) as Partial<MeshError>;
-    if (handlerCode === "MESH_E_ARCHIVE") {
-      const why = detail.split(`${MESH_ERRORS.MESH_E_ARCHIVE.what}: `).at(-1);
-      return new MeshError("MESH_E_ARCHIVE", `at the keeper ${this.#replicator.nameOf(keeper!)}, ${why}`);
-    }
     if (keeper !== undefined) {
       const why = `a keeper may have events of ${topic} that others lack, but does not give them: ${(error as Error)?.message ?? error}`;
       return new MeshError("MESH_E_TIMEOUT", `${why}; ${hint}`);
