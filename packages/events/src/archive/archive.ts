@@ -160,15 +160,16 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
   }
 
   #onLooked(): void {
-    const { host, everyMs, log, onSettled } = this.context;
+    const { host, key, everyMs, log, onSettled } = this.context;
     const { lossError: error, view } = this.catalog;
     if (error === undefined) this.#reviewAtMs = NEVER;
     else if (this.#reviewAtMs === NEVER) {
-      this.#reviewAtMs = host.clock.nowMs() + Math.min(REVIEW_MS, everyMs);
       // A damaged last object costs nothing if this disk can repeat it.
       const willHeal = view!.losses[0]!.next === undefined && !view!.uploaded.contains(log.held);
-      if (willHeal) this.#reviewAtMs = NEVER;
-      else host.report({ kind: "cannot-keep", error });
+      if (!willHeal) {
+        this.#reviewAtMs = host.clock.nowMs() + Math.min(REVIEW_MS, everyMs);
+        host.report({ kind: "damaged-archive", topic: key, error });
+      }
     }
     this.#storeState();
     // The uploader has to measure against each new view, because a twin may have replaced its last object.

@@ -7,12 +7,12 @@
  * Owner: an Archive. Bounds: a few positions, and one more for each hole.
  */
 import { Position } from "@meshwork/log";
-import { MeshError } from "@meshwork/protocol";
+import { MeshError, parseTopicKey } from "@meshwork/protocol";
 import { Chain, type Hole } from "./chain.js";
 import type { ArchiveContext } from "./context.js";
 import { Downloads, type Requester, roomFor } from "./downloads.js";
 import { FreshRun } from "./fresh-run.js";
-import { type ArchiveObject, markerName, NO_PARENT, numberText } from "./names.js";
+import { type ArchiveObject, NO_PARENT, numberText } from "./names.js";
 
 /** A keeper that starts looks for a settled object among this many, so that it need not list all objects twice. */
 const RECENT_OBJECTS = 100;
@@ -161,9 +161,8 @@ export class Catalog {
     const { losses = [] } = this.view ?? {};
     if (losses.length === 0) return undefined;
     const numbers = losses.slice(0, 5).map(({ first, last }) => (first === last ? first : `${first} to ${last}`));
-    const marker = `${key}/${markerName("lost", losses.at(-1)!.last)}`;
     const why = `objects of ${key} in ${bucket.url} are damaged or missing (number ${numbers.join(", ")}), so the keeper deletes no more files`;
-    const hint = `Put the objects back from a copy. To accept the loss instead, store an empty object named ${marker}.`;
+    const hint = `Put the objects back from a copy. To accept the loss instead, run mesh archive check ${parseTopicKey(key).name} --accept-loss.`;
     return new MeshError("MESH_E_ARCHIVE", why, { hint });
   }
 }

@@ -33,6 +33,8 @@ export function showNotice(node: Reporter, notice: Notice): void {
     }
     case "cannot-keep":
       return void warnOnce(`topics ${name} ${notice.error.code}`, notice.error);
+    case "damaged-archive":
+      return void warn(notice.error);
     case "damaged-file": {
       const why = `${notice.file} is damaged; the node gets lost events of ${notice.topic} from others if they have them`;
       return void warn(new MeshError("MESH_E_DATA_DIR", why));
