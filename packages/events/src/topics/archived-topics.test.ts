@@ -1,0 +1,296 @@
+/** Topics with an archive, as programs and operators see them. The simulator adds random faults. */
+import { expect, test } from "vitest";
+import type { KeepLimits, ReadTopicOptions } from "../api/types.js";
+import { eventually, folderOfTopic, listEachOther, textsOf } from "../testing/topic-helpers.js";
+import { type MachineOptions, VirtualMesh } from "../testing/virtual-mesh.js";
+import type { VirtualNode } from "../testing/virtual-node.js";
+
+const MINUTE_MS = 60_000;
+const FOLDER = "shop/sales";
+const FAILS = { code: "MESH_E_ARCHIVE" };
+const numbers = (from: number, to: number) => Array.from({ length: to - from }, (_, at) => `${from + at}`);
+const ALL = numbers(0, 100);
+const read = (node: VirtualNode, options?: ReadTopicOptions) => textsOf(node, "sales", options);
+const bytesAt = async (node: VirtualNode) =>
+  (await node.events.figures()).find(({ topic }) => topic === "sales")!.bytes;
+const pathOf = (mesh: VirtualMesh, index: number) => `${FOLDER}/${mesh.bucket.namesIn(FOLDER).at(index)}`;
+const complaintsOf = ({ notices }: VirtualNode) =>
+  notices.flatMap((each) =>
+    each.kind === "cannot-keep" || each.kind === "damaged-archive" ? `${each.error.message} ${each.error.hint}` : [],
+  );
+
+/** An object has six events, and the disk about twenty. */
+const keeping = (limits: KeepLimits = {}, name = "sales"): MachineOptions => ({
+  keep: { [name]: { archive: true, bytes: 4_000, ...limits } },
+  fileBytes: 1_000,
+  archiveEveryMs: MINUTE_MS,
+});
+
+/** Resolves with the time before each event. */
+async function sell(mesh: VirtualMesh, till: VirtualNode, texts: readonly string[]): Promise<number[]> {
+  const times: number[] = [];
+  for (const text of texts) {
+    times.push(till.host.clock.wallMs());
+    await till.append("sales", text, { copies: 1, key: `k${Math.floor(Number(text) / 10)}` });
+    await mesh.sleep(200);
+  }
+  return times;
+}
+
+/** The till has left a closed mesh, so only the office and the bucket have its events and its pass. */
+async function shop(mesh: VirtualMesh, options = keeping()) {
+  mesh.isClosed = true;
+  const [office, till] = [mesh.start("office", options), mesh.start("till")];
+  const times = await sell(mesh, till, ALL);
+  await till.close();
+  return { office, times };
+}
+
+async function replaced(mesh: VirtualMesh, options = keeping()) {
+  const { office, times } = await shop(mesh, options);
+  expect(await bytesAt(office)).toBeLessThan(5_000);
+  expect(await office.close()).toEqual({ timers: 0, files: 0, streams: 0 });
+  return { office: mesh.start("successor", options), times };
+}
+
+const scenario = (name: string, body: (mesh: VirtualMesh) => Promise<void>) =>
+  test(name, () => VirtualMesh.test(body), 60_000);
+
+for (const name of ["sales", "*"])
+  scenario(`an empty keeper of ${name} serves all events to itself, to members and to leaves`, async (mesh) => {
+    const { office, times } = await replaced(mesh, keeping({}, name));
+    for (const node of [office, mesh.start("desk"), mesh.start("phone", { leaf: {} })]) {
+      expect(await read(node)).toEqual(ALL);
+      expect(await read(node, { last: 77 })).toEqual(ALL.slice(-77));
+      expect(await read(node, { since: times[33] })).toEqual(ALL.slice(33));
+      expect(await read(node, { key: "k2" })).toEqual(numbers(20, 30));
+      expect(await read(node, { key: "k2", last: 3 })).toEqual(numbers(27, 30));
+    }
+    expect(await bytesAt(office)).toBeLessThan(2_000);
+    expect(office.host.shares.pool("archiveObjects").taken).toBe(0);
+  });
+
+scenario("the events of a revoked writer stay readable", async (mesh) => {
+  const { office } = await replaced(mesh);
+  mesh.revoke("till", "successor");
+  expect(await read(office)).toEqual(ALL);
+});
+
+scenario("since leaves out old events that arrived late", async (mesh) => {
+  const [office, till, laptop] = [mesh.start("office", keeping()), mesh.start("till"), mesh.start("laptop")];
+  mesh.machine("laptop").clockErrorMs = -10 * MINUTE_MS;
+  const times = await sell(mesh, till, numbers(0, 40));
+  await sell(mesh, laptop, ["500"]);
+  await sell(mesh, till, numbers(40, 100));
+  expect(await read(office, { since: times[10] })).toEqual(ALL.slice(10));
+});
+
+scenario("groups, tables and named readers get the history", async (mesh) => {
+  const { office, times } = await replaced(mesh);
+  const desk = mesh.start("desk");
+  // biome-ignore lint/style/noRestrictedGlobals: the time comes from the virtual clock
+  const middle = new Date(times[50]!);
+  const done: Record<string, string[]> = { all: [], later: [], now: [] };
+  for (const [group, from] of [
+    ["now", "now"],
+    ["all", undefined],
+    ["later", middle],
+  ] as const)
+    await desk.work("sales", { group, from, parallel: 1 }, ({ text }) => void done[group]!.push(text()));
+  const counts = () => Object.values(done).map(({ length }) => length);
+  await eventually(mesh, () => expect(counts()).toEqual([100, 50, 0]));
+  expect((await desk.table("sales")).size).toBe(10);
+  for await (const event of desk.read("sales", { reader: "report" })) {
+    if (event.text() === "21") break;
+    await event.done();
+  }
+  await mesh.sleep(MINUTE_MS);
+  const report = (await office.events.figures())[0]!.groups!.find(({ name }) => name === "report")!;
+  expect(report.lost).toBeUndefined();
+  expect(report.waiting).toBe(79);
+  expect(await read(desk, { reader: "report" })).toEqual(ALL.slice(-report.waiting));
+  expect(desk.notices.filter(({ kind }) => kind === "table-missed-events")).toEqual([]);
+});
+
+scenario("archived events count for completeness, also at a new keeper", async (mesh) => {
+  const [office, till] = [mesh.start("office", keeping({}, "*")), mesh.start("till")];
+  await sell(mesh, till, ALL);
+  const second = mesh.start("second", keeping({}, "*"));
+  await mesh.sleep(MINUTE_MS);
+  const until = office.host.clock.wallMs();
+  const { position } = await second.complete("sales", { until });
+  expect(await read(second, { after: position })).toEqual([]);
+  expect(await read(second)).toEqual(ALL);
+});
+
+scenario("a reader whom deletion overtakes misses nothing", async (mesh) => {
+  const [office, till] = [mesh.start("office", keeping()), mesh.start("till")];
+  await sell(mesh, till, ["0"]);
+  const texts: string[] = [];
+  for await (const event of office.read("sales")) {
+    if (texts.push(event.text()) === 1) await sell(mesh, till, ALL.slice(1));
+    if (event.text() === "99") break;
+  }
+  expect(texts).toEqual(ALL);
+});
+
+scenario("a paused reader gives its objects to other readers, and goes on later", async (mesh) => {
+  const { office } = await shop(mesh);
+  const { shares } = office.host;
+  const texts: string[] = [];
+  for await (const event of office.read("sales", { live: false })) {
+    if (texts.push(event.text()) > 1) continue;
+    await mesh.sleep(1_000);
+    const { taken } = shares.pool("archiveObjects");
+    expect(taken).toBeGreaterThan(2_000);
+    const others = shares.own.count("archiveObjects", 2 ** 30);
+    await mesh.until(() => shares.pool("archiveObjects").taken === others.amount);
+    others.release();
+  }
+  expect(texts).toEqual(ALL);
+});
+
+scenario("three keepers upload each event once, and then send no request", async (mesh) => {
+  const keepers = ["a", "b", "c"].map((name) => mesh.start(name, keeping({ days: 30 })));
+  await listEachOther(mesh, ...keepers);
+  await keepers[0]!.work("sales", { group: "checks" }, () => {});
+  await sell(mesh, mesh.start("till"), ALL);
+  await mesh.sleep(5 * MINUTE_MS);
+  expect(mesh.bucket.namesIn(FOLDER)).toHaveLength(17);
+  const { requestCount } = mesh.bucket;
+  await mesh.sleep(20 * MINUTE_MS);
+  for (const keeper of keepers) {
+    expect(await bytesAt(keeper)).toBeLessThan(5_000);
+    expect(await read(keeper, { last: 2 })).toEqual(["98", "99"]);
+  }
+  expect(mesh.bucket.requestCount).toBe(requestCount);
+});
+
+scenario("a keeper that was away gets the events in their order", async (mesh) => {
+  const [away, till] = [mesh.start("away", keeping()), mesh.start("till")];
+  mesh.start("office", keeping());
+  await sell(mesh, till, ALL.slice(0, 10));
+  mesh.split("away");
+  await sell(mesh, till, ALL.slice(10));
+  await mesh.sleep(20_000);
+  await till.close();
+  mesh.heal();
+  await mesh.sleep(MINUTE_MS);
+  expect(await read(away)).toEqual(ALL);
+  expect(await read(away, { last: 40 })).toEqual(ALL.slice(-40));
+});
+
+scenario("a read that ends is complete at a keeper without the archive", async (mesh) => {
+  await shop(mesh);
+  expect(await read(mesh.start("plain", { keep: ["sales"] }))).toEqual(ALL);
+});
+
+scenario("without its bucket, a keeper takes events, deletes none, and fails reads of old ones", async (mesh) => {
+  const { office } = await shop(mesh);
+  mesh.bucket.outage = "refuses";
+  await sell(mesh, mesh.start("till"), numbers(100, 150));
+  expect(complaintsOf(office)).toEqual([expect.stringContaining("refuses")]);
+  expect(await read(office, { last: 50 })).toEqual(numbers(100, 150));
+  for (const node of [office, mesh.start("desk")]) await expect(read(node)).rejects.toMatchObject(FAILS);
+  mesh.clock.after(10_000, () => (mesh.bucket.outage = undefined));
+  expect((await office.read("sales")[Symbol.asyncIterator]().next()).value.text()).toBe("0");
+  await eventually(mesh, async () => expect(await bytesAt(office)).toBeLessThan(5_000));
+});
+
+scenario("a new keeper serves no part of the history before it has reached its bucket", async (mesh) => {
+  const { office } = await replaced(mesh);
+  mesh.bucket.outage = "silent";
+  await sell(mesh, mesh.start("other"), ["100"]);
+  expect(await office.close()).toEqual({ timers: 0, files: 0, streams: 0 });
+  mesh.bucket.outage = "refuses";
+  const again = mesh.start("successor");
+  await expect(read(again)).rejects.toMatchObject(FAILS);
+  mesh.bucket.outage = undefined;
+  expect((await read(again)).sort()).toEqual(numbers(0, 101).sort());
+});
+
+scenario("a restarted keeper wants no history back", async (mesh) => {
+  await (await shop(mesh)).office.close();
+  const [office] = [mesh.start("office"), mesh.start("till")];
+  const { get } = mesh.bucket.requests;
+  await mesh.sleep(MINUTE_MS);
+  expect(mesh.bucket.requests.get - get).toBeLessThanOrEqual(2);
+  expect(await mesh.machine("office").drive.diskAt(folderOfTopic("sales")).list()).not.toContain("lost");
+  expect(await read(office)).toEqual(ALL);
+});
+
+scenario("damaged uploads are repeated", async (mesh) => {
+  let count = 0;
+  mesh.bucket.faultOfUpload = () => ({ isDamaged: [1, 5, 6].includes(++count) });
+  const { office } = await replaced(mesh);
+  expect(await read(office)).toEqual(ALL);
+  expect(complaintsOf(office)).toEqual([]);
+});
+
+for (const remedy of ["put back", "accepted"])
+  scenario(`a lost object counts as missed, and stops deletions until it is ${remedy}`, async (mesh) => {
+    const { office } = await shop(mesh);
+    const path = pathOf(mesh, 2);
+    const object = mesh.bucket.objects.get(path)!;
+    mesh.bucket.objects.delete(path);
+    let [count, missed] = [0, 0];
+    for await (const event of office.read("sales", { live: false }))
+      [count, missed] = [count + 1, missed + event.missed];
+    expect([count, missed]).toEqual([94, 6]);
+    expect(complaintsOf(office)).toEqual([expect.stringContaining("check sales --accept-loss")]);
+    await sell(mesh, mesh.start("till"), numbers(100, 150));
+    expect(await bytesAt(office)).toBeGreaterThan(10_000);
+    mesh.bucket.objects.set(remedy === "accepted" ? `${FOLDER}/lost-0000000003` : path, object);
+    await eventually(mesh, async () => expect(await bytesAt(office)).toBeLessThan(5_000));
+    expect(await read(office)).toHaveLength(remedy === "accepted" ? 144 : 150);
+  });
+
+scenario("a read fails if no later event can tell it of a damaged object", async (mesh) => {
+  const { office } = await shop(mesh);
+  await sell(mesh, mesh.start("other"), numbers(100, 150));
+  mesh.bucket.damage(pathOf(mesh, 16));
+  await expect(read(office)).rejects.toMatchObject(FAILS);
+});
+
+scenario("objects of another topic prove nothing", async (mesh) => {
+  await (await shop(mesh)).office.close();
+  for (const [path, object] of [...mesh.bucket.objects])
+    mesh.bucket.objects.set(path.replace("sales", "refunds"), object);
+  const events = mesh.start("other", keeping({}, "refunds")).read("refunds", { live: false });
+  await expect(events[Symbol.asyncIterator]().next()).rejects.toMatchObject({ code: "MESH_E_UNPROVEN_EVENTS" });
+});
+
+scenario("a keeper notices that its bucket was emptied while it was off", async (mesh) => {
+  await (await shop(mesh)).office.close();
+  mesh.bucket.objects.clear();
+  const office = mesh.start("office");
+  await eventually(mesh, () => expect(complaintsOf(office)).toEqual([expect.stringContaining("1 to 17")]));
+});
+
+scenario("days delete objects by the bucket's clock, but never the last settled one", async (mesh) => {
+  const options = keeping({ days: 10 / 1_440 });
+  const { office } = await shop(mesh, options);
+  const first = [pathOf(mesh, 0), mesh.bucket.objects.get(pathOf(mesh, 0))!] as const;
+  mesh.machine("office").clockErrorMs = 1e10;
+  await mesh.sleep(8 * MINUTE_MS);
+  expect(mesh.bucket.requests.delete).toBe(0);
+  await mesh.sleep(8 * MINUTE_MS);
+  expect(mesh.bucket.namesIn(FOLDER).slice(2)).toEqual(["expired-0000000015"]);
+  await office.close();
+  mesh.bucket.objects.set(...first);
+  const successor = mesh.start("successor", options);
+  expect(await read(successor)).toEqual(ALL.slice(90));
+  await mesh.until(() => !mesh.bucket.objects.has(first[0]));
+  expect([office, successor].flatMap(complaintsOf)).toEqual([]);
+});
+
+scenario("a rule that deletes the topic deletes its archive", async (mesh) => {
+  const office = mesh.start("office", keeping());
+  await sell(mesh, mesh.start("till"), numbers(0, 30));
+  mesh.signRules([{ topic: "sales", isDeleted: true }], "office");
+  await mesh.until(() => mesh.bucket.objects.size === 0);
+  await mesh.sleep(5_000);
+  mesh.signRules([], "office");
+  await mesh.sleep(5_000);
+  expect(await read(office)).toEqual([]);
+});
