@@ -96,7 +96,7 @@ export interface ReadTopicOptions {
    * With `live: false`: how long to wait for a keeper that may have more. Default 30,000. Each event restarts the time.
    */
   readonly timeoutMs?: number | undefined;
-  /** With `"disk"`, the loop reads only what this node stores, and asks no other node. */
+  /** With `"disk"`, the loop reads only what this node stores or has archived, and asks no other node. */
   readonly from?: "disk" | undefined;
   /**
    * The program only looks, and does not count as a reader of the topic. Keepers remember for a week how far each
