@@ -336,7 +336,7 @@ export const ALERT_RULES = {
     meaning:
       "Objects of the topic's archive are damaged or missing. Readers miss their events, and the keeper deletes no more files from its disk.",
     advice:
-      "Find the objects with `mesh archive check TOPIC`, put them back from a copy of the bucket, and restart the keeper.",
+      "Find the objects with `mesh archive check TOPIC`, and put them back from a copy of the bucket. Without a copy, add `--accept-loss`. The keeper notices either within five minutes.",
     unit: "files",
     raiseAfterMs: 0,
     clearAfterMs: 0,

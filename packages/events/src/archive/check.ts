@@ -4,7 +4,7 @@
  *
  * Owner: one command. Bounds: the listing, two faults for each listed object, and the content of two objects.
  */
-import { type Batch, encodeFileHead, isSigned, Position } from "@meshwork/log";
+import { addSpan, type Batch, encodeFileHead, isSigned, Position } from "@meshwork/log";
 import { DecodeError } from "@meshwork/protocol";
 import type { EventsHost } from "../host.js";
 import type { Bucket } from "./bucket.js";
@@ -165,9 +165,6 @@ async function load(
 
 function withBatches(before: Position, batches: readonly Batch[]): Position {
   const position = before.copy();
-  for (const { writer, incarnation, origin, first, last } of batches) {
-    position.incarnations.learn(writer, incarnation, origin);
-    position.add(writer, incarnation, first, last);
-  }
+  for (const batch of batches) addSpan(position, batch);
   return position;
 }

@@ -15,7 +15,13 @@ import {
   type TopicFigures,
   type TopicStatus,
 } from "@meshwork/protocol";
-import { figuresOf, mostImportant, type TopicUsers, unreadableFigures } from "./figures/topic-figures.js";
+import {
+  archiveFiguresOf,
+  figuresOf,
+  mostImportant,
+  type TopicUsers,
+  unreadableFigures,
+} from "./figures/topic-figures.js";
 import { meshOf, nameOf } from "./keys.js";
 import type { Topics } from "./topics.js";
 
@@ -53,7 +59,16 @@ export class Status {
     const { groups = [] } = keeps ? await this.#usersOf(key) : {};
     const { frameCounts } = replica.replicator;
     const framed = frameCounts.framedBytes > 0 && { compression: { ...frameCounts } };
-    return { keeps, bytes: log.bytes, waiting: keeps ? 0 : unconfirmed.count, position, troubles, groups, ...framed };
+    return {
+      keeps,
+      bytes: log.bytes,
+      waiting: keeps ? 0 : unconfirmed.count,
+      position,
+      troubles,
+      groups,
+      ...framed,
+      ...archiveFiguresOf(replica.archive),
+    };
   }
 
   /** Returns the types whose events this node has in the topics that a rule for `pattern` would cover. */

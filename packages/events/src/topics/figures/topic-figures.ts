@@ -4,6 +4,7 @@ import {
   type GroupFigures,
   isGroupTroubled,
   isTopicTroubled,
+  MAX_ARCHIVE_TEXT,
   MAX_FIGURES,
   type TopicFigures,
   type TopicReaderFigures,
@@ -27,7 +28,7 @@ export type TopicUsers = {
 };
 
 export async function figuresOf(
-  { key, log, limits, unconfirmed, activity, replicator, damagedFiles }: Replica,
+  { key, log, limits, unconfirmed, activity, replicator, damagedFiles, archive }: Replica,
   { clients = [], groups = [], mqtt }: TopicUsers,
   clock: HostClock,
 ): Promise<TopicFigures> {
@@ -58,8 +59,16 @@ export async function figuresOf(
     ...(clients.length > 0 && { clients: clients.slice(0, MAX_CLIENTS) }),
     ...(groups.length > 0 && { groups: mostImportantGroups(groups) }),
     ...(mqtt !== undefined && { mqtt }),
+    ...archiveFiguresOf(archive),
   };
   return { ...figures, isTroubled: isTopicTroubled(figures) };
+}
+
+export function archiveFiguresOf(archive: Replica["archive"]): Pick<TopicFigures, "archive"> {
+  if (archive === undefined) return {};
+  const { url, error, ...figures } = archive.figures;
+  const cut = (text: string): string => text.slice(0, MAX_ARCHIVE_TEXT);
+  return { archive: { url: cut(url), ...figures, ...(error !== undefined && { error: cut(error) }) } };
 }
 
 /** A log that cannot be opened counts as one damaged file. Its other figures are unknown. */
