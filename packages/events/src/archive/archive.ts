@@ -71,7 +71,9 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
     setMaxListeners(0, this.#stop.signal);
     this.context = { ...options, signal: this.#stop.signal };
     this.#file = new StateFile(options.folder);
-    this.#doubts = Number(this.#file.state.isBehind || options.log.seen.writerCount === 0);
+    const { seen, lost } = options.log;
+    // After a crash in the middle of a deletion, the events of that file count as lost.
+    this.#doubts = Number(this.#file.state.isBehind || seen.writerCount === 0 || !seen.contains(lost));
     this.catalog = new Catalog(this.context, this.#file.state.highest, () => this.#onLooked());
     this.#fetcher = new Fetcher(this.context, this.catalog);
     this.#uploader = new Uploader(this.context, this.catalog);

@@ -219,6 +219,16 @@ scenario("a restarted keeper wants no history back", async (mesh) => {
   expect(await read(office)).toEqual(ALL);
 });
 
+scenario("a keeper that has lost its oldest file reads those events from the bucket, or not at all", async (mesh) => {
+  await (await shop(mesh, keeping({ bytes: undefined }))).office.close();
+  await mesh.machine("office").drive.diskAt(folderOfTopic("sales")).remove("0000000001.log");
+  mesh.bucket.outage = "refuses";
+  const office = mesh.start("office");
+  await expect(read(office)).rejects.toMatchObject(FAILS);
+  mesh.bucket.outage = undefined;
+  expect(await read(office)).toEqual(ALL);
+});
+
 scenario("damaged uploads are repeated", async (mesh) => {
   let count = 0;
   mesh.bucket.faultOfUpload = () => ({ isDamaged: [1, 5, 6].includes(++count) });
