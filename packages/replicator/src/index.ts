@@ -1,6 +1,6 @@
 export { askKeeper } from "./ask-keeper.js";
 export type { Channel, Network } from "./channel.js";
-export { readHas, readSeen } from "./channel.js";
+export { adoptIncarnationsOf, encodeWithLineages, readHas, readSeen } from "./channel.js";
 export { agreesToFrames, expandedPush } from "./compression.js";
 export * from "./invariants.js";
 export type { KeeperArchive } from "./keeper-archive.js";

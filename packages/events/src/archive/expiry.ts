@@ -8,6 +8,7 @@ import type { Bucket } from "./bucket.js";
 import type { Catalog } from "./catalog.js";
 import type { ArchiveContext } from "./context.js";
 import { markedUpTo, markerName, objectsIn } from "./names.js";
+import { isCopyName } from "./records-copy.js";
 
 export class Expiry {
   readonly #context: ArchiveContext;
@@ -62,5 +63,7 @@ export class Expiry {
 export async function erase(bucket: Bucket, key: string, isDeleted: () => boolean, signal: AbortSignal): Promise<void> {
   const { objects: listed } = await bucket.list(key, "", signal);
   const markers = listed.filter((each) => markedUpTo("expired", [each]) + markedUpTo("lost", [each]) > 0);
-  for (const { name } of [...objectsIn(listed), ...markers]) if (isDeleted()) await bucket.delete(key, name, signal);
+  const copies = listed.filter(({ name }) => isCopyName(name));
+  for (const { name } of [...objectsIn(listed), ...markers, ...copies])
+    if (isDeleted()) await bucket.delete(key, name, signal);
 }

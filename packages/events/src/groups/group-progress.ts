@@ -66,7 +66,7 @@ export class GroupProgress {
   /** Resolves with undefined if this node has no records for the topic. */
   async #knownOf(key: string): Promise<Known | undefined> {
     const groups = groupsTopicOf(key);
-    if ((await this.#logOf(groups)) === undefined) return undefined;
+    if (!(await this.#logOf(groups))?.seen.writerCount) return undefined;
     const gate = await this.#topics.at(key).gateOfRecords();
     const known = this.#known.get(key) ?? {
       records: new RecordCache(gate, this.#accounts),

@@ -139,6 +139,8 @@ export class TopicPeerHandlers {
     const { topic: name, after, live, isKeeper, client, frames } = decodeTopicRead(body);
     const key = realms.keyFor(from, name, "read");
     rights.check(key, from, "readers");
+    const waiting = isKeeper ? undefined : this.#topics.groupCopies?.beforeRead(key, signal);
+    if (waiting !== undefined) await waiting;
     await this.#serve(key, share, async (replica) => {
       // Another keeper can pull without a comparison. If it has events, the replica has to stay open to pull them.
       const hasEvents = isKeeper && after.length > EMPTY_POSITION_BYTES;

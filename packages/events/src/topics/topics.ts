@@ -21,6 +21,7 @@ import { TopicRules } from "./access/topic-rules.js";
 import { WriterPasses } from "./access/writer-passes.js";
 import { CompanionIntake } from "./companions/companion-intake.js";
 import { FamilyBytes } from "./companions/family-bytes.js";
+import { GroupCopies } from "./companions/group-copies.js";
 import { ProgramEvents } from "./companions/program-events.js";
 import { Keepers } from "./keepers.js";
 import { covers, KeptSet } from "./kept-set.js";
@@ -76,6 +77,8 @@ export class Topics {
   readonly family: FamilyBytes;
   readonly programs: ProgramEvents;
   readonly intake: CompanionIntake;
+  /** Undefined unless this node keeps a topic with `archive`. */
+  readonly groupCopies: GroupCopies | undefined;
   readonly #linked: LinkedTopics;
   readonly #indexCache = new IndexCache();
   readonly #parts: TopicParts;
@@ -119,7 +122,10 @@ export class Topics {
       receiverOf: (key, keeper) => receivers.forKeeper(key, keeper),
       onOwnEventsRestored: (key) => replicas.ownEventsRestored(key),
     };
-    const readings = new Readings({ host, kept, rights, tenants, linked, replicas });
+    const bucket = [...keep.values()].some(({ archive }) => archive) ? host.bucket : undefined;
+    this.groupCopies = bucket && new GroupCopies(bucket, { host, kept, passes, replicas, everyMs: archiveEveryMs });
+    const beforeRead = (key: string, signal: AbortSignal) => this.groupCopies?.beforeRead(key, signal);
+    const readings = new Readings({ host, kept, rights, tenants, linked, replicas, beforeRead });
     this.#parts = {
       self: host.self.id,
       appends: new Appends(replicas, linked, reserve),
@@ -184,6 +190,7 @@ export class Topics {
     for (const key of this.kept.named) this.replicas.open(key).catch((error) => this.#cannotKeep(error));
     const keys = await this.folders.keys();
     this.replicas.inherit(keys);
+    this.groupCopies?.start();
     // A topic that is kept by a pattern may have events to upload or to expire.
     for (const key of keys) if (this.kept.limitsOf(key)?.archive) this.#openToPush(key);
     // A leaf may hear of the keepers of a topic only after it has named the topic.
@@ -284,6 +291,7 @@ export class Topics {
         (sum, { archive }) => sum + (archive?.catalog.downloads.cachedBytes ?? 0),
         0,
       ),
+      topicGroupCopies: this.groupCopies?.size ?? 0,
       topicClaims: this.claims.size,
       topicHeldBytes: this.host.shares.pool("memory").taken,
       topicReadings: this.readings.size,
@@ -315,6 +323,7 @@ export class Topics {
     this.#cancelReport();
     this.rules.stop();
     this.keepers.stop();
+    if (this.groupCopies !== undefined) await this.groupCopies.close();
     await Promise.all([this.removals.close(), this.replicas.close()]);
   }
 }

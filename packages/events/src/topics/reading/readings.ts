@@ -33,6 +33,8 @@ export interface ReadingsOptions {
   readonly tenants: Tenants;
   readonly linked: LinkedTopics;
   readonly replicas: Replicas;
+  /** Returns a promise if a read of this topic has to wait for something. */
+  readonly beforeRead: (key: string, signal: AbortSignal) => Promise<void> | undefined;
 }
 
 /** Batches of events, some of which may be empty. */
@@ -188,6 +190,8 @@ export class Readings {
   async *#readReplica(key: string, reading: Reading, from: ReadQuery["from"]): Batches {
     const { host, kept, tenants, replicas } = this.#options;
     if (kept.has(key)) tenants.check(key);
+    const waiting = this.#options.beforeRead(key, reading.signal);
+    if (waiting !== undefined) await waiting;
     const { replica, release } = await replicas.borrow(key);
     const { position, live, looks, untaken, client } = reading;
     const { id } = host.self;

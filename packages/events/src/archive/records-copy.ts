@@ -1,0 +1,99 @@
+/**
+ * The object that holds a copy of the records of a topic's groups. It consists of the SHA-256 of its rest, a line of
+ * JSON with the writers' lineages and passes, and unchanged batches.
+ */
+import { createHash } from "node:crypto";
+// biome-ignore lint/style/noRestrictedImports: a copy counts as the answer of a keeper, and a new log has nothing to weigh it against
+import { type Batch, BatchSplitter, decodePosition, eventsOf, Incarnations, type Log, Position } from "@meshwork/log";
+import { decodeEvent, isLaterChange, MAX_TIME_MS } from "@meshwork/protocol";
+import { encodeWithLineages } from "@meshwork/replicator";
+
+const HASH_BYTES = 32;
+/** A bucket takes objects of up to 64 MiB. */
+const MAX_BATCHES_BYTES = 48 * 2 ** 20;
+
+export interface RecordsCopy {
+  /** Relates the incarnations of the batches to each other, although the batches between them are left out. */
+  readonly lineages: Position;
+  /** The passes of the batches' writers, as lines of the file `.passes`. */
+  readonly passes: string;
+  readonly batches: readonly Batch[];
+}
+
+interface Head {
+  readonly lineages: string;
+  readonly passes: string;
+}
+
+const sha256 = (content: Uint8Array | string): Buffer => createHash("sha256").update(content).digest();
+const base64 = (bytes: Uint8Array): string => Buffer.from(bytes).toString("base64");
+
+/** A name consists of a number and the hash of the copy's batches. */
+export const isCopyName = (name: string): boolean => /^\d{12}-[0-9a-f]{32}$/.test(name);
+
+export const copyNameAfter = (last: string, hash: string): string =>
+  `${String(Number.parseInt(last, 10) + 1).padStart(12, "0")}-${hash}`;
+
+/** Keepers with the same records get the same hash, in whichever order the records have arrived. */
+export function hashOfBatches(batches: readonly Batch[]): string {
+  const hashes = batches.map(({ hash }) => hash).sort();
+  return sha256(hashes.join()).toString("hex", 0, 16);
+}
+
+export function encodeCopy({ lineages, passes, batches }: RecordsCopy): Uint8Array {
+  const head: Head = {
+    lineages: base64(encodeWithLineages(lineages)),
+    passes,
+  };
+  const rest = Buffer.concat([Buffer.from(`${JSON.stringify(head)}\n`), ...batches.map(({ bytes }) => bytes)]);
+  return Buffer.concat([sha256(rest), rest]);
+}
+
+/** Returns undefined if the object is damaged. */
+export function decodeCopy(object: Uint8Array): RecordsCopy | undefined {
+  const rest = Buffer.from(object.subarray(HASH_BYTES));
+  if (!sha256(rest).equals(object.subarray(0, HASH_BYTES))) return undefined;
+  try {
+    const end = rest.indexOf("\n");
+    const head: Head = JSON.parse(rest.toString("utf8", 0, end));
+    return {
+      lineages: decodePosition(Buffer.from(head.lineages, "base64")),
+      passes: String(head.passes),
+      batches: new BatchSplitter({ isFromKeeper: false }).push(rest.subarray(end + 1)),
+    };
+  } catch {
+    return undefined;
+  }
+}
+
+/** Resolves with the batches that hold the newest record of some key. The log may not have been compacted for days. */
+export async function newestBatches(log: Log, signal: AbortSignal): Promise<Batch[]> {
+  const newest = new Map<string, { readonly changedAtMs: number; readonly id: string; readonly batch: Batch }>();
+  /** Counts the keys for which each batch is needed. */
+  const uses = new Map<Batch, number>();
+  let bytes = 0;
+  const count = (batch: Batch, change: 1 | -1) => {
+    const before = uses.get(batch) ?? 0;
+    if (before === 0 || before + change === 0) bytes += change * batch.bytes.length;
+    if (before + change === 0) uses.delete(batch);
+    else uses.set(batch, before + change);
+  };
+  for await (const batches of log.read(new Position(new Incarnations(log.seen.incarnations)), { signal })) {
+    for (const batch of batches) {
+      for (const [at, event] of eventsOf(batch).entries()) {
+        const { key, changedAtMs = batch.timeMs, isOfProgram } = decodeEvent(event);
+        if (key === undefined || isOfProgram || changedAtMs > MAX_TIME_MS) continue;
+        const change = { changedAtMs, id: `${batch.id}/${batch.incarnation}/${batch.first + at}`, batch };
+        const known = newest.get(key);
+        if (known !== undefined && isLaterChange(known, change)) continue;
+        newest.set(key, change);
+        count(batch, 1);
+        if (known !== undefined) count(known.batch, -1);
+      }
+    }
+    if (bytes > MAX_BATCHES_BYTES)
+      throw new Error(`the records exceed ${MAX_BATCHES_BYTES} bytes; forget the groups and readers that nobody uses`);
+  }
+  signal.throwIfAborted();
+  return [...uses.keys()];
+}

@@ -1,0 +1,205 @@
+/**
+ * Keeps a copy of `mesh.groups.sales` in the bucket of the archived topic `sales`. So groups and named readers go on
+ * after all keepers have lost their disks, and repeat only what they have done since the last copy.
+ *
+ * 1. A keeper runs a round when it starts or first uses the records. If the records have changed since, it runs another
+ *    round each hour, and when it closes.
+ * 2. A round stores the records of all copies that it does not know. Records add up, so their order does not matter.
+ * 3. It then uploads the newest record of each key under the next number, unless the last copy has exactly these.
+ * 4. It deletes the earlier copies only after it has read the new copy back. Racing keepers therefore lose nothing.
+ * 5. Reads of the records wait for the first round. They fail with that round if the keeper has no records at all,
+ *    because each group would otherwise begin anew.
+ *
+ * Owner: Topics, which ends it with `close`. Bound: one round and one state for each of `MAX_TOPICS` topics.
+ */
+import { setMaxListeners } from "node:events";
+import { groupsTopicOf, isGroupsTopic, MeshError, ownerOfTopic, setNewest } from "@meshwork/protocol";
+import { adoptIncarnationsOf, digestOf } from "@meshwork/replicator";
+import type { Bucket } from "../../archive/bucket.js";
+import {
+  copyNameAfter,
+  decodeCopy,
+  encodeCopy,
+  hashOfBatches,
+  isCopyName,
+  newestBatches,
+  type RecordsCopy,
+} from "../../archive/records-copy.js";
+import type { EventsHost } from "../../host.js";
+import { every, unlessAborted, within } from "../../timers.js";
+import type { WriterPasses } from "../access/writer-passes.js";
+import type { KeptSet } from "../kept-set.js";
+import { TopicDeleted } from "../storage/removals.js";
+import type { Replicas } from "../storage/replicas.js";
+
+const COPY_EVERY_MS = 3_600_000;
+/** A keeper that has records of its own lets their reads wait this long for the bucket. */
+const WAIT_MS = 2_000;
+/** A keeper that closes waits this long for its last copies. */
+const CLOSING_MS = 2_000;
+/** A topic whose state is dropped merely runs a first round again. */
+const MAX_TOPICS = 10_000;
+
+export interface GroupCopiesOptions {
+  readonly host: EventsHost;
+  readonly kept: KeptSet;
+  readonly passes: WriterPasses;
+  readonly replicas: Replicas;
+  /** Replaces the hour between two copies. */
+  readonly everyMs: number | undefined;
+}
+
+interface State {
+  /** Whether this process has stored the records that the bucket had. */
+  isRestored: boolean;
+  /** Whether a read has already waited for the bucket in vain. */
+  hasWaited: boolean;
+  fetching?: Promise<Found> | undefined;
+  round?: Promise<void> | undefined;
+  /** The copy with which the last round has ended, and the digest that the log had then. */
+  last?: { readonly name: string; readonly digest: Buffer };
+}
+
+/** Says of each listed copy, in the order of their names, whether this disk has all its records now. */
+type Found = ReadonlyMap<string, "stored" | "refused" | "unreadable">;
+
+/** In each method, `key` is the key of the records' topic, which is also their folder in the bucket. */
+export class GroupCopies {
+  readonly #options: GroupCopiesOptions;
+  readonly #bucket: Bucket;
+  readonly #states = new Map<string, State>();
+  readonly #end = new AbortController();
+  readonly #stopTimer: () => void;
+
+  constructor(bucket: Bucket, options: GroupCopiesOptions) {
+    this.#bucket = bucket;
+    this.#options = options;
+    setMaxListeners(0, this.#end.signal);
+    this.#stopTimer = every(options.host.clock, options.everyMs ?? COPY_EVERY_MS, () => void this.#copyChanged());
+  }
+
+  get size(): number {
+    return this.#states.size;
+  }
+
+  start(): void {
+    for (const key of this.#options.kept.named.map(groupsTopicOf)) if (this.#isCopied(key)) void this.#run(key);
+  }
+
+  #isCopied(key: string): boolean {
+    return isGroupsTopic(key) && this.#options.kept.limitsOf(ownerOfTopic(key) ?? key)?.archive === true;
+  }
+
+  #stateOf(key: string): State {
+    const state = this.#states.get(key) ?? { isRestored: false, hasWaited: false };
+    setNewest(this.#states, key, state, MAX_TOPICS);
+    return state;
+  }
+
+  /** Call this before a read of any topic. Returns undefined if there is nothing to wait for. */
+  beforeRead(key: string, signal: AbortSignal): Promise<void> | undefined {
+    if (!this.#isCopied(key) || this.#stateOf(key).isRestored) return undefined;
+    return unlessAborted(this.#restore(key, this.#stateOf(key)), signal);
+  }
+
+  async #restore(key: string, state: State): Promise<void> {
+    const { host, replicas } = this.#options;
+    const hasRecords = ((await replicas.existing(key))?.log.seen.count ?? 0) > 0;
+    if (state.isRestored || (hasRecords && state.hasWaited)) return;
+    void this.#run(key);
+    if (!hasRecords) return void (await state.fetching);
+    await within(host.clock, WAIT_MS, state.fetching!, this.#end.signal);
+    state.hasWaited = true;
+  }
+
+  /** Copies the records that have changed, one topic after the other. It never rejects. */
+  async #copyChanged(): Promise<void> {
+    for (const { key, log } of this.#options.replicas.opened) {
+      if (!this.#isCopied(key) || log.seen.count === 0) continue;
+      const state = this.#stateOf(key);
+      await Promise.all([state.round, log.flush().catch(() => {})]);
+      if (this.#end.signal.aborted) return;
+      if (!state.last?.digest.equals(digestOf(log.seen))) await this.#run(key);
+    }
+  }
+
+  #run(key: string): Promise<void> {
+    const state = this.#stateOf(key);
+    state.fetching ??= this.#fetch(key, state);
+    state.round ??= state.fetching
+      .then((found) => this.#upload(key, state, found))
+      .catch((error: Error) => this.#report(key, error))
+      .finally(() => {
+        state.fetching = state.round = undefined;
+      });
+    return state.round;
+  }
+
+  async #fetch(key: string, state: State): Promise<Found> {
+    const { signal } = this.#end;
+    const found = new Map<string, "stored" | "refused" | "unreadable">();
+    for (let hasVanished = true; hasVanished; ) {
+      hasVanished = false;
+      for (const { name } of (await this.#bucket.list(key, "", signal)).objects) {
+        if (name === state.last?.name) found.set(name, "stored");
+        if (found.has(name) || !isCopyName(name)) continue;
+        const bytes = await this.#bucket.get(key, name, signal);
+        // Another keeper has replaced this copy, and the next listing shows its successor.
+        hasVanished ||= bytes === undefined;
+        const copy = bytes && decodeCopy(bytes);
+        if (bytes !== undefined && copy === undefined) this.#report(key, new Error(`${name} is damaged`));
+        found.set(name, copy === undefined ? "unreadable" : await this.#store(key, copy));
+      }
+    }
+    state.isRestored = true;
+    return new Map([...found].sort(([one], [other]) => (one < other ? -1 : 1)));
+  }
+
+  async #store(key: string, copy: RecordsCopy): Promise<"stored" | "refused"> {
+    const { replicas, passes, host } = this.#options;
+    const { log, replicator } = await replicas.open(key);
+    for (const line of copy.passes.split("\n")) if (line !== "") passes.learnLine(key, line);
+    const proven = await passes.storable(key, { id: host.self.id, name: this.#bucket.url }, copy.batches);
+    adoptIncarnationsOf(log, copy.lineages, proven);
+    const refusal = await replicator.store(proven);
+    return refusal === undefined && proven.length === copy.batches.length ? "stored" : "refused";
+  }
+
+  async #upload(key: string, state: State, found: Found): Promise<void> {
+    const { replicas, passes } = this.#options;
+    const { signal } = this.#end;
+    const log = (await replicas.existing(key))?.log;
+    if (log === undefined) return;
+    const digest = digestOf(log.seen);
+    const batches = await newestBatches(log, signal);
+    if (batches.length === 0) return;
+    const hash = hashOfBatches(batches);
+    let name = [...found.keys()].at(-1) ?? "0";
+    if (!name.endsWith(hash) || found.get(name) !== "stored") {
+      name = copyNameAfter(name, hash);
+      const writers = new Set(batches.map(({ id }) => id));
+      const proofs = passes.linesOf(key, writers);
+      await this.#bucket.put(key, name, encodeCopy({ lineages: log.seen, passes: proofs, batches }), signal);
+      const stored = await this.#bucket.get(key, name, signal);
+      // Another keeper may already have replaced the copy.
+      if (stored === undefined) return;
+      if (decodeCopy(stored) === undefined) throw new Error(`${name} was damaged by its upload`);
+    }
+    state.last = { name, digest };
+    for (const [other, outcome] of found)
+      if (other < name && outcome !== "refused") await this.#bucket.delete(key, other, signal);
+  }
+
+  #report(key: string, cause: Error): void {
+    if (this.#end.signal.aborted || cause instanceof TopicDeleted) return;
+    const why = `the copy of ${key} in ${this.#bucket.url}: ${cause instanceof MeshError ? cause.detail : cause.message}`;
+    this.#options.host.report({ kind: "cannot-keep", error: new MeshError("MESH_E_ARCHIVE", why, { cause }) });
+  }
+
+  async close(): Promise<void> {
+    this.#stopTimer();
+    await within(this.#options.host.clock, CLOSING_MS, this.#copyChanged());
+    this.#end.abort(new MeshError("MESH_E_CLOSED", "the node is closing"));
+    await Promise.all([...this.#states.values()].map(({ round }) => round));
+  }
+}
