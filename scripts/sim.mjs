@@ -17,6 +17,8 @@
  *                --omit RULE takes one invariant away, --trace MACHINE shows what one of them decides)
  *   events       programs that append, read, work, use tables and derive, under the same faults (--seeds N, 1,000 by default;
  *                --omit RULE takes one rule away, --trace shows what the programs and faults do)
+ *   archive      keepers that fill one bucket while they, their disks and their uploads fail (--seeds N, 10,000 by default;
+ *                --omit RULE and --trace as for events)
  *   swarm        random faults with seeds 1 to N (--first S starts at S); --safety checks only the invariants,
  *                --observers N adds N observers
  *   replay       one seed of a swarm run, with details (--observers N as in that run)
@@ -27,7 +29,14 @@
  */
 import { execFileSync } from "node:child_process";
 import { readFileSync } from "node:fs";
-import { FAULT_KINDS, INVARIANTS, PLANTED_FAULTS, runParallel, runSwarm } from "../packages/simulator/dist/index.js";
+import {
+  ARCHIVE_FAULTS,
+  FAULT_KINDS,
+  INVARIANTS,
+  PLANTED_FAULTS,
+  runParallel,
+  runSwarm,
+} from "../packages/simulator/dist/index.js";
 import { parseReportFlags, Report } from "./lib/report.mjs";
 import { runAdmissionSeeds } from "./sim/admission.mjs";
 import { backbonePlan } from "./sim/backbone.mjs";
@@ -61,6 +70,7 @@ const COMMANDS = [
   "topics",
   "events",
   "groups",
+  "archive",
   "swarm",
   "replay",
 ];
@@ -121,6 +131,12 @@ else if (command === "topics") {
     traced: rest.includes("--trace") ? "" : undefined,
   };
   finish(await runTopicSeeds(range(1_000), report, { commit, workers, kind: "events", ...options }));
+} else if (command === "archive") {
+  const options = {
+    omit: choice("omit", Object.keys(ARCHIVE_FAULTS)),
+    traced: rest.includes("--trace") ? "" : undefined,
+  };
+  finish(await runTopicSeeds(range(10_000), report, { commit, workers, kind: "archive", ...options }));
 } else if (command === "backbone") await plan(backbonePlan({ meshes: number("meshes"), ...range(1) }));
 else if (command === "boot") await plan(bootPlan({ nodes: number("nodes") }));
 else if (command === "scale") await plan(scalePlan({ nodes: number("nodes") }));
@@ -135,7 +151,9 @@ else
   );
 
 function list() {
-  report.log("gates, boot, membership, scale, admission, backbone, topics, events, swarm --seeds N, replay SEED");
+  report.log(
+    "gates, boot, membership, scale, admission, backbone, topics, events, archive, swarm --seeds N, replay SEED",
+  );
   report.log(`faults: ${FAULT_KINDS.join(", ")}`);
   report.pass("list");
   process.exitCode = report.finish({ commands: COMMANDS, faults: FAULT_KINDS });

@@ -1,7 +1,7 @@
 /**
  * `npm run sim -- topics [--seeds N]` runs machines that keep topics for each other under random faults, one schedule
- * for each seed. `npm run sim -- events` does the same with the programs on top of them. Both print only failures and a
- * summary.
+ * for each seed. `npm run sim -- events` does the same with the programs on top of them, and `archive` with a bucket.
+ * They print only failures and a summary.
  *
  * `--omit RULE` takes one rule away. `--trace` prints the faults of one seed. For `topics`, `--trace MACHINE` also
  * prints what that machine decides.

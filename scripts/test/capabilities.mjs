@@ -50,6 +50,7 @@ export const MESH_SIMULATIONS = ["packages/simulator/src/scenarios/", "tests/sim
  * the suite `schedules`.
  */
 export const SCHEDULES = [
+  "packages/simulator/src/archive/",
   "packages/simulator/src/events/",
   "packages/simulator/src/topics/",
   "packages/log/src/compactions.test.ts",

@@ -21,10 +21,10 @@ import { Replicas } from "../topics/storage/replicas.js";
 import { RuleDays } from "../topics/storage/rule-days.js";
 import { TopicFolders } from "../topics/storage/topic-folders.js";
 
-type Restore = () => void;
+export type Restore = () => void;
 
 /** `make` gets the real method, bound to the object on which the replacement was called. */
-function replace<Owner extends object, Name extends keyof Owner>(
+export function replace<Owner extends object, Name extends keyof Owner>(
   { prototype }: { readonly prototype: Owner },
   name: Name,
   make: (real: Owner[Name], owner: Owner) => Owner[Name],

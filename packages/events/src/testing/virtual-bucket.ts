@@ -21,6 +21,8 @@ export interface UploadFault {
   readonly landsAfterMs?: number;
   /** The request gets no answer, and fails after a minute. */
   readonly hangs?: boolean;
+  /** The request fails at once, although the object lands. */
+  readonly fails?: boolean;
   /** The bucket stores the object with a wrong byte, and reports success. */
   readonly isDamaged?: boolean;
 }
@@ -129,11 +131,11 @@ export class VirtualBucket {
       const cancelTimeout = life.clock.after(TIMEOUT_MS, () => fail("does not answer"));
       signal.addEventListener("abort", onAbort);
       const delayMs = () => this.#random.intBetween(...this.delayMs);
-      if (this.outage === "refuses") life.after(delayMs(), () => fail("refuses the request"));
+      if (this.outage === "refuses" || fault?.fails) life.after(delayMs(), () => fail("refuses the request"));
       if (this.outage !== undefined || fault?.landsAfterMs === Number.POSITIVE_INFINITY) return;
       this.#clock.after(fault?.landsAfterMs ?? delayMs(), () => {
         const result = act();
-        if (!fault?.hangs) life.after(delayMs(), () => end(() => resolve(result)));
+        if (!fault?.hangs && !fault?.fails) life.after(delayMs(), () => end(() => resolve(result)));
       });
     });
   }

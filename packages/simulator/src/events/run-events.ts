@@ -137,7 +137,10 @@ async function play(world: World, faults: Faults): Promise<void> {
 }
 
 /** An unhandled rejection would end a real node. Here it must not end the process, or fail an unrelated test. */
-async function catchingRejections(onRejection: (error: unknown) => void, run: () => Promise<void>): Promise<void> {
+export async function catchingRejections(
+  onRejection: (error: unknown) => void,
+  run: () => Promise<void>,
+): Promise<void> {
   const others = process.listeners("unhandledRejection");
   process.removeAllListeners("unhandledRejection").on("unhandledRejection", onRejection);
   try {

@@ -1,4 +1,5 @@
 /** Scenarios as plain JSON data, so that worker threads can run them: a name, its options and its result. */
+import { runArchive } from "../archive/run-archive.js";
 import { runEvents } from "../events/run-events.js";
 import { runTopics } from "../topics/run-topics.js";
 import { runAdmission } from "./admission.js";
@@ -12,6 +13,7 @@ import { runSwarm } from "./swarm.js";
 
 const SCENARIOS = {
   admission: runAdmission,
+  archive: runArchive,
   backbone: runBackbone,
   events: runEvents,
   "loaded-boot": runLoadedBoot,

@@ -1,0 +1,27 @@
+/** Like `planted-faults.ts`, for the rules 3 to 7 of the archive (docs/archive-format.md). */
+import { Log } from "@meshwork/log";
+import { ArchiveRead } from "../archive/archive-read.js";
+import { Chain } from "../archive/chain.js";
+import { Fetcher } from "../archive/fetcher.js";
+import { objectsIn } from "../archive/names.js";
+import { type Restore, replace } from "./planted-faults.js";
+
+async function* nothing(): AsyncGenerator<never> {}
+
+export const ARCHIVE_FAULTS = {
+  "follow-named-twin": () => replace(Chain, "choose", (choose) => (twins) => choose(twins, undefined)),
+  "wait-until-settled": () => replace(Chain, "settledIn", () => (listed) => objectsIn(listed).at(-1)?.number ?? 0),
+  "delete-only-archived": () => replace(Log, "trimArchived", (_, log) => (bytes) => log.trim(bytes)),
+  "fetch-from-bucket": () => replace(Fetcher, "fetch", () => async () => {}),
+  "read-deleted": () => replace(ArchiveRead, "owed", () => nothing),
+  "read-overtaken": () => {
+    const begun = new WeakSet<ArchiveRead>();
+    return replace(ArchiveRead, "owed", (owed, read) => () => {
+      if (begun.has(read)) return nothing();
+      begun.add(read);
+      return owed();
+    });
+  },
+} satisfies Record<string, () => Restore>;
+
+export type ArchiveFault = keyof typeof ARCHIVE_FAULTS;

@@ -1,0 +1,48 @@
+/** The real archive under random faults. `npm run sim -- archive` runs more schedules. */
+import { ARCHIVE_FAULTS, type ArchiveFault } from "@meshwork/events/testing";
+import { expect, test } from "vitest";
+import { runArchive } from "./run-archive.js";
+
+const SCHEDULES = process.env.MESH_TEST_FULL === "1" ? 500 : 30;
+/** Each test runs few schedules, so that it stays far below its time limit on a busy machine. */
+const GROUP = 10;
+/** The search for a failing schedule begins at this seed. A change of the code can move the failure to a later seed. */
+const FIRST_SEEDS: Record<ArchiveFault, number> = {
+  "follow-named-twin": 43,
+  "wait-until-settled": 88,
+  "delete-only-archived": 4,
+  "fetch-from-bucket": 3,
+  "read-deleted": 6,
+  "read-overtaken": 26,
+};
+const SEARCHED = 300;
+
+test.each(Array.from({ length: SCHEDULES / GROUP }, (_, group) => group * GROUP + 1))(
+  "the archive loses and duplicates nothing: schedules from %i",
+  async (first) => {
+    let objects = 0;
+    for (let seed = first; seed < first + GROUP; seed++) {
+      const result = await runArchive({ seed });
+      expect({ seed, failure: result.failure }).toEqual({ seed, failure: undefined });
+      objects += result.objects;
+    }
+    expect(objects).toBeGreaterThan(3 * GROUP);
+  },
+);
+
+test.each(Object.keys(ARCHIVE_FAULTS) as ArchiveFault[])(
+  "without the rule %s, a schedule fails that passes with it",
+  async (omit) => {
+    for (let seed = FIRST_SEEDS[omit]; seed < FIRST_SEEDS[omit] + SEARCHED; seed++) {
+      const { failure = "" } = await runArchive({ seed, omit });
+      if (/^(lost|skipped|stuck):/.test(failure)) return expect((await runArchive({ seed })).failure).toBeUndefined();
+    }
+    expect.fail("no schedule has failed");
+  },
+  300_000,
+);
+
+test("a seed always gives the same schedule", async () => {
+  const traceOf = async () => (await runArchive({ seed: 6, traced: "" })).trace;
+  expect(await traceOf()).toEqual(await traceOf());
+});

@@ -1,0 +1,160 @@
+/** The faults of the archive's schedules. They hit machines, disks, the network and the bucket. */
+import { backUp, restore, type UploadFault, type VirtualMachine } from "@meshwork/events/testing";
+import { BUCKET_FOLDER, type Fault, TOPIC, type World } from "./world.js";
+
+type Files = ReadonlyMap<string, Uint8Array>;
+
+/** A client gives up an upload after a minute, so the latest uploads land after their successors. */
+const LATE_MS = [300, 2_000, 8_000, 70_000];
+/** Another keeper takes over while such an upload runs. */
+const RACE_MS = 10_000;
+const UPLOAD_TIMEOUT_MS = 60_000;
+
+const tagsIn = (files: Files): string[] =>
+  [...files.values()].flatMap(
+    (bytes) =>
+      Buffer.from(bytes)
+        .toString("latin1")
+        .match(/<sale \d+>/g) ?? [],
+  );
+
+export class Faults {
+  readonly counts: Record<string, number> = {};
+  readonly #world: World;
+  readonly #backups = new Map<VirtualMachine, Files>();
+  /** By this time, all faulty requests have landed or failed. */
+  #quietAtMs = 0;
+  #isSplit = false;
+
+  constructor(world: World) {
+    this.#world = world;
+    if (world.plan.isRace) world.mesh.split(world.keepers[0]!.name, world.writers[0]!.name);
+    world.mesh.bucket.faultOfUpload = (path) => this.#faultOfUpload(path);
+  }
+
+  #count(fault: string, target: string): void {
+    this.counts[fault] = (this.counts[fault] ?? 0) + 1;
+    this.#world.log(`FAULT ${fault} ${target}`);
+  }
+
+  #faultOfUpload(path: string): UploadFault | undefined {
+    const { plan, mesh, nowMs } = this.#world;
+    const { random } = mesh;
+    if (plan.loss === "damage" && random.chance(0.1)) {
+      this.#count("damaged-upload", path);
+      this.#world.hasDamage = true;
+      return { isDamaged: true };
+    }
+    if (!plan.faults.includes("bad-uploads") || random.chance(plan.isRace ? 0.1 : 0.6)) return undefined;
+    const landsAfterMs = (plan.isRace ? RACE_MS : random.pick(LATE_MS)) * random.between(0.5, 1);
+    const answer = random.weighted({ late: plan.isRace ? 30 : 4, fails: 5, hangs: 1 });
+    this.#count(`upload-${answer}`, path);
+    this.#quietAtMs = Math.max(
+      this.#quietAtMs,
+      nowMs + Math.max(landsAfterMs, answer === "hangs" ? UPLOAD_TIMEOUT_MS : 0),
+    );
+    return { landsAfterMs, hangs: answer === "hangs", fails: answer === "fails" };
+  }
+
+  /** Ends some earlier faults, and may begin a new one. */
+  async next(): Promise<void> {
+    const { mesh, plan } = this.#world;
+    const { random, bucket } = mesh;
+    this.#repair(0.4);
+    if (random.chance(0.5)) await this.#inject(random.pick(plan.faults));
+    // Nothing shows that the last object is gone, so only earlier ones are removed.
+    const names = plan.loss === "damage" && random.chance(0.1) ? this.#world.objects.slice(1, -1) : [];
+    if (names.length === 0) return;
+    const path = `${BUCKET_FOLDER}/${random.pick(names)}`;
+    const isRemoved = random.chance(0.5);
+    this.#count(isRemoved ? "removed-object" : "damaged-object", path);
+    this.#world.hasDamage = true;
+    if (isRemoved) bucket.objects.delete(path);
+    else bucket.damage(path);
+  }
+
+  /** Resolves when all faults have ended, and all late uploads have landed. */
+  async end(): Promise<void> {
+    const { mesh, nowMs } = this.#world;
+    mesh.bucket.faultOfUpload = undefined;
+    this.#isSplit ||= this.#world.plan.isRace;
+    this.#repair(1);
+    await mesh.sleep(this.#quietAtMs - nowMs);
+  }
+
+  #repair(chance: number): void {
+    const world = this.#world;
+    const { mesh } = world;
+    const { random, bucket } = mesh;
+    for (const keeper of world.keepers) if (!keeper.isRunning && random.chance(chance)) world.start(keeper);
+    if (bucket.outage !== undefined && random.chance(chance)) {
+      if (bucket.outage === "silent") this.#quietAtMs = Math.max(this.#quietAtMs, world.nowMs + UPLOAD_TIMEOUT_MS);
+      bucket.outage = undefined;
+      world.log("the bucket is back");
+    }
+    if (this.#isSplit && random.chance(chance)) {
+      this.#isSplit = false;
+      mesh.heal();
+      world.log("the network heals");
+    }
+  }
+
+  async #inject(fault: Fault): Promise<void> {
+    if (fault === "bad-uploads") return;
+    const world = this.#world;
+    const { mesh, keepers, writers } = world;
+    const { random } = mesh;
+    const machine = random.pick(fault.startsWith("writer") ? writers : keepers);
+    if (!machine.isRunning) return;
+    this.#count(fault, fault === "outage" ? "" : machine.name);
+    switch (fault) {
+      case "kill":
+        // A power failure can take the passes, whose file is not synced.
+        return machine.node!.crash({ losesPower: !mesh.isClosed && random.chance(0.5) });
+      case "stop":
+        return world.stop(machine);
+      case "lost-disk":
+        return this.#setDisk(machine, new Map());
+      case "replacement":
+        await this.#setDisk(machine, new Map());
+        keepers[keepers.indexOf(machine)] = world.addKeeper();
+        return;
+      case "backup":
+        return this.#backUpOrRestore(machine);
+      case "writer-backup":
+        await this.#backUpOrRestore(machine);
+        return world.start(machine);
+      case "writer-leaves":
+        machine.node!.crash();
+        writers[writers.indexOf(machine)] = world.add("till");
+        return;
+      case "split":
+        this.#isSplit = true;
+        return mesh.split(machine.name, random.pick(writers).name);
+      case "outage":
+        mesh.bucket.outage ??= random.weighted({ refuses: 4, silent: 1 });
+    }
+  }
+
+  async #backUpOrRestore(machine: VirtualMachine): Promise<void> {
+    const backup = this.#backups.get(machine);
+    if (backup !== undefined) return this.#setDisk(machine, backup);
+    machine.node!.crash();
+    this.#backups.set(machine, await this.#filesOf(machine));
+  }
+
+  #filesOf({ name }: VirtualMachine): Promise<Files> {
+    return backUp(this.#world.mesh, name, TOPIC);
+  }
+
+  /** Only an event that is on this keeper's disk now, and on no other keeper's, may get lost with the disk. */
+  async #setDisk(machine: VirtualMachine, files: Files): Promise<void> {
+    const { mesh, keepers, destroyed } = this.#world;
+    machine.node!.crash();
+    const before = keepers.includes(machine) ? tagsIn(await this.#filesOf(machine)) : [];
+    await restore(mesh, machine.name, TOPIC, files);
+    if (files.size === 0) machine.drive.textsAt("topics/shop").clear();
+    const left = (await Promise.all(keepers.map((keeper) => this.#filesOf(keeper)))).flatMap(tagsIn);
+    for (const tag of before) if (!left.includes(tag)) destroyed.add(tag);
+  }
+}

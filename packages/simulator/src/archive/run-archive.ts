@@ -1,0 +1,171 @@
+/**
+ * One schedule of the archive. Keepers with tiny disks fill one bucket under random faults, while programs append and
+ * read. Then the faults end, all nodes stop, and an empty keeper has to serve the topic from the bucket alone.
+ *
+ * | verdict | the promise that is broken |
+ * |---|---|
+ * | `lost` | The empty keeper gives each confirmed event, also after an old position. |
+ * | `duplicated`, `order` | A reader gets each event once, and in its writer's order unless a keeper had to catch up. |
+ * | `skipped` | A read that ends fails if it leaves events out, or counts them in `missed`. |
+ * | `stuck` | A live reader gets all events after the faults have ended. |
+ * | `unreadable` | An undamaged bucket can be read. |
+ * | `disk` | `bytes` limits the disk when the bucket works. |
+ * | `deleted-early`, `not-expired` | Only `days` deletes objects, and it deletes the old ones. |
+ * | `leftovers`, `uncaught`, `unsettled` | Nothing outlives `close`, ends a process, or waits for ever. |
+ */
+import { ARCHIVE_FAULTS, type ArchiveFault, backUp } from "@meshwork/events/testing";
+import { catchingRejections } from "../events/run-events.js";
+import { Faults } from "./faults.js";
+import { Reader } from "./reader.js";
+import { BUCKET_FOLDER, MAX_AGE_MS, TOPIC, World } from "./world.js";
+
+const STEPS = 10;
+const PAUSES_MS = [50, 300, 1_000, 3_000, 6_000];
+const RACE_PAUSE_MS = 6_000;
+const MAX_RUN_MS = 3_600_000;
+/** After the faults, the mesh has this time for each kind of recovery. */
+const RECOVERY_MS = 400_000;
+/** A disk also holds the events of the last objects, which are not settled yet. */
+const MAX_FILES = 5;
+
+export interface ArchiveOptions {
+  readonly seed: number;
+  /** Takes a rule away from the code. Some schedule has to fail. */
+  readonly omit?: ArchiveFault | undefined;
+  /** With any string, the result has a trace of all that the programs, the faults and the bucket did. */
+  readonly traced?: string | undefined;
+}
+
+export interface ArchiveResult {
+  readonly failure: string | undefined;
+  readonly events: number;
+  readonly objects: number;
+  /** Counts the objects that had the number of another object. */
+  readonly twins: number;
+  readonly faults: Readonly<Record<string, number>>;
+  readonly trace: readonly string[] | undefined;
+}
+
+export async function runArchive({ seed, omit, traced }: ArchiveOptions): Promise<ArchiveResult> {
+  const restore = omit && ARCHIVE_FAULTS[omit]();
+  const { stackTraceLimit } = Error;
+  // Every aborted wait and missing file builds an error. Only a traced run pays for their stacks.
+  if (traced === undefined) Error.stackTraceLimit = 0;
+  const world = new World(seed, traced !== undefined);
+  const faults = new Faults(world);
+  const storedAtMs = watchBucket(world);
+  const { clock, uncaught } = world.mesh;
+  const find = (verdict: string) => (error: unknown) => world.find(verdict, (error as Error)?.stack ?? String(error));
+  await catchingRejections(find("uncaught"), () =>
+    clock.runUntil(play(world, faults), MAX_RUN_MS).catch(find("unsettled")),
+  );
+  restore?.();
+  Error.stackTraceLimit = stackTraceLimit;
+  for (const { error } of uncaught) find("uncaught")(error);
+  const objects = storedAtMs.size;
+  const twins = objects - new Set([...storedAtMs.keys()].map(numberOf)).size;
+  const { findings, confirmed, trace } = world;
+  return { failure: findings[0], events: confirmed.length, objects, twins, faults: faults.counts, trace };
+}
+
+const numberOf = (name: string): string => name.split("-")[0]!;
+
+/** Judges each deletion. Returns a map that gets the time at which each object first lands. */
+function watchBucket(world: World): ReadonlyMap<string, number> {
+  const storedAtMs = new Map<string, number>();
+  world.mesh.bucket.onChange = (change, path) => {
+    world.log(`the bucket has ${change} ${path}`);
+    if (path.startsWith(`${BUCKET_FOLDER}/expired-`)) return;
+    if (!storedAtMs.has(path)) storedAtMs.set(path, world.nowMs);
+    if (change === "stored") return;
+    // A late twin goes together with the older object of its number.
+    const times = [...storedAtMs].flatMap(([other, atMs]) => (numberOf(other) === numberOf(path) ? atMs : []));
+    if (world.plan.loss !== "expiry" || world.nowMs - Math.min(...times) < MAX_AGE_MS - 1)
+      world.find("deleted-early", path);
+  };
+  return storedAtMs;
+}
+
+async function play(world: World, faults: Faults): Promise<void> {
+  const { mesh, keepers, writers, plan } = world;
+  const { random } = mesh;
+  const live = new Reader(world, "the live reader", random.chance(0.5));
+  const slow = new Reader(world, "the slow reader", true);
+  const liveFrom = random.int(STEPS);
+  const slowFrom = random.intBetween(2, STEPS - 3);
+  const liveHosts = random.chance(0.5) ? keepers : writers;
+  let isFollowing = true;
+  let slowRead: Promise<void> | undefined;
+  const follow = async () => {
+    for (; isFollowing; await mesh.sleep(3_000)) {
+      const { node, isRunning } = random.pick(liveHosts);
+      if (isRunning && !node!.isClosing) await live.read(node!, true);
+    }
+  };
+  for (let step = 0; step < STEPS; step++) {
+    const { node } = random.pick(random.chance(0.15) ? keepers : writers);
+    if (node!.life.isAlive) for (let left = random.intBetween(1, 3); left > 0; left--) world.append(node!);
+    await mesh.sleep((plan.isRace ? RACE_PAUSE_MS : random.pick(PAUSES_MS)) * random.between(0.5, 1));
+    if (plan.loss === "expiry" && step === STEPS / 2) await mesh.sleep(MAX_AGE_MS);
+    if (step === liveFrom) void follow();
+    if (step === slowFrom) slowRead = slow.readAllOf(random.pick(keepers).node!);
+    await faults.next();
+  }
+  live.isSlow = slow.isSlow = false;
+  // Writers would bring back what the keepers have deleted too early, and hide that fault.
+  for (const writer of writers) writer.node!.crash();
+  if (liveHosts === writers) writers.splice(0, writers.length, world.add("page"));
+  await faults.end();
+  await slowRead;
+  if (!world.hasDamage) await judgeRecovery(world, live);
+  isFollowing = false;
+  for (const machine of mesh.machines) if (machine.isRunning) await world.stop(machine);
+  await judgeBucket(world, slow);
+}
+
+/** Resolves with false if the condition does not come true in time. */
+async function recovers({ mesh }: World, condition: () => boolean | Promise<boolean>): Promise<boolean> {
+  for (let pauseMs = 1_000; pauseMs < RECOVERY_MS; pauseMs *= 2) {
+    await mesh.sleep(pauseMs);
+    if (await condition()) return true;
+  }
+  return false;
+}
+
+async function judgeRecovery(world: World, live: Reader): Promise<void> {
+  const { mesh, keepers, confirmed, plan } = world;
+  await recovers(world, () => live.lacking(confirmed).length === 0);
+  live.expect("stuck", confirmed);
+  const numbers = () => world.objects.map(numberOf);
+  const settled = () => numbers().filter((number, at, all) => number !== all[at - 1] && number < (all[at + 1] ?? ""));
+  for (const { name, node } of keepers) {
+    const files = async () =>
+      [...(await backUp(mesh, name, TOPIC)).keys()].filter((file) => file.endsWith(".log")).length;
+    const isSmall = async () => (await files()) <= MAX_FILES;
+    // After a split, the last object can have events of this keeper's oldest file. Only further objects settle it.
+    for (let round = 0; round < 3 && !(await isSmall()); round++) {
+      world.append(node!, 0);
+      await mesh.sleep(30_000);
+    }
+    if (!(await recovers(world, isSmall))) world.find("disk", `${name} has ${await files()} files`);
+  }
+  // In the other schedules with expiry, the young events have to be there at the end.
+  if (plan.loss !== "expiry" || mesh.random.chance(0.7)) return;
+  if (!(await recovers(world, () => settled().length <= 1))) world.find("not-expired", `the bucket has ${numbers()}`);
+}
+
+/** All disks are gone now. */
+async function judgeBucket(world: World, earlier: Reader): Promise<void> {
+  const keeper = world.addKeeper();
+  const page = world.add("page");
+  const hosts = world.mesh.random.sample([keeper, page], 2);
+  for (const [at, reader] of [new Reader(world, "the last reader"), earlier].entries()) {
+    if (world.hasDamage) await reader.readAllOf(keeper.node!);
+    else {
+      const failure = await reader.read(hosts[at]!.node!, false);
+      if (failure === undefined) reader.expect("lost", world.confirmed);
+      else world.find("unreadable", failure);
+    }
+  }
+  await world.stop(keeper);
+}

@@ -1,0 +1,144 @@
+/** The mesh of one schedule of the archive, its plan, and all events that its writers have appended. */
+import { type MachineOptions, type VirtualMachine, VirtualMesh, type VirtualNode } from "@meshwork/events/testing";
+
+export const TOPIC = "sales";
+export const BUCKET_FOLDER = `shop/${TOPIC}`;
+/** A file and an object hold about two events, and a keeper's disk one or two files. */
+const EVENT_BYTES = 400;
+const FILE_BYTES = 1_024;
+/** This time stands for the hour after which a keeper uploads. */
+const ARCHIVE_EVERY_MS = 5_000;
+/** In a schedule with expiry, `days` is this time. */
+export const MAX_AGE_MS = 60_000;
+
+const FAULTS = [
+  "kill",
+  "stop",
+  "lost-disk",
+  "backup",
+  "replacement",
+  "split",
+  "outage",
+  "bad-uploads",
+  "writer-leaves",
+  "writer-backup",
+] as const;
+export type Fault = (typeof FAULTS)[number];
+
+interface Plan {
+  readonly keepers: number;
+  readonly diskBytes: number;
+  /** In a race, the keepers are split from the start and uploads are faulty, so twins have different events. */
+  readonly isRace: boolean;
+  readonly isClosed: boolean;
+  /** Says how objects can get lost. */
+  readonly loss: "none" | "damage" | "expiry";
+  readonly faults: readonly Fault[];
+}
+
+export interface Sale {
+  /** This string occurs in the event, and nowhere else in a log file. */
+  readonly tag: string;
+  readonly writer: string;
+  readonly incarnation: string;
+  readonly n: number;
+  readonly atMs: number;
+}
+
+export class World {
+  readonly mesh: VirtualMesh;
+  readonly plan: Plan;
+  readonly keepers: VirtualMachine[];
+  readonly writers: VirtualMachine[];
+  /** A keeper has confirmed these events. */
+  readonly confirmed: Sale[] = [];
+  /** Holds the tags of the events that may be lost, because a fault has destroyed them on the last keeper's disk. */
+  readonly destroyed = new Set<string>();
+  readonly findings: string[] = [];
+  readonly trace: string[] | undefined;
+  hasDamage = false;
+  #appends = 0;
+
+  constructor(seed: number, isTraced: boolean) {
+    this.mesh = new VirtualMesh(seed);
+    const { random } = this.mesh;
+    const isRace = random.chance(0.25);
+    this.plan = {
+      isRace,
+      diskBytes: FILE_BYTES * (isRace ? 1 : random.intBetween(1, 2)),
+      keepers: isRace ? 2 : random.pick([1, 1, 2, 2, 3]),
+      isClosed: random.chance(0.4),
+      loss: random.weighted({ none: 7, damage: 1.5, expiry: 1.5 }),
+      faults: [
+        ...random.sample(FAULTS, isRace ? 1 : random.intBetween(2, 5)),
+        ...(isRace || random.chance(0.4) ? ["bad-uploads" as const] : []),
+      ],
+    };
+    this.trace = isTraced ? [JSON.stringify(this.plan)] : undefined;
+    this.mesh.isClosed = this.plan.isClosed;
+    this.keepers = Array.from({ length: this.plan.keepers }, () => this.addKeeper());
+    this.writers = [this.add("till"), this.add("till")];
+  }
+
+  get nowMs(): number {
+    return this.mesh.clock.nowMs();
+  }
+
+  /** The names of the objects that the bucket has now, without markers. */
+  get objects(): string[] {
+    return this.mesh.bucket.namesIn(BUCKET_FOLDER).filter((name) => /^\d/.test(name));
+  }
+
+  /** Starts a new machine. */
+  add(type: string, options: MachineOptions = {}): VirtualMachine {
+    const machine = this.mesh.machine(`${type}${this.mesh.machines.length + 1}`, options);
+    this.start(machine);
+    return machine;
+  }
+
+  addKeeper(): VirtualMachine {
+    const days = this.plan.loss === "expiry" ? MAX_AGE_MS / 86_400_000 : undefined;
+    return this.add("keeper", {
+      keep: { [TOPIC]: { archive: true, bytes: this.plan.diskBytes, days } },
+      fileBytes: FILE_BYTES,
+      archiveEveryMs: ARCHIVE_EVERY_MS,
+    });
+  }
+
+  start({ name }: VirtualMachine): void {
+    const node = this.mesh.start(name);
+    this.log(`${name} starts`);
+    if (this.trace !== undefined)
+      node.onNotice = (notice) => this.log(`${name}: ${notice.kind} ${"error" in notice ? notice.error : ""}`);
+  }
+
+  /** Stops a node in order, and checks that nothing outlives it. */
+  async stop({ node, name }: VirtualMachine): Promise<void> {
+    const left = await node!.close();
+    this.log(`${name} has stopped`);
+    if (left.timers + left.files + left.streams > 0) this.find("leftovers", `${name}: ${JSON.stringify(left)}`);
+  }
+
+  append(node: VirtualNode, copies = 1): void {
+    const tag = `<sale ${++this.#appends}>`;
+    const atMs = this.nowMs;
+    node.events.append(TOPIC, tag.padEnd(EVENT_BYTES), { copies }, (error, incarnation, n) => {
+      this.log(`${tag} of ${node.name}: ${error ?? `confirmed as ${incarnation}/${n}`}`);
+      if (error === undefined) this.confirmed.push({ tag, writer: node.id, incarnation, n, atMs });
+    });
+  }
+
+  /** Whether the manual promises that this event still exists. */
+  mustExist({ tag, atMs }: Sale): boolean {
+    return !this.destroyed.has(tag) && (this.plan.loss !== "expiry" || this.nowMs - atMs < MAX_AGE_MS);
+  }
+
+  log(line: string): void {
+    this.trace?.push(`${(this.nowMs / 1_000).toFixed(3)} ${line}`);
+  }
+
+  find(verdict: string, detail: string): void {
+    this.findings.push(`${verdict}: ${detail}`);
+    this.log(`FINDING ${verdict}: ${detail}`);
+  }
+}
