@@ -298,6 +298,12 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
     this.#timer.cancel();
     const uploading = uploads ? this.#uploadRest().catch((error) => this.#fail(error)) : undefined;
     if (uploading !== undefined) await within(host.clock, CLOSING_MS, uploading);
+    const { url, waiting } = this.figures;
+    if (uploads && waiting > 0) {
+      const why = `the node closes, and ${url} has not confirmed ${waiting} events of ${key}`;
+      const hint = "Keep this disk. The keeper uploads the events after its next start.";
+      host.report({ kind: "cannot-keep", error: new MeshError("MESH_E_ARCHIVE", why, { hint }) });
+    }
     this.#stop.abort(new MeshError("MESH_E_CLOSED", `the topic ${key}`));
     await Promise.all([uploading, this.#round, this.#catchUps.idle(), this.catalog.idle()]);
   }
@@ -306,7 +312,8 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
     const { log, host, signal } = this.context;
     await log.flush().catch(() => {});
     if ((this.catalog.view?.uploaded ?? new Position()).contains(log.held)) return;
-    await this.#round;
+    // An upload that hangs becomes a twin at worst.
+    if (this.#round !== undefined) await within(host.clock, CLOSING_MS / 2, this.#round);
     await sleep(host.clock, this.#uploader.place * CLOSING_STEP_MS, signal);
     await this.catalog.look();
     while (await this.#uploader.upload(this.catalog.view!));
