@@ -21,6 +21,8 @@ export interface ArchiveOptions {
   /** Returns the age at which objects expire now, or undefined if they stay for ever. */
   readonly maxAgeMs: () => number | undefined;
   readonly passes: {
+    /** Asks the other keepers for those passes of these writers that this keeper lacks. */
+    askForMissing(ids: ReadonlySet<string>): Promise<unknown>;
     linesOf(ids: ReadonlySet<string>): string;
     learnLine(line: string): void;
     /** Returns the batches that have a signature, a pass and the right to be in the topic. */

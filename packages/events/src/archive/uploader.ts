@@ -8,6 +8,7 @@
  */
 import { addSpan, Incarnations, type Position } from "@meshwork/log";
 import { MeshError } from "@meshwork/protocol";
+import { within } from "../timers.js";
 import type { Catalog, View } from "./catalog.js";
 import type { ArchiveContext } from "./context.js";
 import { roomFor } from "./downloads.js";
@@ -16,6 +17,7 @@ import { encodeObject } from "./object-format.js";
 const NEVER = Number.POSITIVE_INFINITY;
 /** Keepers take over one after the other at this interval, or at three times the duration of their last upload. */
 const TAKE_OVER_MS = 3_000;
+const PASSES_MS = 2_000;
 
 export class Uploader {
   readonly #context: ArchiveContext;
@@ -134,6 +136,8 @@ export class Uploader {
     }
     signal.throwIfAborted();
     if (bytes === 0) return undefined;
+    // A power failure can take passes from this disk, and the object would lack them for ever.
+    await within(host.clock, PASSES_MS, passes.askForMissing(ids), signal);
     const body = { passes: passes.linesOf(ids), batches: Buffer.concat(parts.splice(0)) };
     return encodeObject({ ...next, ...body, keeper: host.self.id, before: uploaded, after }, host.packer);
   }

@@ -229,6 +229,32 @@ scenario("a keeper that has lost its oldest file reads those events from the buc
   expect(await read(office)).toEqual(ALL);
 });
 
+scenario("a keeper that closes uploads its events although an earlier upload hangs", async (mesh) => {
+  let count = 0;
+  mesh.bucket.faultOfUpload = () => (++count === 1 ? { landsAfterMs: Number.POSITIVE_INFINITY } : undefined);
+  const office = mesh.start("office", keeping());
+  await sell(mesh, mesh.start("till"), numbers(0, 10));
+  expect(await office.close()).toEqual({ timers: 0, files: 0, streams: 0 });
+  expect(mesh.bucket.namesIn(FOLDER)).toHaveLength(2);
+});
+
+scenario("a keeper that has lost a pass gets it from another keeper before it uploads", async (mesh) => {
+  mesh.isClosed = true;
+  const [office, till, plain] = [
+    mesh.start("office", keeping()),
+    mesh.start("till"),
+    mesh.start("plain", { keep: ["sales"] }),
+  ];
+  await till.append("sales", "0", { copies: 2 });
+  await till.close();
+  office.crash();
+  expect(mesh.machine("office").drive.textsAt("topics/shop").delete(".passes")).toBe(true);
+  const again = mesh.start("office");
+  await mesh.until(() => mesh.bucket.objects.size > 0, 3 * MINUTE_MS);
+  await Promise.all([again.close(), plain.close()]);
+  expect(await read(mesh.start("successor", keeping()))).toEqual(["0"]);
+});
+
 scenario("damaged uploads are repeated", async (mesh) => {
   let count = 0;
   mesh.bucket.faultOfUpload = () => ({ isDamaged: [1, 5, 6].includes(++count) });

@@ -215,6 +215,13 @@ export class WriterPasses {
     return encodeWriterPass(all.find((proof) => lists.every((types) => this.#names(proof, types))) ?? all[0]);
   }
 
+  /** Rejects if the keeper does not answer. */
+  async askForMissing(key: string, keeper: KeeperRef, ids: Iterable<string>): Promise<void> {
+    const realm = realmOf(key);
+    if (!this.#options.realms.isClosed(realm)) return;
+    for (const id of ids) if (this.#passOf(realm, id) === undefined) await this.#ask(key, keeper, id);
+  }
+
   /** Returns the passes of these writers as lines of the file, each writer's newest pass last. */
   linesOf(key: string, ids: Iterable<string>): string {
     const realm = realmOf(key);

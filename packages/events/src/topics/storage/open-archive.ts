@@ -22,6 +22,10 @@ export function openArchive({ passes, fileBytes, everyMs = EVERY_MS, ...options 
     // The events of a few objects have to stay on the disk, so a small limit needs small objects.
     objectBytes: Math.min(OBJECT_BYTES, fileBytes),
     passes: {
+      askForMissing: (ids) =>
+        Promise.all(
+          replicator.keepers.map(({ id, name = id }) => passes.askForMissing(key, { id, name }, ids).catch(() => {})),
+        ),
       linesOf: (ids) => passes.linesOf(key, ids),
       learnLine: (line) => passes.learnLine(key, line),
       proven: (batches, use) =>
