@@ -1,5 +1,8 @@
 import type { TopicView } from "@meshwork/console/api-types";
+import { createElement } from "react";
+import { renderToStaticMarkup } from "react-dom/server";
 import { expect, test } from "vitest";
+import { ArchiveTable } from "./archive-table.js";
 import { readerState, troublesOf } from "./topic-detail.js";
 
 const keeper = { name: "m.office.a1", bytes: 10, maxBytes: null, lacks: 0, damagedFiles: 0 };
@@ -51,4 +54,17 @@ test("a script that runs at night may be behind all day", () => {
   const script = { ...reader, behindMs: 40_000_000, awayMs: 50_000_000, isConstant: false };
   expect(troublesOf({ ...topic, readers: [script] })).toEqual([]);
   expect(readerState(script)).toBe("away for 13 h 53 min");
+});
+
+test("the page names the troubles of an archive, and shows a keeper's error as text", () => {
+  const archive = { url: "/mnt/history", objects: 3, bytes: 9, waiting: 0, damagedObjects: 1, error: "<b>403</b>" };
+  const keepers = [keeper, { ...keeper, name: "m.office.b2", archive }];
+  expect(troublesOf({ ...topic, keepers })).toEqual([
+    "the archive fails",
+    "the archive is damaged",
+    "keepers do not share one archive",
+  ]);
+  const html = renderToStaticMarkup(createElement(ArchiveTable, { keepers }));
+  for (const text of ["no archive", "/mnt/history", "&lt;b&gt;403"]) expect(html).toContain(text);
+  expect(renderToStaticMarkup(createElement(ArchiveTable, { keepers: [keeper] }))).toBe("");
 });

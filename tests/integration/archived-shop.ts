@@ -1,0 +1,35 @@
+/** A closed mesh whose nodes have written a history to a directory, and are gone with their disks. */
+import { mkdirSync } from "node:fs";
+import { join } from "node:path";
+import { Authority } from "@meshwork/node";
+import { type MeshNode, type NodeOptions, startNode } from "meshwork";
+import { temporaryDirectory } from "../kit/leftovers.mjs";
+
+export interface ArchivedShop {
+  readonly home: string;
+  readonly bucket: string;
+  readonly authority: string;
+  /** The events of the topic `sales`. Each of three objects has two of them, by a till of its own. */
+  readonly sales: readonly string[];
+}
+
+export const startInShop = (options: NodeOptions): Promise<MeshNode> =>
+  startNode({ mesh: "shop", type: "office", dataDir: temporaryDirectory(), sharedProcess: true, ...options });
+
+export async function archivedShop(): Promise<ArchivedShop> {
+  const home = temporaryDirectory();
+  const [bucket, authority] = [join(home, "bucket"), join(home, "shop.authority")];
+  mkdirSync(bucket);
+  Authority.create(authority, "shop", "closed");
+  const sales: string[] = [];
+  for (const day of [1, 2, 3]) {
+    const office = await startInShop({ authority, archive: { url: bucket }, keep: { sales: { archive: true } } });
+    const till = await startInShop({ type: "till", ticket: office.admission.invite({ type: "till" }) });
+    const sold = [`tea ${day}`, `cake ${day}`];
+    await till.appendAll("sales", sold, { copies: 1, timeoutMs: 120_000 });
+    sales.push(...sold);
+    await till.close();
+    await office.close();
+  }
+  return { home, bucket, authority, sales };
+}
