@@ -109,6 +109,8 @@ function usersOf(shop: Shop): Record<string, Ways> {
 const REFUSALS = ["MESH_E_NOT_ADMITTED", "MESH_E_FORBIDDEN"];
 /** An attempt that takes this long hangs. The limit lets the test name its cell. */
 const HANG_MS = 70_000;
+/** All nodes share one process. With all cells at once, a slow machine would make the nodes miss their own deadlines. */
+const CELLS_AT_ONCE = 8;
 
 const hangsAfter = (ms: number) => setTimeout(ms, "the attempt hangs", { ref: false });
 
@@ -157,7 +159,12 @@ test("each kind of user reaches a topic only in the ways that the table allows",
     if (outcome !== cell.expected) wrong.push(`${cell.user}, ${cell.way}: expected ${cell.expected}, got ${outcome}`);
   };
   // Reading comes first, so that the secret is the only event that a new group can get.
-  for (const table of [READING, WRITING]) await Promise.all(cellsOf(table).map(check));
+  for (const waiting of [READING, WRITING].map(cellsOf)) {
+    const work = async () => {
+      while (waiting.length > 0) await check(waiting.shift()!);
+    };
+    await Promise.all(Array.from({ length: CELLS_AT_ONCE }, work));
+  }
 
   // The keeper must not store an event that it has refused.
   for (const { user, way, mark } of cellsOf(WRITING).filter(({ expected }) => expected === "no"))

@@ -154,7 +154,12 @@ export function waysOfNode({ office, till, clerk }: Shop, node: MeshNode, name: 
       await writer.append(`vault.${name}`, SECRET, confirmed(shouldWork)).catch(unconfirmed);
       return SECRET;
     },
-    set: async ({ mark }) => (await node.table("sales", { mesh })).set(mark, { mark }, { copies, timeoutMs: 60_000 }),
+    set: async ({ mark, shouldWork }) => {
+      const table = await node.table("sales", { mesh });
+      // Once a guest has appended to `sales`, the name stands for a topic of the guest's own mesh, which nobody keeps.
+      if (isGuest) return table.set(mark, { mark }, confirmed(shouldWork)).catch(unconfirmed);
+      return table.set(mark, { mark }, { copies, timeoutMs: 60_000 });
+    },
     target: (attempt) => deriveTo("sales", attempt),
     targetFailed: (attempt) => deriveTo(FAILED, attempt),
     via: ({ mark }) => appendVia("sales", mark),
