@@ -12,12 +12,10 @@ import { CI_SUITES, FULL_SUITES, OTHER_NODES } from "./lib/suites.mjs";
 /** With three suites at a time, two cores are idle for a quarter of the time. */
 const SLOTS = 4;
 /**
- * A machine on which `npm test` takes longer than this has no idle time to fill. Four suites would make nodes miss their
- * own deadlines there, most of all in suites with a low priority.
+ * A machine on which `npm test` takes longer than this has no idle time to fill, so it runs one suite at a time. A
+ * second suite would make nodes and pages miss their own deadlines there.
  */
 const SLOW_TEST_S = 300;
-const SLOW_SLOTS = 2;
-let isSlow = false;
 
 const say = (text) => process.stdout.write(`${text}\n`);
 const startedMs = performance.now();
@@ -30,7 +28,7 @@ async function run(suite) {
     return suite.substitute === undefined || run(suite.substitute);
   }
   const substitute = suite.substitute && stampOf(suite.substitute);
-  const result = await runSuite(isSlow ? { ...suite, niceness: 0 } : suite);
+  const result = await runSuite(suite);
   results.push(result);
   const { name, seconds, passed, failed, skipped } = result;
   if (failed + skipped === 0) {
@@ -47,14 +45,14 @@ const ready = await Promise.all([
 ]);
 if (ready.every(Boolean)) {
   for (const suite of CI_SUITES.filter(({ isFirst }) => isFirst)) await run(suite);
-  isSlow = results.at(-1).seconds > SLOW_TEST_S;
-  if (isSlow) say(`this machine is slow, so only ${SLOW_SLOTS} suites run at a time`);
-  const waiting = CI_SUITES.filter(({ isFirst, isBeside }) => !isFirst && !isBeside);
+  const isSlow = results.at(-1).seconds > SLOW_TEST_S;
+  if (isSlow) say("this machine is slow, so one suite runs at a time");
+  const waiting = CI_SUITES.filter(({ isFirst, isBeside }) => !isFirst && (isSlow || !isBeside));
   const worker = async () => {
     while (waiting.length > 0) await run(waiting.shift());
   };
-  const beside = CI_SUITES.filter(({ isBeside }) => isBeside).map(run);
-  await Promise.all([...Array.from({ length: isSlow ? SLOW_SLOTS : SLOTS }, worker), ...beside]);
+  const beside = CI_SUITES.filter(({ isBeside }) => isBeside && !isSlow).map(run);
+  await Promise.all([...Array.from({ length: isSlow ? 1 : SLOTS }, worker), ...beside]);
 }
 
 const sum = (key) => results.reduce((total, result) => total + result[key], 0);

@@ -39,11 +39,10 @@
  * | `chaos`, `chaos-blind` | all faults, and the check that they fail if nodes notice nothing | 5 each |
  * | `swarm` | random faults from 200 seeds in the simulator | |
  *
- * `.ci/run` runs `test`, and then the other CI_SUITES four at a time, or two on a slow machine.
- * Tests on processes often wait, so other suites
- * can use the processor meanwhile. On two cores, a run takes at least half of its processor seconds, those of the
- * build (40) included. A suite with `inputs` is left out while they are unchanged. `interop` compiles for minutes, so
- * it runs beside the others.
+ * `.ci/run` runs `test`, and then the other CI_SUITES four at a time, or one at a time on a slow machine. Tests on
+ * processes often wait, so other suites can use the processor meanwhile. On two cores, a run takes at least half of
+ * its processor seconds, those of the build (40) included. A suite with `inputs` is left out while they are unchanged.
+ * `interop` compiles for minutes, so it runs beside the others.
  */
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
