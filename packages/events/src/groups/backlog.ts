@@ -40,7 +40,8 @@ interface KeyRead {
 export class Backlog {
   readonly #options: BacklogOptions;
   readonly #keyReads = new Map<string, KeyRead>();
-  #wakeMain = () => {};
+  /** Set only while the main read waits. Node reports each repeated `resolve` to a hook, which is slow. */
+  #resumeMain: (() => void) | undefined;
 
   constructor(options: BacklogOptions) {
     const { position, signal, onError } = options;
@@ -74,6 +75,11 @@ export class Backlog {
     wake();
   }
 
+  #wakeMain(): void {
+    this.#resumeMain?.();
+    this.#resumeMain = undefined;
+  }
+
   async #readAll(): Promise<void> {
     const { source, position, signal, hasRoom, offer } = this.#options;
     for await (const job of source.read(position.rest, signal)) {
@@ -89,7 +95,7 @@ export class Backlog {
       while (!signal.aborted && !hasRoom()) {
         if (this.#parkBusiestKey()) continue;
         await new Promise<void>((resolve) => {
-          this.#wakeMain = resolve;
+          this.#resumeMain = resolve;
         });
       }
     }

@@ -10,13 +10,13 @@
 import type { Clock } from "@meshwork/log";
 import {
   decodeJobs,
+  dropOldest,
   encodeJoinGroup,
   encodeResults,
   FrameSplitter,
   type GroupJob,
   type GroupResult,
   type JoinGroup,
-  setNewest,
   WORK_LIMITS,
 } from "@meshwork/protocol";
 import type { Channel } from "@meshwork/replicator";
@@ -49,7 +49,7 @@ const REPORT_TIMEOUT_MS = 3_000;
 export class GroupMember {
   readonly #options: GroupMemberOptions;
   readonly #running = new Map<string, GroupJob>();
-  readonly #finished = new Map<string, true>();
+  readonly #finished = new Set<string>();
   #results: GroupResult[] = [];
   #channel: Channel | undefined;
   #isFlushScheduled = false;
@@ -65,7 +65,7 @@ export class GroupMember {
 
   constructor(options: GroupMemberOptions) {
     this.#options = options;
-    for (const id of options.finished ?? []) this.#finished.set(id, true);
+    for (const id of options.finished ?? []) this.#finished.add(id);
     this.#ended = this.#run();
   }
 
@@ -92,8 +92,9 @@ export class GroupMember {
     const { join, open, onJoined } = this.#options;
     this.#results = [];
     this.#hasLeft = false;
+    dropOldest(this.#finished, WORK_LIMITS.finished);
     const channel = await open(
-      encodeJoinGroup({ ...join(), running: [...this.#running.keys()], finished: [...this.#finished.keys()] }),
+      encodeJoinGroup({ ...join(), running: [...this.#running.keys()], finished: [...this.#finished] }),
     );
     if (this.#isOver) return channel.destroy();
     this.#channel = channel;
@@ -134,7 +135,10 @@ export class GroupMember {
       if (this.#running.get(id) !== job) return;
       this.#running.delete(id);
       const isDone = result.error === undefined && !result.isBack;
-      if (isDone) setNewest(this.#finished, id, true, WORK_LIMITS.finished);
+      if (isDone) {
+        this.#finished.delete(id);
+        this.#finished.add(id);
+      }
       this.#results.push({ id, ...result });
       this.#hasUnreportedResults = true;
       if (this.#running.size === 0) this.#wakeIdleWaiters();
@@ -142,6 +146,8 @@ export class GroupMember {
       this.#isFlushScheduled = true;
       this.#options.soon(() => {
         this.#isFlushScheduled = false;
+        // Finding the oldest entry of a set walks over all deleted ones, so this happens once for many results.
+        dropOldest(this.#finished, WORK_LIMITS.finished);
         this.#flush();
       });
     });
