@@ -10,6 +10,9 @@
 
 const MIB = 2 ** 20;
 const CHECK_MS = 20;
+/** A check reads a file, so checks are rarer while much memory is free. A process grows by less than this. */
+const GROWTH_BYTES_PER_MS = 8 * MIB;
+const MAX_CHECK_MS = 500;
 /** Giving memory back to the system takes a few milliseconds. */
 const TRIM_MS = 250;
 /** The pools have an eighth of their size when only this part of the memory is free, or `MAX_MARGIN_BYTES`. */
@@ -46,7 +49,7 @@ export interface MemoryWatchOptions {
 export class MemoryWatch {
   readonly #options: MemoryWatchOptions;
   #scale = 1;
-  #checkedAtMs = Number.NEGATIVE_INFINITY;
+  #checkAtMs = Number.NEGATIVE_INFINITY;
   #trimmedAtMs = Number.NEGATIVE_INFINITY;
   #collected = { atMs: Number.NEGATIVE_INFINITY, tookMs: 0 };
   /** The smallest size of the process since the last collection. */
@@ -57,10 +60,12 @@ export class MemoryWatch {
   }
 
   check(nowMs: number): void {
-    if (nowMs - this.#checkedAtMs < CHECK_MS) return;
+    if (nowMs < this.#checkAtMs) return;
     const { limitBytes, usedBytes, onScale } = this.#options;
-    this.#checkedAtMs = nowMs;
-    const scale = scaleFor(this.#relieved(usedBytes(), nowMs), limitBytes);
+    const bytes = this.#relieved(usedBytes(), nowMs);
+    const untilShortMs = (limitBytes - 2 * marginOf(limitBytes) - bytes) / GROWTH_BYTES_PER_MS;
+    this.#checkAtMs = nowMs + Math.min(MAX_CHECK_MS, Math.max(CHECK_MS, untilShortMs));
+    const scale = scaleFor(bytes, limitBytes);
     if (scale === this.#scale) return;
     this.#scale = scale;
     onScale(scale);
