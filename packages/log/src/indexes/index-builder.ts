@@ -74,9 +74,11 @@ export class IndexBuilder {
   #addKeys(batch: Batch): void {
     const { keys } = this.#open;
     if (keys === undefined) return;
+    let previous: string | undefined;
     for (const event of labelledEventsOf(batch)) {
       const key = likelyKeyOf(event);
-      if (key !== undefined) addKeyHashes(key, keys);
+      if (key !== undefined && key !== previous) addKeyHashes(key, keys);
+      previous = key;
       if (keys.size <= LEAST_HASHES + this.#blockBytes / BYTES_PER_HASH) continue;
       this.#open.keys = undefined;
       return;

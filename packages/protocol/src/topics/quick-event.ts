@@ -115,6 +115,25 @@ export function quickEncode(marker: Uint8Array, event: LabelledEvent): Uint8Arra
   return bytes;
 }
 
+/** Caches the last string of each length, because successive events mostly repeat their keys and headers. */
+const lastOfLength: string[] = Array.from({ length: MAX_TEXT + 1 }, () => "");
+
+/** Returns undefined if the bytes are not ASCII. */
+function asciiOf(bytes: Uint8Array, from: number, end: number): string | undefined {
+  const last = lastOfLength[end - from]!;
+  let same = 0;
+  while (same < last.length && last.charCodeAt(same) === bytes[from + same]) same++;
+  if (same === end - from) return last;
+  const codes = new Array<number>(end - from);
+  for (let at = from; at < end; at++) {
+    if (bytes[at]! >= CHUNK) return undefined;
+    codes[at - from] = bytes[at]!;
+  }
+  const text = String.fromCharCode(...codes);
+  lastOfLength[text.length] = text;
+  return text;
+}
+
 /** Reads one message. `isBroken`: the table has to look. Owner: one call. */
 class Reader {
   readonly #bytes: Uint8Array;
@@ -151,13 +170,10 @@ class Reader {
       this.isBroken = true;
       return "";
     }
-    let text = "";
-    for (; this.at < end; this.at++) {
-      const byte = this.#bytes[this.at]!;
-      if (byte >= CHUNK) this.isBroken = true;
-      text += String.fromCharCode(byte);
-    }
-    return text;
+    const text = asciiOf(this.#bytes, this.at, end);
+    this.at = end;
+    if (text === undefined) this.isBroken = true;
+    return text ?? "";
   }
 }
 
