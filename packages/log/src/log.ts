@@ -149,6 +149,8 @@ export class Log implements PositionGate {
   readonly admits = gateOf(this).admits;
   readonly #intake = new Intake(() => this.seen);
   readonly #options: Required<LogOptions>;
+  /** This node's name in positions. */
+  readonly #writer: string;
   readonly #queue: CommitQueue<Item>;
   readonly #files: LogFiles;
   /** The last number that this process has assigned to an event. Keepers can have that event before this disk does. */
@@ -170,6 +172,7 @@ export class Log implements PositionGate {
 
   private constructor(options: Required<LogOptions>, files: LogFiles, handles: ReadHandles) {
     this.#options = options;
+    this.#writer = writerOf(options.id);
     this.#handles = handles;
     this.#readDisk = { ...files.disk, open: (name) => handles.open(name) };
     this.#files = files;
@@ -512,7 +515,7 @@ export class Log implements PositionGate {
    */
   leaveCopiedIncarnation(kept: Position): boolean {
     const run = this.#run;
-    const ends = kept.endsOf(writerOf(this.#options.id));
+    const ends = kept.endsOf(this.#writer);
     if (
       run === undefined ||
       !ends.some(({ incarnation, n }) => incarnation === run.incarnation && n > this.#writtenLast)
@@ -524,7 +527,7 @@ export class Log implements PositionGate {
 
   /** Whether this disk has or has had events of this node. */
   get hasWritten(): boolean {
-    return this.seen.endsOf(writerOf(this.#options.id)).length > 0;
+    return this.seen.endsOf(this.#writer).length > 0;
   }
 
   /**
@@ -532,14 +535,14 @@ export class Log implements PositionGate {
    * with the events of this node that the keeper has. Otherwise every restart without a disk would begin a new branch.
    */
   goOnAfter(kept: Position): void {
-    const writer = writerOf(this.#options.id);
+    const writer = this.#writer;
     this.#keptEnds = kept.endsOf(writer).filter(({ n }) => n < MAX_NUMBER / 2);
     for (const { incarnation } of this.#keptEnds) this.seen.incarnations.adopt(kept.incarnations, writer, incarnation);
   }
 
   /** Begins a run whose numbers continue after the highest known number of this node. */
   #newRun(incarnation: string): Run {
-    const ends = [...this.seen.endsOf(writerOf(this.#options.id)), ...this.#keptEnds];
+    const ends = [...this.seen.endsOf(this.#writer), ...this.#keptEnds];
     const end = ends.reduce<{ incarnation: string | undefined; n: number }>((a, b) => (b.n > a.n ? b : a), {
       incarnation: undefined,
       n: 0,

@@ -108,17 +108,21 @@ export async function* readLog(source: LogSource, position: Position, options: R
   const progress = new Progress(source, position, options);
   const pace = new ReadPace(options);
   const decode = options.unchecked ? decodeUnchecked : decodeBatch;
-  const newIn = async (read: ReadBatches, name: string, at: number) => {
-    const turn = pace.afterChunk(read.batches);
-    if (turn !== undefined) await turn;
+  const newIn = (read: ReadBatches, name: string, at: number) => {
     if (read.damagedBytes > 0) source.report({ file: name, at, bytes: read.damagedBytes });
     offset.file = name;
     offset.at = at;
-    const batches = await progress.add(read.batches, read.next - at);
+    const batches = progress.add(read.batches, read.next - at);
     if (!options.unchecked || batches.length === read.batches.length) return { batches, next: read.next };
     // Damage can make a batch look like one that the reader has. Such a batch has to reach the reader's check too.
     const added = new Set(batches);
     return { batches: read.batches.filter((batch) => added.has(batch) || isDamaged(batch)), next: read.next };
+  };
+  /** Returns a promise only if the read has to wait, because a live read takes this step for each event. */
+  const newInTurn = (read: ReadBatches, name: string, at: number) => {
+    const clarify = () => progress.clarify(read.batches);
+    const waiting = pace.afterChunk(read.batches)?.then(clarify) ?? clarify();
+    return waiting?.then(() => newIn(read, name, at)) ?? newIn(read, name, at);
   };
   const resumed = source.files().find((file) => file.name === offset.file);
   let place = resumed ? { file: resumed, at: offset.at || undefined } : await progress.firstUnread();
@@ -167,7 +171,8 @@ export async function* readLog(source: LogSource, position: Position, options: R
           const part: FilePart = isInMemory || skips === undefined ? { end: size } : await skips.from(at);
           if (part.spans !== undefined) {
             await pace.turn();
-            const skipped = await progress.add(part.spans, part.end - at);
+            await progress.clarify(part.spans);
+            const skipped = progress.add(part.spans, part.end - at);
             if (skipped.length > 0) options.onSkipped?.(skipped, part.end - at);
             at = part.end;
             batches = [];
@@ -180,7 +185,7 @@ export async function* readLog(source: LogSource, position: Position, options: R
             if (options.share !== undefined) await pace.beforeChunk(size - at);
           }
           if (isOver()) return;
-          ({ batches, next: at } = await newIn(
+          ({ batches, next: at } = await newInTurn(
             isInMemory ? newest.read : await file!.read(at, part.end, pace, decode),
             name,
             at,
@@ -244,15 +249,25 @@ class Progress {
     return seek({ disk: source.disk(), files, indexes: source.indexes() }, unread, this.#options);
   }
 
+  /** Call this before `add`. Returns a promise if other nodes have to be asked about the incarnations of these writers. */
+  clarify(found: readonly Span[]): Promise<void> | undefined {
+    let asking: Promise<void> | undefined;
+    for (const { writer } of found) {
+      // One call for each writer is enough, because events from this log never make a position unclear.
+      if (this.#clarified.has(writer)) continue;
+      this.#clarified.add(writer);
+      const ask = () => this.#options.clarify?.(writer);
+      if (!this.#position.isClear(writer)) asking = asking?.then(ask) ?? ask();
+    }
+    return asking;
+  }
+
   /** Returns those of the batches or spans that have an event that the position has lacked. They take `bytes` in the log. */
-  async add<T extends Span>(found: readonly T[], bytes: number): Promise<T[]> {
+  add<T extends Span>(found: readonly T[], bytes: number): T[] {
     const position = this.#position;
     const added: T[] = [];
     for (const each of found) {
       const { writer, incarnation, origin, first, last } = each;
-      // One call for each writer is enough, because events from this log never make a position unclear.
-      if (!this.#clarified.has(writer) && this.#clarified.add(writer) && !position.isClear(writer))
-        await this.#options.clarify?.(writer);
       position.incarnations.learnIfUnknown(writer, incarnation, origin);
       if (position.missing(writer, incarnation, first, last).length === 0) continue;
       position.add(writer, incarnation, first, last);
