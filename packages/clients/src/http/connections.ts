@@ -111,7 +111,9 @@ export class Connections {
     const known = this.#bySocket.get(socket);
     if (known !== undefined) return known.socket.destroyed ? undefined : known;
     const connection = this.#byEnd.get(endOf(socket));
-    if (connection !== undefined) this.#bySocket.set(socket, connection);
+    if (connection === undefined) return undefined;
+    this.#bySocket.set(socket, connection);
+    closeInTurn(socket, connection);
     return connection;
   }
 
@@ -272,6 +274,20 @@ export class Connections {
   destroyAll(): void {
     for (const { socket } of this.#byEnd.values()) socket.destroy();
   }
+}
+
+/**
+ * Lets the listeners of a socket's end run in its user's time. They abort each request and each call, and a user can
+ * close hundreds of connections at once.
+ */
+function closeInTurn(socket: Socket, connection: Connection): void {
+  const emit: (name: string, ...values: unknown[]) => boolean = socket.emit.bind(socket);
+  socket.emit = (name: string, ...values: unknown[]) => {
+    const time = name === "close" ? connection.share.account.step() : undefined;
+    if (time === undefined) return emit(name, ...values);
+    void time.then(() => emit(name, ...values));
+    return true;
+  };
 }
 
 /** Node keeps all requests of a closed connection in memory for as long as a route still has one of its responses. */
