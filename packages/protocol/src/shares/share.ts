@@ -222,9 +222,11 @@ export class Share {
 
   /** Ends the user's largest shares until it has room for this much memory. Returns false if that has not helped. */
   makeRoom(bytes = 0): boolean {
-    while (!this.#isClosed && !this.hasRoom("memory", bytes)) {
+    if (this.#isClosed) return false;
+    // A share can leave memory behind, so the loop goes on after this share itself has given way.
+    while (!this.hasRoom("memory", this.#isClosed ? 0 : bytes)) {
       let largest: Share | undefined;
-      let most = this.memoryBytes + bytes || 1;
+      let most = (this.#isClosed ? 0 : this.memoryBytes + bytes) || 1;
       for (const each of this.#parts.yielding.get(this.user.name) ?? []) {
         const weight = each.memoryBytes * (each.#isStalled?.() ? STALLED_WEIGHT : 1);
         if (weight >= most) [largest, most] = [each, weight];

@@ -75,6 +75,17 @@ test("a user's largest connection gives way to its smaller ones, and those of ot
   expect(ended).toEqual(["page 18"]);
 });
 
+test("if a connection leaves memory behind when it gives way, the next one gives way too", () => {
+  const shares = small();
+  const [other, largest] = [shares.open(clientUser("hub")), shares.open(clientUser("hub"))];
+  other.count("memory", 20 * MIB);
+  other.mayGiveWay(() => {});
+  largest.count("memory", 24 * MIB);
+  largest.mayGiveWay(() => largest.account.count("memory", 16 * MIB));
+  expect(largest.makeRoom()).toBe(false);
+  expect(shares.sizes()["pool.memory"]).toBe(16 * MIB);
+});
+
 test("a stalled connection gives way before a larger one that works", () => {
   const shares = small();
   const ended: string[] = [];
