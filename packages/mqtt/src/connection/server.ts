@@ -114,7 +114,11 @@ export class Server {
     });
     const known: Known = { connection, address };
     this.#connections.add(known);
-    if (this.#timer !== undefined) return;
+    if (this.#timer === undefined) this.#beginChecks();
+  }
+
+  /** A timer that `accept` created would keep the first connection in memory, with its unfinished frame. */
+  #beginChecks(): void {
     this.#checkedAtMs = performance.now();
     // Bytes that wait in the sockets are read before the check.
     this.#timer = setInterval(() => setImmediate(() => this.#check()), CHECK_MS).unref();
