@@ -5,6 +5,8 @@ import { MeshError } from "@meshwork/protocol";
 import { userPath } from "../values/user-paths.js";
 import { DirectoryBucket } from "./directory-bucket.js";
 import type { OpenedBucket } from "./opened-bucket.js";
+import { parseS3Address } from "./s3-address.js";
+import { S3Bucket } from "./s3-bucket.js";
 
 export interface BucketOptions {
   readonly url: string;
@@ -18,7 +20,14 @@ export interface BucketOptions {
  */
 export function openBucket({ url, keyFile }: BucketOptions, dataDir?: string): OpenedBucket {
   const directory = directoryOf(url.trim());
-  if (directory === undefined) throw bad("the archive must be a directory");
+  if (directory === undefined) {
+    const address = parseS3Address(url.trim());
+    if (!keyFile)
+      throw bad(
+        `the archive ${address.url} needs a key file; name it in archive.keyFile, --archive-key-file or MESH_ARCHIVE_KEY_FILE`,
+      );
+    return new S3Bucket({ address, keyFile: resolve(userPath(keyFile)) });
+  }
   if (keyFile !== undefined)
     throw bad("the archive's address is a directory, which needs no key file; a bucket's address begins with https://");
   return new DirectoryBucket(directory, dataDir);

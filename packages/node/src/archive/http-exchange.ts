@@ -1,0 +1,86 @@
+/** One HTTP request and its whole answer. It may take any time while bytes move, but it fails when they stop. */
+import { type ClientRequest, Agent as HttpAgent, type IncomingHttpHeaders, request } from "node:http";
+import { Agent as HttpsAgent } from "node:https";
+
+export interface Exchange {
+  readonly agent: HttpAgent;
+  readonly method: string;
+  readonly path: string;
+  readonly headers: Readonly<Record<string, string>>;
+  readonly body: Uint8Array;
+  readonly maxBytes: number;
+  readonly stallMs: number;
+  readonly signal: AbortSignal;
+}
+
+export interface Answer {
+  readonly status: number;
+  readonly headers: IncomingHttpHeaders;
+  readonly body: Buffer;
+}
+
+const MAX_CONNECTIONS = 16;
+/** Some servers close an idle connection after 5 s. */
+const IDLE_MS = 4_000;
+const MAX_ERROR_BYTES = 64 << 10;
+export const SLICE_BYTES = 64 << 10;
+/** Linux buffers up to this much of an upload, and does not show how the buffer drains. */
+const SEND_BUFFER_BYTES = 4 << 20;
+/** An uplink is expected to drain this much of the buffer within `stallMs`. With 30 s, that is 70 kbit/s. */
+const BYTES_PER_STALL = 256 << 10;
+
+export function agentFor(origin: string): HttpAgent {
+  const Agent = origin.startsWith("https:") ? HttpsAgent : HttpAgent;
+  return new Agent({ keepAlive: true, maxSockets: MAX_CONNECTIONS, timeout: IDLE_MS });
+}
+
+export async function exchange(origin: string, { body, maxBytes, stallMs, ...options }: Exchange): Promise<Answer> {
+  const outgoing = request(origin, options);
+  let timer: NodeJS.Timeout | undefined;
+  let isOver = false;
+  try {
+    return await new Promise<Answer>((resolve, reject) => {
+      const onProgress = (sentBytes = 0): void => {
+        clearTimeout(timer);
+        const ms = stallMs * (1 + Math.min(sentBytes, SEND_BUFFER_BYTES) / BYTES_PER_STALL);
+        if (!isOver)
+          timer = setTimeout(() => reject(new Error(`the store was silent for ${Math.round(ms / 1000)} s`)), ms);
+      };
+      outgoing.on("error", reject).once("socket", () => onProgress());
+      outgoing.once("response", (incoming) => {
+        const { statusCode: status = 0, headers } = incoming;
+        const chunks: Buffer[] = [];
+        let length = 0;
+        onProgress();
+        incoming.on("error", reject).on("end", () => resolve({ status, headers, body: Buffer.concat(chunks) }));
+        incoming.on("data", (chunk: Buffer) => {
+          onProgress();
+          length += chunk.length;
+          const limit = status < 300 ? maxBytes : MAX_ERROR_BYTES;
+          if (length <= limit) chunks.push(chunk);
+          else reject(new Error(`the answer with status ${status} has more than ${limit} bytes`));
+        });
+      });
+      upload(outgoing, body, 0, onProgress);
+    });
+  } catch (error) {
+    outgoing.destroy();
+    throw error;
+  } finally {
+    isOver = true;
+    clearTimeout(timer);
+    // The store has answered before it had the whole upload.
+    if (!outgoing.writableEnded) outgoing.destroy();
+  }
+}
+
+function upload(outgoing: ClientRequest, body: Uint8Array, from: number, onSent: (bytes: number) => void): void {
+  const to = from + SLICE_BYTES;
+  if (to >= body.length) outgoing.end(body.subarray(from), () => onSent(body.length));
+  else
+    outgoing.write(body.subarray(from, to), (error) => {
+      if (error || outgoing.destroyed) return;
+      onSent(to);
+      upload(outgoing, body, to, onSent);
+    });
+}

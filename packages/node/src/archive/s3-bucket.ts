@@ -1,0 +1,142 @@
+/** The four requests of an archive, for S3. The client, with `aws4` and TLS, is loaded at the first request. */
+import type { ListedObject, Listing } from "@meshwork/events";
+import { DecodeError } from "@meshwork/protocol";
+import type { Answer } from "./http-exchange.js";
+import { type AccessKey, readKeyFile } from "./key-file.js";
+import {
+  archiveError,
+  compareNames,
+  MAX_LISTED_OBJECTS,
+  MAX_OBJECT_BYTES,
+  type OpenedBucket,
+  segmentsOf,
+} from "./opened-bucket.js";
+import { encodeSegment } from "./s3-address.js";
+import type { S3Client, S3Request, S3Settings } from "./s3-client.js";
+import { type Page, parsePage } from "./s3-xml.js";
+
+const MAX_XML_BYTES = 8 << 20;
+/** Pages may be empty, so the limit on objects alone does not end a listing. */
+const MAX_PAGES = 20_000;
+
+export class S3Bucket implements OpenedBucket {
+  readonly url: string;
+  readonly #settings: S3Settings;
+  readonly #firstKey: AccessKey;
+  /** Holds one entry for each call that has not ended yet. */
+  readonly #running = new Set<() => void>();
+  #client: S3Client | undefined;
+  #isClosed = false;
+
+  constructor(settings: S3Settings) {
+    this.url = settings.address.url;
+    this.#settings = settings;
+    this.#firstKey = readKeyFile(settings.keyFile);
+  }
+
+  async put(folder: string, name: string, body: Uint8Array, signal: AbortSignal): Promise<void> {
+    return this.#send({ ...this.#object("writing", folder, name), method: "PUT", body, read: checkStored }, signal);
+  }
+
+  async get(folder: string, name: string, signal: AbortSignal): Promise<Uint8Array | undefined> {
+    const object = { ...this.#object("reading", folder, name), maxBytes: MAX_OBJECT_BYTES };
+    return this.#send({ ...object, method: "GET", read: objectIn, ifMissing: () => undefined }, signal);
+  }
+
+  async delete(folder: string, name: string, signal: AbortSignal): Promise<void> {
+    const object = this.#object("deleting", folder, name);
+    return this.#send({ ...object, method: "DELETE", read: checkDeleted, ifMissing: () => undefined }, signal);
+  }
+
+  async list(folder: string, after: string, signal: AbortSignal): Promise<Listing> {
+    const prefix = `${segmentsOf(...this.#settings.address.prefix, folder).join("/")}/`;
+    const objects: ListedObject[] = [];
+    let last = after;
+    let cursor = after === "" ? "" : `&start-after=${encodeSegment(prefix + after)}`;
+    for (let pages = 0; pages < MAX_PAGES && objects.length <= MAX_LISTED_OBJECTS; pages++) {
+      const path = `${this.#settings.address.bucketPath || "/"}?list-type=2&delimiter=%2F&prefix=${encodeSegment(prefix)}${cursor}`;
+      const page = await this.#send(
+        { action: `listing ${folder}`, method: "GET", path, maxBytes: MAX_XML_BYTES, read: pageIn },
+        signal,
+      );
+      // The consoles of providers create an empty object with the name of the folder.
+      for (const object of page.objects.filter(({ name }) => name !== prefix)) {
+        last = this.#nameAfter(last, prefix, object.name);
+        if (!last.includes("/")) objects.push({ ...object, name: last });
+      }
+      if (!page.isTruncated) return { objects, nowMs: page.nowMs };
+      const next = page.nextToken
+        ? `&continuation-token=${encodeSegment(page.nextToken)}`
+        : `&start-after=${encodeSegment(prefix + last)}`;
+      if (next === cursor) break;
+      cursor = next;
+    }
+    throw archiveError(`the listing of ${folder} in ${this.url} has not ended after ${objects.length} objects`);
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const abort of this.#running) abort();
+    this.#client?.close();
+  }
+
+  /** Returns the name inside the folder. The archive's rules are safe only if names come in their order. */
+  #nameAfter(last: string, prefix: string, key: string): string {
+    // A slice of a string would keep the XML of its whole page in memory.
+    const name = Buffer.from(key.slice(prefix.length)).toString();
+    if (key.startsWith(prefix) && compareNames(name, last) > 0) return name;
+    throw archiveError(
+      `${this.url} does not list the requested objects in the order of their names`,
+      "use another store; `rclone serve s3` and Amazon's directory buckets cannot hold an archive",
+    );
+  }
+
+  #object(verb: string, folder: string, name: string): Pick<S3Request<unknown>, "action" | "path" | "maxBytes"> {
+    const { bucketPath, prefix } = this.#settings.address;
+    const key = segmentsOf(...prefix, folder, name)
+      .map(encodeSegment)
+      .join("/");
+    return { action: `${verb} ${folder}/${name}`, path: `${bucketPath}/${key}`, maxBytes: MAX_XML_BYTES };
+  }
+
+  async #send<T>(request: S3Request<T>, signal: AbortSignal): Promise<T> {
+    const call = new AbortController();
+    const abort = (): void => call.abort();
+    if (this.#isClosed || signal.aborted) abort();
+    signal.addEventListener("abort", abort);
+    this.#running.add(abort);
+    try {
+      const { S3Client } = await import("./s3-client.js");
+      this.#client ??= new S3Client(this.#settings, this.#firstKey);
+      return await this.#client.send(request, call.signal);
+    } catch (error) {
+      throw call.signal.aborted ? archiveError(`${request.action} in ${this.url} was aborted`) : error;
+    } finally {
+      signal.removeEventListener("abort", abort);
+      this.#running.delete(abort);
+    }
+  }
+}
+
+/** The login page of a proxy also has status 200. It must count neither as a stored object nor as a damaged one. */
+function checkStored({ headers, body }: Answer): void {
+  if (headers.etag === undefined || body.length > 0) throw new DecodeError("it does not confirm the upload");
+}
+
+function checkDeleted({ body }: Answer): void {
+  if (body.length > 0) throw new DecodeError("it does not confirm the deletion");
+}
+
+function objectIn({ headers, body }: Answer): Uint8Array | undefined {
+  if (headers["content-type"]?.startsWith("text/html")) throw new DecodeError("it is a web page");
+  if (headers["content-length"] === undefined && headers["transfer-encoding"] === undefined)
+    throw new DecodeError("it has no length and may be incomplete");
+  return body;
+}
+
+function pageIn({ headers, body }: Answer): Page & { readonly nowMs: number } {
+  const page = parsePage(body.toString());
+  // Without the store's time, the newest object's time is a bound with which nothing expires too early.
+  const nowMs = Date.parse(headers.date ?? "") || page.objects.reduce((ms, each) => Math.max(ms, each.storedAtMs), 0);
+  return { ...page, nowMs };
+}

@@ -1,0 +1,135 @@
+/** Signs and repeats requests to S3. From a refusal, it learns the bucket's region, the store's time or a new key. */
+import { createHash } from "node:crypto";
+import type { Agent } from "node:http";
+import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
+import aws4 from "aws4";
+import { type Answer, agentFor, exchange, SLICE_BYTES } from "./http-exchange.js";
+import { type AccessKey, readKeyFile } from "./key-file.js";
+import { archiveError } from "./opened-bucket.js";
+import { inRegion, regionInHost, type S3Address } from "./s3-address.js";
+import { type Failure, failureOfAnswer, failureOfError } from "./s3-failures.js";
+import { parseError } from "./s3-xml.js";
+
+export interface S3Settings {
+  readonly address: S3Address;
+  readonly keyFile: string;
+  /** A request fails if no byte moves for this long. */
+  readonly stallMs?: number;
+  /** The longest pause before the second attempt. Each further pause is twice as long. */
+  readonly backOffMs?: number;
+}
+
+export interface S3Request<T> {
+  /** Names the request in messages, such as `listing shop/sales`. */
+  readonly action: string;
+  readonly method: "GET" | "PUT" | "DELETE";
+  readonly path: string;
+  readonly body?: Uint8Array;
+  readonly maxBytes: number;
+  /** Reads a successful answer. If it throws DecodeError, the request is repeated. */
+  readonly read: (answer: Answer) => T;
+  /** Returns the result for NoSuchKey, which is otherwise a failure. */
+  readonly ifMissing?: () => T;
+}
+
+const ATTEMPTS = 5;
+/** Amazon refuses a signature whose time is off by 15 minutes. Other stores may be stricter. */
+const MAX_SKEW_MS = 60_000;
+const NO_BODY = new Uint8Array();
+
+export class S3Client {
+  readonly #settings: Required<S3Settings>;
+  readonly #agent: Agent;
+  #address: S3Address;
+  #key: AccessKey;
+  #skewMs = 0;
+
+  constructor(settings: S3Settings, key: AccessKey) {
+    this.#settings = { stallMs: 30_000, backOffMs: 250, ...settings };
+    this.#address = settings.address;
+    this.#agent = agentFor(settings.address.origin);
+    this.#key = key;
+  }
+
+  async send<T>(request: S3Request<T>, signal: AbortSignal): Promise<T> {
+    const headers = request.body === undefined ? {} : await headersOf(request.body);
+    for (let attempt = 1; ; attempt++) {
+      signal.throwIfAborted();
+      const outcome = await this.#attempt(request, headers, signal).catch(failureOfError);
+      if ("result" in outcome) return outcome.result;
+      if (!outcome.isTransient || attempt === ATTEMPTS)
+        throw archiveError(`${request.action} in ${this.#address.url} failed: ${outcome.why}`, outcome.hint);
+      await sleep(this.#settings.backOffMs * 2 ** (attempt - 1) * (0.5 + Math.random() / 2), undefined, { signal });
+    }
+  }
+
+  close(): void {
+    this.#agent.destroy();
+  }
+
+  async #attempt<T>(
+    request: S3Request<T>,
+    given: Record<string, string>,
+    signal: AbortSignal,
+  ): Promise<{ result: T } | Failure> {
+    const { method, body = NO_BODY, maxBytes } = request;
+    const { origin, region } = this.#address;
+    const signedWith = this.#signingState();
+    const date = new Date(Date.now() + this.#skewMs).toISOString().replace(/[:-]|\.\d+/g, "");
+    const unsigned = { region, method, host: new URL(origin).host, path: request.path };
+    const { path, headers } = aws4.sign(
+      { service: "s3", ...unsigned, headers: { ...given, "x-amz-date": date } },
+      this.#key,
+    );
+    const { stallMs } = this.#settings;
+    const answer = await exchange(origin, {
+      agent: this.#agent,
+      method,
+      path,
+      headers,
+      body,
+      maxBytes,
+      stallMs,
+      signal,
+    });
+    const { status } = answer;
+    if (status === 200 || (status === 204 && method !== "GET")) return { result: request.read(answer) };
+    const fields = parseError(answer.body.toString());
+    if (status === 404 && fields.get("Code") === "NoSuchKey" && request.ifMissing)
+      return { result: request.ifMissing() };
+    if (status < 404) this.#learn(answer, fields);
+    const failure = failureOfAnswer(status, fields);
+    return signedWith === this.#signingState() ? failure : { ...failure, isTransient: true };
+  }
+
+  #signingState(): string {
+    return JSON.stringify([this.#address, this.#key, this.#skewMs]);
+  }
+
+  #learn({ headers }: Answer, fields: ReadonlyMap<string, string>): void {
+    const region = headers["x-amz-bucket-region"] ?? fields.get("Region") ?? regionInHost(fields.get("Endpoint") ?? "");
+    if (typeof region === "string") this.#address = inRegion(this.#address, region);
+    const skewMs = Date.parse(fields.get("ServerTime") ?? headers.date ?? "") - Date.now();
+    if (Math.abs(skewMs - this.#skewMs) > MAX_SKEW_MS) this.#skewMs = skewMs;
+    try {
+      this.#key = readKeyFile(this.#settings.keyFile);
+    } catch {
+      // Somebody may be replacing the file. The caller reports the store's refusal of the last valid key.
+    }
+  }
+}
+
+/** Hashes in slices, so that appends do not wait. A bucket with Object Lock requires the MD5 sum. */
+async function headersOf(body: Uint8Array): Promise<Record<string, string>> {
+  const [sha256, md5] = [createHash("sha256"), createHash("md5")];
+  for (let at = 0; at < body.length; at += SLICE_BYTES) {
+    for (const hash of [sha256, md5]) hash.update(body.subarray(at, at + SLICE_BYTES));
+    await nextTurn();
+  }
+  return {
+    "content-type": "application/octet-stream",
+    "content-length": String(body.length),
+    "content-md5": md5.digest("base64"),
+    "x-amz-content-sha256": sha256.digest("hex"),
+  };
+}

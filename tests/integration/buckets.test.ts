@@ -1,0 +1,170 @@
+/** The buckets for a directory and for S3, on real files and against a scripted server on loopback. */
+import { existsSync, mkdirSync, renameSync, utimesSync, writeFileSync } from "node:fs";
+import type { ServerResponse } from "node:http";
+import { join } from "node:path";
+import { setTimeout as sleep } from "node:timers/promises";
+import { openBucket } from "@meshwork/node/parts";
+import { beforeEach, expect, onTestFinished, test } from "vitest";
+import { parseS3Address } from "../../packages/node/dist/archive/s3-address.js";
+import { S3Bucket } from "../../packages/node/dist/archive/s3-bucket.js";
+import { acceptBucket } from "../kit/bucket-acceptance.js";
+import { temporaryDirectory } from "../kit/leftovers.mjs";
+import { pageXml, S3Server } from "../kit/s3-server.mjs";
+
+const { signal } = new AbortController();
+const BODY = Buffer.from("body");
+let server: S3Server;
+let keyFile: string;
+
+beforeEach(async () => {
+  server = await new S3Server().start();
+  server.pageSize = 3;
+  keyFile = join(temporaryDirectory(), "bucket.key");
+  writeFileSync(keyFile, "first:invented");
+  return () => server.stop();
+});
+
+function s3(times = {}, path = "/events"): S3Bucket {
+  const bucket = new S3Bucket({ address: parseS3Address(server.origin + path), keyFile, backOffMs: 1, ...times });
+  onTestFinished(() => bucket.close());
+  return bucket;
+}
+const answer =
+  (status: number, body: string, headers = {}) =>
+  (response: ServerResponse) =>
+    response.writeHead(status, headers).end(body);
+const refusal = (status: number, code: string, more = "") =>
+  answer(status, `<Error><Code>${code}</Code>${more}</Error>`);
+const page = (names: string[], token?: string) =>
+  answer(
+    200,
+    pageXml(
+      names.map((name) => ({ name: `f/${name}` })),
+      token,
+    ),
+  );
+
+acceptBucket("a directory", () => openBucket({ url: temporaryDirectory() }), 20);
+acceptBucket("S3 with the bucket in the path", () => s3({}, "/events/my folder"), 10);
+acceptBucket("S3 with the bucket in the host", () => s3({}, "/prod?style=host"), 10);
+
+test("a missing or unmounted directory is not an empty bucket, also after a restart", async () => {
+  const [url, dataDir] = [join(temporaryDirectory(), "disk"), temporaryDirectory()];
+  const first = openBucket({ url }, dataDir);
+  await expect(first.list("f", "", signal)).rejects.toThrow("does not exist");
+  mkdirSync(url);
+  await first.put("f", "a", BODY, signal);
+  await expect(first.put("..", "a", BODY, signal)).rejects.toThrow("not a valid path");
+  renameSync(url, `${url}-away`);
+  mkdirSync(url);
+  for (const bucket of [first, openBucket({ url }, dataDir)]) {
+    await expect(bucket.list("f", "", signal)).rejects.toThrow("held an archive");
+    await expect(bucket.get("f", "a", signal)).rejects.toThrow("held an archive");
+    await expect(bucket.put("f", "b", BODY, signal)).rejects.toThrow("held an archive");
+  }
+  renameSync(`${url}-away`, url);
+  expect(await first.get("f", "a", signal)).toEqual(BODY);
+});
+
+test("an upload deletes old temporary files, but not those of a running keeper", async () => {
+  const url = temporaryDirectory();
+  const files = [join(url, ".upload-old"), join(url, ".upload-new")];
+  for (const file of files) writeFileSync(file, "");
+  utimesSync(files[0]!, 1, 1);
+  await openBucket({ url }).put("f", "a", BODY, signal);
+  expect(files.map(existsSync)).toEqual([false, true]);
+});
+
+test("a listing goes on after empty pages, broken XML and a page without a token", async () => {
+  server.script = [
+    page(["", "a"], "1+/="),
+    page([], "2"),
+    answer(200, "<ListBucketResult>"),
+    page(["b"], ""),
+    page([]),
+  ];
+  expect((await s3().list("f", "", signal)).objects).toMatchObject([{ name: "a" }, { name: "b" }]);
+  expect(server.requests[1]!.url).toContain("continuation-token=1%2B%2F%3D");
+  expect(server.requests[4]!.url).toContain("start-after=f%2Fb");
+});
+
+test.each([
+  ["order of their names", [page(["b", "a"])]],
+  ["order of their names", [page(["b"], "1"), page(["a"])]],
+  ["has not ended", [page([], "1"), page([], "1")]],
+  ["more than", [answer(200, " ".repeat(9 << 20))]],
+])("a listing is refused: %s", async (why, script) => {
+  server.script = script;
+  await expect(s3().list("f", "", signal)).rejects.toThrow(why);
+});
+
+test("SlowDown is tried five times, with growing pauses", async () => {
+  server.script = Array(7).fill(refusal(503, "SlowDown"));
+  const startMs = performance.now();
+  await expect(s3({ backOffMs: 40 }).put("f", "a", BODY, signal)).rejects.toThrow("503 SlowDown");
+  expect(performance.now() - startMs).toBeGreaterThan(280);
+  expect(server.requests).toHaveLength(5);
+  await s3().put("f", "a", Buffer.alloc(8 << 20), signal);
+  expect(server.objects.get("f/a")?.body.length).toBe(8 << 20);
+});
+
+test.each([
+  ["NoSuchBucket", refusal(404, "NoSuchBucket")],
+  ["AccessDenied", refusal(403, "AccessDenied")],
+  ["404 and does not come from S3", answer(404, "<html>Not found</html>")],
+  ["502 and does not come from S3", answer(502, "<html><hr></html>")],
+  ["the answer cannot be used", answer(200, "<html>Log in</html>", { "content-type": "text/html", etag: "1" })],
+  ["connection broke", answer(200, "half", { "content-length": 8, connection: "close" })],
+])("all four requests fail: %s", async (why, step) => {
+  server.script = Array(20).fill(step);
+  const bucket = s3();
+  await expect(bucket.get("f", "a", signal)).rejects.toThrow(why);
+  await expect(bucket.put("f", "a", BODY, signal)).rejects.toThrow(why);
+  await expect(bucket.list("f", "", signal)).rejects.toThrow(why);
+  await expect(bucket.delete("f", "a", signal)).rejects.toThrow(why);
+});
+
+test("the client learns a new key, the region and the store's time", async () => {
+  const bucket = s3();
+  writeFileSync(keyFile, "second:invented");
+  server.script = [
+    refusal(403, "InvalidAccessKeyId"),
+    refusal(400, "AuthorizationHeaderMalformed", "<Region>eu-west-1</Region>"),
+    refusal(403, "RequestTimeTooSkewed", "<ServerTime>2020-02-02T12:00:00Z</ServerTime>"),
+  ];
+  await bucket.get("f", "a", signal);
+  expect(server.requests[3]!.headers.authorization).toContain("second/20200202/eu-west-1/s3");
+});
+
+test("a redirect to another server is not followed", async () => {
+  const other = await new S3Server().start();
+  onTestFinished(() => other.stop());
+  server.script = [answer(307, "", { location: `${other.origin}/events/f/a` })];
+  await expect(s3().get("f", "a", signal)).rejects.toThrow("redirects");
+  expect(other.requests).toEqual([]);
+});
+
+test("a slow answer may take longer than a silent one", async () => {
+  server.script = [
+    async (response) => {
+      for (let count = 0; count < 50; count++) response.write(await sleep(50, "x"));
+      response.end();
+    },
+    (response) => response.write("x"),
+  ];
+  expect(await s3({ stallMs: 2_000 }).get("f", "a", signal)).toHaveLength(50);
+  await expect(s3({ stallMs: 50 }).get("f", "a", signal)).rejects.toThrow("was silent");
+});
+
+test("close ends the running request and the connections", async () => {
+  const bucket = s3();
+  await bucket.get("f", "a", signal);
+  server.script = [() => bucket.close()];
+  await expect(bucket.get("f", "a", signal)).rejects.toThrow("aborted");
+  await expect.poll(() => server.requests.every(({ socket }) => socket?.destroyed !== false)).toBe(true);
+});
+
+test("https to a port without TLS names the cause", async () => {
+  const bucket = openBucket({ url: `${server.origin.replace("http", "https")}/events`, keyFile });
+  await expect(bucket.get("f", "a", signal)).rejects.toThrow("TLS handshake");
+});
