@@ -80,7 +80,8 @@ export class BeginningSearch {
     const { downloads } = this.#catalog;
     const [start, end] = [await downloads.head(first, this.#stream), await downloads.head(last, this.#stream)];
     await this.#stream.share.turn();
-    return start && end && this.#deleted.sharedWith(end.after).without(start.before);
+    // Later objects can repeat the events of an object that was lost and is back.
+    return start && end && this.#deleted.sharedWith(end.after).without(start.before).without(this.#found);
   }
 
   async #searchBatches(object: ArchiveObject): Promise<void> {
@@ -90,6 +91,7 @@ export class BeginningSearch {
       for (const batch of chunk) {
         const { writer, incarnation, origin, first, last, timeMs } = batch;
         if (timeMs < this.#sinceMs || this.#deleted.missing(writer, incarnation, first, last).length > 0) continue;
+        if (this.#found.missing(writer, incarnation, first, last).length === 0) continue;
         const indexes = matches && eventsOf(batch).flatMap((event, index) => (matches(keyOf(event)) ? index : []));
         candidates.push({ writer, incarnation, origin, first, last, indexes });
       }

@@ -115,9 +115,14 @@ export class Uploader {
     throw new MeshError("MESH_E_ARCHIVE", why, { hint: "The keeper uploads the events again. Check the store." });
   }
 
-  async #pack({ uploaded, next }: View): Promise<{ name: string; bytes: Buffer } | undefined> {
+  async #pack({ objects, uploaded, next }: View): Promise<{ name: string; bytes: Buffer } | undefined> {
     const { log, host, objectBytes, passes, signal } = this.#context;
-    const after = this.#copyOf(uploaded);
+    const before = this.#copyOf(uploaded);
+    // If several objects are lost at the end, the disk may have deleted their events. The position has to include those
+    // events, or nobody would miss the objects, and no search would find the objects when they are back.
+    const lostObjects = next.number - 1 - (objects.at(-1)?.number ?? 0);
+    if (lostObjects > 1) before.merge(log.deleted);
+    const after = before.copy();
     const parts: Buffer[] = [];
     const ids = new Set<string>();
     let bytes = 0;
@@ -139,6 +144,6 @@ export class Uploader {
     // A power failure can take passes from this disk, and the object would lack them for ever.
     await within(host.clock, PASSES_MS, passes.askForMissing(ids), signal);
     const body = { passes: passes.linesOf(ids), batches: Buffer.concat(parts.splice(0)) };
-    return encodeObject({ ...next, ...body, keeper: host.self.id, before: uploaded, after }, host.packer);
+    return encodeObject({ ...next, ...body, keeper: host.self.id, before, after }, host.packer);
   }
 }

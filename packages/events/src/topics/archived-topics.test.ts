@@ -303,6 +303,23 @@ scenario("a keeper notices that its bucket was emptied while it was off", async 
   await eventually(mesh, () => expect(complaintsOf(office)).toEqual([expect.stringContaining("1 to 17")]));
 });
 
+scenario("all keepers miss the objects of an emptied bucket, and use them when they are back", async (mesh) => {
+  const { office, times } = await shop(mesh);
+  await office.close();
+  const copy = [...mesh.bucket.objects];
+  mesh.bucket.objects.clear();
+  const [again, other] = [mesh.start("office"), mesh.start("other")];
+  await sell(mesh, other, numbers(100, 150));
+  await Promise.all([again.close(), other.close()]);
+  const witness = mesh.start("witness", keeping());
+  await eventually(mesh, () => expect(complaintsOf(witness)).toEqual([expect.stringContaining("1 to 17")]));
+  await witness.close();
+  for (const entry of copy) mesh.bucket.objects.set(...entry);
+  const successor = mesh.start("successor", keeping());
+  expect(await read(successor, { since: times[30] })).toEqual(numbers(30, 150));
+  for (const last of [55, 67, 120]) expect(await read(successor, { last })).toEqual(numbers(150 - last, 150));
+});
+
 scenario("days delete objects by the bucket's clock, but never the last settled one", async (mesh) => {
   const options = keeping({ days: 10 / 1_440 });
   const { office } = await shop(mesh, options);
