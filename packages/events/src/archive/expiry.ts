@@ -4,11 +4,13 @@
  *
  * Owner: an Archive.
  */
+import { groupsTopicOf } from "@meshwork/protocol";
 import type { Bucket } from "./bucket.js";
 import type { Catalog } from "./catalog.js";
 import type { ArchiveContext } from "./context.js";
 import { markedUpTo, markerName, objectsIn } from "./names.js";
 import { isCopyName } from "./records-copy.js";
+import { isOutdated, isRulesMarker, rulesMarkerOf } from "./rules-marker.js";
 
 export class Expiry {
   readonly #context: ArchiveContext;
@@ -39,7 +41,8 @@ export class Expiry {
     this.#ranAtMs = host.clock.nowMs();
     const { objects: listed, nowMs } = await bucket.list(key, "", signal);
     const marked = markedUpTo("expired", listed);
-    const last = Math.max(marked, await this.#lastStoredBy(nowMs - (maxAgeMs() ?? Number.POSITIVE_INFINITY)));
+    const ageMs = isOutdated(rulesMarkerOf(host, key), listed) ? undefined : maxAgeMs();
+    const last = Math.max(marked, await this.#lastStoredBy(nowMs - (ageMs ?? Number.POSITIVE_INFINITY)));
     if (last > marked) await bucket.put(key, markerName("expired", last), new Uint8Array(0), signal);
     await this.#catalog.look();
     const markers = listed.filter((each) => (markedUpTo("expired", [each]) || last) < last);
@@ -59,11 +62,15 @@ export class Expiry {
   }
 }
 
-/** Deletes the whole archive of a topic that a rule has deleted, for as long as that rule applies. */
-export async function erase(bucket: Bucket, key: string, isDeleted: () => boolean, signal: AbortSignal): Promise<void> {
+/** Deletes the archive of a topic that the rules of `marker` have deleted, unless later rules have put it to use again. */
+export async function erase(bucket: Bucket, key: string, marker: string, signal: AbortSignal): Promise<void> {
+  const groups = groupsTopicOf(key);
+  const { objects: copies } = await bucket.list(groups, "", signal);
   const { objects: listed } = await bucket.list(key, "", signal);
-  const markers = listed.filter((each) => markedUpTo("expired", [each]) + markedUpTo("lost", [each]) > 0);
-  const copies = listed.filter(({ name }) => isCopyName(name));
-  for (const { name } of [...objectsIn(listed), ...markers, ...copies])
-    if (isDeleted()) await bucket.delete(key, name, signal);
+  if (isOutdated(marker, listed)) return;
+  const markers = listed.filter(
+    (each) => isRulesMarker(each.name) || markedUpTo("expired", [each]) + markedUpTo("lost", [each]) > 0,
+  );
+  for (const { name } of [...objectsIn(listed), ...markers]) await bucket.delete(key, name, signal);
+  for (const { name } of copies) if (isCopyName(name)) await bucket.delete(groups, name, signal);
 }

@@ -13,6 +13,7 @@ import type { Catalog, View } from "./catalog.js";
 import type { ArchiveContext } from "./context.js";
 import { roomFor } from "./downloads.js";
 import { encodeObject } from "./object-format.js";
+import { rulesMarkerOf, storeRulesMarker } from "./rules-marker.js";
 
 const NEVER = Number.POSITIVE_INFINITY;
 /** Keepers take over one after the other at this interval, or at three times the duration of their last upload. */
@@ -31,6 +32,8 @@ export class Uploader {
   /** Since when this keeper has been ready to upload the object with that number. */
   #readySinceMs = NEVER;
   #uploadMs = 0;
+  /** The bucket has this marker, or the marker of later rules. */
+  #rulesMarker: string | undefined;
   /** This keeper's place in the order in which keepers take over. The leader has place 0. */
   place = 0;
 
@@ -104,6 +107,7 @@ export class Uploader {
       const object = await this.#pack(view);
       if (object === undefined) return false;
       hold.set(object.bytes.length);
+      await this.#markRules();
       await bucket.put(key, object.name, object.bytes, signal);
       this.#uploadMs = host.clock.nowMs() - startedAtMs;
     } finally {
@@ -113,6 +117,13 @@ export class Uploader {
     if ((objects.at(-1)?.number ?? 0) >= view.next.number) return true;
     const why = `${bucket.url} has confirmed object ${view.next.number} of ${key}, but does not return it intact`;
     throw new MeshError("MESH_E_ARCHIVE", why, { hint: "The keeper uploads the events again. Check the store." });
+  }
+
+  async #markRules(): Promise<void> {
+    const marker = rulesMarkerOf(this.#context.host, this.#context.key);
+    if (marker === undefined || marker === this.#rulesMarker) return;
+    await storeRulesMarker(this.#context, marker);
+    this.#rulesMarker = marker;
   }
 
   async #pack({ objects, uploaded, next }: View): Promise<{ name: string; bytes: Buffer } | undefined> {

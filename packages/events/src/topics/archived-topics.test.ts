@@ -337,6 +337,35 @@ scenario("days delete objects by the bucket's clock, but never the last settled 
   expect([office, successor].flatMap(complaintsOf)).toEqual([]);
 });
 
+for (const rule of [{ isDeleted: true }, { days: 1 }])
+  scenario(`a keeper that returns with the outdated rule ${Object.keys(rule)} deletes no object`, async (mesh) => {
+    const spare = mesh.start("spare", keeping());
+    mesh.signRules([{ topic: "sales", ...rule }], "spare");
+    await mesh.sleep(5_000);
+    await spare.close();
+    mesh.start("admin");
+    mesh.signRules([], "admin");
+    const { office } = await shop(mesh);
+    for (const [path, object] of mesh.bucket.objects) mesh.bucket.objects.set(path, { ...object, storedAtMs: 0 });
+    mesh.split("spare");
+    mesh.start("spare");
+    await mesh.sleep(20_000);
+    expect(await read(office)).toEqual(ALL);
+  });
+
+scenario("the deletion of an archive ends although its rule is cleared and the keeper restarts", async (mesh) => {
+  const { office } = await shop(mesh);
+  mesh.bucket.outage = "refuses";
+  for (const rules of [[{ topic: "sales", isDeleted: true }], []]) {
+    mesh.signRules(rules, "office");
+    await mesh.sleep(5_000);
+  }
+  await office.close();
+  mesh.bucket.outage = undefined;
+  const again = mesh.start("office");
+  await eventually(mesh, async () => expect(await read(again)).toEqual([]));
+});
+
 scenario("a rule that deletes the topic deletes its archive", async (mesh) => {
   const office = mesh.start("office", keeping());
   await sell(mesh, mesh.start("till"), numbers(0, 30));

@@ -9,8 +9,9 @@
  *
  * Owner: Topics, which ends it with `close`. Bounds: the rules of each mesh, and the topics on this disk.
  */
-import { groupOfFailed, groupsTopicOf, MeshError } from "@meshwork/protocol";
+import { groupOfFailed, MeshError } from "@meshwork/protocol";
 import { erase } from "../../archive/expiry.js";
+import { rulesMarkerOf } from "../../archive/rules-marker.js";
 import type { EventsHost } from "../../host.js";
 import { textOf } from "../../values/user-values.js";
 import type { TopicRules } from "../access/topic-rules.js";
@@ -49,6 +50,8 @@ export class Removals {
   #deleted: ReadonlySet<string> = new Set();
   /** Holds the keys whose removal has begun and not ended. */
   readonly #pending = new Set<string>();
+  /** Holds the marker of the last rules that have deleted each deleted or pending key. */
+  readonly #markers = new Map<string, string | undefined>();
   /** Holds the topics with failed events of a group whose topic is deleted. */
   readonly #failed = new Set<string>();
   readonly #users = new Set<() => unknown>();
@@ -60,7 +63,10 @@ export class Removals {
 
   constructor(options: RemovalsOptions) {
     this.#options = options;
-    for (const key of unfinishedIn(options.host)) this.#pending.add(key);
+    for (const entry of unfinishedIn(options.host)) {
+      if (typeof entry === "string") this.#pending.add(entry);
+      else if (Array.isArray(entry) && typeof entry[1] === "string") this.#markers.set(entry[0], entry[1]);
+    }
     this.#readRules();
   }
 
@@ -111,6 +117,8 @@ export class Removals {
     );
     for (const key of keys) if (!this.#deleted.has(key)) this.#pending.add(key);
     this.#deleted = new Set(keys);
+    for (const key of this.#markers.keys()) if (!this.#pending.has(key)) this.#markers.delete(key);
+    for (const key of keys) this.#markers.set(key, rulesMarkerOf(this.#options.host, key));
     this.#forgetFailed();
   }
 
@@ -137,7 +145,7 @@ export class Removals {
   #begin(): void {
     if (this.#isClosed) return;
     try {
-      this.#options.host.diskAt("").replaceTextSync(FILE, JSON.stringify([...this.#pending]));
+      this.#options.host.diskAt("").replaceTextSync(FILE, JSON.stringify([...this.#pending, ...this.#markers]));
     } catch {
       // A full disk needs the removal most. After a crash, the stored rule begins it again.
     }
@@ -184,13 +192,11 @@ export class Removals {
       if (this.#options.kept.limitsOf(key)?.archive) await this.#eraseArchive(key);
   }
 
-  /** Once the rule is cleared, the bucket may have objects of a new topic with this name, so nothing is deleted then. */
   async #eraseArchive(key: string): Promise<void> {
     const { bucket } = this.#options.host;
-    const isDeleted = () => this.#deleted.has(this.#deletedWith(key) ?? "");
-    for (const folder of [key, groupsTopicOf(key)])
-      if (bucket !== undefined && this.#isReady(key) && isDeleted())
-        await erase(bucket, folder, isDeleted, this.#stop.signal);
+    const marker = this.#markers.get(this.#deletedWith(key) ?? key);
+    if (bucket !== undefined && marker !== undefined && this.#isReady(key))
+      await erase(bucket, key, marker, this.#stop.signal);
   }
 
   /** If a further rule has arrived, the users of its topic may still write. The next round removes that topic. */
@@ -223,9 +229,11 @@ export class Removals {
   }
 }
 
-function unfinishedIn(host: EventsHost): string[] {
+/** The file lists keys, and pairs of a key and its marker. Earlier versions ignore the pairs. */
+function unfinishedIn(host: EventsHost): unknown[] {
   try {
-    return (JSON.parse(host.diskAt("").readTextSync(FILE)) as unknown[]).filter((key) => typeof key === "string");
+    const entries: unknown = JSON.parse(host.diskAt("").readTextSync(FILE));
+    return Array.isArray(entries) ? entries : [];
   } catch {
     return [];
   }

@@ -1,0 +1,38 @@
+/**
+ * A keeper that was off applies its old rules until it meets another member. Those rules may delete a topic that is in
+ * use again, and the bucket has the only copy of its history. So keepers record in the bucket under which rules they
+ * upload, and a keeper with older rules deletes no object.
+ */
+import { parseTopicKey } from "@meshwork/protocol";
+import type { EventsHost } from "../host.js";
+import type { ListedObject } from "./bucket.js";
+import type { ArchiveContext } from "./context.js";
+import { HASH_CHARS, numberText } from "./names.js";
+
+const MARKER = /^rules-([0-9a-f]{16})-\d{10}$/;
+
+export const isRulesMarker = (name: string): boolean => MARKER.test(name);
+
+/** Returns the name of the marker for this node's rules, or undefined if the topic's mesh has no rules. */
+export function rulesMarkerOf({ access }: EventsHost, key: string): string | undefined {
+  const rules = access.rulesOf(parseTopicKey(key).mesh);
+  return rules && `rules-${rules.root.slice(0, HASH_CHARS)}-${numberText(rules.serial)}`;
+}
+
+/** The serials of different authorities cannot be compared. */
+const markersLike = (marker: string, listed: readonly ListedObject[]): string[] =>
+  listed.flatMap(({ name }) =>
+    isRulesMarker(name) && MARKER.exec(name)?.[1] === MARKER.exec(marker)?.[1] ? name : [],
+  );
+
+/** Whether a keeper has uploaded under later rules than those of the marker. */
+export const isOutdated = (marker: string | undefined, listed: readonly ListedObject[]): boolean =>
+  marker !== undefined && markersLike(marker, listed).some((name) => name > marker);
+
+export async function storeRulesMarker({ bucket, key, signal }: ArchiveContext, marker: string): Promise<void> {
+  const stored = markersLike(marker, (await bucket.list(key, "rules-", signal)).objects);
+  if (stored.some((name) => name >= marker)) return;
+  await bucket.put(key, marker, new Uint8Array(0), signal);
+  // An earlier marker does no harm, so uploads go on in a bucket that refuses deletions.
+  for (const name of stored) await bucket.delete(key, name, signal).catch(() => {});
+}
