@@ -73,7 +73,10 @@ export class ArchiveRead implements OwedEvents {
     const lost = [context.log.deleted.without(view.uploaded), ...view.losses.map(({ events }) => events)];
     // If the disk has nothing to upload again, it lacks the events of a damaged last object.
     const lacksEnd = view.losses.at(-1)!.next === undefined && view.uploaded.contains(context.log.seen);
-    if (lacksEnd || lost.some((events) => lacksUnnoticed(position, events))) throw catalog.lossError;
+    // A reader of some keys gets no `missed`.
+    const isUnnoticed = (events: Position) =>
+      this.#options.key === undefined ? lacksUnnoticed(position, events) : !position.contains(events);
+    if (lacksEnd || lost.some(isUnnoticed)) throw catalog.lossError;
   }
 }
 

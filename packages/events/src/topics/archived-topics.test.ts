@@ -288,6 +288,16 @@ scenario("a read fails if no later event can tell it of a damaged object", async
   await expect(read(office)).rejects.toMatchObject(FAILS);
 });
 
+scenario("a read of a key fails if a damaged object may have events for it", async (mesh) => {
+  const { office, times } = await shop(mesh);
+  mesh.bucket.damage(pathOf(mesh, 4));
+  for (const node of [office, mesh.start("desk")]) {
+    for (const last of [1, undefined]) await expect(read(node, { key: "k2", last })).rejects.toMatchObject(FAILS);
+    expect(await read(node, { key: "k5", last: 1 })).toEqual(["59"]);
+    expect(await read(node, { key: "k5", since: times[50] })).toEqual(numbers(50, 60));
+  }
+});
+
 scenario("objects of another topic prove nothing", async (mesh) => {
   await (await shop(mesh)).office.close();
   for (const [path, object] of [...mesh.bucket.objects])
