@@ -26,6 +26,8 @@ export class ArchiveRead implements OwedEvents {
   readonly #unproven: Unproven;
   /** The events that a walk has not delivered. The read does not search for them again after each deletion. */
   readonly #givenUp = new Position();
+  /** The part of `#givenUp` that the bucket lacked. The read wants these events again if their objects return. */
+  readonly #absent = new Position();
 
   constructor(source: ReadSource, position: Position, options: HistoryOptions) {
     this.#source = source;
@@ -49,6 +51,8 @@ export class ArchiveRead implements OwedEvents {
     const { share, pool, signal, clarify } = this.#options;
     const position = this.#position;
     await this.#source.prepare(!position.contains(context.log.deleted), signal);
+    const returned = this.#absent.sharedWith(catalog.view?.readable ?? new Position());
+    for (const events of [this.#givenUp, this.#absent]) events.removeAll(returned);
     const wanted = context.log.deleted.without(this.#givenUp);
     if (position.contains(wanted)) return;
     for (const writer of wanted.writers) if (!position.isClear(writer)) await clarify?.(writer);
@@ -60,6 +64,7 @@ export class ArchiveRead implements OwedEvents {
       yield batches;
     }
     this.#givenUp.merge(wanted.without(position));
+    this.#absent.merge(this.#givenUp.without(catalog.view!.readable));
   }
 
   /** A later event of the same writer counts lost events in `missed`. Without such an event, the read has to fail. */

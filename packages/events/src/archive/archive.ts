@@ -211,6 +211,8 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
       if (this.#reviewAtMs <= host.clock.nowMs()) {
         this.#reviewAtMs = host.clock.nowMs() + Math.min(REVIEW_MS, everyMs);
         await catalog.review();
+        // Running reads may lack the events of an object that is back.
+        this.context.log.interruptReads();
       }
       const catchingUp = this.#catchUps.run();
       // A full disk takes no events from the bucket until uploads have made room.

@@ -298,6 +298,19 @@ scenario("a read of a key fails if a damaged object may have events for it", asy
   }
 });
 
+scenario("a running group gets the events of an object that is put back", async (mesh) => {
+  const { office } = await shop(mesh);
+  const path = pathOf(mesh, 2);
+  const object = mesh.bucket.objects.get(path)!;
+  mesh.bucket.objects.delete(path);
+  const done: string[] = [];
+  await office.work("sales", { group: "checks" }, ({ text }) => void done.push(text()));
+  await mesh.until(() => done.length === 94);
+  mesh.bucket.objects.set(path, object);
+  await mesh.until(() => done.length >= 100);
+  expect(done.sort()).toEqual(ALL.toSorted());
+});
+
 scenario("objects of another topic prove nothing", async (mesh) => {
   await (await shop(mesh)).office.close();
   for (const [path, object] of [...mesh.bucket.objects])
