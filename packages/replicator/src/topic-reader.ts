@@ -157,7 +157,11 @@ export class TopicReader<T> {
   #read(reading: Reading): AsyncGenerator<readonly T[]> {
     const last = reading.beginning?.last;
     if (this.#replicator.options.keeps && (reading.live || this.#hasEnough(last))) return this.#readKept(reading);
-    if (reading.live) return this.#follow(reading);
+    return reading.live ? this.#follow(reading) : this.#readFromKeepers(reading);
+  }
+
+  #readFromKeepers(reading: Reading): AsyncGenerator<readonly T[]> {
+    const last = reading.beginning?.last;
     if (last === undefined) return this.#readAll(reading);
     return reading.key === undefined
       ? this.#readLast(reading, last)
@@ -198,7 +202,8 @@ export class TopicReader<T> {
       await this.#pullAll(reading);
       const wanted = log.held.copy();
       const { last } = reading.beginning ?? {};
-      if (last === undefined && this.#replicator.lacksArchived) return yield* this.#readAll(reading);
+      const mayNeedMore = last === undefined || reading.key !== undefined || wanted.count < last;
+      if (mayNeedMore && this.#replicator.lacksArchived) return yield* this.#readFromKeepers(reading);
       if (last !== undefined && reading.key !== undefined)
         return yield* this.#readLastOfKey(reading, last, (each) => this.readDisk(each));
       yield* atMost(reading, this.readDisk(reading));

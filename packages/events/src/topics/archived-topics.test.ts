@@ -182,7 +182,10 @@ scenario("a keeper that was away gets the events in their order", async (mesh) =
 
 scenario("a read that ends is complete at a keeper without the archive", async (mesh) => {
   await shop(mesh);
-  expect(await read(mesh.start("plain", { keep: ["sales"] }))).toEqual(ALL);
+  const plain = mesh.start("plain", { keep: ["sales"] });
+  expect(await read(plain)).toEqual(ALL);
+  expect(await read(plain, { last: 77 })).toEqual(ALL.slice(-77));
+  expect(await read(plain, { key: "k2", last: 1 })).toEqual(["29"]);
 });
 
 scenario("without its bucket, a keeper takes events, deletes none, and fails reads of old ones", async (mesh) => {
