@@ -139,7 +139,7 @@ export class Catalog {
         this.#holes.get(name) ?? (await headOf(next))?.before.without((await headOf(previous))?.after ?? none) ?? none;
       holes.set(name, events);
       readable.removeAll(events);
-      if (hole.last > chain.accepted && !this.#isHealed(hole, events, uploaded)) losses.push({ ...hole, events });
+      if (!chain.isAccepted(hole) && !this.#isHealed(hole, events, uploaded)) losses.push({ ...hole, events });
     }
     if (downloads.damaged.size !== damagedBefore) return undefined;
     this.#holes = holes;

@@ -21,8 +21,8 @@ export class Chain {
   /** No twin can replace an object up to this number. */
   settled = 0;
   expired = 0;
-  /** The operator accepts the damage of objects up to this number. */
-  accepted = 0;
+  /** Holds the first and the last number of each loss that the operator has accepted. */
+  #accepted: ReadonlySet<number> = new Set();
 
   constructor(highest: number) {
     this.highest = highest;
@@ -31,7 +31,7 @@ export class Chain {
   /** Takes a listing of all names from the number `from` on. The listing must have begun after the last call. */
   update(listed: readonly ListedObject[], from: number): void {
     this.expired = markedUpTo("expired", listed);
-    this.accepted = markedUpTo("lost", listed);
+    this.#accepted = new Set(listed.map((each) => markedUpTo("lost", [each])));
     const earlier = this.objects.filter(({ number }) => number > this.expired && number < from);
     this.objects = earlier.concat(chainOf(listed, (twins, next) => this.choose(twins, next)));
     // Only objects before a settled one expire.
@@ -51,6 +51,10 @@ export class Chain {
     const numbers = objectsIn(listed).map(({ number }) => number);
     const isAlone = (at: number) => numbers[at - 1] !== numbers[at] && numbers[at + 1] !== numbers[at];
     return numbers.findLast((number, at) => number < this.highest && isAlone(at)) ?? 0;
+  }
+
+  isAccepted({ first, last }: Hole): boolean {
+    return this.#accepted.has(first) && this.#accepted.has(last);
   }
 
   holesBetween(intact: readonly ArchiveObject[]): Hole[] {

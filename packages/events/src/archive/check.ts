@@ -121,7 +121,7 @@ export async function acceptLoss({ bucket, key, signal }: ArchivePlace, faults: 
   return faults.map((fault) => ({ ...fault, isAccepted: true }));
 }
 
-/** Keepers read only the highest marker. Each fault has its own markers, so that a check still finds new damage below it. */
+/** Each fault has its own markers, so that keepers and checks still find new damage below it. */
 const markersOf = ({ number, lastNumber }: Pick<Fault, "number" | "lastNumber">): string[] =>
   [number, lastNumber].map((end) => markerName("lost", end));
 

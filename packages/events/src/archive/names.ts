@@ -20,7 +20,7 @@ export interface ObjectName {
 
 export type ArchiveObject = ObjectName & ListedObject;
 
-/** A marker says that all objects up to its number have expired, or that the operator accepts their damage. */
+/** A marker says that all objects up to its number have expired, or that an accepted loss begins or ends there. */
 type MarkerKind = "expired" | "lost";
 
 export const numberText = (number: number): string => String(number).padStart(10, "0");

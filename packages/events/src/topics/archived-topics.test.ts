@@ -314,6 +314,15 @@ scenario("a running group gets the events of an object that is put back", async 
   expect(done.sort()).toEqual(ALL.toSorted());
 });
 
+scenario("an accepted loss hides no new damage of an earlier object", async (mesh) => {
+  const { office } = await shop(mesh);
+  mesh.bucket.objects.delete(pathOf(mesh, 7));
+  mesh.bucket.objects.set(`${FOLDER}/lost-0000000008`, { body: new Uint8Array(0), storedAtMs: 0 });
+  mesh.bucket.damage(pathOf(mesh, 1));
+  await read(office);
+  expect(complaintsOf(office)).toEqual([expect.stringContaining("(number 2)")]);
+});
+
 scenario("objects of another topic prove nothing", async (mesh) => {
   await (await shop(mesh)).office.close();
   for (const [path, object] of [...mesh.bucket.objects])
