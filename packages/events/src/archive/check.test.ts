@@ -60,6 +60,13 @@ test("a damaged object is no longer a fault when the next object repeats its eve
   expect(await check()).toMatchObject({ events: 5, faults: [] });
 });
 
+test("the events of an object that was repeated and then put back count once", async () => {
+  const putBack = await upload(3, 4, await upload(1, 2));
+  const { logBytes } = await check();
+  await upload(3, 4, putBack);
+  expect(await check()).toMatchObject({ events: 4, logBytes, faults: [] });
+});
+
 test("events that are missing between two consecutive objects are a gap", async () => {
   await upload(4, 5, await upload(1, 2));
   expect(await check()).toMatchObject({ events: 4, faults: [{ kind: "gap", number: 2 }] });

@@ -80,6 +80,7 @@ export async function checkArchive(options: CheckOptions): Promise<ArchiveReport
   let previous = expiredObjects;
   /** The last object that could be opened, and the number of faults up to it. */
   let opened = { number: 0, after: new Position(), faults: 0 };
+  const restored = new Position();
   let done = 0;
   for await (const [object, content] of contentsOf(options, chain)) {
     const { number } = object;
@@ -102,12 +103,17 @@ export async function checkArchive(options: CheckOptions): Promise<ArchiveReport
       if (signed.length < batches.length) report("signature", number, "has events with a wrong signature");
       else if (!found.contains(after) || (followsGap && number === opened.number + 1))
         report("gap", number, "names events that neither it nor the previous object has");
-      const parts = [encodeFileHead(before), ...signed.map(({ bytes }) => bytes)];
+      const earlier = before.copy();
+      earlier.merge(restored);
+      // Later objects can repeat the batches of an object that was lost and is back.
+      const fresh = signed.filter((batch) => addIfNew(restored, batch));
+      const isRepeat = fresh.length === 0 && signed.length > 0 && !followsGap;
+      const parts = isRepeat ? [] : [encodeFileHead(earlier), ...fresh.map(({ bytes }) => bytes)];
       totals.logBytes += parts.reduce((sum, { length }) => sum + length, 0);
-      totals.events += before.countDistinctLacking(found);
+      totals.events = restored.distinctCount;
       totals.writers = found.writerCount;
       opened = { number, after, faults: faults.length };
-      if (totals.events > 0) await onObject?.({ followsGap, file: Buffer.concat(parts), passes });
+      if (totals.events > 0 && !isRepeat) await onObject?.({ followsGap, file: Buffer.concat(parts), passes });
     }
     onProgress(++done, chain.length);
   }
@@ -161,6 +167,12 @@ async function load(
     if (error instanceof DecodeError) return error;
     throw error;
   }
+}
+
+function addIfNew(position: Position, batch: Batch): boolean {
+  const isNew = position.missing(batch.writer, batch.incarnation, batch.first, batch.last).length > 0;
+  addSpan(position, batch);
+  return isNew;
 }
 
 function withBatches(before: Position, batches: readonly Batch[]): Position {
