@@ -94,7 +94,7 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
   get figures(): ArchiveFigures {
     const { bucket, log, host } = this.context;
     const { objects = [], losses = [], uploaded = new Position() } = this.catalog.view ?? {};
-    const failure = this.#failure;
+    const failure = this.#failure ?? this.#expiry.failure;
     return {
       url: bucket.url,
       objects: objects.length,

@@ -4,7 +4,7 @@
  *
  * Owner: an Archive.
  */
-import { groupsTopicOf } from "@meshwork/protocol";
+import { groupsTopicOf, MeshError } from "@meshwork/protocol";
 import type { Bucket } from "./bucket.js";
 import type { Catalog } from "./catalog.js";
 import type { ArchiveContext } from "./context.js";
@@ -12,7 +12,11 @@ import { markedUpTo, markerName, objectsIn } from "./names.js";
 import { isCopyName } from "./records-copy.js";
 import { isOutdated, isRulesMarker, rulesMarkerOf } from "./rules-marker.js";
 
+const FIRST_RETRY_MS = 1_000;
+
 export class Expiry {
+  /** Set while deletions fail. Uploads and reads may still work, so their success must not clear this failure. */
+  failure: { readonly error: string; readonly sinceMs: number } | undefined;
   readonly #context: ArchiveContext;
   readonly #catalog: Catalog;
   #ranAtMs = Number.NEGATIVE_INFINITY;
@@ -28,6 +32,10 @@ export class Expiry {
     const { chain } = this.#catalog;
     const [oldest] = chain.objects;
     const maxAgeMs = this.#context.maxAgeMs();
+    if (this.failure !== undefined) {
+      const pauseMs = Math.max(FIRST_RETRY_MS, (this.#ranAtMs - this.failure.sinceMs) / 2);
+      return this.#ranAtMs + Math.min(this.#context.everyMs, pauseMs);
+    }
     if (maxAgeMs === undefined) return Number.POSITIVE_INFINITY;
     // Each run lists all objects.
     const earliestMs = this.#ranAtMs + Math.min(this.#context.everyMs, maxAgeMs / 8);
@@ -46,9 +54,18 @@ export class Expiry {
     if (last > marked) await bucket.put(key, markerName("expired", last), new Uint8Array(0), signal);
     await this.#catalog.look();
     const markers = listed.filter((each) => (markedUpTo("expired", [each]) || last) < last);
-    for (const { name } of [...objectsIn(listed).filter(({ number }) => number <= last), ...markers])
-      await bucket.delete(key, name, signal);
-    this.#swept = last;
+    try {
+      for (const { name } of [...objectsIn(listed).filter(({ number }) => number <= last), ...markers])
+        await bucket.delete(key, name, signal);
+      this.#swept = last;
+      this.failure = undefined;
+    } catch (error) {
+      if (signal.aborted || !(error instanceof MeshError)) throw error;
+      if (this.failure === undefined) host.report({ kind: "cannot-keep", error });
+      // The pause counts from now, because a request can take long to fail.
+      this.#ranAtMs = host.clock.nowMs();
+      this.failure = { error: error.detail ?? error.message, sinceMs: this.failure?.sinceMs ?? this.#ranAtMs };
+    }
   }
 
   /** Returns the number of the last object that may expire, or 0. */

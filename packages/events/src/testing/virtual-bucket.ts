@@ -38,6 +38,8 @@ export class VirtualBucket {
   delayMs: readonly [number, number] = [5, 45];
   /** During an outage, each request fails at once or after a minute. */
   outage: "refuses" | "silent" | undefined;
+  /** The key lacks the right for this method. */
+  forbidden: Method | undefined;
   faultOfUpload: ((path: string) => UploadFault | undefined) | undefined;
   onChange: ((change: "stored" | "deleted", path: string, object: StoredObject) => void) | undefined;
   readonly #clock: VirtualClock;
@@ -131,6 +133,7 @@ export class VirtualBucket {
       const cancelTimeout = life.clock.after(TIMEOUT_MS, () => fail("does not answer"));
       signal.addEventListener("abort", onAbort);
       const delayMs = () => this.#random.intBetween(...this.delayMs);
+      if (method === this.forbidden) return void life.after(delayMs(), () => fail(`forbids ${method}`));
       if (this.outage === "refuses" || fault?.fails) life.after(delayMs(), () => fail("refuses the request"));
       if (this.outage !== undefined || fault?.landsAfterMs === Number.POSITIVE_INFINITY) return;
       this.#clock.after(fault?.landsAfterMs ?? delayMs(), () => {

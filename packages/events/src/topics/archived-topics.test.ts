@@ -355,6 +355,20 @@ scenario("all keepers miss the objects of an emptied bucket, and use them when t
   for (const last of [55, 67, 120]) expect(await read(successor, { last })).toEqual(numbers(150 - last, 150));
 });
 
+scenario("a keeper that may not delete objects shows one lasting error, and still uploads", async (mesh) => {
+  mesh.bucket.forbidden = "delete";
+  const [office, till] = [mesh.start("office", keeping({ days: 1 / 1_440 })), mesh.start("till")];
+  const figures = async () => (await office.events.figures())[0]!.archive!;
+  await sell(mesh, till, numbers(0, 30));
+  await mesh.sleep(3 * MINUTE_MS);
+  await sell(mesh, till, numbers(30, 60));
+  expect(await bytesAt(office)).toBeLessThan(5_000);
+  expect(complaintsOf(office)).toEqual([expect.stringContaining("forbids delete")]);
+  expect((await figures()).failingMs).toBeGreaterThan(MINUTE_MS);
+  mesh.bucket.forbidden = undefined;
+  await eventually(mesh, async () => expect((await figures()).error).toBeUndefined());
+});
+
 scenario("days delete objects by the bucket's clock, but never the last settled one", async (mesh) => {
   const options = keeping({ days: 10 / 1_440 });
   const { office } = await shop(mesh, options);
