@@ -32,6 +32,7 @@
  * | `fuzz-full` | longer fuzzing | 30 |
  * | `differential-full` | 2,000 new MQTT scripts, and 200 at three hubs | |
  * | `tracing` | traces in a real Jaeger and OpenTelemetry Collector, built with Go | |
+ * | `seaweedfs` | the archive in a real S3 server; 10 GiB through small keepers, which are killed like the store | not measured |
  * | `homes` | a real Home Assistant, a real Node-RED and 300 devices at two hubs, with restarts and a cut link | 1; 2 more to install |
  * | `http-clients` | Python, Go, Java and Chromium at a node that restarts, also behind nginx; Schemathesis against `/openapi.json` | 3; 1 more to install |
  * | `shares-full` | all rows of greedy inputs, and 20 greedy users at a node with 512 MB | 20 |
@@ -218,6 +219,7 @@ export const FULL_SUITES = [
   { name: "fuzz-full", command: npm("run", "fuzz", "--", "all", "--seconds", "600") },
   { name: "differential-full", command: node("scripts/test-differential.mjs"), env: FULL },
   { name: "tracing", command: node("scripts/test-tracing.mjs") },
+  { name: "seaweedfs", command: node("scripts/test-seaweedfs.mjs") },
   { name: "homes", command: node("scripts/test-homes.mjs") },
   { name: "http-clients", command: node("scripts/test-http-clients.mjs") },
   { name: "shares-full", command: node("scripts/test-shares.mjs"), env: FULL },

@@ -7,6 +7,7 @@
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { startNode } from "meshwork";
+import { ARCHIVE_WORK } from "./archive-work.mjs";
 import { KEPT_TOPIC_WORK } from "./kept-topic-work.mjs";
 import { MESSAGE_WORK } from "./message-work.mjs";
 
@@ -15,7 +16,7 @@ const FIRST_NEIGHBOR_POLL_MS = 2;
 /** Milliseconds of CLOCK_MONOTONIC. */
 const nowMs = () => Number(process.hrtime.bigint()) / 1e6;
 
-const NODE_WORK = { ...MESSAGE_WORK, ...KEPT_TOPIC_WORK };
+const NODE_WORK = { ...MESSAGE_WORK, ...KEPT_TOPIC_WORK, ...ARCHIVE_WORK };
 
 /** The running nodes by slot. */
 const nodes = new Map();
