@@ -12,6 +12,7 @@ const BENCHMARKS = ["boot", "idle", "request", "change"];
 const LONG = [
   "admission",
   "age",
+  "archive",
   "backbone",
   "card",
   "clients",

@@ -13,6 +13,16 @@ const ROWS = {
     ["the same: memory (PSS)", "% and %2 MB", "topics.with.pssMB", "topics.without.pssMB"],
     ["the same: payload", "% and %2 B/s", "topics.with.bytesPerSecond", "topics.without.bytesPerSecond"],
   ],
+  archive: [
+    ["an empty keeper is ready, 50 ms from its bucket", "% ms with %2 objects", "history.readyMs", "history.objects"],
+    ["another node reads history from full objects", "% events/s", "history.eventsPerSecond"],
+    [
+      "p99 of `append` with `copies: 1`: with an archive, without",
+      "% and %2 ms",
+      "append.archived.p99Ms",
+      "append.plain.p99Ms",
+    ],
+  ],
   wire: [
     ...[6, 18].map((size) => [
       `IP packets of an idle node in a closed mesh of ${size}, in both directions`,
