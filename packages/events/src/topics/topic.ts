@@ -53,6 +53,8 @@ export interface Topic {
   read(query: ReadQuery): AsyncIterable<readonly ReadEvent[]>;
   /** Resolves with all events that this node has or had. */
   position(): Promise<Position>;
+  /** Resolves with the events that this disk has deleted. An archive may still have them. */
+  deleted(): Promise<Position>;
   /** Returns the last events that this node has appended and still has on its disk. */
   ownEvents(last: number, share?: Share): AsyncIterable<OwnEvent>;
   /**
@@ -159,6 +161,12 @@ export class TopicHandle implements Topic {
     if (replica.archive !== undefined) await replica.archive.whileBehind();
     release();
     return replica.log.seen.copy();
+  }
+
+  async deleted(): Promise<Position> {
+    const { replica, release } = await this.#parts.replicas.borrow(this.key);
+    release();
+    return replica.log.deleted.copy();
   }
 
   async *ownEvents(last: number, share?: Share): AsyncGenerator<OwnEvent> {

@@ -90,6 +90,8 @@ export class Dispatcher {
     for (const writer of stored.writers)
       for (const { incarnation, n } of stored.endsOf(writer))
         after.remove(writer, incarnation, Math.max(1, n - RECALLED_EVENTS + 1), n);
+    // The start of a hub must not depend on its archive.
+    after.merge(await this.#options.topic.deleted());
     const isNew = ({ key = "", changedAtMs }: ReadEvent) => changedAtMs > this.retained.changedAtMs(key);
     const query = { after, from: "disk", includeExpired: true, signal: this.signal } as const;
     for await (const events of this.#options.topic.read(query)) {

@@ -19,7 +19,7 @@ const TOPIC = "devices";
 const EVERYTHING: Access = { user: "", rights: () => EVERYTHING, mayPublish: () => true, maySubscribe: () => true };
 
 type HubOptions = Partial<Pick<BrokerOptions, "expire" | "mayPublish">> &
-  Pick<NodeOptions, "seeds" | "dataDir"> & { readonly limits?: Partial<HubLimits> };
+  Pick<NodeOptions, "seeds" | "dataDir" | "archive"> & { readonly limits?: Partial<HubLimits> };
 
 export class TestHub {
   readonly node: MeshNode;
@@ -38,7 +38,7 @@ export class TestHub {
   }
 
   /** Removes its files with `close`, unless they were there before. */
-  static async start({ seeds, dataDir, ...options }: HubOptions = {}): Promise<TestHub> {
+  static async start({ seeds, dataDir, archive, ...options }: HubOptions = {}): Promise<TestHub> {
     const directory = dataDir ?? mkdtempSync(join(tmpdir(), "meshwork-mqtt-"));
     const values = Object.fromEntries(valueTopicsOf(TOPIC).map((name) => [name, { compact: true }]));
     const node = await startNode({
@@ -46,7 +46,8 @@ export class TestHub {
       type: "hub",
       dataDir: directory,
       sharedProcess: true,
-      keep: { [TOPIC]: { days: 30 }, ...values },
+      keep: { [TOPIC]: archive ? { archive: true, bytes: 8 * 2 ** 20 } : { days: 30 }, ...values },
+      ...(archive && { archive }),
       ...(seeds && { seeds }),
     });
     const hub = new TestHub(node, directory);
@@ -85,6 +86,7 @@ export class TestHub {
         append,
         read: (query) => real.read(query),
         position: () => real.position(),
+        deleted: () => real.deleted(),
         isKept: real.isKept,
         claim: (share) => real.claim(share),
         gate: () => real.gate(),
