@@ -5,7 +5,7 @@ import { join } from "node:path";
 import { startConsole } from "@meshwork/console";
 import { type ArchiveFigures, TOPIC_OPERATIONS, type TopicFigures } from "@meshwork/protocol";
 import type { MeshNode, NodeOptions } from "meshwork";
-import { beforeAll, beforeEach, expect, onTestFinished, test } from "vitest";
+import { beforeAll, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { type CommandRun, mesh } from "../../packages/meshwork/src/testing/command.js";
 import { temporaryDirectory } from "../kit/leftovers.mjs";
 import { mesh as meshProcess } from "../kit/mesh-command.mjs";
@@ -94,6 +94,17 @@ test("a topic outgrows its disk during an outage, shrinks afterwards, and old po
   await expect.poll(async () => (await figuresAt(office))?.bytes).toBeLessThan(24 * MIB);
   const trimmed = (texts: readonly string[]): string[] => texts.map((text) => text.trim());
   expect(trimmed(await salesAt(office, position))).toEqual(trimmed([...shop.sales.slice(1), ...receipts]));
+});
+
+test("a keeper that closes during an outage says that its disk is still needed", async () => {
+  const shown = vi.spyOn(process, "emitWarning").mockImplementation(() => {});
+  onTestFinished(() => shown.mockRestore());
+  const office = await startKeeper();
+  await salesAt(office);
+  renameSync(join(cwd, "bucket"), join(cwd, "unmounted"));
+  await office.append("sales", "milk");
+  await office.close();
+  expect(shown.mock.calls.join()).toContain("1 event of shop/sales; keep this disk");
 });
 
 test("a keeper without an archive serves what `restore` has written, also after an interrupted run", async () => {

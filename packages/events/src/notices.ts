@@ -16,6 +16,8 @@ export type Notice =
   /** This node cannot keep topics as it was told to. */
   | { kind: "cannot-keep"; error: MeshError }
   | { kind: "damaged-file"; topic: string; file: string }
+  /** A keeper closes with events that its archive may lack. */
+  | { kind: "unarchived-events"; error: MeshError }
   /** Objects of a topic are damaged or missing in its bucket. */
   | { kind: "damaged-archive"; topic: string; error: MeshError }
   /** A reader waits, and no node keeps its topic. */

@@ -302,9 +302,10 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
     if (uploading !== undefined) await within(host.clock, CLOSING_MS, uploading);
     const { url, waiting } = this.figures;
     if (uploads && waiting > 0) {
-      const why = `the node closes, and ${url} has not confirmed ${waiting} events of ${key}`;
-      const hint = "Keep this disk. The keeper uploads the events after its next start.";
-      host.report({ kind: "cannot-keep", error: new MeshError("MESH_E_ARCHIVE", why, { hint }) });
+      const events = `${waiting} ${waiting === 1 ? "event" : "events"} of ${key}`;
+      const why = `the node closes, and ${url} has not confirmed ${events}; keep this disk`;
+      const hint = "The keeper uploads the events after its next start.";
+      host.report({ kind: "unarchived-events", error: new MeshError("MESH_E_ARCHIVE", why, { hint }) });
     }
     this.#stop.abort(new MeshError("MESH_E_CLOSED", `the topic ${key}`));
     await Promise.all([uploading, this.#round, this.#catchUps.idle(), this.catalog.idle()]);

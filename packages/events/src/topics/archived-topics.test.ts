@@ -16,7 +16,9 @@ const bytesAt = async (node: VirtualNode) =>
 const pathOf = (mesh: VirtualMesh, index: number) => `${FOLDER}/${mesh.bucket.namesIn(FOLDER).at(index)}`;
 const complaintsOf = ({ notices }: VirtualNode) =>
   notices.flatMap((each) =>
-    each.kind === "cannot-keep" || each.kind === "damaged-archive" ? `${each.error.message} ${each.error.hint}` : [],
+    each.kind === "cannot-keep" || each.kind === "unarchived-events" || each.kind === "damaged-archive"
+      ? `${each.error.message} ${each.error.hint}`
+      : [],
   );
 
 /** An object has six events, and the disk about twenty. */

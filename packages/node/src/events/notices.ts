@@ -33,6 +33,7 @@ export function showNotice(node: Reporter, notice: Notice): void {
     }
     case "cannot-keep":
       return void warnOnce(`topics ${name} ${notice.error.code}`, notice.error);
+    case "unarchived-events":
     case "damaged-archive":
       return void warn(notice.error);
     case "damaged-file": {
