@@ -60,7 +60,10 @@ export function addRead(program: Command, context: CommandContext): void {
         });
         // A node reads nothing before a keeper has what the node itself appended. With full disks, that can take long.
         const quiet = setTimeout(
-          () => io.err(`no events yet; \`mesh topics ${topic}\` shows whether some wait for a keeper\n`),
+          () =>
+            io.err(
+              `still waiting; \`mesh topics ${topic}\` shows whether events wait for a keeper, or an archive fails\n`,
+            ),
           QUIET_MS,
         );
         const printer = new EventPrinter((text) => io.out(text), flags.positions === true);
