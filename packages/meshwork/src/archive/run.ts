@@ -106,7 +106,7 @@ function printResult(io: Io, result: Result): void {
   const { topic, url, objects, faults, isIntact, restoredTo } = result;
   if (objects === 0) {
     io.err(
-      `${url} has no objects of ${topic}; check the names, or wait for a keeper's first upload, which can take two hours\n`,
+      `${url} has no objects of ${topic}; check the names and that a directory is mounted, or wait for a keeper's first upload, which can take two hours\n`,
     );
     return;
   }
