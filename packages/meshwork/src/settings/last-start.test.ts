@@ -49,6 +49,7 @@ test.each<[Values, Values, string | undefined]>([
   [{ MESH_KEEP: "sales" }, { MESH_KEEP: "sales=soon" }, undefined],
   [{ MESH_KEEP: "sales" }, { MESH_KEEP: "sales=archive,sales=1GB" }, undefined],
   [{ MESH_KEEP: "sales=archive,sales=1GB" }, { MESH_KEEP: "sales=1GB" }, "keeps less of sales "],
+  [{ MESH_KEEP: "sales=archive,sales=1GB" }, { MESH_KEEP: "*" }, "no longer archives sales,"],
   [{ MESH_ARCHIVE: "/mnt/a" }, { MESH_ARCHIVE: "/mnt/b" }, "archive is now /mnt/b"],
   [{ MESH_HTTP: "127.0.0.1:8080" }, {}, "no longer listens on 127.0.0.1:8080"],
   [{ MESH_BIND_ADDR: "0.0.0.0:4711" }, { MESH_BIND_ADDR: "0.0.0.0:4712" }, "no longer listens on 0.0.0.0:4711"],

@@ -124,20 +124,28 @@ function retentionWarnings(before: string | undefined, now: string | undefined):
   const [earlier, current] = [before, now].map((text) => attempt(() => keptTopics(listItems(text))));
   if (earlier === undefined || current === undefined) return [];
   const isLower = (limit = Number.POSITIVE_INFINITY, old = Number.POSITIVE_INFINITY) => limit < old;
-  const shortened = [...new Set([...earlier.keys(), ...current.keys()])].filter((topic) => {
+  const shortened: string[] = [];
+  const unarchived: string[] = [];
+  for (const topic of new Set([...earlier.keys(), ...current.keys()])) {
     const [old, limits] = [earlier, current].map(
       (kept) => kept.get(topic) ?? [...kept].find(([name]) => covers(name, topic))?.[1],
     );
-    if (old === undefined || limits === undefined) return false;
+    if (old === undefined || limits === undefined) continue;
     // With an archive, `bytes` deletes only what the archive has.
-    if (limits.archive) return isLower(limits.days, old.days);
-    if (old.archive) return true;
-    return isLower(limits.days, old.days) || isLower(limits.bytes, old.bytes) || (limits.compact && !old.compact);
-  });
-  if (shortened.length === 0) return [];
-  return [
-    `this node now keeps less of ${shortened.join(", ")} and may delete events; --keep or MESH_KEEP is ${now}, and was ${before} at its last start`,
-  ];
+    const [oldBytes, bytes] = [old, limits].map((each) => (each.archive ? undefined : each.bytes));
+    if (isLower(limits.days, old.days) || isLower(bytes, oldBytes) || (limits.compact && !old.compact))
+      shortened.push(topic);
+    else if (old.archive && !limits.archive) unarchived.push(topic);
+  }
+  const change = `--keep or MESH_KEEP is ${now}, and was ${before} at its last start`;
+  const warnings: string[] = [];
+  if (shortened.length > 0)
+    warnings.push(`this node now keeps less of ${shortened.join(", ")} and may delete events; ${change}`);
+  if (unarchived.length > 0)
+    warnings.push(
+      `this node no longer archives ${unarchived.join(", ")}, so readers miss old events unless you have run \`mesh archive restore\`; ${change}`,
+    );
+  return warnings;
 }
 
 /** An item of MESH_KEEP can have a limit, as in `sales=30d`. */
