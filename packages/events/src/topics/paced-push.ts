@@ -47,16 +47,16 @@ export function pacedPush(channel: Channel, receive: Receiver, share: Share, log
       // More bytes than one batch can have mean that complete batches wait for the disk, so the stream pauses.
       return take(chunk) ?? (unstored.amount > MAX_BATCH_BYTES ? storing?.catch(() => {}) : undefined);
     });
-  const storeInTurn = async (batches: readonly Batch[], weight: number, store: Parameters<Receiver>[1]) => {
+  const receiveInTurn = async (batches: readonly Batch[], weight: number, store: Parameters<Receiver>[1]) => {
     const room = share.queue("diskQueue", weight);
     const granted = isThenable(room) ? await room : room;
-    // Events still wait for the disk after their stream has ended, so the account holds them from here on.
+    // Events still wait for checks and for the disk after their stream has ended, so the account holds them from here on.
     const hold = share.account.count("diskQueue", weight);
     granted.release();
     try {
       if (isThenable(room)) await share.turn();
       if (isThenable(room)) share.checkOpen();
-      await store(batches);
+      await receive(batches, store);
     } finally {
       hold.release();
     }
@@ -69,7 +69,7 @@ export function pacedPush(channel: Channel, receive: Receiver, share: Share, log
       if (turn !== undefined || at > 0) share.checkOpen();
       const { portion, weight } = portionOf(log.seen, batches, at);
       at += portion.length;
-      await receive(portion, (admitted) => storeInTurn(admitted, weight, store));
+      await receiveInTurn(portion, weight, store);
     }
     // A question may follow the batches.
     unstored.set(Math.max(0, unstored.amount - sizeOf(batches) - QUESTION.length));
