@@ -11,7 +11,7 @@ import { eventually } from "../kit/wait.mjs";
 const UNANSWERED_MS = 30_000;
 const V5 = { protocolVersion: 5 };
 
-interface Doors {
+export interface Doors {
   readonly id: string;
   readonly ticket: string;
   readonly http: number;
@@ -72,12 +72,12 @@ class Device {
 }
 
 export class OrdinaryUser {
-  readonly #doors: Doors;
+  readonly doors: Doors;
   readonly #node: MeshNode;
   #round = 0;
 
   private constructor(doors: Doors, node: MeshNode) {
-    this.#doors = doors;
+    this.doors = doors;
     this.#node = node;
   }
 
@@ -118,7 +118,7 @@ export class OrdinaryUser {
 
   /** Makes one request of each kind. Resolves with those that were refused, or not answered. */
   async refusals(): Promise<string[]> {
-    const { id } = this.#doors;
+    const { id } = this.doors;
     const node = this.#node;
     const requests: Record<string, () => Promise<unknown>> = {
       "an append over HTTP": () => this.#fetch("POST", "/topics/orders?key=order", "x".repeat(1_000)),
@@ -148,7 +148,7 @@ export class OrdinaryUser {
   }
 
   async #fetch(method: string, path: string, body?: string, more = {}): Promise<void> {
-    const { http, token } = this.#doors;
+    const { http, token } = this.doors;
     const headers = { authorization: `Bearer ${token}`, connection: "close", ...more };
     const answer = await fetch(`http://127.0.0.1:${http}${path}`, { method, headers, body });
     const text = await answer.text();
@@ -156,7 +156,7 @@ export class OrdinaryUser {
   }
 
   async #exchangeMessage(): Promise<void> {
-    const device = new Device(this.#doors.mqtt, "ordinary", this.#doors.token, 60);
+    const device = new Device(this.doors.mqtt, "ordinary", this.doors.token, 60);
     await device.next("connack");
     device.send({ cmd: "subscribe", messageId: 1, subscriptions: [{ topic: "home/#", qos: 1, rh: 2 }] });
     await device.next("suback");
@@ -180,7 +180,7 @@ export class OrdinaryUser {
 
   /** Publishes retained messages below `greedy/state` in the name of another client. */
   async retain({ name, token }: { name: string; token: string }, count: number): Promise<void> {
-    const device = new Device(this.#doors.mqtt, name, token, 0);
+    const device = new Device(this.doors.mqtt, name, token, 0);
     await device.next("connack");
     for (let n = 1; n <= count; n++) {
       device.send({

@@ -11,6 +11,7 @@ import type { Row } from "./checks.js";
 import { FLOODS } from "./floods.js";
 import { HTTP_ROWS } from "./http-rows.js";
 import { MQTT_ROWS } from "./mqtt-rows.js";
+import { startOrdinaryProcess } from "./ordinary-process.js";
 import { PEER_ROWS } from "./peer-rows.js";
 import { RECORD_ROWS } from "./record-rows.js";
 import { Stand } from "./stand.js";
@@ -63,6 +64,7 @@ test("a node with 512 MB serves an ordinary user while greedy users of all kinds
   );
   try {
     for (const data of ["history", "prices", "retained", "elsewhere"] as const) await stand.prepare(data);
+    const ordinary = await startOrdinaryProcess(stand.ordinary.doors);
     const users = Object.entries(KINDS).flatMap(([kind, rows]) =>
       Array.from({ length: USERS_OF_A_KIND }, async (_, n) => {
         const user = kind === "peer" || kind === "guest" ? await stand.peer(kind === "guest") : stand.client();
@@ -81,21 +83,9 @@ test("a node with 512 MB serves an ordinary user while greedy users of all kinds
         if ("close" in user) await user.close();
       }),
     );
-    const refusals: string[] = [];
-    const roundsMs: number[] = [];
-    let rssKb = 0;
-    for (
-      const endMs = performance.now() + RUN_MS;
-      performance.now() < endMs && stand.child.connected;
-      await sleep(200)
-    ) {
-      const askedAtMs = performance.now();
-      refusals.push(...(await stand.ordinary.refusals()));
-      roundsMs.push(Math.round(performance.now() - askedAtMs));
-      if (process.env.SHARES_TRACE) console.log("round", roundsMs.at(-1), "ms", refusals.at(-1) ?? "");
-      if (stand.child.connected)
-        rssKb = Number(/VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${stand.child.pid}/status`, "utf8"))?.[1]);
-    }
+    const { refusals, roundsMs } = await ordinary.run(RUN_MS);
+    expect(stand.child.connected, "the node still runs").toBe(true);
+    const rssKb = Number(/VmHWM:\s*(\d+)/.exec(readFileSync(`/proc/${stand.child.pid}/status`, "utf8"))?.[1]);
     isOver = true;
     roundsMs.sort((a, b) => a - b);
     console.log(
