@@ -37,6 +37,10 @@ export const MESH_ERRORS = {
     what: "the data directory cannot be read or written",
     hint: "check its permissions and the free space, or set MESH_DATA_DIR",
   },
+  MESH_E_SINK: {
+    what: "the sink cannot use its database",
+    hint: "check that PostgreSQL runs, and that this machine reaches it",
+  },
   MESH_E_OUTPUT: {
     what: "not all output could be written",
     hint: "free some disk space",

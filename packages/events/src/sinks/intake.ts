@@ -1,0 +1,130 @@
+/**
+ * Reads a topic ahead of a sink, and holds the events until the target has them. Keepers count these events as the
+ * sink's lag.
+ *
+ * Owner: a Sink, which replaces it when the target's position is not the expected one. Bound: two full batches, and
+ * two portions of the read.
+ */
+import type { Clock, Position } from "@meshwork/log";
+import { sleep } from "../timers.js";
+import type { ReadEvent } from "../topics/reading/read-event.js";
+import type { Topic } from "../topics/topic.js";
+import { positionAfter } from "../values/arguments.js";
+
+export const BATCH_EVENTS = 5_000;
+/** A batch ends with the event that reaches this size. */
+export const BATCH_BYTES = 4 * 1024 * 1024;
+
+export class Intake {
+  /** Set when the read has ended. It has no error if the node closes. */
+  ended: { readonly error?: unknown } | undefined;
+  readonly #topic: Topic;
+  readonly #clock: Clock;
+  readonly #closed = new AbortController();
+  readonly #events: ReadEvent[] = [];
+  #bytes = 0;
+  #stored: Position;
+  /** The topic's last event when `findEnd` asked. It has no event if the target lacked nothing. */
+  #end: { readonly event: ReadEvent | undefined } | "asking" | undefined;
+  #onRoom = (): void => {};
+  #onChange = (): void => {};
+
+  /** Keepers list the reader as `name`. */
+  constructor(topic: Topic, clock: Clock, name: string, after: string) {
+    this.#topic = topic;
+    this.#clock = clock;
+    this.#stored = positionAfter(after);
+    void this.#read(name);
+  }
+
+  get size(): number {
+    return this.#events.length;
+  }
+
+  get hasFullBatch(): boolean {
+    return this.size >= BATCH_EVENTS || this.#bytes >= BATCH_BYTES;
+  }
+
+  /** Estimates how many events of the history are left. Undefined until `findEnd` has an answer. */
+  get left(): number | undefined {
+    if (typeof this.#end !== "object") return undefined;
+    const { event } = this.#end;
+    return event === undefined || event.isIn(this.#stored) ? 0 : this.#stored.countDistinctLacking(event.reached);
+  }
+
+  /** Asks the keepers where the history ends, unless that is known. Never rejects. */
+  async findEnd(): Promise<void> {
+    if (this.#end !== undefined) return;
+    this.#end = "asking";
+    try {
+      const query = { after: this.#stored, last: 1, includeExpired: true, signal: this.#closed.signal };
+      let event: ReadEvent | undefined;
+      for await (const events of this.#topic.read(query)) event = events.at(-1);
+      this.#end = { event };
+      this.#onChange();
+    } catch {
+      // Only the display of progress needs the answer, and the next call asks again.
+      this.#end = undefined;
+    }
+  }
+
+  /** Returns the oldest events. They stay here until `confirm`. */
+  nextBatch(): readonly ReadEvent[] {
+    const most = Math.min(this.size, BATCH_EVENTS);
+    let count = 0;
+    for (let bytes = 0; count < most && bytes < BATCH_BYTES; count++) bytes += sizeOf(this.#events[count]!);
+    return this.#events.slice(0, count);
+  }
+
+  confirm(batch: readonly ReadEvent[]): void {
+    for (const event of this.#events.splice(0, batch.length)) this.#bytes -= sizeOf(event);
+    this.#stored = batch.at(-1)!.reached;
+    this.#onRoom();
+  }
+
+  /** Resolves when the condition holds, when the read has ended, or after the time. */
+  async until(condition: () => boolean, timeoutMs: number): Promise<void> {
+    const isOver = () => condition() || this.ended !== undefined;
+    if (isOver()) return;
+    const over = new AbortController();
+    this.#onChange = () => void (isOver() && over.abort());
+    await sleep(this.#clock, timeoutMs, over.signal);
+    this.#onChange = () => {};
+  }
+
+  close(): void {
+    this.ended ??= {};
+    this.#closed.abort();
+    this.#onRoom();
+    this.#onChange();
+  }
+
+  async #read(client: string): Promise<void> {
+    const { signal } = this.#closed;
+    const tracking = { client, untaken: () => this.size };
+    // With expired events, the target's content does not depend on when the sink ran.
+    const query = { after: this.#stored, live: true, includeExpired: true, tracking, signal };
+    try {
+      for await (const events of this.#topic.read(query)) {
+        while (!signal.aborted && (this.size >= 2 * BATCH_EVENTS || this.#bytes >= 2 * BATCH_BYTES))
+          await new Promise<void>((resolve) => (this.#onRoom = resolve));
+        if (signal.aborted) break;
+        for (const event of events) {
+          this.#events.push(event);
+          this.#bytes += sizeOf(event);
+        }
+        this.#onChange();
+      }
+      this.ended = {};
+    } catch (error) {
+      this.ended = { error };
+    }
+    this.#onChange();
+  }
+}
+
+function sizeOf({ body, key, headers }: ReadEvent): number {
+  let size = body.length + (key?.length ?? 0);
+  for (const name in headers) size += name.length + headers[name]!.length;
+  return size;
+}

@@ -1,0 +1,177 @@
+import { expect, test } from "vitest";
+import { backUp, eventually, restore } from "../testing/topic-helpers.js";
+import { VirtualMesh } from "../testing/virtual-mesh.js";
+import type { VirtualNode } from "../testing/virtual-node.js";
+import { VirtualTarget } from "../testing/virtual-target.js";
+import { BATCH_BYTES, BATCH_EVENTS } from "./intake.js";
+import { Sink, type SinkReport } from "./sink.js";
+
+// biome-ignore lint/style/noRestrictedGlobals: the variable only chooses how many schedules run
+const SEEDS = process.env.MESH_TEST_FULL === "1" ? 200 : 4;
+const numbers = (length: number): number[] => Array.from({ length }, (_, n) => n);
+
+function startSink(mesh: VirtualMesh, { connect }: VirtualTarget, name = "sink") {
+  const node = mesh.start(name);
+  const [reports, stopped] = [[] as SinkReport[], new AbortController()];
+  const sink = new Sink({
+    ...{ topic: node.events.topic("sales"), name, connect, clock: node.events.clock, random: mesh.random.fork().next },
+    report: (report) => reports.push(report),
+  });
+  const ended = sink.run(stopped.signal);
+  const kinds = () => reports.map(({ kind }) => kind).filter((kind) => kind !== "progress");
+  const stop = () => {
+    stopped.abort();
+    return ended;
+  };
+  return { node, sink, reports, kinds, stop };
+}
+
+const inShop = (body: (mesh: VirtualMesh, office: VirtualNode, target: VirtualTarget) => Promise<void>, seed = 1) =>
+  VirtualMesh.test((mesh) => body(mesh, mesh.start("office", { keep: ["sales"] }), new VirtualTarget(mesh)), seed);
+
+const readersAt = async (office: VirtualNode) =>
+  (await office.events.figures()).find(({ topic }) => topic.endsWith("sales"))!.readers;
+
+test("a sink copies the history in bounded batches, shows its progress, and leaves nothing behind", () =>
+  inShop(async (mesh, office, target) => {
+    await office.append("sales", "expired", { expiresMs: 1 });
+    await office.appendAll("sales", numbers(11_969));
+    for (const _ of numbers(30)) await office.append("sales", Buffer.alloc(500_000));
+    target.storeMs = 3_000;
+    const most = { events: 0, bytes: 0 };
+    target.onBatch = ({ events }) => {
+      most.events = Math.max(most.events, events.length);
+      most.bytes = Math.max(
+        most.bytes,
+        events.reduce((sum, { body }) => sum + body.length, 0),
+      );
+    };
+    const { node, reports, kinds, stop } = startSink(mesh, target);
+    await mesh.until(() => kinds().includes("caught-up"));
+    expect(reports).toContainEqual({ kind: "progress", events: 10_000, left: 2_000 });
+    expect(reports.at(-1)).toEqual({ kind: "caught-up", events: 12_000 });
+    expect(most.events).toBe(BATCH_EVENTS);
+    expect(most.bytes).toBeLessThan(BATCH_BYTES + 500_000);
+    await stop();
+    expect(target.connections).toBe(0);
+    expect(await node.close()).toEqual({ timers: 0, files: 0, streams: 0 });
+  }));
+
+test("an idle sink notices a restored database", () =>
+  inShop(async (mesh, office, target) => {
+    const backup = target.content;
+    await office.appendAll("sales", numbers(3));
+    const { kinds } = startSink(mesh, target);
+    await mesh.sleep(60_000);
+    target.content = backup;
+    await mesh.sleep(7_000);
+    expect(target.content.ids).toHaveLength(3);
+    expect(kinds()).toEqual(["started", "caught-up", "rewound", "caught-up"]);
+  }));
+
+test("a spare sends no batches, and takes over when the other sink dies", () =>
+  inShop(async (mesh, office, target) => {
+    const sinks = ["one", "two"].map((name) => startSink(mesh, target, name));
+    let batches = 0;
+    target.onBatch = () => batches++;
+    for (const n of numbers(20)) await mesh.sleep(3_000).then(() => office.append("sales", n));
+    await mesh.sleep(1_000);
+    expect(batches).toBeLessThanOrEqual(21);
+    sinks.find(({ kinds }) => !kinds().includes("spare"))!.node.crash();
+    await office.append("sales", 20);
+    await mesh.until(() => target.content.ids.length === 21, 11_000);
+  }));
+
+test("while the database is down, the keeper sees the lag and the sink holds few events", () =>
+  inShop(async (mesh, office, target) => {
+    await office.append("sales", 0);
+    const { sink, kinds } = startSink(mesh, target);
+    await mesh.until(() => kinds().includes("caught-up"));
+    target.isDown = true;
+    for (const _ of numbers(30)) await office.append("sales", Buffer.alloc(500_000));
+    await mesh.sleep(400_000);
+    const [reader] = await readersAt(office);
+    expect(reader).toMatchObject({ client: "sink", isConstant: true });
+    // The keeper does not count the event that it is still sending.
+    expect(reader!.behind).toBeGreaterThanOrEqual(29);
+    expect(reader!.behindMs).toBeGreaterThan(300_000);
+    expect(sink.size).toBeLessThan(20);
+    target.isDown = false;
+    await eventually(mesh, async () => expect(await readersAt(office)).toMatchObject([{ behind: 0 }]));
+    expect(kinds().at(-1)).toBe("recovered");
+  }));
+
+test("a sink that never reaches its database shows the whole topic as its lag", () =>
+  inShop(async (mesh, office, target) => {
+    await office.appendAll("sales", numbers(3));
+    target.isDown = true;
+    startSink(mesh, target);
+    await mesh.sleep(340_000);
+    expect(await readersAt(office)).toMatchObject([{ behind: 3 }]);
+  }));
+
+test("a database that needs minutes for a batch still gets it", () =>
+  inShop(async (mesh, office, target) => {
+    await office.append("sales", 0);
+    target.storeMs = 100_000;
+    startSink(mesh, target);
+    await mesh.until(() => target.content.ids.length === 1, 200_000);
+    expect(target.connections).toBe(1);
+  }));
+
+test("a sink reports the events that the keeper has deleted", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", { keep: { sales: { bytes: 40_000 } }, fileBytes: 5_000 });
+    const target = new VirtualTarget(mesh);
+    for (const _ of numbers(100)) await office.append("sales", Buffer.alloc(1_000));
+    await mesh.sleep(60_000);
+    const { reports, kinds } = startSink(mesh, target);
+    await mesh.until(() => kinds().includes("caught-up"));
+    expect(reports).toContainEqual({ kind: "missed", missed: 100 - target.content.ids.length });
+  }));
+
+test.each(numbers(SEEDS))("under random faults, the database gets each event once (seed %i)", (seed) =>
+  inShop(async (mesh, _, target) => {
+    const { random } = mesh;
+    const nodeOf = (name: string) => mesh.machine(name).node!;
+    mesh.start("second", { keep: ["sales"] });
+    mesh.start("till");
+    const sinks = ["a", "b", "c"].map((name) => startSink(mesh, target, name));
+    const backups = [target.content];
+    let tillBackup = new Map<string, Uint8Array>();
+    const faults: (() => unknown)[] = [
+      () => backups.push(target.content),
+      () => (target.content = random.pick(backups)),
+      () => (target.isDown = random.chance(0.3)),
+      () => mesh.split(...random.sample(["a", "b", "office", "second", "till"], random.int(3))),
+      () => random.pick(sinks).node.freeze(random.int(40_000)),
+      () => {
+        const { node, stop } = sinks.shift()!;
+        node.crash();
+        void stop();
+        sinks.push(startSink(mesh, target, node.name));
+      },
+      async () => {
+        const name = random.pick(["office", "second", "till"]);
+        nodeOf(name).crash();
+        if (name === "till" && random.chance(0.5)) tillBackup = await backUp(mesh, name, "sales");
+        else if (name === "till") await restore(mesh, name, "sales", tillBackup);
+        mesh.start(name);
+      },
+    ];
+    target.faultRate = 0.15;
+    for (const _ of numbers(40)) {
+      await nodeOf(random.pick(["till", "office"])).appendAll("sales", numbers(random.intBetween(1, 5)));
+      await mesh.sleep(random.int(random.pick([200, 10_000])));
+      expect(new Set(target.content.ids).size).toBe(target.content.ids.length);
+      await random.pick(faults)();
+    }
+    Object.assign(target, { faultRate: 0, isDown: false });
+    mesh.heal();
+    await mesh.sleep(130_000);
+    const ids: string[] = [];
+    for await (const { id } of nodeOf("office").read("sales", { live: false })) ids.push(id);
+    await mesh.until(() => target.content.ids.length >= ids.length, 600_000);
+    expect(target.content.ids.toSorted()).toEqual(ids.sort());
+  }, seed),
+);

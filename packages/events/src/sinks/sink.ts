@@ -1,0 +1,194 @@
+/**
+ * Copies a topic into a target such as a database, each event once. The sink stores nothing itself.
+ *
+ * 1. The target stores events together with their position, and only if its position is the one that the sink expects.
+ * 2. The sink asks for the target's position after each failure or refused batch, and regularly while it is idle.
+ * 3. If that position is not the expected one, the sink reads the topic again from there.
+ * 4. If another sink has moved the position forward, this sink is a spare. A spare takes over when events have waited
+ *    from one check to the next. This rule only saves work: rule 1 alone prevents duplicates.
+ * 5. The read stays open while the target fails, so that keepers see the lag grow.
+ *
+ * Owner: the caller of `run`. Bounds: one Intake and one TargetLink.
+ *
+ * @module @meshwork/events/sink
+ */
+import type { Clock } from "@meshwork/log";
+import { sleep } from "../timers.js";
+import type { Topic } from "../topics/topic.js";
+import { Intake } from "./intake.js";
+import type { Checkpoint, ConnectToTarget } from "./target.js";
+import { TargetLink } from "./target-link.js";
+
+export type * from "./target.js";
+
+const CHECK_MS = 5_000;
+/** A batch that is not full waits this long for more events, because each transaction rewrites the position. */
+const LINGER_MS = 50;
+const [FIRST_RETRY_MS, MAX_RETRY_MS] = [250, 10_000];
+/** If the position is still unknown after this time, the sink shows the whole topic as its lag, which raises M024. */
+const UNKNOWN_MS = 300_000;
+
+/** `events` is the count of the target's checkpoint. */
+export type SinkReport =
+  | {
+      readonly kind: "started" | "caught-up" | "rewound" | "spare" | "took-over" | "recovered";
+      readonly events: number;
+    }
+  | { readonly kind: "progress"; readonly events: number; readonly left: number | undefined }
+  | { readonly kind: "missed"; readonly missed: number }
+  | { readonly kind: "failed"; readonly error: unknown };
+
+export interface SinkOptions {
+  readonly topic: Topic;
+  /** Keepers list the sink among the topic's readers under this name. */
+  readonly name: string;
+  readonly connect: ConnectToTarget;
+  readonly clock: Clock;
+  readonly random: () => number;
+  readonly report: (report: SinkReport) => void;
+  /** Tells whether `run` rejects with this error. By default, the sink retries after every error. */
+  readonly isFatal?: (error: unknown, hasStarted: boolean) => boolean;
+}
+
+export class Sink {
+  readonly #options: SinkOptions;
+  readonly #link: TargetLink;
+  #intake: Intake | undefined;
+  #expected: Checkpoint | undefined;
+  /** The position after the last batch whose answer was lost. */
+  #inDoubt: string | undefined;
+  #isSpare = false;
+  #hasCaughtUp = false;
+  #failures = 0;
+
+  constructor(options: SinkOptions) {
+    this.#options = options;
+    this.#link = new TargetLink(options.connect, options.clock);
+  }
+
+  /** Counts the events that wait in memory. */
+  get size(): number {
+    return this.#intake?.size ?? 0;
+  }
+
+  /** Resolves when the signal aborts. */
+  async run(signal: AbortSignal): Promise<void> {
+    const { clock, random, report, isFatal } = this.#options;
+    const startedAtMs = clock.nowMs();
+    const close = () => {
+      this.#link.disconnect();
+      this.#intake?.close();
+    };
+    signal.addEventListener("abort", close);
+    try {
+      while (!signal.aborted) {
+        try {
+          await this.#round(signal);
+        } catch (error) {
+          if (signal.aborted) return;
+          if (isFatal?.(error, this.#expected !== undefined)) throw error;
+          report({ kind: "failed", error });
+          if (this.#intake === undefined && clock.nowMs() - startedAtMs >= UNKNOWN_MS) this.#readAfter("");
+          const pauseMs = Math.min(MAX_RETRY_MS, FIRST_RETRY_MS * 2 ** this.#failures++);
+          await sleep(clock, pauseMs * (0.75 + random() / 2), signal);
+        }
+      }
+    } finally {
+      signal.removeEventListener("abort", close);
+      close();
+    }
+  }
+
+  /** Checks the target's position, and then works until the next check is due. */
+  async #round(signal: AbortSignal): Promise<void> {
+    const found = await this.#link.call("checkpoint", (target, timeoutMs) => target.checkpoint(timeoutMs));
+    if (signal.aborted) return;
+    const intake = this.#adopt(found);
+    if (this.#isSpare) await this.#standBy(intake);
+    else await this.#copy(intake);
+    if (intake.ended?.error !== undefined) throw intake.ended.error;
+    if (intake.ended === undefined) this.#succeeded();
+    else await sleep(this.#options.clock, CHECK_MS, signal);
+  }
+
+  /** Returns an intake that continues after the target's position. */
+  #adopt(found: Checkpoint): Intake {
+    const expected = this.#expected;
+    const isExpected = found.position === expected?.position;
+    const isUsable = isExpected && this.#intake!.ended === undefined;
+    const intake = isUsable ? this.#intake! : this.#readAfter(found.position);
+    this.#expected = found;
+    if (expected === undefined) this.#tell("started");
+    else if (found.events < expected.events) {
+      this.#hasCaughtUp = false;
+      this.#tell("rewound");
+    } else if (!isExpected && found.position !== this.#inDoubt && !this.#isSpare) {
+      this.#isSpare = true;
+      this.#tell("spare");
+    }
+    return intake;
+  }
+
+  #readAfter(position: string): Intake {
+    const { topic, clock, name } = this.#options;
+    this.#intake?.close();
+    this.#intake = new Intake(topic, clock, name, position);
+    return this.#intake;
+  }
+
+  async #standBy(intake: Intake): Promise<void> {
+    await intake.until(() => intake.size > 0, CHECK_MS);
+    if (intake.size === 0) return;
+    await intake.until(() => false, CHECK_MS);
+    if (intake.ended !== undefined) return;
+    const { position } = await this.#link.call("checkpoint", (target, timeoutMs) => target.checkpoint(timeoutMs));
+    if (position !== this.#expected!.position) return;
+    this.#isSpare = false;
+    this.#tell("took-over");
+  }
+
+  /** Stores batches until the topic is quiet, or until the target has another position. */
+  async #copy(intake: Intake): Promise<void> {
+    if (!this.#hasCaughtUp) void intake.findEnd();
+    const catchesUpNow = () => !this.#hasCaughtUp && intake.left === 0;
+    do {
+      await intake.until(() => intake.size > 0 || catchesUpNow(), CHECK_MS);
+      if (catchesUpNow()) {
+        this.#hasCaughtUp = true;
+        this.#tell("caught-up");
+      }
+      if (intake.size === 0) return;
+      await intake.until(() => intake.hasFullBatch, LINGER_MS);
+    } while (intake.ended === undefined && (await this.#store(intake)));
+  }
+
+  async #store(intake: Intake): Promise<boolean> {
+    const { report } = this.#options;
+    const [from, events] = [this.#expected!, intake.nextBatch()];
+    const to = { position: events.at(-1)!.position, events: from.events + events.length };
+    const isRetry = to.position === this.#inDoubt;
+    // The report comes first, because the answer to a committed batch can be lost.
+    const missed = events.reduce((sum, event) => sum + event.missed, 0);
+    if (missed > 0 && !isRetry) report({ kind: "missed", missed });
+    this.#inDoubt = to.position;
+    const isStored = await this.#link.call("store", (target, timeoutMs) =>
+      target.store({ from, to, events }, timeoutMs),
+    );
+    this.#inDoubt = undefined;
+    if (!isStored) return false;
+    this.#expected = to;
+    intake.confirm(events);
+    this.#succeeded();
+    if (!this.#hasCaughtUp) report({ kind: "progress", events: to.events, left: intake.left });
+    return true;
+  }
+
+  #succeeded(): void {
+    if (this.#failures > 0) this.#tell("recovered");
+    this.#failures = 0;
+  }
+
+  #tell(kind: Exclude<SinkReport["kind"], "progress" | "missed" | "failed">): void {
+    this.#options.report({ kind, events: this.#expected!.events });
+  }
+}

@@ -1,0 +1,64 @@
+/**
+ * A sink's connection to its target. Each call has a deadline, because a half-open connection reports no error. After
+ * any failure, the next call connects again.
+ *
+ * Owner: a Sink. Bound: one connection.
+ */
+import type { Clock } from "@meshwork/log";
+import { MeshError } from "@meshwork/protocol";
+import { unlessAborted } from "../timers.js";
+import type { ConnectToTarget, SinkConnection } from "./target.js";
+
+const ANSWER_MS = 30_000;
+/** A full batch passes an uplink of 256 kbit/s within this time. */
+const MAX_ANSWER_MS = 480_000;
+
+export class TargetLink {
+  readonly #connect: ConnectToTarget;
+  readonly #clock: Clock;
+  #closed = new AbortController();
+  #connection: SinkConnection | undefined;
+  /** Each kind of call gets twice the time that it took last, so that a slow target still makes progress. */
+  readonly #timeoutsMs = { checkpoint: ANSWER_MS, store: ANSWER_MS };
+
+  constructor(connect: ConnectToTarget, clock: Clock) {
+    this.#connect = connect;
+    this.#clock = clock;
+  }
+
+  async call<T>(
+    kind: keyof SinkConnection,
+    work: (connection: SinkConnection, timeoutMs: number) => Promise<T>,
+  ): Promise<T> {
+    this.#connection ??= await this.#within(ANSWER_MS, this.#connect(this.#closed.signal));
+    const [timeoutMs, startedAtMs] = [this.#timeoutsMs[kind], this.#clock.nowMs()];
+    try {
+      return await this.#within(timeoutMs, work(this.#connection, timeoutMs));
+    } finally {
+      const tookMs = this.#clock.nowMs() - startedAtMs;
+      this.#timeoutsMs[kind] = Math.min(MAX_ANSWER_MS, Math.max(ANSWER_MS, Math.round(2 * tookMs)));
+    }
+  }
+
+  /** Closes the connection, and rejects a running call. */
+  disconnect(reason?: unknown): void {
+    this.#closed.abort(reason);
+    this.#closed = new AbortController();
+    this.#connection = undefined;
+  }
+
+  async #within<T>(timeoutMs: number, work: Promise<T>): Promise<T> {
+    const cancel = this.#clock.after(timeoutMs, () => {
+      const why = `the database has not answered for ${Math.round(timeoutMs / 1_000)} s`;
+      this.disconnect(new MeshError("MESH_E_SINK", why, { hint: "check the network, and who locks the table" }));
+    });
+    try {
+      return await unlessAborted(work, this.#closed.signal);
+    } catch (error) {
+      this.disconnect();
+      throw error;
+    } finally {
+      cancel();
+    }
+  }
+}

@@ -1,0 +1,30 @@
+/** What a sink needs of the database that it fills. */
+import type { ReadEvent } from "../topics/reading/read-event.js";
+
+export interface Checkpoint {
+  /** The target has exactly the events of this position. It is empty before the first event. */
+  readonly position: string;
+  /** Counts the events that sinks have stored since the position was empty. */
+  readonly events: number;
+}
+
+export interface SinkBatch {
+  readonly from: Checkpoint;
+  readonly to: Checkpoint;
+  /** A batch has at least one event. */
+  readonly events: readonly ReadEvent[];
+}
+
+/** The sink makes one call at a time. After a failure, or after `timeoutMs`, it gives the connection up. */
+export interface SinkConnection {
+  /** Prepares the target if necessary. A target that has lost its events answers with the empty position. */
+  checkpoint(timeoutMs: number): Promise<Checkpoint>;
+  /**
+   * Stores the events and `to` in one transaction, if the target's position is still that of `from`. Otherwise it
+   * stores nothing, and resolves with false. After a rejection, the transaction may still be committed at any time.
+   */
+  store(batch: SinkBatch, timeoutMs: number): Promise<boolean>;
+}
+
+/** The connection must close when the signal aborts, also while it is still being opened. */
+export type ConnectToTarget = (signal: AbortSignal) => Promise<SinkConnection>;
