@@ -1,5 +1,5 @@
 /** What a program loads that imports meshwork. */
-import { readFileSync } from "node:fs";
+import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 
@@ -23,4 +23,10 @@ test.each(["index.js", "node-process.js"])("%s loads the code for HTTP clients o
     [...readFileSync(file, "utf8").matchAll(/import\("(\.[^"]+)"\)/g)].map(([, path]) => join(dirname(file), path!)),
   );
   expect(later.some((file) => [...loadedWith(file)].some(clients))).toBe(true);
+});
+
+test.each(["index.js", "node-process.js", "cli.js", "commands.js"])("%s loads neither sinks nor pg", (name) => {
+  const isOfSinks = (file: string) => /node_modules\/pg\/|\/src\/sinks?\//.test(readFileSync(file, "utf8"));
+  expect([...loadedWith(join(DIST, name))].filter(isOfSinks)).toEqual([]);
+  expect(readdirSync(join(DIST, "chunks")).some((file) => isOfSinks(join(DIST, "chunks", file)))).toBe(true);
 });

@@ -106,6 +106,11 @@ export const NOTES: Readonly<Record<string, Notes>> = {
       ["the next hub has the same port", "mesh node --mesh home --type hub --mqtt 1883"],
     ],
   },
+  "docs/how-to/postgres.md": {
+    skipped: [
+      ["runs in tests/postgres/commands.test.ts", ...commandsOf("docs/how-to/postgres.md").map(({ text }) => text)],
+    ],
+  },
   "docs/how-to/deploy.md": {
     skipped: [
       [

@@ -42,6 +42,7 @@ import { addRevoke } from "./commands/revoke.js";
 import { addRules } from "./commands/rules.js";
 import { addSeed } from "./commands/seed.js";
 import { addSend } from "./commands/send.js";
+import { addSink } from "./commands/sink.js";
 import { addSites } from "./commands/sites.js";
 import { addSoak } from "./commands/soak.js";
 import { addStatus } from "./commands/status.js";
@@ -106,6 +107,7 @@ Exit codes: 0 success, 1 failure, 2 wrong usage, 3 no console reachable, 4 timeo
     addSubscribe,
     addAppend,
     addRead,
+    addSink,
     addTable,
     addTopics,
     addArchive,

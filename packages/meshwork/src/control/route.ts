@@ -29,7 +29,7 @@ const CHANGING = ["append", "publish"];
 /** Of `mesh table` and `mesh topics`. */
 const CHANGING_FLAGS = ["set", "delete", "retry", "forget"];
 /** These also use topics of a linked mesh. */
-const OF_TOPICS = ["read", "append", "table"];
+const OF_TOPICS = ["read", "append", "table", "sink"];
 
 /** What a command changes. `mesh cp` and `mesh send` name whom they reach, so any node that knows the receiver will do. */
 function changesOf(command: Command): NodeChoice["changes"] {

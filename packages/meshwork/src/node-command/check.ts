@@ -14,6 +14,7 @@ import { type CommandContext, printJson } from "../terminal/command.js";
 import { type Column, table } from "../terminal/table.js";
 import type { Plan } from "./plan.js";
 import { processSettings } from "./process-settings.js";
+import { prepareSinks } from "./sinks.js";
 
 interface Row {
   readonly variable: string;
@@ -53,6 +54,7 @@ export async function checkNode(context: CommandContext, plan: Plan, isJson: boo
     );
   httpAddress(clientOptions(options, env));
   localPrograms(clientOptions(options, env));
+  await prepareSinks(plan.io);
   logEnvironment({}, env);
   for (const address of listItems(withLoopback(env.MESH_BIND_ADDR ?? ""))) checkAddress("MESH_BIND_ADDR", address);
   if (env.MESH_HEALTH !== undefined) checkAddress("MESH_HEALTH", env.MESH_HEALTH);

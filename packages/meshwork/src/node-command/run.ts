@@ -15,6 +15,7 @@ import { defined } from "../terminal/optional.js";
 import { pairs } from "../terminal/table.js";
 import type { Plan } from "./plan.js";
 import { type ProcessSettings, processSettings } from "./process-settings.js";
+import { prepareSinks } from "./sinks.js";
 
 /** The transport reads these variables from the process, because they apply to all nodes in it. */
 const OF_PROCESS = ["MESH_IROH_BINDING", "MESH_QUICK_MESSAGES"];
@@ -22,6 +23,7 @@ const OF_PROCESS = ["MESH_IROH_BINDING", "MESH_QUICK_MESSAGES"];
 export async function runNode(context: CommandContext, plan: Plan, isJson: boolean): Promise<void> {
   const { io, choice } = plan;
   const settings = processSettings(plan);
+  const startSinks = await prepareSinks(io);
   for (const { variable, value } of plan.settings) if (OF_PROCESS.includes(variable)) process.env[variable] = value;
   startLog({}, io.env, io.err);
   // The previous process also has the port for probes.
@@ -41,6 +43,7 @@ export async function runNode(context: CommandContext, plan: Plan, isJson: boole
   });
   addHandlers(node, settings, io);
   printReady(context, node, io, isJson);
+  startSinks(node);
   await node.closed;
   if (node.failure !== undefined) throw node.failure;
 }

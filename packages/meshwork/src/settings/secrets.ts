@@ -1,6 +1,6 @@
 /** Decides which settings are secrets. A node neither remembers nor prints them. */
 
-const SECRET_NAME = /^MESH_(TICKET|BACKBONE|ALERT_WEBHOOK|\w*TOKEN)$|^OTEL_\w*HEADERS$/;
+const SECRET_NAME = /^MESH_(TICKET|BACKBONE|ALERT_WEBHOOK|SINK_URL|\w*TOKEN)$|^OTEL_\w*HEADERS$/;
 /** A URL can carry a password before its host, and a token in its query or fragment. */
 const URL_WITH_SECRET = /:\/\/(?:[^/,]*@|[^,]*[?#])/;
 

@@ -7,6 +7,7 @@ import { readFileSync, writeFileSync } from "node:fs";
 import { attempt } from "./optional.js";
 
 const SECRET_OPTIONS = ["--ticket", "--backbone", "--token"];
+const DATABASE_WITH_PASSWORD = /^\s*postgres(ql)?:\/\/.*(:.*@|password=)/is;
 const HIDDEN = "…";
 
 export function hideSecrets(): void {
@@ -25,6 +26,7 @@ export function hideSecrets(): void {
 /** A `-` stands for standard input. */
 export function withoutSecrets(args: readonly string[]): string[] {
   return args.map((arg, at) => {
+    if (DATABASE_WITH_PASSWORD.test(arg)) return HIDDEN;
     const [option = ""] = arg.split("=", 1);
     if (SECRET_OPTIONS.includes(option) && arg !== option) return `${option}=${HIDDEN}`;
     return at > 0 && SECRET_OPTIONS.includes(args[at - 1] as string) && arg !== "-" ? HIDDEN : arg;

@@ -96,6 +96,13 @@ export const COMMAND_VARIABLES = {
   MESH_BACKBONE_FILE: { unit: "path", default: "none", text: "Sets `mesh node --backbone-file`." },
   MESH_INBOX: { unit: "path", default: "none", text: "Sets `mesh node --inbox`." },
   MESH_INBOX_LIMIT: { unit: "bytes", default: "that of the flag", text: "Sets `mesh node --inbox-limit`." },
+  MESH_SINK: {
+    unit: "topic[=table],…",
+    default: "none",
+    text: "The topics that `mesh node` [copies into PostgreSQL](postgres.md#as-a-service).",
+  },
+  MESH_SINK_URL: { unit: "URL", default: "none", text: "The database for `MESH_SINK`." },
+  MESH_SINK_PASSWORD_FILE: { unit: "path", default: "none", text: "The file with the password for `MESH_SINK_URL`." },
   MESH_DEMO: { unit: "0 or 1", default: "1", text: "0 sets `mesh node --no-demo`." },
   MESH_DEMO_SHOP: {
     unit: "0 or 1",

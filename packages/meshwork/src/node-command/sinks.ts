@@ -1,0 +1,16 @@
+/** Loads the code of sinks only for a node whose settings ask for one. */
+import type { MeshNode } from "@meshwork/node";
+import type { Io } from "../terminal/io.js";
+import { readCommandVariable } from "../terminal/variables.js";
+
+/** Checks the settings, and returns a function that starts the sinks. Throws MESH_E_BAD_OPTION. */
+export async function prepareSinks(io: Io): Promise<(node: MeshNode) => void> {
+  if (readCommandVariable(io.env, "MESH_SINK") === undefined) {
+    if (readCommandVariable(io.env, "MESH_SINK_URL") !== undefined)
+      io.err("warning: MESH_SINK_URL has no effect, because MESH_SINK names no topic\n");
+    return () => {};
+  }
+  const sinks = (await import("../sink/settings.js")).configuredSinks(io);
+  const { startSinks } = await import("../sink/service.js");
+  return (node) => startSinks(node, sinks, io);
+}

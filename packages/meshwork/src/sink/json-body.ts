@@ -1,0 +1,27 @@
+/** Decides which bodies the sink offers to PostgreSQL as JSON. PostgreSQL may still refuse them. */
+import { isUtf8 } from "node:buffer";
+import { isJson } from "@meshwork/events";
+
+/** PostgreSQL's own limit depends on its stack, so another server might be unable to restore a deeper value. */
+const MAX_DEPTH = 1_000;
+/** PostgreSQL prints 1e99999 with all its digits. A list of such numbers could be stored, but never be read or dumped. */
+const LONG_EXPONENT = /\d[eE][+-]?\d{4}/;
+
+export function suitsJsonb(body: Uint8Array): boolean {
+  if (body.length === 0 || !isUtf8(body)) return false;
+  // In valid UTF-8, only ASCII characters matter for the syntax, and Latin-1 is faster to decode.
+  const text = Buffer.from(body.buffer, body.byteOffset, body.length).toString("latin1");
+  if (!isJson(text)) return false;
+  if (text.length <= 2 * MAX_DEPTH && !LONG_EXPONENT.test(text)) return true;
+  const structure = text.replace(/\\./g, "").replace(/"[^"]*"/g, "");
+  return !LONG_EXPONENT.test(structure) && !isTooDeep(structure);
+}
+
+function isTooDeep(structure: string): boolean {
+  let depth = 0;
+  for (const character of structure) {
+    if (character === "]" || character === "}") depth--;
+    else if ((character === "[" || character === "{") && ++depth > MAX_DEPTH) return true;
+  }
+  return false;
+}

@@ -1,0 +1,62 @@
+/** Puts the reports of a sink into words, and leaves out those that would flood a log. */
+import type { SinkReport } from "@meshwork/events/sink";
+import { describeFailure } from "../terminal/failure.js";
+
+/** A lasting failure, or a series of gaps, is mentioned again after this time. */
+const REPEAT_MS = 60_000;
+
+export interface SinkMessage {
+  readonly event: SinkReport["kind"];
+  readonly level: "info" | "warn";
+  readonly message: string;
+  readonly events?: number;
+  readonly left?: number | undefined;
+}
+
+const count = (events: number): string => `${events.toLocaleString("en")} ${events === 1 ? "event" : "events"}`;
+
+/** Returns the `report` of one sink. Progress is printed at most once in `progressMs`. */
+export function inWords(print: (message: SinkMessage) => void, progressMs: number): (report: SinkReport) => void {
+  const pausesMs: Partial<Record<SinkReport["kind"], number>> = {
+    progress: progressMs,
+    failed: REPEAT_MS,
+    missed: REPEAT_MS,
+  };
+  const printedAtMs = new Map<SinkReport["kind"], number>();
+  let failure = "";
+  return (report) => {
+    const { kind: event, ...figures } = report;
+    const message = textOf(report);
+    if (event === "recovered" || (event === "failed" && message !== failure)) printedAtMs.delete("failed");
+    if (event === "failed") failure = message;
+    if (performance.now() - (printedAtMs.get(event) ?? Number.NEGATIVE_INFINITY) < (pausesMs[event] ?? 0)) return;
+    printedAtMs.set(event, performance.now());
+    const level = ["failed", "missed", "rewound"].includes(event) ? "warn" : "info";
+    print({ event, level, message, ...(event !== "failed" && figures) });
+  };
+}
+
+function textOf(report: SinkReport): string {
+  switch (report.kind) {
+    case "started":
+      return `connected; ${report.events === 0 ? "beginning with the first event" : `resuming after ${count(report.events)}`}`;
+    case "progress":
+      return `${count(report.events)} stored${report.left ? `, about ${report.left.toLocaleString("en")} to go` : ""}`;
+    case "caught-up":
+      return `caught up with ${count(report.events)}; waiting for new events`;
+    case "rewound":
+      return `the table was restored or emptied; its position is back at ${count(report.events)}, and the rest is copied again`;
+    case "spare":
+      return "another sink fills the table; this sink waits as a spare";
+    case "took-over":
+      return "the other sink stores nothing; this sink takes over";
+    case "recovered":
+      return "the sink works again";
+    case "missed":
+      return `the keeper lacks ${count(report.missed)}, deleted or late; the column missed shows this gap and all further gaps`;
+    case "failed": {
+      const { message, hint } = describeFailure(report.error);
+      return `${message}; ${hint}. The sink keeps trying.`;
+    }
+  }
+}

@@ -1,0 +1,76 @@
+/**
+ * The sinks that run in one node, for its configuration and for commands.
+ *
+ * Owner: the node, which ends all sinks when it closes. Bound: the configured sinks, and the node's limit on commands.
+ */
+import { Sink, type SinkOptions } from "@meshwork/events/sink";
+import type { MeshNode } from "@meshwork/node";
+import { attachTo, eventsOf } from "@meshwork/node/parts";
+import { allSettled } from "@meshwork/protocol";
+import { postgresTarget } from "./postgres-target.js";
+import type { SinkSettings } from "./settings.js";
+
+/** The name of a reader has at most 128 bytes. */
+const MAX_LABEL_CHARS = 110;
+
+interface Running {
+  readonly sink: Sink;
+  readonly stop: () => void;
+  readonly ended: Promise<void>;
+}
+
+interface RunOptions extends Pick<SinkOptions, "report" | "isFatal"> {
+  readonly mesh?: string;
+  readonly signal?: AbortSignal;
+}
+
+const sinksByNode = new WeakMap<MeshNode, Map<string, Running>>();
+
+/** Resolves when the signal aborts or the node closes. */
+export async function runSink(node: MeshNode, settings: SinkSettings, options: RunOptions): Promise<void> {
+  const { mesh, signal, ...hooks } = options;
+  if (signal?.aborted) return;
+  const events = eventsOf(node);
+  const topic = events.topic(settings.topic, mesh);
+  const sinks = sinksOf(node);
+  const name = freeName(sinks, settings.label);
+  const connect = postgresTarget(settings, topic.key);
+  const sink = new Sink({ ...hooks, topic, name, connect, clock: events.clock, random: Math.random });
+  const stopped = new AbortController();
+  const stop = () => stopped.abort();
+  signal?.addEventListener("abort", stop);
+  const ended = sink.run(stopped.signal);
+  sinks.set(name, { sink, stop, ended });
+  try {
+    await ended;
+  } finally {
+    sinks.delete(name);
+    signal?.removeEventListener("abort", stop);
+  }
+}
+
+/** Keepers follow only one reader of each name and node. */
+function freeName(sinks: ReadonlyMap<string, Running>, label: string): string {
+  const first = `sink ${label.replace(/[^ -~]/g, "?").slice(-MAX_LABEL_CHARS)}`;
+  let name = first;
+  for (let number = 2; sinks.has(name); number++) name = `${first} (${number})`;
+  return name;
+}
+
+function sinksOf(node: MeshNode): Map<string, Running> {
+  const known = sinksByNode.get(node);
+  if (known !== undefined) return known;
+  const sinks = new Map<string, Running>();
+  sinksByNode.set(node, sinks);
+  attachTo(node, {
+    sizes: () => ({
+      sinks: sinks.size,
+      sinkEvents: [...sinks.values()].reduce((sum, { sink }) => sum + sink.size, 0),
+    }),
+    close: async () => {
+      for (const { stop } of sinks.values()) stop();
+      await allSettled([...sinks.values()].map(({ ended }) => ended));
+    },
+  });
+  return sinks;
+}

@@ -1,0 +1,62 @@
+/** A table of PostgreSQL as the target of a sink. */
+import type { Checkpoint, ConnectToTarget, SinkBatch, SinkConnection } from "@meshwork/events/sink";
+import { insertAll, insertEach, isRowFault } from "./rows.js";
+import { codeOf, explained, openSession, type Session } from "./session.js";
+import type { SinkSettings, TableName } from "./settings.js";
+import { Tables } from "./tables.js";
+
+const UNDEFINED_TABLE = "42P01";
+
+/** `topic` is the topic's key, such as `shop/sales`. */
+export function postgresTarget({ database, table }: SinkSettings, topic: string): ConnectToTarget {
+  const explain = (error: unknown): never => {
+    throw explained(error);
+  };
+  return async (signal) => {
+    const connection = new Connection(await openSession(database, signal).catch(explain), table, topic);
+    return {
+      checkpoint: (timeoutMs) => connection.checkpoint(timeoutMs).catch(explain),
+      store: (batch, timeoutMs) => connection.store(batch, timeoutMs).catch(explain),
+    };
+  };
+}
+
+class Connection implements SinkConnection {
+  readonly #session: Session;
+  readonly #table: TableName;
+  readonly #topic: string;
+  /** Set by `checkpoint`, which is a sink's first call on each connection. */
+  #tables: Tables | undefined;
+
+  constructor(session: Session, table: TableName, topic: string) {
+    this.#session = session;
+    this.#table = table;
+    this.#topic = topic;
+  }
+
+  checkpoint(timeoutMs: number): Promise<Checkpoint> {
+    return this.#session.transaction(timeoutMs, async (query) => {
+      this.#tables ??= await Tables.locate(query, this.#table, this.#topic);
+      return (await this.#tables.checkpoint(query)) ?? this.#tables.prepare(query);
+    });
+  }
+
+  async store(batch: SinkBatch, timeoutMs: number): Promise<boolean> {
+    const tables = this.#tables!;
+    let hasMoved = false;
+    const storeWith = (insert: typeof insertAll): Promise<boolean> =>
+      this.#session.transaction(timeoutMs, async (query) => {
+        hasMoved = await tables.move(query, batch);
+        if (hasMoved) await insert(query, tables.rows, batch.events);
+        return hasMoved;
+      });
+    try {
+      return await storeWith(insertAll);
+    } catch (error) {
+      if (isRowFault(error)) return storeWith(insertEach);
+      // The next `checkpoint` creates a table that was dropped.
+      if (codeOf(error) === UNDEFINED_TABLE && !hasMoved) return false;
+      throw error;
+    }
+  }
+}

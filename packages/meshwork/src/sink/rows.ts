@@ -1,0 +1,114 @@
+/** Inserts events as rows. Events travel only as parameters, and `table` is always a quoted name. */
+import type { ReadEvent } from "@meshwork/events";
+import pg from "pg";
+import { binaryArray } from "./binary-array.js";
+import { suitsJsonb } from "./json-body.js";
+import { codeOf, type Query } from "./session.js";
+
+export const COLUMNS = {
+  id: 'text COLLATE "C" PRIMARY KEY',
+  writer: "text NOT NULL",
+  n: "bigint NOT NULL",
+  time: "timestamptz NOT NULL",
+  key: "text",
+  headers: "jsonb",
+  body: "jsonb",
+  key_bytes: "bytea",
+  headers_bytes: "bytea",
+  body_bytes: "bytea",
+  is_deletion: "boolean NOT NULL",
+  expires: "timestamptz",
+  missed: "bigint NOT NULL",
+} as const;
+
+/** These classes of SQLSTATE can be the fault of one row: bad data, a constraint, a limit, a missing conversion. */
+const ROW_FAULTS = ["22", "23", "54", "0A"];
+
+export const isRowFault = (error: unknown): boolean => ROW_FAULTS.includes(codeOf(error).slice(0, 2));
+
+/** PostgreSQL takes these values of every event `e`. Its times reach further than 2^53 ms. */
+const PLAIN_COLUMNS = "id, writer, n, time, expires, is_deletion, missed";
+const PLAIN_VALUES = `e.id, split_part(e.id, '/', 1), e.n, to_timestamp(e.time / 1000), to_timestamp(e.expires / 1000),
+  coalesce(e.is_deletion, false), coalesce(e.missed, 0)`;
+
+/** Inserts all events with one statement, which fails if PostgreSQL refuses one of them. */
+export async function insertAll(query: Query, table: string, events: readonly ReadEvent[]): Promise<void> {
+  const isJson = events.map(({ body }) => suitsJsonb(body));
+  const list = (of: (event: ReadEvent) => number | boolean | undefined): string =>
+    events.some((event) => of(event) !== undefined) ? `{${events.map((event) => of(event) ?? "NULL").join()}}` : "{}";
+  const binary = (type: "text" | "bytea", of: (event: ReadEvent, at: number) => string | Uint8Array | undefined) =>
+    binaryArray(type, events.map(of));
+  await query(
+    `INSERT INTO ${table} (${PLAIN_COLUMNS}, key, headers, body, body_bytes)
+     SELECT ${PLAIN_VALUES}, e.key, e.headers::jsonb, e.body::jsonb, e.bytes
+     FROM (SELECT unnest($1::text[]), unnest($2::bigint[]), unnest($3::float8[]), unnest($4::float8[]),
+       unnest($5::boolean[]), unnest($6::bigint[]), unnest($7::text[]), unnest($8::text[]), unnest($9::text[]),
+       unnest($10::bytea[])) AS e (id, n, time, expires, is_deletion, missed, key, headers, body, bytes)`,
+    [
+      binary("text", ({ id }) => id),
+      list(({ n }) => n),
+      list(({ time }) => time),
+      list(({ labels }) => labels?.expiresAtMs),
+      list(({ isDeletion }) => isDeletion || undefined),
+      list(({ missed }) => missed || undefined),
+      binary("text", ({ key }) => key),
+      binary("text", headersOf),
+      binary("text", ({ body }, at) => (isJson[at] ? body : undefined)),
+      binary("bytea", ({ body, isDeletion }, at) => (isJson[at] || isDeletion ? undefined : body)),
+    ],
+  );
+}
+
+/**
+ * Inserts the events that the table lacks, one at a time. If PostgreSQL refuses a row, its body, its key and its
+ * headers are tried as bytes. The loop runs in the server, so a batch of refused events takes no more round trips than
+ * a single one. A DO block takes no parameters, and gets the events through a setting of the transaction.
+ */
+export async function insertEach(query: Query, table: string, events: readonly ReadEvent[]): Promise<void> {
+  const base64 = (value: string | Uint8Array | undefined) =>
+    value === undefined ? undefined : Buffer.from(value).toString("base64");
+  const rows = events.map((event) => ({
+    id: event.id,
+    n: event.n,
+    time: event.time,
+    expires: event.labels?.expiresAtMs,
+    is_deletion: event.isDeletion,
+    missed: event.missed,
+    is_json: suitsJsonb(event.body),
+    key: base64(event.key),
+    headers: base64(headersOf(event)),
+    body: base64(event.isDeletion ? undefined : event.body),
+  }));
+  await query("SELECT set_config('meshwork.events', $1, true) IS NULL", [JSON.stringify(rows)]);
+  // A plan that was made while the table was small would scan the table for each row.
+  await query(`SET LOCAL enable_seqscan = off; SET LOCAL jit = off; DO ${pg.escapeLiteral(loopFor(table))}`);
+}
+
+/** The bits of `as_bytes` say which values an attempt stores as bytes: 1 the body, 2 the key, and 4 the headers. */
+function loopFor(table: string): string {
+  const textAndBytes = (name: string, type: string, bit: number) =>
+    `convert_from(CASE WHEN as_bytes & ${bit} = 0 THEN decode(e.${name}, 'base64') END, 'UTF8')::${type},
+     CASE WHEN as_bytes & ${bit} > 0 THEN decode(e.${name}, 'base64') END`;
+  return `DECLARE e record;
+  BEGIN
+    FOR e IN SELECT * FROM json_to_recordset(current_setting('meshwork.events')::json) AS given (id text, n bigint,
+      time float8, expires float8, is_deletion boolean, missed bigint, is_json boolean, key text, headers text, body text)
+    LOOP
+      CONTINUE WHEN EXISTS (SELECT FROM ${table} AS stored WHERE stored.id = e.id);
+      FOR as_bytes IN 0..7 LOOP
+        CONTINUE WHEN as_bytes & 1 = 0 AND NOT e.is_json;
+        BEGIN
+          INSERT INTO ${table} AS stored (${PLAIN_COLUMNS}, body, body_bytes, key, key_bytes, headers, headers_bytes)
+          VALUES (${PLAIN_VALUES}, ${textAndBytes("body", "jsonb", 1)}, ${textAndBytes("key", "text", 2)},
+            ${textAndBytes("headers", "jsonb", 4)});
+          EXIT;
+        EXCEPTION WHEN ${ROW_FAULTS.map((fault) => `SQLSTATE '${fault}000'`).join(" OR ")} THEN
+          IF as_bytes = 7 THEN RAISE; END IF;
+        END;
+      END LOOP;
+    END LOOP;
+  END`;
+}
+
+const headersOf = ({ labels, headers }: ReadEvent): string | undefined =>
+  labels === undefined || Object.keys(headers).length === 0 ? undefined : JSON.stringify(headers);

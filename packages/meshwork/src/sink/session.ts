@@ -1,0 +1,109 @@
+/**
+ * One connection to PostgreSQL. Nothing outlasts a transaction, so a pooler may give each transaction another server.
+ *
+ * Owner: the signal of `openSession`, which closes the socket.
+ */
+import { Socket } from "node:net";
+import { MeshError } from "@meshwork/protocol";
+import pg from "pg";
+import { badSetting, type Database } from "./database.js";
+
+export type Query = <Row extends pg.QueryResultRow>(text: string, values?: unknown[]) => Promise<pg.QueryResult<Row>>;
+
+export interface Session {
+  transaction<T>(timeoutMs: number, work: (query: Query) => Promise<T>): Promise<T>;
+}
+
+/** `pg` has no code for this error. */
+const NO_TLS = "The server does not support SSL connections";
+
+/** Waiting does not fix this error: somebody has to change a setting or the database. */
+export class SetupError extends MeshError {
+  constructor(detail: string, hint: string) {
+    super("MESH_E_SINK", detail, { hint });
+  }
+}
+
+export async function openSession(database: Database, signal: AbortSignal): Promise<Session> {
+  const { sslMode, host } = database;
+  const client = await connect(database, sslMode !== "disable" && !host.startsWith("/"), signal).catch(
+    (error: Error) => {
+      if (sslMode === "prefer" && error.message === NO_TLS) return connect(database, false, signal);
+      throw error;
+    },
+  );
+  // After an error between two queries, `pg` says only that the client is not queryable.
+  let lost: Error | undefined;
+  client.on("error", (error) => (lost ??= error));
+  const query: Query = (text, values) => (lost === undefined ? client.query(text, values) : Promise.reject(lost));
+  return {
+    async transaction(timeoutMs, work) {
+      // Without its own deadlines, the server would keep one waiting process for each attempt at a locked table, and
+      // the locks of a sink that has vanished would block its spare.
+      await query(`BEGIN ISOLATION LEVEL READ COMMITTED; SET LOCAL statement_timeout = ${timeoutMs};
+        SET LOCAL idle_in_transaction_session_timeout = ${timeoutMs}`);
+      try {
+        const result = await work(query);
+        await query("COMMIT");
+        return result;
+      } catch (error) {
+        await query("ROLLBACK").catch(() => {});
+        throw error;
+      }
+    },
+  };
+}
+
+async function connect(database: Database, hasTls: boolean, signal: AbortSignal): Promise<pg.Client> {
+  signal.throwIfAborted();
+  const { host, port, user, name } = database;
+  const { password, tls } = database.secrets();
+  const socket = new Socket();
+  const client = new pg.Client({
+    ...{ host, port, user, database: name, application_name: "mesh sink", ssl: hasTls && tls },
+    stream: () => socket,
+    // With a function, `pg` looks neither at PGPASSWORD nor at ~/.pgpass.
+    password: () => {
+      if (password !== undefined) return password;
+      throw badSetting(`the database wants a password for ${user}; use --password-file or MESH_SINK_PASSWORD_FILE`);
+    },
+  });
+  client.on("error", () => {});
+  const close = () => {
+    // `end` says goodbye, but would wait for ever on a half-open connection.
+    client.end().catch(() => {});
+    socket.destroy();
+  };
+  signal.addEventListener("abort", close, { once: true });
+  try {
+    await client.connect();
+    return client;
+  } catch (error) {
+    socket.destroy();
+    throw error;
+  }
+}
+
+/** Returns the SQLSTATE of an error of the server, or the code of an error of Node. */
+export const codeOf = (error: unknown): string => String((error as { code?: unknown }).code ?? "");
+
+const REMEDIES: readonly (readonly [code: RegExp, hint: string])[] = [
+  [/^28/, "check the user in the URL, the password, and the server's pg_hba.conf"],
+  [/^3D/, "create the database, or correct its name in the URL"],
+  [/^3F/, "create the schema, or name a table in another schema"],
+  [/^42501/, "grant the user CREATE on the schema, or the rights that docs/how-to/postgres.md lists"],
+  [/^42/, "name a new table, or give this table the columns that docs/how-to/postgres.md lists"],
+  [/^(22|23|P0)/, "change the constraint, column or trigger that refuses the row"],
+  [/^25006/, "name the primary server in the URL"],
+  [/CERT|UNABLE_TO_VERIFY|^ERR_O?SSL/, "check the host's name, and the files of sslrootcert, sslcert and sslkey"],
+];
+
+/** Adds the remedy to an error of the server or of the network. */
+export function explained(error: unknown): MeshError {
+  if (error instanceof MeshError) return error;
+  // A name with several addresses fails with an AggregateError, which has no message.
+  const { message } = (error instanceof AggregateError ? error.errors[0] : error) as Error;
+  if (message === NO_TLS) return new SetupError("the server offers no TLS", "turn on ssl there, or change sslmode");
+  const [, hint] = REMEDIES.find(([code]) => code.test(codeOf(error))) ?? [];
+  return hint === undefined ? new MeshError("MESH_E_SINK", message) : new SetupError(message, hint);
+}

@@ -1,0 +1,137 @@
+/**
+ * Creates a sink's tables, and finds out whether the stored position still describes the rows.
+ *
+ * The position's row names the table's files (`storage`) and its last event. DROP and TRUNCATE change the files, and
+ * DELETE does not. VACUUM FULL and a restored dump also change the files, but they keep the last event. So the sink
+ * begins again only if the files have changed and the last event is gone.
+ */
+import type { Checkpoint, SinkBatch } from "@meshwork/events/sink";
+import { positionFromText } from "@meshwork/log";
+import pg from "pg";
+import { attempt } from "../terminal/optional.js";
+import { COLUMNS } from "./rows.js";
+import { type Query, SetupError } from "./session.js";
+import { POSITIONS_TABLE, type TableName } from "./settings.js";
+
+/** Sinks take this advisory lock before they create or repair anything. The number is "mesh" in ASCII. */
+const SETUP_LOCK = 0x6d657368;
+/** Identifies the files of the table `$2` and of its partitions. */
+const STORAGE = `concat_ws('/', to_regclass($2)::oid, pg_relation_filenode(to_regclass($2)),
+  (SELECT sum(pg_relation_filenode(relid)::bigint) FROM pg_partition_tree(to_regclass($2))))`;
+
+interface PositionRow {
+  readonly topic: string;
+  readonly position: string;
+  readonly events: string;
+  readonly last_id: string | null;
+  readonly is_current: boolean;
+}
+
+const quoted = (...names: readonly (string | undefined)[]): string =>
+  names.flatMap((name) => (name === undefined ? [] : pg.escapeIdentifier(name))).join(".");
+
+export class Tables {
+  /** The quoted name of the table of events. */
+  readonly rows: string;
+  readonly #positions: string;
+  readonly #name: string;
+  readonly #topic: string;
+
+  /** Finds the schema in which the table is, or in which PostgreSQL would create it. */
+  static async locate(query: Query, { schema, name }: TableName, topic: string): Promise<Tables> {
+    if (schema !== undefined) return new Tables(schema, name, topic);
+    const { rows } = await query<{ schema: string }>(
+      `SELECT coalesce((SELECT nspname FROM pg_class c JOIN pg_namespace n ON n.oid = relnamespace
+        WHERE c.oid = to_regclass($1)), current_schema(), 'public') AS schema`,
+      [quoted(name)],
+    );
+    return new Tables(rows[0]!.schema, name, topic);
+  }
+
+  private constructor(schema: string, name: string, topic: string) {
+    this.rows = quoted(schema, name);
+    this.#positions = quoted(schema, POSITIONS_TABLE);
+    this.#name = name;
+    this.#topic = topic;
+  }
+
+  /** Returns undefined if the tables need `prepare`. It writes nothing. */
+  async checkpoint(query: Query): Promise<Checkpoint | undefined> {
+    const row = (await exists(query, this.#positions)) ? await this.#row(query) : undefined;
+    return row?.is_current ? this.#checked(row) : undefined;
+  }
+
+  async prepare(query: Query): Promise<Checkpoint> {
+    await query(`SELECT pg_advisory_xact_lock(${SETUP_LOCK})`);
+    await this.#create(query);
+    // This checks the columns, and keeps TRUNCATE away until the commit.
+    await query(`SELECT ${Object.keys(COLUMNS).join()} FROM ${this.rows} LIMIT 0`);
+    const row = await this.#row(query, "FOR UPDATE");
+    const isIntact =
+      row !== undefined && (row.is_current || (await finds(query, `${this.rows} WHERE id = $1`, [row.last_id])));
+    if (!isIntact) await this.#checkRefill(query);
+    const { position, events } = isIntact ? this.#checked(row) : { position: "", events: 0 };
+    await query(
+      `INSERT INTO ${this.#positions} (table_name, storage, topic, position, events, last_id)
+       VALUES ($1, ${STORAGE}, $3, $4, $5, $6) ON CONFLICT (table_name) DO UPDATE
+       SET storage = excluded.storage, topic = $3, position = $4, events = $5, last_id = $6`,
+      [this.#name, this.rows, this.#topic, position, events, isIntact ? row.last_id : null],
+    );
+    return { position, events };
+  }
+
+  /** Moves the position if it is the expected one. Other sinks and TRUNCATE then wait for the transaction's end. */
+  async move(query: Query, { from, to, events }: SinkBatch): Promise<boolean> {
+    // Naming the table locks it before the statement compares its files.
+    const { rowCount } = await query(
+      `WITH locked AS (SELECT FROM ${this.rows} LIMIT 0)
+       UPDATE ${this.#positions} SET position = $5, events = $6, last_id = $7
+       WHERE table_name = $1 AND storage = ${STORAGE} AND topic = $3 AND position = $4`,
+      [this.#name, this.rows, this.#topic, from.position, to.position, to.events, events.at(-1)!.id],
+    );
+    return rowCount === 1;
+  }
+
+  /** IF NOT EXISTS alone would demand the right to create tables, even if they exist. */
+  async #create(query: Query): Promise<void> {
+    if (!(await exists(query, this.#positions)))
+      await query(`CREATE TABLE IF NOT EXISTS ${this.#positions} (table_name text PRIMARY KEY, topic text NOT NULL,
+        position text NOT NULL, events bigint NOT NULL, last_id text, storage text NOT NULL)`);
+    const columns = Object.entries(COLUMNS).map(([name, type]) => `${name} ${type}`);
+    if (!(await exists(query, this.rows))) await query(`CREATE TABLE IF NOT EXISTS ${this.rows} (${columns.join()})`);
+  }
+
+  async #row(query: Query, lock: "FOR UPDATE" | "" = ""): Promise<PositionRow | undefined> {
+    const { rows } = await query<PositionRow>(
+      `SELECT topic, position, events, last_id, storage = ${STORAGE} AS is_current
+       FROM ${this.#positions} WHERE table_name = $1 ${lock}`,
+      [this.#name, this.rows],
+    );
+    return rows[0];
+  }
+
+  #checked({ topic, position, events }: PositionRow): Checkpoint {
+    if (topic !== this.#topic)
+      throw new SetupError(`${this.rows} holds the topic ${topic}, not ${this.#topic}`, "name another table");
+    if (attempt(() => positionFromText(position)) === undefined)
+      throw new SetupError(`the position of ${this.rows} is damaged`, `delete its row in ${this.#positions}`);
+    return { position, events: Number(events) };
+  }
+
+  /** When the sink begins again, only a unique index tells it which events the table already has. */
+  async #checkRefill(query: Query): Promise<void> {
+    const uniqueIds = `pg_index JOIN pg_attribute ON attrelid = indrelid AND attnum = ANY (indkey)
+      WHERE indrelid = to_regclass($1) AND indisunique AND indisvalid AND indpred IS NULL AND attname = 'id'`;
+    if ((await finds(query, uniqueIds, [this.rows])) || !(await finds(query, this.rows))) return;
+    throw new SetupError(
+      `${this.rows} has rows, but ${this.#positions} does not say which events they are`,
+      "add a primary key on the column id, or truncate the table",
+    );
+  }
+}
+
+const finds = async (query: Query, source: string, values: unknown[] = []): Promise<boolean> =>
+  (await query(`SELECT FROM ${source} LIMIT 1`, values)).rowCount === 1;
+
+const exists = (query: Query, table: string): Promise<boolean> =>
+  finds(query, "to_regclass($1) AS found WHERE found IS NOT NULL", [table]);
