@@ -167,6 +167,13 @@ async function checkAll(name, directory) {
       run(process.execPath, [tsc, ...options, "typed.mts"], { cwd: directory }),
     );
   }
+  // The check loads the sink's code with `pg`, and connects to nothing.
+  await attempt(`${name}: the sink loads`, () =>
+    run("npx", ["--no-install", "mesh", "node", "--check", "--mesh", "m", "--type", "sink"], {
+      cwd: directory,
+      env: { ...process.env, MESH_SINK: "sales", MESH_SINK_URL: "postgres://mesh@db.invalid/shop" },
+    }),
+  );
   await attempt(`${name}: every declared value exists`, () => checkExports(join(directory, "node_modules/meshwork")));
 }
 

@@ -1,0 +1,64 @@
+/**
+ * Puts PostgreSQL, PgBouncer and DuckDB into the shared cache. Debian's packages are only unpacked, which needs no
+ * root and starts no server.
+ */
+import { existsSync, mkdirSync, readdirSync } from "node:fs";
+import { machine } from "node:os";
+import { join } from "node:path";
+import { pathToFileURL } from "node:url";
+import { CACHE_DIR } from "./cache-dir.mjs";
+import { install, run } from "./cached-programs.mjs";
+
+const DUCKDB_VERSION = "2.0.1";
+
+/** apt gets lists of its own, because a new machine has none, and only root may write those of the system. */
+const UNPACK = `set -eu
+cd "$1/.." && mkdir -p lists/partial cache
+apt() { tool=$1; shift; LC_ALL=C "apt-$tool" -o Dir::State::Lists="$PWD/lists" -o Dir::Cache="$PWD/cache" -o APT::Sandbox::User="$(id -un)" "$@"; }
+apt get update -qq
+version=$(apt cache depends postgresql | sed -n 's/.*Depends: postgresql-\\([0-9]*\\)$/\\1/p')
+wanted="postgresql-$version postgresql-client-$version pgbouncer"
+# LLVM is large, and only the JIT compiler needs it.
+missing=$(apt get install --simulate --no-install-recommends $wanted | awk '/^Inst lib/ && !/llvm|libz3|perl/ { print $2 }')
+apt get download -qq $wanted $missing
+for package in ./*.deb; do dpkg -x "$package" "$1"; done
+rm -rf "$1"/usr/share/locale "$1"/usr/share/doc "$1"/usr/share/postgresql/*/man "$1"/usr/lib/postgresql/*/lib/bitcode`;
+
+/** Returns the directory of the unpacked packages. Throws CannotInstall. */
+export function installPostgres() {
+  const directory = join(CACHE_DIR, "postgres");
+  const programIn = (root) => join(root, "usr/sbin/pgbouncer");
+  if (!existsSync(programIn(directory)))
+    install(directory, programIn, (staging) => {
+      mkdirSync(staging);
+      run("unpack PostgreSQL with apt", "sh", ["-c", UNPACK, "sh", staging]);
+    });
+  return directory;
+}
+
+/** Returns the variables with which the programs in this directory run. */
+export function postgresEnvironment(root) {
+  const [version] = readdirSync(join(root, "usr/lib/postgresql"));
+  const libraries = `lib/${machine()}-linux-gnu`;
+  return {
+    PATH: `${root}/usr/lib/postgresql/${version}/bin:${root}/usr/sbin:${process.env.PATH}`,
+    LD_LIBRARY_PATH: `${root}/usr/${libraries}:${root}/${libraries}`,
+  };
+}
+
+/** Returns the directory of the program `duckdb`. Throws CannotInstall. */
+export function installDuckDb() {
+  const directory = join(CACHE_DIR, `duckdb-${DUCKDB_VERSION}`);
+  const programIn = (root) => join(root, "duckdb_cli/duckdb");
+  if (!existsSync(programIn(directory)))
+    install(directory, programIn, (staging) => {
+      run("install DuckDB", "python3", ["-m", "pip", "install", "--target", staging, `duckdb-cli==${DUCKDB_VERSION}`]);
+      run("install DuckDB", "chmod", ["+x", programIn(staging)]);
+    });
+  return join(directory, "duckdb_cli");
+}
+
+if (import.meta.url === pathToFileURL(process.argv[1] ?? "").href) {
+  installPostgres();
+  installDuckDb();
+}

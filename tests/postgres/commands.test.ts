@@ -1,0 +1,114 @@
+/** Sinks as users run them: by the manual, as a command, and from a node's file. */
+import { once } from "node:events";
+import { mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
+import { createServer } from "node:http";
+import type { AddressInfo } from "node:net";
+import { userInfo } from "node:os";
+import { join } from "node:path";
+import { text } from "node:stream/consumers";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { installDuckDb } from "../../scripts/lib/postgres-programs.mjs";
+import { temporaryDirectory } from "../kit/leftovers.mjs";
+import { commandsOf, PROGRAM, ROOT } from "../kit/manual.js";
+import { MESH_BIN } from "../kit/mesh-command.mjs";
+import { PASSWORD, startPostgres } from "../kit/postgres.mjs";
+import { runningCommand } from "../kit/running-command.mjs";
+import { start, startMesh } from "./programs.js";
+
+let db: Awaited<ReturnType<typeof startPostgres>>;
+beforeAll(async () => {
+  db = await startPostgres();
+});
+afterAll(() => db?.stop());
+
+const LOCAL = { MESH_BIND_ADDR: "127.0.0.1:0" };
+
+test("docs/how-to/postgres.md runs as written, with other ports", async () => {
+  const cwd = temporaryDirectory();
+  const { username } = userInfo();
+  if (username !== "mesh") await db.sql(`CREATE USER "${username}" SUPERUSER PASSWORD '${PASSWORD}'`);
+  writeFileSync(join(cwd, "db.key"), `${PASSWORD}\n`);
+  writeFileSync(join(cwd, "mesh"), `#!/bin/sh\nexec "${process.execPath}" "${MESH_BIN}" "$@"`, { mode: 0o755 });
+  mkdirSync(join(cwd, "node_modules"));
+  symlinkSync(join(ROOT, "packages/meshwork"), join(cwd, "node_modules/meshwork"));
+  const env = { ...db.env, ...LOCAL, PATH: `${cwd}:${installDuckDb()}:${db.env.PATH}`, PGPASSWORD: PASSWORD };
+  const commands = commandsOf("docs/how-to/postgres.md");
+  const running = [];
+  for (const { text: line } of commands.filter(({ text }) => text !== PROGRAM)) {
+    const program = start("sh", ["-c", `exec ${line.replace(":5432", `:${db.port}`)}`], cwd, env);
+    if (/^mesh (node|sink)/.test(line)) {
+      running.push(program);
+      await program.says(line.includes("sink") ? "caught up with 1 event" : "ready in");
+    } else
+      expect(await program.ended).toEqual({
+        code: 0,
+        output: expect.stringMatching(line.includes("SELECT") ? /berlin.*tea/ : ""),
+      });
+  }
+
+  const posts: string[] = [];
+  const receiver = createServer(async (request, response) => {
+    const count = posts.push(`${request.headers["idempotency-key"]} ${await text(request)}`);
+    response.writeHead(count === 1 ? 500 : 200).end();
+  });
+  await once(receiver.listen(0, "127.0.0.1"), "listening");
+  const { port } = receiver.address() as AddressInfo;
+  writeFileSync(join(cwd, "webhook.mjs"), commands.at(-1)!.input.replace(":8000", `:${port}`));
+  const seed = /^seed +(\S+)/m.exec(running[0]!.output())![1]!;
+  const webhook = start(process.execPath, ["webhook.mjs"], cwd, { ...LOCAL, MESH_SEED_NODES: seed });
+  const [{ id }] = await db.sql("SELECT id FROM sales");
+  await expect.poll(() => posts.slice(0, 2)).toEqual(Array(2).fill(`${id} {"item":"tea","price":3}`));
+  await webhook.stop();
+  receiver.close();
+  expect((await running[1]!.stop("SIGINT")).code).toBe(0);
+  await expect.poll(() => db.sql("SELECT FROM pg_stat_activity WHERE application_name = 'mesh sink'")).toEqual([]);
+  await running[0]!.stop();
+});
+
+test("in a closed mesh, a service outlasts a rule, a crash and a restore, and nothing shows the password", async () => {
+  const [atOffice, atSink] = [temporaryDirectory(), temporaryDirectory()];
+  const mesh = async (line: string, cwd = atOffice, expected = 0) => {
+    const { code, output } = await startMesh(line.split(" "), cwd).ended;
+    expect(code, output).toBe(expected);
+    expect(output).not.toContain("s3cret");
+    return output;
+  };
+  const bodies = async () => (await db.sql("SELECT body FROM copy ORDER BY n")).map(({ body }) => body);
+  const url = db.url.replace("@", `:${encodeURIComponent(PASSWORD)}@`);
+  await mesh("authority create firm --closed");
+  const office = await runningCommand("node --mesh firm --type office --keep sales".split(" "), {
+    cwd: atOffice,
+    env: LOCAL,
+  });
+  await mesh("rules sales --readers billing --keepers office");
+  await mesh("append sales --data 1");
+  const [ticket] = /^\S{100,}$/m.exec(await mesh("invite --mesh firm --type reports"))!;
+  writeFileSync(join(atSink, "mesh.env"), `MESH_TICKET=${ticket}\nMESH_SINK=sales=copy\nMESH_SINK_URL=${url}\n`);
+  expect(await mesh("node --check", atSink)).toMatch(/MESH_SINK_URL.*\(secret\)/);
+  const service = startMesh(["node"], atSink, LOCAL);
+  await service.says("keeps trying");
+  expect(await mesh(`sink sales ${url} --table copy`, atSink, 1)).toContain("MESH_E_NOT_ADMITTED");
+  expect(await bodies()).toEqual([]);
+  await mesh("rules sales --readers reports");
+  await service.says("caught up with 1 event");
+
+  await db.shell("pg_dump -Fc -f backup shop");
+  await db.stop();
+  await mesh("append sales --data 2");
+  await service.says("ECONNREFUSED");
+  await db.start();
+  await expect.poll(bodies).toEqual([1, 2]);
+  // The restore can lose a deadlock against the sink's check.
+  await expect.poll(() => db.shell("pg_restore --clean --single-transaction -d shop backup")).toBeDefined();
+  await service.says("its position is back at 1 event");
+  await expect.poll(bodies).toEqual([1, 2]);
+
+  expect(await mesh(`sink sales ${url.replace("@", "x@")}`, atSink, 1)).toContain("password authentication failed");
+  expect(await mesh(`sink sales ${db.url}`, atSink, 1)).toContain("--password-file");
+  const spare = startMesh(["sink", "sales", url, "--table", "copy", "--json"], atSink);
+  await spare.says('"event":"caught-up"');
+  expect(readFileSync(`/proc/${spare.pid}/cmdline`, "utf8")).not.toContain("s3cret");
+  expect(await service.stop()).toEqual({ code: 0, output: expect.not.stringContaining("s3cret") });
+  expect((await spare.ended).code).not.toBe(0);
+  await office.stop();
+});

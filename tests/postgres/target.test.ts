@@ -1,0 +1,232 @@
+/** The sink's SQL and its connections, without the loop that packages/events/src/sinks tests. */
+import type { ReadEvent } from "@meshwork/events";
+import { VirtualMesh } from "@meshwork/events/testing";
+import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
+import { parseDatabase } from "../../packages/meshwork/src/sink/database.js";
+import { postgresTarget } from "../../packages/meshwork/src/sink/postgres-target.js";
+import { sinkSettings } from "../../packages/meshwork/src/sink/settings.js";
+import { PASSWORD, startPostgres } from "../kit/postgres.mjs";
+import { HANG_LIMIT_MS } from "../kit/wait.mjs";
+
+type Given = readonly [body: string | Buffer, labels?: { key?: string; headers?: Record<string, string> }];
+
+const EMPTY = { position: "", events: 0 };
+let db: Awaited<ReturnType<typeof startPostgres>>;
+let sales: ReadEvent[];
+const connections: AbortController[] = [];
+
+beforeAll(async () => {
+  db = await startPostgres();
+  sales = await eventsOf([1, 2, 3, 4].map((price) => [`{"price":${price}}`]));
+});
+afterEach(() => {
+  for (const connection of connections.splice(0)) connection.abort();
+});
+afterAll(() => db?.stop());
+
+async function eventsOf(given: readonly Given[], andDeletion = false): Promise<ReadEvent[]> {
+  const events: ReadEvent[] = [];
+  await VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", { keep: ["sales"] });
+    for (const [body, labels] of given) await office.append("sales", body, labels);
+    if (andDeletion) await (await office.table("sales")).delete("tea");
+    for await (const batch of office.events.topic("sales").read({ from: "disk" })) events.push(...batch);
+  });
+  return events;
+}
+
+async function open(table: string, url = db.url, topic = "shop/sales") {
+  const settings = sinkSettings("test", parseDatabase(url, "URL", db.directory, "db.key"), "sales", table);
+  connections.push(new AbortController());
+  const target = await postgresTarget(settings, topic)(connections.at(-1)!.signal);
+  let from = await target.checkpoint(HANG_LIMIT_MS);
+  return {
+    check: async () => (from = await target.checkpoint(HANG_LIMIT_MS)),
+    store: async (events: readonly ReadEvent[], timeoutMs = HANG_LIMIT_MS) => {
+      const to = { position: events.at(-1)!.position, events: from.events + events.length };
+      const isStored = await target.store({ from, to, events }, timeoutMs);
+      if (isStored) from = to;
+      return isStored;
+    },
+  };
+}
+
+const numbersIn = async (table: string) => (await db.sql(`SELECT n::int FROM ${table} ORDER BY n`)).map(({ n }) => n);
+
+const REFUSED = [
+  ...["tea", "", "\ufeff{}", '"\\u0000"', '"\\ud800"', '{"\\udc00":1}', "a\0b", "1e999999", "[1e99999]", "{} {}"],
+  ...["9".repeat(140_000), `0.${"1".repeat(17_000)}`, `${"[".repeat(100_000)}${"]".repeat(100_000)}`],
+  ...[Buffer.of(0x22, 0xff, 0x22), Buffer.of(0x22, 0xed, 0xa0, 0x80, 0x22)],
+];
+const TAKEN = [
+  ...["123456789012345678901234567890.123456789012345678900", "null", '"\\\\u0000"', '"\\" 1e99999"', '"ä"'],
+  ...[`"'); DROP TABLE odd; -- $$"`, `${"[".repeat(1_000)}${"]".repeat(1_000)}`],
+];
+
+test.each(["UTF8", "LATIN1", "SQL_ASCII"])("a database in %s gets every value exactly", async (encoding) => {
+  await db.sql(`CREATE DATABASE "${encoding}" ENCODING '${encoding}' TEMPLATE template0`);
+  const events = await eventsOf([
+    ...[...REFUSED, ...TAKEN].map((body): Given => [body]),
+    ['"茶"', { key: "茶", headers: { a: "茶" } }],
+    ["1", { key: "a\0b", headers: { a: "b" } }],
+    ["2", { key: "NULL", headers: { a: "\0" } }],
+  ]);
+  const url = db.url.replace("shop", encoding);
+  const [together, singly] = [await open("odd", url), await open("singly", url)];
+  await together.store(events);
+  for (const event of events) await singly.store([event]);
+  const rowsOf = (table: string) => db.sql(`SELECT *, body::text FROM ${table} ORDER BY n`, encoding);
+  const rows = await rowsOf("odd");
+  expect(await db.sql("TABLE odd EXCEPT TABLE singly", encoding)).toEqual([]);
+  expect(rows).toHaveLength(events.length);
+  for (const [at, row] of rows.entries()) {
+    const { id, from, time, key, headers, body } = events[at]!;
+    expect(row).toMatchObject({ id, writer: from.id, time: new Date(time), is_deletion: false, missed: "0" });
+    expect(Buffer.from(row.body ?? row.body_bytes).equals(body)).toBe(true);
+    expect(row.key ?? row.key_bytes?.toString()).toBe(key);
+    expect(row.headers ?? JSON.parse(row.headers_bytes ?? "{}")).toEqual(headers);
+    expect(row.body === null).toBe(at < REFUSED.length || (encoding === "LATIN1" && key === "茶"));
+  }
+  expect(rows.slice(-2)).toMatchObject([
+    { key: null, headers_bytes: null },
+    { key: "NULL", headers: null },
+  ]);
+});
+
+test("a refused event in the middle of a large batch duplicates no row", async () => {
+  const sink = await open("large");
+  const [good, bad] = await eventsOf([["1"], ['"\\u0000"']]);
+  const copies = Array.from({ length: 2_100 }, (_, n) => ({
+    ...(n === 1_500 ? bad : good),
+    n,
+    id: `w/i/${n}`,
+    position: bad!.position,
+  }));
+  await sink.store(copies as ReadEvent[]);
+  expect(await numbersIn("large")).toEqual(copies.map(({ n }) => n));
+  expect(await numbersIn("large WHERE body IS NULL")).toEqual([1_500]);
+});
+
+test("deletions, gaps, expiries and the latest possible time have their columns", async () => {
+  const events = await eventsOf([["1", { key: "tea" }]], true);
+  Object.assign(events[0]!, { missed: 7, time: Number.MAX_SAFE_INTEGER });
+  Object.assign(events[0]!.labels!, { expiresAtMs: 1_234 });
+  await (await open("prices")).store(events);
+  expect(await db.sql("SELECT * FROM prices ORDER BY n")).toMatchObject([
+    { missed: "7", expires: new Date(1_234), is_deletion: false },
+    { key: "tea", body: null, body_bytes: null, expires: null, is_deletion: true },
+  ]);
+});
+
+test.each([`x"; DROP TABLE mesh_sinks; --`, "It's $$ \\ $1", "e", "locked"])("%s is only a name", async (name) => {
+  const sink = await open(`public.${name}`);
+  for (const event of await eventsOf([["1"], ['"\\u0000"']])) await sink.store([event]);
+  expect(await numbersIn(`"${name.replaceAll('"', '""')}"`)).toEqual([1, 2]);
+});
+
+test("sinks race to create the tables and to store a batch, and one of them wins", async () => {
+  await db.sql("CREATE SCHEMA race");
+  const sinks = await Promise.all([1, 2, 3, 4, 5, 6].map(() => open("race.sales")));
+  await db.sql("ALTER TABLE race.sales DROP CONSTRAINT sales_pkey");
+  expect((await Promise.all(sinks.map((sink) => sink.store(sales)))).filter(Boolean)).toHaveLength(1);
+  expect(await numbersIn("race.sales")).toEqual([1, 2, 3, 4]);
+});
+
+test("a table that has lost rows or its position is filled again", async () => {
+  const sink = await open("lost");
+  await sink.store(sales.slice(0, 3));
+  const olderCopy =
+    "CREATE TEMP TABLE old AS SELECT * FROM lost WHERE n < 2; TRUNCATE lost; INSERT INTO lost TABLE old";
+  for (const loss of [
+    "TRUNCATE lost",
+    "DROP TABLE lost",
+    "DROP TABLE mesh_sinks",
+    "DELETE FROM mesh_sinks",
+    olderCopy,
+  ]) {
+    await db.sql(loss);
+    expect(await sink.store(sales.slice(3)), loss).toBe(false);
+    expect(await sink.check(), loss).toEqual(EMPTY);
+    await sink.store(sales.slice(0, 3));
+    expect(await numbersIn("lost"), loss).toEqual([1, 2, 3]);
+  }
+  await db.sql("ALTER TABLE lost DROP CONSTRAINT lost_pkey; DELETE FROM mesh_sinks");
+  await expect(sink.check()).rejects.toThrow("does not say which events");
+});
+
+test("a batch that waits for a TRUNCATE is refused, and no wait outlasts its deadline", async () => {
+  const [sink, admin] = [await open("waits"), await db.connect()];
+  await sink.store(sales.slice(0, 2));
+  await admin.query("BEGIN; TRUNCATE waits");
+  await expect(sink.store(sales.slice(2), 2_000)).rejects.toThrow("statement timeout");
+  const storing = sink.store(sales.slice(2));
+  await expect.poll(() => db.sql("SELECT FROM pg_locks WHERE NOT granted")).toHaveLength(1);
+  await admin.query("COMMIT").finally(() => admin.end());
+  expect(await storing).toBe(false);
+});
+
+test("deleted rows stay deleted, also after VACUUM FULL", async () => {
+  const sink = await open("pruned");
+  await sink.store(sales);
+  for (const change of ["DELETE FROM pruned WHERE n < 3", "VACUUM FULL pruned", "DELETE FROM pruned"]) {
+    await db.sql(change);
+    expect((await sink.check()).events).toBe(4);
+  }
+});
+
+test("a partitioned table with a constraint works for a user with few rights", async () => {
+  await open("model");
+  await db.sql(`CREATE TABLE parts (LIKE model, PRIMARY KEY (id, time), CHECK (body->>'price' <> '2')) PARTITION BY RANGE (time);
+    CREATE TABLE part PARTITION OF parts DEFAULT; CREATE USER clerk PASSWORD '${PASSWORD}';
+    GRANT SELECT, INSERT ON parts, mesh_sinks TO clerk; GRANT UPDATE ON mesh_sinks TO clerk`);
+  const sink = await open("parts", db.url.replace("mesh@", "clerk@"));
+  await sink.store(sales);
+  expect(await numbersIn("parts WHERE body IS NULL")).toEqual([2]);
+  await db.sql("TRUNCATE parts; ALTER TABLE parts ALTER body SET NOT NULL");
+  await sink.check();
+  await expect(sink.store(sales)).rejects.toMatchObject({ hint: expect.stringContaining("constraint") });
+  expect(await sink.check()).toEqual(EMPTY);
+});
+
+test("tables of other programs and topics are refused", async () => {
+  await db.sql("CREATE TABLE people (id text)");
+  await expect(open("people")).rejects.toThrow('column "writer" does not exist');
+  await expect(open("nowhere.sales")).rejects.toMatchObject({ hint: expect.stringContaining("create the schema") });
+  await open("taken");
+  await expect(open("taken", db.url, "shop/orders")).rejects.toThrow("holds the topic shop/sales");
+});
+
+test("TLS checks what sslmode asks for", async () => {
+  const [named, root] = [db.url.replace("127.0.0.1", "localhost"), `sslrootcert=${db.certificate}`];
+  const isEncrypted = async (url: string) => {
+    await open("tls", url);
+    const [{ ssl }] = await db.sql(`SELECT ssl FROM pg_stat_ssl JOIN pg_stat_activity USING (pid)
+      WHERE application_name = 'mesh sink' ORDER BY backend_start DESC`);
+    return ssl;
+  };
+  for (const url of [db.url, `${db.url}?sslmode=require`, `${named}?${root}`, `${db.url}?sslmode=verify-ca&${root}`])
+    expect(await isEncrypted(url), url).toBe(true);
+  for (const query of ["sslmode=disable", `host=${db.directory}`])
+    expect(await isEncrypted(`${db.url}?${query}`)).toBe(false);
+  await expect(open("tls", `${named}?sslmode=verify-full`)).rejects.toThrow(/self.signed/);
+  await expect(open("tls", `${db.url}?${root}`)).rejects.toThrow("altnames");
+});
+
+test("a user can log in with a certificate", async () => {
+  await db.shell(`sed -i '1i hostssl all localhost all cert' data/pg_hba.conf
+    echo "ssl_ca_file = 'server.crt'" >> data/postgresql.conf; createuser -s localhost`);
+  await db.stop();
+  await db.start();
+  const url = db.url.replace("mesh@", "localhost@");
+  await expect(open("tls", url)).rejects.toThrow("certificate");
+  await open("tls", `${url}?sslcert=data/server.crt&sslkey=data/server.key`);
+});
+
+test("PgBouncer's transaction mode works, also for refused events", async () => {
+  const pooler = await db.startPooler();
+  const sink = await open("pooled", pooler.url);
+  for (const event of await eventsOf([["1"], ['"\\u0000"'], ["3"]])) await sink.store([event]);
+  expect(await numbersIn("pooled")).toEqual([1, 2, 3]);
+  await expect(open("pooled", `${pooler.url}?sslmode=require`)).rejects.toThrow("offers no TLS");
+  await pooler.stop();
+});
