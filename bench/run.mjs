@@ -29,6 +29,7 @@ const LONG = [
   "networks",
   "nodes",
   "relay",
+  "sink",
   "sites",
   "strangers",
   "topics",

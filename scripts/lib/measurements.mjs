@@ -265,6 +265,10 @@ const ROWS = {
     ["the same history, event by event", "%/s", "perSecond.read from a keeper, one by one"],
   ],
   groups: [["events that pass through a group with two workers", "%/s", "perSecond"]],
+  sink: [
+    ["events of 200 B that a sink stores in PostgreSQL", "%/s", "perSecond"],
+    ["the same rows by PostgreSQL's own binary `COPY` from a file", "%/s", "copyPerSecond"],
+  ],
   clients: [
     ["a program appends events of 200 B over HTTP, one by one, each on disk", "%/s", "rates.POST /topics"],
     ["the same ÷ a plain `node:http` server with the same sync", "%", "ofPlain"],
