@@ -31,32 +31,43 @@ const PLAIN_COLUMNS = "id, writer, n, time, expires, is_deletion, missed";
 const PLAIN_VALUES = `e.id, split_part(e.id, '/', 1), e.n, to_timestamp(e.time / 1000), to_timestamp(e.expires / 1000),
   coalesce(e.is_deletion, false), coalesce(e.missed, 0)`;
 
-/** Inserts all events with one statement, which fails if PostgreSQL refuses one of them. */
+/** The sink encodes this many events while the server inserts the events before them. */
+const STATEMENT_EVENTS = 1_000;
+
+/** Inserts many events with each statement, and fails if PostgreSQL refuses one of them. */
 export async function insertAll(query: Query, table: string, events: readonly ReadEvent[]): Promise<void> {
+  const statement = `INSERT INTO ${table} (${PLAIN_COLUMNS}, key, headers, body, body_bytes)
+     SELECT ${PLAIN_VALUES}, e.key, e.headers::jsonb, e.body::jsonb, e.bytes
+     FROM (SELECT unnest($1::text[]), unnest($2::bigint[]), unnest($3::float8[]), unnest($4::float8[]),
+       unnest($5::boolean[]), unnest($6::bigint[]), unnest($7::text[]), unnest($8::text[]), unnest($9::text[]),
+       unnest($10::bytea[])) AS e (id, n, time, expires, is_deletion, missed, key, headers, body, bytes)`;
+  let inserting: Promise<unknown> | undefined;
+  for (let at = 0; at < events.length; at += STATEMENT_EVENTS) {
+    const columns = columnsOf(events.slice(at, at + STATEMENT_EVENTS));
+    await inserting;
+    inserting = query(statement, columns);
+  }
+  await inserting;
+}
+
+function columnsOf(events: readonly ReadEvent[]): (string | Buffer)[] {
   const isJson = events.map(({ body }) => suitsJsonb(body));
   const list = (of: (event: ReadEvent) => number | boolean | undefined): string =>
     events.some((event) => of(event) !== undefined) ? `{${events.map((event) => of(event) ?? "NULL").join()}}` : "{}";
   const binary = (type: "text" | "bytea", of: (event: ReadEvent, at: number) => string | Uint8Array | undefined) =>
     binaryArray(type, events.map(of));
-  await query(
-    `INSERT INTO ${table} (${PLAIN_COLUMNS}, key, headers, body, body_bytes)
-     SELECT ${PLAIN_VALUES}, e.key, e.headers::jsonb, e.body::jsonb, e.bytes
-     FROM (SELECT unnest($1::text[]), unnest($2::bigint[]), unnest($3::float8[]), unnest($4::float8[]),
-       unnest($5::boolean[]), unnest($6::bigint[]), unnest($7::text[]), unnest($8::text[]), unnest($9::text[]),
-       unnest($10::bytea[])) AS e (id, n, time, expires, is_deletion, missed, key, headers, body, bytes)`,
-    [
-      binary("text", ({ id }) => id),
-      list(({ n }) => n),
-      list(({ time }) => time),
-      list(({ labels }) => labels?.expiresAtMs),
-      list(({ isDeletion }) => isDeletion || undefined),
-      list(({ missed }) => missed || undefined),
-      binary("text", ({ key }) => key),
-      binary("text", headersOf),
-      binary("text", ({ body }, at) => (isJson[at] ? body : undefined)),
-      binary("bytea", ({ body, isDeletion }, at) => (isJson[at] || isDeletion ? undefined : body)),
-    ],
-  );
+  return [
+    binary("text", ({ id }) => id),
+    list(({ n }) => n),
+    list(({ time }) => time),
+    list(({ labels }) => labels?.expiresAtMs),
+    list(({ isDeletion }) => isDeletion || undefined),
+    list(({ missed }) => missed || undefined),
+    binary("text", ({ key }) => key),
+    binary("text", headersOf),
+    binary("text", ({ body }, at) => (isJson[at] ? body : undefined)),
+    binary("bytea", ({ body, isDeletion }, at) => (isJson[at] || isDeletion ? undefined : body)),
+  ];
 }
 
 /**
