@@ -18,7 +18,7 @@
  * | `npm-package` | the transport on iroh's npm package | 50 |
  * | `fuzz` | hostile requests, telemetry and frames, ten seconds each | 30 |
  * | `differential` | random MQTT scripts at a hub and at Mosquitto, and at three hubs with cut links | 25 |
- * | `postgres` | sinks at a real PostgreSQL and PgBouncer, and their page of the manual | 25 |
+ * | `postgres` | sinks at a real PostgreSQL and PgBouncer, and their page of the manual | 40 |
  * | `shares` | each entrance of a node has a row of greedy inputs, and the checks find their planted faults | 35 |
  * | `interop` | live Rust peers | 15 minutes if they must be built |
  *
@@ -32,7 +32,7 @@
  * | `npm-package-full` | all unit tests on iroh's npm package | |
  * | `fuzz-full` | longer fuzzing | 30 |
  * | `differential-full` | 2,000 new MQTT scripts, and 200 at three hubs | |
- * | `postgres-full` | 100 kills of sinks, a half-open connection, and the alert for a stuck sink | 8 |
+ * | `postgres-full` | 100 kills of sinks, a half-open connection, and the alert for a stuck sink | |
  * | `tracing` | traces in a real Jaeger and OpenTelemetry Collector, built with Go | |
  * | `seaweedfs` | the archive in a real S3 server; 10 GiB through small keepers, which are killed like the store | not measured |
  * | `homes` | a real Home Assistant, a real Node-RED and 300 devices at two hubs, with restarts and a cut link | 1; 2 more to install |
