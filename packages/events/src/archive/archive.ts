@@ -29,6 +29,7 @@ import { Expiry } from "./expiry.js";
 import { Fetcher } from "./fetcher.js";
 import { FreshRun } from "./fresh-run.js";
 import { ObjectStream } from "./object-stream.js";
+import { Rescue } from "./rescue.js";
 import { StateFile } from "./state-file.js";
 import { Uploader } from "./uploader.js";
 
@@ -52,6 +53,7 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
   readonly #file: StateFile;
   readonly #fetcher: Fetcher;
   readonly #uploader: Uploader;
+  readonly #rescue: Rescue;
   readonly #expiry: Expiry;
   readonly #catchUps = new FreshRun(() => this.#catchUp());
   /** Counts the reasons for being behind that no catch-up has dealt with. */
@@ -77,6 +79,7 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
     this.catalog = new Catalog(this.context, this.#file.state.highest, () => this.#onLooked());
     this.#fetcher = new Fetcher(this.context, this.catalog);
     this.#uploader = new Uploader(this.context, this.catalog);
+    this.#rescue = new Rescue(this.context, this.catalog, this.#uploader);
     this.#expiry = new Expiry(this.context, this.catalog);
     this.refresh();
   }
@@ -150,6 +153,7 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
     const doubts = this.#doubts;
     await this.catalog.look();
     if (this.#isClosing) return;
+    if (this.#rescue.isDue()) await this.#rescue.run();
     await this.#fetcher.fetch();
     this.#doubts -= doubts;
     this.#storeState();
@@ -175,7 +179,7 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
     }
     this.#storeState();
     // The uploader has to measure against each new view, because a twin may have replaced its last object.
-    this.#wantsRound ||= !view!.uploaded.contains(log.held);
+    this.#wantsRound ||= !view!.uploaded.contains(log.held) || this.#rescue.isDue();
     if (!this.#isClosing) onSettled();
     this.schedule();
   }
@@ -220,7 +224,9 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
       while (!this.#isClosing && catalog.view !== undefined) {
         if (this.#expiry.dueAtMs <= host.clock.nowMs()) await this.#expiry.run();
         const { view } = catalog;
-        this.#wantsRound = false;
+        // The events of losing twins may come before those of the disk, and the next round begins with them.
+        this.#wantsRound = this.#rescue.isDue();
+        if (this.#wantsRound) break;
         if (!(await this.#uploader.measure(view))) break;
         if (!(await this.#uploader.upload(view))) break;
         if (this.#failure === failure) this.#failure = undefined;
@@ -276,7 +282,8 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
 
   async prepare(needsView: boolean, signal: AbortSignal = this.context.signal): Promise<void> {
     if (this.#catchingUp !== undefined) await unlessAborted(this.#catchingUp, signal);
-    if (this.#doubts === 0 && (!needsView || this.catalog.view !== undefined)) return;
+    const hasFullView = this.catalog.view !== undefined && !this.#rescue.isDue();
+    if (this.#doubts === 0 && (!needsView || hasFullView)) return;
     await unlessAborted(this.catchUp(), signal);
     if (this.#isClosing) throw new MeshError("MESH_E_CLOSED", `the topic ${this.context.key}`);
   }
@@ -319,6 +326,7 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
     if (this.#round !== undefined) await within(host.clock, CLOSING_MS / 2, this.#round);
     await sleep(host.clock, this.#uploader.place * CLOSING_STEP_MS, signal);
     await this.catalog.look();
+    if (this.#rescue.isDue()) await this.#rescue.run();
     while (await this.#uploader.upload(this.catalog.view!));
   }
 }

@@ -4,7 +4,7 @@
  * Owner: a Catalog. Bound: one entry for each object that has not expired.
  */
 import type { ListedObject } from "./bucket.js";
-import { type ArchiveObject, chainOf, chooseTwin, markedUpTo, objectsIn } from "./names.js";
+import { type ArchiveObject, chainOf, chooseTwin, losersOf, markedUpTo, objectsIn } from "./names.js";
 
 /** A range of numbers whose objects are damaged or missing, with the intact objects around it. */
 export interface Hole {
@@ -16,6 +16,8 @@ export interface Hole {
 
 export class Chain {
   objects: readonly ArchiveObject[] = [];
+  /** These objects may have events that the position of the last object lacks. The oldest comes first. */
+  strays: readonly ArchiveObject[] = [];
   /** The highest number that this keeper has ever seen. */
   highest: number;
   /** No twin can replace an object up to this number. */
@@ -32,8 +34,10 @@ export class Chain {
   update(listed: readonly ListedObject[], from: number): void {
     this.expired = markedUpTo("expired", listed);
     this.#accepted = new Set(listed.map((each) => markedUpTo("lost", [each])));
-    const earlier = this.objects.filter(({ number }) => number > this.expired && number < from);
-    this.objects = earlier.concat(chainOf(listed, (twins, next) => this.choose(twins, next)));
+    const isEarlier = ({ number }: ArchiveObject) => number > this.expired && number < from;
+    const chain = chainOf(listed, (twins, next) => this.choose(twins, next));
+    this.objects = this.objects.filter(isEarlier).concat(chain);
+    this.strays = this.strays.filter(isEarlier).concat(losersOf(listed, chain));
     // Only objects before a settled one expire.
     this.settled = Math.max(this.settled, this.settledIn(listed), this.expired && this.expired + 1);
     this.highest = Math.max(this.highest, this.expired, this.objects.at(-1)?.number ?? 0);

@@ -70,3 +70,10 @@ export function chainOf(listed: readonly ListedObject[], choose = chooseTwin): A
   }
   return chain.reverse();
 }
+
+/** Returns the twins that have lost against the chain and have not expired, oldest first. */
+export function losersOf(listed: readonly ListedObject[], chain: readonly ArchiveObject[]): ArchiveObject[] {
+  const expired = markedUpTo("expired", listed);
+  const names = new Set(chain.map(({ name }) => name));
+  return objectsIn(listed).filter(({ number, name }) => number > expired && !names.has(name));
+}

@@ -12,8 +12,10 @@ import { within } from "../timers.js";
 import type { Catalog, View } from "./catalog.js";
 import type { ArchiveContext } from "./context.js";
 import { roomFor } from "./downloads.js";
-import { encodeObject } from "./object-format.js";
+import type { ArchiveObject } from "./names.js";
+import { batchesIn, encodeObject } from "./object-format.js";
 import { rulesMarkerOf, storeRulesMarker } from "./rules-marker.js";
+import { addIfNew } from "./walk.js";
 
 const NEVER = Number.POSITIVE_INFINITY;
 /** Keepers take over one after the other at this interval, or at three times the duration of their last upload. */
@@ -98,13 +100,16 @@ export class Uploader {
     return position.rebasedOn(new Incarnations(this.#context.log.seen.incarnations));
   }
 
-  /** Appends one object, and reads it back. Resolves with false if the bucket lacks nothing. */
-  async upload(view: View): Promise<boolean> {
+  /**
+   * Appends one object, and reads it back. Its events come from the disk, or from `stray` if that is set. Resolves with
+   * false if the chain lacks none of them.
+   */
+  async upload(view: View, stray?: ArchiveObject): Promise<boolean> {
     const { bucket, key, host, objectBytes, signal } = this.#context;
-    const hold = await roomFor(this.#catalog.own, 2 * objectBytes);
+    const hold = await roomFor(this.#catalog.own, 2 * (stray?.size ?? objectBytes));
     try {
       const startedAtMs = host.clock.nowMs();
-      const object = await this.#pack(view);
+      const object = await (stray === undefined ? this.#pack(view) : this.#repack(view, stray));
       if (object === undefined) return false;
       hold.set(object.bytes.length);
       await this.#markRules();
@@ -126,13 +131,34 @@ export class Uploader {
     this.#rulesMarker = marker;
   }
 
-  async #pack({ objects, uploaded, next }: View): Promise<{ name: string; bytes: Buffer } | undefined> {
-    const { log, host, objectBytes, passes, signal } = this.#context;
+  #positionBeforeNext({ objects, uploaded, next }: View): Position {
     const before = this.#copyOf(uploaded);
     // If several objects are lost at the end, the disk may have deleted their events. The position has to include those
     // events, or nobody would miss the objects, and no search would find the objects when they are back.
     const lostObjects = next.number - 1 - (objects.at(-1)?.number ?? 0);
-    if (lostObjects > 1) before.merge(log.deleted);
+    if (lostObjects > 1) before.merge(this.#context.log.deleted);
+    return before;
+  }
+
+  /** The batches are copied with their passes, and readers prove them as usual. */
+  async #repack(view: View, stray: ArchiveObject): Promise<{ name: string; bytes: Buffer } | undefined> {
+    const { host, signal } = this.#context;
+    const content = await this.#catalog.downloads.read(stray, signal, async (open) => {
+      const { passes, batches } = await open.body();
+      return { passes, batches: [...batchesIn(batches)] };
+    });
+    if (content === undefined) return undefined;
+    const before = this.#positionBeforeNext(view);
+    const after = before.copy();
+    const parts = content.batches.filter((batch) => addIfNew(after, batch)).map(({ bytes }) => bytes);
+    if (parts.length === 0) return undefined;
+    const body = { passes: content.passes, batches: Buffer.concat(parts) };
+    return encodeObject({ ...view.next, ...body, keeper: host.self.id, before, after }, host.packer);
+  }
+
+  async #pack(view: View): Promise<{ name: string; bytes: Buffer } | undefined> {
+    const { log, host, objectBytes, passes, signal } = this.#context;
+    const before = this.#positionBeforeNext(view);
     const after = before.copy();
     const parts: Buffer[] = [];
     const ids = new Set<string>();
@@ -155,6 +181,6 @@ export class Uploader {
     // A power failure can take passes from this disk, and the object would lack them for ever.
     await within(host.clock, PASSES_MS, passes.askForMissing(ids), signal);
     const body = { passes: passes.linesOf(ids), batches: Buffer.concat(parts.splice(0)) };
-    return encodeObject({ ...next, ...body, keeper: host.self.id, before, after }, host.packer);
+    return encodeObject({ ...view.next, ...body, keeper: host.self.id, before, after }, host.packer);
   }
 }

@@ -22,12 +22,6 @@ export async function* walk(context: ArchiveContext, catalog: Catalog, options: 
   const { passed, wanted, use, unproven } = options;
   const { downloads } = catalog;
   const stream = new ObjectStream(context, downloads, options);
-  const isNew = (batch: Batch) => {
-    passed.incarnations.learnIfUnknown(batch.writer, batch.incarnation, batch.origin);
-    const lacks = passed.missing(batch.writer, batch.incarnation, batch.first, batch.last).length > 0;
-    if (lacks) addSpan(passed, batch);
-    return lacks;
-  };
   try {
     for (let number = 0, mustSeek = true; ; ) {
       const { objects, readable } = catalog.view!;
@@ -40,7 +34,7 @@ export async function* walk(context: ArchiveContext, catalog: Catalog, options: 
       const object = later[at]!;
       mustSeek = true;
       for await (const chunk of stream.chunksOf(object, later[at + 1])) {
-        const batches = chunk.filter(isNew);
+        const batches = chunk.filter((batch) => addIfNew(passed, batch));
         if (batches.length === 0) continue;
         mustSeek = false;
         const proven = await context.passes.proven(batches, use);
@@ -55,6 +49,14 @@ export async function* walk(context: ArchiveContext, catalog: Catalog, options: 
   } finally {
     stream.close();
   }
+}
+
+/** Adds the batch to the position. Returns false if the position already had all its events. */
+export function addIfNew(position: Position, batch: Batch): boolean {
+  position.incarnations.learnIfUnknown(batch.writer, batch.incarnation, batch.origin);
+  const isNew = position.missing(batch.writer, batch.incarnation, batch.first, batch.last).length > 0;
+  if (isNew) addSpan(position, batch);
+  return isNew;
 }
 
 /** Bisects the objects. Returns an index before which no object has one of the events. */

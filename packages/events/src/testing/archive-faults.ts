@@ -4,13 +4,24 @@ import { ArchiveRead } from "../archive/archive-read.js";
 import { Chain } from "../archive/chain.js";
 import { Fetcher } from "../archive/fetcher.js";
 import { objectsIn } from "../archive/names.js";
+import { Rescue } from "../archive/rescue.js";
 import { type Restore, replace } from "./planted-faults.js";
 
 async function* nothing(): AsyncGenerator<never> {}
 
+/** The rescue of losing twins would repair what a wrong choice of twins has lost. */
+function withoutRescue(restore: Restore): Restore {
+  const restoreRescue = replace(Rescue, "isDue", () => () => false);
+  return () => {
+    restoreRescue();
+    restore();
+  };
+}
+
 export const ARCHIVE_FAULTS = {
-  "follow-named-twin": () => replace(Chain, "choose", (choose) => (twins) => choose(twins, undefined)),
-  "wait-until-settled": () => replace(Chain, "settledIn", () => (listed) => objectsIn(listed).at(-1)?.number ?? 0),
+  "follow-named-twin": () => withoutRescue(replace(Chain, "choose", (choose) => (twins) => choose(twins, undefined))),
+  "wait-until-settled": () =>
+    withoutRescue(replace(Chain, "settledIn", () => (listed) => objectsIn(listed).at(-1)?.number ?? 0)),
   "delete-only-archived": () => replace(Log, "trimArchived", (_, log) => (bytes) => log.trim(bytes)),
   "fetch-from-bucket": () => replace(Fetcher, "fetch", () => async () => {}),
   "read-deleted": () => replace(ArchiveRead, "owed", () => nothing),

@@ -11,6 +11,8 @@ const FAILS = { code: "MESH_E_ARCHIVE" };
 const numbers = (from: number, to: number) => Array.from({ length: to - from }, (_, at) => `${from + at}`);
 const ALL = numbers(0, 100);
 const read = (node: VirtualNode, options?: ReadTopicOptions) => textsOf(node, "sales", options);
+/** Puts the events below 100 first, and keeps the order of each writer. */
+const byWriter = (one: string, other: string) => Number(Number(one) >= 100) - Number(Number(other) >= 100);
 const bytesAt = async (node: VirtualNode) =>
   (await node.events.figures()).find(({ topic }) => topic === "sales")!.bytes;
 const pathOf = (mesh: VirtualMesh, index: number) => `${FOLDER}/${mesh.bucket.namesIn(FOLDER).at(index)}`;
@@ -356,6 +358,28 @@ scenario("all keepers miss the objects of an emptied bucket, and use them when t
   expect(await read(successor, { since: times[30] })).toEqual(numbers(30, 150));
   for (const last of [55, 67, 120]) expect(await read(successor, { last })).toEqual(numbers(150 - last, 150));
 });
+
+for (const [loser, end] of [
+  ["the new chain", 150],
+  ["the copied chain", 220],
+] as const)
+  scenario(`a keeper that starts on half a copy of its bucket saves the events of ${loser}`, async (mesh) => {
+    await (await shop(mesh)).office.close();
+    const rest = [...mesh.bucket.objects].slice(4);
+    for (const [path] of rest) mesh.bucket.objects.delete(path);
+    const [early, other] = [mesh.start("early", keeping()), mesh.start("other")];
+    await sell(mesh, other, numbers(100, end));
+    await other.close();
+    for (const entry of rest) mesh.bucket.objects.set(...entry);
+    await mesh.sleep(2 * MINUTE_MS);
+    expect((await read(early)).filter((text) => Number(text) >= 100)).toEqual(numbers(100, end));
+    await early.close();
+    for (const name of ["early", "successor"]) {
+      const keeper = mesh.start(name, keeping());
+      expect((await read(keeper)).sort(byWriter)).toEqual(numbers(0, end));
+      expect(await keeper.close()).toEqual({ timers: 0, files: 0, streams: 0 });
+    }
+  });
 
 scenario("a keeper that may not delete objects shows one lasting error, and still uploads", async (mesh) => {
   mesh.bucket.forbidden = "delete";
