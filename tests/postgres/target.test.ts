@@ -196,6 +196,18 @@ test("tables of other programs and topics are refused", async () => {
   await expect(open("taken", db.url, "shop/orders")).rejects.toThrow("holds the topic shop/sales");
 });
 
+test("tables that can lose their rows unnoticed are refused", async () => {
+  const sink = await open("fast");
+  await db.sql(`ALTER TABLE fast SET UNLOGGED; CREATE VIEW shown AS TABLE fast;
+    CREATE TABLE mixed (LIKE fast) PARTITION BY RANGE (time); CREATE UNLOGGED TABLE fast_part PARTITION OF mixed DEFAULT`);
+  expect(await sink.store(sales)).toBe(false);
+  await expect(sink.check()).rejects.toThrow("fast is unlogged");
+  await expect(open("mixed")).rejects.toThrow("fast_part is unlogged");
+  await expect(open("shown")).rejects.toThrow("is a view");
+  await db.sql("ALTER TABLE fast SET LOGGED");
+  expect(await sink.check()).toEqual(EMPTY);
+});
+
 test("TLS checks what sslmode asks for", async () => {
   const [named, root] = [db.url.replace("127.0.0.1", "localhost"), `sslrootcert=${db.certificate}`];
   const isEncrypted = async (url: string) => {

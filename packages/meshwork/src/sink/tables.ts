@@ -66,6 +66,7 @@ export class Tables {
     await this.#create(query);
     // This checks the columns, and keeps TRUNCATE away until the commit.
     await query(`SELECT ${Object.keys(COLUMNS).join()} FROM ${this.rows} LIMIT 0`);
+    await this.#checkKind(query);
     const row = await this.#row(query, "FOR UPDATE");
     const isIntact =
       row !== undefined && (row.is_current || (await finds(query, `${this.rows} WHERE id = $1`, [row.last_id])));
@@ -116,6 +117,20 @@ export class Tables {
     if (attempt(() => positionFromText(position)) === undefined)
       throw new SetupError(`the position of ${this.rows} is damaged`, `delete its row in ${this.#positions}`);
     return { position, events: Number(events) };
+  }
+
+  /** Refuses a table that can lose all its rows while `storage` stays the same. */
+  async #checkKind(query: Query): Promise<void> {
+    if (await finds(query, "pg_class WHERE oid = to_regclass($1) AND relkind NOT IN ('r', 'p')", [this.rows]))
+      throw new SetupError(`${this.rows} is a view or a foreign table`, "name the table that holds the rows");
+    const { rows } = await query<{ name: string }>(
+      `SELECT oid::regclass AS name FROM pg_class WHERE relkind = 'r' AND relpersistence = 'u'
+       AND oid IN (SELECT to_regclass($1) UNION SELECT relid FROM pg_partition_tree(to_regclass($1)))`,
+      [this.rows],
+    );
+    const name = rows[0]?.name;
+    if (name !== undefined)
+      throw new SetupError(`${name} is unlogged, so a crash would empty it`, `run ALTER TABLE ${name} SET LOGGED`);
   }
 
   /** When the sink begins again, only a unique index tells it which events the table already has. */
