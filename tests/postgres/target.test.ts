@@ -208,6 +208,24 @@ test("tables that can lose their rows unnoticed are refused", async () => {
   expect(await sink.check()).toEqual(EMPTY);
 });
 
+test("a table is filled again only if its key rejects a repeated event", async () => {
+  const sink = await open("arrivals");
+  await db.sql(`ALTER TABLE arrivals ADD arrived timestamptz DEFAULT now(),
+    DROP CONSTRAINT arrivals_pkey, ADD PRIMARY KEY (id, arrived)`);
+  await sink.store(sales);
+  await db.sql("DELETE FROM mesh_sinks");
+  await expect(
+    sink
+      .check()
+      .then(() => sink.store(sales))
+      .then(() => numbersIn("arrivals")),
+  ).rejects.toThrow("does not say which events");
+  await db.sql("CREATE UNIQUE INDEX ON arrivals (time, id) INCLUDE (arrived)");
+  await sink.check();
+  await sink.store(sales);
+  expect(await numbersIn("arrivals")).toEqual([1, 2, 3, 4]);
+});
+
 test("TLS checks what sslmode asks for", async () => {
   const [named, root] = [db.url.replace("127.0.0.1", "localhost"), `sslrootcert=${db.certificate}`];
   const isEncrypted = async (url: string) => {

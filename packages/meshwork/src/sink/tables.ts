@@ -135,8 +135,11 @@ export class Tables {
 
   /** When the sink begins again, only a unique index tells it which events the table already has. */
   async #checkRefill(query: Query): Promise<void> {
+    // Any other column in the key could be null, or have a new value when the event is inserted again.
     const uniqueIds = `pg_index JOIN pg_attribute ON attrelid = indrelid AND attnum = ANY (indkey)
-      WHERE indrelid = to_regclass($1) AND indisunique AND indisvalid AND indpred IS NULL AND attname = 'id'`;
+      WHERE indrelid = to_regclass($1) AND indisunique AND indisvalid AND indpred IS NULL AND attname = 'id'
+      AND indkey[0:indnkeyatts - 1] <@ ARRAY(SELECT attnum FROM pg_attribute
+        WHERE attrelid = indrelid AND attname IN ('id', 'writer', 'n', 'time'))`;
     if ((await finds(query, uniqueIds, [this.rows])) || !(await finds(query, this.rows))) return;
     throw new SetupError(
       `${this.rows} has rows, but ${this.#positions} does not say which events they are`,
