@@ -226,6 +226,13 @@ test("a table is filled again only if its key rejects a repeated event", async (
   expect(await numbersIn("arrivals")).toEqual([1, 2, 3, 4]);
 });
 
+test("a deferred constraint blocks no event", async () => {
+  const sink = await open("deferring");
+  await db.sql("ALTER TABLE deferring ADD UNIQUE (body) DEFERRABLE INITIALLY DEFERRED");
+  await sink.store(await eventsOf([["1"], ["1"], ["3"]]));
+  expect(await numbersIn("deferring WHERE body IS NULL")).toEqual([2]);
+});
+
 test("TLS checks what sslmode asks for", async () => {
   const [named, root] = [db.url.replace("127.0.0.1", "localhost"), `sslrootcert=${db.certificate}`];
   const isEncrypted = async (url: string) => {

@@ -91,6 +91,8 @@ export async function insertEach(query: Query, table: string, events: readonly R
     body: base64(event.isDeletion ? undefined : event.body),
   }));
   await query("SELECT set_config('meshwork.events', $1, true) IS NULL", [JSON.stringify(rows)]);
+  // A deferred constraint would fail at the commit, where the loop cannot catch its error.
+  await query("SET CONSTRAINTS ALL IMMEDIATE");
   // A plan that was made while the table was small would scan the table for each row.
   await query(`SET LOCAL enable_seqscan = off; SET LOCAL jit = off; DO ${pg.escapeLiteral(loopFor(table))}`);
 }
