@@ -233,6 +233,23 @@ test("a deferred constraint blocks no event", async () => {
   expect(await numbersIn("deferring WHERE body IS NULL")).toEqual([2]);
 });
 
+test("a lock, a limit and a missing partition have their own remedies", async () => {
+  const advises = (work: Promise<unknown>, words: string) =>
+    expect(work).rejects.toMatchObject({ hint: expect.stringContaining(words) });
+  await open("busy");
+  await db.sql(`CREATE TABLE bare (LIKE busy) PARTITION BY RANGE (time);
+    CREATE USER surplus CONNECTION LIMIT 0 PASSWORD '${PASSWORD}';
+    CREATE USER hasty SUPERUSER PASSWORD '${PASSWORD}'; ALTER USER hasty SET lock_timeout = 1`);
+  await advises((await open("bare")).store(sales), "create a partition");
+  await advises(open("busy", db.url.replace("mesh@", "surplus@")), "connections");
+  const [sink, admin] = [await open("busy", db.url.replace("mesh@", "hasty@")), await db.connect()];
+  await admin.query("BEGIN; LOCK busy");
+  await advises(
+    sink.store(sales).finally(() => admin.end()),
+    "who locks",
+  );
+});
+
 test("TLS checks what sslmode asks for", async () => {
   const [named, root] = [db.url.replace("127.0.0.1", "localhost"), `sslrootcert=${db.certificate}`];
   const isEncrypted = async (url: string) => {

@@ -98,12 +98,24 @@ const REMEDIES: readonly (readonly [code: RegExp, hint: string])[] = [
   [/CERT|UNABLE_TO_VERIFY|^ERR_O?SSL/, "check the host's name, and the files of sslrootcert, sslcert and sslkey"],
 ];
 
+/** These errors come from a running server, and can end without a change of the setup. */
+const TRANSIENT_REMEDIES: typeof REMEDIES = [
+  [/^(40|55P03|57014)/, "if this lasts, check the server's load, and who locks the table or mesh_sinks"],
+  [/^53/, "check the server's disk, its memory, and its limits on connections"],
+];
+
 /** Adds the remedy to an error of the server or of the network. */
 export function explained(error: unknown): MeshError {
   if (error instanceof MeshError) return error;
   // A name with several addresses fails with an AggregateError, which has no message.
   const { message } = (error instanceof AggregateError ? error.errors[0] : error) as Error;
   if (message === NO_TLS) return new SetupError("the server offers no TLS", "turn on ssl there, or change sslmode");
-  const [, hint] = REMEDIES.find(([code]) => code.test(codeOf(error))) ?? [];
+  // A missing partition has the same SQLSTATE as a violated CHECK.
+  if ((error as pg.DatabaseError).routine === "ExecFindPartition")
+    return new SetupError(message, "create a partition for the row, or a DEFAULT partition");
+  const [hint, transientHint] = [REMEDIES, TRANSIENT_REMEDIES].map(
+    (remedies) => remedies.find(([code]) => code.test(codeOf(error)))?.[1],
+  );
+  if (transientHint !== undefined) return new MeshError("MESH_E_SINK", message, { hint: transientHint });
   return hint === undefined ? new MeshError("MESH_E_SINK", message) : new SetupError(message, hint);
 }
