@@ -40,7 +40,7 @@ export function parseDatabase(text: string, source: string, cwd: string, passwor
   // Anybody can get a certificate for some name from a public authority.
   if (sslMode === "verify-ca" && (root ?? "system") === "system")
     throw badSetting(`sslmode=verify-ca in ${source} needs the file of an authority in sslrootcert`);
-  const pem = (name: string) => (parameters.has(name) ? readFile(name, cwd, parameters.get(name)!) : undefined);
+  const pem = (name: string) => (parameters.has(name) ? readPem(name, cwd, parameters.get(name)!) : undefined);
   const secrets: Database["secrets"] = () => ({
     password: passwordFile === undefined ? password || undefined : readPassword(cwd, passwordFile),
     tls: {
@@ -85,6 +85,14 @@ function readPassword(cwd: string, path: string): string {
   if (password === "" || /[\r\n\0]/.test(password))
     throw badSetting(`the password file ${path} must have one line, with only the password`);
   return password;
+}
+
+function readPem(parameter: string, cwd: string, path: string): string {
+  const text = readFile(parameter, cwd, path);
+  const label = parameter === "sslkey" ? "PRIVATE KEY" : "CERTIFICATE";
+  if (!text.includes(`${label}-----`))
+    throw badSetting(`${parameter} must name a file with a ${label.toLowerCase()} in PEM format`);
+  return text;
 }
 
 function readFile(what: string, cwd: string, path: string): string {

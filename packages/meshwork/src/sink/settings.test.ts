@@ -46,6 +46,11 @@ test.each([
   expect(() => sinksOf({ [name]: value })).not.toThrow("s3cret");
 });
 
+test.each(["sslrootcert", "sslcert", "sslkey"])("%s must be in PEM format", (name) => {
+  writeFileSync(join(cwd, "wrong.pem"), "<html>Not found</html>");
+  expect(() => sinksOf({ MESH_SINK_URL: `postgres://me@db/shop?${name}=wrong.pem` })).toThrow(`${name} must name`);
+});
+
 test("the password file is read for each connection, as any editor saves it", () => {
   const [env, path] = [{ MESH_SINK_PASSWORD_FILE: "db.key" }, join(cwd, "db.key")];
   expect(() => sinksOf(env)).toThrow("the password file cannot be read");
