@@ -164,6 +164,11 @@ test("close ends the running request and the connections", async () => {
   await expect.poll(() => server.requests.every(({ socket }) => socket?.destroyed !== false)).toBe(true);
 });
 
+test("a passing failure behind Cloudflare is tried again", async () => {
+  server.script = [520, 522, 524].map((status) => answer(status, "<html></html>"));
+  expect(await s3().get("f", "a", signal)).toBeUndefined();
+});
+
 test("https to a port without TLS names the cause", async () => {
   const bucket = openBucket({ url: `${server.origin.replace("http", "https")}/events`, keyFile });
   await expect(bucket.get("f", "a", signal)).rejects.toThrow("TLS handshake");
