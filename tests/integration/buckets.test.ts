@@ -169,6 +169,14 @@ test("a passing failure behind Cloudflare is tried again", async () => {
   expect(await s3().get("f", "a", signal)).toBeUndefined();
 });
 
+test("the client learns a new key although a broken connection hides the refusal", async () => {
+  const bucket = s3();
+  writeFileSync(keyFile, "second:invented");
+  server.script = [(response) => response.destroy()];
+  await bucket.put("f", "a", BODY, signal);
+  expect(server.requests[1]!.headers.authorization).toContain("second/");
+});
+
 test("https to a port without TLS names the cause", async () => {
   const bucket = openBucket({ url: `${server.origin.replace("http", "https")}/events`, keyFile });
   await expect(bucket.get("f", "a", signal)).rejects.toThrow("TLS handshake");

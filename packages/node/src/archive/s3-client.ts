@@ -60,6 +60,8 @@ export class S3Client {
       if (!outcome.isTransient || attempt === ATTEMPTS)
         throw archiveError(`${request.action} in ${this.#address.url} failed: ${outcome.why}`, outcome.hint);
       await sleep(this.#settings.backOffMs * 2 ** (attempt - 1) * (0.5 + Math.random() / 2), undefined, { signal });
+      // If a store refuses the key and closes the connection during an upload, its answer can be lost.
+      this.#reloadKey();
     }
   }
 
@@ -111,6 +113,10 @@ export class S3Client {
     if (typeof region === "string") this.#address = inRegion(this.#address, region);
     const skewMs = Date.parse(fields.get("ServerTime") ?? headers.date ?? "") - Date.now();
     if (Math.abs(skewMs - this.#skewMs) > MAX_SKEW_MS) this.#skewMs = skewMs;
+    this.#reloadKey();
+  }
+
+  #reloadKey(): void {
     try {
       this.#key = readKeyFile(this.#settings.keyFile);
     } catch {
