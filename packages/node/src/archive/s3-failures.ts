@@ -49,6 +49,12 @@ export function failureOfError(error: unknown): Failure {
   const { code = "", message } = error as NodeJS.ErrnoException;
   if (code === "EPROTO")
     return { why: "the TLS handshake failed", hint: "check the port, and whether it speaks TLS", isTransient: false };
+  if (code.endsWith("ALERT_CERTIFICATE_REQUIRED")) {
+    const hint = "use an endpoint that accepts the access key alone";
+    return { why: "the store demands a client certificate", hint, isTransient: false };
+  }
+  if (code.endsWith("BAD_RECORD_MAC"))
+    return { why: "a TLS record was damaged on its way", hint: "check the network to the store", isTransient: true };
   if (/CERT|^UNABLE_TO_/.test(code)) {
     const hint = "check the store's certificate; name your own authority's file in NODE_EXTRA_CA_CERTS";
     return { why: message, hint, isTransient: false };
