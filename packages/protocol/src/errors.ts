@@ -132,6 +132,10 @@ export const MESH_ERRORS = {
     what: "the archive cannot be used",
     hint: "check the bucket's address, its key file and the store",
   },
+  MESH_E_OVERTAKEN: {
+    what: "events have expired before the read reached them",
+    hint: "read again to get the events that are left; read faster, or raise the topic's days",
+  },
   MESH_E_UNPROVEN_EVENTS: {
     what: "the read had to leave events out",
     hint: "restore the keeper's file topics/MESH/.passes if a pass is missing; to go on without the events, revoke their writer or replace that keeper",

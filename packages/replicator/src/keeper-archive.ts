@@ -14,6 +14,6 @@ export interface KeeperArchive {
 /** Returns the error for a program if a keeper's archive has failed its read, and undefined for any other error. */
 export function archiveErrorIn(error: unknown, keeper = "a keeper"): MeshError | undefined {
   const { handlerCode, detail = "" } = (error ?? {}) as Partial<MeshError>;
-  if (handlerCode !== "MESH_E_ARCHIVE") return undefined;
+  if (handlerCode !== "MESH_E_ARCHIVE" && handlerCode !== "MESH_E_OVERTAKEN") return undefined;
   return new MeshError(handlerCode, `at ${keeper}, ${detail.split(`${MESH_ERRORS[handlerCode].what}: `).at(-1)}`);
 }

@@ -443,6 +443,8 @@ export class TopicReader<T> {
         if (refusal !== undefined) throw refusal;
         failed.set(keeper, error);
         const ofArchive = archiveErrorIn(error, this.#replicator.nameOf(keeper));
+        // A second attempt would end normally, because it would know nothing of the expired events.
+        if (ofArchive?.code === "MESH_E_OVERTAKEN") throw ofArchive;
         if (ofArchive !== undefined) archiveErrors.set(keeper, ofArchive);
         if (!limit.signal.aborted) this.#avoidOnLeaf(keeper, error);
       } finally {

@@ -1,9 +1,10 @@
 /**
  * Gives one reader the events that it lacks and that the disk has deleted (rule 7).
  *
- * Owner: one read of the log. Bound: one position, and one walk at a time.
+ * Owner: one read of the log. Bound: a few positions, and one walk at a time.
  */
 import { addSpan, type Batch, type HistoryOptions, type OwedEvents, Position } from "@meshwork/log";
+import { MeshError } from "@meshwork/protocol";
 import { Unproven } from "@meshwork/replicator";
 import type { Catalog } from "./catalog.js";
 import type { ArchiveContext } from "./context.js";
@@ -28,6 +29,8 @@ export class ArchiveRead implements OwedEvents {
   readonly #givenUp = new Position();
   /** The part of `#givenUp` that the bucket lacked. The read wants these events again if their objects return. */
   readonly #absent = new Position();
+  /** The events that the keeper could serve when the read delivered its first events. Only a read that ends needs them. */
+  #promised: Position | undefined;
 
   constructor(source: ReadSource, position: Position, options: HistoryOptions) {
     this.#source = source;
@@ -39,11 +42,16 @@ export class ArchiveRead implements OwedEvents {
   async *owed(): AsyncGenerator<Batch[]> {
     while (!this.#options.signal?.aborted) {
       try {
-        return yield* this.#owed();
+        yield* this.#owed();
+        return this.#promise();
       } catch (error) {
         if (!this.#options.signal?.aborted) await this.#source.afterFailure(error, this.#options);
       }
     }
+  }
+
+  #promise(): void {
+    if (!this.#options.live) this.#promised ??= this.#source.context.log.readable.without(this.#position);
   }
 
   async *#owed(): AsyncGenerator<Batch[]> {
@@ -61,6 +69,7 @@ export class ArchiveRead implements OwedEvents {
     const how = { share, pool, signal, passed, wanted, use: "read", unproven: this.#unproven } as const;
     for await (const batches of walk(context, catalog, how)) {
       for (const batch of batches) addSpan(position, batch);
+      this.#promise();
       yield batches;
     }
     this.#givenUp.merge(wanted.without(position));
@@ -74,13 +83,16 @@ export class ArchiveRead implements OwedEvents {
     this.#unproven.check(position);
     this.#source.checkFetched(position);
     const { view } = catalog;
-    if (view === undefined || view.losses.length === 0) return;
-    const lost = [context.log.deleted.without(view.uploaded), ...view.losses.map(({ events }) => events)];
-    // If the disk has nothing to upload again, it lacks the events of a damaged last object.
-    const lacksEnd = view.losses.at(-1)!.next === undefined && view.uploaded.contains(context.log.seen);
+    if (view === undefined) return;
     // A reader of some keys gets no `missed`.
     const isUnnoticed = (events: Position) =>
       this.#options.key === undefined ? lacksUnnoticed(position, events) : !position.contains(events);
+    if (this.#promised !== undefined && isUnnoticed(this.#promised.sharedWith(view.expired)))
+      throw new MeshError("MESH_E_OVERTAKEN", `the archive of ${context.key} has deleted them because of its days`);
+    if (view.losses.length === 0) return;
+    const lost = [context.log.deleted.without(view.uploaded), ...view.losses.map(({ events }) => events)];
+    // If the disk has nothing to upload again, it lacks the events of a damaged last object.
+    const lacksEnd = view.losses.at(-1)!.next === undefined && view.uploaded.contains(context.log.seen);
     if (lacksEnd || lost.some(isUnnoticed)) throw catalog.lossError;
   }
 }

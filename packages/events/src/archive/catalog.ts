@@ -30,6 +30,8 @@ export interface View {
   readonly uploaded: Position;
   /** The uploaded events that have not expired and are not lost. */
   readonly readable: Position;
+  /** The events of the objects that have expired. */
+  readonly expired: Position;
   /** The events up to the last settled object. */
   readonly settled: Position;
   /** The holes that have cost events, unless the operator has accepted them. */
@@ -145,7 +147,7 @@ export class Catalog {
     this.#holes = holes;
     const last = chain.objects.at(-1);
     const next = { number: chain.highest + 1, parent: last?.number === chain.highest ? last.hash : NO_PARENT };
-    return { objects, uploaded, readable, settled: settled.sharedWith(uploaded), losses, keeper, next };
+    return { objects, uploaded, readable, expired, settled: settled.sharedWith(uploaded), losses, keeper, next };
   }
 
   /** Whether the hole was the end of the chain, and the objects after it repeat its events. */

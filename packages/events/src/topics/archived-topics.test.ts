@@ -395,6 +395,22 @@ scenario("a keeper that may not delete objects shows one lasting error, and stil
   await eventually(mesh, async () => expect((await figures()).error).toBeUndefined());
 });
 
+for (const name of ["office", "desk", "phone"])
+  scenario(`a read at the ${name} fails if a writer's last events expire before it reaches them`, async (mesh) => {
+    const { office } = await shop(mesh);
+    await sell(mesh, mesh.start("other"), numbers(100, 150));
+    const node = name === "office" ? office : mesh.start(name, name === "phone" ? { leaf: {} } : {});
+    const readWhileExpiring = async () => {
+      for await (const _ of node.read("sales", { live: false })) {
+        // Another keeper lets the objects expire.
+        mesh.bucket.objects.set(`${FOLDER}/expired-0000000018`, { body: new Uint8Array(0), storedAtMs: 0 });
+        while (pathOf(mesh, 0) < `${FOLDER}/0000000019`) mesh.bucket.objects.delete(pathOf(mesh, 0));
+      }
+    };
+    await expect(readWhileExpiring()).rejects.toMatchObject({ code: "MESH_E_OVERTAKEN" });
+    expect(await read(node)).toEqual(numbers(108, 150));
+  });
+
 scenario("days delete objects by the bucket's clock, but never the last settled one", async (mesh) => {
   const options = keeping({ days: 10 / 1_440 });
   const { office } = await shop(mesh, options);
