@@ -68,6 +68,21 @@ export class Intake {
     }
   }
 
+  /**
+   * Returns the error that keeps the next event away, if there is one. The live read waits in silence, so this method
+   * tries a read that is not live. Never rejects.
+   */
+  async findObstacle(): Promise<unknown> {
+    const after = this.#stored;
+    try {
+      for await (const events of this.#topic.read({ after, includeExpired: true, signal: this.#closed.signal }))
+        if (events.length > 0) break;
+    } catch (error) {
+      if (this.ended === undefined && this.size === 0 && this.#stored === after) return error;
+    }
+    return undefined;
+  }
+
   /** Returns the oldest events. They stay here until `confirm`. */
   nextBatch(): readonly ReadEvent[] {
     const most = Math.min(this.size, BATCH_EVENTS);

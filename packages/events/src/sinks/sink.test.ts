@@ -130,6 +130,27 @@ test("a sink reports the events that the keeper has deleted", () =>
     expect(reports).toContainEqual({ kind: "missed", missed: 100 - target.content.ids.length });
   }));
 
+test("a sink says why it gets no history while the archive is away", () =>
+  VirtualMesh.test(async (mesh) => {
+    const office = mesh.start("office", { keep: { sales: { archive: true, bytes: 4_000 } }, fileBytes: 1_000 });
+    for (const _ of numbers(30)) await office.append("sales", Buffer.alloc(500));
+    await mesh.sleep(60_000);
+    mesh.bucket.outage = "refuses";
+    const { reports, kinds } = startSink(mesh, new VirtualTarget(mesh));
+    await mesh.sleep(60_000);
+    expect(reports).toMatchObject([{ kind: "started" }, { kind: "stalled", error: { code: "MESH_E_ARCHIVE" } }]);
+    mesh.bucket.outage = undefined;
+    await mesh.until(() => kinds().includes("caught-up"), 120_000);
+    expect(reports.at(-1)).toEqual({ kind: "caught-up", events: 30 });
+  }));
+
+test("a sink says that no keeper answers", () =>
+  VirtualMesh.test(async (mesh) => {
+    const { kinds } = startSink(mesh, new VirtualTarget(mesh));
+    await mesh.sleep(60_000);
+    expect(kinds()).toEqual(["started", "stalled"]);
+  }));
+
 test.each(numbers(SEEDS))("under random faults, the database gets each event once (seed %i)", (seed) =>
   inShop(async (mesh, _, target) => {
     const { random } = mesh;

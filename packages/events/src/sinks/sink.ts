@@ -27,6 +27,8 @@ const LINGER_MS = 50;
 const [FIRST_RETRY_MS, MAX_RETRY_MS] = [250, 10_000];
 /** If the position is still unknown after this time, the sink shows the whole topic as its lag, which raises M024. */
 const UNKNOWN_MS = 300_000;
+/** A sink that gets no history asks this often for the reason. Each question can download some events twice. */
+const EXPLAIN_MS = 60_000;
 
 /** `events` is the count of the target's checkpoint. */
 export type SinkReport =
@@ -36,7 +38,7 @@ export type SinkReport =
     }
   | { readonly kind: "progress"; readonly events: number; readonly left: number | undefined }
   | { readonly kind: "missed"; readonly missed: number }
-  | { readonly kind: "failed"; readonly error: unknown };
+  | { readonly kind: "failed" | "stalled"; readonly error: unknown };
 
 export interface SinkOptions {
   readonly topic: Topic;
@@ -60,6 +62,7 @@ export class Sink {
   #isSpare = false;
   #hasCaughtUp = false;
   #failures = 0;
+  #explainAtMs = Number.NEGATIVE_INFINITY;
 
   constructor(options: SinkOptions) {
     this.#options = options;
@@ -157,9 +160,21 @@ export class Sink {
         this.#hasCaughtUp = true;
         this.#tell("caught-up");
       }
-      if (intake.size === 0) return;
+      if (intake.size === 0) {
+        if (!this.#hasCaughtUp) void this.#explainStall(intake);
+        return;
+      }
       await intake.until(() => intake.hasFullBatch, LINGER_MS);
     } while (intake.ended === undefined && (await this.#store(intake)));
+  }
+
+  async #explainStall(intake: Intake): Promise<void> {
+    const { clock, report } = this.#options;
+    if (intake.ended !== undefined || clock.nowMs() < this.#explainAtMs) return;
+    this.#explainAtMs = Number.POSITIVE_INFINITY;
+    const error = await intake.findObstacle();
+    this.#explainAtMs = clock.nowMs() + EXPLAIN_MS;
+    if (error !== undefined) report({ kind: "stalled", error });
   }
 
   async #store(intake: Intake): Promise<boolean> {
@@ -188,7 +203,7 @@ export class Sink {
     this.#failures = 0;
   }
 
-  #tell(kind: Exclude<SinkReport["kind"], "progress" | "missed" | "failed">): void {
+  #tell(kind: Exclude<SinkReport["kind"], "progress" | "missed" | "failed" | "stalled">): void {
     this.#options.report({ kind, events: this.#expected!.events });
   }
 }

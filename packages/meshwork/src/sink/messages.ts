@@ -4,6 +4,8 @@ import { describeFailure } from "../terminal/failure.js";
 
 /** A lasting failure, or a series of gaps, is mentioned again after this time. */
 const REPEAT_MS = 60_000;
+/** The messages of these errors recommend an option of `read`, which a sink does not have. */
+const NO_ANSWER = ["MESH_E_NO_CANDIDATE", "MESH_E_UNREACHABLE", "MESH_E_TIMEOUT"];
 
 export interface SinkMessage {
   readonly event: SinkReport["kind"];
@@ -31,8 +33,8 @@ export function inWords(print: (message: SinkMessage) => void, progressMs: numbe
     if (event === "failed") failure = message;
     if (performance.now() - (printedAtMs.get(event) ?? Number.NEGATIVE_INFINITY) < (pausesMs[event] ?? 0)) return;
     printedAtMs.set(event, performance.now());
-    const level = ["failed", "missed", "rewound"].includes(event) ? "warn" : "info";
-    print({ event, level, message, ...(event !== "failed" && figures) });
+    const level = ["failed", "stalled", "missed", "rewound"].includes(event) ? "warn" : "info";
+    print({ event, level, message, ...(!("error" in figures) && figures) });
   };
 }
 
@@ -54,6 +56,11 @@ function textOf(report: SinkReport): string {
       return "the sink works again";
     case "missed":
       return `the keeper lacks ${count(report.missed)}, deleted or late; the column missed shows this gap and all further gaps`;
+    case "stalled": {
+      const { code, message } = describeFailure(report.error);
+      const why = NO_ANSWER.includes(code) ? "a keeper of the topic is missing or does not answer" : message;
+      return `the sink cannot catch up: ${why}. The sink keeps trying.`;
+    }
     case "failed": {
       const { message, hint } = describeFailure(report.error);
       return `${message}; ${hint}. The sink keeps trying.`;
