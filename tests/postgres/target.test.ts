@@ -250,6 +250,15 @@ test("a lock, a limit and a missing partition have their own remedies", async ()
   );
 });
 
+test("a table that still has rows does not pass to another topic", async () => {
+  await (await open("owned")).store(sales);
+  await db.sql("DELETE FROM owned WHERE n = 4");
+  await db.sql("VACUUM FULL owned");
+  await expect(open("owned", db.url, "shop/orders")).rejects.toThrow("holds the topic shop/sales");
+  await db.sql("TRUNCATE owned");
+  await open("owned", db.url, "shop/orders");
+});
+
 test("TLS checks what sslmode asks for", async () => {
   const [named, root] = [db.url.replace("127.0.0.1", "localhost"), `sslrootcert=${db.certificate}`];
   const isEncrypted = async (url: string) => {

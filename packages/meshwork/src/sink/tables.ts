@@ -70,6 +70,7 @@ export class Tables {
     const row = await this.#row(query, "FOR UPDATE");
     const isIntact =
       row !== undefined && (row.is_current || (await finds(query, `${this.rows} WHERE id = $1`, [row.last_id])));
+    if (row !== undefined && !isIntact && (await finds(query, this.rows))) this.#checkTopic(row.topic);
     if (!isIntact) await this.#checkRefill(query);
     const { position, events } = isIntact ? this.#checked(row) : { position: "", events: 0 };
     await query(
@@ -111,9 +112,13 @@ export class Tables {
     return rows[0];
   }
 
-  #checked({ topic, position, events }: PositionRow): Checkpoint {
+  #checkTopic(topic: string): void {
     if (topic !== this.#topic)
       throw new SetupError(`${this.rows} holds the topic ${topic}, not ${this.#topic}`, "name another table");
+  }
+
+  #checked({ topic, position, events }: PositionRow): Checkpoint {
+    this.#checkTopic(topic);
     if (attempt(() => positionFromText(position)) === undefined)
       throw new SetupError(`the position of ${this.rows} is damaged`, `delete its row in ${this.#positions}`);
     return { position, events: Number(events) };
