@@ -4,6 +4,7 @@ import { VirtualMesh } from "@meshwork/events/testing";
 import { afterAll, afterEach, beforeAll, expect, test } from "vitest";
 import { parseDatabase } from "../../packages/meshwork/src/sink/database.js";
 import { postgresTarget } from "../../packages/meshwork/src/sink/postgres-target.js";
+import { SetupError } from "../../packages/meshwork/src/sink/session.js";
 import { sinkSettings } from "../../packages/meshwork/src/sink/settings.js";
 import { PASSWORD, startPostgres } from "../kit/postgres.mjs";
 import { HANG_LIMIT_MS } from "../kit/wait.mjs";
@@ -291,5 +292,7 @@ test("PgBouncer's transaction mode works, also for refused events", async () => 
   for (const event of await eventsOf([["1"], ['"\\u0000"'], ["3"]])) await sink.store([event]);
   expect(await numbersIn("pooled")).toEqual([1, 2, 3]);
   await expect(open("pooled", `${pooler.url}?sslmode=require`)).rejects.toThrow("offers no TLS");
+  for (const url of [pooler.url.replace("mesh@", "nobody@"), pooler.url.replace("shop", "shpo")])
+    await expect(open("pooled", url)).rejects.toBeInstanceOf(SetupError);
   await pooler.stop();
 });

@@ -16,6 +16,8 @@ export interface Session {
 
 /** `pg` has no code for this error. */
 const NO_TLS = "The server does not support SSL connections";
+/** PgBouncer gives all its errors the code 08P01, so only the message tells a refused login from an outage. */
+const POOLER_REFUSAL = /authentication failed|^no such (user|database)|^database ".*" does not exist/;
 
 /** Waiting does not fix this error: somebody has to change a setting or the database. */
 export class SetupError extends MeshError {
@@ -109,6 +111,8 @@ export function explained(error: unknown): MeshError {
   if (error instanceof MeshError) return error;
   // A name with several addresses fails with an AggregateError, which has no message.
   const { message } = (error instanceof AggregateError ? error.errors[0] : error) as Error;
+  if (codeOf(error) === "08P01" && POOLER_REFUSAL.test(message))
+    return new SetupError(message, "check the password, the user and the database, also in the pooler's settings");
   if (message === NO_TLS) return new SetupError("the server offers no TLS", "turn on ssl there, or change sslmode");
   // A missing partition has the same SQLSTATE as a violated CHECK.
   if ((error as pg.DatabaseError).routine === "ExecFindPartition")
