@@ -32,7 +32,7 @@ export async function firstIdOf(
   const events = eventsOf(node);
   const kept = await keptSoFar(node, mesh, topic, share).catch(() => undefined);
   if (kept === undefined) return last === 0 ? `since:${nowMs}` : undefined;
-  kept.merge(await events.topic(topic, mesh).position());
+  kept.merge(await events.topic(topic, mesh).position(share));
   const hasEvents = async () => {
     for await (const _ of events.read(topic, { ...options, last: 1, live: false, looks: true }, { share })) return true;
     return false;

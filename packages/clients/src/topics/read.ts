@@ -109,7 +109,7 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
     const firstId = needsId ? await firstIdOf(node, topic, { ...given, mesh, key }, share) : undefined;
     const { after: text, ...since } = beginningOf(firstId ?? after ?? "");
     // The first id is this node's own word.
-    const gate = firstId === undefined && text && reader === undefined ? await handle.gate() : KEEPERS_WORD;
+    const gate = firstId === undefined && text && reader === undefined ? await handle.gate(share) : KEEPERS_WORD;
     const position =
       reader === undefined
         ? await admitted(text ?? "", gate, share, exchange.untilDone().count("overhead"), badAfter)
@@ -229,8 +229,8 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
         checkTopic(node, client, "read", params.topic!, textIn(query, "mesh"));
         const reader = readerOf(exchange, params.reader!);
         const text = await positionIn(exchange);
-        const gate = await topics.topic(params.topic!, textIn(query, "mesh")).gate();
         const share = exchange.untilDone();
+        const gate = await topics.topic(params.topic!, textIn(query, "mesh")).gate(share);
         await readers.confirm(reader, await admitted(text, gate, share, share.count("memory"), badBody), gate);
         answer(response, 204);
       },

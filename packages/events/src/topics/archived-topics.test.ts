@@ -170,6 +170,18 @@ scenario("three keepers upload each event once, and then send no request", async
   expect(mesh.bucket.requestCount).toBe(requestCount);
 });
 
+scenario("one user's reads of unknown topics cost few requests, and delay no other user", async (mesh) => {
+  const [office, desk, other] = [mesh.start("office", keeping({}, "*")), mesh.start("desk"), mesh.start("other")];
+  await listEachOther(mesh, office, desk, other);
+  const before = mesh.bucket.requestCount;
+  const reads = Promise.all(numbers(0, 130).map((n) => textsOf(desk, `unknown${n}`)));
+  await mesh.sleep(5_000);
+  expect(await read(other, { timeoutMs: 1_000 })).toEqual([]);
+  expect(mesh.bucket.requestCount - before).toBeLessThanOrEqual(101);
+  expect((await reads).flat()).toEqual([]);
+  expect(await office.close()).toEqual({ timers: 0, files: 0, streams: 0 });
+});
+
 scenario("a keeper that was away gets the events in their order", async (mesh) => {
   const [away, till] = [mesh.start("away", keeping()), mesh.start("till")];
   mesh.start("office", keeping());

@@ -80,7 +80,7 @@ export class TopicPeerHandlers {
     // Opening a log takes work that no step charges, and a peer can name a thousand topics at once.
     const slot = replicas.ready(key) === undefined ? await share.queue("topicOpenings", 1) : undefined;
     share.checkOpen();
-    const { replica, release } = await replicas.borrow(key).finally(() => slot?.release());
+    const { replica, release } = await replicas.borrow(key, share).finally(() => slot?.release());
     try {
       return await work(replica);
     } finally {
@@ -139,7 +139,7 @@ export class TopicPeerHandlers {
     const { topic: name, after, live, isKeeper, client, frames } = decodeTopicRead(body);
     const key = realms.keyFor(from, name, "read");
     rights.check(key, from, "readers");
-    const waiting = isKeeper ? undefined : this.#topics.groupCopies?.beforeRead(key, signal);
+    const waiting = isKeeper ? undefined : this.#topics.groupCopies?.beforeRead(key, signal, share);
     if (waiting !== undefined) await waiting;
     await this.#serve(key, share, async (replica) => {
       // Another keeper can pull without a comparison. If it has events, the replica has to stay open to pull them.

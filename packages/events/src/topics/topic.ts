@@ -44,7 +44,7 @@ export interface Topic {
   /** Call this before an append for a user. A new topic counts against that user. Rejects if it has too many. */
   claim(share: Share): Promise<void> | undefined;
   /** Resolves with the gate for the positions that clients send. */
-  gate(): Promise<PositionGate>;
+  gate(share?: Share): Promise<PositionGate>;
   /** Like `gate`, for positions in stored events. Only a keeper has a log that it can compare them with. */
   gateOfRecords(): Promise<PositionGate>;
   /** Throws MESH_E_NOT_ADMITTED if a rule forbids this node to read the topic. */
@@ -52,7 +52,7 @@ export interface Topic {
   /** Returns the events in batches. No batch is empty. */
   read(query: ReadQuery): AsyncIterable<readonly ReadEvent[]>;
   /** Resolves with all events that this node has or had. */
-  position(): Promise<Position>;
+  position(share?: Share): Promise<Position>;
   /** Resolves with the events that this disk has deleted. An archive may still have them. */
   deleted(): Promise<Position>;
   /** Returns the last events that this node has appended and still has on its disk. */
@@ -142,8 +142,8 @@ export class TopicHandle implements Topic {
     return this.#parts.replicas.claim(this.key, share);
   }
 
-  async gate(): Promise<PositionGate> {
-    const { replica, release } = await this.#parts.replicas.borrow(this.key);
+  async gate(share?: Share): Promise<PositionGate> {
+    const { replica, release } = await this.#parts.replicas.borrow(this.key, share);
     release();
     return replica.log;
   }
@@ -156,8 +156,8 @@ export class TopicHandle implements Topic {
     return this.#parts.readings.events(this.key, query).batches();
   }
 
-  async position(): Promise<Position> {
-    const { replica, release } = await this.#parts.replicas.borrow(this.key);
+  async position(share?: Share): Promise<Position> {
+    const { replica, release } = await this.#parts.replicas.borrow(this.key, share);
     if (replica.archive !== undefined) await replica.archive.whileBehind();
     release();
     return replica.log.seen.copy();

@@ -8,7 +8,7 @@
  */
 
 import { IndexCache } from "@meshwork/log";
-import { type MeshError, setNewest } from "@meshwork/protocol";
+import { type MeshError, type Share, setNewest } from "@meshwork/protocol";
 import type { KeepLimits } from "../api/types.js";
 import type { EventsHost } from "../host.js";
 import { every } from "../timers.js";
@@ -28,6 +28,7 @@ import { covers, KeptSet } from "./kept-set.js";
 import { meshOf, nameOf, realmOf } from "./keys.js";
 import { Readings } from "./reading/readings.js";
 import { Appends } from "./storage/appends.js";
+import { ArchiveSearches } from "./storage/archive-searches.js";
 import { Claims } from "./storage/claims.js";
 import { DiskReserve } from "./storage/disk-reserve.js";
 import { diskOf, lacksInodes, reserveOf, TenantShare } from "./storage/disk-space.js";
@@ -80,6 +81,7 @@ export class Topics {
   /** Undefined unless this node keeps a topic with `archive`. */
   readonly groupCopies: GroupCopies | undefined;
   readonly #linked: LinkedTopics;
+  readonly #searches: ArchiveSearches;
   readonly #indexCache = new IndexCache();
   readonly #parts: TopicParts;
   /** Caches topics of the node's own mesh by name, because every append needs one. */
@@ -102,12 +104,15 @@ export class Topics {
     const tenants = new Tenants({ host, realms, folders });
     const linked = new LinkedTopics({ host, realms, folders });
     const share = new TenantShare(host, (realm) => replicas.bytesIn(realm));
+    const searches = new ArchiveSearches(host.clock);
     const replicas: Replicas = new Replicas({
       folders,
       realms,
       shares: host.shares,
       create: (key) => Replica.open(key, context),
       refusalOf: (key) => this.removals.refusalOf(key),
+      searches,
+      isArchived: (key) => kept.limitsOf(key)?.archive === true,
       isCompanion: (key) => rules.ownerOf(key) !== undefined,
     });
     const reserve = new DiskReserve(host, replicas);
@@ -123,8 +128,10 @@ export class Topics {
       onOwnEventsRestored: (key) => replicas.ownEventsRestored(key),
     };
     const bucket = [...keep.values()].some(({ archive }) => archive) ? host.bucket : undefined;
-    this.groupCopies = bucket && new GroupCopies(bucket, { host, kept, passes, replicas, everyMs: archiveEveryMs });
-    const beforeRead = (key: string, signal: AbortSignal) => this.groupCopies?.beforeRead(key, signal);
+    this.groupCopies =
+      bucket && new GroupCopies(bucket, { host, kept, passes, replicas, searches, everyMs: archiveEveryMs });
+    const beforeRead = (key: string, signal: AbortSignal, user?: Share) =>
+      this.groupCopies?.beforeRead(key, signal, user);
     const readings = new Readings({ host, kept, rights, tenants, linked, replicas, beforeRead });
     this.#parts = {
       self: host.self.id,
@@ -161,6 +168,7 @@ export class Topics {
       programs: this.programs,
     });
     this.#linked = linked;
+    this.#searches = searches;
     this.removals.addUser(() => readings.endDeleted((key) => this.removals.refusalOf(key)));
     rules.onChange(() => this.#applyRules());
     this.#stopTicking = every(host.clock, TICK_MS, () => this.#tick());
@@ -319,6 +327,7 @@ export class Topics {
 
   async close(): Promise<void> {
     this.readings.close();
+    this.#searches.close();
     this.#stopTicking();
     this.#cancelReport();
     this.rules.stop();

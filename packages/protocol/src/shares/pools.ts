@@ -46,6 +46,7 @@ const TABLE = {
   completenessRequests: { what: "questions whether a topic is complete that are being answered (further ones wait)", perUser: 32, total: 256 },
   rosterRecords: { what: "memory of records and last watermarks that nodes have added to the roster", perUser: 32 * MIB, total: 128 * MIB, ...STORED },
   topicOpenings: { what: "topics that are being opened for other nodes (further ones wait)", perUser: 16, total: 512 },
+  archiveSearches: { what: "searches in an archive for topics without events, in the last 10 s (further ones wait)", perUser: 100, total: 1_000 },
   groups: { what: "groups that this keeper leads", perUser: 1_000, total: 2_000, ...each(64 * KIB) },
   groupMembers: { what: "members of the groups that this keeper leads", perUser: 2_000, total: 16_384 },
   groupJobs: { what: "bytes of jobs that this keeper holds ready for groups", isBytes: true, perUser: 64 * MIB, total: 512 * MIB, partOfMemory: 1 / 16, least: MIB },

@@ -13,7 +13,7 @@
  * Owner: Topics, which ends it with `close`. Bound: one round and one state for each of `MAX_TOPICS` topics.
  */
 import { setMaxListeners } from "node:events";
-import { groupsTopicOf, isGroupsTopic, MeshError, ownerOfTopic, setNewest } from "@meshwork/protocol";
+import { groupsTopicOf, isGroupsTopic, MeshError, ownerOfTopic, type Share, setNewest } from "@meshwork/protocol";
 import { adoptIncarnationsOf, digestOf } from "@meshwork/replicator";
 import type { Bucket } from "../../archive/bucket.js";
 import {
@@ -29,6 +29,7 @@ import type { EventsHost } from "../../host.js";
 import { every, unlessAborted, within } from "../../timers.js";
 import type { WriterPasses } from "../access/writer-passes.js";
 import type { KeptSet } from "../kept-set.js";
+import type { ArchiveSearches } from "../storage/archive-searches.js";
 import { TopicDeleted } from "../storage/removals.js";
 import type { Replicas } from "../storage/replicas.js";
 
@@ -45,6 +46,7 @@ export interface GroupCopiesOptions {
   readonly kept: KeptSet;
   readonly passes: WriterPasses;
   readonly replicas: Replicas;
+  readonly searches: ArchiveSearches;
   /** Replaces the hour between two copies. */
   readonly everyMs: number | undefined;
 }
@@ -97,14 +99,15 @@ export class GroupCopies {
   }
 
   /** Call this before a read of any topic. Returns undefined if there is nothing to wait for. */
-  beforeRead(key: string, signal: AbortSignal): Promise<void> | undefined {
+  beforeRead(key: string, signal: AbortSignal, share?: Share): Promise<void> | undefined {
     if (!this.#isCopied(key) || this.#stateOf(key).isRestored) return undefined;
-    return unlessAborted(this.#restore(key, this.#stateOf(key)), signal);
+    return unlessAborted(this.#restore(key, this.#stateOf(key), signal, share), signal);
   }
 
-  async #restore(key: string, state: State): Promise<void> {
-    const { host, replicas } = this.#options;
+  async #restore(key: string, state: State, signal: AbortSignal, share?: Share): Promise<void> {
+    const { host, replicas, searches } = this.#options;
     const hasRecords = ((await replicas.existing(key))?.log.seen.count ?? 0) > 0;
+    if (share !== undefined && !hasRecords && state.fetching === undefined) await searches.admit(key, share, signal);
     if (state.isRestored || (hasRecords && state.hasWaited)) return;
     void this.#run(key);
     if (!hasRecords) return void (await state.fetching);

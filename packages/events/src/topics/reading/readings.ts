@@ -7,7 +7,7 @@
  */
 
 import { Position } from "@meshwork/log";
-import { MeshError, setNewest } from "@meshwork/protocol";
+import { MeshError, type Share, setNewest } from "@meshwork/protocol";
 import { askForLosses, type KeeperLoss, type Reading } from "@meshwork/replicator";
 import type { EventsHost } from "../../host.js";
 import { checkedSignal } from "../../values/user-values.js";
@@ -34,7 +34,7 @@ export interface ReadingsOptions {
   readonly linked: LinkedTopics;
   readonly replicas: Replicas;
   /** Returns a promise if a read of this topic has to wait for something. */
-  readonly beforeRead: (key: string, signal: AbortSignal) => Promise<void> | undefined;
+  readonly beforeRead: (key: string, signal: AbortSignal, share?: Share) => Promise<void> | undefined;
 }
 
 /** Batches of events, some of which may be empty. */
@@ -190,9 +190,9 @@ export class Readings {
   async *#readReplica(key: string, reading: Reading, from: ReadQuery["from"]): Batches {
     const { host, kept, tenants, replicas } = this.#options;
     if (kept.has(key)) tenants.check(key);
-    const waiting = this.#options.beforeRead(key, reading.signal);
+    const waiting = this.#options.beforeRead(key, reading.signal, reading.share);
     if (waiting !== undefined) await waiting;
-    const { replica, release } = await replicas.borrow(key);
+    const { replica, release } = await replicas.borrow(key, reading.share, reading.signal);
     const { position, live, looks, untaken, client } = reading;
     const { id } = host.self;
     const reader = { id, name: host.members.byId(id)?.name, client, isLive: true, untaken };

@@ -6,6 +6,7 @@
  */
 import { allSettled, type Hold, MeshError, type Share, type Shares } from "@meshwork/protocol";
 import type { TopicRealms } from "../access/realms.js";
+import type { ArchiveSearches } from "./archive-searches.js";
 import type { Replica } from "./replica.js";
 import type { TopicFolders } from "./topic-folders.js";
 
@@ -17,6 +18,8 @@ export interface ReplicasOptions {
   /** Returns the error for a topic that a rule has deleted. */
   readonly refusalOf: (key: string) => MeshError | undefined;
   readonly isCompanion: (key: string) => boolean;
+  readonly isArchived: (key: string) => boolean;
+  readonly searches: ArchiveSearches;
 }
 
 export class Replicas {
@@ -116,7 +119,10 @@ export class Replicas {
     const prepared = this.claim(key, share)?.then(prepare) ?? prepare();
     this.#stored.set(key, prepared);
     prepared.then(
-      () => this.#withFolder.add(key),
+      () => {
+        this.#withFolder.add(key);
+        this.#options.searches.onFound(key);
+      },
       () => this.#stored.delete(key),
     );
     return prepared;
@@ -133,8 +139,15 @@ export class Replicas {
     return !this.#replicas.has(key) && !(await this.#options.folders.has(key));
   }
 
-  /** Opens a topic for a reader or a peer, without creating its folder. The borrower has to call `release`. */
-  async borrow(key: string): Promise<{ readonly replica: Replica; readonly release: () => void }> {
+  /**
+   * Opens a topic for a reader or a peer, without creating its folder. The borrower has to call `release`. A search for
+   * the topic in the archive counts against the user of `share`.
+   */
+  async borrow(
+    key: string,
+    share?: Share,
+    signal?: AbortSignal,
+  ): Promise<{ readonly replica: Replica; readonly release: () => void }> {
     this.#borrowers.set(key, (this.#borrowers.get(key) ?? 0) + 1);
     const release = () => {
       const left = this.#borrowers.get(key)! - 1;
@@ -144,6 +157,8 @@ export class Replicas {
     };
     try {
       if (await this.#options.folders.has(key)) return { replica: await this.open(key), release };
+      if (share !== undefined && !this.#replicas.has(key) && this.#options.isArchived(key))
+        await this.#options.searches.admit(key, share, signal);
       return { replica: await this.#get(key), release };
     } catch (error) {
       release();

@@ -1,0 +1,54 @@
+/**
+ * Limits how often a user makes this keeper ask its bucket for a topic that does not exist. A bucket bills each request,
+ * and a keeper with a pattern such as `*` has to ask for every name that a reader uses.
+ *
+ * Owner: Topics, which ends it with `close`. Bound: the pool `archiveSearches`.
+ */
+import type { Share } from "@meshwork/protocol";
+import type { EventsHost } from "../../host.js";
+
+const COUNTS_MS = 10_000;
+
+export class ArchiveSearches {
+  readonly #clock: EventsHost["clock"];
+  readonly #recent = new Set<{ readonly key: string; readonly end: () => void }>();
+  #isClosed = false;
+
+  constructor(clock: EventsHost["clock"]) {
+    this.#clock = clock;
+  }
+
+  /** Resolves when the user may cause another search. */
+  async admit(key: string, share: Share, signal?: AbortSignal): Promise<void> {
+    const slot = await share.queue("archiveSearches", 1, signal);
+    try {
+      share.checkOpen();
+      signal?.throwIfAborted();
+      if (!this.#isClosed) this.#count(key, share);
+    } finally {
+      slot.release();
+    }
+  }
+
+  #count(key: string, { account }: Share): void {
+    const hold = account.count("archiveSearches", 1);
+    const end = () => {
+      cancel();
+      hold.release();
+      this.#recent.delete(search);
+    };
+    const cancel = this.#clock.after(COUNTS_MS, end);
+    const search = { key, end };
+    this.#recent.add(search);
+  }
+
+  /** Call this when a topic exists. From then on it counts in the pool `topics` instead. */
+  onFound(key: string): void {
+    for (const search of this.#recent) if (search.key === key) search.end();
+  }
+
+  close(): void {
+    this.#isClosed = true;
+    for (const { end } of this.#recent) end();
+  }
+}
