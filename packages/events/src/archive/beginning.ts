@@ -48,8 +48,12 @@ export class BeginningSearch {
     }
     if (objects.some(({ name }) => catalog.downloads.damaged.has(name))) await catalog.look();
     // The reader has to learn of lost events that it may have wanted.
-    for (const { last, events } of catalog.view!.losses)
-      if (last + Number(this.#wanted > 0) >= this.#reached) this.#found.merge(events.sharedWith(this.#deleted));
+    const { losses, uploaded } = catalog.view!;
+    for (const { last, events, next } of losses) {
+      // No object tells the events of a loss at the end of the chain.
+      const lost = next === undefined ? this.#deleted.without(uploaded) : events.sharedWith(this.#deleted);
+      if (next === undefined || last + Number(this.#wanted > 0) >= this.#reached) this.#found.merge(lost);
+    }
     return this.#found;
   }
 

@@ -317,6 +317,16 @@ scenario("a read of a key fails if a damaged object may have events for it", asy
   }
 });
 
+scenario("a read of the last events counts those that a rollback of the bucket has removed", async (mesh) => {
+  const { office, times } = await shop(mesh);
+  for (const path of [...mesh.bucket.objects.keys()].slice(8)) mesh.bucket.objects.delete(path);
+  for (const options of [{ since: times[60] }, { last: 45 }, { since: times[60] }]) {
+    let missed = 0;
+    for await (const event of office.read("sales", { live: false, ...options })) missed += event.missed;
+    expect(missed).toBeGreaterThanOrEqual(24);
+  }
+});
+
 scenario("a running group gets the events of an object that is put back", async (mesh) => {
   const { office } = await shop(mesh);
   const path = pathOf(mesh, 2);
