@@ -574,9 +574,12 @@ export class Log implements PositionGate {
     const sinceMs = beginning.askedMsAgo === undefined ? this.#options.clock.nowMs() : askedAtMs;
     const arrivals = [...this.#arrivals.since(sinceMs)];
     let { left, wanted } = await this.#leftOut(beginning, this.seen.copy());
+    const lost = archive?.lost.without(this.seen) ?? new Position();
+    if (lost.count > 0) left.merge(lost);
     if (archive !== undefined && wanted > 0) {
       await this.#files.removed;
       const deleted = left.sharedWith(this.deleted).rebasedOn(new Incarnations(this.seen.incarnations));
+      deleted.merge(lost);
       if (deleted.count > 0)
         left = left.without(await archive.wantedOf(deleted, { ...beginning, last: wanted })).trimmed();
     }

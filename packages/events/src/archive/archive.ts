@@ -88,6 +88,12 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
     return this.catalog.view?.readable;
   }
 
+  get lost(): Position {
+    const lost = new Position(new Incarnations(this.context.log.seen.incarnations));
+    for (const { events } of this.catalog.view?.losses ?? []) lost.merge(events);
+    return lost;
+  }
+
   /** The events that the disk may delete (rule 5). Undefined before the bucket has answered, and while objects are lost. */
   get settled(): Position | undefined {
     const { view } = this.catalog;

@@ -327,6 +327,17 @@ scenario("a read of the last events counts those that a rollback of the bucket h
   }
 });
 
+scenario("at a new keeper, an old lost object fails only the reads that reach it", async (mesh) => {
+  const { office, times } = await replaced(mesh);
+  mesh.bucket.objects.delete(pathOf(mesh, 4));
+  for (const node of [office, mesh.start("desk")]) {
+    expect(await read(node, { key: "k9", last: 1 })).toEqual(["99"]);
+    expect(await read(node, { key: "k5", since: times[50] })).toEqual(numbers(50, 60));
+    for (const options of [{ last: 1 }, { since: times[26] }])
+      await expect(read(node, { key: "k2", ...options })).rejects.toMatchObject(FAILS);
+  }
+});
+
 scenario("a running group gets the events of an object that is put back", async (mesh) => {
   const { office } = await shop(mesh);
   const path = pathOf(mesh, 2);

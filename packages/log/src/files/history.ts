@@ -21,6 +21,8 @@ export interface OwedEvents {
 export interface LogArchive {
   /** The events that the archive can return. Undefined until the archive has answered. */
   readonly events: Position | undefined;
+  /** The events of damaged or missing objects. A new keeper does not count them as seen. */
+  readonly lost: Position;
   /** Resolves when the log counts the archive's events as seen. */
   ready(options: HistoryOptions): Promise<void>;
   read(position: Position, options: HistoryOptions): OwedEvents;
