@@ -4,7 +4,7 @@
  * Owner: a Catalog. Bound: one entry for each object that has not expired.
  */
 import type { ListedObject } from "./bucket.js";
-import { type ArchiveObject, chainOf, chooseTwin, losersOf, markedUpTo, objectsIn } from "./names.js";
+import { type ArchiveObject, chainOf, chooseTwin, losersOf, markedUpTo, NO_PARENT, objectsIn } from "./names.js";
 
 /** A range of numbers whose objects are damaged or missing, with the intact objects around it. */
 export interface Hole {
@@ -18,6 +18,7 @@ export class Chain {
   objects: readonly ArchiveObject[] = [];
   /** These objects may have events that the position of the last object lacks. The oldest comes first. */
   strays: readonly ArchiveObject[] = [];
+  #losers: readonly ArchiveObject[] = [];
   /** The highest number that this keeper has ever seen. */
   highest: number;
   /** No twin can replace an object up to this number. */
@@ -37,7 +38,10 @@ export class Chain {
     const isEarlier = ({ number }: ArchiveObject) => number > this.expired && number < from;
     const chain = chainOf(listed, (twins, next) => this.choose(twins, next));
     this.objects = this.objects.filter(isEarlier).concat(chain);
-    this.strays = this.strays.filter(isEarlier).concat(losersOf(listed, chain));
+    this.#losers = this.#losers.filter(isEarlier).concat(losersOf(listed, chain));
+    // An object without a parent was uploaded while the object before it was damaged or missing.
+    const bypassed = this.objects.filter((_, at, all) => all[at + 1]?.parent === NO_PARENT);
+    this.strays = this.#losers.concat(bypassed).sort((one, other) => one.number - other.number);
     // Only objects before a settled one expire.
     this.settled = Math.max(this.settled, this.settledIn(listed), this.expired && this.expired + 1);
     this.highest = Math.max(this.highest, this.expired, this.objects.at(-1)?.number ?? 0);

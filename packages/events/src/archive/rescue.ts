@@ -1,5 +1,5 @@
 /**
- * Appends the events that only losing twins have (rule 3).
+ * Appends the events that only losing twins have (rule 3), or a last object that was lost and is back.
  *
  * After a race, the loser's disk still has those events. But a keeper that starts on half a copy of a bucket builds a
  * second chain, and no disk may have the events of the chain that loses.

@@ -338,6 +338,19 @@ scenario("at a new keeper, an old lost object fails only the reads that reach it
   }
 });
 
+scenario("a last object counts again if it is repaired after a new keeper has gone on", async (mesh) => {
+  const { office } = await replaced(mesh);
+  const path = pathOf(mesh, 16);
+  const object = mesh.bucket.objects.get(path)!;
+  mesh.bucket.objects.set(path, { ...object, body: object.body.subarray(0, 99) });
+  await sell(mesh, mesh.start("other"), numbers(100, 150));
+  await office.close();
+  mesh.bucket.objects.set(path, object);
+  const again = mesh.start("successor");
+  expect((await read(again, { last: 60 })).sort(byWriter)).toEqual(numbers(90, 150));
+  expect((await read(again)).sort(byWriter)).toEqual(numbers(0, 150));
+});
+
 scenario("a running group gets the events of an object that is put back", async (mesh) => {
   const { office } = await shop(mesh);
   const path = pathOf(mesh, 2);
