@@ -52,6 +52,14 @@ test("a twin that the next object does not name is left out", async () => {
   expect(await check()).toMatchObject({ objects: 2, events: 4, faults: [] });
 });
 
+test("a losing twin is a fault until the chain has its events", async () => {
+  await upload(1, 5);
+  const last = await upload(3, 4, await upload(1, 2));
+  expect(await check()).toMatchObject({ events: 4, faults: [{ kind: "twin", number: 1 }] });
+  await upload(5, 5, last);
+  expect(await check()).toMatchObject({ events: 5, faults: [] });
+});
+
 test("a damaged object is no longer a fault when the next object repeats its events", async () => {
   const damaged = await upload(3, 4, await upload(1, 2));
   stored.set(damaged, Buffer.from("cut off"));

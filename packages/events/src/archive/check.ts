@@ -8,7 +8,7 @@ import { addSpan, type Batch, encodeFileHead, isSigned, Position } from "@meshwo
 import { DecodeError } from "@meshwork/protocol";
 import type { EventsHost } from "../host.js";
 import type { Bucket } from "./bucket.js";
-import { type ArchiveObject, chainOf, markedUpTo, markerName } from "./names.js";
+import { type ArchiveObject, chainOf, losersOf, markedUpTo, markerName } from "./names.js";
 import { batchesIn, type ObjectHead, openObject } from "./object-format.js";
 
 interface ArchivePlace {
@@ -36,7 +36,7 @@ export interface RestoredObject {
 }
 
 interface Fault {
-  readonly kind: "missing" | "damaged" | "signature" | "gap";
+  readonly kind: "missing" | "damaged" | "signature" | "gap" | "twin";
   /** The fault concerns the objects from `number` to `lastNumber`. */
   readonly number: number;
   readonly lastNumber: number;
@@ -116,6 +116,17 @@ export async function checkArchive(options: CheckOptions): Promise<ArchiveReport
       if (totals.events > 0 && !isRepeat) await onObject?.({ followsGap, file: Buffer.concat(parts), passes });
     }
     onProgress(++done, chain.length);
+  }
+  // After a race for the last number, a keeper has had no time yet to upload the loser's events again.
+  const losers = losersOf(listed, chain).filter(({ number }) => number < opened.number);
+  for await (const [{ number }, content] of contentsOf(options, losers)) {
+    if (content === undefined || content instanceof DecodeError) continue;
+    if (!opened.after.contains(content.after.without(content.before)))
+      report(
+        "twin",
+        number,
+        "has a twin with events that the archive lacks; restart a keeper, which uploads them again",
+      );
   }
   return { ...totals, expiredObjects, faults };
 }
