@@ -1,6 +1,6 @@
 import { expect, test } from "vitest";
 import { clientUser, Shares } from "./shares.js";
-import { SLICE_MS } from "./time-slices.js";
+import { HURRIED_TURNS, SLICE_MS } from "./time-slices.js";
 
 /** An event loop whose time passes only while a user works. */
 class Loop {
@@ -85,16 +85,26 @@ test("an ordinary request does not wait for busy users", async () => {
   expect(loop.work("ordinary", 1).done).toBe(1);
 });
 
-test("while connections arrive, turns have no slice for as long as a slice takes", async () => {
+test("a user in debt does not wait behind all users that are busier", async () => {
+  const loop = new Loop();
+  for (let n = 0; n < 20; n++) loop.work(`busy ${n}`, 10_000);
+  for (let n = 0; n < 400; n++) await loop.turn();
+  loop.shares.open(clientUser("ordinary")).spend(60);
+  const ordinary = loop.work("ordinary", 3);
+  for (let n = 0; n < 2; n++) await loop.turn();
+  expect(ordinary.done).toBe(3);
+});
+
+test("while connections arrive, a limited number of turns has no slice, however long they take", async () => {
   const loop = new Loop();
   loop.work("busy", 1_000);
   const lengths: number[] = [];
-  for (let n = 0; n < 4; n++) {
+  for (let n = 0; n <= HURRIED_TURNS; n++) {
     loop.shares.accept(clientUser("new"));
     lengths.push(await loop.turn());
     loop.nowMs += 4;
   }
-  expect(lengths.map((ms) => ms >= SLICE_MS)).toEqual([false, false, false, true]);
+  expect(lengths.findIndex((ms) => ms >= SLICE_MS)).toBe(HURRIED_TURNS);
 });
 
 test("the work of a closed connection goes before that of the user's other connections", async () => {

@@ -5,10 +5,10 @@
  * 1. Each user has a token bucket of time. A user with time in its bucket runs at once.
  * 2. All time beyond the buckets comes from one slice in each turn of the event loop. A user that is alone gets every
  *    slice.
- * 3. The waiting user with the least debt gets the next slice.
+ * 3. The waiting user that has used the least time lately gets the next slice.
  * 4. What a slice overruns is taken from the next slice, because one turn can hold the end of a slice and the next one.
- * 5. Node accepts only one connection in each turn. So after each slice, new connections get turns without a slice,
- *    for up to the time of a slice.
+ * 5. Node accepts only one connection in each turn. So after each slice, new connections get up to `HURRIED_TURNS`
+ *    turns without a slice.
  *
  * Owner: Shares. Bound: an account goes when its bucket is full and nothing waits, once there are `SWEEP_FROM` accounts.
  */
@@ -33,11 +33,17 @@ const BURST_MS = 2;
 const REFILL = 1 / 100;
 /** A user that stops is out of debt within five seconds. */
 const MAX_DEBT_MS = 50;
+/** Used time counts half after a pause of this length. Debts could not tell users apart, because all busy users have the largest debt. */
+const HALF_LIFE_MS = 5_000;
+/** More such turns would empty the system's queue of connections sooner, but would delay all work that waits. */
+export const HURRIED_TURNS = 16;
 const SWEEP_FROM = 4_096;
 
 interface Account {
   /** The time in the bucket at `atMs`. It is negative for a user in debt. */
   leftMs: number;
+  /** The time that the user has used lately, as it counts at `atMs`. */
+  recentMs: number;
   atMs: number;
   readonly waiting: Set<() => void>;
   /** This work goes first. It is in `waiting`, too. */
@@ -47,6 +53,7 @@ interface Account {
 type OnWait = (waiter: () => void, waiting: Promise<void>) => void;
 
 const leftAt = ({ leftMs, atMs }: Account, nowMs: number) => Math.min(BURST_MS, leftMs + (nowMs - atMs) * REFILL);
+const recentAt = ({ recentMs, atMs }: Account, nowMs: number) => recentMs / (1 + (nowMs - atMs) / HALF_LIFE_MS);
 
 export class TimeSlices {
   readonly #clock: ShareClock;
@@ -62,8 +69,8 @@ export class TimeSlices {
   #isTurnAwaited = false;
   #isEndAwaited = false;
   #hasNewConnection = false;
-  /** Since when turns have had no slice. */
-  #hurriedSinceMs: number | undefined;
+  /** This many turns in a row have had no slice. */
+  #hurriedTurns = 0;
 
   constructor(clock: ShareClock) {
     this.#clock = clock;
@@ -132,7 +139,7 @@ export class TimeSlices {
     if (this.#accounts.size >= SWEEP_FROM)
       for (const [name, each] of this.#accounts)
         if (each.waiting.size === 0 && leftAt(each, nowMs) >= BURST_MS) this.#accounts.delete(name);
-    const account = { leftMs: BURST_MS, atMs: nowMs, waiting: new Set<() => void>(), urgent: [] };
+    const account = { leftMs: BURST_MS, recentMs: 0, atMs: nowMs, waiting: new Set<() => void>(), urgent: [] };
     this.#accounts.set(user, account);
     return account;
   }
@@ -155,6 +162,7 @@ export class TimeSlices {
   #debit(account: Account, spentMs: number, nowMs: number): void {
     const leftMs = leftAt(account, nowMs);
     account.leftMs = Math.max(-MAX_DEBT_MS, leftMs - spentMs);
+    account.recentMs = recentAt(account, nowMs) + spentMs;
     account.atMs = nowMs;
     if (spentMs <= leftMs) return;
     this.#usedMs += spentMs - Math.max(0, leftMs);
@@ -178,10 +186,9 @@ export class TimeSlices {
   readonly #onTurn = (): void => {
     this.#isTurnAwaited = false;
     this.#holder = undefined;
-    const nowMs = this.#clock.nowMs();
-    const isHurried = this.#hasNewConnection && nowMs - (this.#hurriedSinceMs ?? nowMs) < SLICE_MS;
+    const isHurried = this.#hasNewConnection && this.#hurriedTurns < HURRIED_TURNS;
     this.#hasNewConnection = false;
-    this.#hurriedSinceMs = isHurried ? (this.#hurriedSinceMs ?? nowMs) : undefined;
+    this.#hurriedTurns = isHurried ? this.#hurriedTurns + 1 : 0;
     this.#usedMs = isHurried ? SLICE_MS : Math.min(SLICE_MS, Math.max(0, this.#usedMs - SLICE_MS));
     if (this.#queued.size > 0 || this.#usedMs > 0) this.#awaitTurn();
     this.#resumeNext();
@@ -191,7 +198,7 @@ export class TimeSlices {
   #resumeNext(): void {
     if (this.#queued.size === 0 || this.#usedMs >= SLICE_MS) return;
     const nowMs = this.#clock.nowMs();
-    const account = this.#holder?.waiting.size ? this.#holder : this.#leastInDebt(nowMs);
+    const account = this.#holder?.waiting.size ? this.#holder : this.#leastBusy(nowMs);
     this.#holder = account;
     const waiter = account.urgent.shift() ?? account.waiting.values().next().value!;
     account.waiting.delete(waiter);
@@ -200,9 +207,10 @@ export class TimeSlices {
     this.#begin(account, nowMs);
   }
 
-  #leastInDebt(nowMs: number): Account {
-    let best: Account | undefined;
-    for (const each of this.#queued) if (best === undefined || leftAt(each, nowMs) > leftAt(best, nowMs)) best = each;
-    return best!;
+  #leastBusy(nowMs: number): Account {
+    let least: Account | undefined;
+    for (const account of this.#queued)
+      if (least === undefined || recentAt(account, nowMs) < recentAt(least, nowMs)) least = account;
+    return least!;
   }
 }
