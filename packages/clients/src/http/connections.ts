@@ -40,6 +40,8 @@ export class Connection {
   readonly waiting = new Set<() => void>();
   /** Whether none of the waiting requests has gone on since the last look. */
   isStalled = false;
+  /** Whether Node holds requests of this connection that did not fit into its share. */
+  hasOverflowed = false;
   /** Counts the bytes that have arrived of the next request. */
   unfinished: Hold;
   /** What the socket has read, at most, when its last request is complete. */
@@ -113,7 +115,7 @@ export class Connections {
     const connection = this.#byEnd.get(endOf(socket));
     if (connection === undefined) return undefined;
     this.#bySocket.set(socket, connection);
-    closeInTurn(socket, connection);
+    closeInTurn(socket, connection, this.#shares);
     return connection;
   }
 
@@ -172,6 +174,7 @@ export class Connections {
     const hold = share.account.tryHold("memory", memoryOf(request) + bytesAhead(request));
     const turn = hold && (isBehind ? behindOthers(connection, response) : time);
     if (turn === undefined) {
+      connection.hasOverflowed = true;
       dropAfterRoute(connection, hold);
       return void socket.destroy();
     }
@@ -277,13 +280,14 @@ export class Connections {
 }
 
 /**
- * Lets the listeners of a socket's end run in its user's time. They abort each request and each call, and a user can
- * close hundreds of connections at once.
+ * Lets the listeners of a socket's end run in turns. They abort each request and each call, and a user can close
+ * hundreds of connections at once. Ends free memory, so they do not wait behind their user's other work.
  */
-function closeInTurn(socket: Socket, connection: Connection): void {
+function closeInTurn(socket: Socket, connection: Connection, shares: Shares): void {
   const emit: (name: string, ...values: unknown[]) => boolean = socket.emit.bind(socket);
   socket.emit = (name: string, ...values: unknown[]) => {
-    const time = name === "close" ? connection.share.account.step() : undefined;
+    if (name !== "close" || connection.hasOverflowed) return emit(name, ...values);
+    const time = shares.open({ name: `the ends of ${connection.share.user.name}` }).step();
     if (time === undefined) return emit(name, ...values);
     void time.then(() => emit(name, ...values));
     return true;
