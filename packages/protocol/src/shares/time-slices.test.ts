@@ -95,6 +95,17 @@ test("a user in debt does not wait behind all users that are busier", async () =
   expect(ordinary.done).toBe(3);
 });
 
+test("the work of the busiest user's closed connection does not wait for other users", async () => {
+  const loop = new Loop();
+  for (let n = 0; n < 20; n++) loop.work(`busy ${n}`, 1_000);
+  const share = loop.shares.open(clientUser("busiest"));
+  share.spend(1_000);
+  const last = loop.work("busiest", 1, share);
+  share.close();
+  for (let n = 0; n < 2; n++) await loop.turn();
+  expect(last.done).toBe(1);
+});
+
 test("while connections arrive, a limited number of turns has no slice, however long they take", async () => {
   const loop = new Loop();
   loop.work("busy", 1_000);

@@ -9,6 +9,8 @@
  * 4. What a slice overruns is taken from the next slice, because one turn can hold the end of a slice and the next one.
  * 5. Node accepts only one connection in each turn. So after each slice, new connections get up to `HURRIED_TURNS`
  *    turns without a slice.
+ * 6. The work of a closed connection goes first in each slice. It only has to notice the end, and until then it holds
+ *    memory that no pool counts.
  *
  * Owner: Shares. Bound: an account goes when its bucket is full and nothing waits, once there are `SWEEP_FROM` accounts.
  */
@@ -37,6 +39,8 @@ const MAX_DEBT_MS = 50;
 const HALF_LIFE_MS = 5_000;
 /** More such turns would empty the system's queue of connections sooner, but would delay all work that waits. */
 export const HURRIED_TURNS = 16;
+/** While this much work of closed connections waits, every turn has a slice. Otherwise that work would grow for ever. */
+const MANY_URGENT = 1_000;
 const SWEEP_FROM = 4_096;
 
 interface Account {
@@ -46,8 +50,6 @@ interface Account {
   recentMs: number;
   atMs: number;
   readonly waiting: Set<() => void>;
-  /** This work goes first. It is in `waiting`, too. */
-  readonly urgent: (() => void)[];
 }
 
 type OnWait = (waiter: () => void, waiting: Promise<void>) => void;
@@ -60,6 +62,8 @@ export class TimeSlices {
   readonly #accounts = new Map<string, Account>();
   /** These accounts have work that waits. */
   readonly #queued = new Set<Account>();
+  /** Holds the work that goes first, with the account in which it also waits. */
+  readonly #urgent = new Map<() => void, Account>();
   #lastTurn = Promise.resolve();
   #running: Account | undefined;
   #sinceMs = 0;
@@ -124,10 +128,10 @@ export class TimeSlices {
     this.#debit(this.#accounts.get(user) ?? this.#open(user, nowMs), spentMs, nowMs);
   }
 
-  /** Lets this work go before the user's other work, if it still waits. */
+  /** Lets this work go before all other work, if it still waits. */
   hasten(user: string, waiter: () => void): void {
     const account = this.#accounts.get(user);
-    if (account?.waiting.has(waiter)) account.urgent.push(waiter);
+    if (account?.waiting.has(waiter)) this.#urgent.set(waiter, account);
   }
 
   /** Call this for each accepted connection, because further ones may wait behind it. */
@@ -139,7 +143,7 @@ export class TimeSlices {
     if (this.#accounts.size >= SWEEP_FROM)
       for (const [name, each] of this.#accounts)
         if (each.waiting.size === 0 && leftAt(each, nowMs) >= BURST_MS) this.#accounts.delete(name);
-    const account = { leftMs: BURST_MS, recentMs: 0, atMs: nowMs, waiting: new Set<() => void>(), urgent: [] };
+    const account = { leftMs: BURST_MS, recentMs: 0, atMs: nowMs, waiting: new Set<() => void>() };
     this.#accounts.set(user, account);
     return account;
   }
@@ -186,7 +190,7 @@ export class TimeSlices {
   readonly #onTurn = (): void => {
     this.#isTurnAwaited = false;
     this.#holder = undefined;
-    const isHurried = this.#hasNewConnection && this.#hurriedTurns < HURRIED_TURNS;
+    const isHurried = this.#hasNewConnection && this.#urgent.size < MANY_URGENT && this.#hurriedTurns < HURRIED_TURNS;
     this.#hasNewConnection = false;
     this.#hurriedTurns = isHurried ? this.#hurriedTurns + 1 : 0;
     this.#usedMs = isHurried ? SLICE_MS : Math.min(SLICE_MS, Math.max(0, this.#usedMs - SLICE_MS));
@@ -198,13 +202,17 @@ export class TimeSlices {
   #resumeNext(): void {
     if (this.#queued.size === 0 || this.#usedMs >= SLICE_MS) return;
     const nowMs = this.#clock.nowMs();
-    const account = this.#holder?.waiting.size ? this.#holder : this.#leastBusy(nowMs);
-    this.#holder = account;
-    const waiter = account.urgent.shift() ?? account.waiting.values().next().value!;
+    const [waiter, account] = this.#urgent.entries().next().value ?? this.#nextOfHolder(nowMs);
+    this.#urgent.delete(waiter);
     account.waiting.delete(waiter);
     waiter();
     if (account.waiting.size === 0) this.#queued.delete(account);
     this.#begin(account, nowMs);
+  }
+
+  #nextOfHolder(nowMs: number): [waiter: () => void, account: Account] {
+    if (!this.#holder?.waiting.size) this.#holder = this.#leastBusy(nowMs);
+    return [this.#holder.waiting.values().next().value!, this.#holder];
   }
 
   #leastBusy(nowMs: number): Account {
