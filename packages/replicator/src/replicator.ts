@@ -398,13 +398,13 @@ export class Replicator {
       if (own === undefined) adoptIncarnations(log, theirs.seen);
       if (own === undefined && seen.isFramed && request.frames !== undefined)
         encoder = new FrameEncoder(this.frameCounts);
-      if (own === undefined) onAnswer();
       own = theirs.seen;
       mayWaitMs = leaf?.sendEveryMs || (seen.mayWaitMs ?? 0);
       // The keeper allows no delay once somebody reads live there, so the gathered events are sent now.
       if (mayWaitMs === 0) void outbox.flush()?.catch(() => {});
       if (log.leaveCopiedIncarnation(own)) this.options.onCopied();
       onReport({ seen: theirs.seen, held: theirs.held, isCatchingUp: seen.isCatchingUp });
+      onAnswer();
     }).then(() => {
       if (own === undefined) throw new Error("the keeper did not answer");
     });
