@@ -1,4 +1,5 @@
 import { expect, test } from "vitest";
+import { textsOf } from "../../testing/topic-helpers.js";
 import { VirtualMesh } from "../../testing/virtual-mesh.js";
 import { WriterPasses } from "./writer-passes.js";
 
@@ -12,3 +13,15 @@ test("the file of passes does not grow for ever", () =>
     const lines = files.get(".passes")!.split("\n");
     expect([lines.length, lines[0], lines.at(-2)]).toEqual([32_769, "232 cGFzcw== ", "32999 cGFzcw== "]);
   }));
+
+test.each(["sales", "*"])("a keeper of %s stores the pass that comes with its very first event", (name) =>
+  VirtualMesh.test(async (mesh) => {
+    mesh.isClosed = true;
+    const [office, till] = [mesh.start("office", { keep: [name] }), mesh.start("till")];
+    await till.append("sales", "tea", { copies: 1 });
+    await till.close();
+    await office.close();
+    mesh.start("office");
+    expect(await textsOf(mesh.start("desk"), "sales")).toEqual(["tea"]);
+  }),
+);

@@ -53,6 +53,8 @@ export class WriterPasses {
   readonly #appendedTo = new Set<string>();
   /** These passes were read from the disk, and are not verified yet. */
   readonly #unverified = new WeakSet<WriterPass>();
+  /** The file lacks these passes, because its folder did not exist or the disk was full. */
+  readonly #unwritten = new WeakSet<WriterPass>();
   /** Holds the earlier passes of a writer by its newest one. */
   readonly #earlier = new WeakMap<WriterPass, readonly WriterPass[]>();
   readonly #types = new WeakMap<WriterPass, readonly string[]>();
@@ -87,6 +89,7 @@ export class WriterPasses {
     use: EventUse = "store",
   ): Promise<readonly Batch[]> {
     const admitted = await this.#admitted(key, keeper, batches);
+    if (use !== "read") this.#writeMissing(realmOf(key), admitted);
     const lists = this.#options.rights.writerLists(key, use);
     if (lists.length === 0) return admitted;
     const refused = new Set<string>();
@@ -283,17 +286,35 @@ export class WriterPasses {
     const isSame = (each: WriterPass) => !this.#unverified.has(each) && Buffer.compare(each.pass, pass) === 0;
     if (this.#withEarlier(passes.get(id)).some(isSame)) return true;
     // The bytes are copied, because they may be views of a much larger buffer.
-    this.#replace(passes, id, { pass: pass.slice(), charter: charter?.slice() });
+    const copy = { pass: pass.slice(), charter: charter?.slice() };
+    this.#replace(passes, id, copy);
     dropOldest(passes, MAX_WRITERS);
+    this.#write(realm, id, copy);
+    return true;
+  }
+
+  /** Call this before the batches are stored. A keeper learns its first pass before it has a folder for the realm. */
+  #writeMissing(realm: string, batches: readonly Batch[]): void {
+    const passes = this.#passes.get(realm);
+    if (passes === undefined) return;
+    for (const id of new Set(batches.map((batch) => batch.id)))
+      for (const proof of this.#withEarlier(passes.get(id)).toReversed())
+        if (this.#unwritten.delete(proof)) this.#write(realm, id, proof, { makesFolder: true });
+  }
+
+  #write(realm: string, id: string, proof: WriterPass, { makesFolder = false } = {}): void {
     // A crash may have cut off the last line of an earlier process.
     const lineBreak = this.#appendedTo.has(realm) ? "" : "\n";
     this.#appendedTo.add(realm);
     try {
-      folderOf(this.#options.host, realm).appendTextSync(FILE, `${lineBreak}${lineOf(id, proof)}`);
+      const folder = folderOf(this.#options.host, realm);
+      if (makesFolder) folder.make();
+      folder.appendTextSync(FILE, `${lineBreak}${lineOf(id, proof)}`);
     } catch {
-      // A mere reader has no such folder. A keeper with a full disk learns the pass again from another node.
+      // A mere reader has no such folder. A full disk may have taken a part of the line.
+      this.#unwritten.add(proof);
+      this.#appendedTo.delete(realm);
     }
-    return true;
   }
 
   #passesOf(realm: string): Map<string, WriterPass> {
