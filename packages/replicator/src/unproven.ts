@@ -39,6 +39,11 @@ export class Unproven {
     return this.#entries.size;
   }
 
+  /** The ids of the writers whose passes were lacking. */
+  get withoutPass(): string[] {
+    return [...this.#entries.values()].flatMap(({ id, lacks }) => (lacks === "pass" ? id : []));
+  }
+
   /** Records those of the batches from the keeper of this name that are not among the proven ones. */
   add(keeper: string, batches: readonly Batch[], proven: readonly Batch[]): void {
     const isProven = new Set(proven);

@@ -289,7 +289,7 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
   async prepare(needsView: boolean, signal: AbortSignal = this.context.signal): Promise<void> {
     if (this.#catchingUp !== undefined) await unlessAborted(this.#catchingUp, signal);
     const hasFullView = this.catalog.view !== undefined && !this.#rescue.isDue();
-    if (this.#doubts === 0 && (!needsView || hasFullView)) return;
+    if (this.#doubts === 0 && !this.#fetcher.hasNewPass && (!needsView || hasFullView)) return;
     await unlessAborted(this.catchUp(), signal);
     if (this.#isClosing) throw new MeshError("MESH_E_CLOSED", `the topic ${this.context.key}`);
   }

@@ -23,6 +23,8 @@ export interface ArchiveOptions {
   readonly passes: {
     /** Asks the other keepers for those passes of these writers that this keeper lacks. */
     askForMissing(ids: ReadonlySet<string>): Promise<unknown>;
+    /** Whether the writer needs a pass, and this keeper knows none. */
+    lacks(id: string): boolean;
     linesOf(ids: ReadonlySet<string>): string;
     learnLine(line: string): void;
     /** Returns the batches that have a signature, a pass and the right to be in the topic. */

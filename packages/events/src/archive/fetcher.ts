@@ -15,8 +15,10 @@ export class Fetcher {
   readonly unproven: Unproven;
   readonly #context: ArchiveContext;
   readonly #catalog: Catalog;
-  /** The events that a walk has passed and the log has not taken. They are not downloaded again. */
+  /** The events that a walk has passed and the log has not taken. Only a new pass makes the keeper download them again. */
   #refused = new Position();
+  /** The ids of the writers whose passes the keeper lacked when it refused their events. */
+  #withoutPass: readonly string[] = [];
   #isNew: boolean;
 
   constructor(context: ArchiveContext, catalog: Catalog) {
@@ -26,6 +28,11 @@ export class Fetcher {
     this.unproven = new Unproven(context.replicator.options);
   }
 
+  /** Whether the keeper has learnt a pass for events that it has refused. */
+  get hasNewPass(): boolean {
+    return this.#withoutPass.some((id) => !this.#context.passes.lacks(id));
+  }
+
   async fetch(): Promise<void> {
     const { log, keepOpen } = this.#context;
     const view = this.#catalog.view!;
@@ -33,7 +40,9 @@ export class Fetcher {
       await keepOpen();
       await this.#skipSettled(view);
       await this.#download(view);
-    }
+      // A later object may have the pass that an earlier object lacks.
+      if (this.hasNewPass) await this.#download(view);
+    } else this.#withoutPass = [];
     this.#isNew = false;
   }
 
@@ -63,12 +72,14 @@ export class Fetcher {
 
   async #download({ readable: wanted }: View): Promise<void> {
     const { log, replicator } = this.#context;
+    const known = new Set(this.unproven.withoutPass.filter((id) => !this.#context.passes.lacks(id)));
     const had = log.seen.copy();
     const passed = had.rebasedOn(new Incarnations(log.seen.incarnations));
-    passed.merge(this.#refused);
+    if (!this.hasNewPass) passed.merge(this.#refused);
     const how = { passed, wanted, use: "store", unproven: this.unproven } as const;
     for await (const batches of walk(this.#context, this.#catalog, how)) await replicator.store(batches);
     this.#refused = passed.without(had).without(log.seen);
+    this.#withoutPass = this.unproven.withoutPass.filter((id) => !known.has(id));
   }
 }
 

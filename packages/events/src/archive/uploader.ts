@@ -9,6 +9,7 @@
 import { addSpan, Incarnations, type Position } from "@meshwork/log";
 import { MeshError } from "@meshwork/protocol";
 import { within } from "../timers.js";
+import { learnArchivedPasses } from "./archived-passes.js";
 import type { Catalog, View } from "./catalog.js";
 import type { ArchiveContext } from "./context.js";
 import { roomFor } from "./downloads.js";
@@ -21,6 +22,13 @@ const NEVER = Number.POSITIVE_INFINITY;
 /** Keepers take over one after the other at this interval, or at three times the duration of their last upload. */
 const TAKE_OVER_MS = 3_000;
 const PASSES_MS = 2_000;
+
+interface Packed {
+  readonly name: string;
+  readonly bytes: Buffer;
+  /** The ids of the writers whose passes the object lacks. */
+  readonly withoutPass?: readonly string[];
+}
 
 export class Uploader {
   readonly #context: ArchiveContext;
@@ -104,13 +112,18 @@ export class Uploader {
    * Appends one object, and reads it back. Its events come from the disk, or from `stray` if that is set. Resolves with
    * false if the chain lacks none of them.
    */
-  async upload(view: View, stray?: ArchiveObject): Promise<boolean> {
+  async upload(view: View, stray?: ArchiveObject, hasSearched = false): Promise<boolean> {
     const { bucket, key, host, objectBytes, signal } = this.#context;
     const hold = await roomFor(this.#catalog.own, 2 * (stray?.size ?? objectBytes));
     try {
       const startedAtMs = host.clock.nowMs();
       const object = await (stray === undefined ? this.#pack(view) : this.#repack(view, stray));
       if (object === undefined) return false;
+      if (object.withoutPass?.length && !hasSearched) {
+        // The search needs the room of this object, which is then packed again.
+        const search = learnArchivedPasses(this.#context, this.#catalog, object.withoutPass);
+        return search.then(() => this.upload(view, stray, true));
+      }
       hold.set(object.bytes.length);
       await this.#markRules();
       await bucket.put(key, object.name, object.bytes, signal);
@@ -141,7 +154,7 @@ export class Uploader {
   }
 
   /** The batches are copied with their passes, and readers prove them as usual. */
-  async #repack(view: View, stray: ArchiveObject): Promise<{ name: string; bytes: Buffer } | undefined> {
+  async #repack(view: View, stray: ArchiveObject): Promise<Packed | undefined> {
     const { host, signal } = this.#context;
     const content = await this.#catalog.downloads.read(stray, signal, async (open) => {
       const { passes, batches } = await open.body();
@@ -156,7 +169,7 @@ export class Uploader {
     return encodeObject({ ...view.next, ...body, keeper: host.self.id, before, after }, host.packer);
   }
 
-  async #pack(view: View): Promise<{ name: string; bytes: Buffer } | undefined> {
+  async #pack(view: View): Promise<Packed | undefined> {
     const { log, host, objectBytes, passes, signal } = this.#context;
     const before = this.#positionBeforeNext(view);
     const after = before.copy();
@@ -181,6 +194,8 @@ export class Uploader {
     // A power failure can take passes from this disk, and the object would lack them for ever.
     await within(host.clock, PASSES_MS, passes.askForMissing(ids), signal);
     const body = { passes: passes.linesOf(ids), batches: Buffer.concat(parts.splice(0)) };
-    return encodeObject({ ...view.next, ...body, keeper: host.self.id, before, after }, host.packer);
+    const withoutPass = [...ids].filter((id) => passes.lacks(id));
+    const object = await encodeObject({ ...view.next, ...body, keeper: host.self.id, before, after }, host.packer);
+    return { ...object, withoutPass };
   }
 }

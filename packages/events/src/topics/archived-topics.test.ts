@@ -274,6 +274,32 @@ scenario("a keeper that has lost a pass gets it from another keeper before it up
   expect(await read(mesh.start("successor", keeping()))).toEqual(["0"]);
 });
 
+scenario("a keeper that has lost a pass gets it from an earlier object before it uploads", async (mesh) => {
+  (await shop(mesh)).office.crash();
+  mesh.machine("office").drive.textsAt("topics/shop").delete(".passes");
+  const again = mesh.start("office");
+  await mesh.until(() => mesh.bucket.namesIn(FOLDER).length === 17, 3 * MINUTE_MS);
+  await again.close();
+  expect(await read(mesh.start("successor", keeping()), { last: 2 })).toEqual(["98", "99"]);
+});
+
+scenario("a keeper takes the events of an object without passes once it has learnt the pass", async (mesh) => {
+  mesh.isClosed = true;
+  const [office, till] = [mesh.start("office", keeping()), mesh.start("till")];
+  await sell(mesh, till, ["0"]);
+  await till.close();
+  office.crash();
+  mesh.machine("office").drive.textsAt("topics/shop").delete(".passes");
+  const again = mesh.start("office");
+  await mesh.until(() => mesh.bucket.objects.size > 0, 3 * MINUTE_MS);
+  await again.close();
+  const successor = mesh.start("successor", keeping());
+  await expect(read(successor)).rejects.toMatchObject({ code: "MESH_E_UNPROVEN_EVENTS" });
+  await mesh.machine("till").drive.diskAt(folderOfTopic("sales")).remove("0000000001.log");
+  await listEachOther(mesh, successor, mesh.start("till"));
+  expect(await read(successor)).toEqual(["0"]);
+});
+
 scenario("damaged uploads are repeated", async (mesh) => {
   let count = 0;
   mesh.bucket.faultOfUpload = () => ({ isDamaged: [1, 5, 6].includes(++count) });

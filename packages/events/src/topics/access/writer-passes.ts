@@ -113,7 +113,7 @@ export class WriterPasses {
     const { realms, host } = this.#options;
     const realm = realmOf(key);
     if (realms.admissionOf(realm)?.isRevoked(batch.id)) return undefined;
-    if (realms.isClosed(realm) && this.#passOf(realm, batch.id) === undefined) return "pass";
+    if (this.lacks(key, batch.id)) return "pass";
     return isSigned(realms.signedNameOf(key), batch, host.self.verify) ? undefined : "signature";
   }
 
@@ -218,11 +218,15 @@ export class WriterPasses {
     return encodeWriterPass(all.find((proof) => lists.every((types) => this.#names(proof, types))) ?? all[0]);
   }
 
+  /** Whether the writer needs a pass, and this node knows none. */
+  lacks(key: string, id: string): boolean {
+    const realm = realmOf(key);
+    return this.#options.realms.isClosed(realm) && this.#passOf(realm, id) === undefined;
+  }
+
   /** Rejects if the keeper does not answer. */
   async askForMissing(key: string, keeper: KeeperRef, ids: Iterable<string>): Promise<void> {
-    const realm = realmOf(key);
-    if (!this.#options.realms.isClosed(realm)) return;
-    for (const id of ids) if (this.#passOf(realm, id) === undefined) await this.#ask(key, keeper, id);
+    for (const id of ids) if (this.lacks(key, id)) await this.#ask(key, keeper, id);
   }
 
   /** Returns the passes of these writers as lines of the file, each writer's newest pass last. */

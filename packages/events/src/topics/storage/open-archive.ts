@@ -26,6 +26,7 @@ export function openArchive({ passes, fileBytes, everyMs = EVERY_MS, ...options 
         Promise.all(
           replicator.keepers.map(({ id, name = id }) => passes.askForMissing(key, { id, name }, ids).catch(() => {})),
         ),
+      lacks: (id) => passes.lacks(key, id),
       linesOf: (ids) => passes.linesOf(key, ids),
       learnLine: (line) => passes.learnLine(key, line),
       proven: (batches, use) =>

@@ -1,0 +1,31 @@
+/** Finds passes in the bucket that a keeper's disk has lost. */
+import { writerOf } from "@meshwork/log";
+import type { Catalog } from "./catalog.js";
+import type { ArchiveContext } from "./context.js";
+import { roomFor } from "./downloads.js";
+import { seek } from "./walk.js";
+
+/**
+ * Takes the missing passes of these writers from each writer's first object. The catalog must have a view, and the
+ * caller must hold no object.
+ */
+export async function learnArchivedPasses(
+  { passes }: ArchiveContext,
+  catalog: Catalog,
+  ids: Iterable<string>,
+): Promise<void> {
+  const { downloads, own } = catalog;
+  const { objects, readable } = catalog.view!;
+  for (const id of ids) {
+    const events = readable.onlyWriter(writerOf(id));
+    if (events.count === 0 || !passes.lacks(id)) continue;
+    const object = objects[await seek(catalog, objects, events, own)]!;
+    const hold = await roomFor(own, object.bytes + object.size);
+    const body = await downloads.read(object, own.signal, (open) => open.body()).finally(() => hold.release());
+    // The disk has probably lost the passes of the object's other writers too.
+    for (const [line] of body?.passes.matchAll(/^[0-9a-f]{64} .*$/gm) ?? []) {
+      passes.learnLine(line);
+      await own.share.turn();
+    }
+  }
+}
