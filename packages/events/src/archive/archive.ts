@@ -3,8 +3,9 @@
  * docs/archive-format.md has the ten rules. This class decides when its parts run, and who has to wait for them.
  *
  * A keeper is behind while the bucket may have events that come before those on its disk, and of which its log does
- * not know. That is so for a keeper without files, and after it has received events that follow a gap. A keeper that
- * is behind takes events from writers, but serves no reader, because the reader would skip history.
+ * not know. That is so for a keeper without files, after it has received events that follow a gap, and after a lost
+ * object has returned. A keeper that is behind takes events from writers, but serves no reader, because the reader would
+ * skip history.
  *
  * Owner: a Replica, which ends it with `close`. Bounds: one timer, one round and one catch-up at a time.
  */
@@ -76,7 +77,7 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
     const { seen, lost } = options.log;
     // After a crash in the middle of a deletion, the events of that file count as lost.
     this.#doubts = Number(this.#file.state.isBehind || seen.writerCount === 0 || !seen.contains(lost));
-    this.catalog = new Catalog(this.context, this.#file.state.highest, () => this.#onLooked());
+    this.catalog = new Catalog(this.context, this.#file.state.highest, (isRepaired) => this.#onLooked(isRepaired));
     this.#fetcher = new Fetcher(this.context, this.catalog);
     this.#uploader = new Uploader(this.context, this.catalog);
     this.#rescue = new Rescue(this.context, this.catalog, this.#uploader);
@@ -139,11 +140,15 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
   beforeStore(batches: readonly Batch[], way: "pushed" | "pulled"): Promise<void> | undefined {
     if (!leavesGap(this.context.log.seen, batches)) return undefined;
     if (way === "pulled") return this.catchUp();
+    this.#fallBehind();
+    return this.#catchingUp;
+  }
+
+  #fallBehind(): void {
     this.#doubts++;
     this.#storeState();
     this.context.log.interruptReads();
     this.refresh();
-    return this.#catchingUp;
   }
 
   async catchUp(): Promise<void> {
@@ -171,7 +176,7 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
       this.#file.store({ highest: this.catalog.chain.highest, isBehind: this.#doubts > 0 });
   }
 
-  #onLooked(): void {
+  #onLooked(isRepaired: boolean): void {
     const { host, key, everyMs, log, onSettled } = this.context;
     const { lossError: error, view } = this.catalog;
     if (error === undefined) this.#reviewAtMs = NEVER;
@@ -183,6 +188,8 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
         host.report({ kind: "damaged-archive", topic: key, error });
       }
     }
+    // No read may end between the return of an object and the arrival of its events in the log.
+    if (isRepaired) this.#fallBehind();
     this.#storeState();
     // The uploader has to measure against each new view, because a twin may have replaced its last object.
     this.#wantsRound ||= !view!.uploaded.contains(log.held) || this.#rescue.isDue();

@@ -8,7 +8,7 @@
  */
 import { Position } from "@meshwork/log";
 import { MeshError, parseTopicKey } from "@meshwork/protocol";
-import { Chain, type Hole } from "./chain.js";
+import { Chain, type Hole, isIn } from "./chain.js";
 import type { ArchiveContext } from "./context.js";
 import { Downloads, type Requester, roomFor } from "./downloads.js";
 import { FreshRun } from "./fresh-run.js";
@@ -48,15 +48,19 @@ export class Catalog {
   readonly own: Requester;
   /** Undefined until the bucket has answered. */
   view: View | undefined;
+  /** Counts the views in which a damaged or missing object was back. */
+  repairs = 0;
   readonly #context: ArchiveContext;
-  readonly #onLooked: () => void;
+  readonly #onLooked: (isRepaired: boolean) => void;
   readonly #looks = new FreshRun(() => this.#look());
   /** Caches the events of each hole by the names of its neighbours. */
   #holes = new Map<string, Position>();
+  /** The holes of the current view. */
+  #open: readonly Hole[] = [];
   #listsAll = true;
   #clockOffsetMs = 0;
 
-  constructor(context: ArchiveContext, highest: number, onLooked: () => void) {
+  constructor(context: ArchiveContext, highest: number, onLooked: (isRepaired: boolean) => void) {
     this.#context = context;
     this.#onLooked = onLooked;
     this.chain = new Chain(highest);
@@ -104,7 +108,11 @@ export class Catalog {
       // An object that cannot be read may just have expired, which the next listing shows.
       view = await this.#survey();
     }
-    this.#onLooked();
+    const { objects } = this.view!;
+    const isRepaired = this.#open.some((hole) => objects.some((object) => isIn(hole, object)));
+    this.#open = chain.holesBetween(objects);
+    if (isRepaired) this.repairs++;
+    this.#onLooked(isRepaired);
   }
 
   async #list(from: number): Promise<void> {

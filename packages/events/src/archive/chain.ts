@@ -14,6 +14,8 @@ export interface Hole {
   readonly next: ArchiveObject | undefined;
 }
 
+export const isIn = ({ first, last }: Hole, { number }: ArchiveObject): boolean => number >= first && number <= last;
+
 export class Chain {
   objects: readonly ArchiveObject[] = [];
   /** These objects may have events that the position of the last object lacks. The oldest comes first. */

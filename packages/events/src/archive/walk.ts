@@ -20,10 +20,11 @@ export interface Walk extends Pacing {
 /** The catalog must have a view. */
 export async function* walk(context: ArchiveContext, catalog: Catalog, options: Walk): AsyncGenerator<Batch[]> {
   const { passed, wanted, use, unproven } = options;
-  const { downloads } = catalog;
-  const stream = new ObjectStream(context, downloads, options);
+  const stream = new ObjectStream(context, catalog.downloads, options);
   try {
-    for (let number = 0, mustSeek = true; ; ) {
+    for (let number = 0, mustSeek = true, { repairs } = catalog; ; ) {
+      // The walk may have gone past an object that is back now.
+      if (repairs !== catalog.repairs) [number, mustSeek, repairs] = [0, true, catalog.repairs];
       const { objects, readable } = catalog.view!;
       if (passed.contains(wanted.sharedWith(readable))) return;
       const later = objects.filter((object) => object.number > number);
@@ -33,7 +34,9 @@ export async function* walk(context: ArchiveContext, catalog: Catalog, options: 
         mustSeek && passed.count > 0 ? await seek(catalog, later, readable.without(passed), stream) : 0;
       const object = later[at]!;
       mustSeek = true;
+      let unread = object.size;
       for await (const chunk of stream.chunksOf(object, later[at + 1])) {
+        for (const { bytes } of chunk) unread -= bytes.length;
         const batches = chunk.filter((batch) => addIfNew(passed, batch));
         if (batches.length === 0) continue;
         mustSeek = false;
@@ -41,8 +44,11 @@ export async function* walk(context: ArchiveContext, catalog: Catalog, options: 
         if (proven.length < batches.length) unproven.add(context.bucket.url, batches, proven);
         if (proven.length > 0) yield [...proven];
       }
-      number = object.number;
-      if (!downloads.damaged.has(object.name)) continue;
+      if (unread === 0) {
+        number = object.number;
+        continue;
+      }
+      // The next view lacks the object, unless it has returned since the stream tried to read it ahead.
       stream.release();
       await unlessAborted(catalog.look(), stream.signal);
     }

@@ -390,6 +390,28 @@ scenario("a running group gets the events of an object that is put back", async 
   expect(done.sort()).toEqual(ALL.toSorted());
 });
 
+for (const [where, text] of [
+  ["just before it", "11"],
+  ["after it", "30"],
+  ["on the disk", "99"],
+])
+  for (const start of [shop, replaced])
+    scenario(`a reader that pauses ${where} gets an object that is put back (${start.name})`, async (mesh) => {
+      const { office } = await start(mesh);
+      const path = pathOf(mesh, 2);
+      const object = mesh.bucket.objects.get(path)!;
+      mesh.bucket.objects.delete(path);
+      const texts: string[] = [];
+      for await (const event of office.read("sales", { live: false })) {
+        texts.push(event.text());
+        if (event.text() !== text) continue;
+        expect(await read(office)).toHaveLength(94);
+        mesh.bucket.objects.set(path, object);
+        await mesh.sleep(2 * MINUTE_MS);
+      }
+      expect(texts.sort()).toEqual(ALL.toSorted());
+    });
+
 scenario("an accepted loss hides no new damage of an earlier object", async (mesh) => {
   const { office } = await shop(mesh);
   mesh.bucket.objects.delete(pathOf(mesh, 7));
