@@ -702,6 +702,8 @@ export class Replicator {
     // sent to the keepers before the log reports its name.
     const group =
       copies === 0 ? undefined : this.#copies.of(copies, timeoutMs, clock.nowMs(), (begun) => this.#awaitCopies(begun));
+    // The callbacks must not refer to the events, which would then stay in memory until they have their copies.
+    const count = countIn(events);
     const onWritten: Appended = (error, incarnation, n) => {
       if (error === undefined) hooks?.onStored?.({ incarnation, n });
       if (group === undefined) return done(error, incarnation, n);
@@ -711,7 +713,7 @@ export class Replicator {
         const name = { incarnation, n };
         const end = (isMet: boolean) =>
           done(isMet ? undefined : this.#missingCopiesError(name, copies), incarnation, n);
-        addStored(group, name, n - countIn(events) + 1, end);
+        addStored(group, name, n - count + 1, end);
       }
       if (group.unnamed > 0) return;
       if (group.names !== undefined) return this.handle({ kind: "named", wait: group.wait });

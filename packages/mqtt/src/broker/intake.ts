@@ -77,6 +77,10 @@ export class Intake {
     this.#copies = new CopyWatch(options.tell);
   }
 
+  get needsCopies(): boolean {
+    return this.#options.copies > 0;
+  }
+
   get size(): number {
     return this.#batches.size + this.#waiting.size;
   }
@@ -103,14 +107,20 @@ export class Intake {
     };
   }
 
-  #store({ event, value, bytes }: Prepared, { onStored, onDone }: Publishing): void {
-    const { topic, copies, dispatcher } = this.#options;
+  /** The wait for copies can last for days, so the callbacks do not keep the payload once it is on the disk. */
+  #store({ event: { key }, value, bytes }: Prepared, { heardAtMs, onStored, onDone }: Publishing): void {
+    const { topic, dispatcher } = this.#options;
+    // Nobody waits for the confirmation of a will.
+    const copies = heardAtMs === undefined ? this.#options.copies : 0;
     const { retained, feed } = dispatcher;
     let isOnDisk = false;
-    const ended = value === undefined ? this.#oneOffered : () => this.#retainedOffered(event.key, value);
+    let unwritten = value;
+    const changedAtMs = value?.changedAtMs;
+    const ended = changedAtMs === undefined ? this.#oneOffered : () => this.#retainedOffered(key, changedAtMs);
     const written = (error: unknown, n: number) => {
       isOnDisk = error === undefined;
-      if (isOnDisk && value !== undefined) retained.writes.add(event.key, value, true);
+      if (isOnDisk && unwritten !== undefined) retained.writes.add(key, unwritten, true);
+      unwritten = undefined;
       if (isOnDisk) feed.afterOwn(n, ended);
       else ended();
       this.#written(error);
@@ -135,7 +145,7 @@ export class Intake {
     appendParts(topic, bytes, how, done);
   }
 
-  #retainedOffered(topic: string, { changedAtMs }: Value): void {
+  #retainedOffered(topic: string, changedAtMs: number): void {
     this.#options.dispatcher.retained.ended(topic, changedAtMs);
     this.#oneOffered();
   }

@@ -418,6 +418,7 @@ export class Connection implements SessionClient {
       for (const packet of publications ? this.#input.rest() : []) {
         if (workLeft < 0) break;
         workLeft -= this.#share.hasRoom("diskQueue") ? PACKET_WORK : CROWDED_PACKET_WORK;
+        if (reason !== Reason.serverShuttingDown && publications!.exceedsCopyWaits(packet)) continue;
         if (packet.type === "publish") workLeft -= publications!.deliveriesFor(packet);
         // The client repeats a message with QoS 2 that it has no answer to.
         if (!publications!.needsRecall(packet)) this.#handle(packet);
@@ -444,7 +445,7 @@ export class Connection implements SessionClient {
     this.#isClosed = true;
     this.#input.stop();
     this.#output.end();
-    this.#parts?.publications.close();
+    this.#parts?.publications.close(CONNECTION_BYTES);
     this.#memory.close();
     onEnd();
     if (session === undefined) return;

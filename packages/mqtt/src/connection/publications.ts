@@ -6,12 +6,14 @@
  */
 
 import type { MeshError } from "@meshwork/protocol";
+import { memoryOfWill } from "../broker/wills.js";
 import { LimitError, noRoom } from "../limits.js";
 import { type Ack, type ClientPacket, PacketError, type Publish, Reason } from "../packets/packet.js";
 import { propertiesSize } from "../packets/properties.js";
 import { isReserved } from "../retained/system-topics.js";
 import type { ReceivedMessage } from "../sessions/session.js";
 import { Confirmations } from "./confirmations.js";
+import { CopyWaits } from "./copy-waits.js";
 import { type Peer, shown } from "./peer.js";
 import { PublishPace } from "./publish-pace.js";
 
@@ -33,6 +35,8 @@ export class Publications {
   /** These messages with QoS 2 have arrived on this connection. */
   readonly #own = new WeakSet<ReceivedMessage>();
   readonly #pace: PublishPace;
+  /** Undefined if the hub needs no copies. */
+  readonly #copyWaits: CopyWaits | undefined;
   #aliasBytes = 0;
   /** The intake's count after the client's last message. */
   #lastCount = 0;
@@ -41,6 +45,7 @@ export class Publications {
   constructor(peer: Peer) {
     this.#peer = peer;
     this.#pace = new PublishPace(peer.share, peer.broker);
+    this.#copyWaits = peer.broker.intake.needsCopies ? new CopyWaits(peer.share) : undefined;
   }
 
   /** The memory of the client's messages that are not stored, confirmed or released yet, and of its topic aliases. */
@@ -49,8 +54,15 @@ export class Publications {
     return this.#pace.memoryBytes + OPEN_BYTES * open + this.#aliasBytes;
   }
 
-  close(): void {
+  close(connectionBytes: number): void {
+    const { outbox, will } = this.#peer.session;
     this.#pace.close();
+    this.#copyWaits?.close(connectionBytes + outbox.memoryBytes + (will === undefined ? 0 : memoryOfWill(will)));
+  }
+
+  /** Whether the packet needs copies, and too many messages of its user already wait for theirs. */
+  exceedsCopyWaits(packet: ClientPacket): boolean {
+    return packet.type === "publish" && packet.qos > 0 && this.#copyWaits?.hasRoom === false;
   }
 
   /** Returns a promise if the packet has to wait. */
@@ -61,7 +73,10 @@ export class Publications {
     if ((packet.type === "subscribe" || packet.type === "unsubscribe") && !broker.intake.isOffered(this.#lastCount))
       return new Promise<void>((resolve) => broker.intake.afterAll(resolve));
     if (packet.type !== "publish") return undefined;
-    if (!this.#isBusy(1)) return this.#pace.waitFor(this.#nameOf(packet), sizeOf(packet));
+    if (!this.#isBusy(1)) {
+      const room = packet.qos > 0 ? this.#copyWaits?.waitForRoom() : undefined;
+      return room ?? this.#pace.waitFor(this.#nameOf(packet), sizeOf(packet));
+    }
     return new Promise<void>((resolve) => {
       this.#wake = resolve;
     });
@@ -164,6 +179,7 @@ export class Publications {
     };
     const onDone = (error: unknown, n: number) => {
       const reason = error === undefined ? Reason.success : reasonFor(error);
+      if (qos > 0) this.#copyWaits?.end();
       if (entry !== undefined) broker.received.ended(session, packetId, entry, error === undefined ? n : undefined);
       entry?.onEnd?.(reason);
       // Clients expect their own copy of a message before its PUBACK.
@@ -179,6 +195,7 @@ export class Publications {
       throw error;
     }
     this.#pace.count(bytes);
+    if (qos > 0) this.#copyWaits?.begin();
     this.#lastCount = broker.intake.count;
     session.notePublished(topic);
   }

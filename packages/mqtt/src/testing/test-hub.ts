@@ -18,7 +18,7 @@ import { type Connect, type Packet, type Publish, Reason, type Subscription } fr
 const TOPIC = "devices";
 const EVERYTHING: Access = { user: "", rights: () => EVERYTHING, mayPublish: () => true, maySubscribe: () => true };
 
-type HubOptions = Partial<Pick<BrokerOptions, "expire" | "mayPublish">> &
+type HubOptions = Partial<Pick<BrokerOptions, "copies" | "expire" | "mayPublish">> &
   Pick<NodeOptions, "seeds" | "dataDir" | "archive"> & { readonly limits?: Partial<HubLimits> };
 
 export class TestHub {
@@ -55,7 +55,7 @@ export class TestHub {
     return hub;
   }
 
-  async startBroker({ expire = [], mayPublish = () => true, limits }: HubOptions = {}): Promise<void> {
+  async startBroker({ copies = 0, expire = [], mayPublish = () => true, limits }: HubOptions = {}): Promise<void> {
     this.broker = await Broker.start({
       events: this.#events(),
       topic: TOPIC,
@@ -63,7 +63,7 @@ export class TestHub {
       name: this.node.name,
       directory: this.node.directory,
       limits: { ...USUAL_LIMITS, ...limits },
-      copies: 0,
+      copies,
       expire,
       mayPublish,
       warn: (error) => this.warnings.push(error),

@@ -80,6 +80,7 @@ const TABLE = {
   passwordChecks: { what: "MQTT logins that wait for the check of a password", total: 400 },
   mqttConnections: { what: "MQTT connections", total: 2_000, ...each(16 * KIB) },
   mqttDeliveries: { what: "deliveries of MQTT messages that the hub has taken and not yet passed on (a message counts once for each KiB, up to 16 times)", perUser: 20_000, total: 160_000 },
+  mqttCopyWaits: { what: "memory of MQTT messages that wait for their copies (further ones wait)", isBytes: true, perUser: 64 * MIB, total: 512 * MIB, partOfMemory: 1 / 8 },
   mqttSharedSubscriptions: { what: "shared subscriptions", total: 200 },
   mqttLargePackets: { what: "bytes of large MQTT packets that are arriving (further ones wait for a few seconds)", isBytes: true, perUser: 12 * MIB, total: 256 * MIB, partOfMemory: 1 / 64 },
   mqttLargeJobs: { what: "bytes of large messages that are being loaded for shared subscriptions", perUser: 16 * MIB, total: 192 * MIB, partOfMemory: 1 / 64, ...IN_MEMORY },

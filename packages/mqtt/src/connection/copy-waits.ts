@@ -1,0 +1,52 @@
+/**
+ * Counts a client's messages that wait for another hub (`--mqtt-copies`). That wait has no time limit, and a device that
+ * gets no answer connects again and repeats its messages. So the user's account holds them, not the connection's share.
+ *
+ * Owner: a connection's publications. Bound: the pool `mqttCopyWaits`.
+ */
+import { type Hold, isThenable, type Share } from "@meshwork/protocol";
+
+/** The callbacks of a waiting message take about this much memory. Its payload is only on the disk. */
+const WAIT_BYTES = 2 * 1024;
+
+export class CopyWaits {
+  readonly #share: Share;
+  readonly #messages: Hold;
+  /** The room that the next message has got. */
+  #room: Hold | undefined;
+  #closedConnection: Hold | undefined;
+
+  constructor(share: Share) {
+    this.#share = share;
+    this.#messages = share.account.count("mqttCopyWaits");
+  }
+
+  get hasRoom(): boolean {
+    return this.#room !== undefined || this.#share.hasRoom("mqttCopyWaits", WAIT_BYTES);
+  }
+
+  /** Returns a promise if the next message has to wait. Call it before the message takes room in any other pool. */
+  waitForRoom(): Promise<unknown> | undefined {
+    if (this.#room !== undefined) return undefined;
+    const room = this.#share.queue("mqttCopyWaits", WAIT_BYTES);
+    if (isThenable(room)) return room.then((hold) => (this.#room = hold));
+    this.#room = room;
+    return undefined;
+  }
+
+  begin(): void {
+    this.#messages.set(this.#messages.amount + WAIT_BYTES);
+    this.#room?.release();
+    this.#room = undefined;
+  }
+
+  end(): void {
+    this.#messages.set(this.#messages.amount - WAIT_BYTES);
+    if (this.#messages.amount === 0) this.#closedConnection?.release();
+  }
+
+  /** The callbacks keep the objects of the closed connection in memory, which take this many bytes. */
+  close(bytes: number): void {
+    if (this.#messages.amount > 0) this.#closedConnection = this.#share.account.count("mqttCopyWaits", bytes);
+  }
+}
