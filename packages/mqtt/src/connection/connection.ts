@@ -367,6 +367,7 @@ export class Connection implements SessionClient {
     const { session } = this;
     if (this.#isClosed || session === undefined) return;
     this.#share.count("overhead", CONNECTION_BYTES);
+    this.#parts!.publications.socketClosed();
     // These subscriptions would only make each of the waiting messages dearer.
     for (const { filter } of session.isLasting ? [] : [...session.subscriptions.values()])
       this.#options.broker.sessions.unsubscribe(session, filter);

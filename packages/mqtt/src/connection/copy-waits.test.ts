@@ -61,3 +61,14 @@ test("waiting messages count against their user after their connection has ended
   await start({ seeds: [hub.node.seed] });
   await expect.poll(() => [traffic.messagesIn, shares.pool("mqttCopyWaits").taken]).toEqual([111, 0]);
 });
+
+test("the will of a closed connection does not wait for the copies of its messages", async () => {
+  const hub = await start();
+  const reader = await hub.connect({ clientId: "reader" });
+  await reader.subscribe("gone");
+  const { stream } = publish(hub, "plugs", 2_100);
+  await expect.poll(() => hub.broker.traffic.messagesIn).toBeGreaterThan(2_000);
+  stream.destroy();
+  await expect.poll(() => reader.got).toEqual(["gone on"]);
+  expect(hub.broker.traffic.messagesIn).toBe(2_100);
+});

@@ -40,10 +40,12 @@ export class Publications {
   #aliasBytes = 0;
   /** The intake's count after the client's last message. */
   #lastCount = 0;
+  #maxUnconfirmed: number;
   #wake: (() => void) | undefined;
 
   constructor(peer: Peer) {
     this.#peer = peer;
+    this.#maxUnconfirmed = Math.max(LEAST_UNCONFIRMED, 2 * peer.broker.limits.unconfirmedMessages);
     this.#pace = new PublishPace(peer.share, peer.broker);
     this.#copyWaits = peer.broker.intake.needsCopies ? new CopyWaits(peer.share) : undefined;
   }
@@ -52,6 +54,13 @@ export class Publications {
   get bytes(): number {
     const open = this.#confirmations.size + this.#peer.session.received.size;
     return this.#pace.memoryBytes + OPEN_BYTES * open + this.#aliasBytes;
+  }
+
+  /** The client can get no confirmation any more, so its last packets and its will do not wait for earlier copies. */
+  socketClosed(): void {
+    if (this.#copyWaits === undefined) return;
+    this.#maxUnconfirmed = Number.POSITIVE_INFINITY;
+    this.#wakeIfFree();
   }
 
   close(connectionBytes: number): void {
@@ -100,8 +109,9 @@ export class Publications {
 
   /** Whether the client has used this share of what it may have on its way to the disk. */
   #isBusy(share: number): boolean {
-    const most = Math.max(LEAST_UNCONFIRMED, 2 * this.#peer.broker.limits.unconfirmedMessages);
-    return this.#pace.unstoredBytes > share * MAX_UNSTORED_BYTES || this.#confirmations.size > share * most;
+    return (
+      this.#pace.unstoredBytes > share * MAX_UNSTORED_BYTES || this.#confirmations.size > share * this.#maxUnconfirmed
+    );
   }
 
   #wakeIfFree(): void {
