@@ -1,5 +1,5 @@
 import { once } from "node:events";
-import { type AddressInfo, connect, createServer, type Socket } from "node:net";
+import { type AddressInfo, connect, createServer, Socket } from "node:net";
 import { Shares } from "@meshwork/protocol";
 import { expect, onTestFinished, test } from "vitest";
 import { Places } from "./places.js";
@@ -55,4 +55,14 @@ test("one user cannot take all places", async () => {
     has.push((await add()).place?.trust(user));
   expect(has).toEqual([true, true, true, true, false, true, true, false, true]);
   expect((await add()).place?.trust("lamp", true)).toBe(true);
+});
+
+test("all devices of a user can log in at once, and the log tells of a connection that gives way", () => {
+  const faults: unknown[] = [];
+  const places = new Places(new Shares(), 2_000, undefined, (_, fault) => faults.push(fault));
+  onTestFinished(() => places.close());
+  const sockets = Array.from({ length: 1_001 }, () => new Socket());
+  for (const socket of sockets) places.add(socket);
+  expect(sockets.filter(({ destroyed }) => destroyed).length).toBe(1);
+  expect(faults).toHaveLength(1);
 });

@@ -11,8 +11,8 @@ import { clientUser, type Shares } from "@meshwork/protocol";
 import { type Fault, LimitError } from "../limits.js";
 import { Reason } from "../packets/packet.js";
 
-/** That have not logged in. */
-const MAX_STRANGERS = 500;
+/** Half of the connections may wait for their login, so that all devices of a user can return at once, up to this many. */
+const MAX_STRANGERS = 2_048;
 const LOGIN_MS = 10_000;
 /** A CONNECT can have a last will with 64 KiB. */
 const LOGIN_BYTES = 128 * 1024;
@@ -37,7 +37,9 @@ export class Places {
   constructor(shares: Shares, maxConnections: number, loginMs: number = LOGIN_MS, onRefused: OnRefused = () => {}) {
     this.#onRefused = onRefused;
     const strangers = Math.min(maxConnections / 2, MAX_STRANGERS);
-    this.#connections = new OpenConnections({ total: maxConnections, strangers });
+    this.#connections = new OpenConnections({ total: maxConnections, strangers }, ({ remoteAddress = "" }) =>
+      onRefused(remoteAddress, "too many connections wait for their login"),
+    );
     this.#shares = shares;
     shares.configure("mqttConnections", { total: maxConnections });
     this.#loginMs = loginMs;

@@ -18,8 +18,11 @@ export class OpenConnections {
   readonly #all = new Set<Socket>();
   /** Those that have shown nothing yet, with their client, in the order of arrival. */
   readonly #strangers = new Map<Socket, string>();
+  readonly #onDrop: (socket: Socket) => void;
 
-  constructor({ total, strangers = total }: ConnectionLimits) {
+  /** `onDrop` is called before a connection gives way to a new one. */
+  constructor({ total, strangers = total }: ConnectionLimits, onDrop: (socket: Socket) => void = () => {}) {
+    this.#onDrop = onDrop;
     this.#limits = { total, strangers };
   }
 
@@ -52,6 +55,7 @@ export class OpenConnections {
     const [oldest] = greediest;
     if (oldest === undefined) return false;
     this.#forget(oldest);
+    this.#onDrop(oldest);
     oldest.destroy();
     return true;
   }
