@@ -244,6 +244,8 @@ export class ClientServer {
       // Browsers do not tell a page why it got no WebSocket.
       this.#logRefusal(request, error);
       answerSocket(socket, error);
+      // Node neither reads this socket nor limits its time any more, so nothing else would close it.
+      socket.destroySoon();
     }
   }
 

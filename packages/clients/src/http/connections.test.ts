@@ -1,0 +1,36 @@
+/** The ends of connections, at a real node. */
+import { once } from "node:events";
+import { mkdtempSync, rmSync } from "node:fs";
+import { connect } from "node:net";
+import { tmpdir } from "node:os";
+import { join } from "node:path";
+import { type MeshNode, startNode } from "@meshwork/node";
+import { afterAll, beforeAll, expect, test } from "vitest";
+import { addClient, serveClients, serveWebSockets } from "../index.js";
+
+const dataDir = mkdtempSync(join(tmpdir(), "meshwork-clients-"));
+const token = addClient(dataDir, "test", { append: ["*"], read: ["*"], work: ["*"] });
+let node: MeshNode;
+let port: number;
+
+beforeAll(async () => {
+  node = await startNode({ mesh: "shop", type: "desk", dataDir, keep: ["*"], sharedProcess: true });
+  port = (await serveClients(node, { http: "127.0.0.1:0" }))!;
+});
+afterAll(async () => {
+  await node.close();
+  rmSync(dataDir, { recursive: true });
+});
+
+const open = () => connect({ port, host: "127.0.0.1", allowHalfOpen: true }).on("error", () => {});
+const head = (line: string, ...headers: string[]) =>
+  [`${line} HTTP/1.1`, "Host: 127.0.0.1", `Authorization: Bearer ${token}`, ...headers, "\r\n"].join("\r\n");
+
+test("a refused WebSocket leaves no connection, although its client has sent further bytes", async () => {
+  serveWebSockets(node, { path: "/sockets", serve: () => {} });
+  const socket = open();
+  socket.write(head("GET /sockets", "Connection: upgrade", "Upgrade: websocket", "Origin: https://other.example"));
+  expect(String(await once(socket, "data"))).toContain("403");
+  socket.end("more");
+  await expect.poll(() => node.stats().sizes.httpConnections).toBe(0);
+});
