@@ -3,6 +3,7 @@ import type { MeshNode, Target } from "@meshwork/node";
 import { checkCall } from "../access/permissions.js";
 import { CLIENT_LEFT, ClientError } from "../errors.js";
 import { answer, JSON_TYPE, mediaTypeOf } from "../http/answer.js";
+import { cancelAtHalfClose } from "../http/half-close.js";
 import type { Route } from "../http/route.js";
 import { quantityIn, textIn } from "../query.js";
 
@@ -29,6 +30,7 @@ export const callRoute = (node: MeshNode): Route => ({
     if (retry !== undefined && retry !== "idempotent")
       throw new ClientError("MESH_E_INVALID_INPUT", "retry can only be idempotent");
     const timeoutMs = quantityIn(query, "timeout", "time");
+    cancelAtHalfClose(response);
     share.hold("httpCalls");
     const gone = new AbortController();
     response.once("close", () => gone.abort(CLIENT_LEFT));

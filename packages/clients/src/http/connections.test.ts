@@ -4,6 +4,7 @@ import { mkdtempSync, rmSync } from "node:fs";
 import { connect } from "node:net";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
+import { text } from "node:stream/consumers";
 import { type MeshNode, startNode } from "@meshwork/node";
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { addClient, serveClients, serveWebSockets } from "../index.js";
@@ -33,4 +34,26 @@ test("a refused WebSocket leaves no connection, although its client has sent fur
   expect(String(await once(socket, "data"))).toContain("403");
   socket.end("more");
   await expect.poll(() => node.stats().sizes.httpConnections).toBe(0);
+});
+
+test("a client that half-closes its connection gets the answers to all its requests", async () => {
+  const append = `${head("POST /topics/orders", "Content-Length: 3")}tea`;
+  const answers = await text(open().end(append + append + head("GET /topics/orders?live=0")));
+  expect(answers.match(/(?<=HTTP.1.1 )\d+|"tea"/g)).toEqual(["201", "201", "200", '"tea"', '"tea"']);
+});
+
+test.for(["last=0", "group=checks"])(
+  "a stream with %s ends with its client's side, although events flow",
+  async (query) => {
+    const socket = open();
+    socket.write(head(`GET /topics/sales?${query}`));
+    await once(socket, "data");
+    socket.end();
+    const streamsAfterAppend = () => node.append("sales", "tea").then(() => node.stats().sizes["pool.httpStreams"]);
+    await expect.poll(streamsAfterAppend).toBe(0);
+  },
+);
+
+test("a half-closed connection does not wait long for an answer", async () => {
+  expect(await text(open().end(`${head("POST /topics/late?copies=1&timeout=5m", "Content-Length: 3")}tea`))).toBe("");
 });

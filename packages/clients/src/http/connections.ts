@@ -10,6 +10,7 @@ import type { Socket } from "node:net";
 import { clientOfAddress, OpenConnections } from "@meshwork/node/parts";
 import { addressUser, clientUser, type Hold, POOLS, type Share, type Shares } from "@meshwork/protocol";
 import { bytesAhead } from "./body.js";
+import { answerAfterHalfClose } from "./half-close.js";
 
 /** This many connections may be open without having shown a token. */
 export const MAX_STRANGERS = 2_048;
@@ -115,6 +116,7 @@ export class Connections {
     const connection = this.#byEnd.get(endOf(socket));
     if (connection === undefined) return undefined;
     this.#bySocket.set(socket, connection);
+    answerAfterHalfClose(socket);
     closeInTurn(socket, connection, this.#shares);
     return connection;
   }

@@ -92,6 +92,8 @@ export class ClientServer {
       this.#certificate === undefined
         ? createServer(settings, handle)
         : createTlsServer({ ...settings, ...this.#certificate.read() }, handle);
+    // Without this property, Node drops the answers to a client that has half-closed its connection.
+    Object.assign(this.#server, { httpAllowHalfOpen: true });
     ownServers.add(this.#server);
     // Newer versions of Node ask this function, and serve other offers as plain requests. Older ones need `handleAsPlain`.
     Object.assign(this.#server, { shouldUpgradeCallback: (request: IncomingMessage) => this.#isUpgrade(request) });

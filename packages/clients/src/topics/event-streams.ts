@@ -10,6 +10,7 @@ import type { ServerResponse } from "node:http";
 import { MeshError } from "@meshwork/protocol";
 import { CLIENT_LEFT } from "../errors.js";
 import { COMMON_HEADERS } from "../http/answer.js";
+import { cancelAtHalfClose } from "../http/half-close.js";
 import type { Exchange } from "../http/route.js";
 import { type Format, HEARTBEAT, MEDIA_TYPES } from "./event-lines.js";
 
@@ -128,6 +129,7 @@ export class EventStreams {
     // A browser gives up after an error, but connects again after a stream that has ended.
     if (this.#isDraining && !(format === "sse" && info.kind === "live"))
       throw new MeshError("MESH_E_CLOSED", "the node is closing");
+    if (info.kind !== "export") cancelAtHalfClose(response);
     share.hold("httpStreams");
     // Otherwise a program that has lost its connection unnoticed would share its events with its successor.
     if (info.reader !== undefined)

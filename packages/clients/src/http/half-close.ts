@@ -1,0 +1,28 @@
+/**
+ * Programs such as `socat` close their sending side after the request, and then wait for the answer. TCP does not tell
+ * such a client from a client that has gone, until a write fails.
+ */
+import type { ServerResponse } from "node:http";
+import type { Socket } from "node:net";
+import { CLIENT_LEFT } from "../errors.js";
+
+/** A half-closed connection ends when the node has sent nothing on it for this long. */
+const SILENCE_MS = 5_000;
+
+export function answerAfterHalfClose(socket: Socket): void {
+  socket.allowHalfOpen = true;
+  // Node's HTTP server destroys a socket at its timeout.
+  socket.once("end", () => socket.setTimeout(SILENCE_MS));
+}
+
+/** Call this before work that has to stop as soon as its client may have gone. Throws if that is already the case. */
+export function cancelAtHalfClose(response: ServerResponse): void {
+  const { socket } = response.req;
+  const cancel = () => response.writableEnded || response.destroy();
+  if (socket.readableEnded) {
+    cancel();
+    throw CLIENT_LEFT;
+  }
+  socket.on("end", cancel);
+  response.on("close", () => socket.off("end", cancel));
+}
