@@ -162,8 +162,10 @@ export class Home {
       const { version } = this.#welcomeFor(id, visit);
       if (version === visit.version) continue;
       visit.version = version;
-      // QUIC repeats the message for as long as the connection lasts, and each new connection begins with a visit.
-      ask(this.#parts, id, LEAF_OPERATIONS.news).catch(() => {});
+      // A busy leaf can refuse the request, and a gap in its uplink can outlast it. The next check then repeats it.
+      ask(this.#parts, id, LEAF_OPERATIONS.news).catch(() => {
+        visit.version = "";
+      });
     }
   }
 

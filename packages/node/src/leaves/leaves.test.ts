@@ -2,12 +2,13 @@
 import { readFileSync, rmSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { text } from "node:stream/consumers";
-import { encodeRecord, LEAF_OPERATIONS, LEAF_VISIT, LEAF_WELCOME } from "@meshwork/protocol";
+import { encodeRecord, LEAF_OPERATIONS, LEAF_VISIT, LEAF_WELCOME, MeshError } from "@meshwork/protocol";
 import { afterEach, beforeEach, expect, test, vi } from "vitest";
 import { RulesFile } from "../admission/rules-file.js";
 import { ClosedMesh, listEachOther } from "../admission/testing/closed-mesh.js";
 import type { MeshNode, NodeOptions } from "../api/types.js";
 import { textsOf } from "../testing/topic-texts.js";
+import { Leaf } from "./leaf.js";
 
 vi.setConfig({ testTimeout: 90_000 });
 
@@ -131,6 +132,16 @@ test("a leaf gets new rules and charters from its home, and a revoked leaf stays
   await expect.poll(() => refusals, SLOW).toEqual(["MESH_E_PASS_REVOKED", "MESH_E_PASS_REVOKED"]);
   expect([online, returned].map(homeOf)).toEqual([undefined, undefined]);
   expect(depot.stats().sizes.leaves).toBe(1);
+});
+
+test("a home repeats news that its leaf has refused", async () => {
+  const depot = await member("depot", { keep: ["readings"] });
+  const truck = await truckAt(depot);
+  vi.spyOn(Leaf.prototype, "visitAgain").mockImplementationOnce(() => {
+    throw new MeshError("MESH_E_OVERLOADED", "too many requests are running");
+  });
+  issuer.admission.publish(new RulesFile(mesh.authority).change([{ topic: "prices", writers: ["depot"] }]).bytes);
+  await expect.poll(() => truck.admission.rulesOf()?.serial, SLOW).toBe(1);
 });
 
 test("a home takes no visit that its leaf has not signed", async () => {
