@@ -250,7 +250,7 @@ export class TopicReader<T> {
       learnIncarnations(position, log.seen, events);
       for (const span of events) addSpan(position, span);
     };
-    const options = { live, signal, clarify, offset, share, pool, key, onSkipped, isPatient: live };
+    const options = { live, signal, clarify, offset, share, pool, key, onSkipped, beginning, isPatient: live };
     for await (const batches of log.readHistory(session, options)) {
       learnIncarnations(position, log.seen, batches);
       if (share === undefined || countEvents(batches) <= FEW_EVENTS) yield this.#options.eventsOf(batches, reading);

@@ -383,7 +383,7 @@ export class TopicServer {
     const onSkipped = (events: readonly Span[], bytes: number) => leftOut.add(events, bytes);
     // The keeper has to look into the batches for a reader of some keys.
     const unchecked = isUnchecked === true && key === undefined;
-    const options = { live, signal, clarify, onFile, share, key, onSkipped, unchecked };
+    const options = { live, signal, clarify, onFile, share, key, onSkipped, unchecked, beginning };
     // Keepers get only the disk. Writers ask as keepers do, and each of their queries would download an object.
     for await (const found of isKeeper ? log.read(position, options) : log.readHistory(position, options)) {
       if (isWanted !== undefined) await sendWanted(found, isWanted);

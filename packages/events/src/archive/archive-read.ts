@@ -6,6 +6,7 @@
 import { addSpan, type Batch, type HistoryOptions, type OwedEvents, Position } from "@meshwork/log";
 import { MeshError } from "@meshwork/protocol";
 import { Unproven } from "@meshwork/replicator";
+import { unlessAborted } from "../timers.js";
 import type { Catalog } from "./catalog.js";
 import type { ArchiveContext } from "./context.js";
 import { walk } from "./walk.js";
@@ -31,15 +32,26 @@ export class ArchiveRead implements OwedEvents {
   readonly #absent = new Position();
   /** The events that the keeper could serve when the read delivered its first events. Only a read that ends needs them. */
   #promised: Position | undefined;
+  /** The events that a read of the last events leaves out. Undefined for other reads, and for live reads. */
+  readonly #leftOut: Position | undefined;
 
   constructor(source: ReadSource, position: Position, options: HistoryOptions) {
     this.#source = source;
     this.#position = position;
     this.#options = options;
+    this.#leftOut = !options.live && options.beginning?.last ? position.copy() : undefined;
     this.#unproven = new Unproven(source.context.replicator.options);
   }
 
   async *owed(): AsyncGenerator<Batch[]> {
+    const { catalog, context } = this.#source;
+    // The writers may have sent the lost events again.
+    if (this.#lacksUnknown) await unlessAborted(catalog.look(), this.#options.signal ?? context.signal);
+    // A reader of the last events stops when it has enough of them, so it may never reach `checkEnd`.
+    if (this.#leftOut !== undefined) {
+      this.#source.checkFetched(this.#position);
+      if (this.#lacksUnknown) throw catalog.lossError;
+    }
     while (!this.#options.signal?.aborted) {
       try {
         yield* this.#owed();
@@ -48,6 +60,18 @@ export class ArchiveRead implements OwedEvents {
         if (!this.#options.signal?.aborted) await this.#source.afterFailure(error, this.#options);
       }
     }
+  }
+
+  /** Whether a read that ends may want events that are lost, and that no position tells. */
+  get #lacksUnknown(): boolean {
+    const { live, beginning: { last, sinceMs = 0 } = {} } = this.#options;
+    if (live || last === 0) return false;
+    return (this.#source.catalog.view?.losses ?? []).some(
+      ({ unknown }) =>
+        unknown !== undefined &&
+        sinceMs <= unknown.newestMs &&
+        unknown.before.contains(this.#leftOut ?? new Position()),
+    );
   }
 
   #promise(): void {
@@ -93,7 +117,7 @@ export class ArchiveRead implements OwedEvents {
     const lost = [context.log.deleted.without(view.uploaded), ...view.losses.map(({ events }) => events)];
     // If the disk has nothing to upload again, it lacks the events of a damaged last object.
     const lacksEnd = view.losses.at(-1)!.next === undefined && view.uploaded.contains(context.log.seen);
-    if (lacksEnd || lost.some(isUnnoticed)) throw catalog.lossError;
+    if (lacksEnd || this.#lacksUnknown || lost.some(isUnnoticed)) throw catalog.lossError;
   }
 }
 

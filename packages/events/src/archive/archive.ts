@@ -182,7 +182,8 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
     if (error === undefined) this.#reviewAtMs = NEVER;
     else if (this.#reviewAtMs === NEVER) {
       // A damaged last object costs nothing if this disk can repeat it.
-      const willHeal = view!.losses[0]!.next === undefined && !view!.uploaded.contains(log.held);
+      const { next, unknown } = view!.losses[0]!;
+      const willHeal = next === undefined && unknown === undefined && !view!.uploaded.contains(log.held);
       if (!willHeal) {
         this.#reviewAtMs = host.clock.nowMs() + Math.min(REVIEW_MS, everyMs);
         host.report({ kind: "damaged-archive", topic: key, error });

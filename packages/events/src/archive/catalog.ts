@@ -6,13 +6,15 @@
  *
  * Owner: an Archive. Bounds: a few positions, and one more for each hole.
  */
-import { Position } from "@meshwork/log";
+import { Incarnations, Position } from "@meshwork/log";
 import { MeshError, parseTopicKey } from "@meshwork/protocol";
 import { Chain, type Hole, isIn } from "./chain.js";
 import type { ArchiveContext } from "./context.js";
 import { Downloads, type Requester, roomFor } from "./downloads.js";
 import { FreshRun } from "./fresh-run.js";
 import { type ArchiveObject, NO_PARENT, numberText } from "./names.js";
+import { batchesIn } from "./object-format.js";
+import { Repetition } from "./repetition.js";
 
 /** A keeper that starts looks for a settled object among this many, so that it need not list all objects twice. */
 const RECENT_OBJECTS = 100;
@@ -20,6 +22,8 @@ const RECENT_OBJECTS = 100;
 interface Loss extends Hole {
   /** The events of the hole. They are unknown if no object follows it. */
   readonly events: Position;
+  /** Set if the hole has cost events that no position tells. They come after `before`, and none is newer than `newestMs`. */
+  readonly unknown: { readonly before: Position; readonly newestMs: number } | undefined;
 }
 
 /** The result of one look. Nothing changes it, so its parts always belong together. */
@@ -55,6 +59,8 @@ export class Catalog {
   readonly #looks = new FreshRun(() => this.#look());
   /** Caches the events of each hole by the names of its neighbours. */
   #holes = new Map<string, Position>();
+  /** Has an entry for the name of each damaged object whose events no position tells. */
+  readonly #repetitions = new Map<string, Repetition>();
   /** The holes of the current view. */
   #open: readonly Hole[] = [];
   #listsAll = true;
@@ -105,6 +111,7 @@ export class Catalog {
       if (chain.highest > highest) await this.#list(chain.settled || Math.max(0, chain.highest - RECENT_OBJECTS));
       const names = new Set(damaged.size === 0 ? [] : chain.objects.map(({ name }) => name));
       for (const name of damaged) if (!names.has(name)) damaged.delete(name);
+      for (const name of this.#repetitions.keys()) if (!damaged.has(name)) this.#repetitions.delete(name);
       // An object that cannot be read may just have expired, which the next listing shows.
       view = await this.#survey();
     }
@@ -149,7 +156,11 @@ export class Catalog {
         this.#holes.get(name) ?? (await headOf(next))?.before.without((await headOf(previous))?.after ?? none) ?? none;
       holes.set(name, events);
       readable.removeAll(events);
-      if (!chain.isAccepted(hole) && !this.#isHealed(hole, events, uploaded)) losses.push({ ...hole, events });
+      if (chain.isAccepted(hole)) continue;
+      const newestMs = events.count > 0 ? undefined : await this.#newestUnrepeated(hole, objects, uploaded);
+      const unknown =
+        newestMs === undefined ? undefined : { newestMs, before: (await headOf(next))?.before ?? uploaded };
+      if (unknown !== undefined || !this.#isHealed(hole, events, uploaded)) losses.push({ ...hole, events, unknown });
     }
     if (downloads.damaged.size !== damagedBefore) return undefined;
     this.#holes = holes;
@@ -157,6 +168,34 @@ export class Catalog {
     const last = (chain.settled >= chain.highest - 1 ? objects : chain.objects).at(-1);
     const next = { number: chain.highest + 1, parent: last?.number === chain.highest ? last.hash : NO_PARENT };
     return { objects, uploaded, readable, expired, settled: settled.sharedWith(uploaded), losses, keeper, next };
+  }
+
+  /** Resolves with the newest time of the hole's damaged objects, unless the disk and later objects have their events. */
+  async #newestUnrepeated(
+    hole: Hole,
+    intact: readonly ArchiveObject[],
+    uploaded: Position,
+  ): Promise<number | undefined> {
+    const { log, signal } = this.#context;
+    let newestMs: number | undefined;
+    for (const damaged of this.chain.objects.filter((object) => isIn(hole, object))) {
+      const repetition = this.#repetitions.get(damaged.name) ?? new Repetition(damaged);
+      this.#repetitions.set(damaged.name, repetition);
+      for (const object of intact) {
+        if (!repetition.needs(object)) continue;
+        const hold = await roomFor(this.own, object.bytes + object.size);
+        await this.downloads
+          .read(object, signal, async (open) => repetition.addObject(object, batchesIn((await open.body()).batches)))
+          .finally(() => hold.release());
+      }
+      if (repetition.isWhole) continue;
+      for await (const batches of log.read(uploaded.rebasedOn(new Incarnations(log.seen.incarnations)), { signal })) {
+        repetition.add(batches);
+        if (repetition.isWhole) break;
+      }
+      if (!repetition.isWhole) newestMs = Math.max(newestMs ?? 0, damaged.newestMs);
+    }
+    return newestMs;
   }
 
   /** Whether the hole was the end of the chain, and the objects after it repeat its events. */

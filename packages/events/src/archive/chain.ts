@@ -41,8 +41,12 @@ export class Chain {
     const chain = chainOf(listed, (twins, next) => this.choose(twins, next));
     this.objects = this.objects.filter(isEarlier).concat(chain);
     this.#losers = this.#losers.filter(isEarlier).concat(losersOf(listed, chain));
-    // An object without a parent was uploaded while the object before it was damaged or missing.
-    const bypassed = this.objects.filter((_, at, all) => all[at + 1]?.parent === NO_PARENT);
+    // An object without a parent was uploaded while the object before it was damaged or missing. But an object
+    // that follows twins is named as a parent even if it is damaged.
+    const afterTwins = new Set(this.#losers.map(({ number }) => number + 1));
+    const bypassed = this.objects.filter(
+      ({ number }, at, all) => at + 1 < all.length && (all[at + 1]!.parent === NO_PARENT || afterTwins.has(number)),
+    );
     this.strays = this.#losers.concat(bypassed).sort((one, other) => one.number - other.number);
     // Only objects before a settled one expire.
     this.settled = Math.max(this.settled, this.settledIn(listed), this.expired && this.expired + 1);

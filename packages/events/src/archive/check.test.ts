@@ -68,6 +68,15 @@ test("a damaged object is no longer a fault when the next object repeats its eve
   expect(await check()).toMatchObject({ events: 5, faults: [] });
 });
 
+test("a damaged object stays a fault until later objects have repeated all its events", async () => {
+  const damaged = await upload(3, 6, await upload(1, 2));
+  stored.set(damaged, Buffer.from("cut off"));
+  const next = await upload(3, 3, damaged);
+  expect(await check()).toMatchObject({ faults: [{ kind: "damaged", number: 2 }] });
+  await upload(4, 6, next);
+  expect(await check()).toMatchObject({ events: 6, faults: [] });
+});
+
 test("the events of an object that was repeated and then put back count once", async () => {
   const putBack = await upload(3, 4, await upload(1, 2));
   const { logBytes } = await check();

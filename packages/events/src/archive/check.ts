@@ -10,6 +10,7 @@ import type { EventsHost } from "../host.js";
 import type { Bucket } from "./bucket.js";
 import { type ArchiveObject, chainOf, losersOf, markedUpTo, markerName } from "./names.js";
 import { batchesIn, type ObjectHead, openObject } from "./object-format.js";
+import { Repetition } from "./repetition.js";
 
 interface ArchivePlace {
   readonly bucket: Bucket;
@@ -81,6 +82,10 @@ export async function checkArchive(options: CheckOptions): Promise<ArchiveReport
   /** The last object that could be opened, and the number of faults up to it. */
   let opened = { number: 0, after: new Position(), faults: 0 };
   const restored = new Position();
+  /** Has one entry for each damaged object since the last object that could be opened. */
+  let repetitions: Repetition[] = [];
+  /** The faults of a hole without a gap end when later objects have repeated all its damaged objects. */
+  const bypassed: { readonly faults: readonly Fault[]; readonly repetitions: readonly Repetition[] }[] = [];
   let done = 0;
   for await (const [object, content] of contentsOf(options, chain)) {
     const { number } = object;
@@ -91,13 +96,17 @@ export async function checkArchive(options: CheckOptions): Promise<ArchiveReport
       // A keeper may have let the object expire since the listing.
       if (number > expiredObjects) expiredObjects = await expiredNow(options);
       if (number > expiredObjects) report("missing", number, "is missing");
-    } else if (content instanceof DecodeError)
+    } else if (content instanceof DecodeError) {
+      repetitions.push(new Repetition(object));
       report("damaged", number, `(${object.name}) is damaged: ${content.message}`);
-    else {
+    } else {
       const { before, after, batches, passes } = content;
       const followsGap = !opened.after.contains(before);
-      // A keeper that finds the last object damaged uploads its events again, and then nothing is lost.
-      if (!followsGap) faults.length = opened.faults;
+      // A keeper that finds the last object damaged uploads its events again, if its disk has them.
+      if (!followsGap && faults.length > opened.faults)
+        bypassed.push({ faults: faults.slice(opened.faults), repetitions });
+      repetitions = [];
+      for (const each of bypassed.flatMap((hole) => hole.repetitions)) if (each.needs(object)) each.add(batches);
       const signed = batches.filter((batch) => isSigned(signedName, batch, verify));
       const found = withBatches(before, signed);
       if (signed.length < batches.length) report("signature", number, "has events with a wrong signature");
@@ -128,7 +137,10 @@ export async function checkArchive(options: CheckOptions): Promise<ArchiveReport
         "has a twin with events that the archive lacks; restart a keeper, which uploads them again",
       );
   }
-  return { ...totals, expiredObjects, faults };
+  const healed = new Set(
+    bypassed.flatMap((hole) => (hole.repetitions.every(({ isWhole }) => isWhole) ? hole.faults : [])),
+  );
+  return { ...totals, expiredObjects, faults: faults.filter((fault) => !healed.has(fault)) };
 }
 
 /** Tells keepers and later checks that these objects will not return. Resolves with the faults as they are then. */

@@ -17,6 +17,8 @@ export class Rescue {
   readonly #uploader: Uploader;
   /** Holds the names of the strays that need nothing more. */
   #done = new Set<string>();
+  /** The catalog's count of repairs when the last run began. A stray that was damaged may be intact after a repair. */
+  #repairs = 0;
 
   constructor(context: ArchiveContext, catalog: Catalog, uploader: Uploader) {
     this.#context = context;
@@ -25,15 +27,23 @@ export class Rescue {
   }
 
   isDue(): boolean {
-    return this.#catalog.chain.strays.some(({ name }) => !this.#done.has(name));
+    return this.#waiting.length > 0;
+  }
+
+  get #waiting(): ArchiveObject[] {
+    const { chain, repairs } = this.#catalog;
+    return chain.strays.filter(({ name }) => repairs !== this.#repairs || !this.#done.has(name));
   }
 
   /** The catalog must have a view. */
   async run(): Promise<void> {
-    const { strays } = this.#catalog.chain;
-    const needed = await this.#neededOf(strays.filter(({ name }) => !this.#done.has(name)));
+    const { chain, downloads, repairs } = this.#catalog;
+    const { strays } = chain;
+    const needed = await this.#neededOf(this.#waiting);
+    if (this.#catalog.view!.objects.some(({ name }) => downloads.damaged.has(name))) await this.#catalog.look();
     for (const stray of needed) await this.#uploader.upload(this.#catalog.view!, stray);
     this.#done = new Set(strays.map(({ name }) => name));
+    this.#repairs = repairs;
     if (needed.length > 0) this.#context.log.interruptReads();
   }
 

@@ -295,9 +295,11 @@ scenario("a keeper takes the events of an object without passes once it has lear
   await again.close();
   const successor = mesh.start("successor", keeping());
   await expect(read(successor)).rejects.toMatchObject({ code: "MESH_E_UNPROVEN_EVENTS" });
+  await sell(mesh, mesh.start("other"), ["100"]);
+  await expect(read(successor, { last: 1 })).rejects.toMatchObject({ code: "MESH_E_UNPROVEN_EVENTS" });
   await mesh.machine("till").drive.diskAt(folderOfTopic("sales")).remove("0000000001.log");
   await listEachOther(mesh, successor, mesh.start("till"));
-  expect(await read(successor)).toEqual(["0"]);
+  expect(await read(successor)).toEqual(["100", "0"]);
 });
 
 scenario("damaged uploads are repeated", async (mesh) => {
@@ -376,6 +378,32 @@ scenario("a last object counts again if it is repaired after a new keeper has go
   expect((await read(again, { last: 60 })).sort(byWriter)).toEqual(numbers(90, 150));
   expect((await read(again)).sort(byWriter)).toEqual(numbers(0, 150));
 });
+
+for (const remedy of ["put back", "put back after twins", "accepted", "sent again"])
+  scenario(`a damaged last object that no disk has fails reads until it is ${remedy}`, async (mesh) => {
+    const { office } = await replaced(mesh);
+    const { objects } = mesh.bucket;
+    const path = pathOf(mesh, 16);
+    const object = objects.get(path)!;
+    objects.set(path, { ...object, body: object.body.subarray(0, 99) });
+    if (remedy.endsWith("twins")) objects.set(pathOf(mesh, 15).replace(/-\w+/, `-${"f".repeat(16)}`), object);
+    await expect(read(office, { last: 1 })).rejects.toMatchObject(FAILS);
+    const times = await sell(mesh, mesh.start("other"), numbers(100, 130));
+    await expect(read(office)).rejects.toMatchObject(FAILS);
+    await office.close();
+    const third = mesh.start("third", keeping());
+    for (const node of [third, mesh.start("desk")]) {
+      for (const options of [{ last: 32 }, {}, { key: "k9", last: 1 }])
+        await expect(read(node, { ...options, timeoutMs: 3_000 })).rejects.toMatchObject(FAILS);
+      for (const options of [{ last: 20 }, { since: times[10] }])
+        expect(await read(node, options)).toEqual(numbers(110, 130));
+    }
+    expect(complaintsOf(third)).toEqual([expect.stringContaining("(number 17)")]);
+    if (remedy === "sent again") mesh.start("till");
+    else objects.set(remedy === "accepted" ? `${FOLDER}/lost-0000000017` : path, object);
+    await mesh.sleep(2 * MINUTE_MS);
+    expect(await read(third)).toHaveLength(remedy === "accepted" ? 126 : 130);
+  });
 
 scenario("a running group gets the events of an object that is put back", async (mesh) => {
   const { office } = await shop(mesh);

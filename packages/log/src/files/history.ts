@@ -8,6 +8,8 @@ import { type LogSource, type ReadOptions, readLog } from "./read-log.js";
 export interface HistoryOptions extends ReadOptions {
   /** If true, the read waits for an archive that fails. Otherwise the read fails too. */
   readonly isPatient?: boolean | undefined;
+  /** Set if the reader has asked only for the last events, or for those since a time. Its position has the others. */
+  readonly beginning?: Pick<Beginning, "last" | "sinceMs"> | undefined;
 }
 
 /** The archive's part of one read. */

@@ -1,0 +1,49 @@
+/**
+ * Decides whether later batches repeat the events of an object that was damaged while it was the last one. No position
+ * tells those events, but the object's name tells their size and their times. The events count as repeated when batches
+ * of that size are found within these times, including one batch at each end.
+ *
+ * Owner: a Catalog, or one check. Bound: one position, and the names of the objects whose times overlap.
+ */
+import { type Batch, Position } from "@meshwork/log";
+import type { ArchiveObject } from "./names.js";
+import { addIfNew } from "./walk.js";
+
+export class Repetition {
+  readonly damaged: ArchiveObject;
+  readonly #found = new Position();
+  readonly #searched = new Set<string>();
+  readonly #lackingTimes: Set<number>;
+  #bytes = 0;
+
+  constructor(damaged: ArchiveObject) {
+    this.damaged = damaged;
+    this.#lackingTimes = new Set([damaged.oldestMs, damaged.newestMs]);
+  }
+
+  get isWhole(): boolean {
+    return this.#bytes >= this.damaged.size && this.#lackingTimes.size === 0;
+  }
+
+  /** Whether the object may have further batches of the damaged object. */
+  needs({ name, number, oldestMs, newestMs }: ArchiveObject): boolean {
+    const { damaged } = this;
+    const overlaps = oldestMs <= damaged.newestMs && newestMs >= damaged.oldestMs;
+    return overlaps && number > damaged.number && !this.isWhole && !this.#searched.has(name);
+  }
+
+  addObject({ name }: ArchiveObject, batches: Iterable<Batch>): void {
+    this.add(batches);
+    this.#searched.add(name);
+  }
+
+  /** Takes batches that the objects before the damaged object lack. */
+  add(batches: Iterable<Batch>): void {
+    const { oldestMs, newestMs } = this.damaged;
+    for (const batch of batches) {
+      if (batch.timeMs < oldestMs || batch.timeMs > newestMs || !addIfNew(this.#found, batch)) continue;
+      this.#bytes += batch.bytes.length;
+      this.#lackingTimes.delete(batch.timeMs);
+    }
+  }
+}
