@@ -43,6 +43,8 @@ export class Reader {
       world.log(`${this.#name} gets ${tag}${missed > 0 ? `, missed ${missed}` : ""}`);
       if (this.#tags.has(tag)) world.find("duplicated", `${this.#name} gets ${tag} again`);
       if (n < highest && this.#expectsOrder) world.find("order", `${this.#name} gets ${tag} late`);
+      if (n < highest && !this.#missed.get(from.id))
+        world.find("order", `${this.#name} gets ${tag} late, and missed has not announced it`);
       this.#tags.add(tag);
       this.#highest.set(incarnation, Math.max(n, highest));
       this.#missed.set(from.id, (this.#missed.get(from.id) ?? 0) + missed);
