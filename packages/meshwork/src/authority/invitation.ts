@@ -9,7 +9,7 @@ import { DEFAULT_DATA_DIR } from "../console-client/console-client.js";
 import { ReportedError, undecided } from "../terminal/failure.js";
 import type { Io } from "../terminal/io.js";
 import { findAuthority, meshesWithAuthority } from "./find-authority.js";
-import { isConsole, type LocalNode, nodesNear, readLocalNode, seedsOf } from "./local-nodes.js";
+import { isConsole, isMeant, type LocalNode, nodesNear, readLocalNode, seedsOf } from "./local-nodes.js";
 
 export interface InvitationRequest {
   /** Undefined: the only mesh to which a node here may invite others. */
@@ -27,7 +27,7 @@ export interface InvitationRequest {
 export function inviteNode(io: Io, request: InvitationRequest, nowMs: number) {
   const { role, type, label, uses } = request;
   const nodes = nodesToSearch(io, request.dataDir);
-  const mesh = request.mesh ?? onlyMesh(io, nodes);
+  const mesh = request.mesh ?? onlyMesh(io, nodes.filter(isMeant(io, request.dataDir)));
   const issuer = runningIssuer(io, nodes, mesh);
   const { root } = issuer.membership.meshes.get(mesh) as { root: string };
   const expiresAtMs = nowMs + request.forMs;

@@ -1,5 +1,5 @@
 /** Finds the nodes below a data directory such as `./.mesh` that follow an authority, running or not. */
-import { join } from "node:path";
+import { join, resolve, sep } from "node:path";
 import { readMembership, type StoredMembership, storedNodeId } from "@meshwork/node";
 import { formatSeed, nodeName, parseHostAddress, type Seed } from "@meshwork/protocol";
 import { DEFAULT_DATA_DIR } from "../console-client/console-client.js";
@@ -7,6 +7,7 @@ import { isOfOtherUser } from "../console-client/file-owner.js";
 import { directoriesOfNodes, isInUse } from "../control/node-directories.js";
 import { listedDirectories } from "../control/running-list.js";
 import { CONSOLE_TYPE } from "../process/node-types.js";
+import { configuredMesh } from "../settings/configured-node.js";
 import { wasLeaf } from "../settings/last-start.js";
 import type { Place } from "../terminal/io.js";
 
@@ -42,6 +43,14 @@ export function nodesNear(root: string, { env, cwd }: Place, onDamaged = (_error
   const listed = listedDirectories(env).filter((dataDir) => !isOfOtherUser(dataDir, dataDir));
   // A named directory can be that of a node, such as a service of another user.
   return intactNodes([...new Set([...(isNamed ? [root] : []), ...listed])], onDamaged);
+}
+
+/** Returns a filter for a command that names no mesh. A node has to be in the named directory, or in the mesh of `mesh.env`. */
+export function isMeant(place: Place, named?: string): (node: LocalNode) => boolean {
+  const mesh = configuredMesh(place);
+  const isNamed = (dataDir: string) =>
+    named !== undefined && (dataDir + sep).startsWith(resolve(place.cwd, named) + sep);
+  return ({ dataDir, membership }) => mesh === undefined || membership.mesh === mesh || isNamed(dataDir);
 }
 
 /** Undefined if the directory has no node, or one that follows no authority. Throws if its files are damaged. */

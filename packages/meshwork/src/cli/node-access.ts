@@ -10,6 +10,7 @@ import { findSeeds } from "../authority/find-seeds.js";
 import { asTemporaryNode } from "../authority/temporary-node.js";
 import { ticketOf } from "../authority/ticket-source.js";
 import { connectConsole } from "../console-client/console-client.js";
+import { configuredMesh } from "../settings/configured-node.js";
 import { answeredBy, type CommandContext, collect, jsonOption, withNodeOptions } from "../terminal/command.js";
 import { undecided } from "../terminal/failure.js";
 import type { Io } from "../terminal/io.js";
@@ -45,7 +46,8 @@ export async function useNode<T>(
   if (beside !== undefined) return work(beside, flags.mesh ?? beside.mesh);
   const ticket = flags.ticket === undefined ? undefined : ticketOf(io, flags.ticket);
   const named = flags.mesh ?? (ticket === undefined ? undefined : parseTicket(ticket).mesh);
-  const mesh = named ?? (io.env.MESH_ID?.trim() || (await meshOfConsole(io).catch(() => undefined)));
+  const mesh =
+    named ?? (io.env.MESH_ID?.trim() || configuredMesh(io) || (await meshOfConsole(io).catch(() => undefined)));
   const seeds = mesh === undefined ? [] : await findSeeds(io, mesh, flags.seed);
   if (mesh === undefined || (seeds.length === 0 && ticket === undefined))
     throw undecided(

@@ -137,6 +137,19 @@ test("a command that changes something goes to no other place while the node of 
     expect(await run(line)).toMatchObject({ out: "ran by bench.a.aaaaaa" });
 });
 
+test("a command does not fall back to another mesh than that of mesh.env", async () => {
+  const cwd = temporaryDirectory();
+  const run = (line: string) => mesh(line.split(" "), { cwd, env: { XDG_CACHE_HOME: join(cwd, "cache") } });
+  writeFileSync(join(cwd, "mesh.env"), "MESH_ID=shop\nMESH_DATA_DIR=data\n");
+  for (const path of ["other", ".mesh/other"]) await play(join(cwd, path), answering("bench.a.aaaaaa", path));
+  for (const line of ["topics", "read sales", "append sales --data tea"])
+    expect(await run(line)).toMatchObject({ out: "", err: expect.stringContaining("no node of shop runs here") });
+  for (const line of ["topics --mesh bench", "topics --node other"])
+    expect(await run(line)).toMatchObject({ out: "ran by bench.a.aaaaaa" });
+  await play(join(cwd, "till"), answering("shop.till.bbbbbb", "till"));
+  expect(await run("topics")).toMatchObject({ out: "ran by shop.till.bbbbbb" });
+});
+
 test("a removed socket and the node's entry in the list come back", async () => {
   const cwd = temporaryDirectory();
   const dataDir = join(cwd, "elsewhere");

@@ -6,7 +6,8 @@
  * 3. the nodes below `./.mesh`
  * 4. the user's other nodes on this machine
  *
- * Nobody has named the last two places, so nodes of other users do not answer there (console-client/file-owner.ts).
+ * Nobody has named the last two places, so nodes of other users do not answer there (console-client/file-owner.ts). If `mesh.env` names a mesh
+ * and the command names none, only the members of that mesh, or of the target's mesh, answer there.
  *
  * Of several, a member of the wanted mesh answers, or else one that observes it. Without a wanted mesh, a member of the target's mesh does. Stopped nodes
  * are named and skipped.
@@ -20,6 +21,7 @@ import { resolve } from "node:path";
 import { MeshError } from "@meshwork/protocol";
 import { DEFAULT_DATA_DIR } from "../console-client/console-client.js";
 import { isOfOtherUser } from "../console-client/file-owner.js";
+import { configuredMesh } from "../settings/configured-node.js";
 import { wasLeaf } from "../settings/last-start.js";
 import { ReportedError, undecided } from "../terminal/failure.js";
 import type { Io } from "../terminal/io.js";
@@ -68,13 +70,16 @@ export async function findNode(
   if (node !== undefined) return greetNamed(io, node);
   const wanted = mesh ?? targetMesh;
   const isMember = ({ greeting }: Conversation) => greeting.mesh === wanted;
-  const isFitting = ({ greeting }: Conversation) =>
+  const ofFile = mesh === undefined ? configuredMesh(io) : undefined;
+  const isForeign = (one: Conversation) => ofFile !== undefined && one.greeting.mesh !== ofFile && !isMember(one);
+  const canAnswer = ({ greeting }: Conversation) =>
     except?.has(greeting.name) !== true &&
     (mesh === undefined || (isLinked ? greeting.links?.includes(mesh) === true : takesPart(greeting, mesh)));
   const mustBeSure = changes === "node" || (changes === "mesh" && mesh === undefined);
   const silent: string[] = [];
   let passed: string | undefined;
   for (const { directories, kind } of placesOf(io)) {
+    const isFitting = (one: Conversation) => canAnswer(one) && (kind === "named" || !isForeign(one));
     const greeted = await greetAll(directories.slice(0, MAX_ASKED), isFitting);
     if (kind === "named" && greeted.closed[0] !== undefined) throw ofOtherUser(greeted.closed[0]);
     silent.push(...greeted.silent);

@@ -4,15 +4,18 @@ import { attempt } from "../terminal/optional.js";
 import { readConfigFile } from "./config-file.js";
 import { mergeSettings } from "./settings.js";
 
-/**
- * Returns the environment with the file's MESH_DATA_DIR, unless it has its own. No other line of the file applies to
- * commands. A file with a mistake is skipped here, and `mesh node` reports the mistake.
- */
-export function withConfiguredNode({ cwd, env }: Place): Place["env"] {
-  const named = env.MESH_CONFIG?.trim() || undefined;
-  if (env.MESH_DATA_DIR !== undefined) return env;
-  const file = attempt(() => readConfigFile(cwd, named, () => {}));
-  const settings = mergeSettings({ flags: {}, env: {}, cwd, file });
-  const dataDir = settings.find(({ variable }) => variable === "MESH_DATA_DIR")?.value;
+/** Returns the environment with the file's MESH_DATA_DIR, unless it has its own. */
+export function withConfiguredNode(place: Place): Place["env"] {
+  const { env } = place;
+  const dataDir = env.MESH_DATA_DIR === undefined ? configured(place, "MESH_DATA_DIR") : undefined;
   return dataDir ? { ...env, MESH_DATA_DIR: dataDir } : env;
+}
+
+/** Returns the mesh that the file names. Commands do not fall back to the nodes of other meshes. */
+export const configuredMesh = (place: Place): string | undefined => configured(place, "MESH_ID") || undefined;
+
+/** A file with a mistake is skipped here, and `mesh node` reports the mistake. */
+function configured({ cwd, env }: Place, name: string): string | undefined {
+  const file = attempt(() => readConfigFile(cwd, env.MESH_CONFIG?.trim() || undefined, () => {}));
+  return mergeSettings({ flags: {}, env: {}, cwd, file }).find(({ variable }) => variable === name)?.value;
 }

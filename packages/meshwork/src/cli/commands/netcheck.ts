@@ -3,7 +3,7 @@
 import { join } from "node:path";
 import { parseSeedList, parseTicket, relayUrl, type Seed } from "@meshwork/protocol";
 import type { Command } from "commander";
-import { nodesNear } from "../../authority/local-nodes.js";
+import { isMeant, nodesNear } from "../../authority/local-nodes.js";
 import { ticketOf } from "../../authority/ticket-source.js";
 import { DEFAULT_DATA_DIR } from "../../console-client/console-client.js";
 import {
@@ -60,9 +60,9 @@ async function membersToAsk(
     return known
       .slice(0, MAX_ASKED)
       .flatMap(({ id, record }) => record.addresses.map((address) => ({ id, address, relay: record.relayUrl })));
-  const stored = nodesNear(join(io.cwd, DEFAULT_DATA_DIR), io).flatMap(({ membership }) =>
-    [...membership.meshes.values()].flatMap(({ seeds }) => seeds),
-  );
+  const stored = nodesNear(join(io.cwd, DEFAULT_DATA_DIR), io)
+    .filter(isMeant(io))
+    .flatMap(({ membership }) => [...membership.meshes.values()].flatMap(({ seeds }) => seeds));
   if (stored.length > 0 || relay !== undefined) return parseSeedList(stored.join(","));
   throw undecided(
     `no node in ./${DEFAULT_DATA_DIR} knows another member that could be asked`,
