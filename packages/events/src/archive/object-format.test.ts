@@ -1,11 +1,11 @@
 /** Anybody with the bucket's key can store any bytes under a name that has their hash. */
-import { hash } from "node:crypto";
+import { hash, randomBytes } from "node:crypto";
 import { addSpan, encodeBatch, NO_HASH, Position, positionToText } from "@meshwork/log";
 import { DecodeError } from "@meshwork/protocol";
 import { Random } from "@meshwork/protocol/testing";
 import { expect, test } from "vitest";
 import { NO_PARENT, type ObjectName, objectsIn } from "./names.js";
-import { batchesIn, encodeObject, openObject } from "./object-format.js";
+import { batchesIn, encodeObject, openObject, packBatches } from "./object-format.js";
 import { INLINE_PACKER, type Packer, THREAD_PACKER } from "./packer.js";
 
 const id = "ab".repeat(32);
@@ -65,9 +65,17 @@ test("changed bytes with a right hash throw only DecodeError", async () => {
     for (let count = random.intBetween(1, 3); count > 0; count--) bytes[random.int(bytes.length)] = random.int(256);
     return random.chance(0.1) ? bytes.subarray(0, random.int(bytes.length)) : bytes;
   };
+  async function* changeAll(pieces: AsyncIterable<Uint8Array>) {
+    for await (const piece of pieces) yield change(piece);
+  }
+  const damaging: Packer = {
+    ...INLINE_PACKER,
+    compress: (plain) => INLINE_PACKER.compress(change(plain)),
+    compressAll: (pieces) => INLINE_PACKER.compressAll(changeAll(pieces)),
+  };
   const messages = new Set<string>();
   for (let round = 0; round < 2_000; round++) {
-    const made = await encode({ ...INLINE_PACKER, compress: (plain) => INLINE_PACKER.compress(change(plain)) });
+    const made = await encode(damaging);
     const bytes = change(made.bytes);
     await decode({ ...made.name, hash: hash("sha256", bytes).slice(0, 16) }, bytes).catch((error) => {
       if (!(error instanceof DecodeError)) throw error;
@@ -76,3 +84,21 @@ test("changed bytes with a right hash throw only DecodeError", async () => {
   }
   expect(messages.size).toBeGreaterThan(10);
 }, 60_000);
+
+test("pieces that are compressed one by one expand as a whole", async () => {
+  const pieces = [randomBytes(300_000), Buffer.alloc(0), randomBytes(10)];
+  async function* arriving() {
+    yield* pieces;
+  }
+  const packed = Buffer.concat(await THREAD_PACKER.compressAll(arriving()));
+  expect((await INLINE_PACKER.expand(packed, 300_010)).equals(Buffer.concat(pieces))).toBe(true);
+});
+
+test("a read that fails while its batches are compressed keeps its error", async () => {
+  const error = new Error("the disk has failed");
+  function* chunks() {
+    yield batch.bytes;
+    throw error;
+  }
+  await expect(packBatches(chunks())).rejects.toBe(error);
+});

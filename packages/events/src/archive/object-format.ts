@@ -55,44 +55,71 @@ export interface ObjectBody {
   readonly batches: Buffer;
 }
 
+interface PackedSection {
+  readonly packed: readonly Buffer[];
+  /** The size before compression. */
+  readonly size: number;
+}
+
+type PackedBatches = PackedSection & Pick<ObjectName, "oldestMs" | "newestMs">;
+
+/** Compresses chunks of whole batches as they arrive, so that they never lie in memory together. */
+export async function packBatches(
+  chunks: AsyncIterable<Buffer> | Iterable<Buffer>,
+  packer: Packer = THREAD_PACKER,
+): Promise<PackedBatches> {
+  let [size, oldestMs, newestMs] = [0, MAX_NUMBER, 0];
+  async function* counted(): AsyncGenerator<Buffer> {
+    for await (const chunk of chunks) {
+      size += chunk.length;
+      for (let at = 0; at < chunk.length; at = endOfBatch(chunk, at)) {
+        oldestMs = Math.min(oldestMs, timeOfBatchAt(chunk, at));
+        newestMs = Math.max(newestMs, timeOfBatchAt(chunk, at));
+      }
+      yield chunk;
+    }
+  }
+  const packed = await packer.compressAll(counted());
+  return { packed, size, oldestMs, newestMs };
+}
+
+interface ObjectContent extends ObjectHead, Pick<ObjectBody, "passes">, Pick<ObjectName, "number" | "parent"> {
+  readonly batches: Buffer | PackedBatches;
+}
+
 export async function encodeObject(
-  content: ObjectHead & ObjectBody & Pick<ObjectName, "number" | "parent">,
+  content: ObjectContent,
   packer: Packer = THREAD_PACKER,
 ): Promise<{ readonly name: string; readonly bytes: Buffer }> {
-  const { number, parent, batches } = content;
+  const { number, parent } = content;
+  const batches = "packed" in content.batches ? content.batches : await packBatches([content.batches], packer);
+  const pack = async (plain: Buffer): Promise<PackedSection> => ({
+    packed: [await packer.compress(plain)],
+    size: plain.length,
+  });
   const encode = (position: Position) => encodePosition(position, POSITION_LIMITS.incarnations / 2);
   const before = encode(content.before);
-  const sections = [Buffer.concat([before, encode(content.after)]), Buffer.from(content.passes), batches];
+  const sections = [
+    await pack(Buffer.concat([before, encode(content.after)])),
+    await pack(Buffer.from(content.passes)),
+    batches,
+  ];
   const fixed = Buffer.alloc(AT.sections);
   MARKER.copy(fixed);
   fixed.writeUIntBE(number, AT.number, 6);
   fixed.write(parent, AT.parent, "hex");
   fixed.write(content.keeper, AT.keeper, "hex");
-  const times = timesOf(batches);
-  fixed.writeUIntBE(times.oldestMs, AT.oldestMs, 6);
-  fixed.writeUIntBE(times.newestMs, AT.newestMs, 6);
+  fixed.writeUIntBE(batches.oldestMs, AT.oldestMs, 6);
+  fixed.writeUIntBE(batches.newestMs, AT.newestMs, 6);
   fixed.writeUInt32BE(before.length, AT.beforeBytes);
-  const parts: Buffer[] = [fixed];
-  for (const [index, section] of sections.entries()) {
-    if (section.length > maxBytesOf(index)) throw new RangeError("the topic has too many writers for one object");
-    parts.push(await packer.compress(section));
-    fixed.writeUInt32BE(parts.at(-1)!.length, AT.lengths + 8 * index);
-    fixed.writeUInt32BE(section.length, AT.lengths + 8 * index + 4);
+  for (const [index, { packed, size }] of sections.entries()) {
+    if (size > maxBytesOf(index)) throw new RangeError("the topic has too many writers for one object");
+    const packedSize = packed.reduce((sum, { length }) => sum + length, 0);
+    fixed.writeUInt32BE(packedSize, AT.lengths + 8 * index);
+    fixed.writeUInt32BE(size, AT.lengths + 8 * index + 4);
   }
-  const bytes = Buffer.concat(parts);
-  return {
-    name: objectName({ number, parent, hash: await hashOf(bytes, packer), size: batches.length, ...times }),
-    bytes,
-  };
-}
-
-function timesOf(batches: Buffer): Pick<ObjectName, "oldestMs" | "newestMs"> {
-  let [oldestMs, newestMs] = [MAX_NUMBER, 0];
-  for (let at = 0; at < batches.length; at = endOfBatch(batches, at)) {
-    oldestMs = Math.min(oldestMs, timeOfBatchAt(batches, at));
-    newestMs = Math.max(newestMs, timeOfBatchAt(batches, at));
-  }
-  return { oldestMs, newestMs };
+  const bytes = Buffer.concat([fixed, ...sections.flatMap(({ packed }) => packed)]);
+  return { name: objectName({ ...batches, number, parent, hash: await hashOf(bytes, packer) }), bytes };
 }
 
 const maxBytesOf = (section: number): number =>

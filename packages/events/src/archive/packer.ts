@@ -1,10 +1,20 @@
 /** The heavy work on an object: Brotli and SHA-256. Both packers produce objects that the other one can read. */
 import { hash, subtle } from "node:crypto";
+import { pipeline } from "node:stream/promises";
 import { promisify } from "node:util";
-import { brotliCompress, brotliCompressSync, brotliDecompress, brotliDecompressSync, constants } from "node:zlib";
+import {
+  brotliCompress,
+  brotliCompressSync,
+  brotliDecompress,
+  brotliDecompressSync,
+  constants,
+  createBrotliCompress,
+} from "node:zlib";
 
 export interface Packer {
   compress(bytes: Uint8Array): Promise<Buffer>;
+  /** Like `compress`, for bytes that arrive in pieces. The result is in pieces too. */
+  compressAll(pieces: AsyncIterable<Uint8Array>): Promise<Buffer[]>;
   /** Rejects if the bytes are damaged, or would expand to more than `maxBytes`. */
   expand(bytes: Uint8Array, maxBytes: number): Promise<Buffer>;
   sha256(bytes: Uint8Array): Promise<Buffer>;
@@ -12,8 +22,10 @@ export interface Packer {
 
 const QUALITY = 2;
 const MAX_CHUNK_BYTES = 2 ** 20;
+/** A chunk of a log compresses to about this size. */
+const PIECE_BYTES = 2 ** 17;
 
-const compressing = ({ length }: Uint8Array) => ({
+const compressing = ({ length }: { readonly length: number }) => ({
   chunkSize: Math.min(MAX_CHUNK_BYTES, length + constants.Z_MIN_CHUNK),
   params: { [constants.BROTLI_PARAM_QUALITY]: QUALITY },
 });
@@ -27,6 +39,8 @@ const expanding = (maxBytes: number) => ({
 /** Works in Node's thread pool, so that appends do not wait for an object. */
 export const THREAD_PACKER: Packer = {
   compress: (bytes) => promisify(brotliCompress)(bytes, compressing(bytes)),
+  compressAll: (pieces) =>
+    pipeline(pieces, createBrotliCompress(compressing({ length: PIECE_BYTES })), collect<Buffer>),
   expand: (bytes, maxBytes) => promisify(brotliDecompress)(bytes, expanding(maxBytes)),
   sha256: async (bytes) => Buffer.from(await subtle.digest("SHA-256", bytes as Uint8Array<ArrayBuffer>)),
 };
@@ -34,6 +48,13 @@ export const THREAD_PACKER: Packer = {
 /** Works on the calling thread, because a virtual clock cannot wait for other threads. */
 export const INLINE_PACKER: Packer = {
   compress: async (bytes) => brotliCompressSync(bytes, compressing(bytes)),
+  compressAll: async (pieces) => [await INLINE_PACKER.compress(Buffer.concat(await collect(pieces)))],
   expand: async (bytes, maxBytes) => brotliDecompressSync(bytes, expanding(maxBytes)),
   sha256: async (bytes) => hash("sha256", bytes, "buffer"),
 };
+
+async function collect<T>(pieces: AsyncIterable<T>): Promise<T[]> {
+  const all: T[] = [];
+  for await (const piece of pieces) all.push(piece);
+  return all;
+}

@@ -14,7 +14,7 @@ import type { Catalog, View } from "./catalog.js";
 import type { ArchiveContext } from "./context.js";
 import { roomFor } from "./downloads.js";
 import type { ArchiveObject } from "./names.js";
-import { batchesIn, encodeObject } from "./object-format.js";
+import { batchesIn, encodeObject, packBatches } from "./object-format.js";
 import { rulesMarkerOf, storeRulesMarker } from "./rules-marker.js";
 import { addIfNew } from "./walk.js";
 
@@ -170,11 +170,24 @@ export class Uploader {
   }
 
   async #pack(view: View): Promise<Packed | undefined> {
-    const { log, host, objectBytes, passes, signal } = this.#context;
+    const { host, passes, signal } = this.#context;
     const before = this.#positionBeforeNext(view);
     const after = before.copy();
-    const parts: Buffer[] = [];
     const ids = new Set<string>();
+    const batches = await packBatches(this.#nextChunks(after, ids), host.packer);
+    signal.throwIfAborted();
+    if (batches.size === 0) return undefined;
+    // A power failure can take passes from this disk, and the object would lack them for ever.
+    await within(host.clock, PASSES_MS, passes.askForMissing(ids), signal);
+    const body = { passes: passes.linesOf(ids), batches };
+    const withoutPass = [...ids].filter((id) => passes.lacks(id));
+    const object = await encodeObject({ ...view.next, ...body, keeper: host.self.id, before, after }, host.packer);
+    return { ...object, withoutPass };
+  }
+
+  /** Yields the batches of one object. Adds their events to `after`, and their writers to `ids`. */
+  async *#nextChunks(after: Position, ids: Set<string>): AsyncGenerator<Buffer> {
+    const { log, objectBytes, signal } = this.#context;
     let bytes = 0;
     for await (const batches of log.read(after.copy(), { signal })) {
       const taken: Buffer[] = [];
@@ -185,17 +198,8 @@ export class Uploader {
         ids.add(batch.id);
         addSpan(after, batch);
       }
-      // Without a copy, one small batch would keep its whole chunk in memory.
-      parts.push(Buffer.concat(taken));
+      yield Buffer.concat(taken);
       if (bytes >= objectBytes) break;
     }
-    signal.throwIfAborted();
-    if (bytes === 0) return undefined;
-    // A power failure can take passes from this disk, and the object would lack them for ever.
-    await within(host.clock, PASSES_MS, passes.askForMissing(ids), signal);
-    const body = { passes: passes.linesOf(ids), batches: Buffer.concat(parts.splice(0)) };
-    const withoutPass = [...ids].filter((id) => passes.lacks(id));
-    const object = await encodeObject({ ...view.next, ...body, keeper: host.self.id, before, after }, host.packer);
-    return { ...object, withoutPass };
   }
 }
