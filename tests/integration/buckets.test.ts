@@ -48,6 +48,22 @@ acceptBucket("a directory", () => openBucket({ url: temporaryDirectory() }), 20)
 acceptBucket("S3 with the bucket in the path", () => s3({}, "/events/my folder"), 10);
 acceptBucket("S3 with the bucket in the host", () => s3({}, "/prod?style=host"), 10);
 
+test("a bucket counts its connections, and also the requests that wait for one", async () => {
+  const bucket = s3();
+  expect(bucket.sizes()).toEqual({ bucketConnections: 0, bucketRequests: 0 });
+  const held: ServerResponse[] = [];
+  const allBusy = new Promise<void>((resolve) => {
+    server.script = Array(16).fill((response: ServerResponse) => held.push(response) === 16 && resolve());
+  });
+  const reads = Promise.all(Array.from({ length: 20 }, () => bucket.get("f", "a", signal)));
+  await allBusy;
+  expect(bucket.sizes()).toEqual({ bucketConnections: 16, bucketRequests: 20 });
+  for (const response of held) response.end(BODY);
+  await reads;
+  bucket.close();
+  await expect.poll(() => bucket.sizes()).toEqual({ bucketConnections: 0, bucketRequests: 0 });
+});
+
 test("a missing or unmounted directory is not an empty bucket, also after a restart", async () => {
   const [url, dataDir] = [join(temporaryDirectory(), "disk"), temporaryDirectory()];
   const first = openBucket({ url }, dataDir);

@@ -3,6 +3,8 @@ import type { Bucket } from "@meshwork/events";
 import { MeshError } from "@meshwork/protocol";
 
 export interface OpenedBucket extends Bucket {
+  /** Returns the figures that the bucket adds to `NodeStats.sizes`. */
+  sizes?(): Record<string, number>;
   /** Ends the bucket's connections. Later requests fail. */
   close(): void;
 }

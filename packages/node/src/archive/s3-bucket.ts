@@ -74,6 +74,10 @@ export class S3Bucket implements OpenedBucket {
     throw archiveError(`the listing of ${folder} in ${this.url} has not ended after ${objects.length} objects`);
   }
 
+  sizes(): Record<string, number> {
+    return { bucketConnections: this.#client?.connections ?? 0, bucketRequests: this.#running.size };
+  }
+
   close(): void {
     this.#isClosed = true;
     for (const abort of this.#running) abort();

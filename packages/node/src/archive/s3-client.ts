@@ -51,6 +51,12 @@ export class S3Client {
     this.#key = key;
   }
 
+  /** Counts busy and idle connections. */
+  get connections(): number {
+    const { sockets, freeSockets } = this.#agent;
+    return [...Object.values(sockets), ...Object.values(freeSockets)].flat().length;
+  }
+
   async send<T>(request: S3Request<T>, signal: AbortSignal): Promise<T> {
     const headers = request.body === undefined ? {} : await headersOf(request.body);
     for (let attempt = 1; ; attempt++) {

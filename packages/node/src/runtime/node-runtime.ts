@@ -594,6 +594,7 @@ export class NodeRuntime implements MeshNode {
         ...this.#streams.sizes(),
         ...this.#topics.sizes(),
         ...this.events.sizes(),
+        ...this.#parts.bucket?.sizes?.(),
         ...this.#remote.sizes(),
         ...(this.#leaf ?? this.#leaves).sizes(),
         handlers: this.#handlers.size,
