@@ -69,6 +69,16 @@ test("an idle sink notices a restored database", () =>
     expect(kinds()).toEqual(["started", "caught-up", "rewound", "caught-up"]);
   }));
 
+test("an idle sink reports that its database is gone, and that it is back", () =>
+  inShop(async (mesh, _, target) => {
+    const { kinds } = startSink(mesh, target);
+    await mesh.until(() => kinds().includes("caught-up"));
+    target.isDown = true;
+    await mesh.until(() => kinds().includes("failed"), 6_000);
+    target.isDown = false;
+    await mesh.until(() => kinds().includes("recovered"), 20_000);
+  }));
+
 test("a spare sends no batches, and takes over when the other sink dies", () =>
   inShop(async (mesh, office, target) => {
     const sinks = ["one", "two"].map((name) => startSink(mesh, target, name));
