@@ -85,7 +85,16 @@ async function measureAppends({ server, hosts, archiving }, { rounds }) {
     p50Ms: round(percentile(times.flat(), 0.5)),
     p99Ms: round(percentile(times.flat(), 0.99)),
   }));
-  return { plain, archived, p99Ratio: round(archived.p99Ms / plain.p99Ms), uploads: server.objects.size - before };
+  // The even and the odd turns of the plain keeper do the same work, so their ratio shows how much is chance.
+  const halves = [0, 1].map((half) => percentile(sides[0].times.filter((_, turn) => turn % 2 === half).flat(), 0.99));
+  const noiseRatio = round(Math.max(...halves) / Math.min(...halves));
+  return {
+    plain,
+    archived,
+    p99Ratio: round(archived.p99Ms / plain.p99Ms),
+    noiseRatio,
+    uploads: server.objects.size - before,
+  };
 }
 
 async function untilQuiet({ requests }) {
