@@ -286,6 +286,17 @@ test("a user can log in with a certificate", async () => {
   await open("tls", `${url}?sslcert=data/server.crt&sslkey=data/server.key`);
 });
 
+test("a server that asks for Kerberos fails only the connection", async () => {
+  await db.shell("sed -i '1i host all kerberos all gss' data/pg_hba.conf");
+  await db.stop();
+  await db.start();
+  for (const mode of ["require", "disable"]) {
+    const opening = open("tls", `${db.url.replace("mesh@", "kerberos@")}?sslmode=${mode}`);
+    await expect(opening).rejects.toBeInstanceOf(SetupError);
+    await expect(opening).rejects.toThrow("login method");
+  }
+});
+
 test("PgBouncer's transaction mode works, also for refused events", async () => {
   const pooler = await db.startPooler();
   const sink = await open("pooled", pooler.url);

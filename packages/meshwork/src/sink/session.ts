@@ -4,6 +4,7 @@
  * Owner: the signal of `openSession`, which closes the socket.
  */
 import { Socket } from "node:net";
+import type { Duplex } from "node:stream";
 import { MeshError } from "@meshwork/protocol";
 import pg from "pg";
 import { badSetting, type Database } from "./database.js";
@@ -14,7 +15,8 @@ export interface Session {
   transaction<T>(timeoutMs: number, work: (query: Query) => Promise<T>): Promise<T>;
 }
 
-/** `pg` has no code for this error. */
+/** `pg` has no code for these two errors. */
+const UNKNOWN_LOGIN = "Unknown authenticationOk message type";
 const NO_TLS = "The server does not support SSL connections";
 /** PgBouncer gives all its errors the code 08P01, so only the message tells a refused login from an outage. */
 const POOLER_REFUSAL = /authentication failed|^no such (user|database)|^database ".*" does not exist/;
@@ -71,6 +73,8 @@ async function connect(database: Database, hasTls: boolean, signal: AbortSignal)
     },
   });
   client.on("error", () => {});
+  catchParserErrors(socket);
+  client.connection.once("sslconnect", () => catchParserErrors(client.connection.stream));
   const close = () => {
     // `end` says goodbye, but would wait for ever on a half-open connection.
     client.end().catch(() => {});
@@ -84,6 +88,20 @@ async function connect(database: Database, hasTls: boolean, signal: AbortSignal)
     socket.destroy();
     throw error;
   }
+}
+
+/** `pg` throws in its listener for `data` if it cannot parse a message. Uncaught, that error would end the node. */
+function catchParserErrors(stream: Duplex): void {
+  const emit = stream.emit.bind(stream);
+  stream.emit = (event: string | symbol, ...values: unknown[]): boolean => {
+    try {
+      return emit(event, ...values);
+    } catch (error) {
+      if (event !== "data") throw error;
+      stream.destroy(error as Error);
+      return true;
+    }
+  };
 }
 
 /** Returns the SQLSTATE of an error of the server, or the code of an error of Node. */
@@ -114,6 +132,11 @@ export function explained(error: unknown): MeshError {
   if (codeOf(error) === "08P01" && POOLER_REFUSAL.test(message))
     return new SetupError(message, "check the password, the user and the database, also in the pooler's settings");
   if (message === NO_TLS) return new SetupError("the server offers no TLS", "turn on ssl there, or change sslmode");
+  if (message.startsWith(UNKNOWN_LOGIN))
+    return new SetupError(
+      "the server asks for a login method that the sink lacks, such as gss or sspi",
+      "check the port, and allow scram-sha-256 or cert for this user in pg_hba.conf",
+    );
   // A missing partition has the same SQLSTATE as a violated CHECK.
   if ((error as pg.DatabaseError).routine === "ExecFindPartition")
     return new SetupError(message, "create a partition for the row, or a DEFAULT partition");
