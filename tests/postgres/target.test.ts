@@ -251,6 +251,16 @@ test("a lock, a limit and a missing partition have their own remedies", async ()
   );
 });
 
+test("a position that a policy protects is an error, not the work of another sink", async () => {
+  await db.sql(`CREATE USER tenant PASSWORD '${PASSWORD}'; CREATE SCHEMA AUTHORIZATION tenant`);
+  const sink = await open("tenant.sales", db.url.replace("mesh@", "tenant@"));
+  await db.sql(`ALTER TABLE tenant.mesh_sinks ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY;
+    CREATE POLICY reads ON tenant.mesh_sinks FOR SELECT USING (true)`);
+  await expect(sink.store(sales)).rejects.toMatchObject({ hint: expect.stringContaining("row-level security") });
+  await db.sql("CREATE POLICY writes ON tenant.mesh_sinks USING (true)");
+  expect(await sink.store(sales)).toBe(true);
+});
+
 test("a table that still has rows does not pass to another topic", async () => {
   await (await open("owned")).store(sales);
   await db.sql("DELETE FROM owned WHERE n = 4");

@@ -91,7 +91,13 @@ export class Tables {
        WHERE table_name = $1 AND storage = ${STORAGE} AND topic = $3 AND position = $4`,
       [this.#name, this.rows, this.#topic, from.position, to.position, to.events, events.at(-1)!.id],
     );
-    return rowCount === 1;
+    if (rowCount === 1) return true;
+    const row = await this.#row(query);
+    if (!row?.is_current || row.topic !== this.#topic || row.position !== from.position) return false;
+    throw new SetupError(
+      `${this.#positions} has ignored the update of the position`,
+      "check that table's triggers, and its policies for row-level security",
+    );
   }
 
   /** IF NOT EXISTS alone would demand the right to create tables, even if they exist. */
