@@ -234,6 +234,15 @@ test("a deferred constraint blocks no event", async () => {
   expect(await numbersIn("deferring WHERE body IS NULL")).toEqual([2]);
 });
 
+test("a column whose type reports a syntax error blocks no event", async () => {
+  const sink = await open("paths");
+  await db.sql("CREATE EXTENSION ltree; ALTER TABLE paths ADD path ltree GENERATED ALWAYS AS (text2ltree(key)) STORED");
+  await sink.check();
+  await sink.store(await eventsOf(["a.b", "a b", "c"].map((key) => ["1", { key }])));
+  expect(await numbersIn("paths WHERE path IS NOT NULL")).toEqual([1, 3]);
+  expect(await numbersIn("paths WHERE key_bytes = 'a b' AND body = '1'")).toEqual([2]);
+});
+
 test("a lock, a limit and a missing partition have their own remedies", async () => {
   const advises = (work: Promise<unknown>, words: string) =>
     expect(work).rejects.toMatchObject({ hint: expect.stringContaining(words) });

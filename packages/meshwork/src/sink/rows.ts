@@ -21,10 +21,13 @@ export const COLUMNS = {
   missed: "bigint NOT NULL",
 } as const;
 
-/** These classes of SQLSTATE can be the fault of one row: bad data, a constraint, a limit, a missing conversion. */
-const ROW_FAULTS = ["22", "23", "54", "0A"];
+/**
+ * A SQLSTATE with one of these prefixes can be the fault of one row: bad data, a constraint, a limit, a missing
+ * conversion, or a syntax error, with which types such as `ltree` and `tsquery` report bad data.
+ */
+const ROW_FAULTS = ["22", "23", "54", "0A", "42601"];
 
-export const isRowFault = (error: unknown): boolean => ROW_FAULTS.includes(codeOf(error).slice(0, 2));
+export const isRowFault = (error: unknown): boolean => ROW_FAULTS.some((fault) => codeOf(error).startsWith(fault));
 
 /** PostgreSQL takes these values of every event `e`. Its times reach further than 2^53 ms. */
 const PLAIN_COLUMNS = "id, writer, n, time, expires, is_deletion, missed";
@@ -115,7 +118,7 @@ function loopFor(table: string): string {
           VALUES (${PLAIN_VALUES}, ${textAndBytes("body", "jsonb", 1)}, ${textAndBytes("key", "text", 2)},
             ${textAndBytes("headers", "jsonb", 4)});
           EXIT;
-        EXCEPTION WHEN ${ROW_FAULTS.map((fault) => `SQLSTATE '${fault}000'`).join(" OR ")} THEN
+        EXCEPTION WHEN ${ROW_FAULTS.map((fault) => `SQLSTATE '${fault.padEnd(5, "0")}'`).join(" OR ")} THEN
           IF as_bytes = 7 THEN RAISE; END IF;
         END;
       END LOOP;
