@@ -279,6 +279,16 @@ test("a table that still has rows does not pass to another topic", async () => {
   await open("owned", db.url, "shop/orders");
 });
 
+test("a policy and a broken trigger have their own remedies", async () => {
+  await db.sql(`CREATE USER guarded PASSWORD '${PASSWORD}'; CREATE SCHEMA AUTHORIZATION guarded`);
+  const sink = await open("guarded.sales", db.url.replace("mesh@", "guarded@"));
+  await db.sql("ALTER TABLE guarded.sales ENABLE ROW LEVEL SECURITY, FORCE ROW LEVEL SECURITY");
+  await expect(sink.store(sales)).rejects.toMatchObject({ hint: expect.stringContaining("policy") });
+  await db.sql(`CREATE FUNCTION broken() RETURNS trigger LANGUAGE plpgsql AS 'BEGIN DELETE FROM absent; END';
+    CREATE TRIGGER broken BEFORE INSERT ON guarded.sales FOR EACH ROW EXECUTE FUNCTION broken()`);
+  await expect(sink.store(sales)).rejects.toMatchObject({ hint: expect.stringContaining("trigger") });
+});
+
 test("TLS checks what sslmode asks for", async () => {
   const [named, root] = [db.url.replace("127.0.0.1", "localhost"), `sslrootcert=${db.certificate}`];
   const isEncrypted = async (url: string) => {

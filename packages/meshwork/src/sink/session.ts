@@ -112,7 +112,7 @@ const REMEDIES: readonly (readonly [code: RegExp, hint: string])[] = [
   [/^3D/, "create the database, or correct its name in the URL"],
   [/^3F/, "create the schema, or name a table in another schema"],
   [/^42501/, "grant the user CREATE on the schema, or the rights that docs/how-to/postgres.md lists"],
-  [/^42/, "name a new table, or give this table the columns that docs/how-to/postgres.md lists"],
+  [/^42/, "give the table the columns that docs/how-to/postgres.md lists, check its triggers, or name a new table"],
   [/^(22|23|P0)/, "change the constraint, column or trigger that refuses the row"],
   [/^25006/, "name the primary server in the URL"],
   [/CERT|UNABLE_TO_VERIFY|^ERR_O?SSL/, "check the host's name, and the files of sslrootcert, sslcert and sslkey"],
@@ -140,6 +140,9 @@ export function explained(error: unknown): MeshError {
   // A missing partition has the same SQLSTATE as a violated CHECK.
   if ((error as pg.DatabaseError).routine === "ExecFindPartition")
     return new SetupError(message, "create a partition for the row, or a DEFAULT partition");
+  // A violated policy has the same SQLSTATE as a missing right.
+  if ((error as pg.DatabaseError).routine === "ExecWithCheckOptions")
+    return new SetupError(message, "create a policy that lets the sink's user read and write all rows of that table");
   const [hint, transientHint] = [REMEDIES, TRANSIENT_REMEDIES].map(
     (remedies) => remedies.find(([code]) => code.test(codeOf(error)))?.[1],
   );
