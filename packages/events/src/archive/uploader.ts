@@ -177,7 +177,7 @@ export class Uploader {
     const batches = await packBatches(this.#nextChunks(after, ids), host.packer);
     signal.throwIfAborted();
     if (batches.size === 0) return undefined;
-    // A power failure can take passes from this disk, and the object would lack them for ever.
+    // This disk may have lost passes, and the object would lack them for ever.
     await within(host.clock, PASSES_MS, passes.askForMissing(ids), signal);
     const body = { passes: passes.linesOf(ids), batches };
     const withoutPass = [...ids].filter((id) => passes.lacks(id));

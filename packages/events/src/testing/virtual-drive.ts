@@ -10,6 +10,8 @@ interface Directory {
   /** Holds the files that are synced after each write. */
   disk: SimulatedDisk;
   readonly texts: Map<string, string>;
+  /** Holds how many characters of each text would survive a power failure. */
+  readonly flushed: Map<string, number>;
   readonly children: Set<string>;
 }
 
@@ -56,10 +58,11 @@ export class VirtualDrive {
   /** Prepares the drive for the next process. After a power failure, a part of what was not synced is lost. */
   processEnded(hasLostPower: boolean): void {
     for (const directory of this.#directories.values()) {
-      const { disk, texts } = directory;
+      const { disk, texts, flushed } = directory;
       directory.disk = this.#limit(hasLostPower ? disk.crash() : disk.copy());
       for (const [name, text] of hasLostPower ? texts : [])
-        if (this.#random.chance(0.3)) texts.set(name, text.slice(0, this.#random.int(text.length + 1)));
+        if (this.#random.chance(0.3))
+          texts.set(name, text.slice(0, Math.max(flushed.get(name) ?? 0, this.#random.int(text.length + 1))));
     }
   }
 
@@ -67,7 +70,7 @@ export class VirtualDrive {
     const known = this.#directories.get(path);
     if (known !== undefined) return known;
     const disk = this.#limit(new SimulatedDisk(this.#random.fork()));
-    const directory: Directory = { disk, texts: new Map(), children: new Set() };
+    const directory: Directory = { disk, texts: new Map(), flushed: new Map(), children: new Set() };
     this.#directories.set(path, directory);
     const slash = path.lastIndexOf("/");
     if (path !== "") this.#make(path.slice(0, Math.max(0, slash))).children.add(path.slice(slash + 1));
@@ -87,14 +90,17 @@ export class VirtualDrive {
     };
     const space = () => (this.#isFull ? { ...this.space, freeBytes: 0 } : this.space);
     const readText = (name: string) => found()?.texts.get(name) ?? fail("ENOENT");
-    const replaceText = (name: string, text: string) => {
+    const replaceText = (name: string, text: string, flushedLength = 0) => {
       if (this.#isFull) fail("ENOSPC");
-      if (life.isAlive) this.#make(path).texts.set(name, text);
+      if (!life.isAlive) return;
+      this.#make(path).texts.set(name, text);
+      this.#make(path).flushed.set(name, flushedLength);
     };
     // As on a real disk, only `replaceText` creates a missing folder. The data directory always exists.
-    const writeText = (name: string, text: string) =>
-      path !== "" && found() === undefined ? fail("ENOENT") : replaceText(name, text);
-    const appendText = (name: string, text: string) => writeText(name, (found()?.texts.get(name) ?? "") + text);
+    const writeText = (name: string, text: string, flushedLength?: number) =>
+      path !== "" && found() === undefined ? fail("ENOENT") : replaceText(name, text, flushedLength);
+    const appendText = (name: string, text: string) =>
+      writeText(name, (found()?.texts.get(name) ?? "") + text, found()?.flushed.get(name));
     const later = <T>(work: () => T) => life.sleep(life.writeMs()).then(work);
     return {
       path,
@@ -121,9 +127,13 @@ export class VirtualDrive {
       readText: (name) => later(() => readText(name)),
       readTextSync: readText,
       replaceText: (name, text) => whole(text).then((all) => later(() => replaceText(name, all))),
-      replaceTextSync: writeText,
+      replaceTextSync: (name, text, options) => writeText(name, text, options?.isDurable ? text.length : 0),
       appendText: (name, text) => whole(text).then((all) => later(() => appendText(name, all))),
       appendTextSync: appendText,
+      flushText: async (name) => {
+        const { length } = readText(name);
+        await later(() => found()?.flushed.set(name, length));
+      },
     };
   }
 }

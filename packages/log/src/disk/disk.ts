@@ -1,4 +1,4 @@
-import { constants, write } from "node:fs";
+import { closeSync, constants, fsyncSync, openSync, write } from "node:fs";
 import { type FileHandle, open, readdir, unlink } from "node:fs/promises";
 import { join } from "node:path";
 import { makeDirectory, syncNewParents } from "./make-directory.js";
@@ -131,6 +131,19 @@ export function syncDirectory(path: string): Promise<void> {
 /** Resolves when the file's content would survive a power failure, if the file system can promise that. */
 export function syncHandle(file: FileHandle): Promise<void> {
   return ifPossible(NO_SYNC, () => file.sync());
+}
+
+/** Like `syncDirectory` and `syncHandle`, but blocks the process. */
+export function syncBlocking(path: string, kind: "file" | "directory"): void {
+  let descriptor: number | undefined;
+  try {
+    descriptor = openSync(path, kind === "file" ? "r+" : "r");
+    fsyncSync(descriptor);
+  } catch (error) {
+    if (!(kind === "file" ? NO_SYNC : NO_DIRECTORY_SYNC).has((error as NodeJS.ErrnoException).code ?? "")) throw error;
+  } finally {
+    if (descriptor !== undefined) closeSync(descriptor);
+  }
 }
 
 async function ifPossible(ignored: ReadonlySet<string>, sync: () => Promise<void>): Promise<void> {

@@ -3,7 +3,7 @@ import { appendFileSync, readFileSync, renameSync, rmSync, type StatsFs, writeFi
 import { readFile, rename, rm, rmdir, statfs, writeFile } from "node:fs/promises";
 import { join } from "node:path";
 import { type DeferredSyncOptions, DeferredSyncs } from "./deferred-syncs.js";
-import { type Disk, type DiskFile, NodeDisk, PRIVATE_FOLDER } from "./disk.js";
+import { type Disk, type DiskFile, NodeDisk, PRIVATE_FOLDER, syncBlocking, syncDirectory } from "./disk.js";
 import { makeDirectory } from "./make-directory.js";
 
 export interface DiskSpace {
@@ -19,8 +19,8 @@ export interface DiskSpace {
 export type Text = string | AsyncIterable<string>;
 
 /**
- * Text files are not synced, so a power failure can undo their last changes. They hold only what a node can rebuild or
- * do without. `replaceText` writes a new file and renames it, so a reader never sees half of the text.
+ * Text files are synced only on request. Without a sync, a power failure can undo their last changes.
+ * `replaceText` writes a new file and renames it, so a reader never sees half of the text.
  */
 export interface Folder extends Disk {
   /** The path by which messages refer to the folder. */
@@ -37,9 +37,12 @@ export interface Folder extends Disk {
   readTextSync(name: string): string;
   /** Also creates the folder if it is missing. */
   replaceText(name: string, text: Text): Promise<void>;
-  replaceTextSync(name: string, text: string): void;
+  /** With `isDurable`, the process blocks until the text would survive a power failure. Use that only for rare changes. */
+  replaceTextSync(name: string, text: string, options?: { readonly isDurable: boolean }): void;
   appendText(name: string, text: Text): Promise<void>;
   appendTextSync(name: string, text: string): void;
+  /** Resolves when the file's present text would survive a power failure. */
+  flushText(name: string): Promise<void>;
 }
 
 const PRIVATE_FILE = { mode: 0o600 } as const;
@@ -85,11 +88,13 @@ export class NodeFolder extends NodeDisk implements Folder {
     }
   }
 
-  replaceTextSync(name: string, text: string): void {
+  replaceTextSync(name: string, text: string, { isDurable = false } = {}): void {
     const file = join(this.path, name);
     try {
       writeFileSync(`${file}.new`, text, PRIVATE_FILE);
+      if (isDurable) syncBlocking(`${file}.new`, "file");
       renameSync(`${file}.new`, file);
+      if (isDurable) syncBlocking(this.path, "directory");
     } catch (error) {
       rmSync(`${file}.new`, { force: true });
       throw error;
@@ -102,6 +107,12 @@ export class NodeFolder extends NodeDisk implements Folder {
 
   appendTextSync(name: string, text: string): void {
     appendFileSync(join(this.path, name), text, PRIVATE_FILE);
+  }
+
+  async flushText(name: string): Promise<void> {
+    const file = await this.openBuffered(name);
+    await file.sync().finally(() => file.close());
+    await syncDirectory(this.path);
   }
 }
 

@@ -109,8 +109,7 @@ export class Faults {
     this.#count(fault, fault === "outage" ? "" : machine.name);
     switch (fault) {
       case "kill":
-        // A power failure can take the passes, whose file is not synced.
-        return machine.node!.crash({ losesPower: !mesh.isClosed && random.chance(0.5) });
+        return machine.node!.crash({ losesPower: random.chance(0.5) });
       case "stop":
         return world.stop(machine);
       case "lost-disk":

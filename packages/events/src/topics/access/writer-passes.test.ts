@@ -1,4 +1,4 @@
-import { expect, test } from "vitest";
+import { expect, test, vi } from "vitest";
 import { textsOf } from "../../testing/topic-helpers.js";
 import { VirtualMesh } from "../../testing/virtual-mesh.js";
 import { WriterPasses } from "./writer-passes.js";
@@ -25,3 +25,29 @@ test.each(["sales", "*"])("a keeper of %s stores the pass that comes with its ve
     expect(await textsOf(mesh.start("desk"), "sales")).toEqual(["tea"]);
   }),
 );
+
+test.each([1, 2, 3, 4, 5, 6])("a confirmed event stays readable after power failures (seed %i)", (seed) =>
+  VirtualMesh.test(async (mesh) => {
+    mesh.isClosed = true;
+    const [office, till] = [mesh.start("office", { keep: ["sales"] }), mesh.start("till")];
+    await till.append("sales", "tea", { copies: 1 });
+    for (const node of [office, till]) node.crash({ losesPower: true });
+    mesh.start("office");
+    expect(await textsOf(mesh.start("desk"), "sales")).toEqual(["tea"]);
+  }, seed),
+);
+
+test("a keeper confirms no event until it can store the writer's pass", () =>
+  VirtualMesh.test(async (mesh) => {
+    mesh.isClosed = true;
+    const files = mesh.machine("office").drive.textsAt("topics/shop");
+    const writes = vi.spyOn(files, "set").mockImplementation(() => {
+      throw new Error("EACCES");
+    });
+    mesh.start("office", { keep: ["sales"] });
+    const till = mesh.start("till");
+    await expect(till.append("sales", "tea", { copies: 1, timeoutMs: 5_000 })).rejects.toThrow();
+    writes.mockRestore();
+    await till.append("sales", "cake", { copies: 1, timeoutMs: 120_000 });
+    expect(files.get(".passes")).toContain(till.id);
+  }));

@@ -22,14 +22,17 @@ import {
   groupOfFailed,
   hasForeignHeaders,
   type LabelledEvent,
+  MeshError,
   nodeIdToBytes,
   ownerOfTopic,
   TOPIC_OPERATIONS,
   type WriterPass,
 } from "@meshwork/protocol";
 import type { EventsHost, KeeperRef } from "../../host.js";
+import { textOf } from "../../values/user-values.js";
 import { nameOf, realmOf, tenantOf } from "../keys.js";
 import { folderOf } from "../storage/topic-folders.js";
+import { PassesFlush } from "./passes-flush.js";
 import type { TopicRealms } from "./realms.js";
 import type { EventUse, TopicRights } from "./rights.js";
 import { WITHOUT_TYPE } from "./rule-rights.js";
@@ -51,6 +54,7 @@ export class WriterPasses {
   readonly #passes = new Map<string, Map<string, WriterPass>>();
   /** This process has appended to the files of these realms, so they end with a whole line. */
   readonly #appendedTo = new Set<string>();
+  readonly #flushes = new Map<string, PassesFlush>();
   /** These passes were read from the disk, and are not verified yet. */
   readonly #unverified = new WeakSet<WriterPass>();
   /** The file lacks these passes, because its folder did not exist or the disk was full. */
@@ -88,8 +92,18 @@ export class WriterPasses {
     batches: readonly Batch[],
     use: EventUse = "store",
   ): Promise<readonly Batch[]> {
-    const admitted = await this.#admitted(key, keeper, batches);
-    if (use !== "read") this.#writeMissing(realmOf(key), admitted);
+    const permitted = await this.#withRight(key, keeper, await this.#admitted(key, keeper, batches), use);
+    const realm = realmOf(key);
+    if (use !== "read" && permitted.length > 0 && this.#passes.has(realm)) await this.#persist(realm, permitted);
+    return permitted;
+  }
+
+  async #withRight(
+    key: string,
+    keeper: KeeperRef,
+    admitted: readonly Batch[],
+    use: EventUse,
+  ): Promise<readonly Batch[]> {
     const lists = this.#options.rights.writerLists(key, use);
     if (lists.length === 0) return admitted;
     const refused = new Set<string>();
@@ -293,32 +307,44 @@ export class WriterPasses {
     const copy = { pass: pass.slice(), charter: charter?.slice() };
     this.#replace(passes, id, copy);
     dropOldest(passes, MAX_WRITERS);
-    this.#write(realm, id, copy);
+    try {
+      this.#write(realm, id, copy);
+    } catch {
+      // A mere reader has no such folder, or the disk is full.
+      this.#unwritten.add(copy);
+    }
     return true;
   }
 
-  /** Call this before the batches are stored. A keeper learns its first pass before it has a folder for the realm. */
-  #writeMissing(realm: string, batches: readonly Batch[]): void {
-    const passes = this.#passes.get(realm);
-    if (passes === undefined) return;
-    for (const id of new Set(batches.map((batch) => batch.id)))
-      for (const proof of this.#withEarlier(passes.get(id)).toReversed())
-        if (this.#unwritten.delete(proof)) this.#write(realm, id, proof, { makesFolder: true });
+  /** Call this before the batches are stored, because nobody can read them if a power failure takes their passes. */
+  async #persist(realm: string, batches: readonly Batch[]): Promise<void> {
+    try {
+      for (const id of new Set(batches.map((batch) => batch.id))) this.#writeMissing(realm, id);
+      if (!this.#flushes.has(realm))
+        this.#flushes.set(realm, new PassesFlush(folderOf(this.#options.host, realm), FILE));
+      await this.#flushes.get(realm)!.run();
+    } catch (cause) {
+      const { path } = folderOf(this.#options.host, realm);
+      throw new MeshError("MESH_E_DATA_DIR", `${FILE} in ${path}: ${textOf(cause)}`, { cause });
+    }
   }
 
-  #write(realm: string, id: string, proof: WriterPass, { makesFolder = false } = {}): void {
-    // A crash may have cut off the last line of an earlier process.
-    const lineBreak = this.#appendedTo.has(realm) ? "" : "\n";
-    this.#appendedTo.add(realm);
-    try {
-      const folder = folderOf(this.#options.host, realm);
-      if (makesFolder) folder.make();
-      folder.appendTextSync(FILE, `${lineBreak}${lineOf(id, proof)}`);
-    } catch {
-      // A mere reader has no such folder. A full disk may have taken a part of the line.
-      this.#unwritten.add(proof);
-      this.#appendedTo.delete(realm);
+  #writeMissing(realm: string, id: string): void {
+    for (const proof of this.#withEarlier(this.#passesOf(realm).get(id)).toReversed()) {
+      if (!this.#unwritten.has(proof)) continue;
+      // A keeper learns its first pass before it has a folder for the realm.
+      folderOf(this.#options.host, realm).make();
+      this.#write(realm, id, proof);
+      this.#unwritten.delete(proof);
     }
+  }
+
+  #write(realm: string, id: string, proof: WriterPass): void {
+    // A crash or a full disk may have cut off the last line.
+    const lineBreak = this.#appendedTo.delete(realm) ? "" : "\n";
+    folderOf(this.#options.host, realm).appendTextSync(FILE, `${lineBreak}${lineOf(id, proof)}`);
+    this.#appendedTo.add(realm);
+    this.#flushes.get(realm)?.onChanged();
   }
 
   #passesOf(realm: string): Map<string, WriterPass> {
@@ -351,7 +377,7 @@ export class WriterPasses {
 /** The file would otherwise grow with each node that ever wrote, and containers get a new key at each start. */
 function shorten(folder: Folder, lines: readonly string[]): void {
   try {
-    folder.replaceTextSync(FILE, `${lines.join("\n")}\n`);
+    folder.replaceTextSync(FILE, `${lines.join("\n")}\n`, { isDurable: true });
   } catch {
     // The disk may be full. The next process tries again.
   }

@@ -1,0 +1,31 @@
+/**
+ * Syncs a file of passes once after its changes. Writers that arrive during a sync share the next sync.
+ *
+ * Owner: WriterPasses, which has one for each realm.
+ */
+import type { Folder } from "@meshwork/log";
+import { FreshRun } from "../../archive/fresh-run.js";
+
+export class PassesFlush {
+  readonly #runs: FreshRun;
+  /** Undefined while the file needs a sync. That includes the start, because the last process may have been killed. */
+  #flushed: Promise<void> | undefined;
+
+  constructor(folder: Folder, name: string) {
+    this.#runs = new FreshRun(() => folder.flushText(name));
+  }
+
+  onChanged(): void {
+    this.#flushed = undefined;
+  }
+
+  run(): Promise<void> {
+    this.#flushed ??= this.#runs.run().catch((error: NodeJS.ErrnoException) => {
+      // A keeper goes on if somebody has deleted its files.
+      if (error.code === "ENOENT") return;
+      this.#flushed = undefined;
+      throw error;
+    });
+    return this.#flushed;
+  }
+}
