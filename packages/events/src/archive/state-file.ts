@@ -30,7 +30,8 @@ export class StateFile {
   store(state: ArchiveState): void {
     if (state.highest === this.state.highest && state.isBehind === this.state.isBehind) return;
     try {
-      this.#folder.replaceTextSync(FILE, JSON.stringify(state));
+      // A keeper that forgets that it is behind would let its readers skip the history.
+      this.#folder.replaceTextSync(FILE, JSON.stringify(state), { isDurable: state.isBehind });
       this.state = state;
     } catch {
       // The disk may be full. The next call tries again.

@@ -228,6 +228,18 @@ scenario("a new keeper serves no part of the history before it has reached its b
   expect((await read(again)).sort()).toEqual(numbers(0, 101).sort());
 });
 
+scenario("a new keeper remembers through power failures that it has not reached its bucket", async (mesh) => {
+  await (await shop(mesh)).office.close();
+  mesh.bucket.outage = "refuses";
+  let successor = mesh.start("successor", keeping());
+  await sell(mesh, mesh.start("other"), ["100"]);
+  for (let failures = 0; failures < 10; failures++) {
+    successor.crash({ losesPower: true });
+    successor = mesh.start("successor");
+    await expect(read(successor)).rejects.toMatchObject(FAILS);
+  }
+});
+
 scenario("a restarted keeper wants no history back", async (mesh) => {
   await (await shop(mesh)).office.close();
   const [office] = [mesh.start("office"), mesh.start("till")];
