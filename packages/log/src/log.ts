@@ -573,8 +573,8 @@ export class Log implements PositionGate {
     if (archive !== undefined) await archive.ready(beginning);
     const sinceMs = beginning.askedMsAgo === undefined ? this.#options.clock.nowMs() : askedAtMs;
     const arrivals = [...this.#arrivals.since(sinceMs)];
-    let { left, wanted } = await this.#leftOut(beginning, this.seen.copy());
     const lost = archive?.lost.without(this.seen) ?? new Position();
+    let { left, wanted } = await this.#leftOut(beginning, this.seen.copy());
     if (lost.count > 0) left.merge(lost);
     if (archive !== undefined && wanted > 0) {
       await this.#files.removed;

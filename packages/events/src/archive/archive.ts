@@ -277,9 +277,14 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
 
   wantedOf(deleted: Position, beginning: Beginning & HistoryOptions): Promise<Position> {
     return this.#retrying(beginning, async () => {
-      await this.prepare(true, beginning.signal);
-      const stream = new ObjectStream(this.context, this.catalog.downloads, beginning);
-      return new BeginningSearch(this.catalog, stream, deleted, beginning).run().finally(stream.close);
+      for (;;) {
+        await this.prepare(true, beginning.signal);
+        const { repairs } = this.catalog;
+        const stream = new ObjectStream(this.context, this.catalog.downloads, beginning);
+        const wanted = await new BeginningSearch(this.catalog, stream, deleted, beginning).run().finally(stream.close);
+        // An object that has returned meanwhile was not searched, and no longer counts as lost.
+        if (repairs === this.catalog.repairs) return wanted;
+      }
     });
   }
 

@@ -452,6 +452,28 @@ for (const [where, text] of [
       expect(texts.sort()).toEqual(ALL.toSorted());
     });
 
+for (const start of [shop, replaced])
+  scenario(
+    `a read gets an object that returns while the read searches for its beginning (${start.name})`,
+    async (mesh) => {
+      const { office, times } = await start(mesh);
+      const path = pathOf(mesh, 2);
+      const object = mesh.bucket.objects.get(path)!;
+      mesh.bucket.objects.delete(path);
+      expect(await read(office)).toHaveLength(94);
+      mesh.bucket.objects.set(path, object);
+      // The keeper finds the object after a minute. The searches begin before that, and their downloads end after it.
+      await mesh.sleep(MINUTE_MS - 3_000);
+      mesh.bucket.delayMs = [3_000, 3_000];
+      const reads = [{ since: times[9] }, { last: 91 }, { key: "k1", last: 10 }].map((options) =>
+        read(office, options),
+      );
+      await mesh.sleep(500);
+      mesh.bucket.delayMs = [5, 45];
+      expect(await Promise.all(reads)).toEqual([ALL.slice(9), ALL.slice(9), numbers(10, 20)]);
+    },
+  );
+
 scenario("an accepted loss hides no new damage of an earlier object", async (mesh) => {
   const { office } = await shop(mesh);
   mesh.bucket.objects.delete(pathOf(mesh, 7));
