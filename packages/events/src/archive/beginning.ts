@@ -52,7 +52,9 @@ export class BeginningSearch {
     for (const { last, events, next } of losses) {
       // No object tells the events of a loss at the end of the chain.
       const lost = next === undefined ? this.#deleted.without(uploaded) : events.sharedWith(this.#deleted);
-      if (next === undefined || last + Number(this.#wanted > 0) >= this.#reached) this.#found.merge(lost);
+      // The next object may have only old events that arrived late, so the time of its upload counts too.
+      const mayBeNew = next === undefined || (this.#wanted > 0 && next.storedAtMs >= this.#sinceMs);
+      if (mayBeNew || last + Number(this.#wanted > 0) >= this.#reached) this.#found.merge(lost);
     }
     return this.#found;
   }

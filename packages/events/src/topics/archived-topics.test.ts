@@ -89,6 +89,16 @@ scenario("since leaves out old events that arrived late", async (mesh) => {
   expect(await read(office, { since: times[10] })).toEqual(ALL.slice(10));
 });
 
+scenario("since notices a lost object although the next object has only older events", async (mesh) => {
+  const [office, till, laptop] = [mesh.start("office", keeping()), mesh.start("till"), mesh.start("laptop")];
+  mesh.machine("laptop").clockErrorMs = -10 * MINUTE_MS;
+  const times = await sell(mesh, till, numbers(0, 12));
+  await sell(mesh, laptop, numbers(100, 150));
+  await office.close();
+  mesh.bucket.objects.delete(pathOf(mesh, 1));
+  await expect(read(mesh.start("office"), { since: times[8] })).rejects.toMatchObject(FAILS);
+});
+
 scenario("groups, tables and named readers get the history", async (mesh) => {
   const { office, times } = await replaced(mesh);
   const desk = mesh.start("desk");
