@@ -99,6 +99,20 @@ test("a damaged upload does not replace the earlier copy, and the next copy repl
     expect(mesh.bucket.namesIn(FOLDER)).toHaveLength(1);
   }));
 
+test("a download that is damaged on its way does not make readers begin anew", () =>
+  VirtualMesh.test(async (mesh) => {
+    await fillBucket(mesh);
+    const keeper = mesh.start("new", KEEPER);
+    const bucket = keeper.host.bucket!;
+    const { get } = bucket;
+    bucket.get = async (folder, name, signal) => {
+      if (folder !== FOLDER) return get(folder, name, signal);
+      bucket.get = get;
+      return Buffer.from("damaged");
+    };
+    expect(await bill(keeper)).toEqual([]);
+  }));
+
 test("the copies of keepers that were split add up", () =>
   VirtualMesh.test(async (mesh) => {
     await fillBucket(mesh);

@@ -146,16 +146,27 @@ export class GroupCopies {
       for (const { name } of (await this.#bucket.list(key, "", signal)).objects) {
         if (name === state.last?.name) found.set(name, "stored");
         if (found.has(name) || !isCopyName(name)) continue;
-        const bytes = await this.#bucket.get(key, name, signal);
+        const { bytes, copy } = await this.#download(key, name);
         // Another keeper has replaced this copy, and the next listing shows its successor.
         hasVanished ||= bytes === undefined;
-        const copy = bytes && decodeCopy(bytes);
         if (bytes !== undefined && copy === undefined) this.#report(key, new Error(`${name} is damaged`));
         found.set(name, copy === undefined ? "unreadable" : await this.#store(key, copy));
       }
     }
     state.isRestored = true;
     return new Map([...found].sort(([one], [other]) => (one < other ? -1 : 1)));
+  }
+
+  /** Tries twice, because the first download may have been damaged on its way. */
+  async #download(
+    key: string,
+    name: string,
+  ): Promise<{ bytes: Uint8Array | undefined; copy: RecordsCopy | undefined }> {
+    for (let attempt = 1; ; attempt++) {
+      const bytes = await this.#bucket.get(key, name, this.#end.signal);
+      const copy = bytes && decodeCopy(bytes);
+      if (bytes === undefined || copy !== undefined || attempt === 2) return { bytes, copy };
+    }
   }
 
   async #store(key: string, copy: RecordsCopy): Promise<"stored" | "refused"> {
