@@ -633,3 +633,16 @@ scenario("a rule that deletes the topic deletes its archive", async (mesh) => {
   await mesh.sleep(5_000);
   expect(await read(office)).toEqual([]);
 });
+
+scenario("an upload that lands after the deletion of its topic is deleted too", async (mesh) => {
+  mesh.start("office", keeping());
+  mesh.bucket.faultOfUpload = () => ({ landsAfterMs: 20_000 });
+  await sell(mesh, mesh.start("till"), numbers(0, 10));
+  mesh.signRules([{ topic: "sales", isDeleted: true }], "office");
+  await mesh.until(() => mesh.bucket.objects.size > 0);
+  await mesh.sleep(3 * MINUTE_MS);
+  expect(mesh.bucket.namesIn(FOLDER)).toEqual([]);
+  const { requestCount } = mesh.bucket;
+  await mesh.sleep(5 * MINUTE_MS);
+  expect(mesh.bucket.requestCount).toBe(requestCount);
+});

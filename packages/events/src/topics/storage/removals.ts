@@ -22,6 +22,8 @@ import type { Replicas } from "./replicas.js";
 import type { TopicFolders } from "./topic-folders.js";
 
 const FILE = "removals";
+/** An aborted upload can still land, so an archive is erased a second time after this delay. */
+const LATE_UPLOAD_MS = 120_000;
 const TABLE_FILE = /^(.+)\.table(?:\.new)?$/;
 
 /** Every use of a deleted topic fails with this error. No retry helps until the rule is cleared. */
@@ -54,6 +56,8 @@ export class Removals {
   readonly #markers = new Map<string, string | undefined>();
   /** Holds the topics with failed events of a group whose topic is deleted. */
   readonly #failed = new Set<string>();
+  /** Holds when the archive of each deleted key is erased again. The time is infinite once that has begun. */
+  readonly #eraseAgainAtMs = new Map<string, number>();
   readonly #users = new Set<() => unknown>();
   #running: Promise<void> | undefined;
   #ending: Promise<unknown> | undefined;
@@ -117,6 +121,7 @@ export class Removals {
     );
     for (const key of keys) if (!this.#deleted.has(key)) this.#pending.add(key);
     this.#deleted = new Set(keys);
+    for (const key of this.#eraseAgainAtMs.keys()) if (!this.#deleted.has(key)) this.#eraseAgainAtMs.delete(key);
     for (const key of this.#markers.keys()) if (!this.#pending.has(key)) this.#markers.delete(key);
     for (const key of keys) this.#markers.set(key, rulesMarkerOf(this.#options.host, key));
     this.#forgetFailed();
@@ -138,6 +143,11 @@ export class Removals {
     for (const { key } of this.#options.replicas.opened) {
       const deleted = (await this.#findFailed(key)) ? this.#deletedWith(key) : undefined;
       if (deleted !== undefined) this.#pending.add(deleted);
+    }
+    for (const [key, atMs] of this.#eraseAgainAtMs) {
+      if (atMs > this.#options.host.clock.nowMs()) continue;
+      this.#eraseAgainAtMs.set(key, Number.POSITIVE_INFINITY);
+      this.#pending.add(key);
     }
     if (this.#pending.size > 0) this.#begin();
   }
@@ -193,10 +203,12 @@ export class Removals {
   }
 
   async #eraseArchive(key: string): Promise<void> {
-    const { bucket } = this.#options.host;
+    const { bucket, clock } = this.#options.host;
     const marker = this.#markers.get(this.#deletedWith(key) ?? key);
     if (bucket !== undefined && marker !== undefined && this.#isReady(key))
       await erase(bucket, key, marker, this.#stop.signal);
+    if (this.#deleted.has(key) && !this.#eraseAgainAtMs.has(key))
+      this.#eraseAgainAtMs.set(key, clock.nowMs() + LATE_UPLOAD_MS);
   }
 
   /** If a further rule has arrived, the users of its topic may still write. The next round removes that topic. */
