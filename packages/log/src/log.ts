@@ -693,7 +693,12 @@ export class Log implements PositionGate {
   /** Counts events as deleted that this log has never had, so that it does not take them from other nodes. */
   forgo(events: Position): Promise<void> {
     const forgoing = this.#files.forgo(events);
-    return this.archive === undefined ? forgoing : forgoing.then(() => this.#notify());
+    return this.archive === undefined
+      ? forgoing
+      : forgoing.then(
+          () => this.#notify(),
+          (error) => Promise.reject(error instanceof MeshError ? error : this.#errorOf(error)),
+        );
   }
 
   /**

@@ -250,6 +250,15 @@ scenario("a new keeper remembers through power failures that it has not reached 
   }
 });
 
+scenario("a new keeper with a full disk blames the disk, and serves the history when it has room", async (mesh) => {
+  const { drive } = mesh.machine("successor");
+  drive.setFull(true);
+  const { office } = await replaced(mesh);
+  await expect(read(office)).rejects.toMatchObject({ code: "MESH_E_DATA_DIR" });
+  drive.setFull(false);
+  await eventually(mesh, async () => expect(await read(office)).toEqual(ALL));
+});
+
 scenario("a restarted keeper wants no history back", async (mesh) => {
   await (await shop(mesh)).office.close();
   const [office] = [mesh.start("office"), mesh.start("till")];
