@@ -108,7 +108,7 @@ test("the console shows the lag of a stuck sink, and alerts after five minutes",
   await db.stop();
   await office.appendAll("orders", [1, 2, 3]);
   await shows("/api/topics", /"sink [^"]*orders","node":[^}]*\}[^}]*"behind":3\b/);
-  await shows("/api/cluster", /has not taken 3 events of orders/);
+  await shows("/api/alerts", /has not taken 3 events of orders/);
   await db.start();
   await shows("/api/topics", /"sink [^"]*orders","node":[^}]*\}[^}]*"behind":0/);
   await Promise.all([sink.stop(), page.stop()]);
