@@ -37,9 +37,9 @@ const OTHER_BYTES: readonly PoolName[] = [
 ];
 /** A node remembers who was there, with up to this many entries in a collection. Pools have to return exactly. */
 const REMEMBERED = 3;
-/** These sizes count refusals, the roster, or the last broadcasts, clients, groups and indexes, each up to a cap. */
+/** These sizes count refusals, the roster, or the last broadcasts, users, clients, groups and indexes, each up to a cap. */
 const COUNTS =
-  /^(telemetryRefused|broadcastsRejected|mqttRefusals|mqttClientsLeft|httpAppended|groupsKnown|topicIndexBytes|receivedIds|cached(Bytes|Messages)|roster(Sites|Bytes|Changes|Answers|EmptyAnswers))$/;
+  /^(telemetryRefused|broadcastsRejected|mqttRefusals|mqttClientsLeft|httpAppended|groupsKnown|topicIndexBytes|timeAccounts|receivedIds|cached(Bytes|Messages)|roster(Sites|Bytes|Changes|Answers|EmptyAnswers))$/;
 
 interface RowBasis {
   /** Such as `stream sync`, `broadcast obituary`, `mesh.ping`, `GET /tables/{topic}` or `MQTT subscribe`. */
