@@ -34,7 +34,7 @@
  * | `differential-full` | 2,000 new MQTT scripts, and 200 at three hubs | |
  * | `postgres-full` | 100 kills of sinks, a half-open connection, and the alert for a stuck sink | |
  * | `tracing` | traces in a real Jaeger and OpenTelemetry Collector, built with Go | |
- * | `seaweedfs` | the archive in a real S3 server; 10 GiB through small keepers, which are killed like the store | not measured |
+ * | `seaweedfs` | the archive in a real S3 server; 10 GiB through small keepers, which are killed like the store | 21, beside other work |
  * | `homes` | a real Home Assistant, a real Node-RED and 300 devices at two hubs, with restarts and a cut link | 1; 2 more to install |
  * | `http-clients` | Python, Go, Java and Chromium at a node that restarts, also behind nginx; Schemathesis against `/openapi.json` | 3; 1 more to install |
  * | `shares-full` | all rows of greedy inputs, and 20 greedy users at a node with 512 MB | 20 |
