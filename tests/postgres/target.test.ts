@@ -243,6 +243,14 @@ test("a column whose type reports a syntax error blocks no event", async () => {
   expect(await numbersIn("paths WHERE key_bytes = 'a b' AND body = '1'")).toEqual([2]);
 });
 
+test("an internal error of a function is not blamed on the network", async () => {
+  const sink = await open("tagged");
+  await db.sql(`CREATE FUNCTION parses(text) RETURNS boolean LANGUAGE plpgsql AS 'BEGIN RAISE internal_error; END';
+    ALTER TABLE tagged ADD CHECK (parses(key))`);
+  await expect(sink.store(sales)).rejects.toMatchObject({ hint: expect.stringContaining("generated columns") });
+  expect(await sink.check()).toEqual(EMPTY);
+});
+
 test("a lock, a limit and a missing partition have their own remedies", async () => {
   const advises = (work: Promise<unknown>, words: string) =>
     expect(work).rejects.toMatchObject({ hint: expect.stringContaining(words) });

@@ -122,6 +122,8 @@ const REMEDIES: readonly (readonly [code: RegExp, hint: string])[] = [
 const TRANSIENT_REMEDIES: typeof REMEDIES = [
   [/^(40|55P03|57014)/, "if this lasts, check the server's load, and who locks the table or mesh_sinks"],
   [/^53/, "check the server's disk, its memory, and its limits on connections"],
+  // Extensions such as hstore report bad data as an internal error, but so does a server with a fault of its own.
+  [/^XX000/, "check the server's log, and the table's generated columns, indexes, constraints and triggers"],
 ];
 
 /** Adds the remedy to an error of the server or of the network. */
