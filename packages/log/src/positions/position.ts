@@ -292,9 +292,12 @@ export class Position {
    * positions, which could have very many branches.
    */
   countDistinctLacking(other: Position): number {
-    const counted = this.rebasedOn(new Incarnations(other.incarnations));
+    // A reader's position can name thousands of writers that `other` does not have.
+    const shared = [...this.#ends].filter(([writer]) => other.#ends.has(writer));
+    const own = new Position(this.incarnations, shared);
+    const counted = own.rebasedOn(new Incarnations(other.incarnations));
     let count = 0;
-    for (const [writer, incarnation, [first, last]] of this.lacks(other)) {
+    for (const [writer, incarnation, [first, last]] of own.lacks(other)) {
       count += countOf(counted.missing(writer, incarnation, first, last));
       if (other.endsOf(writer).length > 1) counted.add(writer, incarnation, first, last);
     }
