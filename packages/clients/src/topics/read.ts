@@ -115,6 +115,8 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
         ? await admitted(text ?? "", gate, share, exchange.untilDone().count("overhead"), badAfter)
         : await begin(exchange, reader);
     if (reader !== undefined) exchange.untilDone().hold("overhead", memoryOf(position));
+    // Decoding a long position can take a whole slice, and the read copies that position next.
+    if (text) await share.turn();
     const info = {
       kind: live ? ("live" as const) : ("export" as const),
       topic: handle.key,
