@@ -121,6 +121,12 @@ export class Connections {
     return connection;
   }
 
+  /** Returns a promise if work on this socket's end has to wait, because its user has ended many connections at once. */
+  stepOfEnd(socket: Socket): Promise<void> | undefined {
+    const connection = this.of(socket);
+    return connection && endsOf(connection, this.#shares).step();
+  }
+
   #list(connection: Connection): void {
     const { name } = connection.share.user;
     this.#byUser.set(name, (this.#byUser.get(name) ?? new Set()).add(connection));
@@ -281,6 +287,9 @@ export class Connections {
   }
 }
 
+const endsOf = ({ share }: Connection, shares: Shares): Share =>
+  shares.open({ name: `the ends of ${share.user.name}` });
+
 /**
  * Lets the listeners of a socket's end run in turns. They abort each request and each call, and a user can close
  * hundreds of connections at once. Ends free memory, so they do not wait behind their user's other work.
@@ -289,7 +298,7 @@ function closeInTurn(socket: Socket, connection: Connection, shares: Shares): vo
   const emit: (name: string, ...values: unknown[]) => boolean = socket.emit.bind(socket);
   socket.emit = (name: string, ...values: unknown[]) => {
     if (name !== "close" || connection.hasOverflowed) return emit(name, ...values);
-    const time = shares.open({ name: `the ends of ${connection.share.user.name}` }).step();
+    const time = endsOf(connection, shares).step();
     if (time === undefined) return emit(name, ...values);
     void time.then(() => emit(name, ...values));
     return true;

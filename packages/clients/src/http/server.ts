@@ -103,7 +103,12 @@ export class ClientServer {
     });
     // A client that asks first is refused before it sends its body.
     this.#server.on("checkContinue", handle);
-    this.#server.on("clientError", answerMalformed);
+    this.#server.on("clientError", (error: NodeJS.ErrnoException, socket) => {
+      const isCutOff = error.code === "HPE_INVALID_EOF_STATE";
+      const time = isCutOff ? this.#connections.stepOfEnd(socket as Socket) : undefined;
+      if (time === undefined) answerMalformed(error, socket);
+      else void time.then(() => answerMalformed(error, socket));
+    });
   }
 
   /** Resolves with the port. Throws MESH_E_PORT_TAKEN or MESH_E_BIND. */
