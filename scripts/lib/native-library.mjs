@@ -4,7 +4,7 @@
  */
 import { createHash } from "node:crypto";
 import { copyFileSync, existsSync, mkdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
-import { dirname, join, relative } from "node:path";
+import { basename, dirname, join, relative } from "node:path";
 import { fileURLToPath } from "node:url";
 import { filesIn } from "./digest.mjs";
 
@@ -28,11 +28,21 @@ function libc() {
   return process.report.getReport().header.glibcVersionRuntime === undefined ? "musl" : "gnu";
 }
 
+/** Returns the patches in the order in which they are applied. A change of a header needs no new library. */
+export function readPatches() {
+  const paths = filesIn([join(CRATE, "patches")]).filter((path) => path.endsWith(".patch"));
+  return paths.map((path) => {
+    const text = readFileSync(path, "utf8");
+    const start = text.search(/^diff --git /m);
+    if (start < 0) throw new Error(`${path} is not in the format of git diff`);
+    return { name: basename(path), header: text.slice(0, start), diff: text.slice(start) };
+  });
+}
+
 /** A digest of everything in the repository that decides what the library does. */
 export function sourcesDigest() {
   const named = ["Cargo.toml", "Cargo.lock", "build.rs"].map((name) => join(CRATE, name));
-  const changes = ["crate-repairs.mjs", "patched-crates.mjs"].map((name) => join(root, "scripts", "lib", name));
-  const files = [...named, ...filesIn([join(CRATE, "src")]), ...changes];
+  const files = [...named, ...filesIn([join(CRATE, "src")])];
   const hash = createHash("sha256");
   for (const path of files) {
     hash
@@ -40,6 +50,7 @@ export function sourcesDigest() {
       .update(readFileSync(path))
       .update("\0");
   }
+  for (const { diff } of readPatches()) hash.update(diff);
   return hash.digest("hex");
 }
 

@@ -1,20 +1,33 @@
-/** Copies the sources of the crates that the native library changes, and makes these changes (crate-repairs.mjs). */
+/** Copies the sources of the crates that the native library changes, and applies `packages/iroh-native/patches` to the copies. */
 import { spawnSync } from "node:child_process";
-import { cpSync, existsSync, readFileSync, rmSync, writeFileSync } from "node:fs";
-import { dirname, join } from "node:path";
-import { REPAIRS } from "./crate-repairs.mjs";
+import { cpSync, existsSync, mkdirSync, mkdtempSync, readFileSync, renameSync, rmSync } from "node:fs";
+import { dirname, join, relative } from "node:path";
+import { filesIn } from "./digest.mjs";
+import { readPatches } from "./native-library.mjs";
 
-/** A crate that uses the same versions without the repairs. */
+/** This crate uses the same versions without the patches. */
 const REFERENCE = join(import.meta.dirname, "..", "..", "interop", "Cargo.toml");
 
-/** Makes cargo use the repaired crates in `directory`. */
+/** Each path in a patch begins with the name of its crate. */
+export const patchedCrates = () => [
+  ...new Set(readPatches().flatMap(({ diff }) => diff.match(/(?<=^diff --git a\/)[^/]+/gm))),
+];
+
+/**
+ * Makes cargo use the patched crates in `directory`.
+ * @param {string} directory
+ */
 export const patchOptions = (directory) =>
-  Object.keys(REPAIRS).flatMap((name) => [
+  patchedCrates().flatMap((name) => [
     "--config",
     `patch.crates-io.${name}.path=${JSON.stringify(join(directory, name))}`,
   ]);
 
-/** Returns the directory with the sources of all crates, or why it failed. */
+/**
+ * Returns the directory with the sources of all crates, or why it failed.
+ * @param {string} cargo
+ * @param {string} target gets a directory for each patched crate
+ */
 export function patchCrates(cargo, target) {
   const args = ["metadata", "--format-version", "1", "--locked", "--manifest-path", REFERENCE];
   const run = spawnSync(cargo, args, {
@@ -24,29 +37,39 @@ export function patchCrates(cargo, target) {
   });
   if (run.status !== 0) return { failure: `cargo ${args.join(" ")}: ${run.error?.message ?? run.stderr.trim()}` };
   const { packages } = JSON.parse(run.stdout);
-  let source;
-  for (const [name, repairs] of Object.entries(REPAIRS)) {
-    source = dirname(packages.find((each) => each.name === name).manifest_path);
-    const failure = patchCrate(source, join(target, name), repairs);
-    if (failure !== undefined) return { failure: `${name} has changed: look for ${failure}` };
+  const sourceOf = (name) => dirname(packages.find((each) => each.name === name).manifest_path);
+  const names = patchedCrates();
+  mkdirSync(target, { recursive: true });
+  const stage = mkdtempSync(join(target, "patching-"));
+  try {
+    for (const name of names) cpSync(sourceOf(name), join(stage, name), { recursive: true });
+    const failure = applyPatches(stage);
+    if (failure !== undefined) return { failure };
+    for (const name of names) replaceIfChanged(join(target, name), join(stage, name));
+    return { crates: dirname(sourceOf(names[0])) };
+  } finally {
+    rmSync(stage, { recursive: true, force: true });
   }
-  return { crates: dirname(source) };
 }
 
-/** Returns the line that is missing, if any. */
-function patchCrate(source, target, repairs) {
-  const texts = new Map(repairs.map(({ file }) => [file, readFileSync(join(source, file), "utf8")]));
-  for (const { file, line, repaired } of repairs) {
-    const text = texts.get(file);
-    if (text.split(line).length !== 2) return `"${line}" in ${file}`;
-    texts.set(file, text.replace(line, repaired));
+function applyPatches(directory) {
+  // If git finds a repository around the directory, it skips the patches without an error.
+  const env = { ...process.env, GIT_DIR: join(directory, "no-repository") };
+  for (const { name, diff } of readPatches()) {
+    const args = ["-c", "core.autocrlf=false", "apply", "--whitespace=nowarn"];
+    const run = spawnSync("git", args, { cwd: directory, env, input: diff, encoding: "utf8" });
+    if (run.status !== 0) return `cannot apply ${name}: ${run.error?.message ?? run.stderr.trim()}`;
   }
-  // Unchanged files keep their times, so that cargo does not compile them again.
-  const isPatched = ([file, text]) =>
-    existsSync(join(target, file)) && readFileSync(join(target, file), "utf8") === text;
-  if ([...texts].every(isPatched)) return undefined;
-  rmSync(target, { recursive: true, force: true });
-  cpSync(source, target, { recursive: true });
-  for (const [file, text] of texts) writeFileSync(join(target, file), text);
   return undefined;
+}
+
+/** An unchanged crate keeps the times of its files, so that cargo does not compile it again. */
+function replaceIfChanged(current, next) {
+  const isUnchanged = (file) => {
+    const twin = join(current, relative(next, file));
+    return existsSync(twin) && readFileSync(twin).equals(readFileSync(file));
+  };
+  if (filesIn([next]).every(isUnchanged)) return;
+  rmSync(current, { recursive: true, force: true });
+  renameSync(next, current);
 }

@@ -10,7 +10,7 @@ afterEach(() => rmSync(checkout, { recursive: true, force: true }));
 
 test("the library in the repository is used only as long as it comes from the current sources", async () => {
   const crate = join(checkout, "packages", "iroh-native");
-  for (const path of ["scripts/lib", "packages/iroh-native/src"])
+  for (const path of ["scripts/lib", "packages/iroh-native/src", "packages/iroh-native/patches"])
     cpSync(path, join(checkout, path), { recursive: true });
   for (const name of ["Cargo.toml", "Cargo.lock", "build.rs"])
     cpSync(join("packages", "iroh-native", name), join(crate, name));
