@@ -2,6 +2,7 @@ import { mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { afterAll, afterEach, expect, test, vi } from "vitest";
+import { isWholeElf } from "./elf.js";
 import { INTERFACE_VERSION } from "./interface.js";
 import { firstUsable, libcOf, loadLibrary } from "./load.js";
 
@@ -70,4 +71,20 @@ test.each([
   const path = join(folder, "node");
   writeFileSync(path, elf);
   expect(libcOf(path)).toBe(libc);
+});
+
+test("a 32-bit file names its C library, and is whole only with its last byte", () => {
+  const interpreter = "/lib/ld-musl-armhf.so.1";
+  const elf = Buffer.alloc(280);
+  elf.write("\x7fELF\x01", "latin1");
+  const header = { 28: 52, 32: 200, 40: 52, 42: 32, 44: 2, 46: 40, 48: 2 };
+  const secondProgramHeader = { 84: 3, 88: 150, 100: interpreter.length };
+  for (const [at, value] of Object.entries({ ...header, ...secondProgramHeader })) elf.writeUInt16LE(value, Number(at));
+  elf.write(interpreter, 150);
+  const path = join(folder, "arm");
+  for (let length = 0; length <= elf.length; length++) {
+    writeFileSync(path, elf.subarray(0, length));
+    expect(isWholeElf(path), `${length} bytes`).toBe(length === elf.length);
+  }
+  expect(libcOf(path)).toBe("musl");
 });

@@ -2,16 +2,14 @@
  * Finds the native library: the file in MESH_IROH_BINDING, the one that comes with meshwork, otherwise the package for this platform. A file that
  * does not fit, for example one of another version, causes one line on standard error and is left out.
  */
-import { closeSync, existsSync, fstatSync, openSync, readSync } from "node:fs";
+import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
+import { interpreterOf, isWholeElf } from "./elf.js";
 import { INTERFACE_VERSION, type NativeModule } from "./interface.js";
 
 const LIBRARIES = join("packages", "iroh-native", "dist");
 /** Beside this file, or beside the program's bundle. */
 const HERE = import.meta.dirname ?? __dirname;
-
-/** Type of the ELF program header that names the interpreter. */
-const PT_INTERP = 3;
 
 /** No such package or file, or a package without the library. */
 const MISSING = new Set<unknown>(["MODULE_NOT_FOUND", "ERR_PACKAGE_PATH_NOT_EXPORTED"]);
@@ -45,36 +43,14 @@ function candidates(): string[] {
   return [`meshwork/native/${platform}`, `meshwork-iroh-${platform}`];
 }
 
-/** The C library that a 64-bit Linux executable needs: the interpreter that starts it belongs to that library. */
+/** The C library that a Linux executable needs: the interpreter that starts it belongs to that library. */
 export function libcOf(executable: string): "gnu" | "musl" {
-  let interpreter = "";
   try {
-    const file = openSync(executable, "r");
-    try {
-      interpreter = interpreterOf(file);
-    } finally {
-      closeSync(file);
-    }
+    return interpreterOf(executable).includes("/ld-musl-") ? "musl" : "gnu";
   } catch {
     // Node's permission model can forbid it.
+    return "gnu";
   }
-  return interpreter.includes("/ld-musl-") ? "musl" : "gnu";
-}
-
-/** The program headers of the ELF file say where the name stands. Tools that change it move it to the end of the file. */
-function interpreterOf(file: number): string {
-  const read = (at: bigint, size: number) => {
-    const bytes = Buffer.alloc(Math.min(size, 4_096));
-    readSync(file, bytes, 0, bytes.length, at);
-    return bytes;
-  };
-  const start = read(0n, 64);
-  const size = start.readUInt16LE(54);
-  const headers = read(start.readBigUInt64LE(32), size * start.readUInt16LE(56));
-  for (let at = 0; at < headers.length; at += size)
-    if (headers.readUInt32LE(at) === PT_INTERP)
-      return read(headers.readBigUInt64LE(at + 8), Number(headers.readBigUInt64LE(at + 32))).toString("latin1");
-  return "";
 }
 
 /** Node's permission model can forbid a look outside the program's own directory, and `existsSync` then throws. */
@@ -91,21 +67,9 @@ export function loadLibrary(name: string): unknown {
   // webpack replaces an imported `createRequire` by nothing.
   const require = process.getBuiltinModule("node:module").createRequire(join(HERE, "any.js"));
   const file = require.resolve(name);
+  // The system's loader kills the process if the end of a library is missing.
   if (process.platform === "linux" && !isWholeElf(file)) throw new Error("the file is incomplete");
   return require(file);
-}
-
-/** The system's loader kills the process if the end of a library is missing. The table of sections is at the end. */
-function isWholeElf(file: string): boolean {
-  const header = Buffer.alloc(64);
-  const descriptor = openSync(file, "r");
-  try {
-    readSync(descriptor, header, 0, header.length, 0);
-    const tableEnd = Number(header.readBigUInt64LE(0x28)) + header.readUInt16LE(0x3a) * header.readUInt16LE(0x3c);
-    return header.toString("latin1", 1, 4) === "ELF" && fstatSync(descriptor).size >= tableEnd;
-  } finally {
-    closeSync(descriptor);
-  }
 }
 
 export function firstUsable(names: readonly string[], load: (name: string) => unknown): Found {
