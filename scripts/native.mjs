@@ -1,15 +1,10 @@
-/**
- * `npm run native`: builds the native library from source and puts it where nodes of this checkout find it. The first build takes ten minutes
- * and more, a later one a few minutes.
- *
- * `--check` repeats the build of the library in the repository and compares the bytes. `--release` puts a new one there, for each new version.
- */
+/** `npm run native` builds the native library from its sources. */
 import { createHash } from "node:crypto";
 import { copyFileSync, mkdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
 import { createRequire } from "node:module";
 import { join } from "node:path";
 import { CARGO_MISSING, findCargo } from "./lib/cargo.mjs";
-import { buildForThisMachine, buildReproducibly } from "./lib/native-build.mjs";
+import { buildForThisMachine, buildReproducibly, TARGETS } from "./lib/native-build.mjs";
 import {
   NATIVE_LIBRARY,
   NATIVE_LICENSES,
@@ -23,10 +18,30 @@ import {
 import { rustLicenses } from "./lib/rust-licenses.mjs";
 
 const say = (line) => process.stderr.write(`meshwork: ${line}\n`);
-const MODES = { "--check": check, "--release": release };
+const MODES = { "--target": buildTarget, "--check": check, "--release": release };
+const USAGE = `Usage: npm run native [-- OPTION]
 
+Builds the native library for this machine. The first build for a system takes ten minutes and more.
+
+  --target NAME     build it for another system, so that npm run pack includes it
+  --check [NAME]    build a library of the repository again, and compare the bytes
+  --release [NAME]  replace a library of the repository
+
+Names: ${Object.keys(TARGETS).join(", ")}
+`;
+/** The release workflow builds these on their own systems. The list of licences covers them, too. */
+const OTHER_TRIPLES = ["aarch64-apple-darwin", "aarch64-pc-windows-msvc"];
+
+const [mode, platform = PLATFORM, ...rest] = process.argv.slice(2).flatMap((word) => word.split("="));
+if (mode === "--help" || mode === "-h") {
+  process.stdout.write(USAGE);
+  process.exit();
+}
+if (mode !== undefined && !(Object.hasOwn(MODES, mode) && Object.hasOwn(TARGETS, platform) && rest.length === 0)) {
+  say(`cannot build with ${[mode, platform, ...rest].join(" ")}\n\n${USAGE}`);
+  process.exit(2);
+}
 const cargo = findCargo();
-const [mode, platform = PLATFORM] = process.argv.slice(2);
 const failure = cargo === undefined ? CARGO_MISSING : (MODES[mode] ?? build)();
 if (failure !== undefined) {
   say(failure);
@@ -44,6 +59,16 @@ function build() {
   return undefined;
 }
 
+function buildTarget() {
+  say(`building the native library for ${platform} (the first time takes ten minutes and more) …`);
+  const sources = sourcesDigest();
+  const { library, failure } = buildReproducibly(cargo, platform);
+  if (failure !== undefined) return failure;
+  placeLibrary(library, sources, platform);
+  say(`built for ${platform}; npm run pack includes it from now on`);
+  return undefined;
+}
+
 function check() {
   const row = readManifest()[platform];
   if (row?.sources !== sourcesDigest()) return `the repository has no library for ${platform} of these sources`;
@@ -58,6 +83,8 @@ function check() {
 }
 
 function release() {
+  if (readManifest()[platform] === undefined)
+    return `git keeps no library for ${platform}, because each version would stay there for ever; use --target`;
   const sources = sourcesDigest();
   const { library, target, workspace, failure } = buildReproducibly(cargo, platform);
   if (failure !== undefined) return failure;
@@ -72,7 +99,7 @@ function release() {
 }
 
 function licenses(workspace) {
-  const targets = Object.values(readManifest()).map(({ target }) => target.replace(/\.[\d.]+$/, ""));
+  const targets = [...Object.values(TARGETS).map(({ triple }) => triple), ...OTHER_TRIPLES];
   return rustLicenses(cargo, workspace, targets);
 }
 

@@ -18,8 +18,11 @@ jobs:
     strategy:
       matrix:
         include:
-          - { platform: linux-x64-gnu, runner: ubuntu-24.04, target: x86_64-unknown-linux-gnu }
-          - { platform: linux-arm64-gnu, runner: ubuntu-24.04-arm, target: aarch64-unknown-linux-gnu }
+          - { platform: linux-x64-gnu, runner: ubuntu-24.04, mode: --check }
+          - { platform: linux-arm64-gnu, runner: ubuntu-24.04-arm, mode: --check }
+          - { platform: linux-x64-musl, runner: ubuntu-24.04, mode: --target }
+          - { platform: linux-arm64-musl, runner: ubuntu-24.04, mode: --target }
+          - { platform: linux-arm-gnu, runner: ubuntu-24.04, mode: --target }
           - { platform: darwin-arm64, runner: macos-15 }
           - { platform: win32-x64, runner: windows-2025 }
           - { platform: win32-arm64, runner: windows-11-arm }
@@ -29,15 +32,16 @@ jobs:
         with:
           node-version: 24
       - run: rustup toolchain install 1.95.0 --profile minimal
-      - if: matrix.platform == 'linux-arm64-gnu'
+      - if: matrix.platform == 'linux-arm64-gnu' || matrix.mode == '--target'
         run: rustup component add --toolchain 1.95.0 rust-src
       - run: npm ci --ignore-scripts
-      # On Linux the same bytes as in the repository, on other systems with the compilers of the machine.
-      - if: matrix.target
-        run: npm run native -- --check ${{ matrix.platform }}
-      - if: ${{ !matrix.target }}
+      # Linux builds with fixed compilers, and --check compares the bytes with the repository. Other systems use their own compilers.
+      - if: matrix.mode
+        run: npm run native -- ${{ matrix.mode }} ${{ matrix.platform }}
+      - if: ${{ !matrix.mode }}
         run: npm run native
-      - run: npm run test:native
+      - if: matrix.mode != '--target'
+        run: npm run test:native
       - run: node -e "fs.cpSync('packages/iroh-native/dist/${{ matrix.platform }}.node', 'libraries/${{ matrix.platform }}.node')"
       - if: github.ref_type == 'tag'
         uses: actions/attest-build-provenance@v4

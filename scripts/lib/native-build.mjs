@@ -1,11 +1,11 @@
 /**
- * Builds the native library: for this machine with its own compilers, or reproducibly for the repository.
+ * Builds the native library: for this machine with its own compilers, or reproducibly for one of the `TARGETS`.
  *
  * A reproducible build depends on nothing of the machine: the versions of Rust and of zig, which compiles C and links, are fixed, and the paths of the
- * sources are replaced. Linked for glibc 2.17, the library runs on each Linux that Node.js supports.
+ * sources are replaced.
  */
 import { spawnSync } from "node:child_process";
-import { cpSync, existsSync, mkdirSync, renameSync, rmSync } from "node:fs";
+import { cpSync, existsSync, mkdirSync, renameSync, rmSync, writeFileSync } from "node:fs";
 import { delimiter, dirname, join } from "node:path";
 import { CACHE_DIR } from "./cache-dir.mjs";
 import { BUILT_CRATES, buildCrate } from "./cargo.mjs";
@@ -13,13 +13,25 @@ import { CRATE } from "./native-library.mjs";
 import { patchCrates, patchOptions } from "./patched-crates.mjs";
 
 const LIBRARIES = { win32: "meshwork_iroh_native.dll", darwin: "libmeshwork_iroh_native.dylib" };
+const libraryFileOf = (os) => LIBRARIES[os] ?? "libmeshwork_iroh_native.so";
 const RUST = "1.95.0";
 const TOOLS = { ziglang: "0.17.1", "cargo-zigbuild": "0.24.1" };
-const TARGETS = {
-  "linux-x64-gnu": "x86_64-unknown-linux-gnu",
-  "linux-arm64-gnu": "aarch64-unknown-linux-gnu",
+const TOOLS_DIR = join(CACHE_DIR, `zig-${TOOLS.ziglang}-${TOOLS["cargo-zigbuild"]}`);
+export const ZIG = join(TOOLS_DIR, "ziglang", "zig");
+/** Node.js loads a library for musl only if it is linked dynamically. */
+const DYNAMIC = "-Ctarget-feature=-crt-static";
+/**
+ * Linux builds the libraries of these platforms. `glibc` is the oldest version on which a library runs.
+ * @type {Record<string, { triple: string, glibc?: string, flags?: string }>}
+ */
+export const TARGETS = {
+  "linux-x64-gnu": { triple: "x86_64-unknown-linux-gnu", glibc: "2.17" },
+  "linux-arm64-gnu": { triple: "aarch64-unknown-linux-gnu", glibc: "2.17" },
+  "linux-arm-gnu": { triple: "armv7-unknown-linux-gnueabihf", glibc: "2.28" },
+  "linux-x64-musl": { triple: "x86_64-unknown-linux-musl", flags: DYNAMIC },
+  "linux-arm64-musl": { triple: "aarch64-unknown-linux-musl", flags: DYNAMIC },
+  "win32-x64": { triple: "x86_64-pc-windows-gnullvm" },
 };
-const GLIBC = "2.17";
 /** Their speed does not matter, so they are compiled for size. */
 const RARELY_RUN = [
   "netdev",
@@ -54,21 +66,21 @@ export function buildForThisMachine(cargo) {
   const { failure } = patchCrates(cargo, patched);
   const error = failure ?? buildCrate(cargo, CRATE, patchOptions(patched));
   if (error !== undefined) return { failure: error };
-  return { library: join(BUILT_CRATES, LIBRARIES[process.platform] ?? "libmeshwork_iroh_native.so") };
+  return { library: join(BUILT_CRATES, libraryFileOf(process.platform)) };
 }
 
 /** The same bytes on every machine. */
 export function buildReproducibly(cargo, platform) {
   const workspace = join(CACHE_DIR, "iroh-native");
-  const tools = join(CACHE_DIR, `zig-${TOOLS.ziglang}-${TOOLS["cargo-zigbuild"]}`);
-  const target = TARGETS[platform];
-  if (target === undefined) return { failure: `there is no reproducible build for ${platform}` };
-  const toolsFailure = installTools(tools);
+  const { triple, glibc, flags } = TARGETS[platform];
+  const target = glibc === undefined ? triple : `${triple}.${glibc}`;
+  const [os] = platform.split("-");
+  const toolsFailure = installTools(TOOLS_DIR);
   if (toolsFailure !== undefined) return { failure: toolsFailure };
   const env = {
     ...process.env,
-    PATH: `${join(tools, "bin")}${delimiter}${dirname(cargo)}${delimiter}${process.env.PATH}`,
-    CARGO_ZIGBUILD_ZIG_PATH: join(tools, "ziglang", "zig"),
+    PATH: `${join(TOOLS_DIR, "bin")}${delimiter}${dirname(cargo)}${delimiter}${process.env.PATH}`,
+    CARGO_ZIGBUILD_ZIG_PATH: ZIG,
     RUSTUP_TOOLCHAIN: RUST,
     RUSTUP_AUTO_INSTALL: "0",
   };
@@ -84,8 +96,10 @@ export function buildReproducibly(cargo, platform) {
   const { failure, crates } = patchCrates(cargo, workspace);
   if (failure !== undefined) return { failure };
   env.RUSTFLAGS = `--remap-path-prefix=${workspace}=/meshwork --remap-path-prefix=${crates}=/crates`;
-  // Not every distribution of Rust has a compiled standard library for ARM, but each has its source.
-  const buildsStd = platform === "linux-arm64-gnu";
+  if (flags !== undefined) env.RUSTFLAGS += ` ${flags}`;
+  if (os === "win32") env.LIBNODE_PATH = emptyLibnode(join(workspace, "libnode"));
+  // Not every distribution of Rust has a compiled standard library for other systems, but each has its source.
+  const buildsStd = platform !== "linux-x64-gnu";
   if (buildsStd) {
     const sysroot = spawnSync("rustc", ["--print", "sysroot"], { env, encoding: "utf8" }).stdout.trim();
     const std = join(sysroot, "lib", "rustlib", "src", "rust");
@@ -101,7 +115,7 @@ export function buildReproducibly(cargo, platform) {
     "--jobs",
     "2",
     "--target",
-    `${target}.${GLIBC}`,
+    target,
     ...(buildsStd ? ["-Zbuild-std=std,panic_unwind"] : []),
     ...patchOptions("."),
     ...sizes,
@@ -115,9 +129,17 @@ export function buildReproducibly(cargo, platform) {
     return { failure: `cargo-zigbuild: ${run.error?.message ?? run.signal ?? `exit code ${run.status}`}` };
   return {
     workspace,
-    library: join(workspace, "target", target, "release", "libmeshwork_iroh_native.so"),
-    target: `${target}.${GLIBC}`,
+    library: join(workspace, "target", triple, "release", libraryFileOf(os)),
+    target,
   };
+}
+
+/** napi-build demands these files, although the library finds the functions of Node.js when it is loaded. */
+function emptyLibnode(directory) {
+  mkdirSync(directory, { recursive: true });
+  writeFileSync(join(directory, "libnode.dll"), "");
+  for (const name of ["libnode.a", "libnode.dll.a"]) writeFileSync(join(directory, name), "!<arch>\n");
+  return directory;
 }
 
 function installTools(directory) {

@@ -17,10 +17,13 @@ const MANIFEST = join(PREBUILT, "manifest.json");
 /** As in `packages/transport/src/native/load.ts`. */
 export const PLATFORM = [process.platform, process.arch, libc()].filter((part) => part !== undefined).join("-");
 
-/** Where nodes of this checkout find the library. */
-export const NATIVE_LIBRARY = join(CRATE, "dist", `${PLATFORM}.node`);
-/** The digest of the sources of that library. */
-const STAMP = `${NATIVE_LIBRARY}.sources`;
+const DIST = join(CRATE, "dist");
+/** @param {string} platform */
+export const libraryOf = (platform) => join(DIST, `${platform}.node`);
+/** Nodes of this checkout load this file. */
+export const NATIVE_LIBRARY = libraryOf(PLATFORM);
+/** This file holds the digest of the library's sources. */
+const stampOf = (library) => `${library}.sources`;
 
 function libc() {
   if (process.platform !== "linux") return undefined;
@@ -68,26 +71,33 @@ export function prebuiltLibraries() {
   return platforms.map(([platform]) => ({ platform, file: join(PREBUILT, `${platform}.node`) }));
 }
 
-/** Puts a library for this platform where nodes find it. */
-export function placeLibrary(file, sources) {
-  mkdirSync(dirname(NATIVE_LIBRARY), { recursive: true });
-  copyFileSync(file, `${NATIVE_LIBRARY}.new`);
+/** Puts a library where nodes and `npm run pack` find it. */
+export function placeLibrary(file, sources, platform = PLATFORM) {
+  const library = libraryOf(platform);
+  mkdirSync(DIST, { recursive: true });
+  copyFileSync(file, `${library}.new`);
   // Running nodes have the old file mapped, so it must not be changed.
-  renameSync(`${NATIVE_LIBRARY}.new`, NATIVE_LIBRARY);
-  writeFileSync(STAMP, sources);
+  renameSync(`${library}.new`, library);
+  writeFileSync(stampOf(library), sources);
+}
+
+function removeOutdatedLibraries(sources) {
+  for (const file of existsSync(DIST) ? filesIn([DIST]) : []) {
+    const isCurrent = existsSync(stampOf(file)) && readFileSync(stampOf(file), "utf8") === sources;
+    if (file.endsWith(".node") && !isCurrent) rmSync(file, { force: true });
+  }
 }
 
 /** Part of each build. Returns a sentence for the user if the sources have changed since the library for this platform was built. */
 export function placePrebuiltLibrary() {
   const sources = sourcesDigest();
-  if (existsSync(NATIVE_LIBRARY) && existsSync(STAMP) && readFileSync(STAMP, "utf8") === sources) return undefined;
+  const isExpected = existsSync(NATIVE_LIBRARY) || readManifest()[PLATFORM] !== undefined;
+  removeOutdatedLibraries(sources);
+  if (!isExpected || existsSync(NATIVE_LIBRARY)) return undefined;
   const fitting = prebuiltLibraries().find(({ platform }) => platform === PLATFORM);
   if (fitting !== undefined) {
     placeLibrary(fitting.file, sources);
     return undefined;
   }
-  const isOutdated = existsSync(NATIVE_LIBRARY) || readManifest()[PLATFORM] !== undefined;
-  rmSync(NATIVE_LIBRARY, { force: true });
-  if (!isOutdated) return undefined;
   return "the sources of the native library have changed; build it with `npm run native`, or nodes use the slower npm package";
 }

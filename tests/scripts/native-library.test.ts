@@ -27,6 +27,18 @@ test("the library in the repository is used only as long as it comes from the cu
   expect(placePrebuiltLibrary()).toBeUndefined();
   expect(existsSync(NATIVE_LIBRARY)).toBe(true);
 
+  library.placeLibrary(NATIVE_LIBRARY, library.sourcesDigest(), "another-system");
+  const { name, diff } = library.readPatches()[0]!;
+  writeFileSync(join(crate, "patches", name), `Another header\n\n${diff}`);
+  expect(placePrebuiltLibrary()).toBeUndefined();
+  expect(existsSync(library.libraryOf("another-system"))).toBe(true);
+
+  appendFileSync(join(crate, "patches", name), "+changed\n");
+  expect(placePrebuiltLibrary()).toContain("npm run native");
+  expect(existsSync(library.libraryOf("another-system"))).toBe(false);
+  writeFileSync(join(crate, "patches", name), diff);
+  expect(placePrebuiltLibrary()).toBeUndefined();
+
   appendFileSync(join(crate, "src", "lib.rs"), "// changed\n");
   for (let build = 0; build < 2; build++) expect(placePrebuiltLibrary()).toContain("npm run native");
   expect(existsSync(NATIVE_LIBRARY)).toBe(false);
