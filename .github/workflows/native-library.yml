@@ -1,24 +1,39 @@
-# Builds the native library again if its sources or the delivered files have changed, and compares the bytes.
+# Builds the native library again if its sources, its patches or the delivered files have changed, and compares the bytes.
 name: Native library
 on:
   push:
     paths:
       - "packages/iroh-native/**"
       - "scripts/native.mjs"
-      - "scripts/lib/native-build.mjs"
+      - "scripts/audit-crates.mjs"
+      - "scripts/lib/native-*.mjs"
       - "scripts/lib/patched-crates.mjs"
       - ".github/workflows/native-library.yml"
   pull_request:
     paths:
       - "packages/iroh-native/**"
       - "scripts/native.mjs"
-      - "scripts/lib/native-build.mjs"
+      - "scripts/audit-crates.mjs"
+      - "scripts/lib/native-*.mjs"
       - "scripts/lib/patched-crates.mjs"
       - ".github/workflows/native-library.yml"
+  schedule:
+    - cron: "17 4 * * 1" # New advisories appear without a change here.
 permissions:
   contents: read
 jobs:
+  audit:
+    runs-on: ubuntu-latest
+    timeout-minutes: 20
+    steps:
+      - uses: actions/checkout@v7
+      - uses: actions/setup-node@v7
+        with:
+          node-version: 24
+      - run: cargo install cargo-audit --version 0.22.1 --locked
+      - run: node scripts/audit-crates.mjs
   check:
+    if: github.event_name != 'schedule'
     runs-on: ubuntu-latest
     timeout-minutes: 60
     strategy:

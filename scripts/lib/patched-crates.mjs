@@ -9,7 +9,7 @@ import { readPatches } from "./native-library.mjs";
 const REFERENCE = join(import.meta.dirname, "..", "..", "interop", "Cargo.toml");
 
 /** Each path in a patch begins with the name of its crate. */
-export const patchedCrates = () => [
+const patchedCrates = () => [
   ...new Set(readPatches().flatMap(({ diff }) => diff.match(/(?<=^diff --git a\/)[^/]+/gm))),
 ];
 
@@ -22,6 +22,15 @@ export const patchOptions = (directory) =>
     "--config",
     `patch.crates-io.${name}.path=${JSON.stringify(join(directory, name))}`,
   ]);
+
+/**
+ * Returns the text of a `Cargo.lock` in which the patched crates come from the same registry as all others.
+ * @param {string} lock
+ */
+export function withOriginalSources(lock) {
+  const [source] = /^source = "registry.*$/m.exec(lock);
+  return lock.replace(new RegExp(`^name = "(${patchedCrates().join("|")})"\nversion = .*$`, "gm"), `$&\n${source}`);
+}
 
 /**
  * Returns the directory with the sources of all crates, or why it failed.
