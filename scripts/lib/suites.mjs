@@ -38,7 +38,7 @@
  * | `homes` | a real Home Assistant, a real Node-RED and 300 devices at two hubs, with restarts and a cut link | 1; 2 more to install |
  * | `http-clients` | Python, Go, Java and Chromium at a node that restarts, also behind nginx; Schemathesis against `/openapi.json` | 3; 1 more to install |
  * | `shares-full` | all rows of greedy inputs, and 20 greedy users at a node with 512 MB | 20 |
- * | `platforms` | two nodes with musl, on arm64 under qemu, and with glibc 2.28 | |
+ * | `platforms` | two nodes with musl, on arm64 under qemu, and with glibc 2.28; the libraries for armv7 and Windows load | |
  * | `chaos`, `chaos-blind` | all faults, and the check that they fail if nodes notice nothing | 5 each |
  * | `swarm` | random faults from 200 seeds in the simulator | |
  *

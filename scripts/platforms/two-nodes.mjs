@@ -1,4 +1,4 @@
-/** The program of `scripts/test-platforms.mjs`: two nodes join, exchange 50 requests and a stream of 1 MB, and print their QUIC library. */
+/** Two nodes join, exchange 50 requests, a stream of 1 MB and 1,000 events, and print their QUIC library. */
 import assert from "node:assert/strict";
 import { buffer } from "node:stream/consumers";
 import { startNode } from "meshwork";
@@ -6,7 +6,7 @@ import { startNode } from "meshwork";
 const REQUESTS = 50;
 const STREAM = Buffer.from(Uint32Array.from({ length: 250_000 }, (_, index) => index).buffer);
 
-const broker = await startNode({ mesh: "m", type: "broker", dataDir: "a" });
+const broker = await startNode({ mesh: "m", type: "broker", dataDir: "a", keep: ["sales"] });
 broker.handle("double", (request) => 2 * request.json());
 broker.handleStream("reverse", async (stream) => stream.end((await buffer(stream)).reverse()));
 const gateway = await startNode({ mesh: "m", type: "gateway", dataDir: "b", seeds: [broker.seed] });
@@ -19,6 +19,14 @@ for (let number = 1; number <= REQUESTS; number++) {
 const stream = await gateway.openStream(broker.name, "reverse");
 stream.end(STREAM);
 assert.deepEqual((await buffer(stream)).reverse(), STREAM);
+
+const sales = Array.from({ length: 1_000 }, (_, number) => ({ number }));
+await gateway.appendAll("sales", sales, { copies: 1, timeoutMs: 60_000 });
+for (const node of [broker, gateway]) {
+  const read = [];
+  for await (const event of node.read("sales", { live: false })) read.push(event.json());
+  assert.deepEqual(read, sales);
+}
 
 const { binding } = gateway.stats();
 await Promise.all([gateway.close(), broker.close()]);

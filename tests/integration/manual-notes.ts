@@ -165,6 +165,7 @@ export const NOTES: Readonly<Record<string, Notes>> = {
         "npm run pack",
       ],
       ["the suites `native` and `native-check`", "npm run native", "npm run native -- --check"],
+      ["the suite `platforms`", "npm run native -- --target linux-x64-musl"],
     ],
   },
   "docs/how-to/interop.md": {
