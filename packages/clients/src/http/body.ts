@@ -17,6 +17,7 @@ const SHORT_BODY_BYTES = 4 * 1024;
 const BODY_AHEAD_BYTES = 80 * 1024;
 /** The state of zlib takes about this much. */
 const GUNZIP_BYTES = 256 * 1024;
+const CONVERTED_BYTES = 256 * 1024;
 /** A request's body has this time, and further time for each byte that arrives. */
 const BODY_MS = 30_000;
 const SLOWEST_BYTES_PER_MS = 8;
@@ -59,7 +60,7 @@ export async function readBody(message: IncomingMessage, share: Share, options: 
   }
   memory.set(collected.length);
   if (collected.length > SHORT_BODY_BYTES) await share.turn();
-  const body = inUtf8(collected, type);
+  const body = await inUtf8(collected, share, memory, type);
   if (!memory.tryResize(body.length)) throw noRoom(share);
   return body;
 }
@@ -133,13 +134,26 @@ const unknown = (name: string, headers = {}) => new ClientError("MESH_E_ENCODING
 /** Whether `readBody` turns a body with this Content-Type into UTF-8. */
 export const isTextType = (type: string): boolean => /^text\/|json|xml|yaml|urlencoded/i.test(type.split(";")[0]!);
 
-function inUtf8(body: Buffer, type = ""): Buffer {
+/** Converts one part in each turn, and adds the converted parts to `memory`. */
+async function inUtf8(body: Buffer, share: Share, memory: Hold, type = ""): Promise<Buffer> {
   const [, charset = "utf-8"] = /;\s*charset="?([^";\s]+)/i.exec(type) ?? [];
   if (/^(utf-?8|(us-)?ascii|binary)$/i.test(charset) || !isTextType(type)) return body;
-  try {
+  const decoder = decoding(charset, () => decoderFor(body, { charset, fatal: true }));
+  const parts: Buffer[] = [];
+  for (let at = 0; at < body.length; at += CONVERTED_BYTES) {
+    const bytes = body.subarray(at, at + CONVERTED_BYTES);
     // Some versions of Node decode Windows-1252 correctly only as a stream.
-    const decoder = decoderFor(body, { charset, fatal: true });
-    return Buffer.from(decoder.decode(body, { stream: true }) + decoder.decode());
+    const part = Buffer.from(decoding(charset, () => decoder.decode(bytes, { stream: true })));
+    if (!memory.tryResize(memory.amount + part.length)) throw noRoom(share);
+    parts.push(part);
+    await share.turn();
+  }
+  return Buffer.concat([...parts, Buffer.from(decoding(charset, () => decoder.decode()))]);
+}
+
+function decoding<T>(charset: string, decode: () => T): T {
+  try {
+    return decode();
   } catch (error) {
     if (error instanceof RangeError) throw unknown(charset);
     throw new ClientError("MESH_E_INVALID_INPUT", `the text is not ${charset}, as its Content-Type says`);
