@@ -197,6 +197,7 @@ export class Replicator {
   #trimming: Promise<void> = Promise.resolve();
   /** Resolves when the search for this node's earlier events has ended. Undefined until an append starts the search. */
   #resuming: Promise<void> | undefined;
+  #askingAgain: Promise<void> | undefined;
   readonly #copies = new Copies();
   /** The number of appends that are waiting in `#prepare`. */
   #preparing = 0;
@@ -684,6 +685,9 @@ export class Replicator {
     if (!log.hasWritten) {
       this.#resuming ??= this.#resumeNumbering();
       await this.#resuming;
+    } else if (this.#askingAgain !== undefined || (!keeps && this.refusals.ofAll("push", this.#keepers))) {
+      this.#askingAgain ??= this.#askAgain();
+      await this.#askingAgain;
     }
     if (this.#stoppedBy !== undefined) throw this.#stoppedBy;
     if (keeps) return;
@@ -771,6 +775,15 @@ export class Replicator {
       break;
     }
     cancel();
+  }
+
+  /** Asks the keepers whether they still refuse. This node cannot see when new rules have reached them. */
+  async #askAgain(): Promise<void> {
+    const end = new AbortController();
+    const cancel = this.deadlines.after(RESUME_WAIT_MS, () => end.abort());
+    await Promise.all(this.#keepers.map(({ id }) => this.#queryOwnEvents(id, end.signal)));
+    cancel();
+    this.#askingAgain = undefined;
   }
 
   /** Asks a keeper which events of this node it has. Returns undefined if the keeper does not answer or refuses. */
