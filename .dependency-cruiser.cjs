@@ -58,7 +58,10 @@ module.exports = {
       comment: "events get their clock, disk and network from the host; they use only modules of Node without I/O",
       severity: "error",
       from: { path: "^packages/events/src/", pathNot: "\\.test\\.ts$|/testing/" },
-      to: { dependencyTypes: ["core"], pathNot: "^(node:)?(crypto|events|path|stream|util|util/types|zlib)$" },
+      to: {
+        dependencyTypes: ["core"],
+        pathNot: "^(node:)?(crypto|events|path|stream|stream/promises|util|util/types|zlib)$",
+      },
     },
     {
       name: "no-deep-imports",

@@ -7,7 +7,7 @@
  */
 import { type Batch, Position } from "@meshwork/log";
 import type { ArchiveObject } from "./names.js";
-import { addIfNew } from "./walk.js";
+import { addIfNew } from "./new-batches.js";
 
 export class Repetition {
   readonly damaged: ArchiveObject;

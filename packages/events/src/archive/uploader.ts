@@ -14,9 +14,9 @@ import type { Catalog, View } from "./catalog.js";
 import type { ArchiveContext } from "./context.js";
 import { roomFor } from "./downloads.js";
 import type { ArchiveObject } from "./names.js";
+import { addIfNew } from "./new-batches.js";
 import { batchesIn, encodeObject, packBatches } from "./object-format.js";
 import { rulesMarkerOf, storeRulesMarker } from "./rules-marker.js";
-import { addIfNew } from "./walk.js";
 
 const NEVER = Number.POSITIVE_INFINITY;
 /** Keepers take over one after the other at this interval, or at three times the duration of their last upload. */

@@ -1,11 +1,12 @@
 /** Reads the chain from a position, and proves what it finds (rule 8). */
-import { addSpan, type Batch, type Pacing, type Position } from "@meshwork/log";
+import type { Batch, Pacing, Position } from "@meshwork/log";
 import type { Unproven } from "@meshwork/replicator";
 import { unlessAborted } from "../timers.js";
 import type { Catalog } from "./catalog.js";
 import type { ArchiveContext } from "./context.js";
 import type { Requester } from "./downloads.js";
 import type { ArchiveObject } from "./names.js";
+import { addIfNew } from "./new-batches.js";
 import { ObjectStream } from "./object-stream.js";
 
 export interface Walk extends Pacing {
@@ -55,14 +56,6 @@ export async function* walk(context: ArchiveContext, catalog: Catalog, options: 
   } finally {
     stream.close();
   }
-}
-
-/** Adds the batch to the position. Returns false if the position already had all its events. */
-export function addIfNew(position: Position, batch: Batch): boolean {
-  position.incarnations.learnIfUnknown(batch.writer, batch.incarnation, batch.origin);
-  const isNew = position.missing(batch.writer, batch.incarnation, batch.first, batch.last).length > 0;
-  if (isNew) addSpan(position, batch);
-  return isNew;
 }
 
 /** Bisects the objects. Returns an index before which no object has one of the events. */
