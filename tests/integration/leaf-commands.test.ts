@@ -42,7 +42,7 @@ test("what a leaf cannot do fails with the reason", async () => {
 
 test("a stopped leaf stays a leaf, until a flag says otherwise", async () => {
   await leaf.stop();
-  expect(await errorOf("read", "readings")).toContain("no node runs here");
+  expect(await errorOf("read", "readings")).toMatch(/no node of fleet\d+ runs here/);
   expect(await truck.run("node", "--check")).toMatch(/SEND_EVERY_MS +last start +1s\n.*SYNC_EVERY_MS .* 60s/);
   const withoutFile = ["node", "--check", "--config", "off", "--label", "Truck 7"];
   expect(await truck.run(...withoutFile)).toMatch(/MESH_LEAF +last start +1/);
