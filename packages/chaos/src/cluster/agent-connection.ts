@@ -11,7 +11,7 @@ import type { AgentCall, AgentInput, AgentMessage, AgentOutput, AgentRequest, To
 
 const CONNECT_TIMEOUT_MS = 5_000;
 const RETRY_MS = 50;
-/** Longer than any timeout inside the agent. Only a frozen agent exceeds it. */
+/** This timeout is longer than any timeout inside the agent, so only a frozen agent exceeds it. */
 const CALL_TIMEOUT_MS = 15_000;
 
 interface Waiting {
@@ -91,7 +91,7 @@ export class AgentConnection {
 
 /** Calls `handle` with each line of JSON from an agent's socket. A line is incomplete if its sender was killed while writing. */
 export function onLines<T>(socket: Socket, handle: (message: T) => void): void {
-  // readline emits the socket's errors again.
+  // readline re-emits the socket's errors, so it needs an error listener of its own.
   const lines = createInterface({ input: socket }).on("error", () => socket.destroy());
   lines.on("line", (line) => {
     let message: T;

@@ -32,14 +32,14 @@ export type NoteOutcome =
   | { readonly kind: "acknowledged"; readonly note: string; readonly to: string; readonly sentAtMs: number }
   | { readonly kind: "failed"; readonly to: string; readonly code: string; readonly sentAtMs: number };
 
-/** An event of a kept topic that a keeper has on disk. `life` is the run of the process that appended it. */
+/** An event that a keeper has stored on disk. `life` identifies the run of the process that appended the event. */
 export interface ConfirmedEvent {
   readonly life: string;
   readonly number: number;
 }
 
 export interface ReadEvents {
-  /** The numbers by life. */
+  /** The numbers of the events that were read, for each run of a writer's process (`ConfirmedEvent.life`). */
   readonly received: Readonly<Record<string, Ranges>>;
   /** How many events were read more than once. */
   readonly doubled: number;
@@ -49,7 +49,7 @@ export interface ReadEvents {
 export interface AgentCalls {
   directory: [input: Nothing, output: readonly Listed[]];
   stats: [input: Nothing, output: NodeStats];
-  /** Sends a request to the target and waits for the answer. `address` is where the connection leads. */
+  /** Sends a request to the target and waits for the answer. `address` is the remote address of the connection. */
   echo: [
     input: { readonly target: string; readonly timeoutMs: number },
     output: { readonly roundTripMs: number; readonly endedAtMs: number; readonly address: string | undefined },
@@ -63,7 +63,7 @@ export interface AgentCalls {
   notes: [input: { readonly intervalMs: number; readonly among?: readonly string[] }, output: Nothing];
   /** Resolves a name through the host's name servers, with a single try. */
   resolve: [input: { readonly host: string; readonly timeoutMs: number }, output: { readonly address: string }];
-  /** Blocks the event loop, as a faulty program would. Answers before it begins. */
+  /** Blocks the event loop, as a faulty program would. The agent answers the call before it blocks. */
   block: [input: { readonly forMs: number }, output: Nothing];
   /** Starts or ends a thread that keeps a core busy. */
   burn: [input: { readonly on: boolean }, output: Nothing];
@@ -72,11 +72,14 @@ export interface AgentCalls {
   /** A blind agent reports the state from before it was blinded, and refuses requests. */
   blind: [input: { readonly shut: boolean }, output: Nothing];
   failure: [input: Nothing, output: { readonly code: string } | null];
-  /** For soaks. Processes without a node answer it, too. */
+  /** Measures the resource usage of the process, for soak tests. Processes without a node answer this call too. */
   figures: [input: { readonly collect: boolean }, output: ProcessFigures];
-  /** Appends an event to a kept topic this often; 0 stops it. Resolves with the directory that stores them. */
+  /**
+   * Appends an event to a stored topic every `intervalMs`; 0 stops the appending. Resolves with the directory that
+   * stores the events.
+   */
   append: [input: { readonly intervalMs: number; readonly seed: number }, output: { readonly dataDir: string }];
-  /** The events of all nodes that this one has read. Makes sure that it reads on. */
+  /** Returns the events that this node has read from all writers, and restarts its reader if the reader has ended. */
   events: [input: Nothing, output: ReadEvents];
   /** Leaks memory on purpose. */
   leak: [input: { readonly bytesPerHour: number }, output: Nothing];

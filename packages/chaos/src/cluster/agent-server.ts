@@ -19,7 +19,7 @@ export async function serveNodeAgent(node: MeshNode): Promise<void> {
   await serve(directory, new NodeAgent(node, directory));
 }
 
-/** The agent of the console or the launcher, which tells only what the process uses. */
+/** Serves the agent of the console or the launcher. This agent only reports the resource usage of its process. */
 export async function serveProcessAgent(launcherPid: number): Promise<void> {
   await serve(chaosDirectory(launcherPid), {
     open: () => {},
@@ -35,7 +35,8 @@ interface Agent {
 }
 
 async function serve(directory: string, agent: Agent): Promise<void> {
-  // Node.js opens standard error when the first socket closes, which would look like a new handle in a soak.
+  // Open standard error now. Otherwise Node.js opens it when the first socket closes, and a soak would count it as a
+  // leaked handle.
   void process.stderr;
   let current: Socket | undefined;
   const server = createServer((socket) => {

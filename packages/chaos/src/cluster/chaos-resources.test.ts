@@ -1,4 +1,7 @@
-/** What a launcher provides without a lab: only a collector. (With a lab: tests/lab/attached.full.test.ts.) */
+/**
+ * Tests a launcher without a lab, which provides only a collector. tests/lab/attached.full.test.ts covers a launcher
+ * with a lab.
+ */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -25,7 +25,10 @@ const CONSOLE_SLOT = "console";
 export interface ChaosResourcesOptions {
   /** If true, a new lab is started, and ends with the resources. Throws MESH_E_LAB_UNABLE if the machine cannot run one. */
   readonly lab: boolean | Lab;
-  /** Whether the nodes already export to the user's own collector. No collector is started then, except in a lab, which cannot reach the user's. */
+  /**
+   * Whether the nodes already export to the user's own collector. If so, a collector is started only in a lab, because
+   * the hosts of a lab cannot reach the user's collector.
+   */
   readonly hasCollector: boolean;
   /** The directory of the cluster's owner (places.ts). */
   readonly directory: string;
@@ -41,10 +44,13 @@ export interface Place {
 
 interface Slot {
   readonly host: LabHost | undefined;
-  /** The node's usual data directory, and the one with its latest data. */
+  /** `home` is the node's usual data directory. `latest` is the directory that holds its newest data. */
   home?: string;
   latest?: string;
-  /** Special conditions. `disk` is the node's data directory on the small disk, until its next start without it. */
+  /**
+   * The special conditions under which the node starts. `disk` is its data directory on the small disk, and is used
+   * until the node next starts under normal conditions.
+   */
   settled?: { readonly env: Readonly<Record<string, string>>; readonly disk?: string };
 }
 
@@ -102,17 +108,20 @@ export class ChaosResources {
     return this.hostOf(CONSOLE_SLOT);
   }
 
-  /** Gives the slot a host, unless it has one: this one, or any that is free. */
+  /** Returns the host of the slot. A slot without a host first gets `host`, or any free host if `host` is omitted. */
   hostOf(slot: string, host?: LabHost): LabHost | undefined {
     return this.#slot(slot, host).host;
   }
 
-  /** Called for each start of a process. `dataDir` belongs to the slot. */
+  /**
+   * Returns the command prefix and the environment for the slot's process. Called before each start. `dataDir` is the
+   * slot's usual data directory.
+   */
   placeFor(slot: string, dataDir: string): Place {
     const known = this.#slot(slot);
     const { host, settled } = known;
     const prefix = host === undefined ? [] : onHost(host);
-    // The mesh is alone in its lab.
+    // An open mesh is safe in a lab, because nothing else runs in the lab's network.
     const open = host === undefined ? {} : { MESH_ALLOW_OPEN: "1" };
     if (slot === CONSOLE_SLOT) return { prefix, env: open };
     known.home = dataDir;
@@ -135,7 +144,7 @@ export class ChaosResources {
   async vacate(slot: string): Promise<void> {
     const known = this.#slots.get(slot);
     if (known === undefined) return;
-    // Otherwise somebody has deleted the node.
+    // Move the data back to the usual directory. If that directory is missing, somebody has deleted the node.
     if (known.home !== undefined && existsSync(known.home)) moveData(known, known.home);
     this.#slots.delete(slot);
     const { host } = known;
@@ -150,7 +159,7 @@ export class ChaosResources {
     await this.#services.set({ collector: state });
   }
 
-  /** Applies from the node's next start on. Throws MESH_E_BAD_OPTION. */
+  /** Sets special conditions for the node in a slot. They take effect at its next start. Throws MESH_E_BAD_OPTION. */
   settle(slot: string, conditions: Conditions): void {
     const known = this.#slots.get(slot);
     if (known?.host === undefined || this.injector === undefined)
@@ -204,7 +213,8 @@ export class ChaosResources {
 
   /** Reverts all active faults. Resolves with the errors of those that could not be reverted. The launcher restarts killed nodes. */
   async undo(): Promise<readonly string[]> {
-    // The console also ends when the whole cluster ends. `close` removes everything then.
+    // `undo` is also called when the console exits because the whole cluster shuts down. In that case, `close` removes
+    // everything.
     if (this.#closed) return [];
     const problems = [...((await this.injector?.undoAll()) ?? [])];
     const tell = (error: Error) => problems.push(error.message);
@@ -239,14 +249,20 @@ export class ChaosResources {
   }
 }
 
-/** To be called while the node does not run. Its identity has the latest generation, and its events may exist nowhere else. */
+/**
+ * Copies a node's newest data to the directory `to`. The node must not be running. The data has to follow the node,
+ * because it holds the latest generation of its identity, and events that may exist nowhere else.
+ */
 function moveData(slot: Slot, to: string): void {
   const from = slot.latest ?? slot.home;
   if (from !== undefined && from !== to && existsSync(from)) copyData(from, to);
   slot.latest = to;
 }
 
-/** The services end with the cluster, because the next one in the same lab starts its own on the same ports. */
+/**
+ * Controls the running services of a cluster. They must end with the cluster, because the next cluster in the same lab
+ * uses the same ports.
+ */
 interface ServicesHandle {
   readonly collectorUrl: string;
   set(change: Partial<Services>): Promise<void>;

@@ -1,6 +1,6 @@
 /**
- * A node as the judge sees it: the changes that its directory reported, calls to its agent, and signals to its process. Its owner has the process
- * (owner.ts). Owner: the cluster.
+ * A node as the judge sees it: the changes that its directory reported, calls to its agent, and signals to its process.
+ * The process itself is controlled through `Processes` (owner.ts). Owner: the cluster.
  */
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -24,7 +24,10 @@ import { socketOf } from "./places.js";
 const END_WITHIN_MS = 30_000;
 const END_POLL_MS = 100;
 const WAIT_POLL_MS = 50;
-/** Since the last `forget`. A fault in a cluster of 18 nodes makes a few hundred changes. */
+/**
+ * The most changes that are recorded between two calls of `forget`. A fault in a cluster of 18 nodes causes a few
+ * hundred changes.
+ */
 const MAX_CHANGES = 20_000;
 const MAX_NOTES = 100_000;
 
@@ -35,7 +38,7 @@ export class ClusterNode {
   readonly observes: readonly string[];
   /** Undefined if the node runs in the machine's own network. */
   readonly host: LabHost | undefined;
-  /** Empty before the first start, like the next fields. */
+  /** This field and the following fields are empty until the node first starts. */
   id = "";
   name = "";
   /** `<id>@<ip:port>` */
@@ -43,15 +46,21 @@ export class ClusterNode {
   pid = 0;
   dataDir = "";
   bootMs = 0;
-  /** Added to the environment at each start. Only a temporary cluster takes it, and a changed `dataDir`. */
+  /**
+   * Variables that are added to the environment at each start. These variables and a changed `dataDir` take effect only
+   * in a temporary cluster.
+   */
   extraEnv: Readonly<Record<string, string>> = {};
   /** Changes of the node's directory since the last `forget`, oldest first. */
   changes: Change[] = [];
   /** Outcomes of test messages that were sent since the last `forget`. */
   notes: NoteOutcome[] = [];
-  /** Some changes were dropped because there were too many. The absence of a change proves nothing then. */
+  /**
+   * True if changes were dropped because there were too many. A change may then have happened without being in
+   * `changes`.
+   */
   overflowed = false;
-  /** Called for each event of the node that a keeper has. */
+  /** Called each time a keeper confirms an event that this node has appended. */
   onConfirmed: (event: ConfirmedEvent) => void = () => {};
   readonly #listeners = new Set<(change: Change) => void>();
   #forgotAtMs = Number.NEGATIVE_INFINITY;
@@ -63,7 +72,7 @@ export class ClusterNode {
   #isStoppedByRun = false;
   #frozen = false;
 
-  /** `directory` has the socket of the agent (places.ts). */
+  /** `directory` contains the agent's socket (places.ts). */
   constructor(process: RunningProcess, processes: Processes, directory: string, host?: LabHost) {
     this.slot = process.slot;
     this.mesh = process.mesh;
@@ -152,8 +161,8 @@ export class ClusterNode {
   }
 
   /**
-   * Starts the node, again with the same identity if it had one. Resolves when it is ready and its agent is connected. Only a temporary cluster lets the
-   * caller choose seeds and contacts.
+   * Starts the node. A node that ran before keeps its identity. Resolves when the node is ready and its agent is
+   * connected. Only a temporary cluster lets the caller choose seeds and contacts.
    */
   async start(seeds?: readonly string[], contacts?: Contacts): Promise<ClusterNode["info"]> {
     const { dataDir, extraEnv: env } = this;
@@ -161,12 +170,12 @@ export class ClusterNode {
     return this.info;
   }
 
-  /** The same, as programs for earlier versions call it. */
+  /** An alias of `start`, for programs that were written for earlier versions. */
   async restart(): Promise<void> {
     await this.start();
   }
 
-  /** Like `start`, but `start` brings the process back. */
+  /** Restarts the node's process with the given function, and then connects to its agent. */
   async startWith(start: () => Promise<void>): Promise<void> {
     this.#isStoppedByRun = true;
     await start();
@@ -193,7 +202,7 @@ export class ClusterNode {
     }
   }
 
-  /** From now on this run is responsible for whatever happens to the process. */
+  /** Disconnects from the agent. Later changes of the process no longer count as outside interference. */
   leave(): void {
     this.#isStoppedByRun = true;
     this.detach();
@@ -231,7 +240,7 @@ export class ClusterNode {
       };
       const listener = (change: Change) => matches(change) && end(change);
       this.#listeners.add(listener);
-      // Does not keep the process alive when a run is stopped.
+      // The timer must not keep the process alive after a run has been stopped.
       const late = setTimeout(end, Math.max(0, deadlineMs - monotonicMs())).unref();
     });
   }
@@ -254,7 +263,7 @@ export class ClusterNode {
     for (const event of events) this.onConfirmed(event);
     if (this.changes.length + changes.length > MAX_CHANGES) this.overflowed = true;
     else this.changes.push(...changes);
-    // A message that was sent before `forget` says nothing about the time after it.
+    // Ignore messages that were sent before `forget`, because they belong to the previous recording.
     const recent = notes.filter(({ sentAtMs }) => sentAtMs >= this.#forgotAtMs);
     if (this.notes.length < MAX_NOTES) this.notes.push(...recent);
     for (const change of changes) for (const listener of [...this.#listeners]) listener(change);

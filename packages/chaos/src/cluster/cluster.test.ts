@@ -50,10 +50,10 @@ test("a node reports changes of its directory and answers questions about its co
       sinceMs + 110_000,
     );
     expect(joined?.atMs).toBeGreaterThanOrEqual(sinceMs);
-    // A node that is no process of this cluster is neither a ghost nor a target for messages.
+    // A node that was started outside this cluster is not reported as a stale entry, and receives no test messages.
     expect(await cluster.whole(0)).toBeUndefined();
     expect(cluster.noteTargets).toEqual([node.id]);
-    // The others may list it before it lists them.
+    // Wait for the join, because the members may list the new node before it lists them.
     await other.joined();
     await other.request(node.id, "chaos.note", "a-1");
     expect(cluster.receivedNotes()).toEqual(["a-1"]);
@@ -112,7 +112,7 @@ test("a blind node reports its last known state and refuses requests", async () 
   await expect(attached?.call("echo", { target: node.id, timeoutMs: 1_000 })).rejects.toThrow("blind");
   expect(await attached?.call("directory", {})).toHaveLength(1);
   cluster.close();
-  // The agents are no longer blind for a new judge.
+  // When a new judge connects, the agents are no longer blind.
   cluster = await Cluster.open(processes, harmless, directory);
   await cluster.nodes[0]?.call("echo", { target: node.id, timeoutMs: 60_000 });
 });

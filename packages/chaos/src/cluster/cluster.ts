@@ -1,12 +1,12 @@
 /**
- * Real processes as the judge sees them: those that hold exactly one node, as listed by their owner. That is the launcher of a running cluster (`open`), or
- * this process for a temporary one (`up`). The console and nodes that were started elsewhere do not belong to it: the judge neither asks them anything
- * nor injects faults into them.
+ * The judge's view of a cluster: all processes that run exactly one node. The owner of the processes lists them. For a
+ * running cluster (`open`), the owner is its launcher; for a temporary cluster (`up`), it is this process. The console
+ * and nodes that were started elsewhere are not included: the judge neither queries them nor injects faults into them.
  *
  * Other people may change the cluster during a run. The run then fails and names the interference (`disturbances`).
  *
- * Owner: one chaos run; `close` detaches from all nodes, `down` ends a temporary cluster. Bounds: one entry per process, plus processes that ended since the
- * last fault began.
+ * Owner: one chaos run; `close` detaches from all nodes, `down` ends a temporary cluster. Bounds: one entry per
+ * process, plus processes that ended since the last fault began.
  */
 import { mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -41,16 +41,16 @@ const ASK_TIMEOUT_MS = 5_000;
 export interface ClusterOptions {
   /** Undefined if the cluster runs on loopback, where only process faults are possible. */
   readonly lab: Lab | undefined;
-  /** The environment of a run without a lab. Its ledger lets others find and end the run. */
+  /** The environment of a run without a lab. Its ledger lets other processes find and end the run. */
   readonly loopback?: Loopback | undefined;
-  /** Without a lab: whether nodes export telemetry to a collector in this process. */
+  /** Whether nodes export telemetry to a collector in this process. This option applies only without a lab. */
   readonly collector?: boolean;
   readonly meshes?: readonly string[];
   readonly types?: Readonly<Record<string, number>>;
 }
 
 export class Cluster {
-  /** Only in a temporary cluster. */
+  /** The lab in which the nodes run. It is set only for a temporary cluster. */
   lab: Lab | undefined;
   meshes: readonly string[] = [];
   #own: OwnProcesses | undefined;
@@ -66,7 +66,10 @@ export class Cluster {
   #known: ClusterNode[] = [];
   #gone: ClusterNode[] = [];
   readonly #disturbed = new Set<string>();
-  /** Ids of nodes that a soak starts, stops or replaces beside the fault. Bounded by `MAX_CHANGING`; the oldest have been gone for long. */
+  /**
+   * Ids of nodes that a soak starts, stops or replaces independently of the fault. Beyond `MAX_CHANGING`, the oldest id
+   * is dropped, because its node left long ago.
+   */
   readonly #changing = new Set<string>();
   /** The processes that this run is ending. Each stays here until the launcher no longer lists it. */
   #endingPids: readonly number[] = [];
@@ -84,7 +87,7 @@ export class Cluster {
     cluster.meshes = meshes ?? DEFAULT_SHAPE.meshes;
     const start = async ({ slot }: { readonly slot: string }) => {
       await own.restart(slot);
-      // At once, so that the cluster also knows what the node hears first.
+      // Connect to the agent at once, so that the first changes of the node's directory are recorded too.
       await cluster.look();
     };
     try {
@@ -131,24 +134,27 @@ export class Cluster {
     return [...this.#known, ...this.#gone];
   }
 
-  /** From now on, nobody is judged by this node. */
+  /**
+   * Marks a node as joining or leaving independently of the fault. The judge ignores the node until `settled` is
+   * called.
+   */
   change(id: string): void {
     this.#changing.add(id);
     const [oldest] = this.#changing.size > MAX_CHANGING ? this.#changing : [];
     if (oldest !== undefined) this.#changing.delete(oldest);
   }
 
-  /** The node is a member like any other again. */
+  /** Undoes `change`, so that the judge treats the node as a normal member again. */
   settled(id: string): void {
     this.#changing.delete(id);
   }
 
-  /** Whether this node comes or goes for another reason than the fault. Nobody is judged by it. */
+  /** Whether the node is joining or leaving independently of the fault. The judge ignores such nodes. */
   isChanging(id: string): boolean {
     return this.#changing.has(id);
   }
 
-  /** Only these nodes handle test messages. */
+  /** The ids of the nodes that can receive test messages. */
   get noteTargets(): readonly string[] {
     return this.#known.map(({ id }) => id);
   }
@@ -174,8 +180,8 @@ export class Cluster {
   }
 
   /**
-   * Makes sure that a node of the same mesh and type takes the place of this one, which is dead or is stopped now. In a running cluster it is the same
-   * node, because the cluster belongs to its user.
+   * Replaces `node` with a node of the same mesh and type. A temporary cluster stops `node` if it still runs, and
+   * starts a new node. A running cluster restarts the same node, because the cluster belongs to its user.
    */
   async refill(node: ClusterNode): Promise<void> {
     if (this.#own === undefined) return this.restart(node);
@@ -198,7 +204,10 @@ export class Cluster {
     return this.#own.beside(mesh, type);
   }
 
-  /** The path of a directory that does not exist yet and ends with the cluster, for programs that use version 0.1. */
+  /**
+   * Returns the path of a directory that does not exist yet and is deleted with the cluster. Programs written for
+   * version 0.1 call this method.
+   */
   freshDirectory(): string {
     return join(this.#directory, `fresh-${++this.#freshDirectories}`);
   }
@@ -208,7 +217,10 @@ export class Cluster {
     await this.#environment.dismiss(node.slot);
   }
 
-  /** Also deletes the node's events. Only a soak may do that, because nobody else uses its cluster. */
+  /**
+   * Like `retire`, but also deletes the node's events. Only a soak may call this, because nobody else uses a soak's
+   * cluster.
+   */
   async destroy(node: ClusterNode): Promise<void> {
     this.#leave(node);
     await this.#environment.destroy(node.slot);
@@ -221,7 +233,7 @@ export class Cluster {
     this.#gone.push(node);
   }
 
-  /** See ChaosEnvironment. */
+  /** Restarts the node under special conditions (see `ChaosEnvironment.settle`). */
   settle(node: ClusterNode, conditions: Conditions): Promise<void> {
     return node.startWith(() => this.#environment.settle(node.slot, conditions));
   }
@@ -244,7 +256,10 @@ export class Cluster {
     return this.#environment.lab?.injector;
   }
 
-  /** Names of all hosts except those of these nodes, also of the console's and of free ones, so that a node can be cut off from everything. */
+  /**
+   * Returns the names of all hosts except the hosts of `nodes`. The console's host and free hosts are included, so that
+   * a node can be cut off from everything.
+   */
   hostsBut(nodes: readonly ClusterNode[]): readonly string[] {
     const theirs = new Set(nodes.map(({ host }) => host?.name));
     return [...this.#everyHost].filter((name) => !theirs.has(name));
@@ -260,7 +275,7 @@ export class Cluster {
     return [...this.#disturbed];
   }
 
-  /** Discards what was recorded, so that the next fault starts without it. */
+  /** Discards everything that was recorded, so that the next fault starts with an empty recording. */
   forget(): void {
     this.#gone = [];
     this.#disturbed.clear();

@@ -3,7 +3,9 @@ import { once } from "node:events";
 import { createServer, type Server } from "node:http";
 import type { AddressInfo } from "node:net";
 
-/** `gone`: connections are refused. `hanging`: requests are read but never answered. */
+/**
+ * A collector that is `gone` refuses connections. A collector that is `hanging` reads requests but never answers them.
+ */
 export type CollectorState = "ok" | "gone" | "hanging";
 
 export class Collector {
@@ -28,7 +30,7 @@ export class Collector {
     });
   }
 
-  /** Valid once the collector has been started. */
+  /** The collector's URL. It is valid once the collector has been started. */
   get url(): string {
     return `http://${this.#host}:${this.#port}`;
   }
@@ -58,7 +60,7 @@ export class Collector {
 /** The state of the hub's services (services-process.ts). */
 export interface Services {
   collector: CollectorState;
-  /** `gone`: queries are read but never answered. */
+  /** The state of the name server. In the state `gone`, it reads queries but never answers them. */
   dns: "ok" | "gone";
 }
 

@@ -1,10 +1,12 @@
 /**
- * Appends numbered events to a kept topic, and reads those of all nodes. Each event that a keeper has confirmed is reported at once, so that the judge
- * also knows those from just before a SIGKILL.
+ * Appends numbered events to a stored topic, and reads the events of all nodes. Each event that a keeper has confirmed
+ * is reported at once, so that the judge also learns of events from just before a SIGKILL.
  *
- * A life is a single run of a node's process. For each, the numbers count up from 1, and thousands of events are stored as a single range.
+ * A "life" is a single run of a node's process. Each life numbers its events from 1, so thousands of events can be
+ * stored as a single range.
  *
- * A node that reads follows the topic while traffic is on. Otherwise it reads what is there. It always continues from its position.
+ * While traffic is on, the reader follows the topic live. Otherwise it stops after the events that are already stored.
+ * It always resumes from its last position.
  *
  * Owner: the agent in a node's process. Bound: a range set for each of the last `MAX_LIVES` writers.
  */
@@ -53,7 +55,7 @@ export class EventTraffic {
     arm();
   }
 
-  /** Also ends the reading, so that no stream stays open. */
+  /** Stops appending, and also stops reading so that no stream stays open. */
   stop(): void {
     clearTimeout(this.#timer);
     this.#timer = undefined;
@@ -68,17 +70,17 @@ export class EventTraffic {
       await this.#node.append(EVENTS_TOPIC, event, { copies: 1 });
       this.#onConfirmed(event.number);
     } catch {
-      // It may still arrive, but nobody has promised it.
+      // The event may still be stored, but it is not reported because no keeper has confirmed it.
     }
   }
 
-  /** What was read until now. Makes sure that the node reads on. */
+  /** Returns the events that were read so far, and starts the reader if it is not running. */
   readLog(): ReadEvents {
     if (this.#reading === undefined) {
       const reading = new AbortController();
       this.#reading = reading;
       void this.#read(this.#timer !== undefined, reading.signal)
-        // The next call continues.
+        // If reading fails, the next call of `readLog` resumes it.
         .catch(() => {})
         .finally(() => {
           if (this.#reading === reading) this.#reading = undefined;

@@ -6,7 +6,7 @@ import { collectedHeap } from "./process-figures.js";
 type Work = (from: Readonly<Record<string, number>>, count: number) => number;
 
 const FUNCTIONS = 1_000;
-/** Far more than what the modules of earlier test files still add or release meanwhile. */
+/** This amount is far above the memory that modules of earlier test files may allocate or release during the test. */
 const COMPILED_BYTES = 2_000_000;
 const SETTLED_BYTES = 50_000;
 

@@ -29,10 +29,10 @@ import { readProcessFigures } from "./process-figures.js";
 /** Reports are sent in batches, because 18 nodes report each change at the same time. */
 const FLUSH_MS = 10;
 const NOTE_TIMEOUT_MS = 3_000;
-/** Pending test messages. Above this limit the next one is left out. */
+/** The most test messages that may be pending. At this limit, the next message is skipped. */
 const MAX_NOTES_OPEN = 32;
 const MAX_NOTE_BYTES = 128;
-/** Enough for half a million messages. On a running cluster, the file is emptied before each fault. */
+/** This size holds half a million test messages. On a running cluster, the file is emptied before each fault. */
 const MAX_FILE_BYTES = 16 << 20;
 const BYTES_PER_NUMBER = 8;
 const LEAK_INTERVAL_MS = 1_000;
@@ -80,7 +80,7 @@ export class NodeAgent {
     for (const entry of this.#node.directory.entries()) this.#noteChange({ kind: "joined", entry, atMs: 0 });
   }
 
-  /** The judge has disconnected. Ends the traffic, the busy thread and the blindness. */
+  /** Called when the judge disconnects. Stops the traffic and the busy thread, and leaves blind mode. */
   shut(): void {
     clearInterval(this.#notesTimer);
     clearTimeout(this.#flushTimer);
@@ -137,7 +137,7 @@ export class NodeAgent {
         return {};
       },
       burn: async ({ on }) => {
-        // The next one is in its place before the wait, so that no call can lose another's thread.
+        // Replace the field before awaiting the old thread, so that concurrent calls cannot lose track of a thread.
         const before = this.#burner;
         this.#burner = on ? new Worker("for (;;);", { eval: true }) : undefined;
         await before?.terminate();
@@ -145,7 +145,7 @@ export class NodeAgent {
       },
       hoard: async ({ bytes }) => {
         for (let taken = 0; taken < bytes; taken += 1 << 20) {
-          // Filled with a value, so that the kernel really assigns the pages.
+          // The buffer is filled with a value, so that the kernel really assigns the pages.
           this.#hoard.push(Buffer.alloc(1 << 20, 1));
           await sleep(1);
         }

@@ -1,6 +1,6 @@
 /**
- * Files in which nodes list the test messages that they have received, one for each id. All processes with the same identity append to the same file, so
- * it also tells what a duplicate has answered.
+ * Files in which nodes list the test messages that they have received. There is one file for each node id. A duplicate
+ * of a node has the same id, so the file also lists the messages that the duplicate has received.
  */
 import { readdirSync, readFileSync, truncateSync } from "node:fs";
 import { join } from "node:path";

@@ -1,9 +1,9 @@
 /**
- * The processes of a temporary cluster, and single ones beside a cluster, such as duplicates. Each node runs on its own host of a lab, or on loopback. Its
- * process dies with this one.
+ * Runs the processes of a temporary cluster, and extra nodes outside a cluster, such as duplicates. Each node runs on
+ * its own host of a lab, or on loopback. The child processes die when this process dies.
  *
- * Owner: a Cluster, or whoever needs a node beside one. `end` kills the processes; the lab's `down` removes the hosts. Bounds: one entry for each node until
- * it is dismissed.
+ * Owner: a Cluster, or any code that needs an extra node. `end` kills the processes; the lab's `down` removes the
+ * hosts. Bounds: one entry for each node until it is dismissed.
  */
 import { cpSync, lstatSync, mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
@@ -34,7 +34,10 @@ const SEEDS = 2;
 /** Even on a busy machine, only a start that hangs takes so long. */
 const START_WITHIN_MS = 120_000;
 const STOP_WITHIN_MS = 15_000;
-/** The process must not survive this one, even if it is frozen. `onHost` has the same command. */
+/**
+ * A command prefix that kills the child when its parent dies, even if the child is frozen. `onHost` uses the same
+ * command.
+ */
 const DIES_WITH_PARENT = process.platform === "linux" ? ["setpriv", "--pdeathsig", "KILL", "--"] : [];
 const IDENTITY_FILE = "identity.json";
 
@@ -79,8 +82,8 @@ export class OwnProcesses implements Processes, ChaosEnvironment {
   #count = 0;
 
   /**
-   * `directory` has the agents' sockets and the received test messages (places.ts). With `ledger`, others find the processes if this one is killed.
-   * `resources` are for members of a cluster.
+   * `directory` contains the agents' sockets and the received test messages (places.ts). `ledger` records the children,
+   * so that they can be found if this process is killed. `resources` are used only for members of a cluster.
    */
   constructor(directory: string, ledger?: Ledger, resources?: ClusterResources) {
     this.#directory = directory;
@@ -118,7 +121,7 @@ export class OwnProcesses implements Processes, ChaosEnvironment {
     return slot;
   }
 
-  /** A node that is no member of the cluster. It has not been started yet. */
+  /** Creates a node that is not a member of the cluster. The caller starts it. */
   beside(mesh: string, type: string, options?: PlaceOptions): ClusterNode {
     const entry = this.#entry(this.place(mesh, type, options, true));
     return new ClusterNode(entry, this, this.#directory, entry.host);
@@ -175,7 +178,7 @@ export class OwnProcesses implements Processes, ChaosEnvironment {
     } catch (error) {
       run.abort();
       await ended;
-      // The node's own error.
+      // If the child has reported an error of its own, throw that error.
       const { child } = error as { child?: { readonly code: string; readonly message: string } };
       throw child === undefined ? error : Object.assign(new Error(child.message), { code: child.code });
     }
@@ -274,7 +277,7 @@ export class OwnProcesses implements Processes, ChaosEnvironment {
     return members.flatMap(({ slot, seed }) => (seed === undefined || slot === except ? [] : [seed])).slice(0, SEEDS);
   }
 
-  /** Gateways call the other meshes, as in the supervisor. */
+  /** Returns seeds of the other meshes. As in the supervisor, only gateways get such contacts. */
   #contactsOf({ mesh, type }: Entry): Contacts {
     const others = type === "gateway" ? new Set([...this.#entries.values()].map((entry) => entry.mesh)) : [];
     const contacts = [...others].map((other): [string, string[]] => [other, this.#seedsOf(other)]);

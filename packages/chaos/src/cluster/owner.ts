@@ -37,7 +37,7 @@ export interface RunningProcess {
   readonly state: string;
   /** The process holds other nodes, too. */
   readonly shared: boolean;
-  /** The node is no member of the cluster, for example a duplicate. */
+  /** True if the node is not a member of the cluster, for example because it is a duplicate. */
   readonly aside?: boolean;
   readonly pid: number | undefined;
   readonly id: string | undefined;
@@ -48,11 +48,11 @@ export interface RunningProcess {
   readonly bootMs?: number | undefined;
   /** How the last process in this slot ended. */
   readonly exit?: { readonly signal: string | null } | undefined;
-  /** The latest process. Only the process that started it has this. */
+  /** The handle of the slot's latest process. It is set only in the parent of that process. */
   readonly run?: NodeProcess | undefined;
 }
 
-/** Whether the process runs a single member of the cluster, or is frozen. */
+/** Whether the process holds exactly one member of the cluster, and is either ready or frozen. */
 export function isNode({ pid, id, name, shared, aside, state }: RunningProcess): boolean {
   return (
     pid !== undefined &&
@@ -75,7 +75,7 @@ export interface Processes {
   thaw(slot: string): Promise<void>;
 }
 
-/** What the owner of a temporary cluster lets the caller choose. */
+/** Options for starting a node. Only a temporary cluster accepts them. */
 export interface NodeStart {
   readonly seeds?: readonly string[] | undefined;
   readonly contacts?: Contacts | undefined;
@@ -97,13 +97,16 @@ export interface ChaosEnvironment {
   spawn(mesh: string, type: string, host?: LabHost): Promise<string>;
   /** Stops the node gracefully and forgets it. Its events stay on disk. */
   dismiss(slot: string): Promise<void>;
-  /** Also deletes its events. Only for a cluster that was started for the run. */
+  /** Like `dismiss`, but also deletes the node's events. Use it only in a cluster that was started for the run. */
   destroy(slot: string): Promise<void>;
-  /** Restarts the node gracefully under special conditions, with its identity. They apply until `release`. Needs a lab. */
+  /**
+   * Restarts the node gracefully under special conditions, with the same identity. The conditions apply until
+   * `release`. This method needs a lab.
+   */
   settle(slot: string, conditions: Conditions): Promise<void>;
   /** From its next start on, the node in this slot runs under its normal conditions again. Without a slot, this applies to all nodes. */
   release(slot?: string): Promise<void>;
-  /** Rejects if the second process does not start. */
+  /** Starts a second process with the identity of the node in the slot. Rejects if that process does not start. */
   twin(slot: string): Promise<Twin>;
 }
 

@@ -10,7 +10,10 @@ import { isRunning, ownMark, parseMark } from "@meshwork/telemetry/process";
 
 const PREFIX = "meshwork-senses-";
 const OWNER_FILE = "owner.json";
-/** Names the directory for nodes of a temporary cluster, because one process may have several clusters. */
+/**
+ * The environment variable that tells the nodes of a temporary cluster their directory. The parent's pid is not enough,
+ * because one process may run several clusters.
+ */
 export const DIRECTORY_VARIABLE = "CHAOS_DIRECTORY";
 /** macOS allows 104 bytes including the final zero, Linux 108. Node.js cuts a longer path without an error. */
 const MAX_SOCKET_PATH_BYTES = 103;
@@ -51,7 +54,9 @@ function removeStale(): void {
   }
 }
 
-/** Undefined for a directory of version 0.1. */
+/**
+ * Reads which launcher owns the directory. Returns undefined for a directory of version 0.1, which has no owner file.
+ */
 function readOwner(path: string): ReturnType<typeof parseMark> {
   try {
     return parseMark(JSON.parse(readFileSync(join(path, OWNER_FILE), "utf8")));

@@ -1,4 +1,4 @@
-/** What a process uses, for the figures of a soak. */
+/** Measures the resource usage of a process for a soak. */
 import { getHeapCodeStatistics, setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 
@@ -11,7 +11,10 @@ export interface ProcessFigures {
   readonly externalBytes: number | null;
   /** Active resources of the event loop: timers, pending requests and sockets, except for TCP connections (../soak/proc.ts). */
   readonly handles: number;
-  /** QUIC connections of the node, and in `sizes` all its collections. Null and empty for processes without a node. */
+  /**
+   * The number of the node's QUIC connections. `sizes` holds the sizes of all its collections. In a process without a
+   * node, `connections` is null and `sizes` is empty.
+   */
   readonly connections: number | null;
   readonly sizes: Readonly<Record<string, number>>;
   /** Ids of the node's neighbours, over all topics. */
@@ -38,7 +41,10 @@ const CODE_BYTES_PER_COUNTED = 1.5;
 type Collect = (options?: { readonly type: "minor" }) => void;
 /** V8 exposes its garbage collector only with a flag, and only to contexts that are created afterwards. */
 let collect: Collect | undefined;
-/** The statistics include Node's built-in code, which is not on the heap. Only the difference to the first reading is meaningful. */
+/**
+ * The code size at the first reading. Only the growth since then is meaningful, because V8's statistics include Node's
+ * built-in code, which is not on the heap.
+ */
 let codeAtFirst: number | undefined;
 
 /**

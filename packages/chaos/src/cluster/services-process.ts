@@ -14,7 +14,7 @@ names.on("message", (query, { port, address }) => {
   if (state.dns === "ok") names.send(answerTo(query), port, address);
 });
 names.on("error", ({ syscall }: NodeJS.ErrnoException) => {
-  // The parent waits for the process and notices its end.
+  // Exiting reports the failure, because the parent is waiting for this process to start.
   if (syscall === "bind") process.exit(1);
 });
 

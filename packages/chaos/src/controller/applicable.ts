@@ -8,7 +8,7 @@ const NEEDS_LAB = "this cluster runs in the machine's own network; start it with
 const NEEDS_PROCESSES = "all nodes share one process; start the cluster without --inline";
 
 export interface FaultCard extends Pick<Fault, "name" | "summary" | "expects" | "withinMs" | "healedWithinMs"> {
-  /** Abilities of a lab. */
+  /** The abilities that a lab must have for this fault. */
   readonly needs: readonly string[];
   /** Why the fault is not possible in this cluster; null if it is. */
   readonly obstacle: string | null;

@@ -20,8 +20,8 @@ import { ChaosRun, type RunView } from "./run.js";
 
 const MAX_RUNS = 20;
 /**
- * Counts verdicts and the witnesses' waiting times in them. A line takes about 60 bytes in the API. A run of 200 faults in a cluster of 18 nodes has
- * about 2,000 lines.
+ * Limits the size of the stored runs. Each verdict and each witness's waiting time counts as one line. A line takes
+ * about 60 bytes in the API. A run of 200 faults in a cluster of 18 nodes has about 2,000 lines.
  */
 const MAX_LINES = 10_000;
 
@@ -184,7 +184,8 @@ export class ChaosController {
         const obstacle = cards.get(plan.fault.name)?.obstacle ?? null;
         const verdict =
           obstacle === null ? await this.#judge(run, plan, cluster, random) : skipped(plan.fault, obstacle);
-        // Also needed for faults that were aborted before the injection: their target may run under special conditions already.
+        // Release even if the fault was aborted before its injection, because its target may already run under special
+        // conditions.
         if (obstacle === null) await environment.release();
         run.verdicts.push(verdict);
         this.#tellVerdict(verdict);

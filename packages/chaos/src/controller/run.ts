@@ -51,7 +51,9 @@ export class ChaosRun {
     return this.verdicts.reduce((sum, { witnesses = [] }) => sum + 1 + witnesses.length, 0);
   }
 
-  /** The next fault is due, or the run waits for it. */
+  /**
+   * Makes `due` the current fault. `phase` says whether the run is preparing the fault or still waiting for its time.
+   */
   begin(due: Due, phase: "preparing" | "waiting"): void {
     this.hurry = new AbortController();
     this.#current = { due, phase, targets: [], sinceMs: null, withinMs: null, witnesses: 0, known: [] };

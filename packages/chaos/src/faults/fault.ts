@@ -17,7 +17,7 @@ export interface Fault {
   readonly endsProcess?: boolean;
   /** What every witness must detect, in words for users. */
   readonly expects: string;
-  /** Time limit for the witnesses, from the injection. */
+  /** The time within which the witnesses must detect the fault, counted from the injection. */
   readonly withinMs: number;
   /** Time limit from the revert until every node lists exactly the nodes that it should. */
   readonly healedWithinMs: number;
@@ -31,11 +31,17 @@ export interface FaultRun {
   readonly witnesses?: readonly ClusterNode[];
   /** Overrides `Fault.withinMs` if the limit depends on the targets. */
   readonly withinMs?: number;
-  /** May resolve with the monotonic time from which waiting times are measured. Default: the time when it resolves. */
+  /**
+   * Injects the fault. It may resolve with the monotonic time from which waiting times are measured. Default: the time
+   * when it resolves.
+   */
   inject(): Promise<number> | Promise<void>;
-  /** Resolves with the time at which the witness detected the fault, or undefined if it did not until the deadline. */
+  /** Resolves with the time at which the witness detected the fault, or with undefined if the deadline passed first. */
   detect(witness: ClusterNode, sinceMs: number, deadlineMs: number): Promise<number | undefined>;
-  /** Reverts the fault, whatever its state. Always called, exactly once. If `signal` aborts, the fault is not brought to its regular end first. */
+  /**
+   * Reverts the fault, whatever its state. The judge always calls this exactly once. If `signal` aborts, the fault is
+   * reverted without first running to its regular end.
+   */
   revert(signal: AbortSignal): Promise<void>;
   /** Checks further conditions once all directories are correct again. Resolves with an error message if one is violated. */
   verifyHealed?(): Promise<string | undefined>;
@@ -45,7 +51,7 @@ export interface FaultRun {
   excuses?(observer: { readonly id: string }, id: string): boolean;
 }
 
-/** What a fault can use. */
+/** The context that a fault receives when it is prepared. */
 export interface Stage {
   readonly cluster: Cluster;
   /** Returns members of a single mesh. The first one is the requested target, if there is one. */
@@ -86,8 +92,9 @@ export function hostOf({ host }: ClusterNode): LabHost {
 }
 
 /**
- * Detects that all targets have left the witness's directory. Resolves with the time at which the last one did. `beganAtMs` is for faults that take a while to
- * inject, so that a witness may notice them before.
+ * Detects that all targets have left the witness's directory. Resolves with the time at which the last target left.
+ * Pass `beganAtMs` if the injection takes a while, because a witness may notice the fault before the injection has
+ * finished.
  */
 export function goneFrom(targets: readonly { readonly id: string }[], beganAtMs?: () => number): FaultRun["detect"] {
   return async (witness, injectedAtMs, deadlineMs) => {

@@ -57,8 +57,8 @@ async function answersFrom(
 }
 
 /**
- * Resolves with the time at which the request failed with a code that says that the other node cannot be reached. An unlisted node would give another
- * code, so this also proves that the witness still lists it.
+ * Resolves with the time at which a request to `other` failed as unreachable or timed out. A request to an unlisted
+ * node fails with a different code, so this also proves that the witness still lists `other`.
  */
 async function refusalBy(witness: ClusterNode, other: ClusterNode): Promise<number | undefined> {
   try {
@@ -89,7 +89,7 @@ export const partitionSubset = labFault({
       witnesses: [...outside(), ...inside],
       inject: async () => {
         beganAtMs = monotonicMs();
-        // In a soak, some of them may have left since.
+        // List the outside nodes again, because in a soak some may have left since the fault was prepared.
         goneOutside = goneFrom(outside(), () => beganAtMs);
         await every({ cut: true });
       },
@@ -146,7 +146,7 @@ export const lossyLink = labFault({
   },
 });
 
-/** Resolves when a request to the target has taken at least this long. */
+/** Resolves when a request to the target has taken at least `leastMs`. */
 export function slowAnswerFrom(witness: ClusterNode, target: ClusterNode, leastMs: number, deadlineMs: number) {
   return witness.untilTrue(async () => {
     const { roundTripMs, endedAtMs } = await witness.call("echo", { target: target.id, timeoutMs: ECHO_TIMEOUT_MS });

@@ -1,4 +1,4 @@
-/** An environment and processes for tests in which nothing may be harmed. Each attempt fails. */
+/** An environment and processes for tests that must not inject any fault. Every attempt to inject a fault fails. */
 import type { ChaosEnvironment, Processes } from "../owner.js";
 
 export const never = (): Promise<never> => Promise.reject(new Error("nothing may be harmed"));
