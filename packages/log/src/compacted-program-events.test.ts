@@ -1,4 +1,7 @@
-/** A compaction tells the events of programs from the product's own records, although both can have the same key. */
+/**
+ * Tests that a compaction distinguishes the events of programs from meshwork's internal records, even if they have the
+ * same key.
+ */
 import { encodeEvent } from "@meshwork/protocol";
 import { Random } from "@meshwork/protocol/testing";
 import { expect, test } from "vitest";

@@ -1,4 +1,4 @@
-/** Logs of keepers that forget old values. */
+/** Tests the logs of compacting keepers, which delete the old values of each key. */
 
 import { encodeEvent, settlingKeyOf } from "@meshwork/protocol";
 import { Random } from "@meshwork/protocol/testing";
@@ -75,7 +75,8 @@ test("a read that a compaction overtakes gets all events that stay", async () =>
   const log = await openLog(disk, { maxFileBytes: 10_000 });
   const fileCount = async () => (await disk.list()).filter((name) => name.endsWith(".log")).length;
   const staying: number[] = [];
-  // The compaction moves events of the sixth file into the replacement of the fifth one, which the reader has open.
+  // The compaction moves events of the sixth file into the replacement of the fifth file, while the reader has the
+  // fifth file open.
   for (let files = 0; files < 8; files = await fileCount()) {
     const stays = files >= 6 || (files === 5 && staying.length < 5);
     const { n } = await log.append(encodeEvent({ key: stays ? `${staying.length}` : "old", body: Buffer.alloc(200) }));

@@ -1,4 +1,4 @@
-/** Streams arrive in chunks of any size. */
+/** Tests the splitting of a stream into batches. A stream can arrive in chunks of any size. */
 import { deepStrictEqual } from "node:assert";
 import { expect, test } from "vitest";
 import { BatchSplitter, encodeBatch, eventsOf, joined, NO_HASH, QUESTION } from "./batch.js";

@@ -72,7 +72,10 @@ export interface BatchHead {
 
 export interface Batch extends BatchHead {
   readonly bytes: Buffer;
-  /** Set in a part of a batch: so many events in `bytes` come before `first`. A part can only be read. */
+  /**
+   * Set if this object represents only a part of a batch. It is the number of events in `bytes` that come before
+   * `first`. Such a partial batch is only for reading.
+   */
   readonly skipped?: number;
 }
 
@@ -149,7 +152,10 @@ export const timeOfBatchAt = (bytes: Buffer, at: number): number => bytes.readUI
 
 export const isDamaged = ({ bytes, hash }: Batch): boolean => hashOf(bytes) !== hash;
 
-/** Like `decodeBatch`, but it looks only at the head. Use the result only to pass its bytes to somebody who checks them. */
+/**
+ * Like `decodeBatch`, but it validates only the head. Use the result only to forward its bytes to a receiver that
+ * validates them.
+ */
 export function decodeUnchecked(bytes: Buffer): Batch {
   if (batchLength(bytes) !== bytes.length) throw new DecodeError("a batch of another length", AT.length);
   const hex = (at: number, length: number) => bytes.toString("hex", at, at + length);
@@ -244,8 +250,9 @@ function countEvents(bytes: Buffer): number {
 }
 
 /**
- * Asks for the digest as a string, which takes a quarter of the time of `createHash`. Most batches from sensors have a
- * single event, so hashing is a large part of the time that it takes to read them.
+ * Hashes a batch with Node's one-shot function, which takes a quarter of the time of `createHash` if it returns a
+ * string. Most batches from sensors have a single event, so hashing is a large part of the time that it takes to read
+ * them.
  */
 function hashOf(bytes: Buffer): string {
   return digest("sha256", bytes.subarray(AT.before), "hex").slice(0, 2 * HASH_BYTES);
@@ -290,10 +297,11 @@ const CODE_AND_LENGTH_BYTES = 8;
 const MAX_LEFT_OUT_BYTES = 1024 * 1024;
 
 /**
- * Encodes the item that tells a reader of some keys which events were left out. The item is sent between batches.
- * Returns an empty buffer if the position is too long; the reader may then be offered these events again.
+ * Encodes the stream item that tells a reader with a key filter which events were left out. The item is sent between
+ * batches. Returns an empty buffer if the position is too long; the reader may then be offered these events again.
  *
- * The item lists the incarnations back to those in `readerHas`. Otherwise the reader would take them for a new branch.
+ * The item lists each writer's incarnations back to an incarnation in `readerHas`. Without that chain, the reader would
+ * mistake the events for a new branch.
  */
 export function encodeLeftOut(events: Position, readerHas?: Position): Buffer {
   const related = encodePosition(events, readerHas && POSITION_LIMITS.incarnations / 2, readerHas);
@@ -317,7 +325,7 @@ export class BatchSplitter {
   #wantedSize = 0;
   readonly #isFromKeeper: boolean;
 
-  /** Only a keeper's answer may say which events it has left out. */
+  /** `LEFT_OUT` items are accepted only if `isFromKeeper` is true, because only a keeper may leave events out. */
   constructor({ isFromKeeper = true } = {}) {
     this.#isFromKeeper = isFromKeeper;
   }
@@ -374,7 +382,7 @@ export class BatchSplitter {
     } else batches.push(decodeBatch(bytes));
   }
 
-  /** The bytes that have arrived of an incomplete batch. */
+  /** The number of bytes received so far of an incomplete batch. */
   get unfinishedBytes(): number {
     return this.#size;
   }

@@ -27,7 +27,7 @@ export class DeferredSyncs implements Disk {
   readonly #unsynced = new Map<BufferedFile, () => void>();
   /** This promise chain serializes the syncs. It never rejects. */
   #syncing: Promise<void> = Promise.resolve();
-  /** The error of a sync, until an append has failed with it. */
+  /** The error of a failed sync. It is kept until an append has reported it. */
   #failure: unknown;
   #newestName = "";
 
@@ -116,7 +116,7 @@ export class DeferredSyncs implements Disk {
   }
 }
 
-/** Syncs the appends of the log on this disk from outside that log. Only its newest file can have unsynced appends. */
+/** Syncs the log on this disk without opening the log. Only the newest file can have unsynced appends. */
 export async function syncLog(disk: BufferingDisk): Promise<void> {
   const newest = (await disk.list())
     .filter((name) => name.endsWith(".log"))

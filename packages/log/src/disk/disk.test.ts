@@ -1,4 +1,4 @@
-/** What a log expects of each disk. */
+/** Tests the behaviour that a log expects of every implementation of `Disk`. */
 import { mkdtemp, rm } from "node:fs/promises";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -11,11 +11,11 @@ export interface DiskSpace {
   readonly sizeBytes: number;
   /** The number of free inodes. Undefined if the file system has no fixed number of them. */
   readonly freeFiles?: number;
-  /** The file system reserves these further bytes for root. Undefined if the process runs as another user. */
+  /** The additional free bytes that the file system reserves for root. Undefined unless the process runs as root. */
   readonly rootBytes?: number;
 }
 
-/** A long text comes in parts, so that it need not lie in memory as a whole. */
+/** The content of a text file. Long content can be passed in parts, so that it need not be in memory all at once. */
 export type Text = string | AsyncIterable<string>;
 
 /**
@@ -82,7 +82,7 @@ export class NodeFolder extends NodeDisk implements Folder {
       await writeFile(`${file}.new`, text, PRIVATE_FILE);
       await rename(`${file}.new`, file);
     } catch (error) {
-      // A part of the text would otherwise hold the last bytes of a full disk.
+      // Remove the partly written file, because it could occupy the last free bytes of the disk.
       await rm(`${file}.new`, { force: true }).catch(() => {});
       throw error;
     }
@@ -140,7 +140,7 @@ export class DeferredFolder extends NodeFolder {
   }
 }
 
-/** Some file systems, such as those of the kernel, have no size. */
+/** Converts the result of `statfs`. Returns undefined for a file system without a size, such as `/proc`. */
 function spaceIn({ blocks, bavail, bfree, bsize, files, ffree }: StatsFs): DiskSpace | undefined {
   if (blocks === 0) return undefined;
   const space = { freeBytes: bavail * bsize, sizeBytes: blocks * bsize, ...(files > 0 && { freeFiles: ffree }) };

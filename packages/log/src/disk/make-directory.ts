@@ -10,7 +10,7 @@ import { dirname, resolve } from "node:path";
  * The directories that this process has created, and whose names a power failure can still lose. Their parents are
  * synced only when a file needs it, because a sync in `makeDirectory` would block the process.
  *
- * Bound: the new directories below which no synced file has been created yet. `syncNewParents` removes the others.
+ * Bound: `syncNewParents` removes a directory from this set as soon as a synced file is created below it.
  */
 const unsynced = new Set<string>();
 
@@ -21,7 +21,7 @@ export function makeDirectory(path: string, mode: number): void {
   try {
     mkdirSync(path, { mode });
   } catch (error) {
-    // Another process may have created it in the meantime.
+    // Another process may have created the directory in the meantime.
     if (!statSync(path, { throwIfNoEntry: false })?.isDirectory()) throw error;
   }
   unsynced.add(resolve(path));

@@ -1,6 +1,6 @@
 /**
- * What `NodeDisk` syncs, and which failures of a sync it accepts. The platform and the failures are simulated. Test files
- * share their process, so the simulation runs in a process of its own.
+ * Tests what `NodeDisk` syncs, and which sync failures it tolerates. The platform and the failures are simulated. The
+ * simulation runs in a child process, because it would affect the other test files that share this process.
  */
 import { execFileSync } from "node:child_process";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -9,7 +9,7 @@ import { join } from "node:path";
 import { expect, onTestFinished, test } from "vitest";
 
 interface Step {
-  /** The step creates a file in this directory, or with `isMade` only the directory. */
+  /** The step creates a file in this directory. If `isMade` is set, the step creates only the directory. */
   readonly path: string;
   readonly isMade?: boolean;
   readonly fileError?: string;
@@ -32,7 +32,7 @@ const PROGRAM = `
       sync: () => failWith(step.directoryError).then(() => synced.push(relative(root, path).replaceAll("\\\\", "/"))),
     });
   syncBuiltinESMExports();
-  // On Linux, a write needs no sync of its own.
+  // Pretend to be macOS, because on Linux a write needs no separate sync call.
   Object.defineProperty(process, "platform", { value: "darwin" });
   const { NodeFolder } = await import(folderUrl);
   const results = [];

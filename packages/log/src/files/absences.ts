@@ -31,7 +31,7 @@ export class Absences {
   #lost = new Position();
   /** The events that came before the oldest file, although the log has no record of deleting them. */
   #unexplained = new Position();
-  /** The events that were lost and came back, in files before the oldest one. So these events are lost again. */
+  /** The events that were lost once, and were pulled again into files that are now missing too. */
   #lostAgain = new Position();
   #forgone = new Position();
   #isElsewhere = false;
@@ -75,7 +75,7 @@ export class Absences {
     return this.#forgone.without(this.#lost);
   }
 
-  /** Records that the node does not want these events, which it lacks. */
+  /** Records that the node lacks these events and does not want them. */
   async forgo(events: Position): Promise<void> {
     const forgone = this.#forgone.copy();
     forgone.merge(events);
@@ -107,7 +107,7 @@ export class Absences {
     return wanted;
   }
 
-  /** The events that the log has lost at some time and has not deleted since. They may have come back. */
+  /** The events that the log has lost at some time and has not deleted since. Some may have been pulled again. */
   get lost(): Position {
     return this.#lost;
   }

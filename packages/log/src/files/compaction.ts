@@ -20,7 +20,7 @@ import { replacementOf } from "./file-names.js";
 import { type Damage, encodeFileHead, type LogDisk, type LogFile, withLogFile } from "./log-file.js";
 import { SumsWriter, sumsOf } from "./signature-sums.js";
 
-/** A compaction that frees a smaller share is not worth its writes. */
+/** A compaction runs only if it frees at least this fraction of the bytes. A smaller gain is not worth the writes. */
 const MIN_SHARE = 0.25;
 
 export interface Compaction extends Decided {
@@ -36,8 +36,8 @@ export interface Compaction extends Decided {
  * Reads the whole log and plans a compaction. Returns undefined if a compaction is not worthwhile. A batch for which
  * `isYoung` returns true always stays.
  *
- * The old files go only after the new files are written. If the new files would need more than `roomBytes`, the plan
- * therefore covers fewer files, but at least the oldest file.
+ * The old files are removed only after the new files are written, so a compaction needs free space. If the new files
+ * would need more than `roomBytes`, the plan covers fewer files, but at least the oldest file.
  */
 export async function planCompaction(
   disk: LogDisk,
@@ -48,7 +48,7 @@ export async function planCompaction(
   maxFiles = files.length - 1,
 ): Promise<Compaction | undefined> {
   const newest = new NewestEvents();
-  /** Holds for each file that may go the number of candidates up to its end. */
+  /** For each file that may be replaced, the number of candidate batches up to the end of that file. */
   const ends: number[] = [];
   let [count, before]: [number, Position | undefined] = [0, undefined];
   for (const [index, file] of files.entries()) {
@@ -181,18 +181,18 @@ interface DroppedRange {
  * replaced. Events with further keys stay.
  */
 class NewestEvents {
-  /** Holds for each key the event that wins, and the last event in the log that has the same time. */
+  /** Maps each key to its winning event, and to the last event in the log that has the same key and time. */
   readonly #newest = new Map<string, readonly [wins: Change, last: Change]>();
-  /** Counts for each candidate the reasons to keep it. A batch with a count of 0 is dropped. */
+  /** The number of reasons to keep each candidate batch. A batch with a count of 0 is dropped. */
   readonly #staying: number[] = [];
   readonly #bytes: number[] = [];
   readonly #firsts: number[] = [];
   readonly #lasts: number[] = [];
-  /** Holds for each candidate its writer and incarnation, as an index into `#incarnations`. */
+  /** The writer and incarnation of each candidate batch, as an index into `#incarnations`. */
   readonly #incarnationOf: number[] = [];
   readonly #incarnations: Pick<Batch, "writer" | "incarnation">[] = [];
   readonly #numbers = new Map<string, number>();
-  /** Holds for each source topic the batches with results that no later event has settled. */
+  /** Maps each source topic to the batches with results of `derive` that no later event has settled. */
   readonly #unsettled = new Map<string, Set<number>>();
 
   get count(): number {
@@ -210,10 +210,11 @@ class NewestEvents {
     for (const event of eventsOf(batch)) {
       const { key, changedAtMs = timeMs, source, isOfProgram } = isLabelled(event) ? decodeEvent(event) : {};
       if (source !== undefined) this.#recordDerived(source, key, number);
-      // Tables ignore impossible times.
+      // Tables ignore an event with an impossible time, so such an event must not supersede other events of its key.
       if (key === undefined || changedAtMs > MAX_TIME_MS) this.#keep(number, 1);
       else {
-        // An event of a program must not replace one of the product's own records. Any event replaces that of a program.
+        // A program's event must not supersede one of meshwork's internal records, so it is tracked under a separate
+        // key. A program's event can itself be superseded by any event.
         const [change, ofProgram] = [{ changedAtMs, id: `${id}/${incarnation}/${n}`, batch: number }, `\0${key}`];
         if (isOfProgram || this.#newest.has(ofProgram)) this.#recordChange(ofProgram, change);
         if (!isOfProgram) this.#recordChange(key, change);
@@ -277,7 +278,9 @@ class NewestEvents {
     return { count: this.count, bytes, found, staying, stays, isSame };
   }
 
-  /** Returns how many of the first candidates leave at most `bytes` behind. Call this after `decide`. */
+  /**
+   * Returns how many candidates, from the first on, can be compacted into at most `bytes`. Call this after `decide`.
+   */
   countWithin(bytes: number): number {
     let sum = 0;
     for (const [batch, length] of this.#bytes.entries()) {
@@ -296,7 +299,7 @@ class NewestEvents {
       return known;
     };
     const lasts = new Map<string, number>();
-    /** Holds for each writer the range that the writer's next batch may extend. */
+    /** Maps each writer to the range that the writer's next batch may extend. */
     const open = new Map<string, DroppedRange>();
     for (const [batch, count] of this.#staying.entries()) {
       const { writer } = this.#incarnations[this.#incarnationOf[batch]!]!;

@@ -13,7 +13,7 @@ import type { Indexes } from "./indexes.js";
 import type { Snapshot } from "./losses.js";
 import { isKept, timesOf } from "./recovery.js";
 
-/** What a keeper has answered. */
+/** A keeper's answer to the question which events it has. */
 export interface Confirmed {
   /** The events that the keeper has or once had. */
   readonly seen: Position;
@@ -28,7 +28,7 @@ interface Ages {
   readonly newestMs: number;
 }
 
-/** Counts the oldest files that may go. `endsLastFile` means that the log should begin a new file. */
+/** Counts how many of the oldest files may be deleted. `endsLastFile` means that the log should begin a new file. */
 export async function countExpired(
   { disk, files, seen }: Snapshot,
   indexes: Indexes,
@@ -42,7 +42,7 @@ export async function countExpired(
   for (const [index, file] of files.entries()) {
     const times = await timesOf({ disk, indexes }, file, nowMs);
     const isOld =
-      // A file that has only events from the future goes together with a later file.
+      // A file whose events are all dated in the future is deleted when a later file expires.
       times === undefined ||
       ageOf(times.newestMs) > maxAgeMs ||
       (nowMs - times.newestMs > maxAgeMs && (await isKept(disk, file, deleted)));

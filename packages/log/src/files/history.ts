@@ -1,4 +1,4 @@
-/** Reads a log together with an archive that has the events which the disk has deleted. */
+/** Reads a log together with its archive. The archive supplies the events that were deleted from the disk. */
 import type { Batch } from "../batches/batch.js";
 import type { Position } from "../positions/position.js";
 import type { Beginning } from "./left-out.js";
@@ -6,17 +6,20 @@ import type { LogFiles } from "./log-files.js";
 import { type LogSource, type ReadOptions, readLog } from "./read-log.js";
 
 export interface HistoryOptions extends ReadOptions {
-  /** If true, the read waits for an archive that fails. Otherwise the read fails too. */
+  /** If true, the read waits until a failing archive recovers. Otherwise an error of the archive fails the read. */
   readonly isPatient?: boolean | undefined;
-  /** Set if the reader has asked only for the last events, or for those since a time. Its position has the others. */
+  /**
+   * Set if the reader has asked only for the last events, or for the events since a time. The reader's position already
+   * contains the events that it skips.
+   */
   readonly beginning?: Pick<Beginning, "last" | "sinceMs"> | undefined;
 }
 
-/** The archive's part of one read. */
+/** Supplies one read with the events that have to come from the archive. */
 export interface OwedEvents {
   /** Yields the deleted events that the reader lacks now, and adds them to its position. */
   owed(): AsyncGenerator<Batch[]>;
-  /** Throws if a read that ends has left out events, and its reader could not notice that. */
+  /** Throws if a non-live read has left out events in a way that the reader could not notice. */
   checkEnd(): void;
 }
 
@@ -28,11 +31,14 @@ export interface LogArchive {
   /** Resolves when the log counts the archive's events as seen. */
   ready(options: HistoryOptions): Promise<void>;
   read(position: Position, options: HistoryOptions): OwedEvents;
-  /** Returns those of the deleted events that a reader with this beginning wants. */
+  /** Returns the subset of `deleted` that a reader wants, given its options `last` and `sinceMs`. */
   wantedOf(deleted: Position, beginning: Beginning & HistoryOptions): Promise<Position>;
 }
 
-/** Each deletion interrupts the read of the disk, because it may have overtaken the reader. */
+/**
+ * Reads events from the archive and from the disk. Each deletion interrupts the read of the disk, because the reader
+ * may now need the deleted events from the archive.
+ */
 export async function* readHistory(
   { source, files, archive }: { readonly source: LogSource; readonly files: LogFiles; readonly archive: LogArchive },
   position: Position,

@@ -2,12 +2,13 @@
  * The indexes of a log's files.
  *
  * 1. The index of the file that is being written grows in memory. It is stored when the file is full.
- * 2. A checkpoint stores that index earlier, without its last blocks, so that the next start reads only those.
- * 3. A file without an index, such as one of an earlier version, gets it when a search first needs it.
- * 4. The log works without stored indexes, so a failed write is ignored.
+ * 2. A checkpoint stores that index earlier, without its last blocks. The next time that the log opens, it reads only
+ * the blocks after the checkpoint.
+ * 3. If a file has no index, for example because an earlier version wrote it, the first search that needs the index
+ * builds it.
+ * 4. The log works without stored indexes, so a failure to write an index is ignored.
  *
- * Owner: LogFiles, which ends it with `close`. Bounds: one header for each file, `MAX_UNSTORED` whole indexes, and
- * the cache.
+ * Owner: LogFiles, which calls `close`. Bounds: one header for each file, `MAX_UNSTORED` whole indexes, and the cache.
  */
 import { MeshError } from "@meshwork/protocol";
 import type { Batch } from "../batches/batch.js";
@@ -21,7 +22,7 @@ import type { Position } from "../positions/position.js";
 import { encodePosition } from "../positions/position-text.js";
 import { type Damage, type LogDisk, type LogFile, withLogFile } from "./log-file.js";
 
-/** A start reads at least this many blocks, because the end of a file is where a crash leaves damage. */
+/** When a log opens, it checks at least this many blocks at the end of its last file, where a crash leaves damage. */
 const CHECKED_BLOCKS = 16;
 const MAX_UNSTORED = 4;
 
@@ -29,7 +30,7 @@ export interface IndexesOptions {
   readonly disk: Disk & LogDisk;
   readonly blockBytes: number;
   readonly cache: IndexCache;
-  /** Gets the damage that is found while an index is built. */
+  /** Called with any damage that is found while an index is built. */
   readonly onDamage: (damage: Damage) => void;
 }
 
@@ -41,9 +42,9 @@ export function indexHeadOf(before: Position | undefined, firstBatchAt: number):
 export class Indexes {
   readonly blockBytes: number;
   readonly #options: IndexesOptions;
-  /** `storedBlocks` counts the blocks of the last checkpoint. */
+  /** The index of the file that is being written. `storedBlocks` is the number of blocks in its last checkpoint. */
   #current: { readonly name: string; readonly builder: IndexBuilder; storedBlocks: number } | undefined;
-  /** Holds what is known about the index of each full file. Undefined means that the file has none. */
+  /** The index of each full file, by file name. A promise resolves with undefined if the file has no index. */
   readonly #known = new Map<string, Promise<FileIndex | undefined>>();
   /** Names the files whose indexes are only in memory, because the disk is full. */
   readonly #unstored: string[] = [];
@@ -64,12 +65,12 @@ export class Indexes {
     const index = new StoredIndex(header, { ...this.#options, name, rebuild: () => Promise.reject() });
     const stored = await index.blocks().catch(() => undefined);
     index.close();
-    // The index is that of a full file if the process has died before it could begin the next one.
+    // The stored index covers the whole file if the process died after filling this file and before creating the next.
     const isFull = header.size === size;
     return stored && (isFull ? { ...stored, blocks: stored.blocks.slice(0, -CHECKED_BLOCKS) } : stored);
   }
 
-  /** The log goes on writing this file. The caller passes all further batches to `add`. */
+  /** Begins the index of the file that the log writes from now on. The caller passes all further batches to `add`. */
   begin(name: string, head: IndexHead, checkpoint?: Blocks): void {
     const builder = new IndexBuilder(head, this.blockBytes, checkpoint);
     this.#current = { name, builder, storedBlocks: checkpoint?.blocks.length ?? 0 };
@@ -84,7 +85,7 @@ export class Indexes {
     return this.#current?.builder.head.firstBatchAt ?? 0;
   }
 
-  /** Nothing more is written to the current file, which has `size` bytes. */
+  /** Completes and stores the index of the current file, which has reached its final `size`. */
   seal(size: number): void {
     const current = this.#current;
     this.#current = undefined;
@@ -99,7 +100,7 @@ export class Indexes {
     });
   }
 
-  /** Stores the current file's index, if that spares the next start enough. */
+  /** Stores the current file's index, if that saves enough reading the next time that the log opens. */
   checkpoint(): void {
     const current = this.#current;
     if (current === undefined) return;
@@ -110,7 +111,10 @@ export class Indexes {
     void this.#inTurn(() => this.#store(current.name, current.builder.head, { authors, blocks }, blocks.at(-1)!.end));
   }
 
-  /** Resolves with undefined if the file has no index yet. The index of the current file is that of the call's moment. */
+  /**
+   * Resolves with a file's index, or with undefined if it has no index yet. For the current file, the result is a
+   * snapshot taken at the time of the call.
+   */
   known(file: LogFile): Promise<FileIndex | undefined> {
     const { name, size } = file;
     if (this.#current?.name === name) return Promise.resolve(this.#current.builder.snapshot());
@@ -176,7 +180,10 @@ export class Indexes {
     return new StoredIndex(header, { ...this.#options, name: file.name, rebuild: () => this.#build(file) });
   }
 
-  /** `header` is undefined if the index could not be stored. The last few of such indexes stay in memory. */
+  /**
+   * Records a file's new index. `header` is undefined if the index could not be stored. The last few unstored indexes
+   * stay in memory.
+   */
   #remember(file: LogFile, header: Header | undefined, snapshot: FileIndex): void {
     this.#forget(file.name);
     this.#known.set(file.name, Promise.resolve(header === undefined ? snapshot : this.#stored(file, header)));
@@ -198,7 +205,7 @@ export class Indexes {
     });
   }
 
-  /** An earlier version deletes files without their indexes. */
+  /** Removes the indexes whose log files are gone. Earlier versions leave an index behind when they delete a file. */
   async removeOrphans(files: readonly LogFile[]): Promise<void> {
     const wanted = new Set(files.map(({ name }) => indexNameOf(name)));
     for (const name of await this.#options.disk.list())

@@ -1,8 +1,8 @@
 /**
- * Decides which batches of other nodes a log takes. The limits also count the batches that still wait for the disk, so
- * that many batches at once get no further than one after the other.
+ * Decides which batches of other nodes a log accepts. The limits also count the batches that still wait for the disk,
+ * so a sender cannot exceed a limit by sending many batches at once.
  *
- * Owner: a log. Bound: the ends of the writers whose batches wait.
+ * Owner: a log. Bound: one entry for each writer that has waiting batches.
  */
 import { MeshError } from "@meshwork/protocol";
 import type { Batch } from "../batches/batch.js";
@@ -22,7 +22,7 @@ export type MayGrow = (by: "incarnation" | "branch") => boolean;
 
 export class Intake {
   readonly #seen: () => Position;
-  /** Holds the ends of each writer as they will be when its waiting batches are stored. */
+  /** The position of each writer as it will be when the writer's waiting batches are stored. */
   readonly #coming = new Map<string, Position>();
   #newWriters = 0;
   #waiting = 0;
@@ -31,7 +31,7 @@ export class Intake {
     this.#seen = seen;
   }
 
-  /** Call this before the batches of a call are checked, and `end` when they are stored or have failed. */
+  /** Call this before checking a group of batches. Call `end` when these batches are stored or have failed. */
   begin(): void {
     this.#waiting++;
   }
@@ -42,7 +42,7 @@ export class Intake {
     this.#newWriters = 0;
   }
 
-  /** Returns undefined if the log takes the batch. */
+  /** Returns the error with which the log refuses the batch, or undefined if the log accepts it. */
   refusalOf(batch: Batch, mayGrow: MayGrow = () => true): MeshError | undefined {
     const { id, writer, incarnation, origin, first, last } = batch;
     const seen = this.#seen();
@@ -70,14 +70,17 @@ export class Intake {
   }
 }
 
-/** Returns a trial with the batch's origin, so that the log does not learn the origin of a batch that it refuses. */
+/**
+ * Returns temporary `Incarnations` that also know the batch's origin. The log's own incarnations stay unchanged,
+ * because the batch may still be refused.
+ */
 function knowing({ incarnations }: Position, { writer, incarnation, origin }: Batch): Incarnations {
   const trial = new Incarnations(incarnations);
   trial.learn(writer, incarnation, origin);
   return trial;
 }
 
-/** Whether the batch would give its writer a further end. */
+/** Whether the batch would add a branch to its writer's log. */
 function forks(coming: Position, batch: Batch): boolean {
   const { writer, incarnation, origin, first, last } = batch;
   const ends = coming.endsOf(writer);

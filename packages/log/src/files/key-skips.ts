@@ -1,10 +1,13 @@
-/** Tells a reader of some keys which parts of a file it need not read. Owner: one read of one file. */
+/** Tells a reader with a key filter which parts of a file it can skip. Owner: one read of one file. */
 import { type Blocks, mayHaveKey } from "../indexes/file-index.js";
 import { type Span, spanDecoder } from "../indexes/spans.js";
 import type { Indexes } from "./indexes.js";
 import type { LogFile } from "./log-file.js";
 
-/** The bytes up to `end` have to be read, unless `spans` lists their events. None of these events has a wanted key. */
+/**
+ * A part of a file, up to the offset `end`. If `spans` is set, the part has no wanted key and can be skipped, and
+ * `spans` lists its events. Otherwise the part has to be read.
+ */
 export interface FilePart {
   readonly end: number;
   readonly spans?: readonly Span[];

@@ -1,8 +1,9 @@
 /**
- * Finds the beginning for a reader that wants only the last events, or only the events since a time.
+ * Finds where a read begins if the reader wants only the last events, or only the events since a time.
  *
- * The search goes back from the end of the log, and takes the wanted events out of all that the log has seen. It reads
- * a block only if the index cannot tell which of the block's events are wanted.
+ * The search starts with all events that the log has seen, and subtracts the wanted events while it walks back from the
+ * end of the log. The reader skips the events that remain. The search reads a block only if the index cannot tell which
+ * of the block's events are wanted.
  */
 import { keyMatcher, keyOf } from "@meshwork/protocol";
 import { type Batch, eventsOf } from "../batches/batch.js";
@@ -16,7 +17,7 @@ import { type Pacing, ReadPace } from "./read-pace.js";
 import type { IndexedLog } from "./seek.js";
 
 export interface Beginning extends Pacing {
-  /** The reader begins with the last events, and this is how many it wants. */
+  /** The number of most recent events with which the read begins. */
   readonly last?: number | undefined;
   /** The reader wants only events since this time, by their writers' clocks. The value is a Unix time in ms. */
   readonly sinceMs?: number | undefined;
@@ -30,17 +31,20 @@ export interface Beginning extends Pacing {
 
 /** Writers' clocks may be ahead by this much. */
 const MAX_AHEAD_MS = 3_600_000;
-/** If more parts lie between two wanted events, the reader's position gets a gap there. */
+/**
+ * The maximum length of `#passed`. If more parts of the log lie between two wanted events, the reader's position gets a
+ * gap there.
+ */
 const MAX_PASSED = 512;
 
 export interface LeftOut {
   /** The events that the reader skips. */
   readonly left: Position;
-  /** How many more events the reader wants than the disk has. */
+  /** The number of events that the reader wants beyond those found on the disk. */
   readonly wanted: number;
 }
 
-/** `seen` holds all events of the log at the moment of the call. */
+/** Resolves with the events that the reader skips. `seen` holds all events of the log at the moment of the call. */
 export function leftOut(log: IndexedLog, beginning: Beginning, seen: Position): Promise<LeftOut> {
   return new Search(log, beginning, seen).run();
 }
@@ -57,11 +61,12 @@ class Search {
   readonly #left: Position;
   /** How many more events the reader wants. */
   #wanted: number;
-  /** With a key filter, these writers have wanted events. */
+  /** The writers of the wanted events found so far. Used only with a key filter. */
   readonly #writers = new Set<string>();
   /**
-   * The parts with other keys that the search has passed since its last wanted event. If it finds another one, the reader
-   * does not skip the events of `#writers` in these parts, because its position would get a gap for each wanted event.
+   * The parts of the log without matching keys that the search has passed since it last found a wanted event. If the
+   * search finds another wanted event, the events of `#writers` in these parts are not marked as skipped. Otherwise the
+   * reader's position would get a gap for each wanted event.
    */
   readonly #passed: Passed[] = [];
 
