@@ -45,7 +45,8 @@ export function App() {
   const { tab, item } = useRoute();
   const { phase, data, state } = useConnection();
   const View = VIEWS[tab];
-  // The first address can belong to another view, which it names after the token.
+  // Filter the URL's query only when the tab changes. The query of the first URL may be meant for another view, which
+  // that URL names after the token.
   const before = useRef(tab);
   useEffect(() => {
     if (before.current !== tab) replaceSearch(queryOf(tab, window.location.search));
@@ -133,12 +134,12 @@ function soon(ms: number): string {
   return ms < 1_000 ? "now" : `in ${ageText(ms)}`;
 }
 
-/** More names would push the view down. */
+/** The most node names in the health line. More names would push the view down. */
 const MAX_NAMES = 3;
 
 /**
- * How the cluster is, above every view: what is wrong, since when, and what to do next. The console decides; `mesh status` prints the same. If the
- * console is silent, the sentence says how old it is, and has no colour.
+ * Shows the cluster's health above every view: what is wrong, since when, and what to do next. The console computes the
+ * text, and `mesh status` prints the same text. If the console is silent, the line shows its age and loses its colour.
  */
 function HealthLine({ cluster }: { readonly cluster: Received<ClusterSummary> }) {
   const { lastEventAtMs, nowMs, state: connection } = useConnection();

@@ -139,7 +139,9 @@ function collectorFault(name: string, summary: string, state: "gone" | "hanging"
   });
 }
 
-/** Longer than the longest pause between two attempts of a node (telemetry/src/span-queue.ts). */
+/**
+ * This timeout is longer than the longest pause between two export attempts of a node (telemetry/src/span-queue.ts).
+ */
 const ARRIVAL_MS = 22_000;
 const QUIET_MS = 3_000;
 
@@ -147,7 +149,10 @@ async function waitingSpans(node: ClusterNode): Promise<number> {
   return (await node.call("stats", {})).sizes.telemetrySpansWaiting ?? 0;
 }
 
-/** Waits until no node keeps spans for the collector. During an attempt none are waiting, so one look is not enough. */
+/**
+ * Waits until no node has spans queued for the collector. The queues are checked twice, because a queue is also empty
+ * while an export attempt is running.
+ */
 async function spansArrive(nodes: readonly ClusterNode[]): Promise<string | undefined> {
   const deadlineMs = monotonicMs() + ARRIVAL_MS;
   const isDone = async () => (await Promise.all(nodes.map(waitingSpans))).every((count) => count === 0);

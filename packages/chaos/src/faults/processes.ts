@@ -4,7 +4,10 @@ import type { ClusterNode } from "../cluster/cluster-node.js";
 import { entryAt, type FaultRun, goneFrom, hasId, processFault, type Stage, witnessesOf } from "./fault.js";
 
 const CRASH_KNOWN_MS = 5_000;
-/** Applies if a node died together with all its neighbours. Only the regular checks of other nodes find it then. */
+/**
+ * The time limit for detecting a node that died together with all its neighbours. Only the periodic checks of other
+ * nodes can find such a death.
+ */
 const MASS_CRASH_KNOWN_MS = 60_000;
 /**
  * While only its event loop is stuck, a node's QUIC stack still sends acknowledgements for 6 s (docs/membership.md). After that it is as silent as
@@ -125,7 +128,8 @@ export const wedgeNode = processFault({
       revert: async (signal) => {
         await frozen.thaw();
         if (signal.aborted) return;
-        // Only the node itself can end the blocked loop. It answers this call afterwards.
+        // A blocked event loop cannot be freed from outside. Wait for the node to answer a call, which it does once the
+        // block has ended.
         const leftMs = Math.max(0, blockedAtMs + BLOCK_MS - monotonicMs());
         await blocked.call("failure", {}, leftMs + 10_000);
       },

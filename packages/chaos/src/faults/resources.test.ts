@@ -3,7 +3,7 @@ import type { ClusterNode } from "../cluster/cluster-node.js";
 import type { Stage } from "./fault.js";
 import { cpuStarvation, diskFull } from "./resources.js";
 
-/** Fills the disk of a node that `lostBy` of eight witnesses drop before the fault kills it. */
+/** Runs the disk-full fault. Of its eight witnesses, `lostBy` drop the node before the fault kills it. */
 async function fillDiskOf(lostBy: number) {
   const did: string[] = [];
   const note = (what: string) => vi.fn(async () => void did.push(what));

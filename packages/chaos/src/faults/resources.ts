@@ -82,7 +82,7 @@ export const clockSkew = labFault({
         await cluster.release(target);
       },
       verifyHealed: async () => {
-        // Another fault may have ended some witnesses since.
+        // Ask a witness that is still running, because another fault may have killed some witnesses.
         const seen = await aheadMs(witnesses.find(({ isRunning }) => isRunning) as ClusterNode);
         return Math.abs(seen.aheadMs) < 2_000 ? undefined : `the node's clock is still ${seen.aheadMs} ms off`;
       },
@@ -111,7 +111,8 @@ export const memoryPressure = labFault({
         const { process } = await target.call("stats", {});
         const ended = target.ended();
         await injector.limitMemory(host, process.rssBytes + SPARE_BYTES);
-        // Version 1 of control groups counts only memory that is allocated from now on.
+        // Allocate more than the whole limit, because version 1 of control groups counts only memory that is allocated
+        // after the limit is set.
         target.call("hoard", { bytes: process.rssBytes + HOARD_BYTES }, 30_000).catch(() => {});
         const signal = await ended;
         if (signal !== "SIGKILL") throw new Error(`the node ended with ${signal} instead of SIGKILL`);

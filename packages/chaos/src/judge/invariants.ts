@@ -20,8 +20,8 @@ import type { ClusterNode } from "../cluster/cluster-node.js";
 import type { FaultRun } from "../faults/fault.js";
 
 /**
- * Connections that one node may open for each time that a fault closes them, per node of the cluster: two to each peer for requests, and some for link
- * repairs. A storm opens hundreds per second.
+ * Each time a fault closes a node's connections, the node may open this many connections per node of the cluster. That
+ * allows two to each peer for requests, and some for link repairs. A connection storm opens hundreds per second.
  */
 const CONNECTIONS_PER_NODE = 6;
 const MAX_LINES = 20;
@@ -126,7 +126,7 @@ export function findFalseDeaths(cluster: Cluster, excuses: FaultRun["excuses"] =
   );
 }
 
-/** The messages since the last `forget`. */
+/** Counts the outcomes of the test messages since the last `forget`. */
 export function countNotes(cluster: Cluster): Pick<InvariantReport, "notes" | "codes" | "lost"> {
   const received = new Map<string, number>();
   for (const note of cluster.receivedNotes()) received.set(note, (received.get(note) ?? 0) + 1);
@@ -145,8 +145,8 @@ export function countNotes(cluster: Cluster): Pick<InvariantReport, "notes" | "c
 }
 
 /**
- * By how much each queue may exceed its former length, by the names of `NodeStats.sizes`. In a quiet cluster all queues are empty. Five seconds of
- * the judge's traffic that piles up make at least 15 entries.
+ * By how much each queue may exceed its length from before the fault. The keys are those of `NodeStats.sizes`. In a
+ * quiet cluster all queues are empty. A backlog of five seconds of the judge's traffic has at least 15 entries.
  */
 const ROOM: Readonly<Record<string, number>> = {
   gossipWaitingFrames: 8,

@@ -41,13 +41,16 @@ export interface JudgeOptions {
   readonly forMs?: number;
   /** Multiplies every time limit, for busy machines. Default 1. */
   readonly patience?: number;
-  /** Blinds the agents of all nodes at the injection. A fault that then passes would have passed without any evidence. */
+  /**
+   * A self-test of the judge: from the injection on, the agents of all nodes keep reporting their old state. A fault
+   * that still passes does not depend on any evidence from the nodes.
+   */
   readonly blind?: boolean;
   readonly signal?: AbortSignal;
   /** Aborting reverts the fault at once. Witnesses that have not detected it by then count as failed. */
   readonly hurry?: AbortSignal;
   readonly log?: (line: string) => void;
-  /** Called before the records of the time before the fault are discarded. */
+  /** Called just before the judge discards what it recorded before the fault. */
   readonly onForget?: () => void;
   readonly onInvariants?: (report: InvariantReport) => void;
   readonly onStep?: (step: Step) => void;

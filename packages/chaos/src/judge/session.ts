@@ -32,7 +32,7 @@ export interface RunningLab extends AsyncDisposable {
   down(): Promise<readonly string[]>;
 }
 
-/** See JudgeOptions. */
+/** These options have the same meaning as in `JudgeOptions`. */
 export interface RunningLabOptions {
   readonly blind?: boolean;
   readonly patience?: number;
@@ -103,9 +103,9 @@ interface RunOptions {
 }
 
 export interface SessionOptions extends RunOptions {
-  /** The next fault is requested when the previous one is done. */
+  /** The faults to run. The next fault is taken from the iterable when the previous fault is done. */
   readonly faults: Iterable<Fault>;
-  /** A name or its beginning, the beginning of an id, or a type. */
+  /** Selects the target node by its name, a prefix of its name or id, or its type. */
   readonly target?: string;
   readonly forMs?: number;
 }
@@ -147,7 +147,10 @@ export async function runSpecs({ specs, ...options }: SpecOptions): Promise<Sess
   return run(tasks(), options);
 }
 
-/** If a fault leaves the cluster broken, the next fault gets a new one, so that its verdict does not suffer. */
+/**
+ * Runs the tasks in order. If a fault leaves the cluster broken, a new cluster is started, so that the damage does not
+ * affect the next verdict.
+ */
 async function run(tasks: Iterable<Task> | AsyncIterable<Task>, options: RunOptions): Promise<SessionReport> {
   const { seed = Date.now() % 2 ** 32, blind = false, log = () => {}, onVerdict = () => {} } = options;
   const signal = options.signal ?? new AbortController().signal;

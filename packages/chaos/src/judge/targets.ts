@@ -5,7 +5,7 @@ import type { Cluster } from "../cluster/cluster.js";
 import type { ClusterNode } from "../cluster/cluster-node.js";
 import type { Stage } from "../faults/fault.js";
 
-/** Whether a node matches a name or its beginning, the beginning of an id, or a type. */
+/** Whether `wanted` is the node's name, a prefix of its name or id, or its type. */
 export function fitsTarget(
   {
     name = "",
@@ -17,12 +17,12 @@ export function fitsTarget(
   return name.startsWith(wanted) || id.startsWith(wanted) || type === wanted;
 }
 
-/** What a fault gets whose first target must match `wanted`, if given. */
+/** Creates the context for a fault. If `wanted` is given, the fault's first target must match it. */
 export function stageOf(cluster: Cluster, random: Random, wanted?: string): Stage {
   return { cluster, pick: (count) => pickTargets(cluster, random, count, wanted) };
 }
 
-/** All targets are of the same mesh. The first one matches `wanted`, if given. */
+/** Picks `count` targets from one mesh. The first target matches `wanted`, if given. */
 export function pickTargets(cluster: Cluster, random: Random, count: number, wanted?: string): readonly ClusterNode[] {
   const candidates = wanted === undefined ? cluster.nodes : cluster.nodes.filter((node) => fitsTarget(node, wanted));
   if (candidates.length === 0) {

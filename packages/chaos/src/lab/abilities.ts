@@ -30,7 +30,10 @@ export const ABILITIES = {
   cpu: "a CPU quota (control group)",
 } as const;
 
-/** Not named after the pid, because a killed process with the same one may have left its probes. */
+/**
+ * The name of the scratch resources. It is random instead of based on the pid, because a killed process with the same
+ * pid may have left its resources behind.
+ */
 const SCRATCH = `mwlprobe${randomBytes(4).toString("hex")}`;
 
 export type Ability = keyof typeof ABILITIES;
@@ -119,7 +122,7 @@ function namespaceProblem(scratch: string): Problem | undefined {
   return steps.reduce<Problem | undefined>((problem, args) => problem ?? attempt("ip", args), undefined);
 }
 
-/** Undefined if the command succeeds. */
+/** Runs the command and returns why it failed, or undefined if it succeeded. */
 function attempt(command: string, args: readonly string[], input?: string): Problem | undefined {
   const { ok, message } = tryRun(command, args, input);
   return ok ? undefined : { why: `${[command, ...args].join(" ")}: ${message}` };

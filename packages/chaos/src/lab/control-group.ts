@@ -57,7 +57,7 @@ export class ControlGroup {
     return existsSync(file) ? throttledShareOf(readFileSync(file, "utf8")) : 0;
   }
 
-  /** First moves its processes back into the group from which the limited one came. */
+  /** Removes the group. Its processes are first moved back to the group that the limited process came from. */
   remove(): void {
     const pids = readFileSync(join(this.#path, "cgroup.procs"), "utf8").split("\n").filter(Boolean);
     for (const pid of pids) {
@@ -71,7 +71,10 @@ export class ControlGroup {
   }
 }
 
-/** Reads the two counters, which have the same names in versions 1 and 2 of control groups. */
+/**
+ * Computes the share of throttled periods from `cpu.stat`. Its two counters have the same names in versions 1 and 2 of
+ * control groups.
+ */
 export function throttledShareOf(cpuStat: string): number {
   const figure = (name: string) => Number(new RegExp(`^${name} (\\d+)$`, "m").exec(cpuStat)?.[1] ?? 0);
   return figure("nr_throttled") / Math.max(1, figure("nr_periods"));

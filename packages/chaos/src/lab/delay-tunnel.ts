@@ -26,7 +26,7 @@ export class DelayTunnel {
   readonly #hosts = new Map<LabHost, Promise<void>>();
   readonly #links = new Set<string>();
 
-  /** Calls `note` with the id of each process that it starts. */
+  /** The tunnel calls `note` with the pid of each process that it starts. */
   constructor(hub: { readonly namespace: string; readonly address: string }, note: (pid: number) => void) {
     this.#hub = hub;
     this.#note = note;
@@ -41,7 +41,7 @@ export class DelayTunnel {
     return this.#hosts.has(host);
   }
 
-  /** The switch learns the shape before it receives the first packet of the link. */
+  /** Applies a shape to a link. The switch is told the shape before any packet of the link is routed to it. */
   async shape(from: LabHost, to: LabHost, shape: LinkShape): Promise<void> {
     this.#switch ??= HubProcess.start(this.#hub, "switch", this.#note);
     await (await this.#switch).tell({ from: from.address, to: to.address, shape });

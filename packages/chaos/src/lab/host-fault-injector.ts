@@ -58,7 +58,7 @@ export async function callFaultInjector(injector: HostFaultInjector, call: unkno
   return (injector[known] as (...args: readonly unknown[]) => Promise<unknown>)(...args);
 }
 
-/** Added to the third number of a host's address. A lab never has enough hosts to reach the shifted range. */
+/** Shifting an address adds this number to its third byte. A lab never has enough hosts to reach the shifted range. */
 const SHIFTED_NETWORK = 100;
 const SMALL_DISK_MIB = 2;
 const MAX_DISKS = 2;

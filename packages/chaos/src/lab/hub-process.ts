@@ -13,7 +13,7 @@ export class HubProcess {
   /** Rejects when the program has ended. */
   readonly #ended: Promise<never>;
 
-  /** Calls `note` with the id of the process. Rejects with MESH_E_LAB_FAILED. */
+  /** Starts the program and calls `note` with its pid. Rejects with MESH_E_LAB_FAILED. */
   static async start(
     hub: Pick<LabHost, "namespace">,
     program: "services" | "switch",

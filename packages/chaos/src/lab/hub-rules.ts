@@ -6,19 +6,22 @@ import type { LinkShape } from "./shape.js";
 
 interface Gate {
   readonly map: string;
-  /** Undefined if the shape does not restrict the link. Only a few whole numbers may occur: each gets a chain that stays as long as the lab. */
+  /**
+   * Returns the rule's parameter for a shape, or undefined if the shape does not need the rule. The set of possible
+   * values must be small, because each value gets a chain that lasts as long as the lab.
+   */
   readonly value: (shape: LinkShape) => number | undefined;
   readonly rule: (value: number) => string;
 }
 
-/** At most 1,000 chains. */
+/** Drops a share of the packets. The share is rounded to per mille, so there are at most 1,000 chains. */
 const LOSSY: Gate = {
   map: "lossy",
   value: ({ lossPercent }) => (lossPercent ? Math.min(1_000, Math.round(lossPercent * 10)) : undefined),
   rule: (perMille) => `numgen random mod 1000 < ${perMille} counter drop`,
 };
 
-/** At most one chain for each byte of the lab's MTU (`shapeProblem`). */
+/** Drops packets above a size. Each size gets one chain, and `shapeProblem` limits the size to the lab's MTU. */
 const NARROW: Gate = {
   map: "narrow",
   value: ({ mtuBytes }) => mtuBytes,

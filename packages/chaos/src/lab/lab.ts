@@ -110,7 +110,10 @@ export class Lab {
     return host;
   }
 
-  /** Moves a running host to the network behind `nat`, or into the open, as a laptop changes its Wi-Fi. Returns its new address. */
+  /**
+   * Moves a running host to the network behind `nat`, or to the lab's public network, like a laptop that changes its
+   * Wi-Fi. Returns the host's new address.
+   */
   moveHost({ namespace }: LabHost, nat?: Nat): string {
     run("ip", ["-n", namespace, "link", "delete", "eth0"]);
     this.#moves += 1;
@@ -119,13 +122,13 @@ export class Lab {
     return place.address;
   }
 
-  /** A place behind `nat`, or in the lab's own network. */
+  /** Returns a bridge port, an address and a gateway for a host behind `nat`, or in the lab's own network. */
   #place(number: number, nat: Nat | undefined): Place {
     const socket = { namespace: this.hub.namespace, bridge: "br0", port: `p${number}` };
     return nat?.place() ?? { socket, address: addressOf(number), gateway: HUB_ADDRESS };
   }
 
-  /** `ip netns exec` mounts this file over /etc/resolv.conf. */
+  /** Writes the namespace's resolv.conf, which `ip netns exec` mounts over /etc/resolv.conf. */
   #setResolver(namespace: string): void {
     const directory = join("/etc/netns", namespace);
     this.ledger.add("directories", directory);

@@ -76,7 +76,10 @@ export class Ledger {
     this.#write();
   }
 
-  /** Called after the start, because the pid is not known earlier. The process dies with its owner anyway (pdeathsig). */
+  /**
+   * Records a process after it has started, because its pid is not known earlier. A crash in between leaks nothing,
+   * because the process dies with its owner (pdeathsig).
+   */
   addProcess(pid: number): void {
     const startTime = readStartTime(pid);
     if (startTime === undefined) return;

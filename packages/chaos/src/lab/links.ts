@@ -29,7 +29,7 @@ export class Links {
   readonly #abilities: Abilities;
   readonly #tunnel: DelayTunnel;
   readonly #hubRules = new HubRules();
-  /** Keys hold both addresses. */
+  /** The links that have a shape, keyed by source and destination address. */
   readonly #shapes = new Map<string, Link>();
   readonly #queues: Queues;
 
@@ -137,7 +137,10 @@ function demandOnHub({ name, router }: LabHost): void {
   throw new MeshError("MESH_E_BAD_OPTION", `${name} is behind ${router.name}: its links are those of ${router.name}`);
 }
 
-/** The MTU applies to packets on the wire. Merged packets would look too large. */
+/**
+ * Sets how many packets the host's kernel may merge into one. Links with an MTU limit need merging turned off, because
+ * merged packets would exceed the limit.
+ */
 function mergePackets({ namespace }: LabHost, count: number): void {
   run("ip", ["-n", namespace, "link", "set", "eth0", "gso_max_segs", `${count}`]);
 }

@@ -29,7 +29,7 @@ export interface NatSides {
   readonly device: string;
   /** Seed of the port hash (32 bits). It gives each NAT different ports. */
   readonly seed: number;
-  /** The hub may reach the router itself by UDP, because the user-space switch runs there. */
+  /** The hub's address. The router accepts UDP from it, because the user-space switch runs in the hub. */
   readonly hubAddress: string;
 }
 
@@ -103,7 +103,10 @@ function perFlow(sides: NatSides): string[] {
 const LEARNT = `flags dynamic,timeout; timeout ${MAPPING_LIFETIME_S}s; size ${PORTS};`;
 const CONTACTED = "udp dport . ip saddr @contacted ";
 
-/** Runs before the source is rewritten, for every outgoing packet including answers. Each packet extends the life of its mapping. */
+/**
+ * Returns rules that record the mapping of every outgoing packet, including answers. The rules run before the source is
+ * rewritten. Each packet extends the life of its mapping.
+ */
 function learnMappings(sides: NatSides): string[] {
   return [
     `add map ip nat mappings { type inet_service : ipv4_addr . inet_service; ${LEARNT} }`,
@@ -112,7 +115,10 @@ function learnMappings(sides: NatSides): string[] {
   ];
 }
 
-/** Runs after the source is rewritten, because contacts are stored by public port. */
+/**
+ * Returns rules that record which addresses each public port has sent to. The rules run after the source is rewritten,
+ * because they need the public port.
+ */
 function learnContacts({ publicAddress, device }: NatSides): string[] {
   return [
     `add set ip nat contacted { type inet_service . ipv4_addr; ${LEARNT} }`,

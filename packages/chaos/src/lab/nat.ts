@@ -13,7 +13,7 @@ import { type Ledger, labPrefix } from "./ledger.js";
 import { type NatKind, type NatSides, natRules, ROUTER_SETTINGS, zoneRules } from "./nat-rules.js";
 import { MTU } from "./shape.js";
 
-/** Hosts behind a single NAT. */
+/** The maximum number of hosts behind a single NAT. */
 const MAX_HOSTS = 200;
 export const MAX_NATS = 200;
 const DEVICE = "lan";

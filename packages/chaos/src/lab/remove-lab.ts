@@ -12,7 +12,7 @@ const POLL_MS = 20;
 export async function removeLab(state: LedgerState): Promise<string[]> {
   const left: string[] = [];
   for (const { pid, startTime } of state.processes) signalExactly(pid, startTime, "SIGKILL");
-  // Processes that were started in a namespace but never reached the ledger.
+  // Also kill processes that run in the lab's namespaces but are missing from the ledger.
   for (const name of labNamespaces(state)) for (const pid of pidsIn(name)) kill(pid);
   const deadline = performance.now() + KILL_WAIT_MS;
   const running = () => state.processes.filter(({ pid, startTime }) => isSameProcess(pid, startTime));

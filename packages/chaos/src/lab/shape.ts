@@ -7,12 +7,14 @@ const SMALLEST_MTU = 68;
 export interface LinkShape {
   /** The link drops all packets. */
   readonly cut?: boolean;
-  /** 0 to 100. */
+  /** The percentage of packets that the link drops, from 0 to 100. */
   readonly lossPercent?: number;
   readonly delayMs?: number;
   /** Each packet's delay varies uniformly by up to this much in both directions. Packets may overtake each other. */
   readonly jitterMs?: number;
-  /** 0 to 100: this share of the packets is not delayed and overtakes the others. Needs `delayMs`. */
+  /**
+   * The percentage of packets (0 to 100) that skip the delay and so overtake delayed packets. It requires `delayMs`.
+   */
   readonly reorderPercent?: number;
   /** The largest IP packet that passes, 68 to 1,600 bytes. Larger packets are dropped silently, as on networks that filter ICMP errors. */
   readonly mtuBytes?: number;

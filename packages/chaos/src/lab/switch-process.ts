@@ -30,7 +30,7 @@ socket.on("message", (packet) => {
     send();
   }, delayMs);
 });
-// A host whose socat has ended answers with ICMP errors. The other hosts are not affected.
+// Ignore socket errors. A host whose socat has ended answers with ICMP errors, which must not affect the other hosts.
 socket.on("error", () => {});
 process.on("message", (message: SwitchMessage) => {
   shapes.set(keyOf(message), message.shape);

@@ -37,7 +37,7 @@ export async function openPair(): Promise<EndpointPair> {
   return pairOf(a, b, raw);
 }
 
-/** Accepts endpoints of any implementation. */
+/** Builds a pair from existing endpoints, which may be of any transport implementation. */
 export function pairOf(a: Transport, b: Transport, raw: LinkEndpoint): EndpointPair {
   a.learnAddresses(b.id, b.boundAddresses());
   b.learnAddresses(a.id, a.boundAddresses());

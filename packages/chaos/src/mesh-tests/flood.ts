@@ -17,13 +17,13 @@ import { echo, withPair } from "./streams.js";
 const WORKERS = 32;
 const FLOOD_MS = 10_000;
 const BODY = Buffer.alloc(1_024, 7);
-/** The test that this one replaces demanded 200 in ten seconds, with a new connection for each request. */
+/** The flood must complete at least this many round trips. */
 const LEAST_ROUND_TRIPS = 2_000;
 const HELD_TAG = TEST_TAG + 1;
 const FRAME_BYTES = 65_536;
 /** 16 MiB, which is more than all flow-control windows and queues can hold. */
 const FRAMES = 256;
-/** If no frame left for this long, the writer is blocked. */
+/** The writer counts as blocked if it has sent no frame for this long. */
 const STILL_MS = 500;
 /** Time limit for an echo on another stream while the first one is blocked. */
 const OTHER_WITHIN_MS = 10_000;

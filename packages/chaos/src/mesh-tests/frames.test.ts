@@ -5,7 +5,7 @@ import { FRAMING, type Framing, roundTripProblems, truncationProblems } from "./
 import { CODEC, codecProblems, traceProblems } from "./traced-frame.js";
 
 const SEED = 7;
-/** `mesh test` runs more cases. */
+/** These tests run fewer cases than `mesh test` does. */
 const CASES = 24;
 
 /** Decodes like the real decoder, then changes the result. */

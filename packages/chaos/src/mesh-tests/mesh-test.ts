@@ -4,7 +4,7 @@ import type { SoakCluster } from "../soak/cluster.js";
 export interface MeshTest {
   readonly name: string;
   readonly checks: string;
-  /** On two otherwise idle cores. */
+  /** How long the test usually takes on two otherwise idle cores. */
   readonly expectedMs: number;
   /** Resolves with a one-line summary of what was measured. Throws `CheckFailed` if a check fails. */
   readonly run: (stage: TestStage) => Promise<string>;

@@ -34,7 +34,7 @@ export async function allTypesPresent(stage: TestStage): Promise<string> {
         return { from: node, to: others.find((other) => other !== node) ?? node };
       }),
     );
-    // The only node of a type counts itself.
+    // A node that is the only member of its type counts as having reached that type.
     const answers = await ask(asked.filter(({ from, to }) => from !== to));
     const itself = asked.filter(({ from, to }) => from === to).map(({ from }) => ({ from: from.name, to: from.name }));
     expectNone(missingTypes(cluster.nodes, wanted, [...answers, ...itself]));
@@ -74,7 +74,7 @@ export async function swarmForms(stage: TestStage): Promise<string> {
         }),
       );
       const problems = swarmProblems(swarm, MAX_NEIGHBORS);
-      // While a link is being opened or closed, only one end knows it.
+      // Retry, because a link that is being opened or closed is briefly known to only one of its ends.
       if (problems.length > 0 && monotonicMs() < deadlineMs) {
         await sleep(POLL_MS);
         continue;
@@ -90,7 +90,7 @@ export async function meshToMesh(stage: TestStage): Promise<string> {
   const types = { gateway: 1, broker: 2, compute: 1 };
   return withCluster(stage, { meshes: ["mesh1", "mesh2"], types }, async (cluster) => {
     const changesBefore = changesOf(cluster.nodes);
-    // Its own mesh must notice the death, and no other node may.
+    // The killed node's own mesh must notice the death, and no other node may notice it.
     await pass(killNode, cluster, stage);
     const { nodes } = cluster;
     const across = nodes.flatMap((from) => nodes.filter(({ mesh }) => mesh !== from.mesh).map((to) => ({ from, to })));

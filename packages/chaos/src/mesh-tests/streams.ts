@@ -11,7 +11,7 @@ import { expectNone, type TestStage } from "./mesh-test.js";
 
 const ECHO_FRAMES = 40;
 const ECHO_FRAME_BYTES = 60_000;
-/** No protocol reserves these tags. 0x42 comes from the test that this one replaces. */
+/** No protocol reserves these tags. */
 const UNKNOWN_TAGS = [0x00, 0x06, 0x42, 0x80, 0xff];
 
 export async function biStreamEcho(stage: TestStage): Promise<string> {
@@ -47,7 +47,8 @@ async function echoThrough(from: Transport, to: Transport, seed: number, timeout
       for (const frame of sent) await send.write(frame);
       await send.finish();
     })();
-    // If the echo fails first, no one awaits the writer, and it fails with the connection.
+    // Avoid an unhandled rejection: if the echo fails first, nothing awaits the writer, which then fails with the
+    // connection.
     writing.catch(() => {});
     const received: Uint8Array[] = [];
     for (let frame = await recv.next(); frame !== null; frame = await recv.next()) received.push(frame);

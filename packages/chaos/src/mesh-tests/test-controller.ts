@@ -9,7 +9,7 @@ import { MESH_TESTS } from "./index.js";
 import type { TestResult } from "./run.js";
 
 const MAX_RUNS = 20;
-/** Progress lines of the current test. */
+/** The most progress lines that are kept for the current test. */
 const MAX_PROGRESS = 8;
 
 /** Messages of the test process, in order. */

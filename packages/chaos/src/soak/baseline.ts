@@ -31,7 +31,10 @@ const KINDS: Readonly<Record<string, CountKind>> = {
   ),
 };
 
-/** The caps that the collections have in their own code, for a single topic. They say nothing about how soon they are reached. */
+/**
+ * The size limits that these collections enforce themselves, for a single topic. A limit does not say how quickly its
+ * collection fills.
+ */
 const FLOW_CAPS: Readonly<Record<string, number>> = {
   receivedIds: 20_000,
   cachedMessages: 8_192,
@@ -44,7 +47,7 @@ const FLOW_CAPS: Readonly<Record<string, number>> = {
   protectedContacts: 64,
   syncPlanned: 20_000,
   gossipTimers: 10_000,
-  /** Peers that have left and still work. */
+  /** Peers that have left the mesh but are still finishing their work. */
   leavers: 1_024,
   /** Regular checks of members. */
   auditEntries: 64,
@@ -66,7 +69,7 @@ const PAST_CAPS: Readonly<Record<string, number>> = {
   remoteAnswers: 256,
   /** Meshes that this node has called. */
   remoteMeshes: 1_000,
-  /** Meshes of which a backbone has told. */
+  /** Meshes that a backbone has announced to this node. */
   vouchedMeshes: 1_000,
   rulesDocuments: 17_409,
   rulesPulls: 4,
@@ -89,7 +92,10 @@ const PAST_CAPS: Readonly<Record<string, number>> = {
   nodeMarks: 1_024,
 };
 const MAX_TOPICS = 2;
-/** The console, and nodes of the other mesh: those that call this node, and those that it calls. */
+/**
+ * An allowance for peers outside the node's mesh: the console, and nodes of the other mesh that call this node or are
+ * called by it.
+ */
 const OTHERS = 8;
 
 function kind(of: CountKind, ...counts: readonly string[]): Record<string, CountKind> {
@@ -140,7 +146,7 @@ export function differencesOf(process: string, before: QuietCounts, after: Quiet
   return differences;
 }
 
-/** Compares the counts of all processes. `compared` is their number. */
+/** Compares the counts of all processes with the baseline. `compared` is the number of counts in the baseline. */
 export function compareCounts<Key>(baseline: ReadonlyMap<Key, QuietCounts>, now: ReadonlyMap<Key, QuietCounts>) {
   const differences = [...baseline].flatMap(([key, before]) => {
     const after = now.get(key);

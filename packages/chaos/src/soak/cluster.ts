@@ -4,7 +4,7 @@ import type { Abilities } from "../lab/abilities.js";
 
 export interface SoakCluster {
   readonly nodes: Cluster;
-  /** What faults can use. Without a lab, nothing that needs one. */
+  /** The abilities that faults can use. If the cluster has no lab, all lab abilities are reported as missing. */
   readonly abilities: Abilities;
   /** The launcher's directory with the sockets of all processes (../cluster/places.ts). */
   readonly directory: string;

@@ -1,4 +1,7 @@
-/** Writers, a keeper and a reader on real nodes. One writer loses an event that it reports as confirmed, and appends another one twice. */
+/**
+ * These tests run writers, a keeper and a reader on real nodes. One writer loses an event that it reports as confirmed,
+ * and appends another event twice.
+ */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,13 +1,14 @@
 /**
- * Checks the events of kept topics: each one that was confirmed must reach the reader of its mesh, once. Nodes may be killed as soon as they have a
- * confirmation, because they report it at once (../cluster/event-traffic.ts).
+ * Checks that each confirmed event reaches the reader of its mesh exactly once. Nodes may be killed as soon as they
+ * have a confirmation, because they report it at once (../cluster/event-traffic.ts).
  *
- * An event may take a while to its reader, for example if keepers first have to complete each other. Only `finish` therefore counts any as lost.
+ * An event may take a while to reach its reader, for example if keepers first have to copy events from each other.
+ * Events are therefore counted as lost only in `finish`.
  *
- * A confirmed event is on the disks of its writer and of a keeper. Faults may destroy both before the reader has it, and nobody has promised it then. It counts
- * as unverifiable if it does not arrive.
+ * A confirmed event is on the disks of its writer and of a keeper. If faults destroy both disks before the reader has
+ * the event, delivery is no longer guaranteed. Such an event counts as unverifiable if it does not arrive.
  *
- * Owner: a run of the soak. Bound: one entry for each life of a node.
+ * Owner: a run of the soak. Bound: one entry for each run of a node's process.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { missingFrom, RangeSet } from "@meshwork/log";
@@ -28,7 +29,7 @@ export interface EventDisk {
 }
 
 const POLL_MS = 500;
-/** Keepers compare what they have at most every 10 s. */
+/** How long `finish` waits for the next missing event. Keepers compare their events at most every 10 s. */
 const ARRIVAL_MS = 60_000;
 /** Maximum number of lost events that are listed. */
 const MAX_NAMED = 20;
@@ -37,16 +38,16 @@ interface Confirmed extends EventDisk {
   readonly numbers: RangeSet;
   /** Events that the reader did not have yet when their writer's disk was destroyed. */
   readonly withoutWriter: Set<number>;
-  /** The same for the disk of any keeper. */
+  /** Events that the reader did not have yet when the disk of any keeper was destroyed. */
   readonly withoutKeeper: Set<number>;
 }
 
 export class EventCheck {
-  /** Those of earlier parts of the soak. */
+  /** The totals from earlier parts of a continued soak. */
   readonly #before: MessageTotals;
   readonly #lost: string[];
   readonly #confirmed = new Map<string, Confirmed>();
-  /** What the reader of each mesh has. */
+  /** The events that each mesh's reader has read, by mesh. */
   readonly #read = new Map<string, ReadEvents>();
   #isOver = false;
 
@@ -65,11 +66,11 @@ export class EventCheck {
   }
 
   async read(readers: readonly EventReader[]): Promise<void> {
-    // A frozen reader is asked again.
+    // Failures are ignored, because a frozen reader is asked again at the next call.
     await Promise.allSettled(readers.map(async (reader) => void this.#read.set(reader.mesh, await reader.read())));
   }
 
-  /** To be called after the events on this disk were deleted, or replaced by an older backup. */
+  /** Call this after the events on a disk were deleted, or replaced by an older backup. */
   async diskLost(disk: EventDisk, readers: readonly EventReader[]): Promise<void> {
     await this.read(readers);
     for (const [life, writer] of this.#confirmed) {
@@ -80,7 +81,10 @@ export class EventCheck {
     }
   }
 
-  /** Waits for what is still on its way. What is missing after `arrivalMs` without any arrival is lost. */
+  /**
+   * Waits for events that are still on their way. Once no event has arrived for `arrivalMs`, the missing events count
+   * as lost.
+   */
   async finish(readers: readonly EventReader[], signal?: AbortSignal, arrivalMs = ARRIVAL_MS): Promise<void> {
     let deadlineMs = performance.now() + arrivalMs;
     for (let missing = Number.POSITIVE_INFINITY; ; ) {

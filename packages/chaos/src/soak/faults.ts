@@ -1,6 +1,7 @@
 /**
- * The faults of a soak: those of `mesh chaos` that leave the rest of the cluster alone, some under a shorter name, and three that need its traffic or its
- * data directories. What must hold for events: docs/how-to/keep-events.md.
+ * The faults of a soak. Most are faults of `mesh chaos` that leave the rest of the cluster alone, some under a shorter
+ * name. Three more need the soak's traffic or data directories. docs/how-to/keep-events.md states the guarantees that
+ * must hold for events.
  */
 import { rm } from "node:fs/promises";
 import { join } from "node:path";
@@ -24,16 +25,16 @@ export interface SoakStage extends Stage {
   /** The launcher's directory, with the requests that each node has answered (../cluster/places.ts). */
   readonly directory: string;
   dataDirOf(node: ClusterNode): string;
-  /** To be called after the events on this disk were deleted, or replaced by an older backup. */
+  /** Call this after the events in `dataDir` were deleted, or replaced by an older backup. */
   diskLost(node: ClusterNode, dataDir: string): Promise<void>;
-  /** A keeper has an event that another process of this node has appended. */
+  /** Records that a keeper has confirmed an event that a second process with this node's identity appended. */
   confirmed(node: ClusterNode, dataDir: string, event: ConfirmedEvent): void;
 }
 
 export interface SoakFault extends Fault {
   /** Number of targets, all in one mesh. Default 1. */
   readonly strikes?: number;
-  /** Afterwards the target must start again to get its normal disk and clock back. */
+  /** True if the target must be restarted after the fault to get its normal disk and clock back. */
   readonly settles?: boolean;
   prepare(stage: SoakStage): Promise<FaultRun> | FaultRun;
 }
@@ -50,7 +51,7 @@ const kill: SoakFault = {
   },
 };
 
-/** Before the node returns, the others may or may not have declared it dead. */
+/** Restarts a node after a random pause, during which its peers may or may not declare it dead. */
 const restart: SoakFault = {
   ...restartNode,
   ...RETURN,
@@ -58,7 +59,7 @@ const restart: SoakFault = {
   prepare: (stage) => restarting(stage, () => sleep(stage.random.between(0, 8_000))),
 };
 
-/** The others may or may not declare the node dead meanwhile. */
+/** Freezes a node for a random time, during which its peers may or may not declare it dead. */
 const freeze: SoakFault = {
   ...RETURN,
   name: "freeze",
@@ -128,11 +129,17 @@ async function backUp(dataDir: string): Promise<string> {
   }
 }
 
-/** The copy soon notices the node and stops. It is then started again, as a service manager would do, until a keeper has some of its events. */
+/**
+ * The most times that a node's copy is started. The copy soon notices the original node and stops. It is then started
+ * again, as a service manager would do, until a keeper has some of its events.
+ */
 const MAX_CLONE_STARTS = 10;
 const CLONE_STOPS_MS = 60_000;
 const CLONE_EVENTS_MS = 100;
-/** Some nodes had their connection with the copy. They may take the node for dead until it contradicts. */
+/**
+ * How long the mesh may need to recover after the copy has stopped. Peers that were connected to the copy may consider
+ * the original node dead until it refutes that.
+ */
 const AFTERMATH_MS = 5_000;
 
 const clone: SoakFault = {
@@ -150,7 +157,8 @@ const clone: SoakFault = {
     let dataDir = "";
     let [starts, confirmed] = [0, 0];
     const runUntilStopped = async (second: ClusterNode, seeds: readonly string[]) => {
-      // On another machine, the process that the file names would not run.
+      // Remove the copied lock file. A real clone runs on another machine, where the process that holds the lock does
+      // not exist.
       await rm(join(dataDir, "lock"), { force: true });
       await second.start(seeds);
       await second.call("append", often).catch(() => {});
@@ -180,7 +188,8 @@ const clone: SoakFault = {
       await rm(dataDir, { recursive: true, force: true });
       await stage.diskLost(target, dataDir);
     };
-    // The others have connections with one of the two, and each start of the copy takes them over.
+    // Peers are connected either to the node or to its copy. Each start of the copy takes these connections over, and
+    // so counts as an interruption.
     return { ...listedAgain(target), inject, revert, interruptions: () => starts + 1 };
   },
 };

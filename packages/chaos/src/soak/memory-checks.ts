@@ -90,7 +90,10 @@ function excusedText(rows: readonly SlopeRow[]): string[] {
     .map(({ why, excused }) => `Above the limit but excused, because ${why}: ${excused.map(slopeText).join("; ")}`);
 }
 
-/** PSS and RSS are judged after their high-water mark. For the other metrics, every minute counts. */
+/**
+ * Returns how many hours a soak needs to decide the inconclusive series. PSS and RSS need longer, because they are
+ * judged only after their high-water mark.
+ */
 function hoursToTell(open: readonly SlopeRow[]): number {
   return open.some(({ metric }) => METRICS[metric].hasHighWater) ? HIGH_WATER_MINUTE / 60 + 2 : 2;
 }

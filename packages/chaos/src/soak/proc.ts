@@ -8,7 +8,10 @@ export interface ProcFigures {
   readonly rssBytes: number;
   /** Proportional set size: shared pages are divided among the processes that use them. Only this figure can be summed over many processes. */
   readonly pssBytes: number;
-  /** Excludes TCP connections, because their number depends on the telemetry that a node has just sent. */
+  /**
+   * The number of open file descriptors. TCP connections are excluded, because their number depends on the telemetry
+   * that a node has just sent.
+   */
   readonly fileDescriptors: number;
   readonly tcpConnections: number;
   readonly threads: number;
@@ -48,7 +51,10 @@ function readDescriptors(pid: number): Pick<ProcFigures, "fileDescriptors" | "tc
   return { fileDescriptors: descriptors.length - tcpConnections, tcpConnections };
 }
 
-/** The descriptor may have been closed meanwhile. */
+/**
+ * Reads a symbolic link in /proc. Returns an empty string on failure, because the descriptor may have been closed
+ * meanwhile.
+ */
 function linkOf(path: string): string {
   try {
     return readlinkSync(path);

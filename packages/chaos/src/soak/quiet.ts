@@ -9,7 +9,10 @@ import type { BaselineReturn } from "./state.js";
 const SETTLE_MS = 45_000;
 const WINDOW_MS = 30_000;
 const READ_MS = 2_000;
-/** After this time, remaining counts are a leak. Connections that carried requests stay open for 300 s (`idleWithStreamsMs` of the transport). */
+/**
+ * A count that is still above the baseline after this time is a leak. The time must exceed the 300 s for which
+ * connections that carried requests stay open (`idleWithStreamsMs` of the transport).
+ */
 const RETURN_TIMEOUT_MS = 340_000;
 
 export type Baseline = ReadonlyMap<string, QuietCounts>;

@@ -18,7 +18,7 @@ export interface SampledProcess {
   readonly steady: boolean;
 }
 
-/** What the samples are taken of. */
+/** The parts of a soak that the sampler reads. */
 export interface SampledSoak {
   readonly signal: AbortSignal;
   processes(): readonly SampledProcess[];
@@ -159,7 +159,7 @@ export class Sampler {
   }
 }
 
-/** At most a week. */
+/** A series covers at most one week. */
 const MAX_MINUTES = 10_080;
 
 /** Keeps the minimum of each minute. This shows what a process retains, without the memory of its current work. Minutes without a sample stay null. */

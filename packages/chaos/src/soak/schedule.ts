@@ -1,9 +1,10 @@
 /**
- * Derives the schedule of a soak from its seed. The schedule refers to places instead of nodes. A place has a mesh, a type and an index, and several
- * nodes may occupy it over time.
+ * Derives the schedule of a soak from its seed. The schedule refers to a `Place` instead of a node. A place is a slot
+ * with a mesh, a type and an index, which several nodes may occupy over time.
  *
- * For each type, every other place is mortal: faults end and replace the processes there. Processes in the other places, the console and the launcher
- * are permanent. They run from start to end, so their memory growth can be measured.
+ * For each type, every second place is "mortal", which means that faults may end and replace its process. Processes in
+ * the other places, the console and the launcher are permanent. They run from start to end, so their memory growth can
+ * be measured.
  */
 import { Random } from "@meshwork/protocol/testing";
 
@@ -68,8 +69,8 @@ export function makePlaces(meshes: readonly string[], types: ReadonlyMap<string,
 }
 
 /**
- * Returns the events from `fromMs` on, when the processes of a continued soak start. Earlier events are drawn too, so that the later ones do not
- * change.
+ * Returns the scheduled events from `fromMs` on, which is the time at which a continued soak resumes. Earlier events
+ * are drawn too, so that the later events get the same random numbers.
  */
 export function makeSchedule(plan: SoakPlan, places: readonly Place[], fromMs = 0): SoakEvent[] {
   const faultRandom = new Random(plan.seed, "faults");
@@ -86,7 +87,7 @@ export function makeSchedule(plan: SoakPlan, places: readonly Place[], fromMs = 
   }
   const toCome = () => events.filter(({ atMs }) => atMs >= fromMs).sort((a, b) => a.atMs - b.atMs);
   if (plan.churnMs === null) return toCome();
-  // Shifted by half an interval, so that respawns and faults do not always coincide.
+  // Respawns are shifted by half an interval, so that they do not always coincide with faults.
   for (let atMs = plan.churnMs / 2; atMs < plan.durationMs; atMs += plan.churnMs) {
     const how = churnRandom.chance(0.5) ? "kill" : "leave";
     events.push({ kind: "churn", atMs, how, place: churnRandom.pick(mortal).index, seed: drawSeed(churnRandom) });
@@ -102,7 +103,10 @@ export function makeSchedule(plan: SoakPlan, places: readonly Place[], fromMs = 
   return toCome();
 }
 
-/** Uses the event's own seed, so that additional targets do not change the rest of the schedule. */
+/**
+ * Picks the additional targets of a fault. It uses the event's own seed, so that these draws do not change the rest of
+ * the schedule.
+ */
 function othersOf(first: Place, { strikes = 1 }: PlannedFault, places: readonly Place[], seed: number) {
   const neighbours = places.filter(({ mesh, index }) => mesh === first.mesh && index !== first.index);
   const random = new Random(seed, "others");

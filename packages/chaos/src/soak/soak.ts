@@ -41,9 +41,12 @@ const READ_MS = 15_000;
 const CHECKPOINT_MS = 60_000;
 const MAX_NOTED = 200;
 const MAX_LOST = 20;
-/** Longer than the limit, to find out how late the late ones are. */
+/**
+ * How long to wait for a survivor to notice a change. This exceeds the limit for passing, so that the report can show
+ * how late a survivor was.
+ */
 const LEARN_TIMEOUT_MS = 30_000;
-/** A node that was hit by a fault may notice others late for this time after it. */
+/** For this long after a fault has hit a node, the node is allowed to notice changes of other nodes late. */
 const AFTERMATH_MS = 10_000;
 const POLL_MS = 250;
 
@@ -69,13 +72,13 @@ class Soak implements SampledSoak {
   readonly #events: EventCheck;
   readonly #abort = new AbortController();
   readonly signal: AbortSignal;
-  /** By the index of the place. */
+  /** The current nodes, keyed by `Place.index`. */
   readonly #nodes = new Map<number, ClusterNode>();
   /** The data directory of each node, by id. */
   readonly #disks = new Map<string, string>();
-  /** Places that a fault or a respawn uses. */
+  /** The `Place.index` of each node that a fault or a respawn is working on. */
   readonly #busy = new Set<number>();
-  /** Until when a node's late observations do not count, by id. */
+  /** For each node id, the time until which the node is excused for noticing changes late. */
   readonly #impaired = new Map<string, number>();
   readonly #respawns = new Set<Promise<void>>();
   #others: SampledProcess[] = [];
@@ -175,7 +178,7 @@ class Soak implements SampledSoak {
     const schedule = makeSchedule(state.plan, state.places, fromMs);
     const churn = schedule.filter((event) => event.kind === "churn");
     const faults = this.#runFaults(schedule.filter((event) => event.kind === "fault"));
-    // An interrupted soak does not wait for them.
+    // Avoid an unhandled rejection, because an interrupted soak never awaits `faults`.
     faults.catch(() => {});
     const jobs = [
       { everyMs: SAMPLE_MS, work: () => sampler.sample(elapsed()) },
@@ -185,7 +188,7 @@ class Soak implements SampledSoak {
     while (elapsed() < state.plan.durationMs) {
       state.elapsedMs = elapsed();
       for (const job of jobs) {
-        // A frozen node delays its samples. The next one waits for it.
+        // A job does not start while its previous run is unfinished, for example because a frozen node delays a sample.
         if (elapsed() < job.dueMs || job.isBusy) continue;
         job.dueMs += job.everyMs;
         job.isBusy = true;
@@ -205,7 +208,7 @@ class Soak implements SampledSoak {
     await Promise.allSettled([faults, ...this.#respawns]);
   }
 
-  /** A fault that is due during another one begins when that is over. */
+  /** Runs the faults one at a time. A fault that becomes due during another fault waits until that fault is over. */
   async #runFaults(due: readonly (SoakEvent & { readonly kind: "fault" })[]): Promise<void> {
     for (const event of due) {
       await sleep(Math.max(0, event.atMs - (monotonicMs() - this.#zeroMs)), undefined, { signal: this.signal });
@@ -252,7 +255,7 @@ class Soak implements SampledSoak {
       onInvariants: (report) => this.#add(report),
     });
     if (this.signal.aborted) return;
-    // The judge has counted them. Later ones belong to the time between two faults.
+    // Discard the records that the judge has already counted. Later records belong to the time between two faults.
     cluster.nodes.forget();
     if (fault.settles === true && verdict.outcome !== "skipped") await this.#leaveConditions(targets[0] as ClusterNode);
     for (const { id } of targets) this.#impaired.set(id, monotonicMs() + AFTERMATH_MS);
@@ -270,7 +273,10 @@ class Soak implements SampledSoak {
     });
   }
 
-  /** Restarts the node under normal conditions. A small disk is left with its events. */
+  /**
+   * Restarts the node under normal conditions. If the node leaves a small disk, the event check treats that disk as
+   * lost.
+   */
   async #leaveConditions(node: ClusterNode): Promise<void> {
     const before = this.#disks.get(node.id) ?? "";
     await node.start();
@@ -279,7 +285,7 @@ class Soak implements SampledSoak {
   }
 
   #startRespawn(event: SoakEvent & { readonly kind: "churn" }): void {
-    // The next respawn will hit another place.
+    // Skip this respawn if a fault or another respawn is already working on the node.
     if (this.#busy.has(event.place)) return;
     this.#busy.add(event.place);
     const done = this.#respawn(event)
@@ -319,7 +325,10 @@ class Soak implements SampledSoak {
     this.#state.respawns.push({ ...record, waitsMs: waits.map(({ ms }) => ms) });
   }
 
-  /** How long each observer took until this held, or null. Those that ended or were hit by a fault do not count. */
+  /**
+   * Returns how long each observer took to satisfy `detect`, or null if it timed out. Observers that have ended or were
+   * hit by a fault are left out.
+   */
   async #waitFor(observers: readonly ClusterNode[], sinceMs: number, detect: FaultRun["detect"]) {
     const waits = observers.map(async (observer) => {
       const atMs = await detect(observer, sinceMs, sinceMs + LEARN_TIMEOUT_MS);
@@ -350,7 +359,9 @@ class Soak implements SampledSoak {
     return this.#events.diskLost({ mesh, type, dataDir }, this.#readers());
   }
 
-  /** One permanent node of each mesh reads the events. It keeps none itself, so it depends on the keepers. */
+  /**
+   * One permanent node of each mesh reads the events. It is not a keeper, so it has to get the events from the keepers.
+   */
   #readers(): EventReader[] {
     const places = this.#state.places.filter(({ mortal, type }) => !mortal && type === "compute");
     return [...new Map(places.map((place) => [place.mesh, place])).values()].flatMap(({ index, mesh }) => {
@@ -375,7 +386,7 @@ class Soak implements SampledSoak {
     return this.#cluster.consoleSizes();
   }
 
-  /** Takes over what was recorded since the last fault. */
+  /** Adds what the cluster has recorded since the last fault to the soak's state. */
   #note(): void {
     const { nodes } = this.#cluster;
     const falseDeaths = findFalseDeaths(nodes, ({ id }) => this.#impaired.has(id));
@@ -423,7 +434,10 @@ class Soak implements SampledSoak {
   }
 }
 
-/** A fault that kills its target is noticed by the death, any other one that returns a node by the return. */
+/**
+ * Classifies the waiting times of a verdict. For faults that kill their target, the times measure the detection of its
+ * death. For all other faults, they measure the node's return.
+ */
 function waitsOf({ name, endsProcess }: SoakFault, { witnesses = [], healedMs }: Verdict) {
   const waits = witnesses.map(({ waitedMs }) => waitedMs);
   if (["kill", "disk-full", "memory-pressure"].includes(name)) return { deathWaitsMs: waits, returnWaitsMs: [] };

@@ -12,14 +12,14 @@ import type { Place, SoakPlan } from "./schedule.js";
 
 const STATE_VERSION = 1;
 
-/** Requests, or events of kept topics. */
+/** Delivery counts, either of requests or of stored events. */
 export interface MessageTotals {
   sent: number;
   acknowledged: number;
   verified: number;
   lost: number;
   doubled: number;
-  /** Nobody can tell any more whether they have arrived, because a process or a disk was gone too early. */
+  /** Messages whose arrival cannot be checked, because a process or a disk was gone too early. */
   unverifiable: number;
   /** Failed requests by error code. */
   failed: Record<string, number>;
@@ -43,7 +43,7 @@ export interface SoakState {
   elapsedMs: number;
   /** Each start of the cluster begins a new part. */
   readonly parts: { readonly startedAt: string; readonly fromMs: number; convergedMs: number }[];
-  /** By process: `node 4`, `console` or `launcher`. */
+  /** The measured series, keyed by process: `node 4`, `console` or `launcher`. */
   readonly series: Record<string, SeriesState>;
   readonly totals: TotalsState;
   readonly faults: FaultRecord[];
@@ -53,7 +53,7 @@ export interface SoakState {
   readonly unexpectedEnds: string[];
   messages: MessageTotals;
   lostMessages: readonly string[];
-  /** Events of kept topics. Older versions counted none. */
+  /** Delivery counts of stored events. States saved by older versions lack this field. */
   events?: MessageTotals;
   lostEvents?: readonly string[];
   /** The combined result of all parts that reached their end; null before the first one did. */
@@ -87,7 +87,7 @@ export interface FaultRecord {
   readonly passed: boolean;
   readonly skipped: boolean;
   readonly detail: string;
-  /** One entry per survivor; null if it exceeded the timeout. */
+  /** How long each survivor took to notice the death. An entry is null if the survivor exceeded the timeout. */
   readonly deathWaitsMs: readonly (number | null)[];
   readonly returnWaitsMs: readonly (number | null)[];
 }
@@ -115,7 +115,7 @@ export interface Consumer {
   readonly pssBytes: number;
 }
 
-/** The state before the start. */
+/** Returns the initial state of a soak. */
 export function newSoakState({
   commit = commitOf(),
   machine = machineOf(),
@@ -147,8 +147,8 @@ export function newSoakState({
 }
 
 /**
- * Extends the plan: without `furtherMs` it stays as it is, otherwise it ends `furtherMs` from the present position, also for a finished soak. Returns
- * undefined if no time is left.
+ * Returns the state with which a soak continues. With `furtherMs`, the soak runs for that much longer from its elapsed
+ * time, even if it had finished. Without `furtherMs`, the plan is unchanged. Returns undefined if no time is left.
  */
 export function prolonged(state: SoakState, furtherMs?: number): SoakState | undefined {
   const durationMs = furtherMs === undefined ? state.plan.durationMs : state.elapsedMs + furtherMs;

@@ -10,7 +10,8 @@ import { faultNamed } from "../faults/index.js";
 
 export interface ChaosSpec {
   /**
-   * A name or its beginning, the beginning of an id, or a type. An object selects by mesh, type or both. Default: a random node from the run's seed.
+   * Selects the target by its name, a prefix of its name or id, or its type. An object selects by mesh, type or both.
+   * Default: a random node from the run's seed.
    */
   readonly selector?: string | { readonly mesh?: string; readonly type?: string };
   /** Name of a fault, as in `mesh chaos list`. */
@@ -62,7 +63,7 @@ function scheduleOf(schedule: unknown): Pick<Plan, "everyMs" | "rounds"> {
   return { everyMs: spanOf("schedule.every", every, MIN_EVERY_MS, MAX_EVERY_MS), rounds: rounds as number };
 }
 
-/** Mesh and type become the beginning of a node name. */
+/** Converts a selector to a string. A mesh and a type become the prefix of a node name. */
 function targetOf(selector: unknown): string {
   if (typeof selector === "string") {
     const name = toName(selector);
@@ -101,7 +102,7 @@ function bad(detail: string): MeshError {
  */
 export interface Due {
   readonly plan: Plan;
-  /** Counts from 1. */
+  /** The number of the round, counted from 1. */
   readonly round: number;
   /** Time since the start of the run. */
   readonly atMs: number;

@@ -15,7 +15,7 @@ export interface ShownAction {
   readonly request: ActionRequest;
 }
 
-/** A further action closes the oldest report. */
+/** The most actions that are shown at once. A further action closes the oldest report. */
 const MAX_SHOWN = 4;
 
 export class ActionController {

@@ -40,7 +40,10 @@ function ActionDialog({ action, data, onClose }: { action: ActionRequest; data: 
   return <NodeActionDialog kind={kind} name={name} node={node} guests={guests} onClose={onClose} />;
 }
 
-/** The console sends the order to each node over the mesh, with a timeout of 2 s each. */
+/**
+ * The timeout for switching the demo traffic. The console sends the command to each node over the mesh, with a timeout
+ * of 2 s each.
+ */
 const DEMO_MS = 30_000;
 
 /** Confirms starting or stopping the demo traffic, then shows whether it runs. */
@@ -74,10 +77,13 @@ function DemoDialog({ on, live, onClose }: { on: boolean; live: number; onClose:
   );
 }
 
-/** The console reads all events of the node. */
+/** The timeout of a deletion. It is long because the console reads all events of the node. */
 const DELETION_MS = 30_000;
 
-/** Deletes a node that does not run. First it shows which events would go with it, and who else has them. */
+/**
+ * Deletes a stopped node. The dialog first shows which events would be deleted with the node, and which other nodes
+ * have copies.
+ */
 function DeleteDialog({ name, onClose }: { readonly name: string; readonly onClose: () => void }) {
   const { data, failure } = useApi(targetOf("GET /api/nodes/{name}/data", { path: { name } }));
   const [state, run] = useCall<unknown>();

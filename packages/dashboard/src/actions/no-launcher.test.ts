@@ -68,7 +68,7 @@ test("invitations and removals depend on what the console may do in the mesh, no
   expect(offered({})).toEqual(["invite", "send-any", "send", "remove"]);
   expect(offered({ canInvite: false, canRevoke: false })).toEqual(["send-any", "send"]);
   expect(offered({ mesh: "mesh2" })).toEqual(["invite", "send-any", "send"]);
-  // The console's own node, and a node that was removed before.
+  // Neither the console's own node nor an already removed node can be removed.
   expect(offered({}, { ...node, id: "cccccc" })).not.toContain("remove");
   expect(offered({}, { ...node, revoked: true })).not.toContain("remove");
 });

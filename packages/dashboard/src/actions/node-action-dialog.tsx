@@ -18,7 +18,7 @@ export interface NodeActionDialogProps {
   readonly kind: NodeActionKind;
   readonly name: string;
   readonly node: NodeView | null;
-  /** How many live nodes have their pass from this one. */
+  /** How many live nodes got their pass from this node. */
   readonly guests: number;
   readonly onClose: () => void;
 }

@@ -12,7 +12,7 @@ const ANSWER_MS = 40_000;
 
 interface ActionAnswer {
   readonly action: string;
-  /** `already`: there was nothing to do. */
+  /** The result `already` means that there was nothing to do. */
   readonly result: "done" | "already";
   readonly pid: number | null;
 }
@@ -43,7 +43,7 @@ export async function runNodeAction(
   onProgress({ ...told, soFar: null, elapsedMs: answeredAfterMs, done: false });
   let soFar: SeenSoFar | null = null;
   for (;;) {
-    // The action has succeeded, whatever happens to these requests.
+    // Errors of these polls are not reported, because the action itself has already succeeded.
     const view = await api.get(seen, signal).catch((error: unknown) => {
       signal.throwIfAborted();
       return failureOf(error).status === 404 ? { name, members: 0, asked: 0, by: [], unanswered: [] } : null;

@@ -19,12 +19,12 @@ export function allowedActions(node: NodeView): readonly (NodeActionKind | "dele
   if (process?.supervised !== true) return [];
   if (process.state === "stopped") return ["start", "delete"];
   if (process.state === "exited") return ["restart", "stop", "delete"];
-  // A signal would reach all nodes of the process.
+  // A node in a shared process cannot be killed or frozen, because the signal would hit all nodes of the process.
   if (process.shared === true) return revoked ? ["stop"] : ["stop", "restart"];
   if (process.state === "frozen") return ["thaw", "kill"];
-  // Its process runs on, but is of no use to the mesh.
+  // The process of a removed node still runs, but cannot rejoin the mesh, so it can only be ended.
   if (revoked) return ["stop", "kill"];
-  // Its process runs, but the mesh has given it up: it hangs, or somebody has stopped it.
+  // If the mesh considers a node gone although its process runs, the process hangs or somebody has paused it.
   return isGone(node) ? ["thaw", "restart", "kill"] : ["stop", "restart", "kill", "freeze"];
 }
 
@@ -35,7 +35,10 @@ function reasonAgainst(node: NodeView, { launcher, supervised }: ClusterSummary)
   return node.process?.supervised === true ? null : "Started outside this launcher, so it cannot be controlled here";
 }
 
-/** Also for a node that is gone, because it could come back. */
+/**
+ * Whether the console can revoke the node's pass. This is also offered for a node that is gone, because it could come
+ * back.
+ */
 function canRemove({ id, mesh, revoked }: NodeView, { admission, console }: ClusterSummary): boolean {
   const rules = admission.find((each) => each.mesh === mesh);
   return rules?.canRevoke === true && id !== null && id !== console.id && !revoked;

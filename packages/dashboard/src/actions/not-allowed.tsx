@@ -6,7 +6,7 @@ import { NO_LAUNCHER } from "./action-words.js";
 
 export interface NotAllowedProps {
   readonly cluster: ClusterSummary;
-  /** As in "This console cannot run tests". */
+  /** Completes the sentence "This console cannot …", for example with "run tests". */
   readonly what: string;
   readonly title: string;
   readonly children: ReactNode;

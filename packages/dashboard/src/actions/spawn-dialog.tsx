@@ -27,7 +27,7 @@ interface Spawned {
 interface Listed {
   readonly name: string;
   readonly by: number;
-  /** Null: the console does not watch the mesh. */
+  /** How many members were asked. Null if the console does not watch the mesh. */
   readonly asked: number | null;
 }
 

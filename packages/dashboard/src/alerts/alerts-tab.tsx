@@ -20,7 +20,7 @@ export function AlertsTab({ data }: TabProps) {
   const { lastEventAtMs } = useLive();
   const [seen, setSeen] = useState(true);
   const { alerts: counts } = data.cluster.value;
-  // The rules' numbers of nodes and the older alerts are loaded again whenever the alert counts change.
+  // Whenever the alert counts change, reload the older alerts and the number of nodes that each rule covers.
   const rules = useApi(targetOf("GET /api/alerts"), JSON.stringify(counts));
   const all = [...data.alerts.values()];
   const active = all.filter(({ value }) => value.state !== "resolved").sort(worstFirst);
@@ -152,7 +152,8 @@ const MEANING = {
 /** A button that acknowledges or dismisses an alert. */
 function AlertAction({ id, action }: { readonly id: number; readonly action: keyof typeof MEANING }) {
   const [state, run] = useCall<unknown>();
-  // The new state arrives by the stream, as on all other open pages.
+  // The response is not used. The alert's new state arrives through the event stream, as it does on all other open
+  // pages.
   const act = () => run((api) => api.act(`POST /api/alerts/{id}/${action}`, { path: { id } }));
   return (
     <>

@@ -24,7 +24,7 @@ const BOOT_STEPS: ReadonlyMap<string, string> = new Map([
 ]);
 const LOADING = "var(--muted)";
 const BROKEN = "var(--bad)";
-/** Steps that this page does not know, from nodes of other versions. */
+/** The colour of steps that this page does not know, which nodes of other versions may report. */
 const OTHER = "var(--type-other)";
 const LEGEND = [
   ["starting the process", LOADING],
@@ -62,7 +62,10 @@ export function BootTab({ data, item }: TabProps) {
   );
 }
 
-/** How long the boot took that the node's row shows, with the start of its process. 0 without a trace. */
+/**
+ * Returns the duration of the boot that the node's row shows, including the start of its process. Returns 0 if there is
+ * no trace.
+ */
 function drawnMs({ bootMs, boot }: NodeView): number {
   if (boot?.durationMs == null) return 0;
   return boot.state === "ready" ? Math.max(boot.durationMs, bootMs ?? 0) : boot.durationMs;
@@ -147,7 +150,7 @@ interface Bar {
   readonly details: string;
 }
 
-/** The start of the process, which took `beforeMs`, and then the steps of the trace. */
+/** Returns one bar for the start of the process, which took `beforeMs`, and one bar for each step of the trace. */
 function barsOf({ steps }: BootTrace, beforeMs: number, brokenStep: string | null): Bar[] {
   const start = { name: "starting the process", colour: LOADING, fromMs: 0, ms: beforeMs, details: "" };
   const bars = steps.map(({ name, status, statusMessage, offsetMs, durationMs }) => ({
@@ -175,9 +178,11 @@ function absence(failed: boolean, boot: NodeView["boot"]): string {
 }
 
 /**
- * The boot time is the time from the start of a node's process until the node is ready, as the node reports it. All pages show this figure. The boot
- * trace begins later, with the first step. In between, the process loads its code. A node that shares its process counts from its own start. How
- * long the process loaded its code before the first step. 0 if that is unknown.
+ * Returns how long the process loaded its code before the first boot step, or 0 if that is unknown.
+ *
+ * `bootMs` is the time from the start of a node's process until the node is ready, as the node reports it. All pages
+ * show this figure. The boot trace begins later, with the first step, so the difference is the loading time. A node
+ * that shares its process counts `bootMs` from its own start.
  */
 export function loadingMs(bootMs: number | null, trace: BootTrace): number {
   return bootMs === null || trace.state !== "ready" ? 0 : Math.max(0, bootMs - trace.durationMs);

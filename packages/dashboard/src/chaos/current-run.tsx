@@ -99,7 +99,7 @@ const PHASES: readonly { readonly phase: Phase; readonly text: string; readonly 
   { phase: "checking", text: "check", means: "Waiting for pending messages, to count lost ones" },
 ];
 
-/** The phases of a fault in their order, with an explanation of each. */
+/** Formats an elapsed time in seconds. Returns an empty string if the time is unknown. */
 function elapsedText(elapsedMs: number | null): string {
   return elapsedMs === null ? "" : `${(elapsedMs / 1_000).toFixed(1)} s`;
 }

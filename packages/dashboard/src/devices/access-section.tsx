@@ -1,4 +1,4 @@
-/** The clients that may log in at the console's node. Other nodes keep their clients to themselves. */
+/** Lists the clients that may log in at the console's node. Other nodes do not reveal their clients. */
 import type { NodeClients } from "@meshwork/console/api-types";
 import { targetOf } from "@meshwork/console/client";
 import { minuteText } from "../format/texts.js";
@@ -30,7 +30,7 @@ function rightsText(client: Client): string {
   return rights.map((right) => `${RIGHTS[right]} ${client[right].join(", ")}`).join("; ") || "do nothing";
 }
 
-/** A new `version` loads the list again. */
+/** The list is reloaded whenever `version` changes. */
 export function AccessSection({ version }: { readonly version: number }) {
   const { data, failure, refresh } = useApi(targetOf("GET /api/clients"), version);
   const { mayRepair, asked, ask, handlers, note } = useRepairs<Asked>(refresh);

@@ -10,14 +10,17 @@ import { useRepairs } from "../repairs/use-repairs.js";
 import type { TopicRef } from "../state/topic-routes.js";
 import { ACTIONS_HEAD, ActionsCell, NumberCell, num, Table } from "../tables/table.js";
 
-/** The console reads all retained messages for each answer, and sensors change theirs all the time. */
+/**
+ * The shortest time between two reloads. Sensors change their retained messages all the time, and the console reads all
+ * retained messages for each reload.
+ */
 const AGAIN_MS = 30_000;
 const HEADS = ["MQTT topic", "Payload", num("Size"), num("Published")];
 
 interface RetainedSectionProps {
   readonly title: string;
   readonly hubs: TopicRef;
-  /** A new version loads the list again. */
+  /** The list is reloaded when this number changes. */
   readonly version: number;
 }
 

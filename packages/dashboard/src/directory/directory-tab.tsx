@@ -108,7 +108,9 @@ function meshCounts({ entries }: DirectoryView): string {
     .join(", ");
 }
 
-/** The shortest time between two loads. Each costs the node a request, and gossip needs a moment to reach it. */
+/**
+ * The shortest time between two loads. Each load costs the node a request, and gossip needs a moment to reach the node.
+ */
 const AGAIN_MS = 2_000;
 
 /** Loads a node's directory, and loads it again after membership events. Null loads the console's own directory, undefined loads nothing. */
@@ -145,7 +147,7 @@ const AGE = num("Record age", "Time since this node received the record, by its 
 const HEADS = ["Name", "Mesh", "Type", "Address", "Node id", "State", AGE];
 
 interface DirectoryTableProps {
-  /** In display order. */
+  /** The directory's entries, in display order. */
   readonly lines: readonly DirectoryLine[];
   readonly receivedAtMs: number;
   readonly departed?: boolean;

@@ -22,7 +22,10 @@ const CHARTS: readonly Chart[] = [
 const HEIGHT = 74;
 /** The scale ends this much above the highest value. */
 const HEADROOM = 1.1;
-/** In seconds. The texts have no seconds, so shorter steps would repeat them. */
+/**
+ * The possible steps of the time axis, in seconds. The labels show no seconds, so a step below a minute would repeat a
+ * label.
+ */
 const TIME_STEPS = [60, 300, 900, 1_800, 3_600, 7_200, 10_800, 14_400, 21_600, 43_200, 86_400];
 const CURSORS = uPlot.sync("figures");
 
@@ -97,7 +100,7 @@ function valueAt(plot: uPlot, series: number, index: number | null): number | nu
   return plot.data[series]?.at(index ?? -1) ?? null;
 }
 
-/** A red line for each death, a yellow one for all else. */
+/** Draws a red line for each death, and a yellow line for every other mark. */
 function drawMarks(plot: uPlot, marks: readonly HistoryMark[], palette: Palette): void {
   const { ctx, bbox } = plot;
   ctx.save();

@@ -12,14 +12,14 @@ import { isFiltering, NODE_FILTER, valuesIn } from "../state/query.js";
 export interface SearchBarProps {
   /** What the list contains, for screen readers. */
   readonly of: string;
-  /** The parameters of the page's address that it sets. The first one is the text. */
+  /** The URL parameters that the search bar sets. The first parameter holds the search text. */
   readonly keys: readonly [string, ...string[]];
   readonly placeholder: string;
   /** What the text is compared with, for screen readers. */
   readonly about: string;
   readonly suggestions?: readonly string[] | undefined;
   readonly onEnter?: () => void;
-  /** The beginning of the test ids. */
+  /** The prefix of the test ids. */
   readonly testId: string;
   readonly children: ReactNode;
 }
@@ -60,7 +60,7 @@ export function SearchBar(props: SearchBarProps) {
 }
 
 interface FilterSelectProps {
-  /** The parameter of the page's address. */
+  /** The URL parameter that holds the selected value. */
   readonly param: string;
   readonly by?: string;
   /** The text while the filter is off. */

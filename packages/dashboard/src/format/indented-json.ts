@@ -1,4 +1,7 @@
-/** Changes only the space between values. `JSON.parse` would round large numbers and drop repeated names. */
+/**
+ * Indents JSON by changing only its white space. `JSON.parse` is avoided because it would round large numbers and drop
+ * repeated names.
+ */
 export function indented(json: string): string {
   let depth = 0;
   const line = () => `\n${"  ".repeat(depth)}`;

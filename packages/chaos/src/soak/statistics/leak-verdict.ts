@@ -20,7 +20,10 @@ export type LeakVerdict = "leak" | "clean" | "inconclusive";
 
 export interface LeakFinding {
   readonly verdict: LeakVerdict;
-  /** In MB (1e6 bytes) per hour; null if there are too few points. `lower` and `upper` are also null if the points do not bound them. */
+  /**
+   * The growth in MB (1e6 bytes) per hour, or null if there are too few points. The confidence limits `lower` and
+   * `upper` are also null if the points do not bound them.
+   */
   readonly slope: number | null;
   readonly lower: number | null;
   readonly upper: number | null;
@@ -31,11 +34,14 @@ export interface LeakFinding {
   readonly rising: boolean;
 }
 
-/** From the design, "Numbers to beat": memory growth during churn. */
+/** Memory growth above this rate counts as a leak. It is the design goal for memory growth during churn. */
 export const LEAK_MB_PER_HOUR = 0.5;
-/** Before this minute, caches fill and V8 adjusts the size of its heap. */
+/** Growth is measured from this minute on. Before it, caches fill and V8 adjusts the size of its heap. */
 export const SETTLED_FROM_MINUTE = 15;
-/** For a node that accepts a new peer every ten seconds. */
+/**
+ * The minute by which memory outside the heap reaches its high-water mark, in a node that accepts a new peer every ten
+ * seconds.
+ */
 export const HIGH_WATER_MINUTE = 240;
 const CONFIDENCE = 0.95;
 

@@ -14,7 +14,10 @@ const NOT_SIMULATED: Readonly<Record<string, string>> = {
   "collector-hanging": "the simulator exports no telemetry",
 };
 const MAX_NAMED = 5;
-/** Records of departed nodes expire after 24 h. A longer quiet time must see that. */
+/**
+ * These collections hold records of departed nodes, which expire after 24 h. After a longer quiet time, the records
+ * must be gone.
+ */
 const REMEMBERED = ["directoryTombstones", "directoryDepartures", "healingEntries"];
 const REMEMBERED_MS = 24 * 3_600_000;
 
@@ -148,7 +151,7 @@ function rememberedCheck({ after, options, stopped }: FinishedVirtualSoak): Chec
       detail: `the quiet time lasts ${hours(options.quietMs)} h, but the records expire after 24 h`,
     };
   }
-  // Seeds stay in the healing list. There are at most as many as members.
+  // Seeds stay in the healing list, so that list may keep up to one entry for each member.
   const broken = [...after].flatMap(([node, { counts }]) =>
     REMEMBERED.filter((count) => (counts[count] ?? 0) > (count === "healingEntries" ? options.nodes : 0)).map(
       (count) => `${count} of ${node}: ${counts[count]}`,

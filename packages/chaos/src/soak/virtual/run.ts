@@ -25,7 +25,7 @@ const SAMPLE_MS = 60_000;
 const QUIET_STEP_MS = 600_000;
 const HOUR_MS = 3_600_000;
 const PROGRESS_MS = 3 * HOUR_MS;
-/** No fault lasts longer, and a death is known everywhere by then. */
+/** Within this time, every fault has ended and every node has learnt of a death. */
 const FAULT_MS = 40_000;
 const MAX_PATH_FAULT_MS = 20_000;
 
@@ -38,7 +38,7 @@ export interface VirtualSoakOptions {
   readonly durationMs: number;
   /** The pause between two faults. */
   readonly everyMs: number;
-  /** The rest at the end. It must be longer than departed members are remembered. */
+  /** The length of the quiet time at the end. It must exceed the time for which departed members are remembered. */
   readonly quietMs: number;
 }
 
@@ -55,7 +55,7 @@ export interface VirtualVerdict {
   readonly reasons: readonly string[];
   /** After a kill: how long each survivor took to notice. Infinity means never. */
   readonly waitsMs: readonly number[];
-  /** From the end of the fault until the mesh was whole again; null if that took too long. */
+  /** The time from the end of the fault until the mesh had recovered; null if that took too long. */
   readonly healedMs: number | null;
 }
 
@@ -66,7 +66,7 @@ export interface FinishedVirtualSoak {
   readonly falseExpiries: number;
   /** What was wrong with the mesh at the end. */
   readonly divergentAtEnd: string | undefined;
-  /** By node. */
+  /** The collection sizes before and after the faults, keyed by node index. */
   readonly before: ReadonlyMap<number, QuietCounts>;
   readonly after: ReadonlyMap<number, QuietCounts>;
   /** The largest size of each collection on any node. */
@@ -111,11 +111,12 @@ export async function runVirtualSoak({ options, progress, signal }: VirtualRun):
       const watch = new MembershipWatch(cluster);
       verdicts.push({ atMs, fault, ...strike(cluster, watch, fault, isMortal) });
       world.runFor(everyMs);
-      // The sides of a split rightly declare each other dead, and their obituaries may get across (swarm.ts).
+      // Ignore the deaths during a partition. Its sides rightly declare each other dead, and their obituaries may reach
+      // the other side (swarm.ts).
       watches.push(fault.endsWith("partition") ? new MembershipWatch(cluster) : watch);
-      // Rounded up, because a remaining fraction of a millisecond might never pass.
+      // The time is rounded up, because a remaining fraction of a millisecond might never pass.
     } else world.runFor(Math.min(QUIET_STEP_MS, Math.ceil(durationMs + quietMs - atMs)));
-    // Signals and progress get their turn.
+    // Yield to the event loop, so that signals are handled and progress is printed.
     await turn();
     if (elapsedMs() < toldMs) continue;
     toldMs += PROGRESS_MS;
