@@ -1,4 +1,4 @@
-/** Damaged and random bytes in positions, batches and files. */
+/** Tests how positions, batches and files are decoded if their bytes are damaged or random. */
 import { DecodeError } from "@meshwork/protocol";
 import { Random } from "@meshwork/protocol/testing";
 import fc from "fast-check";
@@ -28,7 +28,7 @@ function run(texts: readonly string[][]): Batch[] {
 
 const batches = run([["a", "", "c"], ["d"], ["e", "f"]]);
 
-/** Valid bytes with some changes. */
+/** Returns a copy of valid bytes with a few random changes. */
 function damaged(random: Random, valid: Uint8Array): Buffer {
   const bytes = Buffer.from(valid);
   for (let edits = random.intBetween(1, 3); edits > 0; edits--)

@@ -1,4 +1,4 @@
-/** A search with an index has to find the same events as a look at every event, whatever has happened to the index. */
+/** Tests that a search with an index finds the same events as a full scan, whatever has happened to the index. */
 import { encodeEvent, keyMatcher } from "@meshwork/protocol";
 import { Random } from "@meshwork/protocol/testing";
 import { expect, test } from "vitest";
@@ -80,7 +80,7 @@ async function search(log: Log, beginning: Beginning): Promise<string[]> {
 
 const KEYS = [undefined, "a", "a/b", "a/b/c", "b/b", "b/1/2/3/4/5", "rare/1"];
 const FILTERS = [undefined, undefined, "a", "a/#", "a/+", "+/b", "b/1/2/3/4/+", "rare/1", "rare/#", "none", "#"];
-/** With this clock, no event has arrived since a reader has asked. */
+/** Returns a clock that advances at each call, so that no event counts as having arrived after a reader's request. */
 const ticking = (): NonNullable<LogOptions["clock"]> => {
   let nowMs = 0;
   return { nowMs: () => (nowMs += 1_000), after: (_, run) => clearImmediate.bind(null, setImmediate(run)) };
@@ -147,7 +147,9 @@ test.each(Array.from({ length: 25 }, (_, seed) => seed))("searches find the same
   await expect.poll(() => indexCache.bytes).toBe(0);
 });
 
-/** Returns a log in which the first writer has fallen silent at once, and a function that measures what is read. */
+/**
+ * Returns a log whose first writer has events only at the very beginning, and a function that measures what is read.
+ */
 async function longLog(maxFileBytes: number) {
   const random = new Random(1);
   const fleet = new Fleet(random);

@@ -294,7 +294,8 @@ test("a writer that leaves out ever more events is refused, until the missing on
   let refused = 0;
   for (const batch of batches) if (batch.first % 2 === 0 && (await office.take([batch])) !== undefined) refused++;
   expect(refused).toBe(5);
-  // The limit can still refuse those that come together with the missing ones. Nodes try again.
+  // The gap limit can still refuse batches that arrive together with the batches that fill the gaps. Nodes retry, so
+  // the test copies again.
   await copyLog(till, office);
   await office.take([batches[0]!]);
   await copyLog(till, office);
@@ -325,7 +326,7 @@ test("a process rolled back with its memory draws a new incarnation once a keepe
   await append(await till!, "a");
   await copyLog(await till!, office);
   expect((await till!).leaveCopiedIncarnation(office.seen)).toBe(false);
-  // The copy has written the same event, and goes on.
+  // The cloned writer appends the same event as the original, and then two more.
   await append(await copy!, "a");
   await append(await copy!, "b", "c");
   await copyLog(await copy!, office);
@@ -343,7 +344,7 @@ test("a reader that stops and comes back finds its offset at once, and gets the 
   const offset: ReadOffset = {};
   const texts: string[] = [];
   let position = new Position();
-  // It stops after each chunk of each file.
+  // The reader stops after each chunk, and resumes from the stored offset.
   for (let reads = 0; texts.length < 40 && reads < 40; reads++) {
     for await (const batches of till.read(position, { offset })) {
       texts.push(...batches.flatMap((batch) => [...eventsOf(batch)].map(String)));

@@ -53,7 +53,10 @@ import { countOf } from "./positions/ranges.js";
 import { REAL_CLOCK } from "./time/clock.js";
 
 const MAX_FILE_BYTES = 64 * 1024 * 1024;
-/** A search reads at least one block. With smaller blocks, the index of a topic with many writers would be larger. */
+/**
+ * The size of an index block, which is the least that a search reads. Smaller blocks would enlarge the index of a topic
+ * with many writers.
+ */
 const INDEX_BLOCK_BYTES = 256 * 1024;
 const LEAST_BLOCKS = 8;
 const MAX_WAITING_BYTES = 64 * 1024 * 1024;
@@ -63,9 +66,9 @@ const GATHER_MS = 10;
 /** The delay before a keeper writes events that nobody waits for and nobody reads live. */
 const LAZY_MS = 100;
 /**
- * The maximum number of keys in one batch. A reader of some keys gets whole batches, because a signature covers a whole
- * batch. To limit the unwanted events that this reader gets, events with many keys that are appended together are split
- * into many small batches.
+ * The maximum number of keys in one batch. A reader with a key filter gets whole batches, because a signature covers a
+ * whole batch. To limit the unwanted events that this reader gets, events with many keys that are appended together are
+ * split into many small batches.
  */
 const MAX_KEYS = 12;
 
@@ -121,7 +124,7 @@ class OwnItem implements Queued {
     this.#series = series;
   }
 
-  /** Call it right before the write. If it returns false, the item must not be written, and `done` reports why. */
+  /** Call this right before the write. If it returns false, the item must not be written, and `done` reports why. */
   admit(): boolean {
     this.#withdrawnBy = this.#series?.error;
     return this.#withdrawnBy === undefined;
@@ -144,7 +147,10 @@ type Item = OwnItem | CopiedItem;
 type Run = Pick<BatchHead, "incarnation" | "origin" | "last" | "hash">;
 
 export class Log implements PositionGate {
-  /** Decodes a position from a request or an event, unless it is much heavier than this log (`position-weight.ts`). */
+  /**
+   * Decodes a position from a request or an event. Refuses a position that is much more complex than this log's own
+   * position (`position-weight.ts`).
+   */
   readonly admit = gateOf(this).admit;
   readonly admits = gateOf(this).admits;
   readonly #intake = new Intake(() => this.seen);
@@ -156,7 +162,7 @@ export class Log implements PositionGate {
   /** The last number that this process has assigned to an event. Keepers can have that event before this disk does. */
   #writtenLast = 0;
   #run: Run | undefined;
-  /** The ends of this node's events at a keeper. They matter only if this disk lacks the last of these events. */
+  /** The last events of this node that a keeper has, one for each branch. They matter only if this disk lacks them. */
   #keptEnds: readonly End[] = [];
   /**
    * Normally, events are pushed to keepers before this disk has them. After a failed write, pushes wait for this disk
@@ -646,7 +652,10 @@ export class Log implements PositionGate {
     return this.#files.check();
   }
 
-  /** Looks for events that the log claims to hold, but that a read has not found. Lost ones then count as missing. */
+  /**
+   * Searches for events that the log claims to hold, but that a read has not found. Events that turn out to be lost
+   * then count as missing.
+   */
   reportUnread(events: Position): Promise<void> {
     return this.#files.reportUnread(events);
   }
@@ -666,7 +675,7 @@ export class Log implements PositionGate {
     return withSpareRoom(this.#options.disk, () => this.#files.trim(maxBytes, keptElsewhere));
   }
 
-  /** Like `trim`, for a keeper whose archive has the events in `settled` for good. */
+  /** Like `trim`, for a keeper with an archive. `settled` holds the events that the archive has stored permanently. */
   trimArchived(maxBytes: number, settled: Position): Promise<number> {
     return withSpareRoom(this.#options.disk, () => this.#files.trimArchived(maxBytes, settled));
   }
@@ -680,7 +689,10 @@ export class Log implements PositionGate {
     return this.#files.all.at(-1)?.size ?? 0;
   }
 
-  /** Deletes the oldest files whose events are all older than `maxAgeMs`, and all in `settled` if that is set. */
+  /**
+   * Deletes the oldest files whose events are all older than `maxAgeMs`. If `settled` is set, a file is deleted only if
+   * that position contains all of its events.
+   */
   expire(maxAgeMs: number, settled?: Position): Promise<void> {
     return this.#files.expire(maxAgeMs, settled);
   }
@@ -690,7 +702,7 @@ export class Log implements PositionGate {
     return this.#files.expireConfirmed(maxAgeMs, confirmed);
   }
 
-  /** Counts events as deleted that this log has never had, so that it does not take them from other nodes. */
+  /** Marks events that this log has never had as deleted, so that the log does not accept them from other nodes. */
   forgo(events: Position): Promise<void> {
     const forgoing = this.#files.forgo(events);
     return this.archive === undefined

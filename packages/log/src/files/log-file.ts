@@ -18,7 +18,10 @@ import { decodePosition, encodePosition } from "../positions/position-text.js";
 import { MAX_BUFFERED_SUMS, SignatureSums, SumsWriter, sumsOf } from "./signature-sums.js";
 
 const MAX_UNMATCHED_SUMS = 16;
-/** The checksums of a whole file can take 4 MB. Those for this many of its bytes take at most 300 kB. */
+/**
+ * A reader loads the signature checksums for this many bytes of a file at a time, which takes at most 300 kB. The
+ * checksums of a whole file can take 4 MB.
+ */
 const SUMS_WINDOW_BYTES = 4 * 2 ** 20;
 
 export interface LogFile {
@@ -42,7 +45,9 @@ export interface Damage {
 
 /** The operations that a log needs to read its files. */
 export interface LogDisk extends Pick<Disk, "open"> {
-  /** The incarnations of the log. The positions in heads use them, so that they need no copies of their own. */
+  /**
+   * The incarnations that the log knows. The positions decoded from file heads share this object instead of copying it.
+   */
   readonly known?: Incarnations | undefined;
   /** Verifies a signature that does not match its checksum, because either of the two may be the damaged one. */
   readonly isSigned?: ((batch: Batch) => boolean) | undefined;
@@ -52,7 +57,7 @@ export interface LogDisk extends Pick<Disk, "open"> {
 
 /** Lets a long read wait before and after each chunk. */
 export interface ChunkPace {
-  /** The next chunk has at most this size, or is one batch. */
+  /** The maximum size of the next chunk. A chunk always holds at least one batch, even if that batch is larger. */
   readonly chunkBytes: number;
   beforeChunk(bytes: number): Promise<void>;
   /** Called before bytes are decoded. */
@@ -80,7 +85,9 @@ export class OpenLogFile {
     this.firstBatchAt = typeof head === "number" ? head : (head?.length ?? 0);
   }
 
-  /** A head can have megabytes. It is not read if the caller knows at which offset its batches begin. */
+  /**
+   * Opens a file of a log. If the caller passes `firstBatchAt`, the file's head is not read, which can save megabytes.
+   */
   static async open(disk: LogDisk, name: string, firstBatchAt?: number): Promise<OpenLogFile> {
     const file = await disk.open(name);
     try {
@@ -98,7 +105,7 @@ export class OpenLogFile {
       this.#sumsFrom = at;
     }
     const sums = this.#sums;
-    // The hash of a batch does not cover its signature.
+    // Check the signature against its checksum, because the hash of a batch does not cover its signature.
     const validate = (offset: number, batch: Batch) =>
       sums?.isDamaged(offset, batch) === true && this.#disk.isSigned?.(batch) !== true
         ? this.#disk.resign?.(batch)

@@ -1,4 +1,4 @@
-/** What a log notices when its files are damaged, missing or deleted. */
+/** Tests what a log notices when its files are damaged, missing or deleted. */
 import { Random } from "@meshwork/protocol/testing";
 import { expect, test } from "vitest";
 import { BATCH_MARKER, eventsOf, isSigned } from "../batches/batch.js";
@@ -14,7 +14,7 @@ const KEEPER = { ...SMALL, id: testId(9) };
 const textsOf = async (log: Log) => (await readEvents(log)).map(({ text }) => text);
 const logsOn = async (disk: SimulatedDisk) => (await disk.list()).filter((name) => name.endsWith(".log")).sort();
 
-/** A writer with so many events, and a keeper that has copied them. */
+/** Returns a writer that has appended this number of events, and a keeper that has copied them. */
 async function writerAndKeeper(events: number) {
   const [till, disk] = [await openLog(newDisk(), SMALL), newDisk()];
   for (let n = 1; n <= events; n++) await till.append(Buffer.from(`event ${n}`));
@@ -66,7 +66,7 @@ test.each<[string, (disk: SimulatedDisk, name: string) => Promise<void>]>([
 test("events survive if somebody deletes the files of an open log: the last file is written again, the others count as missing", async () => {
   const { till, office, disk, all } = await writerAndKeeper(20);
   for (const name of await disk.list()) await disk.remove(name);
-  // A reader is the first to notice it.
+  // This read is the first operation to notice that the files are gone.
   const left = await textsOf(office);
   expect(left.length).toBeGreaterThan(0);
   await office.check();
@@ -112,7 +112,7 @@ test.each(["everything", "within limits"] as const)(
     await copyLog(office, till);
     const all = await textsOf(office);
     expect((await textsOf(till)).sort()).toEqual([...all].sort());
-    // A reader that has the middle of them finds the rest.
+    // A reader whose position has only the events in the middle must get the events before and after them.
     const position = till.seen.copy();
     const [writer] = till.seen.writers;
     const [end] = till.seen.endsOf(writer!);

@@ -72,9 +72,9 @@ export class LogFiles {
   #checkedAtMs: number;
   /** The size of all batches that this process has written. */
   writtenBytes = 0;
-  /** This number grows whenever readers may have to turn to the archive. */
+  /** Incremented whenever running reads may need events from the archive, for example after a file was deleted. */
   interruptions = 0;
-  /** Resolves when `deleted` has the events of the last file that has left the list. */
+  /** Resolves when the events of the most recently removed file are recorded in `deleted`. */
   removed: Promise<void> = Promise.resolve();
 
   private constructor(options: LogFilesOptions) {
@@ -120,7 +120,7 @@ export class LogFiles {
     }
     for (const each of damage) log.report(each);
     for (const file of incomplete) log.report({ file, at: 0, bytes: 0 }, true);
-    // A box that is switched off without a warning never closes its logs.
+    // Store a checkpoint at opening too, because a machine that is simply switched off never closes its logs.
     if (damage.length === 0) log.indexes.checkpoint();
     return log;
   }
@@ -289,7 +289,7 @@ export class LogFiles {
       isKnown = this.#scanned.has(file);
       const snapshot = snapshotOf(this.#options.disk, this.#files, this.seen);
       const all = (await lostEvents(snapshot, file, this.#absences.lost)).without(this.deleted);
-      // An earlier scan of this file has already reported the events that do not count as seen.
+      // If this file was scanned before, report only new losses. The earlier losses are no longer in `seen`.
       const lost = isKnown ? all.sharedWith(snapshot.seen) : all;
       this.#scanned.add(file);
       await this.#exclusively(async () => {
@@ -305,9 +305,9 @@ export class LogFiles {
     });
   }
 
-  /** An index that was built before a file changed names other events than the file has. */
+  /** Removes the index of a damaged file, because the index may list events that the file no longer has. */
   async #dropIndex(name: string): Promise<void> {
-    // The index of the last file can be built again only when that file has stopped growing.
+    // Stop writing to the damaged file, because an index can be rebuilt only for a file that no longer grows.
     this.#beginsFile ||= this.#files.at(-1)?.name === name;
     await this.indexes.remove(name);
   }
@@ -382,7 +382,10 @@ export class LogFiles {
     });
   }
 
-  /** Whether the position has all events that would count as deleted with the oldest file, which must not be the last. */
+  /**
+   * Whether `events` contains every event that would count as deleted once the oldest file is removed. Returns false if
+   * the log has only one file.
+   */
   async #isOldestIn(events: Position): Promise<boolean> {
     const { disk } = this.#options;
     await this.#repair;
@@ -466,7 +469,7 @@ export class LogFiles {
       if (endsLastFile) await this.#exclusively(() => this.#beginFileAfter(log.files.at(-1)!));
       for (const { name, size } of log.files.slice(0, count)) {
         const [oldest, next] = this.#files;
-        // The last file may have got further events, which no keeper has confirmed.
+        // Stop if the file has grown since the snapshot, because no keeper has confirmed its new events.
         if (this.#isClosed || next === undefined || oldest?.name !== name || oldest.size !== size) return;
         await this.#absences.rememberElsewhere();
         await this.#removeOldest();
@@ -485,7 +488,7 @@ export class LogFiles {
     await this.#writable();
   }
 
-  /** Counts those of the events as deleted that the log has not seen. */
+  /** Marks these events as seen and deleted. Events that the log has already seen are not affected. */
   forgo(events: Position): Promise<void> {
     return this.#delete(() =>
       this.#exclusively(async () => {

@@ -1,4 +1,4 @@
-/** A failing disk loses one file after the other, also the files in which lost events have come back. */
+/** Tests a disk that loses one file after another, including files into which lost events were pulled again. */
 import { Random } from "@meshwork/protocol/testing";
 import { expect, test } from "vitest";
 import { SimulatedDisk } from "../testing/simulated-disk.js";
@@ -27,7 +27,7 @@ test.each(SEEDS)("a keeper knows exactly which events it has, however often it l
   }
   await copyLog(till, office);
   await office.close();
-  // The gaps among the files remain, but their events have come back.
+  // The lost files are still missing, but their events are now stored in later files.
   office = await openLog(disk, options);
   expect(await office.countLosses()).toBe(0);
   expect(await readEvents(office)).toHaveLength(till.seen.count);

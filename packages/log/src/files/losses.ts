@@ -1,9 +1,10 @@
 /**
  * Finds out which events a log has lost with a damaged or missing file.
  *
- * The head of a file lists the events that the log had seen before that file. Two heads therefore tell which events
- * belong between them. That does not hold for an event that was lost before: an old head still lists it, although it
- * has come back in a later file, or not at all. Such an event counts as present only if its batch is found.
+ * The head of a file lists the events that the log had seen before that file. The difference between two heads is
+ * therefore the set of events that were stored between them. The exception is an event that was lost before: an old
+ * head still lists it, although the event is now in a later file, or still missing. Such an event counts as present
+ * only if its batch is found.
  */
 import { Incarnations } from "../positions/incarnations.js";
 import { Position } from "../positions/position.js";
@@ -39,8 +40,9 @@ export async function lostEvents(log: Snapshot, name: string, lostBefore: Positi
 }
 
 /**
- * The next intact head after the file tells which events should be there. If there is no such head, `seen` tells it.
- * Returns those of the events that are neither in the last intact head before the file nor in a batch after that head.
+ * Returns the events that are missing between the two intact heads around the file `name`. The later head lists the
+ * expected events; if there is no later head, `seen` is used. An expected event is missing if it is neither in the
+ * earlier head nor in a batch after that head.
  */
 async function absentBetweenHeads({ disk, files, seen }: Snapshot, name: string): Promise<Position> {
   let expected = seen;
@@ -74,7 +76,9 @@ export async function filesWith({ disk, files, seen }: Snapshot, events: Positio
   return found;
 }
 
-/** Returns those of the events that the head of every file lists. The files that remain cannot hold such events. */
+/**
+ * Returns the subset of `events` that the head of every file lists. These events were stored before any of the files.
+ */
 export async function inAllHeads(disk: LogDisk, files: readonly LogFile[], events: Position): Promise<Position> {
   let listed = events;
   for (const file of files) {

@@ -8,7 +8,7 @@ import { allSettled } from "@meshwork/protocol";
 import type { Disk, DiskFile } from "../disk/disk.js";
 import type { Clock } from "../time/clock.js";
 
-/** A reader that is at work has this long to finish a file that was deleted. */
+/** After a file is deleted, a reader that has it open gets this long to finish reading it. */
 export const DELETED_FILE_GRACE_MS = 5_000;
 
 export class ReadHandles {
@@ -37,7 +37,7 @@ export class ReadHandles {
   }
 }
 
-/** After it has expired, each operation fails as it would for a file that does not exist. */
+/** A reader's handle of one file. After the handle has expired, each operation fails with ENOENT. */
 class ReadHandle implements DiskFile {
   readonly name: string;
   readonly #file: DiskFile;
@@ -71,7 +71,7 @@ class ReadHandle implements DiskFile {
     return this.#closing;
   }
 
-  /** A read runs one operation at a time. */
+  /** Runs an operation on the file. One field is enough to track it, because a read runs one operation at a time. */
   async #use<T>(operation: () => Promise<T>): Promise<T> {
     if (this.#closing !== undefined) throw Object.assign(new Error(`${this.name} was deleted`), { code: "ENOENT" });
     const running = operation();

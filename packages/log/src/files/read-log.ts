@@ -28,7 +28,9 @@ export interface ReadOptions extends Pacing {
    */
   readonly key?: string | undefined;
   readonly onSkipped?: (events: readonly Span[], bytes: number) => void;
-  /** If true, the read can yield damaged batches. The caller passes their bytes on to somebody who checks their hashes. */
+  /**
+   * If true, the read can yield damaged batches. The caller must forward them to a receiver that checks their hashes.
+   */
   readonly unchecked?: boolean | undefined;
   /** Called with the name of each file before the file's events are read. */
   readonly onFile?: (name: string) => void;
@@ -97,8 +99,10 @@ class Changes {
 }
 
 /**
- * Yields each batch that has an event that the position lacks, and adds the batch's events to the position. A user's
- * live read also yields an empty list when it has caught up, because each loop holds on to the last list that it got.
+ * Yields each batch that has an event that the position lacks, and adds the batch's events to the position.
+ *
+ * A live read on behalf of a user also yields an empty list when it has caught up. That frees the previous list, which
+ * the consuming loop would otherwise keep in memory while it waits.
  */
 export async function* readLog(source: LogSource, position: Position, options: ReadOptions): AsyncGenerator<Batch[]> {
   const { live = false, signal, unsynced = false, offset = {} } = options;
@@ -114,11 +118,12 @@ export async function* readLog(source: LogSource, position: Position, options: R
     offset.at = at;
     const batches = progress.add(read.batches, read.next - at);
     if (!options.unchecked || batches.length === read.batches.length) return { batches, next: read.next };
-    // Damage can make a batch look like one that the reader has. Such a batch has to reach the reader's check too.
+    // A damaged head can make a new batch look like a batch that the reader already has. Yield damaged batches too, so
+    // that the reader's hash check finds the damage.
     const added = new Set(batches);
     return { batches: read.batches.filter((batch) => added.has(batch) || isDamaged(batch)), next: read.next };
   };
-  /** Returns a promise only if the read has to wait, because a live read takes this step for each event. */
+  /** Returns a promise only if the read has to wait. A live read calls this for each event, so promises are costly. */
   const newInTurn = (read: ReadBatches, name: string, at: number) => {
     const clarify = () => progress.clarify(read.batches);
     const waiting = pace.afterChunk(read.batches)?.then(clarify) ?? clarify();
@@ -145,7 +150,7 @@ export async function* readLog(source: LogSource, position: Position, options: R
       options.onFile?.(name);
       place = undefined;
       try {
-        // A reader of some keys skips most files without opening them.
+        // With a key filter, the file is opened only when needed, because such a read skips most files.
         if (at === undefined || skips === undefined) file = await OpenLogFile.open(source.disk(), name, at);
         at ??= file!.firstBatchAt;
         while (!isOver()) {
@@ -216,15 +221,18 @@ export async function* readLog(source: LogSource, position: Position, options: R
 
 const beginningOf = (file: LogFile | undefined): Place | undefined => file && { file, at: undefined };
 
-/** Adds what a read finds to its position, and notices when the read goes through events that its reader already has. */
+/** Updates the position of a read, and detects when the read is scanning events that its reader already has. */
 class Progress {
   readonly #source: LogSource;
   readonly #position: Position;
   readonly #options: ReadOptions;
   readonly #clarified = new Set<string>();
-  /** The bytes without new events since the last new event. */
+  /** The number of bytes read since the last event that was new to the reader. */
   #idleBytes = 0;
-  /** This amount doubles with each search, so that a reader with many gaps does not search after each of them. */
+  /**
+   * The read seeks ahead when `#idleBytes` reaches this value. The value doubles with each seek, so that a reader with
+   * many gaps does not seek after every gap.
+   */
   #seekAfterBytes: number;
 
   constructor(source: LogSource, position: Position, options: ReadOptions) {
@@ -262,7 +270,10 @@ class Progress {
     return asking;
   }
 
-  /** Returns those of the batches or spans that have an event that the position has lacked. They take `bytes` in the log. */
+  /**
+   * Adds batches or spans to the position, and returns those that contained a new event. `bytes` is their size in the
+   * log.
+   */
   add<T extends Span>(found: readonly T[], bytes: number): T[] {
     const position = this.#position;
     const added: T[] = [];

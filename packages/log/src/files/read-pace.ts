@@ -1,8 +1,9 @@
 /**
- * Lets a read for a user take its memory and its time from the user's share.
+ * Charges the memory and the time of a read to the share of the user who reads.
  *
- * A slow reader holds its chunk for as long as it likes. So large chunks get only a part of the user's room, and
- * further reads take one batch at a time. Hundreds of slow readers then leave room for the next one.
+ * A slow reader can keep its chunk in memory indefinitely. Large chunks may therefore fill only a part of the user's
+ * memory allowance, and further reads get one batch at a time. So even hundreds of slow readers leave room for another
+ * reader.
  */
 import type { Hold, Share } from "@meshwork/protocol";
 import { BATCH_BYTES, type Batch } from "../batches/batch.js";
@@ -11,14 +12,19 @@ import { CHUNK_BYTES, type ChunkPace } from "./log-file.js";
 export interface Pacing {
   /** Without a share, the read belongs to the node itself, and never waits. */
   readonly share?: Share | undefined;
-  /** The pool in which the chunks of the read count. Default: `readAhead`. A group's read never waits for room. */
+  /**
+   * The memory pool to which the read's chunks are charged. Default: `readAhead`. A read in `groupJobs` never waits for
+   * memory.
+   */
   readonly pool?: "readAhead" | "groupJobs" | undefined;
   readonly signal?: AbortSignal | undefined;
 }
 
-/** A read of up to this size does not wait for room, so a user's live readers do not wait behind its slow ones. */
+/**
+ * A read of up to this size does not wait for memory, so a user's live readers do not queue behind its slow readers.
+ */
 const SMALL_BYTES = 32 * 1024;
-/** A user gets large chunks while it could hold this many times as much as it does. */
+/** A user gets large chunks only while its share has room for this multiple of its current usage. */
 const PLENTY = 4;
 /** A decoded batch takes about this much memory besides its bytes. */
 const BATCH_OBJECT_BYTES = 700;
@@ -34,14 +40,15 @@ export class ReadPace implements ChunkPace {
     this.#pacing = pacing;
   }
 
-  /** Whether the read has got room, and not only a small rest of its file. */
+  /** Whether the read has reserved memory for whole chunks. False if only a small rest of the file was left to read. */
   get hasRoom(): boolean {
     return this.#hasRoom;
   }
 
   /**
-   * Resolves when there is room for the next chunk. `bytes` are left in the file. A read that has room keeps it, because
-   * its last chunk would stay in memory while it waits. Throws if the share has closed, because its user has gone.
+   * Resolves when memory is reserved for the next chunk. `bytes` is the unread size of the file. A read keeps an
+   * existing reservation instead of queuing again, because its last chunk would stay in memory during the wait. Throws
+   * if the user has gone and its share is closed.
    */
   async beforeChunk(bytes: number): Promise<void> {
     const { share, pool = "readAhead", signal } = this.#pacing;
@@ -52,7 +59,7 @@ export class ReadPace implements ChunkPace {
     if (!this.#hasRoom) {
       this.release();
       this.#hasRoom = bytes > SMALL_BYTES;
-      // Even a small chunk can become a whole batch.
+      // Reserve enough for a whole batch, because even a small chunk is extended to hold one batch.
       const wanted = Math.min(bytes, Math.max(this.chunkBytes, BATCH_BYTES));
       this.#hold =
         this.#hasRoom && pool === "readAhead" ? await share.queue(pool, wanted, signal) : share.count(pool, wanted);
@@ -64,7 +71,7 @@ export class ReadPace implements ChunkPace {
     return this.#pacing.share?.turn();
   }
 
-  /** Counts the chunk as it lies in memory. Resolves when it is the user's turn. */
+  /** Adjusts the reservation to the memory that the chunk really uses. Resolves when it is the user's turn. */
   afterChunk(batches: readonly Batch[]): Promise<void> | undefined {
     const bytes = this.#hold && batches[0]?.bytes.buffer.byteLength;
     if (bytes !== undefined) this.#hold!.set(bytes + BATCH_OBJECT_BYTES * batches.length);

@@ -1,7 +1,7 @@
 /**
- * Recovery finds out from the files alone which events a log has seen. It reads all batches only of the newest file
- * with an intact head and of the files after it. Normally that is a single file, and the checkpoint of its index stands
- * for all but its last blocks.
+ * Recovery finds out from the files alone which events a log has seen. It scans only the newest file with an intact
+ * head and the files after it. Normally that is a single file, and only the blocks after the checkpoint of its index
+ * have to be read.
  *
  * An incomplete end of the last file is cut off, because its events were never confirmed. A bad batch that is followed
  * by an intact batch is damage. The intact batches stay, and the missing events become a gap, so that the node pulls
@@ -112,7 +112,7 @@ async function newestHead(disk: LogDisk, names: readonly string[], seen: Positio
   return { index: 0, head: undefined };
 }
 
-/** Most batches are smaller than the first of these sizes. */
+/** The sizes of the file's tail that `endsWhole` tries in turn. The first size is enough for most batches. */
 const TAIL_BYTES = [4 * 1024, BATCH_BYTES + HEAD_BYTES, MAX_BATCH_BYTES];
 
 /** Whether a file ends with a whole batch or holds only its head. An interrupted copy of a file can end anywhere. */

@@ -1,4 +1,4 @@
-/** Finds the place in a log at which a reader has to begin. */
+/** Finds the file and the offset at which a reader has to begin. */
 
 import { removeSpans, spanDecoder } from "../indexes/spans.js";
 import type { Position } from "../positions/position.js";
@@ -7,7 +7,7 @@ import type { Indexes } from "./indexes.js";
 import { type LogDisk, type LogFile, withLogFile } from "./log-file.js";
 import type { Pacing } from "./read-pace.js";
 
-/** What a search needs of a log. */
+/** The parts of a log that a search uses. */
 export interface IndexedLog {
   readonly disk: LogDisk;
   readonly files: readonly LogFile[];
@@ -16,13 +16,13 @@ export interface IndexedLog {
 
 export interface Place {
   readonly file: LogFile;
-  /** Undefined stands for the file's first batch. */
+  /** The offset in the file, or undefined for the file's first batch. */
   readonly at: number | undefined;
 }
 
 /**
- * Returns a place before which the log has none of the `unread` events. These have to be events that the log holds at
- * the moment of the call. Returns undefined if the log has no file.
+ * Returns a file and an offset before which the log has none of the `unread` events. `unread` may contain only events
+ * that the log holds at the moment of the call. Returns undefined if the log has no file.
  */
 export async function seek(log: IndexedLog, unread: Position, pacing: Pacing): Promise<Place | undefined> {
   const files = [...log.files];
@@ -36,12 +36,15 @@ export async function seek(log: IndexedLog, unread: Position, pacing: Pacing): P
     if (earlier.count === 0) return { file: last, at: newest.at };
   }
   const file = await firstFileWith({ ...log, files }, unread, pacing);
-  // The read itself finds out why a file cannot be opened.
+  // Ignore errors here. If the file cannot be opened, the read gets the same error and handles it.
   const at = await firstBlockWith(log, file, unread, pacing).catch(() => undefined);
   return { file, at };
 }
 
-/** Uses binary search, because a keeper can have thousands of files. It tries the last file first, which most readers need. */
+/**
+ * Finds the first file with an unread event. It uses binary search, because a keeper can have thousands of files. It
+ * tries the last file first, which is where most readers begin.
+ */
 async function firstFileWith(log: IndexedLog, unread: Position, { share }: Pacing): Promise<LogFile> {
   const { files } = log;
   let low = 0;
@@ -62,7 +65,10 @@ async function headOf({ disk, indexes }: IndexedLog, file: LogFile): Promise<Pos
   return before.length === 0 ? undefined : decodePosition(before, disk.known, true);
 }
 
-/** Goes back from the file's end until it has passed all unread events of the file, so it costs less than reading them. */
+/**
+ * Finds the offset of the first block with an unread event. The search walks back from the file's end until it has
+ * passed all unread events, so it always costs less than reading these events.
+ */
 async function firstBlockWith({ indexes }: IndexedLog, file: LogFile, unread: Position, { share }: Pacing) {
   const { size } = file;
   const index = await indexes.of(file);

@@ -12,7 +12,7 @@ import { type Batch, HEAD_BYTES } from "../batches/batch.js";
 import type { Disk } from "../disk/disk.js";
 
 const ENTRY_BYTES = 12;
-/** Reading this many entries costs about as much as one step of a search. */
+/** The binary search stops at this many entries, because reading them all costs about as much as one more step. */
 const FEW_ENTRIES = 2_048;
 /** The maximum number of checksums that wait in memory, for each file that is being written. */
 export const MAX_BUFFERED_SUMS = 512;
@@ -135,7 +135,7 @@ export class SumsWriter {
   }
 }
 
-/** Each step is reversible, so one changed word always changes the sum. */
+/** Returns the checksum of a batch's signature. Each step is reversible, so one changed word always changes the sum. */
 function sumOf(bytes: Buffer): number {
   let sum = 0;
   for (let at = SIGNATURE.from; at < SIGNATURE.to; at += 4) sum = Math.imul(sum ^ bytes.readInt32BE(at), PRIME);

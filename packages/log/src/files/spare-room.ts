@@ -1,8 +1,9 @@
 /**
- * A deletion has to write a little before it frees anything: a record, the head of a new file, or the events that a
- * compaction keeps. On a disk without a free byte or inode, the indexes and checksums give up their room for that write.
- * On a disk without inodes, they also make way for further files of events. A log works without them,
- * as it does with the files of earlier versions.
+ * Frees space on a full disk by removing index and checksum files. A log works without these files.
+ *
+ * The space is needed because a deletion has to write a little before it frees anything: a record, the head of a new
+ * file, or the events that a compaction keeps. If the disk has run out of inodes, index and checksum files are also
+ * removed to allow new files of events.
  */
 import type { Disk } from "../disk/disk.js";
 import { isNoSpace } from "../disk/no-space.js";
@@ -10,11 +11,17 @@ import { indexNameOf } from "../indexes/index-format.js";
 import { logNames } from "./file-names.js";
 import { sumsOf } from "./signature-sums.js";
 
-/** A disk without inodes refuses to open a new file. A disk without bytes refuses only the write. */
+/**
+ * Whether the error means that the disk has no free inodes. Such a disk fails to open a new file, whereas a disk
+ * without free bytes fails only at the write.
+ */
 export const isNoInode = (error: unknown): boolean =>
   isNoSpace(error) && (error as NodeJS.ErrnoException).syscall === "open";
 
-/** Runs the work. While the disk is too full for it, removes ever more of these files, the oldest first. */
+/**
+ * Runs `work`, and retries it while it fails for lack of space. Before each retry, it removes a growing number of index
+ * and checksum files, the oldest first.
+ */
 export async function withSpareRoom<T>(
   disk: Pick<Disk, "list" | "remove">,
   work: () => Promise<T>,
@@ -29,7 +36,7 @@ export async function withSpareRoom<T>(
       const spare = (await logNames(disk)).current
         .flatMap((name) => [indexNameOf(name), sumsOf(name)])
         .filter((name) => names.has(name));
-      // A retry can write such files again, so the number of files also limits the number of tries.
+      // Limit the number of retries too, because each retry can create new index and checksum files.
       if (spare.length === 0 || count > 4 * names.size) throw error;
       for (const name of spare.slice(0, count)) await disk.remove(name);
     }

@@ -1,11 +1,12 @@
 /**
- * Lets one caller at a time have a log's numbering to itself. Appends that arrive during a turn wait, in their order.
+ * A lock on the numbering of a log's events. While one caller holds the lock (has its turn), other appends wait in the
+ * order of their arrival.
  *
  * Owner: a log. Bound: `maxWaitingBytes`.
  */
 export class Turns {
   readonly #maxWaitingBytes: number;
-  /** Undefined while nobody has a turn. */
+  /** The callbacks that wait for the current turn to end. Undefined while nobody has a turn. */
   #waiting: (() => void)[] | undefined;
   #waitingBytes = 0;
 

@@ -1,14 +1,17 @@
 /**
- * The index of a log's file cuts the file into blocks of whole batches. For each block, it knows the events, the range
- * of their times and the hashes of their keys. It knows the same for the whole file. So a search by position, time or
- * key reads only the blocks that it needs.
+ * The index of a log's file divides the file into blocks of whole batches. For each block and for the whole file, the
+ * index records the events, the range of their times and the hashes of their keys. So a search by position, time or key
+ * reads only the blocks that it needs.
  *
- * An index holds nothing that its file lacks. A missing or damaged index is built again.
+ * An index is derived entirely from its file. A missing or damaged index is built again.
  */
 import { hasHash } from "./key-hashes.js";
 import type { Span } from "./spans.js";
 
-/** Times are those of the writers' clocks. Without events, `oldestMs` is greater than `newestMs`. */
+/**
+ * A number of events and the range of their times, by the writers' clocks. If there are no events, `oldestMs` is
+ * greater than `newestMs`.
+ */
 export interface Extent {
   readonly count: number;
   readonly oldestMs: number;
@@ -20,7 +23,7 @@ export interface Block extends Extent {
   readonly at: number;
   readonly end: number;
   readonly spans: Buffer;
-  /** Undefined if the block has too many keys to list them. */
+  /** The hashes of the block's keys. Undefined if the block has too many keys to list them. */
   readonly keys: Buffer | undefined;
 }
 
@@ -31,14 +34,17 @@ export interface Blocks {
 
 export interface FileIndex extends Extent {
   readonly firstBatchAt: number;
-  /** Resolves with the file's head as a position that names only its ends. It is empty if the head is damaged. */
+  /**
+   * Resolves with the encoded position from the file's head, without the earlier incarnations of each branch. The
+   * buffer is empty if the head is damaged.
+   */
   before(): Promise<Buffer>;
   blocks(): Promise<Blocks>;
   /** Only a stored index has a summary. Without it, a search goes through the blocks. */
   readonly summary?: Summary;
 }
 
-/** Answers for the whole file without its blocks. */
+/** Answers questions about the whole file without loading the entries of its blocks. */
 export interface Summary {
   spans(writers?: ReadonlySet<string>): Promise<Span[]>;
   mayHaveKey(hash: number): Promise<boolean>;

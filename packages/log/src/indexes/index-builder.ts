@@ -10,7 +10,10 @@ import { type Block, type Blocks, extentOf, type FileIndex } from "./file-index.
 import { addKeyHashes, encodeHashes } from "./key-hashes.js";
 import { AuthorList, SpanList } from "./spans.js";
 
-/** A block lists one hash for this many of its bytes at most. Otherwise tiny events could double the size of a log. */
+/**
+ * A block lists at most one key hash per this many bytes. Otherwise the index of tiny events could be as large as the
+ * log.
+ */
 const BYTES_PER_HASH = 16;
 const LEAST_HASHES = 64;
 

@@ -1,5 +1,5 @@
 /**
- * Keeps the parts of index files that were read last. All logs of a node can share one cache.
+ * Caches the most recently used parts of index files. All logs of a node can share one cache.
  *
  * Owner: whoever opens the logs. Bound: `MAX_BYTES`. A log removes its parts when it closes.
  */
@@ -20,7 +20,7 @@ export class IndexCache {
 
   set(index: object, at: number, part: Buffer): void {
     const parts = this.#parts.get(index) ?? new Map<number, Buffer>();
-    // One large part would push out those of all other files.
+    // Do not cache a very large part, because it would evict the parts of all other files.
     if (parts.has(at) || part.length > MAX_BYTES / 3) return;
     this.#parts.set(index, parts.set(at, part));
     this.bytes += ENTRY_BYTES + part.length;

@@ -49,7 +49,7 @@ export interface Coverage {
   readonly damageEnd: number;
 }
 
-/** Each part's name stands for the size of that part. */
+/** The header of an index file. For each part of the file, a field with the part's name holds its size. */
 export interface Header extends Coverage, Extent, Readonly<Record<PartName, number>> {
   readonly firstBatchAt: number;
   readonly fingerprint: string;
@@ -126,7 +126,7 @@ export function offsetOf(header: Header, part: PartName): number {
   return PARTS.slice(0, PARTS.indexOf(part)).reduce((at, name) => at + header[name] + SUM_BYTES, HEADER_BYTES);
 }
 
-/** The part has passed its checksum. The blocks share their memory with it. */
+/** Decodes the blocks of an index. The caller must have verified the checksum. The blocks share memory with `part`. */
 export function decodeBlocks(part: Buffer): Block[] {
   const blocks: Block[] = [];
   for (let at = 0; at < part.length; ) {

@@ -5,7 +5,7 @@
 import { HASH_BYTES } from "./key-hashes.js";
 
 const WORD_BYTES = 4;
-/** A filter is halved while at most this part of its bits would be set. */
+/** A filter is halved repeatedly, as long as at most this fraction of the smaller filter's bits would be set. */
 const MAX_FILL = 0.3;
 
 function bitsOf(hash: number): number {

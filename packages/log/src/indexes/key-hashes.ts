@@ -1,15 +1,15 @@
 /**
- * An index knows keys only by their hashes. It holds the hash of each key, and of the key's first levels, so it also
- * serves filters such as `berlin/#`. The hashes are stored in files, so this function must never change.
+ * An index stores keys only as hashes. It holds the hash of each key and the hashes of the key's prefixes, so it also
+ * serves filters such as `berlin/#`. The hashes are stored in files, so the hash function must never change.
  */
 
-/** The beginnings of a key are hashed up to this many levels. */
+/** The prefixes of a key are hashed up to this many levels. */
 const MAX_LEVELS = 4;
 const SLASH = "/".charCodeAt(0);
 /** These two numbers define FNV-1a. */
 const [OFFSET_BASIS, PRIME] = [0x811c9dc5, 0x01000193];
 
-/** V8 stores 30 bits without an object. */
+/** Reduces the hash to 30 bits, so that V8 can store it as a small integer without an allocation. */
 const finish = (state: number): number => (state ^ (state >>> 15)) & 0x3fffffff;
 
 function hashKey(key: string, beginnings?: Set<number>): number {
@@ -44,5 +44,8 @@ export function encodeHashes(hashes: ReadonlySet<number>): Buffer {
   return bytes;
 }
 
-/** It can also find the hash across two others. Like a collision, that only costs a read. */
+/**
+ * Whether the list contains the hash. The byte search can falsely match across two adjacent hashes. Like a collision, a
+ * false match costs only an unnecessary read.
+ */
 export const hasHash = (hashes: Buffer, hash: number): boolean => hashes.includes(encodeHashes(new Set([hash])));

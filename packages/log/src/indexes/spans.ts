@@ -33,7 +33,11 @@ function authorAt(authors: Buffer, at: number): Author {
   };
 }
 
-/** Gives the authors of one file their indexes. Owner: an index builder. Bound: the batches of the file. */
+/**
+ * Numbers the authors of one file. An author is one incarnation of a writer.
+ *
+ * Owner: an index builder. Bound: the batches of the file.
+ */
 export class AuthorList {
   readonly #indexes = new Map<string, number>();
   #bytes = Buffer.alloc(0);
@@ -42,7 +46,7 @@ export class AuthorList {
     for (let at = 0; at < encoded.length; at += AUTHOR_BYTES) this.indexOf(authorAt(encoded, at));
   }
 
-  /** Later authors do not change the returned bytes. */
+  /** The encoded authors. Adding authors later does not change the returned bytes. */
   get encoded(): Buffer {
     return this.#bytes.subarray(0, AUTHOR_BYTES * this.#indexes.size);
   }
@@ -68,9 +72,9 @@ export class AuthorList {
 
 /** Collects spans, and joins those that follow each other. */
 export class SpanList {
-  /** Holds three numbers for each span. */
+  /** Holds three numbers for each span: its author, its first event and its last event. */
   readonly #fields: number[] = [];
-  /** Holds for each author where the last number of its latest span is. */
+  /** Maps each author to the index in `#fields` at which the author's latest span stores its last event. */
   readonly #latest = new Map<number, number>();
 
   add(author: number, first: number, last: number): void {

@@ -1,4 +1,4 @@
-/** An index that lies in a file. Only its header stays in memory, and a search reads the parts that it needs. */
+/** An index that is stored in a file. Only its header stays in memory, and a search reads the parts that it needs. */
 import { createHash } from "node:crypto";
 import { HEAD_BYTES } from "../batches/batch.js";
 import { type Disk, withFile } from "../disk/disk.js";
@@ -25,9 +25,11 @@ const TAIL_BYTES = 512;
 const PORTION_BYTES = 2 ** 20;
 
 /**
- * Somebody can replace a log's file with another one of the same name, for example from a backup. The fingerprint
- * covers the hashes of the file's head and of one of its last batches, and its last bytes. It also covers the damage
- * that the file had, because an intact copy has more events.
+ * Computes the fingerprint that ties an index to its log file. Somebody can replace a log file with another file of the
+ * same name, for example from a backup, and the index is then wrong.
+ *
+ * The fingerprint covers the hash of the file's head, the hash of one of its last batches, and its last bytes. It also
+ * covers any damaged bytes, because an intact copy of the file has more events than the index lists.
  */
 export function fingerprintOf(
   disk: Pick<Disk, "open">,
@@ -60,7 +62,7 @@ export interface StoredIndexOptions {
   /** The name of the log's file. */
   readonly name: string;
   readonly cache: IndexCache;
-  /** Builds the index again, because a part is damaged or gone. */
+  /** Builds the index again. Called when a part of the index is damaged or missing. */
   readonly rebuild: () => Promise<FileIndex>;
 }
 

@@ -47,7 +47,7 @@ const MAX_ADOPTED = 20_000;
 
 const numberOf = (incarnation: string): number => Number.parseInt(incarnation, 16);
 const halfOf = (half: number): string => half.toString(16).padStart(6, "0");
-/** V8 formats two small integers faster than one large number. */
+/** Formats an incarnation as hex in two halves, because V8 formats two small integers faster than one large number. */
 export const incarnationOf = (name: number): string => halfOf(Math.floor(name / 2 ** 24)) + halfOf(name % 2 ** 24);
 
 export class Incarnations {
@@ -59,7 +59,10 @@ export class Incarnations {
     this.#known = known;
   }
 
-  /** Lets a reader's instance use what a log knows instead of copying it. Does nothing if it already uses another one. */
+  /**
+   * Makes this instance look up origins in a log's instance instead of copying them. Does nothing if this instance
+   * already relies on another instance.
+   */
   relyOn(log: Incarnations): void {
     if (log !== this) this.#known ??= log;
   }
@@ -82,7 +85,7 @@ export class Incarnations {
     return this.#tables.get(writer)?.length ?? 0;
   }
 
-  /** No walk along a lineage of this writer takes more steps here than this number. */
+  /** Counts the writer's chains in this instance, which is an upper bound for the steps of a walk along a lineage. */
   chainCountOf(writer: string): number {
     return this.#tables.get(writer)?.chainCount ?? 0;
   }
@@ -104,7 +107,10 @@ export class Incarnations {
     return known !== undefined || (own?.indexOf(name) ?? -1) >= 0 ? own : undefined;
   }
 
-  /** Wrong origins could form a cycle. So an incarnation counts as unknown unless it begins below the event `below`. */
+  /**
+   * Returns the chain that ends with an incarnation. The incarnation counts as unknown unless its first event is less
+   * than `below`. That keeps a walk finite even if wrong origins form a cycle.
+   */
   #chainOf(writer: string, name: number, below = Number.POSITIVE_INFINITY): Chain {
     const table = this.#tableWith(writer, name);
     const end = table?.indexOf(name) ?? -1;
@@ -114,7 +120,7 @@ export class Incarnations {
     return { table, start, end, oldest: table.nameAt(start), from: table.fromAt(start) };
   }
 
-  /** Returns undefined if the chain reaches event 1, or is unknown. */
+  /** Returns the previous chain of the lineage, or undefined if this chain reaches event 1 or its origin is unknown. */
   #before(writer: string, { table, start, from }: Chain): Chain | undefined {
     const previous = table?.previousAt(start);
     return previous === undefined ? undefined : this.#chainOf(writer, previous, from);
@@ -142,7 +148,7 @@ export class Incarnations {
       this.#tables.set(writer, table.with(index, from, before));
   }
 
-  /** Leaves a known incarnation as it is, so that a position holds no copy of what its log knows. */
+  /** Like `learn`, but skips a known incarnation, so that a position does not duplicate origins that its log knows. */
   learnIfUnknown(writer: string, incarnation: string, origin: Origin): void {
     if (!this.knows(writer, incarnation)) this.learn(writer, incarnation, origin);
   }
@@ -188,7 +194,10 @@ export class Incarnations {
     }
   }
 
-  /** Returns a lineage as far as it is known, and as far as `isWanted` wants the origins of its incarnations. */
+  /**
+   * Returns the lineage of an incarnation. The lineage ends at the first origin that is unknown or that `isWanted`
+   * rejects.
+   */
   lineageOf(writer: string, incarnation: string, isWanted: (name: number, from: number) => boolean): Lineage {
     return this.#lineageOf(writer, numberOf(incarnation), isWanted);
   }
@@ -285,7 +294,10 @@ function forkOf(later: Chain, earlier: Chain): number | undefined {
 const lastEventOf = ({ table, end }: Chain, index: number): number =>
   index < end ? table!.fromAt(index + 1) - 1 : Number.POSITIVE_INFINITY;
 
-/** Finds the last number for which a condition holds. It has to hold for `low`, and for no number after one that fails. */
+/**
+ * Finds the last number for which a condition holds, by binary search. The condition must hold for `low`. Once it fails
+ * for a number, it must fail for all higher numbers.
+ */
 function lastWhere(low: number, high: number, holds: (index: number) => boolean): number {
   if (holds(high)) return high;
   while (low < high) {

@@ -11,17 +11,20 @@ import { randomInt } from "node:crypto";
 
 /** An entry consists of the name, the number of the first event, and a link. */
 const FIELDS = 3;
-/** A link from 0 on is the index of the chain's first entry. That entry holds `NO_PREVIOUS - 1 - previous` instead. */
+/**
+ * A link of 0 or more is the index of the chain's first entry. In that first entry, the link is negative: it is
+ * `NO_PREVIOUS`, or it encodes the previous incarnation as `NO_PREVIOUS - 1 - previous`.
+ */
 const NO_PREVIOUS = -1;
-/** Nearly all searches are for one of the latest incarnations, and need no hash table. */
+/** A search first scans this many latest entries. That answers nearly all searches without the hash table. */
 const RECENT = 8;
-/** Writers choose their names, so they must not know which names collide. */
+/** The hash function uses random factors, so that a writer cannot choose incarnation names that collide. */
 const [LOW_FACTOR, HIGH_FACTOR] = [2 * randomInt(2 ** 30) + 1, 2 * randomInt(2 ** 30) + 1];
 
 export class OriginTable {
   chainCount = 0;
   #fields: number[] = [];
-  /** A hash table with open addressing. Each slot holds the index of an entry plus 1, or 0. */
+  /** A hash table with open addressing. Each slot holds the index of an entry plus 1, or 0 if the slot is free. */
   #slots: Int32Array | undefined;
 
   get length(): number {
@@ -72,7 +75,10 @@ export class OriginTable {
     else this.#slots[this.#slotOf(this.#slots, name)] = this.length;
   }
 
-  /** Returns a table in which one entry has another origin. Only a writer that contradicts itself causes that. */
+  /**
+   * Returns a copy of the table in which one entry has a different origin. This is needed only if a writer reports two
+   * origins for the same incarnation.
+   */
   with(changed: number, from: number, previous: number | undefined): OriginTable {
     const table = new OriginTable();
     for (let index = 0; index < this.length; index++)

@@ -93,7 +93,10 @@ export function encodePosition(
   return new Uint8Array(bytes);
 }
 
-/** Looks only at a few of the receiver's branches, because a longer list of incarnations does no harm. */
+/**
+ * Returns the last event of this end's branch that the receiver is known to share. Only a few of the receiver's
+ * branches are compared, because a result that is too low merely lengthens the list of incarnations.
+ */
 function lastSharedWith(receiver: Position, { incarnations }: Position, writer: string, end: End): number {
   const sharedBy = ({ incarnation, n }: End) =>
     incarnations.shared(writer, end.incarnation, end.n, incarnation, n, receiver.incarnations);
@@ -118,7 +121,10 @@ function pushEnd(bytes: number[], writer: string, { n, gaps }: End, { names, fro
   });
 }
 
-/** Describes an end before its gaps and incarnations are decoded. `branches` counts its writer's ends up to this one. */
+/**
+ * The size of an end, known before its gaps and incarnations are decoded. `branches` is the number of ends of the same
+ * writer so far, including this end.
+ */
 export interface EndShape {
   readonly branches: number;
   readonly gaps: number;

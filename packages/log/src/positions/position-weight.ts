@@ -1,9 +1,9 @@
 /**
- * A position from outside may be only a little more complicated than the log that it is for. Its weight stands for the
- * time that comparing and merging it takes.
+ * Limits the complexity of positions that come from outside. The weight of a position estimates the time needed to
+ * compare and merge it. A position may be only a little heavier than the log that it is used with.
  *
- * A heavy position is refused as a whole, and never cut down to the log. A reader may be ahead of this log, and would
- * silently get events twice.
+ * A position that is too heavy is refused as a whole. It is never reduced to the events that the log has, because a
+ * reader that is ahead of this log would then silently get events twice.
  */
 import { MeshError } from "@meshwork/protocol";
 import type { Incarnations } from "./incarnations.js";
@@ -13,14 +13,20 @@ import { bytesOfPosition, decodePosition, type EndShape } from "./position-text.
 /** A position may exceed the weight of its log by this much: 100 branches of a writer, 10,000 writers or 100,000 gaps. */
 export const WEIGHT_MARGIN = 10_000;
 /**
- * A gap costs little, and honest readers collect many. A table that is switched off each night gets up to 250 gaps of
- * each writer from each compaction that it has missed.
+ * A gap has a low weight, because it is quick to process and honest readers collect many gaps. For example, a table on
+ * a machine that is off at night gets up to 250 gaps per writer from each compaction that it misses.
  */
 const GAP_WEIGHT = 1 / 10;
-/** Positions of programs name three incarnations of each branch. A writer names more when it opens a stream. */
+/**
+ * This many incarnations per branch add no weight, because the positions of programs list that many. A writer lists
+ * more when it opens a stream.
+ */
 const FREE_INCARNATIONS = 3;
 const INCARNATION_WEIGHT = 1 / 4;
-/** A position in a string comes from a program, and may be merged with others. That walks each lineage for each branch. */
+/**
+ * The weight of each further incarnation in a position that a program passes as a string. It is high because such
+ * positions may be merged, and a merge walks each lineage once for each branch.
+ */
 const PROGRAMS_INCARNATION_WEIGHT = 10;
 /** Comparing two branches walks their lineages. Up to this many steps, that costs no more than the comparison itself. */
 const SHORT_LINEAGE = 10;
@@ -39,17 +45,23 @@ export interface PositionGate {
   admits(position: Position): boolean;
 }
 
-/** A node that does not keep a topic has no log to compare with. It takes the word of the keepers. */
+/**
+ * A gate without a weight limit. A node that does not keep a topic has no log to compare with, so it trusts the
+ * keepers.
+ */
 export const KEEPERS_WORD: PositionGate = {
   admit: (given, known) => decodePosition(bytesOfPosition(given), known),
   admits: () => true,
 };
 
-/** Each branch is compared with each other branch, along their lineages and their gaps. */
+/** The weight grows quadratically with the branches, because each branch is compared with every other branch. */
 const weightOfWriter = (branches: number, gaps: number, lineage: number): number =>
   1 + (branches - 1) ** 2 * Math.max(1, lineage / SHORT_LINEAGE) + branches * gaps * GAP_WEIGHT;
 
-/** `logged` holds the incarnations of the log, because a lineage goes on there after those that a position names. */
+/**
+ * Returns the weight of a position. `logged` holds the log's incarnations, in which a lineage continues beyond the
+ * incarnations that the position lists.
+ */
 export function weightOf(position: Position, logged: Incarnations = position.incarnations): number {
   let weight = 0;
   for (const writer of position.writers) {
@@ -65,7 +77,7 @@ export function weightOf(position: Position, logged: Incarnations = position.inc
   return weight;
 }
 
-/** `log` has the events that it has seen, and those that it has deleted. */
+/** Returns the gate of a log. Its limit is the weight of the log's seen and deleted events, plus the margin. */
 export function gateOf(log: { readonly seen: Position; readonly deleted: Position }): PositionGate {
   /** Nearly all positions are lighter than the margin, so the log is weighed only when it matters, and only once. */
   const scale = () => {
@@ -98,7 +110,10 @@ export function gateOf(log: { readonly seen: Position; readonly deleted: Positio
 const tooHeavy = (): MeshError =>
   new MeshError("MESH_E_OVERLOADED", "the position has far more writers, branches or gaps than this node's log");
 
-/** Returns about how much memory a position takes that shares nothing with another one, with the copies that a read makes. */
+/**
+ * Estimates the memory of a position, including the copies that a read makes. Assumes that the position shares no
+ * memory with other positions.
+ */
 export function memoryOf(position: Position): number {
   let bytes = 400 * position.incarnations.ownCount;
   for (const writer of position.writers)

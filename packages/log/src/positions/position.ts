@@ -45,7 +45,7 @@ export class Position {
 
   constructor(incarnations: Incarnations = new Incarnations(), ends?: Iterable<readonly [string, readonly End[]]>) {
     this.incarnations = incarnations;
-    // The constructor of a Map would take up to twice as long.
+    // Copy in a loop, because passing the entries to the Map constructor takes up to twice as long.
     if (ends !== undefined) for (const entry of ends) this.#ends.set(entry[0], entry[1]);
   }
 
@@ -150,7 +150,7 @@ export class Position {
     return Math.max(0, first - 1 - known);
   }
 
-  /** Relates these ends to the writer's other ends, so that the next `add` finds the rules kept. */
+  /** Merges these ends with the writer's other ends again, which restores the two rules at the top of this file. */
   #joinAgain(writer: string, ends: readonly End[]): void {
     const again = new Set(ends);
     const others = this.endsOf(writer).filter((end) => !again.has(end));
@@ -201,7 +201,7 @@ export class Position {
       known = Math.max(known, shared);
       if (shared >= added.n) isCovered = true;
       else if (shared >= end.n) continue;
-      // The joined gaps lie within those of each end, as far as both share their events.
+      // Up to the last shared event, this end takes over the joined gaps, which are a subset of its own gaps.
       others.push({ ...end, gaps: joined.gaps.followedBy(end.gaps, shared) });
     }
     this.#ends.set(writer, isCovered ? others : [...others, joined]);
@@ -237,8 +237,9 @@ export class Position {
   }
 
   /**
-   * Returns the same events without gaps at the ends. A string names only the last incarnations of an end, so a reader
-   * could not relate the events in a long gap to it.
+   * Returns a position with the same events, in which no branch ends with a gap. An encoded position lists only the
+   * last incarnations of each end, so a reader could not tell that the events in a long trailing gap are on that
+   * branch.
    */
   trimmed(): Position {
     const { incarnations } = this;
@@ -346,8 +347,8 @@ export class Position {
 }
 
 /**
- * Returns those of the numbers `first` to `last` that an end lacks on a branch with which it shares the events up to
- * `shared`. These are the end's gaps up to `shared`, and all numbers after `shared`.
+ * Returns the numbers from `first` to `last` that an end lacks on another branch. The end shares the events up to
+ * `shared` with that branch. So it lacks its own gaps up to `shared`, and all numbers after `shared`.
  */
 function lackedBy(end: End, shared: number, first: number, last: number): Ranges {
   const lacked = end.gaps.ranges(first, Math.min(last, shared));
@@ -356,8 +357,9 @@ function lackedBy(end: End, shared: number, first: number, last: number): Ranges
 }
 
 /**
- * Returns the ends that break rule 1 or 2 towards the end at index `nearest`. Ends break these rules if the lineage
- * that relates them became known after they were added. `shared` is the result of `#sharedByEach`.
+ * Returns the ends that, together with the end at index `nearest`, break one of the two rules at the top of this file.
+ * That happens if the lineage that relates two ends became known after they were added. `shared` is the result of
+ * `#sharedByEach`.
  */
 function endsBreakingRules(ends: readonly End[], shared: readonly number[], nearest: number): End[] {
   return ends.filter(({ n, gaps }, at) => {
