@@ -1,4 +1,4 @@
-/** The tab bar. The views of the mesh's own machinery share one tab, which opens a second row. */
+/** The tab bar. The views of the mesh's internals share one tab, which opens a second row. */
 import { useEffect } from "react";
 import { capitalized } from "./format/texts.js";
 import { useSize } from "./hooks/use-size.js";

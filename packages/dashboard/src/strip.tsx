@@ -132,7 +132,10 @@ function EventFigures({ topics }: { readonly topics: ClusterSummary["topics"] | 
   );
 }
 
-/** The health sentence leaves consoles out, so its number of nodes is lower. */
+/**
+ * Says how many of the nodes are consoles. This explains why the health line, which leaves consoles out, counts fewer
+ * nodes.
+ */
 function consolesNote(meshes: ClusterSummary["meshes"] = []): string {
   const count = meshes.reduce((sum, { byType }) => sum + (byType.console ?? 0), 0);
   return count === 0 ? "" : `incl. ${count} ${count === 1 ? "console" : "consoles"}`;
@@ -142,7 +145,7 @@ function ofNodes(sum: Sum | undefined, live: number | undefined): string {
   return `Known for ${countText(sum?.known)} of ${countText(live)} live nodes. A process that several nodes share counts once`;
 }
 
-/** Empty if the total covers all live nodes. */
+/** Says how many of the live nodes a total covers. Returns an empty string if it covers all of them. */
 function partly(known: number | undefined, live: number | undefined): string {
   return known === undefined || known === live ? "" : ` (${known}/${countText(live)} nodes)`;
 }

@@ -7,24 +7,27 @@ function known(value: Maybe): value is number {
   return typeof value === "number" && Number.isFinite(value);
 }
 
-/** `12,345`. The grouping is the same in every locale, so that tests can read the page. */
+/** Formats a count, such as `12,345`. The grouping is the same in every locale, so that tests can read the page. */
 export function countText(value: Maybe): string {
   return known(value) ? Math.round(value).toLocaleString("en-US") : UNKNOWN;
 }
 
-/** A rate per minute: whole from 10 on, otherwise with one decimal so that 0.4 does not become 0. */
+/**
+ * Formats a rate per minute. Rates of 10 or more are rounded to whole numbers. Lower rates have one decimal, so that
+ * 0.4 does not become 0.
+ */
 export function rateText(value: Maybe): string {
   if (!known(value)) return UNKNOWN;
   if (value === 0) return "0";
   return value >= 9.95 ? countText(value) : Math.max(0.1, value).toFixed(1);
 }
 
-/** The same for narrow places: `1.2k` from a thousand on. */
+/** Like `rateText`, but shortens rates of a thousand or more, as in `1.2k`. */
 export function briefRateText(value: Maybe): string {
   return known(value) && value >= 999.5 ? `${trimmed(value / 1_000, value < 9_950 ? 1 : 0)}k` : rateText(value);
 }
 
-/** CPU in cores: `0.013`, `1.25`. Small use is `<0.001`, not 0. */
+/** Formats CPU use in cores, such as `0.013` or `1.25`. A very small value is shown as `<0.001`, not as 0. */
 export function coresText(value: Maybe): string {
   if (!known(value)) return UNKNOWN;
   if (value === 0) return "0";
@@ -39,7 +42,7 @@ export function bytesText(value: Maybe): string {
   if (!known(value)) return UNKNOWN;
   let unit = 0;
   let scaled = value;
-  // 1023.6 would be rounded to 1024.
+  // Switch to the next unit at 1023.5, because such a value would otherwise be shown as 1024.
   while (scaled >= (unit === 0 ? 1_024 : 1_023.5) && unit < UNITS.length - 1) {
     scaled /= 1_024;
     unit += 1;
@@ -48,7 +51,7 @@ export function bytesText(value: Maybe): string {
   return `${trimmed(scaled, digits)} ${UNITS[unit]}`;
 }
 
-/** `0.31 ms`, `12.4 ms`, `1.52 s`. */
+/** Formats a duration, such as `0.31 ms`, `12.4 ms` or `1.52 s`. */
 export function durationText(ms: Maybe): string {
   if (!known(ms)) return UNKNOWN;
   if (ms < 0.01 && ms > 0) return "<0.01 ms";
@@ -77,7 +80,7 @@ function trimmed(value: number, digits: number): string {
   return digits === 0 ? text : text.replace(/\.?0+$/, "");
 }
 
-/** Formats ages and times of day. */
+/** Formats an age, such as `3 min 12 s`. */
 export function ageText(ms: number | null | undefined): string {
   if (ms === null || ms === undefined || !Number.isFinite(ms)) return UNKNOWN;
   if (ms < 1_000) return "<1 s";
@@ -91,7 +94,7 @@ export function ageText(ms: number | null | undefined): string {
   return `${Math.floor(hours / 24)} d`;
 }
 
-/** Only the largest unit, for narrow places: `3 min`. */
+/** Like `ageText`, but shows only the largest unit, as in `3 min`. */
 export function briefAgeText(ms: number | null | undefined): string {
   const text = ageText(ms);
   return text.split(" ").slice(0, 2).join(" ");
@@ -102,14 +105,19 @@ export function ageNow(ageMs: number | null | undefined, receivedAtMs: number, n
   return ageMs === null || ageMs === undefined ? null : ageMs + Math.max(0, nowMs - receivedAtMs);
 }
 
-/** `14:03:22.481` in the reader's time zone. Only for display, because the time comes from another machine's clock. */
+/**
+ * Formats a time as `14:03:22.481` in the user's time zone. Use the result only for display, because the time comes
+ * from another machine's clock.
+ */
 export function clockText(atMs: number): string {
   const at = new Date(atMs);
   const two = (value: number) => String(value).padStart(2, "0");
   return `${two(at.getHours())}:${two(at.getMinutes())}:${two(at.getSeconds())}.${String(at.getMilliseconds()).padStart(3, "0")}`;
 }
 
-/** `2026-01-31 14:03` in the reader's time zone. Only for display, like `clockText`. */
+/**
+ * Formats a time as `2026-01-31 14:03` in the user's time zone. As with `clockText`, use the result only for display.
+ */
 export function minuteText(atMs: number): string {
   const at = new Date(atMs);
   const two = (value: number) => String(value).padStart(2, "0");
@@ -117,7 +125,10 @@ export function minuteText(atMs: number): string {
   return `${day} ${two(at.getHours())}:${two(at.getMinutes())}`;
 }
 
-/** In the order in which a request passes through them. Other types follow alphabetically. */
+/**
+ * These node types are sorted first, in the order in which a request passes through them. Other types follow
+ * alphabetically.
+ */
 const TYPE_ORDER = ["gateway", "console", "compute", "broker", "registry"];
 
 export function byType(a: string, b: string): number {
@@ -132,7 +143,7 @@ export function compareText(a: string, b: string): number {
   return a < b ? -1 : a > b ? 1 : 0;
 }
 
-/** The CSS class that colours a mesh. Four colours repeat in alphabetical order. */
+/** Returns the CSS class that colours a mesh. The meshes take four colours in turn, in alphabetical order. */
 export function meshClass(mesh: string, meshes: readonly string[]): string {
   const at = meshes.indexOf(mesh);
   return at < 0 ? "mesh-none" : `mesh-${at % 4}`;

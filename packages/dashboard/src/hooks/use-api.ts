@@ -5,9 +5,9 @@ import { type ApiClient, type ApiFailure, failureOf } from "../state/api-client.
 import { useSession } from "./use-live.js";
 
 export interface ApiResult<T> {
-  /** Null until the first answer for this path. */
+  /** The latest answer for this path, or null before the first answer. */
   readonly data: T | null;
-  /** By the page's monotonic clock. */
+  /** When the data arrived, by the page's monotonic clock. */
   readonly receivedAtMs: number;
   /** Why the newest call failed. Null if it succeeded. */
   readonly failure: ApiFailure | null;
@@ -21,7 +21,10 @@ interface Held<T> extends Omit<ApiResult<T>, "refresh"> {
 
 const NOTHING = { data: null, receivedAtMs: 0, failure: null, loading: true };
 
-/** A null `path` loads nothing. A new `version` loads again: pass it what the stream reports about the data. */
+/**
+ * Loads `path`, or nothing if `path` is null. The data is reloaded whenever `version` changes, so pass a value from the
+ * stream that changes with the data.
+ */
 export function useApi<T>(path: Target<T> | null, version: unknown = null): ApiResult<T> {
   const { api } = useSession();
   const [held, setHeld] = useState<Held<T>>({ path, ...NOTHING });
@@ -47,7 +50,10 @@ export function useApi<T>(path: Target<T> | null, version: unknown = null): ApiR
   return { ...current, loading: current.loading && path !== null, refresh };
 }
 
-/** Like `useApi`, for answers that can take long. A new `version` waits for the running call instead of aborting it. */
+/**
+ * Like `useApi`, but for slow calls. When `version` changes, the reload waits for the running call instead of aborting
+ * it.
+ */
 export function useSlowApi<T>(path: Target<T>, version: unknown): ApiResult<T> {
   const [asked, setAsked] = useState(version);
   const result = useApi(path, asked);
@@ -57,7 +63,10 @@ export function useSlowApi<T>(path: Target<T>, version: unknown): ApiResult<T> {
   return result;
 }
 
-/** The delay before a retry. The stream reconnects faster, and the page shows its state. */
+/**
+ * The delay before a failed call is retried. It can be long, because the stream reconnects faster and the page shows
+ * the stream's state.
+ */
 const RETRY_MS = 5_000;
 
 interface ApiQuery<T> {

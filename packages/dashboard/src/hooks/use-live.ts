@@ -13,7 +13,7 @@ export interface ConsoleSession {
   readonly api: ApiClient;
   readonly slots: SlotAllocator;
   readonly cells: CellAllocator;
-  /** For further streams. */
+  /** The options with which a view can open an additional stream. */
   readonly stream: StreamStoreOptions;
 }
 

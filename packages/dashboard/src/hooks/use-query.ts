@@ -24,12 +24,12 @@ export function replaceSearch(search: string): void {
   for (const listener of [...listeners]) listener();
 }
 
-/** Sets some query parameters. An empty value removes one. */
+/** Sets the given query parameters. An empty value removes its parameter. */
 export function setParams(values: Readonly<Record<string, string>>): void {
   replaceSearch(withValues(window.location.search, values));
 }
 
-/** Some query parameters. One that the address does not contain is empty. */
+/** Returns the values of the given query parameters. A parameter that is missing from the URL is an empty string. */
 export function useParams<K extends string>(keys: readonly K[]): Readonly<Record<K, string>> {
   const search = useSyncExternalStore(subscribe, readSearch);
   return useMemo(() => valuesIn(search, keys), [search, keys]);

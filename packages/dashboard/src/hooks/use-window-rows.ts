@@ -4,7 +4,7 @@
  */
 import { type RefObject, useEffect, useState } from "react";
 
-/** `ref` is the list. */
+/** `ref` points to the list's element. */
 export function useWindowRows(ref: RefObject<Element | null>, count: number, rowPx: number): RowWindow {
   const [shown, setShown] = useState(() => rowWindow(count, rowPx, 0, window.innerHeight));
   useEffect(() => {
@@ -30,7 +30,7 @@ export function useWindowRows(ref: RefObject<Element | null>, count: number, row
 /** Computes which rows of a long list to render: those in or near the window. Spacers replace all other rows. Short lists are rendered completely. */
 interface RowWindow {
   readonly from: number;
-  /** Exclusive. */
+  /** The index after the last rendered row. */
   readonly to: number;
   readonly abovePx: number;
   readonly belowPx: number;
@@ -38,7 +38,7 @@ interface RowWindow {
 
 /** Lists up to this length are rendered completely. */
 const ALL_UP_TO = 120;
-/** Rendered beyond both edges, so that fast scrolling shows no gap. */
+/** Rows within this distance above and below the window are rendered too, so that fast scrolling shows no gap. */
 const MARGIN_PX = 600;
 const STEP_ROWS = 10;
 

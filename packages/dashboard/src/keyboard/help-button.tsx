@@ -50,7 +50,7 @@ function useKeys(onHelp: () => void): void {
   }, [onHelp]);
 }
 
-/** Reports are above the panel and close first. */
+/** Closes the node panel, unless a report is open. Reports lie above the panel, so Escape closes them first. */
 function closePanel(): void {
   if (document.querySelector(".report") === null) document.querySelector<HTMLElement>("[data-close-panel]")?.click();
 }

@@ -1,4 +1,4 @@
-/** Pan and zoom of the canvas map. Pure. */
+/** Pure functions for panning and zooming the canvas map. */
 import type { Point, Size } from "./geometry.js";
 
 /** The point (`x`, `y`) of the map appears on the screen at (`x * scale + dx`, `y * scale + dy`). */

@@ -7,7 +7,7 @@ export interface FieldLane extends Point, Size {
 
 export interface FieldGrid extends Size {
   readonly lanes: readonly FieldLane[];
-  /** The size of the largest square that fits everywhere. Cells share the remaining space. */
+  /** The side of the largest square that fits into every cell. The remaining space is divided among the cells. */
   readonly cell: number;
   readonly cellWidth: number;
   readonly cellHeight: number;

@@ -15,7 +15,7 @@ export interface LaneGrid extends Size {
   readonly cardWidth: number;
   /** Columns on each side of a lane. */
   readonly columns: number;
-  /** From a card to the next one in its row, and in its column. */
+  /** The distance from a card to the next card in its row (`columnStep`) and in its column (`rowStep`). */
   readonly columnStep: number;
   readonly rowStep: number;
 }
@@ -30,7 +30,7 @@ export interface CardPlace extends Point {
 
 export const CARD_HEIGHT = 80;
 const ROW_GAP = 10;
-/** Rows move apart up to this if the window is high enough. */
+/** The largest gap between rows. Rows move apart up to this gap if the window is high enough. */
 const MOST_ROW_GAP = 40;
 const LANE_GAP = 22;
 const HEADER = 44;
@@ -40,10 +40,13 @@ const MIN_LANE_WIDTH = 420;
 /** A narrower card would cut off its text. */
 const MIN_CARD_WIDTH = 136;
 const MAX_CARD_WIDTH = 210;
-/** Preferred space in the middle of a lane, for links, and the space above which the cards get another column. */
+/**
+ * `MIDDLE` is the preferred width of the space for links in the middle of a lane. If that space would exceed
+ * `MOST_MIDDLE`, the cards get another column.
+ */
 const MIDDLE = 120;
 const MOST_MIDDLE = 600;
-/** Between two columns of a side, at least. They get a quarter of the free space. */
+/** The minimum gap between two columns on one side of a lane. The gaps get about a quarter of the free space. */
 const COLUMN_GAP = 56;
 const COLUMN_GAP_SHARE = 0.26;
 
@@ -56,7 +59,10 @@ export function innerSide(index: number, columns: number): Side {
   return columns === 1 || (index % columns) * 2 < columns - 1 ? "right" : "left";
 }
 
-/** `rows` are those of a side with one column. The lanes fill `height` if they can. */
+/**
+ * Lays out the lanes so that they fill `height` if possible. `rows` is the number of rows that a side would need with a
+ * single column.
+ */
 export function laneGrid(meshes: readonly string[], rows: number, width: number, height: number): LaneGrid {
   const across = laneColumns(meshes.length, width);
   const lines = Math.ceil(meshes.length / across);

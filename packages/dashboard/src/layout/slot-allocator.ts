@@ -74,7 +74,10 @@ export class SlotAllocator {
   }
 }
 
-/** Rows to the nearest node of the same type. The other side counts as two rows. */
+/**
+ * Returns the distance in rows to the nearest node of the same type. Crossing to the other side of the lane adds two
+ * rows.
+ */
 function distance(slot: Slot, kin: readonly Slot[]): number {
   return Math.min(...kin.map(({ side, row }) => Math.abs(row - slot.row) + (side === slot.side ? 0 : 2)));
 }

@@ -4,9 +4,9 @@ import type { MessageView } from "@meshwork/console/api-types";
 export interface MessageFilter {
   /** Words that must all occur in the node names, the operation, the outcome or the trace id. */
   readonly text: string;
-  /** Empty, `ok` or `failed`. */
+  /** `ok` or `failed` shows only messages with that outcome. An empty string shows all messages. */
   readonly outcome: string;
-  /** Empty or `meshes`. */
+  /** `meshes` shows only messages between different meshes. An empty string shows all messages. */
   readonly between: string;
 }
 

@@ -138,7 +138,10 @@ export function halvesOf({ key }: MessageView, spans: readonly SpanView[]) {
   return { sent: named, received };
 }
 
-/** One-way messages and those of topics have a consumer instead of a server. */
+/**
+ * Whether the span is the receiver's. For one-way messages and topic messages, its kind is `consumer` instead of
+ * `server`.
+ */
 const isReceived = ({ kind }: SpanView) => kind === "server" || kind === "consumer";
 
 /**

@@ -74,7 +74,10 @@ export function MessagesTab({ data, item }: TabProps) {
   );
 }
 
-/** By the time at which they were sent. The stream puts a message first whenever it learns more about it, and a long call ends late. */
+/**
+ * Orders messages by the time at which they were sent. The stream's order is unsuitable, because it puts a message
+ * first on every update, and a long call is updated late.
+ */
 function newestFirst(a: Received<MessageView>, b: Received<MessageView>): number {
   return b.receivedAtMs - b.value.ageMs - (a.receivedAtMs - a.value.ageMs);
 }
@@ -84,7 +87,7 @@ const MISSED = num("Missed", "Messages that subscribers lost because they were t
 const TOPIC_HEADS = ["Topic", "Mesh", "Subscribers", num("Published/min"), num("Received/min"), MISSED];
 const STREAM_HEADS = ["Operation", "From", "To", num("Throughput"), num("Sent"), num("Open for")];
 
-/** Topics with their subscribers and rates, and the byte streams that run now. Absent while there are none. */
+/** Shows the topics with their subscribers and rates, and the running byte streams. An empty table is left out. */
 function TrafficSection({ nodes }: { readonly nodes: readonly NodeView[] }) {
   const topics = topicRows(nodes);
   const streams = streamRows(nodes);
@@ -176,9 +179,10 @@ export function topicRows(nodes: readonly NodeView[]) {
 }
 
 /**
- * Lists each byte stream once, without those that nodes open by themselves, for example to a keeper of a topic. Both ends report a stream. The row comes
- * from the node that opened it, or from the other end if the console gets no reports from that node. `from` is null if the console does not list the
- * node that opened the stream, such as that of `mesh cp`.
+ * Lists each byte stream once. Streams that nodes open internally, for example to a keeper, are left out. Both ends
+ * report a stream. The row comes from the node that opened it, or from the other end if the console gets no reports
+ * from that node. `from` is null if the console does not list the node that opened the stream, such as the node of
+ * `mesh cp`.
  */
 export function streamRows(nodes: readonly NodeView[]) {
   const reporting = nodes.filter(({ live, streams }) => live && streams !== null);

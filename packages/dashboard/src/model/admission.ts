@@ -1,4 +1,4 @@
-/** Words for who may join a mesh, and for a node's pass. */
+/** Display texts that say who may join a mesh, and that describe a node's pass. */
 import type { MeshRules, NodeView } from "@meshwork/console/api-types";
 import { minuteText, UNKNOWN } from "../format/texts.js";
 
@@ -8,13 +8,16 @@ const MODE_TEXT: Readonly<Record<MeshRules["mode"], string>> = {
   open: "Every node may join",
 };
 
-/** Undefined if the mesh has no authority. */
+/** Returns the mesh's admission mode and its explanation, or undefined if the mesh has no authority. */
 export function modeOf(admission: readonly MeshRules[], mesh: string) {
   const rules = admission.find((each) => each.mesh === mesh);
   return rules && { mode: rules.mode, meaning: MODE_TEXT[rules.mode] };
 }
 
-/** `closed`, or `mesh1 closed, mesh2 open` if the meshes differ. Empty if none has an authority. */
+/**
+ * Returns the admission mode of the meshes, such as `closed`, or `mesh1 closed, mesh2 open` if they differ. Returns an
+ * empty string if no mesh has an authority.
+ */
 export function modesText(admission: readonly MeshRules[], meshes: readonly string[]): string {
   if (admission.length === 0) return "";
   const modes = meshes.map((mesh) => modeOf(admission, mesh)?.mode ?? "open");
@@ -32,7 +35,7 @@ export interface PassText {
   readonly isMissing: boolean;
 }
 
-/** Undefined if the node's mesh has no authority. */
+/** Describes the node's pass. Returns undefined if the node's mesh has no authority. */
 export function passText(
   { mesh, live, pass, revoked }: NodeView,
   admission: readonly MeshRules[],

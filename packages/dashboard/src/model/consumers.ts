@@ -6,14 +6,17 @@ import type { NodeView } from "@meshwork/console/api-types";
 import { groupsOf } from "../format/groups.js";
 
 export interface Consumers {
-  /** Row keys. */
+  /** The row keys of the nodes that use the most CPU and the most memory. */
   readonly topCpu: string | null;
   readonly topRam: string | null;
   /** Live nodes that report an empty active view although their mesh has other members. */
   readonly alone: ReadonlySet<string>;
 }
 
-/** Below this use, all nodes are idle and the highest is a matter of chance. */
+/**
+ * A node must use at least this much CPU to be marked as the top consumer. Among idle nodes, the highest value is a
+ * matter of chance.
+ */
 const MIN_CPU_CORES = 0.1;
 
 export function consumersOf(nodes: Iterable<NodeView>): Consumers {
@@ -27,7 +30,7 @@ export function consumersOf(nodes: Iterable<NodeView>): Consumers {
   };
 }
 
-/** `lonely`: a top consumer without peers. */
+/** A node is `top` if it uses the most CPU or memory, `alone` if it has no peers, and `lonely` if both apply. */
 export type ConsumerRank = "lonely" | "alone" | "top";
 
 export function consumerRank({ topCpu, topRam, alone }: Consumers, key: string): ConsumerRank | null {
@@ -51,8 +54,8 @@ function most(nodes: readonly NodeView[], pick: (node: NodeView) => number | nul
 }
 
 /**
- * The CPU use by which lists show, rank and mark nodes: the mean of a minute. Otherwise rows would change places every second. `cpuUsedCores` is
- * that of the last second.
+ * Returns the CPU use by which lists show, rank and mark nodes, which is the mean over a minute. `cpuUsedCores` covers
+ * only the last second, so sorting by it would reorder the rows every second.
  */
 export function steadyCpuCores({ cpuMeanCores, cpuUsedCores }: NodeView): number | null {
   return cpuMeanCores ?? cpuUsedCores;

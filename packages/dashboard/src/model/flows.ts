@@ -12,15 +12,15 @@ export interface MeshFlow {
   readonly fromMesh: string;
   readonly toMesh: string;
   /**
-   * Null while the console has not counted for long enough. A sum is null if the rate of any part is unknown, because a partial sum would be
-   * misleading.
+   * Calls per minute, or null until the console has counted for long enough. A sum is null if the rate of any part is
+   * unknown, because a partial sum would be misleading.
    */
   readonly perMinute: number | null;
 }
 
 export interface Flow extends MeshFlow {
   readonly key: string;
-  /** Node names. */
+  /** The names of the sending and the receiving node. */
   readonly from: string;
   readonly to: string;
 }

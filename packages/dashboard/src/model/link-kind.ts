@@ -20,9 +20,9 @@ export function linkReport(link: LinkView): LinkReport {
 }
 
 /**
- * The time since an end last reported the link.
- * The stream sends a link again only when it changes, but every metrics report of an end confirms its links. So the newest metrics of the reporting
- * ends count. Without any, as in the past, the link's own age counts.
+ * Returns the time since an end last reported the link. The stream resends a link only when it changes, but every
+ * metrics report of a node confirms its links. The result is therefore the age of the newest metrics of the reporting
+ * ends. If there are no metrics, as in the timeline's view of the past, the link's own age is used.
  */
 export function reportAgeMs(
   { value: { a, b, aReports, bReports, ageMs }, receivedAtMs }: Received<LinkView>,

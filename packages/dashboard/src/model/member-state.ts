@@ -1,18 +1,27 @@
-/** How the page presents a member's state. The console's own view decides and is counted. Differing views of other nodes appear beside it. */
+/**
+ * How the page presents a member's state. The displayed state and all counts follow the console's own view. Differing
+ * views of other nodes appear beside that state.
+ */
 import type { ClusterSummary, NodeState, NodeView, ObserverView } from "@meshwork/console/api-types";
 import { groupsOf } from "../format/groups.js";
 import { ageNow, byType, compareText } from "../format/texts.js";
 import type { LiveData, Received } from "../state/live-state.js";
 
-/** Departed members are shown for this long, and missed ones until they are back. The Nodes tab can show older ones. */
+/**
+ * Departed members are shown for this long. A member with an unresolved death alert is shown until it returns. The
+ * Nodes tab can show members that departed earlier.
+ */
 export const DEPARTED_SHOWN_MS = 900_000;
 /**
- * Besides the missed members, the map shows at most this many departed ones per mesh, the newest. Under heavy churn they would otherwise crowd out the
- * live ones.
+ * The map shows at most this many recently departed members per mesh, plus those with an unresolved death alert. Under
+ * heavy churn, departed members would otherwise crowd out the live members.
  */
 export const MAX_DEPARTED_DRAWN = 12;
 
-/** `doubted`: alive for the console, but suspected or dead for another node. */
+/**
+ * The state that a node's ring shows. `doubted` means that the console considers the node alive, but another node
+ * considers it suspected or dead.
+ */
 export type Ring = NodeState | "doubted" | "unknown";
 
 export function ringOf(node: NodeView | null): Ring {
@@ -29,8 +38,8 @@ export function isGone({ state }: NodeView): boolean {
 }
 
 /**
- * Tells whether a member is missed: it is gone, and the sentence above each view still counts its death. The console limits the number of alerts, and so
- * that of missed members.
+ * Returns a test for whether a member is "missed": it is gone, and its death alert (M012) is unresolved. The console
+ * limits the number of alerts, which also limits the number of missed members.
  */
 function missedIn({ alerts }: LiveData): (node: NodeView) => boolean {
   const deaths = [...alerts.values()].filter(({ value }) => value.code === "M012" && value.state !== "resolved");
@@ -52,7 +61,10 @@ export function shownByDefault(
     isMissed(value);
 }
 
-/** The rows for the map: all current and all missed members, and the latest of the others that departed, for each mesh. */
+/**
+ * Returns the rows for the map: all current members, all members with an unresolved death alert, and each mesh's most
+ * recently departed members.
+ */
 export function drawnRows(data: LiveData, nowMs: number): Received<NodeView>[] {
   const isMissed = missedIn(data);
   const shown = [...data.nodes.values()].filter(shownByDefault(data, nowMs));
@@ -69,7 +81,10 @@ export interface Opinion {
   readonly by: readonly { readonly name: string; readonly stateAgeMs: number; readonly toldAgeMs: number | null }[];
 }
 
-/** Empty if all nodes agree. Suspected and dead come first, because they need attention. */
+/**
+ * Groups the nodes by the state that they report for a member. Returns an empty list if all nodes agree. The states
+ * `suspected` and `dead` come first, because they need attention.
+ */
 export function opinionsOf(node: NodeView, consoleName: string): readonly Opinion[] {
   if (node.observers.length === 0) return [];
   const byState = new Map<string, Opinion["by"][number][]>();
@@ -105,7 +120,10 @@ export function inOrder(rows: Iterable<Received<NodeView>>): Received<NodeView>[
   );
 }
 
-/** Whether the console lists the members of a mesh. It can start nodes in any mesh, but watches those that it was started with. */
+/**
+ * Whether the console lists the members of a mesh. The console can start nodes in any mesh, but watches only the meshes
+ * that it was started with.
+ */
 export function watches({ mesh, observes }: ClusterSummary["console"], wanted: string): boolean {
   return mesh === wanted || observes.includes(wanted);
 }

@@ -2,7 +2,7 @@
 import type { NodeView } from "@meshwork/console/api-types";
 import { ringOf } from "./member-state.js";
 
-/** Empty means any. */
+/** An empty field matches every node. */
 export interface NodeFilter {
   /** Words that must all occur in the label, name, type, id or location. */
   readonly q: string;

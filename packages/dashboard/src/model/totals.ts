@@ -4,17 +4,17 @@ import { isGone } from "./member-state.js";
 
 export interface Sum {
   readonly value: number | null;
-  /** The number of live nodes that it covers, alone or with their process. */
+  /** The number of live nodes that the sum covers, either individually or through their shared process. */
   readonly known: number;
 }
 
 export interface Totals {
   readonly live: number;
-  /** The number of given rows. */
+  /** The number of all nodes, live or not. */
   readonly all: number;
   /** Live nodes that the console suspects. */
   readonly suspected: number;
-  /** Given nodes that left, died, expired or exited. */
+  /** The number of nodes that left, died, expired or exited. */
   readonly departed: number;
   readonly meshes: readonly string[];
   readonly cpuCores: Sum;

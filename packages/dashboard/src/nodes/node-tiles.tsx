@@ -17,7 +17,7 @@ import type { ShownNodes } from "./shown-nodes.js";
 
 const TILE_PX = 268;
 const GAP_PX = 10;
-/** Includes the gap below. */
+/** The height of a row of cards, including the gap below it. */
 const LINE_PX = 206;
 
 export function NodeTiles({ shown, oldAfterMs }: { readonly shown: ShownNodes; readonly oldAfterMs: number }) {

@@ -1,4 +1,7 @@
-/** The arrow at the end of lines with `markerEnd={ARROW}`, in their colour. A drawing has it once. */
+/**
+ * Set `markerEnd={ARROW}` on a line to give it an arrowhead in the line's colour. Each SVG that does so must contain
+ * one `ArrowMarker`.
+ */
 export const ARROW = "url(#arrow)";
 
 export function ArrowMarker() {

@@ -1,4 +1,4 @@
-/** Shows a string of the console in which backticks enclose commands. */
+/** Renders a string from the console. Parts in backticks are commands and are shown as code. */
 import type { ReactNode } from "react";
 
 export function CodeText({ text }: { readonly text: string }) {

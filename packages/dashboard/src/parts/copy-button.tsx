@@ -1,4 +1,7 @@
-/** Copies a text. Browsers allow it only on https pages and on this machine; elsewhere the button selects the text for the user to copy. */
+/**
+ * Copies the content of a text area to the clipboard. Browsers allow that only over HTTPS and on localhost. Elsewhere
+ * the button selects the text for the user to copy.
+ */
 
 import { type RefObject, useState } from "react";
 import { Button } from "./fields.js";

@@ -22,7 +22,8 @@ export function Modal({ title, onClose, children, testId }: ModalProps) {
       ref={ref}
       className="box modal"
       aria-labelledby="modal-title"
-      // The browser reports the end of a dialog late. If a report has replaced it by then, that must stay.
+      // The browser fires `close` late. If a report has replaced the dialog by then, the event must not close that
+      // report.
       onClose={({ currentTarget }) => currentTarget.isConnected && onClose()}
       data-testid={testId}
     >

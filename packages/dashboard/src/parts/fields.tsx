@@ -30,7 +30,7 @@ export function TextInput({ label, suggestions, onText, ...props }: TextInputPro
   );
 }
 
-/** A text, or a value with the text that stands for it. */
+/** An option is either a string, or a pair of a value and its label. */
 export type Option = string | readonly [value: string, text: string];
 
 export interface SelectProps extends Omit<ComponentProps<"select">, "value" | "onChange"> {
@@ -40,7 +40,9 @@ export interface SelectProps extends Omit<ComponentProps<"select">, "value" | "o
   readonly onChoose: (value: string) => void;
 }
 
-/** A list of choices. It also offers a value that is not among them, since the address of the page may contain one. */
+/**
+ * A drop-down list. If the current value is not among the options, it is added, because the URL may contain any value.
+ */
 export function Select({ label, value, options, onChoose, ...props }: SelectProps) {
   const offered = new Map(options.map((option) => (typeof option === "string" ? [option, option] : option)));
   if (!offered.has(value)) offered.set(value, value);

@@ -1,4 +1,4 @@
-/** A skull, for killing a process. The cross `✕` only closes something on the page. */
+/** A skull icon for buttons that kill a process. The cross `✕` is reserved for closing parts of the page. */
 export function KillSign() {
   return (
     <svg className="kill-sign" viewBox="0 0 12 12" aria-hidden="true">

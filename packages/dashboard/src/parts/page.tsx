@@ -10,7 +10,7 @@ interface PageHeadProps {
   readonly children?: ReactNode;
 }
 
-/** The children stand on the right. */
+/** The heading of a page. Its children are shown on the right. */
 export function PageHead({ title, parent, about, children }: PageHeadProps) {
   return (
     <header className="page-head">
@@ -46,7 +46,7 @@ export function Totals({ totals }: { readonly totals: readonly Total[] }) {
   );
 }
 
-/** Without a tone, the dot is grey. */
+/** Shows a state in words after a coloured dot. Without a `tone`, the dot is grey. */
 export function State({ tone, children }: { readonly tone: Tone | undefined; readonly children: string }) {
   return <span className={tone === undefined ? "state-words" : `state-words tone-${tone}`}>{children}</span>;
 }

@@ -5,7 +5,7 @@ import { useThrottled } from "../hooks/use-api.js";
 import { Button, TextInput } from "./fields.js";
 
 export const PAGE_ROWS = 50;
-/** A search goes through all rows, so not each key press starts one. */
+/** The shortest time between two searches. A search scans all rows, so it should not run on every key press. */
 const SEARCH_EVERY_MS = 300;
 
 export function usePaging() {

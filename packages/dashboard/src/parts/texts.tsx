@@ -70,7 +70,7 @@ interface NodeNameProps {
 
 /** A node's label or name, linked to the node on the map. */
 export function NodeName({ name, brief = false }: NodeNameProps) {
-  // A leaf is not on the map.
+  // A leaf is not on the map, so its link leads to the Sites view.
   const isLeaf = useIsLeaf(name);
   const where = isLeaf ? "among the sites" : "on the map";
   return (
@@ -124,8 +124,8 @@ export function ColourLegend({ colours }: { readonly colours: readonly (readonly
 }
 
 /**
- * A text in which names of nodes and ids of traces are links. Nodes choose such texts, so their direction of writing must not change the text
- * around.
+ * Renders a string and turns its node names and trace ids into links. The string comes from a node, so its writing
+ * direction is isolated from the surrounding text.
  */
 export function LinkedText({ text }: { readonly text: string }) {
   return partsOf(text).map((part, at) => {
@@ -145,10 +145,10 @@ interface TextPart {
   readonly kind: "text" | "node" | "trace";
 }
 
-/** `mesh1.broker.239dc9`, or a trace id. */
+/** Matches a node name such as `mesh1.broker.239dc9`, or a trace id. */
 const NAMED = /(?<![\w.-])(?:((?:[a-z0-9][a-z0-9-]*\.){2}[0-9a-f]{6,64})|([0-9a-f]{32}))(?![\w-])/g;
 
-/** Finds the nodes and traces that a text names, so that the page can link them. Pure. */
+/** Finds the node names and trace ids in a string, so that the page can link them. */
 export function partsOf(text: string): readonly TextPart[] {
   const parts: TextPart[] = [];
   let end = 0;
@@ -182,7 +182,7 @@ export function NodeState({ row, brief }: { readonly row: Received<NodeView>; re
 
 interface StateLineProps {
   readonly state: string;
-  /** Null if unknown. */
+  /** How long the node has been in this state, or null if that is unknown. */
   readonly stateAgeMs: number | null;
   readonly receivedAtMs: number;
   readonly by: readonly string[];
@@ -209,7 +209,7 @@ export function StateLine({ state, stateAgeMs, receivedAtMs, by, brief = false }
   );
 }
 
-/** A member's state as a badge, with its meaning as a tooltip. */
+/** The meaning of each member state, shown as the tooltip of its badge. */
 export const STATE_MEANING: Readonly<Record<string, string>> = {
   starting: "The process is running, but this console does not list the node yet",
   alive: "Live member of its mesh",
@@ -221,7 +221,7 @@ export const STATE_MEANING: Readonly<Record<string, string>> = {
   exited: "The process has ended",
 };
 
-/** `state` can be any text, because nodes of later versions may report new states. */
+/** `state` can be any string, because nodes of later versions may report new states. */
 function StateBadge({ state }: { readonly state: string }) {
   const meaning = STATE_MEANING[state];
   return (
@@ -232,8 +232,8 @@ function StateBadge({ state }: { readonly state: string }) {
 }
 
 /**
- * Lists differing views of a member: "suspected by X, alive according to Y". Unless `brief`, it adds since when. It renders nothing if all nodes
- * agree.
+ * Lists differing views of a member: "suspected by X, alive according to Y". Unless `brief` is set, it also shows how
+ * long each view has been held. It renders nothing if all nodes agree.
  */
 export function Opinions({ row, brief = false }: { readonly row: Received<NodeView>; readonly brief?: boolean }) {
   const { data } = useLive();

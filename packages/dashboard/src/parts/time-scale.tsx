@@ -24,7 +24,7 @@ export function TimeScale({ totalMs, ticks }: { readonly totalMs: number; readon
 
 /** Positions of bars and ticks on the time scale of a waterfall. */
 interface Placement {
-  /** Percent of the width. */
+  /** `left` and `width` are percentages of the scale's width. */
   readonly left: number;
   readonly width: number;
 }
@@ -37,7 +37,7 @@ export function barPosition(offsetMs: number, durationMs: number, totalMs: numbe
   return { left, width };
 }
 
-/** Round steps (1, 2, 5 × 10ⁿ) from 0, at most `most` of them. */
+/** Returns tick positions from 0 in at most `most` round steps (1, 2 or 5 × 10ⁿ). */
 export function ticksOf(totalMs: number, most = 6): number[] {
   if (!(totalMs > 0) || !Number.isFinite(totalMs)) return [0];
   const rough = totalMs / most;

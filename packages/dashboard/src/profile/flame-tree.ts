@@ -1,10 +1,10 @@
 /** Merges folded stacks into a tree and lays it out as boxes. The page offers the same folded stacks for download. Pure. */
 export interface FlameNode {
   readonly name: string;
-  /** In µs, including the functions that it called. */
+  /** The time spent in this function and the functions that it called, in µs. */
   readonly totalUs: number;
   readonly selfUs: number;
-  /** The largest total first. */
+  /** The functions that this function called, with the largest total time first. */
   readonly children: readonly FlameNode[];
 }
 

@@ -1,4 +1,7 @@
-/** Asks before a repair, runs it, and stays open with the reason if the console refuses it. */
+/**
+ * A dialog that asks the user to confirm a repair and then runs it. If the console refuses the repair, the dialog stays
+ * open and shows the reason.
+ */
 import { type ReactNode, useEffect, useRef } from "react";
 import { ActionForm } from "../actions/action-form.js";
 import { useCall } from "../hooks/use-api.js";
@@ -6,10 +9,16 @@ import { useLive } from "../hooks/use-live.js";
 import { FailureNote } from "../parts/section.js";
 import type { ApiClient } from "../state/api-client.js";
 
-/** A keeper reads all failed events of a group before it answers, and may take two minutes for that. */
+/**
+ * Call options with a long timeout. A keeper reads all failed events of a group before it answers, which may take two
+ * minutes.
+ */
 export const PATIENT = { timeoutMs: 130_000 } as const;
 
-/** False for the read token, and in a console that was started with `--read-only`. */
+/**
+ * Whether the page may make repairs. It may not if its token is read-only, or if the console was started with
+ * `--read-only`.
+ */
 export const useMayRepair = (): boolean => useLive().data?.cluster.value.readOnly === false;
 
 /** Resolves with a sentence that says what was done. */

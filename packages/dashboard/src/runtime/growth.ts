@@ -5,7 +5,10 @@ import { bytesText, countText } from "../format/texts.js";
 import { HANDLES, MEMORY, type RuntimeRow } from "../state/runtime-state.js";
 import type { Trend, TrendKind } from "../state/trend.js";
 
-/** These stores fill up to a limit and stay there, and the last four count events, so their growth is not a leak. */
+/**
+ * Growth of these sizes is not a leak. Most belong to stores that fill up to a limit and stay there, and the last four
+ * are event counters.
+ */
 const FILLING: ReadonlySet<string> = new Set([
   ...["traces", "spans", "messages", "events", "nodeEvents", "historyEntries", "serviceEdges"].map(
     (name) => `console.${name}`,
@@ -33,7 +36,10 @@ export function trendKindOf(collection: string, trend: Trend): TrendKind {
   return trendKind === "leak" && FILLING.has(collection) ? "grows" : trendKind;
 }
 
-/** Suspected leaks first, then by relative growth. Memory and handles of a process are included only if they may leak. */
+/**
+ * Lists the growing collections, with suspected leaks first and then by relative growth. The memory and handles of a
+ * process are listed only if they are suspected leaks.
+ */
 export function growing(rows: Iterable<RuntimeRow>): Growth[] {
   const found: Growth[] = [];
   for (const row of rows)

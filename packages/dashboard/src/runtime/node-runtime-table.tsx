@@ -24,7 +24,7 @@ const HEADS = [
 ];
 /** A longer event-loop delay is highlighted. */
 const LATE_MS = 50;
-/** Metrics older than this, and than three report intervals, count as outdated. */
+/** Metrics count as outdated once they are older than both this age and three report intervals. */
 const OLD_MS = 6_000;
 
 export interface NodeRuntimeTableProps {

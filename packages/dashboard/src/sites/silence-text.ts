@@ -1,4 +1,4 @@
-/** How long a site may be silent, in the words of `mesh sites expect`. Pure. */
+/** Parses and formats the time for which a site may be silent, in the syntax of `mesh sites expect`. */
 
 const UNITS_MS = { d: 86_400_000, h: 3_600_000, min: 60_000, m: 60_000, s: 1_000 } as const;
 

@@ -8,7 +8,10 @@ import { FailureNote } from "../parts/section.js";
 import type { ApiClient } from "../state/api-client.js";
 import { parseSilence, silenceText } from "./silence-text.js";
 
-/** The console waits 15 s for a keeper, and its own error says more than a timeout of the page. */
+/**
+ * This timeout exceeds the 15 s that the console waits for a keeper, so that the user gets the console's more specific
+ * error.
+ */
 const TIMEOUT_MS = 35_000;
 const TIMES = ["10min", "1h", "14h", "3d", "never", "default"];
 

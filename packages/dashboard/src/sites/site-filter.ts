@@ -16,10 +16,10 @@ export const SITE_GROUPS: readonly SiteGroup[] = [
   { show: "retired", text: "Retired", includes: ({ state }) => state === "retired" },
 ];
 
-/** "zurich" finds "Zürich". */
+/** Removes accents and case, so that a search for "zurich" finds "Zürich". */
 const folded = (text: string): string => text.normalize("NFD").replace(/\p{M}/gu, "").toLowerCase();
 
-/** A site matches if it has each word of the search. The order stays. */
+/** Returns the sites that contain every word of the search, in their original order. */
 export function matchingSites(
   sites: readonly SiteView[],
   filter: { readonly site: string; readonly show: string },

@@ -36,7 +36,7 @@ export interface SiteTableProps {
   readonly sites: readonly SiteView[];
   readonly receivedAtMs: number;
   readonly nodes: LiveData["nodes"];
-  /** Null if the page may only read. */
+  /** Called when the user wants to edit a site. Null if the page is read-only. */
   readonly onEdit: ((site: SiteView) => void) | null;
 }
 

@@ -16,7 +16,10 @@ import { SiteDialog } from "./site-dialog.js";
 import { matchingSites, SITE_GROUPS } from "./site-filter.js";
 import { SiteTable } from "./site-table.js";
 
-/** The stream says when the roster has changed. The events that wait at the sites are loaded this often. */
+/**
+ * The list is reloaded at this interval to update the number of events that wait at each site. Changes of the roster
+ * itself are announced by the stream.
+ */
 const RELOAD_MS = 10_000;
 const MIN_RELOAD_MS = 1_000;
 
@@ -78,7 +81,7 @@ export function SitesTab({ data, item }: TabProps) {
 interface GroupButtonsProps {
   readonly sites: readonly SiteView[];
   readonly chosen: string;
-  /** While a roster is unknown, nobody can count the sites that are missing. */
+  /** False while any roster is unknown. The missing sites cannot be counted then. */
   readonly isKnown: boolean;
 }
 
@@ -94,7 +97,7 @@ function GroupButtons({ sites, chosen, isKnown }: GroupButtonsProps) {
   });
 }
 
-/** Says what the list of this mesh cannot be trusted for. */
+/** Warns if the list of a mesh's sites is unknown, outdated or incomplete. */
 function RosterNote({ roster }: { readonly roster: RosterView }) {
   const { mesh, state, why, ageMs, isCurrent, isFull } = roster;
   if (state === "none") return null;

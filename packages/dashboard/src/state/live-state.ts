@@ -20,20 +20,23 @@ import type { StreamRules } from "./stream-store.js";
 
 export interface Received<T> {
   readonly value: T;
-  /** By the page's monotonic clock. */
+  /** When the page received the value, by its monotonic clock. */
   readonly receivedAtMs: number;
 }
 
 export interface LiveData {
   readonly seq: number;
-  /** When the page received its last snapshot. After one, rows that the page loaded by other requests may be out of date. */
+  /**
+   * When the page received its last snapshot. After a new snapshot, rows that the page loaded by other requests may be
+   * out of date.
+   */
   readonly snapshotAtMs: number;
   readonly cluster: Received<ClusterSummary>;
   readonly nodes: ReadonlyMap<string, Received<NodeView>>;
   readonly links: ReadonlyMap<string, Received<LinkView>>;
-  /** Newest first. */
+  /** The latest messages, newest first. */
   readonly messages: readonly Received<MessageView>[];
-  /** Newest first. */
+  /** The latest events, newest first. */
   readonly events: readonly Received<EventView>[];
   readonly services: Received<ServiceGraph>;
   readonly alerts: ReadonlyMap<string, Received<AlertView>>;
@@ -42,7 +45,7 @@ export interface LiveData {
 }
 
 export const KEPT = 200;
-/** In larger clusters, events never cease. */
+/** Above this number of nodes, events arrive constantly, so a new event no longer triggers an immediate rendering. */
 const MANY_NODES = 200;
 
 /** The main stream. New events are shown at once. */
@@ -70,8 +73,9 @@ export function fromSnapshot(snapshot: Snapshot, receivedAtMs: number): LiveData
 }
 
 /**
- * Undefined if the delta begins after the held sequence number. A message was then lost, and the page needs a new snapshot.
- * A delta may repeat changes that the page already has, because tabs share their streams.
+ * Applies a delta. Returns undefined if the delta begins after the current sequence number, which means that a message
+ * was lost and the page needs a new snapshot. A delta may repeat changes that the page already has, because tabs share
+ * their streams.
  */
 export function withDelta(data: LiveData, delta: Delta, receivedAtMs: number): LiveData | undefined {
   if (delta.from > data.seq) return undefined;

@@ -1,6 +1,6 @@
 /**
- * A new tab gets the token from another one that shows this console. The browser delivers these messages only to pages of the same origin. The token is
- * forgotten with the last tab, as nothing else stores it.
+ * A new browser tab gets the token from another tab that shows this console. The browser delivers these messages only
+ * to pages of the same origin. Nothing else stores the token, so it is forgotten when the last tab closes.
  */
 const CHANNEL = "meshwork.token";
 
@@ -10,7 +10,7 @@ export class OtherTabs {
   readonly #channel: BroadcastChannel | undefined;
   #onToken: ((token: string) => void) | undefined;
 
-  /** `ownToken` answers the others. */
+  /** `ownToken` returns the token that this tab sends when another tab asks for it. */
   constructor(ownToken: () => string | null) {
     this.#channel = openChannel();
     this.#channel?.addEventListener("message", ({ data }: MessageEvent<Message>) => {
@@ -38,7 +38,7 @@ export class OtherTabs {
   }
 }
 
-/** Undefined in a browser that blocks storage, and with it the channel. */
+/** Returns undefined if the browser blocks storage, because it then blocks broadcast channels too. */
 function openChannel(): BroadcastChannel | undefined {
   try {
     return new BroadcastChannel(CHANNEL);

@@ -1,6 +1,9 @@
 import type { Tab } from "./route.js";
 
-/** The filter for nodes, on the map and in lists. The text comes first, here and below. */
+/**
+ * The URL parameters of the node filter, on the map and in lists. In each filter of this file, the first parameter is
+ * the search text.
+ */
 export const NODE_FILTER = ["q", "mesh", "type", "state"] as const;
 /** `site` is the search text, and `show` names a group of sites. */
 export const SITE_FILTER = ["site", "show"] as const;
@@ -21,10 +24,10 @@ const KEYS: Partial<Record<Tab, readonly string[]>> = {
   timeline: [...NODE_FILTER, "at", "span", "lanes", "markmesh", "marknode"],
 };
 
-/** Several times the longest node name. */
+/** Parameter values are cut to this length, which is several times the longest node name. */
 const MAX_CHARS = 200;
 
-/** Some parameters of a URL query. One that it does not contain is empty. */
+/** Returns the values of the given parameters of a URL query. A missing parameter is an empty string. */
 export function valuesIn<K extends string>(search: string, keys: readonly K[]): Readonly<Record<K, string>> {
   const query = new URLSearchParams(search);
   const pairs = keys.map((key) => [key, (query.get(key) ?? "").slice(0, MAX_CHARS)] as const);
@@ -35,14 +38,14 @@ export function isFiltering(values: object): boolean {
   return Object.values(values).some((value) => value.trim() !== "");
 }
 
-/** Without the parameters of other views, so that a shared address carries no old filter. */
+/** Returns the query without the parameters of other views, so that a shared URL does not carry an old filter. */
 export function queryOf(tab: Tab, search: string): string {
   const keys = KEYS[tab] ?? [];
   const others = [...new URLSearchParams(search).keys()].filter((key) => !keys.includes(key));
   return withValues(search, Object.fromEntries(others.map((key) => [key, ""])));
 }
 
-/** Sets some parameters of a URL query. An empty value removes one. */
+/** Sets the given parameters of a URL query. An empty value removes its parameter. */
 export function withValues(search: string, values: object): string {
   const query = new URLSearchParams(search);
   for (const [key, value] of Object.entries(values)) {
@@ -53,12 +56,15 @@ export function withValues(search: string, values: object): string {
   return text === "" ? "" : `?${text}`;
 }
 
-/** The time in the page's address (`?at=1797610689000`), in ms by the history's clock. Null means now, also for an invalid text. */
+/**
+ * Parses the time in the URL (`?at=1797610689000`), which is in ms by the history's clock. Returns null, which means
+ * now, if the value is empty or invalid.
+ */
 export function parseMoment(text: string): number | null {
   return /^\d{1,15}$/.test(text) ? Number(text) : null;
 }
 
-/** In whole milliseconds. */
+/** Formats a time for the URL, rounded up to whole milliseconds. */
 export function momentText(momentMs: number | null): string {
   return momentMs === null ? "" : String(Math.ceil(momentMs));
 }

@@ -15,7 +15,7 @@ export const MAIN_TABS = [
   "traces",
   "timeline",
 ] as const;
-/** These views are about the mesh's own machinery. They share the tab "Internals". */
+/** These views show the internals of the mesh. They share the tab "Internals". */
 export const INTERNAL_TABS = ["directory", "boot", "runtime", "profile", "chaos", "tests"] as const;
 export const TABS = [...MAIN_TABS, ...INTERNAL_TABS] as const;
 /** The wall view fills the screen and has no tab. */

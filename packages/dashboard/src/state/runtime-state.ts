@@ -36,7 +36,7 @@ export function runtimeFrom(snapshot: RuntimeSnapshot, nowMs: number, before: Ru
   return { seq: snapshot.seq, sinceMs: before?.sinceMs ?? nowMs, rows };
 }
 
-/** As `withDelta` of the main stream. */
+/** Applies a delta, like `withDelta` of the main stream. Returns undefined if a message was lost. */
 export function runtimeWith(data: RuntimeData, delta: Delta, nowMs: number): RuntimeData | undefined {
   if (delta.from > data.seq) return undefined;
   if (delta.seq <= data.seq) return data;
@@ -47,7 +47,8 @@ export function runtimeWith(data: RuntimeData, delta: Delta, nowMs: number): Run
 }
 
 function rowOf(view: RuntimeView, before: RuntimeRow | undefined, nowMs: number): RuntimeRow {
-  // A row may arrive again with unchanged metrics. Their own time, not the time of arrival, dates the sample.
+  // A row may arrive again with unchanged metrics. The sample therefore gets the time of the metrics, not the time of
+  // arrival.
   const aged = view.statsAgeMs === null ? null : nowMs - view.statsAgeMs;
   if (aged === null) return { view, receivedAtMs: nowMs, trends: new Map() };
   const restarted = (before?.view.uptimeMs ?? 0) > (view.uptimeMs ?? 0);

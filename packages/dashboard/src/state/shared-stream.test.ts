@@ -37,7 +37,7 @@ function openTab(age: number, accept: (id: string) => boolean = () => true) {
     fetch: answer,
     nowMs: () => performance.now(),
     onPhase: () => {},
-    // Makes the order of the tabs certain.
+    // A fixed value makes the order of the tabs deterministic.
     random: () => -age * 1_000,
     onEvent: ({ id }) => {
       ids.push(id);

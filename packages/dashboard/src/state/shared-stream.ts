@@ -11,7 +11,10 @@
 import type { StreamEvent } from "@meshwork/console/client";
 import { StreamClient, type StreamClientOptions } from "./stream-client.js";
 
-/** The console pings every 2 s. Data counts as stale after 5 s. */
+/**
+ * A tab opens its own stream after the source tab has been silent for this long. The console pings every 2 s, and data
+ * counts as stale after 5 s.
+ */
 const SILENCE_MS = 3_000;
 
 interface Passed {
@@ -23,11 +26,14 @@ interface Passed {
 export class SharedStream {
   readonly #options: StreamClientOptions;
   readonly #tabs: BroadcastChannel;
-  /** The random fraction distinguishes tabs that were opened in the same millisecond. */
+  /**
+   * When this tab opened its first stream. A random fraction distinguishes tabs that were opened in the same
+   * millisecond.
+   */
   readonly #since: number;
-  /** The oldest tab that this one hears, or this one. */
+  /** The `since` of the tab whose events are used. That is the oldest tab that sends events, and may be this tab. */
   #source: number;
-  /** Undefined while another tab's events are used. */
+  /** This tab's own stream. Undefined while another tab's events are used. */
   #client: StreamClient | undefined;
   #lastEventId = "";
   #silence: ReturnType<typeof setTimeout> | undefined;

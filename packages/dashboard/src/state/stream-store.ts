@@ -14,7 +14,7 @@ import type { StreamClientOptions } from "./stream-client.js";
 
 export interface StreamView<D> {
   readonly phase: StreamPhase;
-  /** By the page's monotonic clock; null before the first message. */
+  /** When the last message arrived, by the page's monotonic clock. Null before the first message. */
   readonly lastEventAtMs: number | null;
   readonly data: D | null;
 }
@@ -22,9 +22,9 @@ export interface StreamView<D> {
 /** How the messages of a stream change its data. */
 export interface StreamRules<D, Snapshot, Delta> {
   readonly url: string;
-  /** `before`: the data before the stream began anew. */
+  /** Builds the data from a snapshot. `before` is the data from before the stream was restarted. */
   readonly fromSnapshot: (snapshot: Snapshot, nowMs: number, before: D | null) => D;
-  /** Undefined: a message was lost. */
+  /** Applies a delta. Returns undefined if an earlier message was lost. */
   readonly withDelta: (data: D, delta: Delta, nowMs: number) => D | undefined;
   readonly isUrgent: (data: D, before: D | null) => boolean;
 }
@@ -91,7 +91,10 @@ export class StreamStore<D extends { readonly seq: number }, Snapshot, Delta> {
     return true;
   }
 
-  /** Undefined if the event cannot be applied. Unknown events are ignored, because they are meant for newer pages. */
+  /**
+   * Returns the data after an event, or undefined if the event cannot be applied. Unknown events are ignored, because
+   * they are meant for newer pages.
+   */
   #next(data: D | null, { event, data: text }: StreamEvent, nowMs: number): D | null | undefined {
     if (event === "snapshot") return this.#rules.fromSnapshot(JSON.parse(text) as Snapshot, nowMs, data);
     if (event !== "delta" && event !== "ping") return data;

@@ -9,7 +9,7 @@ export interface TokenStorage {
 }
 
 const KEY = "meshwork.token";
-/** Visible characters, with the same maximum length as in the console. */
+/** A token consists of printable ASCII characters, and has the same maximum length as in the console. */
 const TOKEN = /^[!-~]{1,512}$/;
 
 export interface TokenFromHash {
@@ -64,10 +64,13 @@ const memory: TokenStorage = {
   removeItem: (key) => void kept.delete(key),
 };
 
-/** The browser's storage. A browser that blocks cookies refuses it, and what the page keeps then lasts as long as the page. */
+/**
+ * Returns the browser's storage. A browser that blocks cookies also blocks storage, so the fallback keeps values in
+ * memory until the page closes.
+ */
 export function browserStorage(name: "localStorage" | "sessionStorage"): TokenStorage {
   try {
-    // Reading the property already throws there.
+    // If storage is blocked, even reading the property throws.
     return window[name] ?? memory;
   } catch {
     return memory;

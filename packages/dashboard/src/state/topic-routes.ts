@@ -13,7 +13,10 @@ export interface GroupRef extends TopicRef {
 /** Names a topic in the page's address. */
 export const topicKey = ({ mesh, topic }: TopicRef): string => `${mesh}/${topic}`;
 
-/** A topic's name can contain a slash, but no colon. */
+/**
+ * Returns the URL fragment of a group's page. A colon separates the group from the topic, because a topic's name can
+ * contain a slash but no colon.
+ */
 export const groupHash = (ref: GroupRef): string => routeHash("work", `${topicKey(ref)}:${ref.group}`);
 
 export function groupIn(item: string | null): GroupRef | undefined {

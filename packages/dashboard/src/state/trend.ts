@@ -9,7 +9,9 @@ const FIRST_SPACING_MS = 1_000;
 /** A suspected leak has grown for at least a minute, by half and by at least 10, with hardly any decrease. */
 const LEAK = { spanMs: 60_000, factor: 1.5, by: 10, rising: 0.6, fallen: 0.1 } as const;
 
-/** `leak`: grows steadily and strongly, see `LEAK`. `grows`: larger than at first. */
+/**
+ * A size is a `leak` if it grows steadily and strongly (see `LEAK`). It `grows` if it is merely larger than at first.
+ */
 export type TrendKind = "leak" | "grows" | "shrinks" | "steady";
 
 interface Sample {
@@ -39,7 +41,7 @@ export class Trend {
     return this.#last.value - this.first.value;
   }
 
-  /** Oldest first, always including the newest. */
+  /** Returns the samples, oldest first. The newest value is always included. */
   get samples(): readonly Sample[] {
     return this.#samples.at(-1) === this.#last ? this.#samples : [...this.#samples, this.#last];
   }

@@ -31,7 +31,7 @@ test("a type keeps its colour when others come and go, also after a reload", () 
   const after = new TypeColours(storage);
   after.know(new Set([...types.slice(1), "a", "b"]));
   expect(types.slice(1).map((each) => after.colourOf(each))).toEqual(shown.slice(1));
-  // The type that has not come back made room.
+  // The colour of the type that has not come back was reused for a new type.
   expect(distinct(after, [...types.slice(1), "a", "b"]).size).toBe(COLOURS);
 });
 
@@ -103,7 +103,7 @@ describe.each([
     ["normal", 0.11],
     ["protanopia", 0.07],
     ["deuteranopia", 0.07],
-    // One person in ten thousand.
+    // The threshold is lower for tritanopia, which affects only one person in ten thousand.
     ["tritanopia", 0.05],
   ] as const)("differ with %s", (sight, least) => {
     const seen = colours.map((colour) => okLabOf(times(SIGHTS[sight], colour)));

@@ -1,9 +1,9 @@
 /**
- * Gives each type of node one of the colours `--type-0` to `--type-11` (styles/tokens.css).
+ * Gives each node type one of the colours `--type-0` to `--type-11` (styles/tokens.css).
  *
- * A type keeps its colour across reloads, whatever others come and go. Its name says which colour it gets if that is free, so most browsers show the
- * same. With more types than colours, a new one gets that of a type that this page has not shown, or else shares one.
- * Owner: the page. Bound: `MAX_TYPES`.
+ * A type keeps its colour across reloads, even as other types come and go. The type's name determines its preferred
+ * colour, so most browsers show the same colours. When all colours are taken, a new type takes the colour of a type
+ * that this page has not shown, or else shares a colour. Owner: the page. Bound: `MAX_TYPES`.
  */
 import type { CSSProperties } from "react";
 import { byType } from "../format/texts.js";
@@ -26,7 +26,10 @@ export class TypeColours {
     this.#colours = stored(storage.getItem(KEY));
   }
 
-  /** To be called with all types before a view shows some. Otherwise their colours depend on the order in which views do. */
+  /**
+   * Assigns colours to all types at once. Call it before any view renders, or else the colours depend on the order in
+   * which the views ask for them.
+   */
   know(types: ReadonlySet<string>): void {
     const isNew = [...types].some((type) => !this.#shown.has(type));
     if (!isNew) return;
@@ -60,7 +63,7 @@ export class TypeColours {
   }
 }
 
-/** Anything else in the storage counts as nothing. */
+/** Parses the stored colours, and ignores invalid data. */
 function stored(text: string | null): Map<string, number> {
   try {
     const pairs = JSON.parse(text ?? "[]") as [unknown, unknown][];
@@ -81,7 +84,7 @@ function hashOf(text: string): number {
 const colours = new TypeColours(browserStorage("localStorage"));
 
 export const knowTypes = (types: ReadonlySet<string>): void => colours.know(types);
-/** The name of the type's colour in styles/tokens.css. A type can be any text. */
+/** Returns the name of the type's colour in styles/tokens.css. A type can be any string. */
 export const typeColour = (type: string): string => colours.colourOf(type);
-/** Sets `--type` for an element and all within. */
+/** Sets the CSS variable `--type` for an element and its descendants. */
 export const typeStyle = (type: string) => ({ "--type": `var(--${typeColour(type)})` }) as CSSProperties;

@@ -1,4 +1,6 @@
-/** Reads the page's CSS colours for use on a canvas. Those of types have names from state/type-colours.ts. */
+/**
+ * Reads the page's CSS colours for use on a canvas. The colours of node types are named as in state/type-colours.ts.
+ */
 
 import { useEffect, useState } from "react";
 import { COLOURS } from "../state/type-colours.js";
@@ -45,7 +47,7 @@ function onThemeChange(listener: () => void): () => void {
   };
 }
 
-/** The page's colours for a canvas. Null before the first look. */
+/** Returns the page's colours for a canvas, or null until they have been read after the first rendering. */
 export function usePalette(ref: { readonly current: HTMLElement | null }): Palette | null {
   const [palette, setPalette] = useState<Palette | null>(null);
   useEffect(() => {

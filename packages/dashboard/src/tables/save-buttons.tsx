@@ -10,13 +10,13 @@ type Field = string | number | boolean | null | object;
 type ExportRow = Readonly<Record<string, Field>>;
 
 /**
- * A row that the console sent keeps all its fields with full precision. Ages become times, because an age says nothing in a file. `agoMs`: how long ago
- * the page received the value.
+ * Converts a row from the console for export, keeping all its fields at full precision. Ages become timestamps, because
+ * an age is meaningless in a file. `agoMs` is how long ago the page received the value.
  */
 export function exportRow(value: object, agoMs: number, wallMs: number): ExportRow {
   const fields = Object.entries(value as Record<string, Field>).flatMap(([key, field]): [string, Field][] => {
     if (typeof field !== "number") return [[key, field ?? null]];
-    // Some rows have both.
+    // A row that already has `atMs` does not need its `ageMs`.
     if (key === "ageMs" && "atMs" in value) return [];
     if (/(^a|A)geMs$/.test(key)) return [[key.replace(/geMs$/, "t"), timeText(wallMs - agoMs - field)]];
     if (/(^a|A)tMs$/.test(key)) return [[key.replace(/Ms$/, ""), timeText(field)]];
@@ -29,7 +29,7 @@ function timeText(atMs: number): string {
   return new Date(atMs).toISOString();
 }
 
-/** RFC 4180, with a byte order mark, without which Excel does not read UTF-8. */
+/** Formats rows as CSV (RFC 4180). The file begins with a byte order mark, which Excel needs to recognize UTF-8. */
 export function csvOf(rows: readonly ExportRow[]): string {
   const names = [...new Set(rows.flatMap((row) => Object.keys(row)))];
   const lines = [names, ...rows.map((row) => names.map((name) => row[name] ?? null))];
@@ -39,12 +39,13 @@ export function csvOf(rows: readonly ExportRow[]): string {
 function cellOf(field: Field): string {
   const text = field === null ? "" : typeof field === "object" ? JSON.stringify(field) : String(field);
   const isNumber = /^-?\d+(\.\d+)?$/.test(text);
-  // A spreadsheet would run such a text as a formula. The apostrophe makes it a text.
+  // A spreadsheet would run a cell that starts with one of these characters as a formula. A leading apostrophe prevents
+  // that.
   const safe = /^[=+\-@\t\r]/.test(text) && !isNumber ? `'${text}` : text;
   return /[",\r\n]/.test(safe) ? `"${safe.replaceAll('"', '""')}"` : safe;
 }
 
-/** Made only when somebody saves them. */
+/** Returns the rows to export. It is called only when the user saves the table. */
 export type SavedRows = () => readonly Received<object>[];
 
 const FORMATS = {
@@ -80,20 +81,20 @@ export function SaveButtons({ rows }: { readonly rows: SavedRows | undefined }) 
   );
 }
 
-/** Such as `meshwork-alert-rules-2026-01-31T14-03`. */
+/** Returns a file name such as `meshwork-alert-rules-2026-01-31T14-03`. */
 function fileName(title: string, wallMs: number): string {
   const words = title.toLowerCase().match(/[a-z]+/g) ?? [];
   return ["meshwork", ...words, new Date(wallMs).toISOString().slice(0, 16).replace(":", "-")].join("-");
 }
 
-/** The texts of a table on the page, by the heads of their columns. Columns of buttons are left out. */
+/** Reads the text of each cell of a rendered table, keyed by column heading. Columns of buttons are left out. */
 function shownRows(table: HTMLTableElement | null): ExportRow[] {
   if (table === null) return [];
   const heads = [...table.tHead!.rows[0]!.cells].map((head) => {
     const isAction = head.querySelector("button:not(.sort-head)") !== null;
     return isAction ? "" : textOf(head).replace(/ [▾▴]$/, "");
   });
-  // Spacers and open details are one cell wide.
+  // Skip spacer rows and rows with expanded details, which have only one cell.
   const rows = [...table.tBodies[0]!.rows].filter(({ cells }) => cells.length === heads.length);
   return rows.map(({ cells }) =>
     Object.fromEntries(heads.flatMap((head, at) => (head === "" ? [] : [[head, textOf(cells[at]!)]]))),
@@ -105,7 +106,7 @@ function textOf(cell: HTMLElement): string {
   return cell.innerText.replace(/\s+/g, " ").trim();
 }
 
-/** Saves a text as a file through the browser's download. */
+/** Saves a string as a file through the browser's download. */
 export function saveText(name: string, text: string): void {
   const url = URL.createObjectURL(new Blob([text], { type: "application/octet-stream" }));
   const link = document.createElement("a");

@@ -11,7 +11,7 @@ export interface Head {
   readonly about?: string | undefined;
   /** Aligns the head to the right. */
   readonly isNumeric?: boolean;
-  /** The name of a column that sorts. */
+  /** The sort key of the column. Only columns with a key can be sorted. */
   readonly by?: string;
   /** The first click sorts the highest first. This is the default for numbers. */
   readonly isFalling?: boolean;
@@ -28,13 +28,16 @@ export interface Order {
 
 export interface TableProps {
   readonly heads: readonly (string | Head)[];
-  /** For tables with columns that sort. */
+  /** The current sort order and its setter. Only tables with sortable columns need it. */
   readonly order?: Order;
-  /** Names a table that scrolls on its own. */
+  /** If set, the table scrolls on its own, and this string is its accessible name. */
   readonly scrolls?: string;
   readonly className?: string;
   readonly testId?: string;
-  /** What the console sent. Without it, a saved table has the texts that it shows. */
+  /**
+   * The rows to export, as the console sent them. If this is omitted, the export contains the displayed text of the
+   * cells.
+   */
   readonly saved?: SavedRows;
   readonly children: ReactNode;
 }
@@ -70,7 +73,7 @@ export function Table({ heads, order, scrolls, className, testId, saved, childre
   );
 }
 
-/** A click on the head of a column that sorts chooses the column. A second click reverses the order. */
+/** A column heading. Clicking a sortable heading sorts by its column, and a second click reverses the order. */
 function TableHead({ head, order }: { readonly head: Head; readonly order: Order | undefined }) {
   const { text, about, isNumeric = false, by, isFalling = isNumeric } = head;
   const look = { className: isNumeric ? "num" : undefined, title: about };
@@ -109,7 +112,7 @@ export function SpacerRow({ heightPx }: { readonly heightPx: number }) {
   );
 }
 
-/** The head of a column of buttons. Only screen readers tell it. */
+/** The heading of a column of buttons. It is visible only to screen readers. */
 export const ACTIONS_HEAD: Head = { text: <span className="unseen">Actions</span> };
 
 export function ActionsCell({ children }: { readonly children: ReactNode }) {
@@ -126,7 +129,9 @@ interface NumberCellProps {
   readonly children: ReactNode;
 }
 
-/** A number in a stacked table. On a phone, where such a table has no heads, the label stands before it. */
+/**
+ * A number in a stacked table. On a phone, such a table has no column headings, so `label` is shown before the number.
+ */
 export function NumberCell({ label, warns = false, children }: NumberCellProps) {
   return (
     <td className={warns ? "num warn" : "num"} data-label={label}>
@@ -135,7 +140,7 @@ export function NumberCell({ label, warns = false, children }: NumberCellProps) 
   );
 }
 
-/** The rows of a table, in an order that its heads change. */
+/** Returns the sorted rows, and the `Order` through which the table's headings change the sorting. */
 export function useSorted<T>(
   rows: readonly T[],
   valuesOf: (row: T) => SortValues,

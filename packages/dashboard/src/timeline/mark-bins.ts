@@ -53,10 +53,13 @@ export function isShown({ kind, mesh, node, peer }: HistoryMark, filter: MarkFil
 const MINUTE_MS = 60_000;
 const STEPS_MS = [10_000, 30_000, ...[1, 2, 5, 10, 30, 60, 180].map((minutes) => minutes * MINUTE_MS)];
 const MAX_TICKS = 9;
-/** The widest text of a tick, and a space. */
+/** The width that a tick needs for its widest label plus a space. */
 const TICK_PX = 56;
 
-/** Ticks at round times of the reader's clock, and one for now. Their texts do not touch each other on an axis of `widthPx`. */
+/**
+ * Returns ticks at round times of the user's clock, and one tick for now. The ticks are spaced so that their labels do
+ * not overlap on an axis of `widthPx`.
+ */
 export function timeTicks({ fromMs, toMs }: Axis, widthPx: number): { readonly text: string; readonly x: number }[] {
   const lengthMs = toMs - fromMs;
   const now = { text: "now", x: 1 };
@@ -89,10 +92,10 @@ const LANE_COLOURS = {
 } as const;
 export type LaneName = keyof typeof LANE_COLOURS;
 export const LANES = Object.keys(LANE_COLOURS) as LaneName[];
-/** Sets `--type` for an element and all within. */
+/** Sets the CSS variable `--type` to the lane's colour, for an element and its descendants. */
 export const laneStyle = (lane: LaneName) => ({ "--type": LANE_COLOURS[lane] }) as CSSProperties;
 
-/** Hidden by default: frequent minor changes, such as a node's load class. */
+/** The lane `other` is hidden by default, because it holds frequent minor changes, such as a node's load class. */
 export const HIDDEN_BY_DEFAULT: readonly LaneName[] = ["other"];
 
 const BY_KIND: Readonly<Record<string, LaneName>> = {

@@ -16,7 +16,7 @@ const STEP_MS = 250;
 export interface MarkChartProps extends MarkTableProps {
   readonly fromMs: number;
   readonly toMs: number;
-  /** Null means now. */
+  /** Called with the slider's time, where null means now. */
   readonly onSlide: (momentMs: number | null) => void;
 }
 

@@ -149,17 +149,18 @@ function spanOf(name: string, momentAgeMs: number): Span {
 const RESTS_MS = 250;
 
 interface MomentChoice {
-  /** By the history's clock. Null means now. */
+  /** The chosen time, by the history's clock. Null means now. */
   readonly momentMs: number | null;
-  /** For clicks. */
+  /** Chooses a time after a click, and updates the URL at once. */
   readonly choose: (momentMs: number | null) => void;
-  /** For the slider. */
+  /** Chooses a time while the slider moves, and updates the URL when the slider rests. */
   readonly slide: (momentMs: number | null) => void;
 }
 
 /**
- * The moment that the timeline shows, kept in the page's address. A click changes the address at once, so that a copied or reloaded address is
- * right. While the slider moves, the address waits until it rests, because browsers limit how often an address may change.
+ * The moment that the timeline shows, kept in the URL. A click changes the URL at once, so that a copied or reloaded
+ * URL is right. The slider changes the URL only when it comes to rest, because browsers limit how often a URL may
+ * change.
  */
 function useMoment(): MomentChoice {
   const [word, setWord] = useSearchParam("at");

@@ -7,7 +7,10 @@ import { useNow } from "../hooks/use-live.js";
 import type { ApiFailure } from "../state/api-client.js";
 import type { LiveData, Received } from "../state/live-state.js";
 
-/** Margin at the start of the window, which moves on while a request for its oldest moment is under way. */
+/**
+ * A margin at the start of the time window. Without it, the oldest moment could drop out of the history while the
+ * request for it is under way.
+ */
 const EDGE_MS = 2_000;
 
 /** The console lists at most this many marks. */
@@ -16,7 +19,7 @@ const MOST_MARKS = 5_000;
 export interface HistoryNow {
   readonly view: HistoryView;
   readonly marks: readonly HistoryMark[];
-  /** By the history's clock. */
+  /** The current time, by the history's clock. */
   readonly nowMs: number;
   readonly fromMs: number;
 }
@@ -43,7 +46,7 @@ export function useHistory(data: LiveData): {
   return { history, failure: asked.failure };
 }
 
-/** Since when the list of marks is complete. */
+/** Returns the time from which the list of marks is complete. */
 function listedFrom({ marks, reachesAtMs }: HistoryView): number {
   return marks.length < MOST_MARKS ? reachesAtMs : Math.max(reachesAtMs, marks[0]!.atMs);
 }

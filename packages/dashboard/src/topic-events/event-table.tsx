@@ -12,13 +12,13 @@ import { CopyButton } from "../parts/copy-button.js";
 import { FailureNote } from "../parts/section.js";
 
 const HEADS = [{ text: "Appended at", about: "By the writer's clock" }, "Event", "Writer", num("No."), num("Size")];
-/** More would not fit into a row. */
+/** A row shows at most this many characters of an event, because more would not fit. */
 const SHOWN_CHARS = 300;
 
 export interface EventTableProps {
   readonly mesh: string;
   readonly topic: string;
-  /** In the order of their arrival. */
+  /** The events, in the order of their arrival. */
   readonly events: TopicEvents["events"];
   readonly receivedAtMs: number;
 }
@@ -94,7 +94,10 @@ export function EventTable({ mesh, topic, events, receivedAtMs }: EventTableProp
 
 const MAX_ROWS = 24;
 
-/** An event as a whole, to read and to copy. It is loaded if the list has only its beginning. */
+/**
+ * Shows a whole event, so that the user can read and copy it. If the list has only the beginning of the event, the
+ * whole event is loaded.
+ */
 function EventDetail({ mesh, topic, event }: { mesh: string; topic: string; event: TopicEvents["events"][number] }) {
   const { id, atMs, bytes: size, text } = event;
   const listed = useMemo(() => {
@@ -145,11 +148,14 @@ function EventBytes({ bytes }: { readonly bytes: Uint8Array }) {
 const FORMATS = ["JSON", "text", "hex"] as const;
 type EventFormat = (typeof FORMATS)[number];
 
-/** A dump has five times the length of its bytes, and a page of some megabytes of text is slow. */
+/**
+ * A hex dump shows at most this many bytes. A dump takes five characters per byte, and megabytes of text make the page
+ * slow.
+ */
 const MAX_DUMPED = 64 * 1024;
 const ROW = 16;
 
-/** Those in which the bytes can be shown, the most readable one first. */
+/** Returns the formats in which the bytes can be shown, with the most readable format first. */
 export function formatsOf(bytes: Uint8Array): readonly EventFormat[] {
   const text = textOf(bytes);
   if (text === null) return ["hex"];
@@ -157,7 +163,7 @@ export function formatsOf(bytes: Uint8Array): readonly EventFormat[] {
     const value: unknown = JSON.parse(text);
     if (typeof value === "object" && value !== null) return ["JSON", "text", "hex"];
   } catch {
-    // Most texts are no JSON.
+    // The text is not JSON.
   }
   return ["text", "hex"];
 }
@@ -168,7 +174,7 @@ export function formatted(bytes: Uint8Array, format: EventFormat): string {
   return format === "JSON" ? indented(text) : text;
 }
 
-/** Null if the bytes are no text. */
+/** Decodes the bytes as UTF-8. Returns null if they are binary data. */
 function textOf(bytes: Uint8Array): string | null {
   try {
     const text = new TextDecoder("utf-8", { fatal: true, ignoreBOM: true }).decode(bytes);
@@ -178,13 +184,13 @@ function textOf(bytes: Uint8Array): string | null {
   }
 }
 
-/** Control characters and the sign for bytes that are no text. */
+/** Whether the string contains control characters or U+FFFD, which replaces invalid UTF-8. */
 function isBinary(text: string): boolean {
   // biome-ignore lint/suspicious/noControlCharactersInRegex: these are what it looks for
   return /[\u0000-\u0008\u000b\u000c\u000e-\u001a\u001c-\u001f\ufffd]/.test(text);
 }
 
-/** `00000010  74 65 61 …  tea`, with 16 bytes in each line. */
+/** Returns a hex dump with 16 bytes in each line, such as `00000010  74 65 61 …  tea`. */
 function dumpOf(bytes: Uint8Array): string {
   const lines: string[] = [];
   for (let at = 0; at < Math.min(bytes.length, MAX_DUMPED); at += ROW) {

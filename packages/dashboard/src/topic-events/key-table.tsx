@@ -13,12 +13,15 @@ import { ValueDialog } from "./value-dialog.js";
 
 /** A large table takes some time to load. The page asks again after this delay until the console has all of it. */
 const LOADING_MS = 3_000;
-/** These topics hold the records of the mesh, which ignores keys that a program sets there. */
+/**
+ * Matches the topics that hold the mesh's own records. They cannot be edited here, because the mesh ignores keys that a
+ * program sets in them.
+ */
 const OF_MESH = /^mesh\.|\.(failed|retained|sessions)$/;
 
 type Asked = { readonly action: "add" } | { readonly action: "edit" | "delete"; readonly key: string };
 
-/** A new `version` loads the page again. */
+/** The current page of keys is reloaded whenever `version` changes. */
 export function KeyTable({ mesh, topic, version }: TopicRef & { readonly version: number }) {
   const paging = usePaging();
   const query = { mesh, topic, limit: PAGE_ROWS, ...paging.query };

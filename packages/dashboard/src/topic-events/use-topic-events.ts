@@ -1,6 +1,7 @@
 /**
- * What the page asks the console about the events of a topic: the last ones, those from a time on, or those that contain a text. A search goes on until it has
- * looked at the whole topic. Following repeats the question for the last events.
+ * Queries the console for the events of a topic: the latest events, the events since a time, or the events that contain
+ * a string. A search continues until it has scanned the whole topic. In follow mode, the page polls for the latest
+ * events.
  */
 import type { TopicEvents } from "@meshwork/console/api-types";
 import { targetOf } from "@meshwork/console/client";
@@ -8,9 +9,9 @@ import { useEffect, useRef } from "react";
 import { useApi } from "../hooks/use-api.js";
 import type { ApiFailure } from "../state/api-client.js";
 
-/** After an answer. */
+/** In follow mode, this is the delay between an answer and the next query. */
 const FOLLOW_MS = 1_000;
-/** While following, a filter looks at so many of the last events. */
+/** In follow mode, a filter scans this many of the latest events. */
 const FOLLOWED_LAST = 1_000;
 const NONE: TopicEvents["events"] = [];
 
@@ -23,13 +24,15 @@ export interface TopicQuestion {
 }
 
 export interface TopicAnswer {
-  /** In the order of their arrival. Null before the first answer. */
+  /** The events in the order of their arrival, or null before the first answer. */
   readonly events: TopicEvents["events"] | null;
   readonly receivedAtMs: number;
   readonly failure: ApiFailure | null;
-  /** For the events that follow. Null after the last one, and for the last events. */
+  /**
+   * The cursor for the next page of events. Null at the end of the topic, and if the query asked for the latest events.
+   */
   readonly next: string | null;
-  /** How far a search has looked. */
+  /** The progress of a search. */
   readonly search: { readonly looked: number; readonly lookedAtMs: number | null; readonly isDone: boolean } | null;
   readonly refresh: () => void;
 }
@@ -77,8 +80,9 @@ type Events = TopicEvents["events"];
 export const MAX_FOLLOWED = 500;
 
 /**
- * Joins the answers to repeated questions for the last events. Both in the order of arrival. Without any common event, some between them may be
- * missing, so only the new ones stay. With a filter, `isPart`, that says nothing.
+ * Appends a new poll result (`last`) to the events already shown (`held`). Both lists are in the order of arrival. If
+ * they have no event in common, events between them may be missing, so only `last` is kept. This rule does not apply to
+ * filtered lists (`isPart`), which need not overlap.
  */
 export function followed(held: Events, last: Events, isPart: boolean): Events {
   const known = new Set(held.map(({ id }) => id));

@@ -1,6 +1,6 @@
 /**
- * Adds a key to a table, or edits its value. The value stays a text all the way, because parsing would round its large
- * numbers. The console refuses the change if somebody else has changed the key meanwhile.
+ * Adds a key to a table, or edits its value. The value is always handled as a string, because parsing would round its
+ * large numbers. The console refuses the change if somebody else has changed the key meanwhile.
  */
 import { targetOf } from "@meshwork/console/client";
 import { useState } from "react";
@@ -21,7 +21,7 @@ interface ValueDialogProps extends RepairHandlers {
 }
 
 export function ValueDialog({ table, edited, ...handlers }: ValueDialogProps) {
-  // The list has only the beginning of a long value.
+  // Load the whole value, because the list has only the beginning of a long value.
   const query = edited === undefined ? undefined : { ...table, key: edited };
   const { data: before, failure } = useApi(query ? targetOf("GET /api/topics/table/value", { query }) : null);
   const [newKey, setNewKey] = useState("");

@@ -1,4 +1,6 @@
-/** Programs beside the nodes, which use topics over HTTP: what each appends and reads, and how far behind it is. */
+/**
+ * Lists the client programs that use topics over HTTP: what each client appends and reads, and how far behind it is.
+ */
 import type { TopicView } from "@meshwork/console/api-types";
 import { ageText, countText } from "../format/texts.js";
 import { NodeName } from "../parts/texts.js";
@@ -14,7 +16,7 @@ export interface ClientRow {
   readonly reads: readonly { readonly topic: string; readonly reader: TopicView["readers"][number] }[];
 }
 
-/** One row for each client of a node, from what the topics say. */
+/** Builds one row for each client of a node from the topics' reports. */
 export function clientsOf(topics: readonly TopicView[]): readonly ClientRow[] {
   const rows = new Map<
     string,

@@ -1,4 +1,4 @@
-/** The groups that share the work of a topic, and the readers whose place the mesh remembers. */
+/** Lists the groups that share the work of a topic, and the named readers, whose cursors the mesh stores. */
 import type { TopicView } from "@meshwork/console/api-types";
 import { ageText, countText } from "../format/texts.js";
 import { Button } from "../parts/fields.js";
@@ -25,9 +25,12 @@ const HEADS = [
   num("Programs", "Those that take part now"),
   "State",
 ];
-/** Sooner than alert M025, because somebody is looking. */
+/**
+ * A group without running jobs is shown as stalled after this time. That is sooner than alert M025 fires, because a
+ * user is watching the page.
+ */
 const STILL_MS = 60_000;
-/** A handler may take ten minutes. */
+/** A group with running jobs is shown as stalled only after this time, because a handler may take ten minutes. */
 const BUSY_MS = 1_800_000;
 
 export const standsStill = ({ running, standstillMs }: Group): boolean =>

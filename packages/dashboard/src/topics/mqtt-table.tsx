@@ -1,4 +1,7 @@
-/** Devices that speak MQTT with a node: since when, what each publishes, and how far behind it is. */
+/**
+ * Lists the MQTT clients of the nodes: how long each client has been connected, what it publishes, and how far behind
+ * it is.
+ */
 import type { TopicView } from "@meshwork/console/api-types";
 import { ageText, countText } from "../format/texts.js";
 import { State } from "../parts/page.js";
@@ -19,7 +22,7 @@ const HEADS = [
   { text: "Receives", about: "Whether it takes what it has subscribed to" },
 ];
 
-/** Those of all meshes and topics. */
+/** Combines the MQTT clients of all meshes and topics. */
 export function mqttOf(topics: readonly TopicView[]): Clients {
   const all = topics.flatMap(({ mqtt }) => mqtt ?? []);
   return {
@@ -29,7 +32,9 @@ export function mqttOf(topics: readonly TopicView[]): Clients {
   };
 }
 
-/** In words, what a client gets. Empty for one that only publishes. */
+/**
+ * Describes whether a client keeps up with its subscriptions. Returns an empty string for a client that only publishes.
+ */
 export function receivesText({ connectedMs, subscriptions, unconfirmed, behind, lost }: Client): string {
   const troubles = [
     behind > 0 ? `up to ${countText(behind)} behind` : "",

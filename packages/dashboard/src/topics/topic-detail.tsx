@@ -28,9 +28,9 @@ const WRITERS = ["Writer", num("Events"), num("Newest", "How long ago its last e
 
 export interface TopicDetailProps {
   readonly topic: TopicView;
-  /** Null until a keeper has told it. */
+  /** The topic's activity, or null until a keeper has reported it. */
   readonly activity: TopicActivity | null;
-  /** When it did, by the clock of the reader's machine. */
+  /** When the activity was received, by the clock of the user's machine. */
   readonly nowMs: number;
   /** Called after a repair. */
   readonly onChange: () => void;
@@ -172,7 +172,10 @@ interface LagPoint {
   readonly behind: number;
 }
 
-/** How many events a reader had not taken at which time. Both counts stay as they are until their next point. It begins when both are known. */
+/**
+ * Returns a reader's lag over time, which is the topic's event count minus the count that the reader has taken. Each
+ * count stays constant until its next point. The result begins when both counts are known.
+ */
 export function lagOf(events: Counts, taken: Counts): LagPoint[] {
   const beginMs = Math.max(events[0]?.atMs ?? Number.POSITIVE_INFINITY, taken[0]?.atMs ?? Number.POSITIVE_INFINITY);
   const times = new Set([...events, ...taken].map(({ atMs }) => atMs).filter((atMs) => atMs >= beginMs));
@@ -189,7 +192,10 @@ export function lagOf(events: Counts, taken: Counts): LagPoint[] {
 /** What is wrong with a topic and its readers, in words. */
 type Reader = TopicView["readers"][number];
 
-/** Sooner than alert M024, because somebody is looking. */
+/**
+ * A reader is shown as behind after this time. That is sooner than alert M024 fires, because a user is watching the
+ * page.
+ */
 const BEHIND_MS = 60_000;
 
 export const isBehind = ({ behindMs, isConstant, isLate }: Reader): boolean =>

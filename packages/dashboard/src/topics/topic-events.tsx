@@ -1,4 +1,4 @@
-/** Reads a topic: its last events, those from a time on, or those that contain a text. */
+/** Shows a topic's latest events, its events since a time, or its events that contain a string. */
 import { useState } from "react";
 import { countText, localTime, minuteText } from "../format/texts.js";
 import { TextInput } from "../parts/fields.js";
@@ -8,13 +8,13 @@ import { KeyTable } from "../topic-events/key-table.js";
 import { type TopicAnswer, type TopicQuestion, useTopicEvents } from "../topic-events/use-topic-events.js";
 
 const TEN_MINUTES_MS = 600_000;
-/** A search ends when it has so many. */
+/** A search ends when it has found this many events. */
 const MAX_FOUND = 100;
 
 interface TopicEventsProps {
   readonly mesh: string;
   readonly topic: string;
-  /** The table is loaded again when there are more. */
+  /** The number of events in the topic. The table of keys is reloaded when this number changes. */
   readonly count: number;
 }
 

@@ -1,10 +1,10 @@
-/** Sums over topics, and which topics the mesh keeps for itself. Pure. */
+/** Pure helpers that sum figures over topics and recognize the mesh's internal topics. */
 import type { TopicView } from "@meshwork/console/api-types";
 
 export const sumOf = <T>(all: readonly T[], numberOf: (each: T) => number): number =>
   all.reduce((sum, each) => sum + numberOf(each), 0);
 
-/** The size at the keeper that has most. */
+/** Returns the topic's size at the keeper that stores the most bytes of it. */
 export const storedBytes = ({ keepers }: TopicView): number => Math.max(0, ...keepers.map(({ bytes }) => bytes));
 
 /** Whether the topic holds the mesh's own records: positions of groups, failed events, or what MQTT hubs remember. */

@@ -9,7 +9,7 @@ import { Empty, FailureNote } from "../parts/section.js";
 import { AsOf } from "../parts/texts.js";
 import { type TopicRef, topicKey } from "../state/topic-routes.js";
 
-/** The delay between an answer and the next question. Each question goes to all nodes. */
+/** The delay between an answer and the next query. Each query goes to all nodes. */
 const AGAIN_MS = 5_000;
 
 export type Topics = ApiResult<TopicList>;

@@ -67,8 +67,8 @@ export function cardMap(map: MeshMap, slots: SlotAllocator, width: number, heigh
 }
 
 /**
- * SVG paths of links and flows. A link within a lane, between the inner sides of two cards. It starts and ends horizontally. Longer links bend
- * further towards the lane's middle, so links of one column stay apart.
+ * Returns the SVG path of a link within a lane, between the inner sides of two cards. The path starts and ends
+ * horizontally. Longer links bend further towards the lane's middle, so links of one column stay apart.
  */
 export function linkWithin(a: CardPlace, b: CardPlace, centre: Point): string {
   const [from, to] = [a.inner, b.inner];

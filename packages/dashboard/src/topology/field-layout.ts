@@ -7,7 +7,7 @@ import { type MeshFlow, meshFlows, pairFlows } from "../model/flows.js";
 import { isGone } from "../model/member-state.js";
 import type { MapLink, MapNode, MeshMap } from "./map-model.js";
 
-/** Relative to the size of a cell. */
+/** The smallest and largest radius of a node's disc, relative to the size of a cell. */
 const MIN_RADIUS = 0.18;
 export const MAX_RADIUS = 0.29;
 

@@ -15,7 +15,7 @@ import type { Palette } from "../styles/palette.js";
 import { type FieldLink, type FieldMap, type FieldNode, MAX_RADIUS } from "./field-layout.js";
 import { paintFlows, paintRates, paintRelayDots } from "./flow-painter.js";
 
-/** The fields of the same names of `MapView`, and the colours. */
+/** How the canvas map is drawn. `focus`, `near`, `chosen` and `matching` have the same meaning as in `MapView`. */
 export interface FieldLook {
   readonly focus: string | null;
   readonly near: ReadonlySet<string>;
@@ -26,7 +26,7 @@ export interface FieldLook {
   readonly palette: Palette;
 }
 
-/** Cell sizes on the screen from which names appear, and from which frame rates appear too. */
+/** Names appear when a cell is at least `NAMED_PX` wide on the screen. Frame rates also appear from `DETAILED_PX`. */
 const NAMED_PX = 42;
 const DETAILED_PX = 100;
 /** A longer label would be squeezed until nobody can read it. */
@@ -85,7 +85,7 @@ function paintLanes(context: CanvasRenderingContext2D, field: FieldMap, { palett
     context.lineWidth = 1 / scale;
     context.stroke();
     const { all, live } = field.counts.get(mesh) ?? NONE;
-    // At least 12 px high on the screen, if it fits.
+    // Make the heading at least 12 px high on the screen, if that fits.
     const size = Math.min(20, Math.max(14, 12 / scale));
     context.textAlign = "left";
     context.fillStyle = palette.text ?? "";
@@ -134,7 +134,7 @@ function paintLinks(
       strokeLine(context, from, to, 1.8, []);
       continue;
     }
-    // Solid from the reporting end to the middle, dotted from there.
+    // The line is solid from the reporting end to the middle, and dotted from there on.
     const [says, silent] = link.oneEnd === "a" ? [from, to] : [to, from];
     const middle = { x: (says.x + silent.x) / 2, y: (says.y + silent.y) / 2 };
     strokeLine(context, says, middle, 1.8, []);

@@ -55,7 +55,7 @@ export class FieldScreen {
       this.#canvas.width = Math.round(frame.width * ratio);
       this.#canvas.height = Math.round(frame.height * ratio);
     }
-    // The grid has changed, so the old camera would show something else.
+    // Fit the camera again after the grid has changed, because the old camera would show a different part of the map.
     if (this.#camera === null || resized || outgrown) this.#camera = fitted(field.grid, frame);
     this.#paintSoon();
   }

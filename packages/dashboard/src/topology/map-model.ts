@@ -10,7 +10,7 @@ import { type Ring, ringOf } from "../model/member-state.js";
 import type { Received } from "../state/live-state.js";
 
 export interface MapNode {
-  /** The id that links use. While it is unknown, the row's key. */
+  /** The node's id, by which links refer to it. While the id is unknown, this is the row's key. */
   readonly id: string;
   readonly name: string;
   readonly label: string;
@@ -38,7 +38,7 @@ export interface MapLink {
 }
 
 export interface MeshMap {
-  /** Ordered by name. */
+  /** The names of the meshes, in alphabetical order. */
   readonly meshes: readonly string[];
   readonly nodes: readonly MapNode[];
   readonly links: readonly MapLink[];
@@ -118,7 +118,10 @@ export function usualDegree(degrees: Iterable<number>): number {
   return sorted[Math.floor(sorted.length / 2)] ?? 0;
 }
 
-/** In a sparse mesh, hubs and leaves are not meaningful, so no node is called so. */
+/**
+ * Classifies a node by its number of links. In a sparse mesh, no node counts as a hub or a leaf, because the
+ * distinction means nothing there.
+ */
 export function roleOf(degree: number, usual: number): Role {
   if (usual < 3) return degree === 0 && usual > 0 ? "alone" : "usual";
   if (degree === 0) return "alone";

@@ -15,6 +15,6 @@ export interface MapView {
   /** Older metrics are shown as outdated. */
   readonly oldAfterMs: number;
   readonly onHover: Dispatch<SetStateAction<string | null>>;
-  /** Null if the page cannot act on processes. */
+  /** Called when the user wants to kill a node. Null if the page cannot act on processes. */
   readonly onKill: ((card: Card) => void) | null;
 }

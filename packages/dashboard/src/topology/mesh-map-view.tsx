@@ -96,7 +96,9 @@ function LaneBox({ lane, map }: { readonly lane: Lane; readonly map: CardMap }) 
   );
 }
 
-/** Words for the links of a mesh: whom it can call, who may call it, and when they last did. */
+/**
+ * Describes the links of a mesh: which meshes it can call, which meshes may call it, and when the last calls were made.
+ */
 export function linkedMeshes(
   admission: readonly MeshRules[],
   mesh: string,
@@ -180,7 +182,10 @@ function same(a: { drawn: DrawnLink; lit: boolean }, b: { drawn: DrawnLink; lit:
   );
 }
 
-/** Messages from one node to a node of another mesh: a dashed line. Its width shows the rate. It moves if one points at one of the nodes. */
+/**
+ * A dashed line for the messages from one node to a node of another mesh. Its width shows the rate. The dashes move
+ * while the user points at either node.
+ */
 const FlowLine = memo(
   function FlowLine({ flow, lit }: { readonly flow: DrawnFlow; readonly lit: boolean }) {
     const { perMinute, path, from, to } = flow;

@@ -18,9 +18,9 @@ import type { Card } from "./card-layout.js";
 import type { Role } from "./map-model.js";
 import type { MapView } from "./map-view.js";
 
-/** Narrower cards have the type in a line of its own, above the id. */
+/** A card narrower than this shows the type on a separate line, above the id. */
 const WIDE_CARD_PX = 185;
-/** The same holds for a longer name, which would lose its type. */
+/** A name longer than this also gets two lines, because its type would otherwise be cut off. */
 const WIDE_CARD_CHARS = 18;
 
 const ROLE_TEXT: Readonly<Record<Role, string | null>> = {
@@ -34,7 +34,8 @@ export function NodeCard({ card, width, view }: { card: Card; width: number; vie
   const { tab, matching, oldAfterMs, onHover, onKill } = view;
   const { id, name, label, type, node, ring, role, degree, place } = card;
   const ageMs = ageNow(node?.statsAgeMs, card.receivedAtMs, useNow());
-  // React reports neither blur nor leave for a card that it removes, as it does while the window is folded up.
+  // Clear the hover when the card unmounts, for example while the window is collapsed. React fires no blur or leave
+  // event for a removed card.
   useEffect(() => () => onHover((held) => (held === id ? null : held)), [id, onHover]);
   const old = ageMs !== null && ageMs > oldAfterMs;
   const chosen = id === view.chosen;
@@ -51,7 +52,7 @@ export function NodeCard({ card, width, view }: { card: Card; width: number; vie
       data-testid={`card-${name}`}
       data-ring={ring}
       data-role={role}
-      // After a tap, browsers also report a mouse that enters and never leaves.
+      // Ignore touch, because after a tap, browsers also report a mouse that enters and never leaves.
       onPointerEnter={({ pointerType }) => pointerType !== "touch" && onHover(id)}
       onPointerLeave={() => onHover(null)}
     >

@@ -284,14 +284,17 @@ function PanelRecent({ name, data, isAsked }: PanelRecentProps) {
 const STREAM_EVENTS = 100;
 
 /**
- * The latest events of a node, from the console's memory and from the stream. Changes whenever the events must be loaded again: when the stream
- * begins anew, or after many events.
+ * Returns a version that changes whenever a node's events must be reloaded: when the stream restarts, or after many
+ * events.
  */
 export function askedVersion({ snapshotAtMs, events }: LiveData): string {
   return `${snapshotAtMs} ${Math.floor((events[0]?.value.id ?? 0) / STREAM_EVENTS)}`;
 }
 
-/** Newest first. `streamed` are the events of the stream, of which only those about the node count. `stored` are the loaded ones. */
+/**
+ * Merges the latest events of a node, newest first. `streamed` holds the stream's events about all nodes. `stored`
+ * holds this node's events that were loaded from the console.
+ */
 export function lastEvents(
   name: string,
   streamed: readonly Received<EventView>[],

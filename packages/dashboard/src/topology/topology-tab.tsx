@@ -29,7 +29,7 @@ import { NodePanel } from "./node-panel.js";
 
 /** Metrics never count as outdated before this age, so that a single late report does not matter. */
 const MIN_OLD_MS = 6_000;
-/** Only clusters with many nodes need it. */
+/** The canvas map is loaded on demand, because only clusters with many nodes need it. */
 const FieldView = lazyView(async () => (await import("./field-view.js")).FieldView);
 const NO_NODES: ReadonlySet<string> = new Set();
 const kill = ({ name }: { readonly name: string }) => actionController.show({ kind: "kill", name });
@@ -59,11 +59,11 @@ export function TopologyTab({ data, item }: TabProps) {
   const chosen = map.nodes.find(({ name, id }) => name === item || id === item)?.id ?? null;
   const focus = hovered ?? chosen;
   const near = useMemo(() => (focus === null ? NO_NODES : nearOf(map, focus)), [map, focus]);
-  // A chosen node keeps the panel, whatever the pointer passes.
+  // The panel keeps showing a chosen node while the pointer moves over other nodes.
   const looked = map.nodes.find(({ id }) => id === (chosen ?? hovered)) ?? null;
   const goTo = (name: string) => {
     window.location.hash = routeHash(tab, name);
-    // The panel is there after the next rendering.
+    // Wait one frame, because the panel exists only after the next rendering.
     requestAnimationFrame(() => document.querySelector<HTMLElement>("[data-panel]")?.focus());
   };
   const onKill = isPresent && canAct(cluster) ? kill : null;
@@ -98,7 +98,7 @@ export function TopologyTab({ data, item }: TabProps) {
   );
 }
 
-/** The page's head and the tools above the map, like the canvas map (field.css). */
+/** The height of the page's header and of the tools above the map. The canvas map uses the same value (field.css). */
 const ABOVE_PX = 222;
 const MIN_HEIGHT_PX = 420;
 
@@ -163,7 +163,10 @@ function EventList({ events }: { readonly events: readonly Received<EventView>[]
   );
 }
 
-/** The canvas map starts above the first number of nodes, the card map returns below the second. The gap avoids switching back and forth. */
+/**
+ * The page switches to the canvas map above `FIELD_ABOVE` nodes, and back to the card map below `CARDS_BELOW` nodes.
+ * The gap avoids switching back and forth.
+ */
 const FIELD_ABOVE = 60;
 const CARDS_BELOW = 50;
 
@@ -263,5 +266,5 @@ type LineSample = readonly [look: string, text: string, title: string, count: nu
 
 /** Lines that the legend explains even if the map has none. */
 const COMMON = ["link", "observer link", "messages"];
-/** The console's own view, except for `doubted`. */
+/** The ring states in the legend. All except `doubted` show the console's own view of a node. */
 const RINGS = ["alive", "suspected", "doubted", "dead", "left", "expired"] as const;
