@@ -1,9 +1,10 @@
 /**
- * Estimates how long a dial takes now. On a loaded machine that can be seconds, so a node must send fewer requests that
- * need a new connection (docs/membership.md, "Slow machines").
+ * Estimates how long a dial takes now. On a loaded machine a dial can take seconds, and a node must then send fewer
+ * requests that need a new connection (docs/membership.md, "Slow machines").
  *
- * The estimate is the fastest of the last three dials, if all three are less than 30 s old. A loaded machine slows down
- * every dial, but one slow path says nothing about the others.
+ * The estimate is the fastest of the last three dials, if all three are less than 30 s old. The fastest dial is used
+ * because load slows down every dial, whereas one slow dial may just be a slow path.
+ *
  * Owner: the part that dials connections.
  */
 const REMEMBERED = 3;
@@ -16,7 +17,7 @@ export class DialTimes {
     this.#last = [...this.#last, { tookMs, atMs: nowMs }].slice(-REMEMBERED);
   }
 
-  /** The estimate. 0 if there were fewer than three recent dials. */
+  /** Returns the estimated duration of a dial, or 0 if there were fewer than three recent dials. */
   recentMs(nowMs: number): number {
     const isKnown = this.#last.length === REMEMBERED && this.#last.every(({ atMs }) => nowMs - atMs < REMEMBERED_MS);
     return isKnown ? Math.min(...this.#last.map(({ tookMs }) => tookMs)) : 0;

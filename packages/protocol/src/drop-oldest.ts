@@ -6,7 +6,7 @@ export function dropOldest<Key>(entries: Map<Key, unknown> | Set<Key>, max: numb
   }
 }
 
-/** Sets an entry as the newest one. The oldest leave beyond `max`. */
+/** Sets an entry and makes it the newest. Removes the oldest entries if the map then has more than `max`. */
 export function setNewest<Key, Value>(entries: Map<Key, Value>, key: Key, value: Value, max: number): void {
   entries.delete(key);
   entries.set(key, value);

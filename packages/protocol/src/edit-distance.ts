@@ -1,6 +1,9 @@
 /** Finds what somebody probably meant by a misspelt word. */
 
-/** Returns the word with the smallest edit distance, of several the first. Undefined if more than a third of the letters would have to change. */
+/**
+ * Returns the word with the smallest edit distance. The first word wins a tie. Returns undefined if more than a third
+ * of the letters would have to change.
+ */
 export function nearestWord(words: Iterable<string>, misspelt: string): string | undefined {
   const wanted = misspelt.toLowerCase();
   let limit = Math.ceil(wanted.length / 3);

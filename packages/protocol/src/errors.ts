@@ -291,7 +291,7 @@ export class MeshError extends Error {
   }
 }
 
-/** A peer has asked for something that its link or pass does not offer. It gets MESH_E_NOT_ADMITTED. */
+/** Thrown if a peer asks for something that its link or pass does not allow. The peer gets MESH_E_NOT_ADMITTED. */
 export class NotOffered extends MeshError {
   constructor(why: string) {
     super("MESH_E_NOT_ADMITTED", why);
@@ -299,8 +299,8 @@ export class NotOffered extends MeshError {
 }
 
 /**
- * For a bug that would lose data or let somebody in: a node stops and says so instead of going on. A `catch` on the way does not help, because the
- * error also surfaces as an unhandled rejection.
+ * Asserts a condition whose violation would lose data or admit an unauthorized node. If the condition fails, the node
+ * stops with an error. A `catch` cannot hide the failure, because the error is also raised as an unhandled rejection.
  */
 export function invariant(holds: boolean, what: string): asserts holds {
   if (holds) return;
@@ -309,7 +309,10 @@ export function invariant(holds: boolean, what: string): asserts holds {
   throw error;
 }
 
-/** Bytes from outside that cannot be decoded. Decoders throw no other error. `offset` is the position where decoding stopped. */
+/**
+ * Thrown if bytes from outside cannot be decoded. Decoders throw no other error. `offset` is the position where
+ * decoding stopped.
+ */
 export class DecodeError extends Error {
   readonly offset: number | undefined;
   constructor(message: string, offset?: number, options?: { cause?: unknown }) {

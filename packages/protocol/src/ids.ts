@@ -24,7 +24,10 @@ const CODES = Uint8Array.from({ length: 512 }, (_, at) => DIGITS.charCodeAt(at %
 const codesOfId = new Uint8Array(2 * NODE_ID_BYTES);
 const asciiDecoder = new TextDecoder("latin1");
 
-/** Decodes all digits at once. A string that is built digit by digit takes ten times the memory for as long as it is kept. */
+/**
+ * Builds the string in one step. A string that is built digit by digit takes ten times the memory for as long as it is
+ * kept.
+ */
 export function bytesToHex(bytes: Uint8Array): string {
   const codes = bytes.length === NODE_ID_BYTES ? codesOfId : new Uint8Array(2 * bytes.length);
   for (let i = 0; i < bytes.length; i++) {

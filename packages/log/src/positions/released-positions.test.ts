@@ -1,6 +1,6 @@
 /**
- * Programs store positions for years. The log of commit 45e3e005 has written the strings below, while it read the
- * beginning of the history that `keeperWithHistory` repeats. Never change these strings.
+ * Tests that released positions stay valid, because programs store them for years. Version 0.4 wrote the strings below
+ * while it read the first part of the history that `keeperWithHistory` recreates. Never change these strings.
  */
 import { Random } from "@meshwork/protocol/testing";
 import { beforeAll, expect, test } from "vitest";

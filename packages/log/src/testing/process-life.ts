@@ -17,7 +17,7 @@ export interface Life {
  */
 export const forever = (): Promise<never> => new Promise(() => {});
 
-/** Wraps a simulated disk, so that writes take time and a dead process can no longer use the disk. */
+/** Wraps a simulated disk, so that writes take time and a crashed process can no longer use the disk. */
 export function diskOf(disk: Disk, life: Life, clock: VirtualClock): Disk {
   const run = async <T>(work: () => Promise<T>): Promise<T> => {
     if (!life.isAlive) return forever();

@@ -89,7 +89,7 @@ export class SimulatedDisk implements BufferingDisk {
   }
 
   async #operate(): Promise<void> {
-    // Callers must not rely on an answer within the same turn.
+    // Always yield once, so that no caller can come to rely on a synchronous result.
     await undefined;
     if (--this.crashAfter < 0) this.#isCrashed = true;
     this.#checkRuns();

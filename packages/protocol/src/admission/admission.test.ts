@@ -15,7 +15,7 @@ function closedMesh(charter = testCharter({ issuers: [{ id: ISSUER, types: [] }]
   return admission;
 }
 
-/** A broker that shows this pass. */
+/** Returns a node of the type broker that presents this pass. */
 function broker(credential: Uint8Array | undefined, changes: Partial<Applicant> = {}): Applicant {
   return { id: HOLDER.id, role: "member", type: "broker", credential, ...changes };
 }
@@ -57,7 +57,7 @@ test("a pass counts no longer once its issuer is removed or revoked, even if it 
   expect(mesh.standingOf(broker(pass)).admitted).toBe(true);
   mesh.offer(testCharter({ serial: 2 }).bytes);
   expect(mesh.standingOf(broker(pass))).toEqual({ admitted: false, why: "wrong-pass" });
-  // Even if the charter still lists it as an issuer.
+  // The passes of a revoked issuer are refused even if the charter still lists that issuer.
   const issuers = [{ id: ISSUER, types: [] }];
   mesh.offer(testCharter({ serial: 3, issuers, revoked: [revoked(ISSUER)] }).bytes);
   expect(mesh.standingOf(broker(pass)).admitted).toBe(false);

@@ -1,14 +1,19 @@
 /**
- * Decides who belongs to a mesh, by the charter of the authority that the mesh follows. A pure state machine: charters go in,
- * and it judges a node by its id, its type and its pass. Gossip, sync, probes, requests and the directory all ask it.
+ * Decides who belongs to a mesh, according to the charter of the mesh's authority. This pure state machine takes
+ * charters as input, and judges a node by its id, its type and its pass. Gossip, sync, probes, requests and the
+ * directory all use it.
  *
- * 1. A node follows only the authority that it was given. Without one it admits everybody and ignores charters.
- * 2. The charter with the highest serial applies. Of two with the same serial, the one with the lower bytes wins.
+ * 1. A node trusts only the authority that it was configured with. Without an authority, it admits everybody and
+ * ignores charters.
+ * 2. The charter with the highest serial applies. If two charters have the same serial, the charter whose bytes sort
+ * first wins.
  * 3. A revoked node is refused in every mode, and so is a node with a pass of another authority.
- * 4. A pass counts if the authority or an issuer of the charter signed it for this mesh, node and type.
- * 5. The rules of topics are chosen like the charter. Pages of revocations add to those of the charter.
+ * 4. A pass is valid if the authority or an issuer named in the charter signed it for this mesh, node and type.
+ * 5. The current topic rules are chosen by serial, like the charter. Pages of revocations extend the charter's list of
+ * revoked nodes.
  *
- * Owner: the node, one per topic. Bounds: one charter, one list of rules, the pages of `Revocations`, and `maxProven` verified passes.
+ * Owner: the node, one per topic. Bounds: one charter, one list of rules, the pages of `Revocations`, and `maxProven`
+ * verified passes.
  */
 import { setNewest } from "../drop-oldest.js";
 import type { MeshErrorCode } from "../errors.js";
@@ -42,11 +47,11 @@ export type Standing =
   /** `pass` is absent if the mesh also admits nodes without one. */
   { readonly admitted: true; readonly pass?: SignedPass } | { readonly admitted: false; readonly why: Refusal };
 
-/** What a node shows of itself. */
+/** The identity, role and pass that a node presents in order to be admitted. */
 export interface Applicant {
   readonly id: string;
   readonly role: PassRole;
-  /** Undefined if its hello has no valid name. */
+  /** The node's type. Undefined if the node's hello has no valid name. */
   readonly type: string | undefined;
   readonly credential: Uint8Array | undefined;
 }
@@ -55,24 +60,24 @@ export interface Applicant {
  * | value | what it means |
  * |---|---|
  * | `applied` | the charter is now in force |
- * | `known` | it already was |
- * | `older` | a newer one is in force |
- * | `conflict` | the authority signed two different charters with this serial. The other one stays in force |
- * | `foreign` | it is for another mesh, or of an authority that this node does not follow |
- * | `invalid` | it cannot be read, or its signature is wrong |
+ * | `known` | the charter was already in force |
+ * | `older` | a newer charter is in force |
+ * | `conflict` | the authority signed a different charter with the same serial, which stays in force |
+ * | `foreign` | the charter is for another mesh, or from an authority that this node does not trust |
+ * | `invalid` | the charter cannot be decoded, or its signature is wrong |
  */
 export type CharterOutcome = "applied" | "known" | "older" | "conflict" | "foreign" | "invalid";
 
 export interface AdmissionOptions {
   readonly mesh: string;
-  /** The public key of the authority. Undefined: the mesh is open to everybody. */
+  /** The public key of the authority. If it is undefined, the mesh is open to everybody. */
   readonly root?: string | undefined;
   readonly verify: Verify;
-  /** How many nodes' passes it remembers as verified. */
+  /** The maximum number of verified passes in the cache. */
   readonly maxProven?: number;
 }
 
-/** As many as a directory has members by default, and some more. */
+/** The default size of the cache of verified passes. It is somewhat larger than the default capacity of a directory. */
 const MAX_PROVEN = 32_768;
 const EVERYBODY: Standing = { admitted: true };
 
@@ -86,7 +91,7 @@ export class Admission {
   #charter: SignedCharter | undefined;
   #rules: SignedRules | undefined;
   #revoked: ReadonlySet<string> = new Set();
-  /** The last pass of each node whose signature was correct. The oldest entry leaves first. */
+  /** Caches the last verified pass of each node. The oldest entry is evicted first. */
   readonly #proven = new Map<string, SignedPass>();
 
   constructor({ mesh, root, verify, maxProven = MAX_PROVEN }: AdmissionOptions) {
@@ -111,17 +116,20 @@ export class Admission {
     return this.#rules;
   }
 
-  /** The number of revoked nodes, in the charter and beyond it. */
+  /** The number of revoked nodes, counting both the charter and the pages of revocations. */
   get revokedCount(): number {
     return this.revocations.size + [...this.#revoked].filter((id) => !this.revocations.has(id)).length;
   }
 
-  /** 0 without a charter. */
+  /** The serial of the current charter, or 0 if there is no charter. */
   get serial(): number {
     return this.#charter?.serial ?? 0;
   }
 
-  /** Whether a peer's charter with this serial may replace the own one. With the same serial, only the bytes tell. */
+  /**
+   * Whether a peer's charter with this serial could replace this node's charter. That includes an equal serial, because
+   * the bytes of the two charters then decide.
+   */
   mayReplace(serial: number): boolean {
     return this.root !== undefined && serial > 0 && serial >= this.serial;
   }
@@ -130,7 +138,7 @@ export class Admission {
     return this.#proven.size;
   }
 
-  /** Takes a charter, rules, or a page of revocations. */
+  /** Applies a charter, a list of rules or a page of revocations, if the document is valid and new. */
   offer(content: Uint8Array): CharterOutcome {
     if (this.root === undefined) return "foreign";
     if (areRules(content)) return this.#offerRules(content);
@@ -182,8 +190,9 @@ export class Admission {
   }
 
   /**
-   * Whether this pass ever admitted the node, also if the node or the issuer of the pass was removed since. For events, which stay readable. `former`: a
-   * charter that names the issuer.
+   * Whether this pass ever admitted the node, even if the node or the issuer of the pass has since been removed. Events
+   * are checked this way, because they stay readable after a removal. `former` is an earlier charter that names the
+   * issuer.
    */
   hasAdmitted(id: string, credential: Uint8Array, former?: Uint8Array): boolean {
     const pass = readable(credential, decodePass);
@@ -236,7 +245,7 @@ function issuersFor(pass: SignedPass, charter: SignedCharter | undefined): strin
     .map(({ id }) => id);
 }
 
-/** A charter that several peers have missed is not broadcast more often than this. */
+/** The minimum time between two repeats of the same charter, however many peers have missed it. */
 export const CHARTER_REPEAT_MS = 10_000;
 
 /**
@@ -253,7 +262,7 @@ export class CharterRepeats {
     this.#admission = admission;
   }
 
-  /** A peer showed the serial of its charter. Returns the charter to broadcast, if there is one. */
+  /** Call this when a peer reports the serial of its charter. Returns this node's charter if it should be broadcast. */
   peerHas(serial: number, nowMs: number): Uint8Array | undefined {
     const { charter } = this.#admission;
     if (charter === undefined || serial >= charter.serial) return undefined;
@@ -263,19 +272,20 @@ export class CharterRepeats {
   }
 }
 
-/** What a node shows of itself in its hello. */
+/** The identity and the passes that a node presents in its hello. */
 export interface Shown {
   readonly id: string;
-  /** The mesh and the type that it claims. */
+  /** The mesh and the type that the node claims. */
   readonly mesh: string;
   readonly type: string | undefined;
   readonly passes: readonly { readonly mesh: string; readonly pass?: Uint8Array }[];
 }
 
 /**
- * Whether a node belongs to another mesh, by the pass that its hello shows.
+ * Checks whether a node is a member of another mesh, according to the pass in its hello.
  *
- * The type that the node's pass names. Undefined without a valid pass for a member, also if the mesh admits nodes without one.
+ * For a member, the result holds the node's type if the pass names it. Returns undefined if the node has no valid
+ * member's pass, even if that mesh admits nodes without a pass.
  */
 export function memberOf(
   admission: Admission,

@@ -1,4 +1,4 @@
-/** When nodes take over each other's charters, and when they broadcast theirs again. */
+/** Tests when a node adopts a peer's charter, and when it broadcasts its own charter again. */
 import { generateKeyPairSync, sign, verify } from "node:crypto";
 import { expect, test } from "vitest";
 import { Admission, CHARTER_REPEAT_MS, CharterRepeats } from "./admission.js";

@@ -1,11 +1,13 @@
 /**
- * The charter of a mesh: who may join, who may issue passes, and who was removed. The mesh's authority signs it, and every
- * member keeps the newest one. It travels as a broadcast (kind 0x03), in the hello exchange and in files, always as the same
- * bytes (docs/protocol/admission.proto).
+ * The charter of a mesh says who may join, who may issue passes, and who was removed. The mesh's authority signs it,
+ * and every member keeps the newest charter. The same bytes are used in broadcasts (kind 0x03), in the hello exchange
+ * and in files (docs/protocol/admission.proto).
  *
- * - One key signs one small document. A chain of changes would strand nodes that were offline during one of them.
+ * - The charter is one small, complete document, signed by one key. With a chain of changes instead, a node that missed
+ *   one change could not apply the later ones.
  * - Nothing expires by date, because laptops sleep and clocks are wrong.
- * - Charters travel with the greeting, before passes are checked, so that both sides judge by the newest one.
+ * - Nodes exchange charters when they greet each other, before they check passes, so that both sides use the newest
+ *   charter.
  */
 import { choice, hex, list, Message, mapped, meshName, nested, nodeId, nodeType, uint } from "../wire/fields.js";
 import { hasSigned, openSigned, type Sign, type SignedBytes, type SignedKind, type Verify } from "../wire/signed.js";
@@ -31,7 +33,7 @@ export type AdmissionMode = "open" | "ask" | "closed";
 export interface Issuer {
   /** The id of a node, which signs passes with its own key. */
   readonly id: string;
-  /** The types that it may admit. Empty: any type. */
+  /** The node types that this issuer may admit. An empty list allows any type. */
   readonly types: readonly string[];
 }
 
@@ -49,7 +51,7 @@ export interface Charter {
 
 export interface SignedCharter extends Charter, SignedBytes {}
 
-/** Looks only at the charter. `Admission.isRevoked` also knows the revocations that do not fit into it. */
+/** Whether the charter itself lists the node as revoked. `Admission.isRevoked` also checks the pages of revocations. */
 export function isRevokedBy({ revoked }: Pick<Charter, "revoked">, id: string): boolean {
   return revoked.includes(id.slice(0, REVOKED_DIGITS));
 }
@@ -68,11 +70,11 @@ const revoked = mapped(
   ({ id }) => id,
   (id) => ({ id }),
 );
-/** 7 to 9 are reserved for a recovery key, handovers between roots, and others. */
+/** The field numbers 7 to 9 are reserved for future uses, such as a recovery key or a change of authority. */
 const CHARTER = new Message({
   mesh: meshName(1),
   serial: uint(2),
-  // A mode of a later version is stricter than those known here.
+  // An unknown mode from a later version is decoded as the strictest known mode.
   admission: choice(3, MODES, "closed"),
   issuers: list(MAX_ISSUERS, "issuers", nested(4, MAX_CHARTER_BYTES, "issuer", ISSUER)),
   revoked: list(MAX_REVOKED, "revoked nodes", revoked),
@@ -92,7 +94,7 @@ export function decodeCharter(content: Uint8Array): SignedCharter {
   return { ...CHARTER.decode(signed.payload, MAX_CHARTER_BYTES, "charter"), ...signed };
 }
 
-/** True if the charter's own root signed it. The caller decides whether it follows that root. */
+/** Whether the authority named in the charter has signed it. The caller decides whether to trust that authority. */
 export function verifyCharter(charter: SignedCharter, verify: Verify): boolean {
   return hasSigned(charter.root, KIND, charter, verify);
 }

@@ -1,4 +1,4 @@
-/** Passes, charters and the frames of `redeem`: round trips and limits. */
+/** Tests the encoding and the limits of passes, charters and the frames of `redeem`. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { DecodeError } from "../errors.js";
@@ -118,7 +118,7 @@ test("what a later version writes reads as the stricter value", () => {
     "observer",
   );
   const charter = testCharter({ admission: "open" });
-  // Mesh (7 bytes), serial (2 bytes), and the admission after its tag.
+  // The admission mode follows the mesh (7 bytes), the serial (2 bytes) and its own tag (1 byte).
   const at = charter.bytes.length - charter.signature.length - 2 - charter.payload.length + 10;
   expect(decodeCharter(charter.bytes.with(at, strange.admission)).admission).toBe("closed");
 });

@@ -1,4 +1,6 @@
-/** Links between meshes: the document, the line that people copy, and who belongs to a linked mesh. */
+/**
+ * Tests links between meshes: the signed document, the link code that people copy, and who belongs to a linked mesh.
+ */
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { testId } from "../membership/testing/records.js";
@@ -115,7 +117,7 @@ test("16 links with two addresses, relays and offers fit into a broadcast, and n
 test("two meshes of one name are neither signed nor read, because their nodes could be mistaken for each other", () => {
   expect(() => testLinks({ links: [link(), link({ root: testId(201) })] })).toThrow("two meshes are called lima");
   expect(() => testLinks({ links: [link({ name: "mesh1" })] })).toThrow("two meshes are called mesh1");
-  // Signed by a program that does not check it: the own name becomes that of the link.
+  // Simulate a signer that lacks this check, by patching the mesh's own name to equal the name of the link.
   const { bytes } = testLinks({ mesh: "mesh2", links: [link({ name: "mesh1" })] });
   const text = Buffer.from(bytes).toString("latin1").replace("mesh2", "mesh1");
   expect(() => decodeLinks(Buffer.from(text, "latin1"))).toThrow("two meshes are called mesh1");

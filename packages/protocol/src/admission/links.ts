@@ -1,6 +1,7 @@
 /**
- * The links of a mesh: the closed meshes that its nodes can call, and what their nodes may call here. The mesh's authority signs them, and every
- * member keeps the newest ones. They travel like the charter (docs/protocol/admission.proto), but are a document of their own.
+ * The links of a mesh list the closed meshes that its nodes can call, and what the nodes of those meshes may call in
+ * return. The mesh's authority signs the list, and every member keeps the newest list. The list is distributed like the
+ * charter (docs/protocol/admission.proto), but is a separate document.
  */
 import { DecodeError, MeshError } from "../errors.js";
 import type { Seed } from "../seeds.js";
@@ -29,22 +30,25 @@ import { parseTicket, seedField } from "./ticket.js";
 export const LINKS_LEAD = 0x04;
 export const MAX_LINKS = 16;
 export const MAX_LINK_SEEDS = 2;
-/** A type, a colon and the name of an operation. */
+/** An offered handler consists of a node type, a colon and the name of an operation. */
 const MAX_HANDLER_BYTES = 63 + 1 + 64;
 
-/** What one mesh tells another, so that it can be linked. It contains no secret. */
+/** The content of a link code, which another mesh needs in order to link with this mesh. It contains no secret. */
 export interface LinkLine {
   readonly mesh: string;
   /** The public key of the mesh's authority. */
   readonly root: string;
   /** Nodes through which the mesh can be asked for its members. */
   readonly seeds: readonly Seed[];
-  /** The mesh is a backbone, and this is its pass for the key and name of the mesh that gets the line (`VouchedMeshes`). */
+  /**
+   * Set if the mesh is a backbone. With this pass, it vouches for the key and the name of the mesh that receives the
+   * link code (`VouchedMeshes`).
+   */
   readonly pass?: Uint8Array;
 }
 
 export interface Link extends LinkLine {
-  /** What this mesh calls the other one. No two links have the same, and none has the name of this mesh. */
+  /** The local name of the linked mesh. It differs from the names of all other links, and from this mesh's name. */
   readonly name: string;
   /** What nodes of the other mesh may call here: types of nodes, such as `broker`, or single handlers, such as `broker:produce` (offers.ts). */
   readonly offers: readonly string[];
@@ -68,15 +72,15 @@ const KIND: SignedKind = {
   maxBytes: MAX_DOCUMENT_BYTES,
 };
 const isHandler = (offer: string) => parseOffer(offer)?.operation !== undefined;
-/** Other fields than those of a ticket, so that neither is taken for the other. */
+/** The field numbers differ from those of a ticket, so that a link code and a ticket cannot be confused. */
 const LINK = new Message({
   root: nodeId(7, "root"),
   mesh: optional(meshName(8)),
-  /** Undefined: that of the mesh. */
+  /** The local name of the link. It is omitted if it equals the name of the linked mesh. */
   name: optional(meshName(9)),
   seeds: list(MAX_LINK_SEEDS, "seeds of a link", seedField(10)),
   types: list(MAX_DOCUMENT_BYTES, "offers", nodeType(11)),
-  /** Earlier versions do not know it. There, such an offer opens nothing. */
+  /** Earlier versions ignore this field, so their nodes allow no calls for an offer of a single handler. */
   handlers: list(
     MAX_DOCUMENT_BYTES,
     "offered handlers",
@@ -119,12 +123,12 @@ export function decodeLinks(content: Uint8Array): SignedLinks {
   const signed = openSigned(KIND, content);
   const links = LINKS.decode(signed.payload, MAX_DOCUMENT_BYTES, KIND.what);
   const doubled = doubledName(links);
-  // A node of the other mesh could be taken for one of the first.
+  // With a duplicate name, a node of one mesh could be mistaken for a node of the other mesh.
   if (doubled !== undefined) throw new DecodeError(`two meshes are called ${doubled}`);
   return { ...links, ...signed };
 }
 
-/** True if the links' own root signed them. The caller decides whether it follows that root. */
+/** Whether the authority named in the links has signed them. The caller decides whether to trust that authority. */
 export function verifyLinks(links: SignedLinks, verify: Verify): boolean {
   return hasSigned(links.root, KIND, links, verify);
 }
@@ -134,7 +138,9 @@ function doubledName({ mesh, links }: Links): string | undefined {
   return names.find((name, index) => names.indexOf(name) !== index);
 }
 
-/** The line that `mesh link` prints: the name, and a link with only a key and seeds. */
+/**
+ * Formats the link code that `mesh link` prints. It holds the mesh's name, its key, its seeds and any backbone pass.
+ */
 export function formatLinkLine({ mesh, root, seeds, pass }: LinkLine): string {
   return formatLine(mesh, LINK.encode({ root, seeds: seeds.slice(0, MAX_LINK_SEEDS), pass }));
 }
@@ -149,7 +155,7 @@ const LINE: LineKind<Omit<LinkLine, "mesh">> = {
   error: (why) => new MeshError("MESH_E_BAD_LINK", why),
 };
 
-/** Throws MESH_E_BAD_LINK. */
+/** Parses a link code. Throws MESH_E_BAD_LINK if the code is invalid. */
 export function parseLinkLine(text: string): LinkLine {
   if (isTicket(text)) throw LINE.error("it is a ticket, which lets a node join the mesh. Keep it secret");
   return parseLine(text, LINE);
@@ -168,18 +174,20 @@ export const CALLER_LEAD = 0x06;
 const MAX_CALLER_BYTES = 1_024;
 
 export interface Caller {
-  /** What this mesh calls that of the node. */
+  /** The local name of the caller's mesh. */
   readonly mesh: string;
   readonly seed: Seed;
-  /** Random, because gossip drops what it has forwarded a short time ago. */
+  /** A random number that makes each message unique, because gossip drops a message that it has recently forwarded. */
   readonly nonce: number;
 }
 
 const CALLER = new Message({ mesh: meshName(1), seed: seedField(2), nonce: uint(3) });
 
 /**
- * A node of a linked mesh has called one of this mesh. The called node tells the other members, because they have no other address of that mesh if its
- * line had none (docs/protocol/admission.proto). It is not signed: a node that is called proves its mesh.
+ * Encodes the broadcast with which a node reports that a node of a linked mesh has called it. If the link code
+ * contained no address, this is the only way for the other members to learn an address of that mesh
+ * (docs/protocol/admission.proto). The broadcast needs no signature, because the reported node has to prove its mesh
+ * when a member connects to it.
  */
 export function encodeCaller(caller: Caller): Uint8Array {
   return CALLER.encode(caller, [CALLER_LEAD]);

@@ -1,13 +1,16 @@
 /**
- * The links of a mesh as one of its nodes knows them, with the charters of the linked meshes. A pure state machine like `Admission`: documents go
- * in, and it says which linked mesh a node belongs to.
+ * The links of a mesh as one of its nodes knows them, with the charters of the linked meshes. Like `Admission`, this is
+ * a pure state machine. It takes signed documents as input, and says which linked mesh a node belongs to.
  *
  * 1. The links with the highest serial apply, if the mesh's own authority signed them.
- * 2. Each linked mesh has its own `Admission`, which keeps its newest charter. It survives new links if key and name stay.
- * 3. A node belongs to a linked mesh only with a pass for a member. Whether that mesh admits nodes without a pass does not matter.
- * 4. A mesh without a link of its own counts if a backbone vouches for it: a linked mesh that gave this one a pass, or this mesh itself.
+ * 2. Each linked mesh has its own `Admission`, which keeps that mesh's newest charter. A new list of links reuses the
+ * `Admission` if the mesh's key and name are unchanged.
+ * 3. A node belongs to a linked mesh only if it has a member's pass, even if that mesh admits nodes without a pass.
+ * 4. A mesh without a direct link is accepted if a backbone vouches for it. The backbone is either this mesh, or a
+ * linked mesh that has issued a pass to this mesh.
  *
- * Owner: the node, one per mesh with an authority. Bounds: one list of links, one `Admission` for each of them, and `VouchedMeshes` for each backbone.
+ * Owner: the node, one per mesh with an authority. Bounds: one list of links, one `Admission` for each link, and one
+ * `VouchedMeshes` for each backbone.
  */
 import { readable } from "../wire/broadcast.js";
 import type { Verify } from "../wire/signed.js";
@@ -28,17 +31,17 @@ export interface MeshLinksOptions {
   /** The public key of the mesh's own authority. */
   readonly root: string;
   readonly verify: Verify;
-  /** The mesh's own admission. With it, the mesh can be a backbone for others. */
+  /** This mesh's own `Admission`. If it is set, this mesh can be a backbone for other meshes. */
   readonly own?: VouchedMeshesOptions["backbone"] | undefined;
 }
 
-/** A node of a linked mesh, or of one for which a backbone vouches. */
+/** A node of a linked mesh, or of a mesh for which a backbone vouches. */
 export interface LinkedNode {
-  /** What this mesh calls that of the node. */
+  /** The local name of the node's mesh. */
   readonly name: string;
-  /** What this mesh calls the backbone. Undefined if the node's mesh has a link of its own. */
+  /** The local name of the backbone that vouches for the node's mesh. Undefined if that mesh is linked directly. */
   readonly via?: string;
-  /** Undefined if its pass does not name its type. */
+  /** The node's type. Undefined if the node's pass names no type. */
   readonly type: string | undefined;
 }
 
@@ -53,7 +56,7 @@ export class MeshLinks {
   readonly #options: MeshLinksOptions;
   #document: SignedLinks | undefined;
   #linked: readonly Linked[] = [];
-  /** The meshes for which this one vouches itself. */
+  /** The meshes for which this mesh vouches as their backbone. */
   readonly #ownVouched: VouchedMeshes | undefined;
 
   constructor(options: MeshLinksOptions) {
@@ -75,7 +78,7 @@ export class MeshLinks {
     return this.links.find(({ pass }) => pass !== undefined);
   }
 
-  /** Shows other meshes of the backbone which key this one has. */
+  /** The voucher that proves this mesh's key to the other meshes of the backbone. */
   get voucher(): Uint8Array | undefined {
     const pass = this.backbone?.pass;
     return pass && encodeVoucher({ root: this.#options.root, pass });
@@ -90,7 +93,7 @@ export class MeshLinks {
     return [...own, ...this.#linked.flatMap(({ link: { name }, vouched }) => (vouched ? { name, vouched } : []))];
   }
 
-  /** Says who belongs to the linked mesh that this one calls `name`. */
+  /** Returns the `Admission` of the linked mesh with the local name `name`. */
   admissionOf(name: string): Admission | undefined {
     return this.#linked.find(({ link }) => link.name === name)?.admission;
   }
@@ -108,7 +111,10 @@ export class MeshLinks {
     return linked?.admission.revocations.offer(content) ?? "foreign";
   }
 
-  /** The links themselves, then the charter of each linked mesh, and then what this node knows of meshes without a link. */
+  /**
+   * Returns the list of links, then the charter of each linked mesh, and then the documents of the meshes for which a
+   * backbone vouches.
+   */
   documents(): readonly Uint8Array[] {
     const charters = this.#linked.flatMap(({ admission }) => admission.charter?.bytes ?? []);
     return [
@@ -119,8 +125,8 @@ export class MeshLinks {
   }
 
   /**
-   * The serial of the links, and then that of each linked mesh's charter. 0 stands for none. If there are meshes without a link, a digest of their charters
-   * follows.
+   * Returns the serial of the links, followed by the serial of each linked mesh's charter. A missing document has the
+   * serial 0. If a backbone vouches for further meshes, a digest of their charters comes last.
    */
   serials(): readonly number[] {
     const digest = this.#digest();
@@ -135,7 +141,7 @@ export class MeshLinks {
     return this.#backbones().reduce((sum, { vouched }) => (sum + vouched.digest) % Number.MAX_SAFE_INTEGER, 0);
   }
 
-  /** Whether a node with these serials has something that this one lacks. */
+  /** Whether a peer with these serials has a document that this node lacks. */
   lacks([serial = 0, ...charters]: readonly number[]): boolean {
     const [own = 0, ...ownCharters] = this.#ownSerials();
     if (serial !== own) return serial > own;
@@ -149,12 +155,12 @@ export class MeshLinks {
     return this.#ownSerials().every((mine, index) => mine === (serials[index] ?? 0));
   }
 
-  /** Whether a charter of this mesh and serial may replace that of a linked mesh. */
+  /** Whether a charter with this mesh name and serial could replace the known charter of a linked mesh. */
   mayReplace(mesh: string, serial: number): boolean {
     return this.#linked.some(({ link, admission }) => link.mesh === mesh && admission.mayReplace(serial));
   }
 
-  /** Takes links of this mesh, vouchers, and charters of other meshes. */
+  /** Applies this mesh's list of links, a voucher, or another mesh's charter, if the document is valid and new. */
   offer(content: Uint8Array): CharterOutcome {
     if (content[0] === LINKS_LEAD) return this.#offerLinks(content);
     const isVoucher = content[0] === VOUCHER_LEAD;
@@ -186,14 +192,17 @@ export class MeshLinks {
     return "applied";
   }
 
-  /** Whether the node has proven before that it belongs to a linked mesh to which this one offers something. */
+  /** Whether the node has proven before that it belongs to a linked mesh to which this mesh offers something. */
   hasProven(id: string): boolean {
     return this.#linked.some(
       ({ link, admission, vouched }) => link.offers.length > 0 && (vouched ?? admission).hasProven(id),
     );
   }
 
-  /** Undefined if the node proves to belong to none of the linked meshes, and to none for which a backbone vouches. */
+  /**
+   * Finds the mesh to which a node belongs. Returns undefined unless the node proves membership of a linked mesh, or of
+   * a mesh for which a backbone vouches.
+   */
   nodeOf(shown: Shown): LinkedNode | undefined {
     return this.#linkedNode(shown) ?? this.#vouchedNode(shown);
   }
@@ -206,7 +215,10 @@ export class MeshLinks {
     return undefined;
   }
 
-  /** A link decides about its mesh alone. And no mesh gets the name of another one. */
+  /**
+   * Whether this mesh or a direct link already uses the vouched mesh's name or key. A direct link takes precedence over
+   * the backbone, and two meshes must never share a name.
+   */
   #isTaken({ mesh, root }: VouchedNode): boolean {
     const isSame = (other: { readonly name: string; readonly root: string }) =>
       other.name === mesh || other.root === root;

@@ -1,21 +1,27 @@
 /**
- * What a link lets the nodes of the other mesh call: all handlers of a type (`broker`), or one of them (`broker:produce`). `archive:mesh.topic` stands
- * for the topics that nodes of this type keep for the other mesh, and opens no handler. With `topic:toys`, the other mesh reads the topic `toys` of this one.
+ * An offer says what a link lets the nodes of the other mesh use:
+ *
+ * - `broker` offers all handlers of that node type.
+ * - `broker:produce` offers a single handler.
+ * - `archive:mesh.topic` lets the other mesh store its topics at nodes of the type `archive`, and offers no handler.
+ * - `topic:toys` lets the other mesh read this mesh's topic `toys`.
  */
 import { isNodeType, isOperationName, isReservedOperation } from "../names.js";
 
-/** With a type before it, offers the topics of the other mesh. */
+/** The offer `<type>:mesh.topic` lets the other mesh store its topics at nodes of that type. */
 export const TOPICS_OFFER = "mesh.topic";
-/** Before the name of a topic, in the place of a type. */
+/** The offer `topic:<name>` lets the other mesh read one topic of this mesh. */
 const TOPIC_PREFIX = "topic:";
 
 export interface Offer {
   readonly type: string;
-  /** Undefined: all handlers, and topics. */
+  /**
+   * The offered operation. If it is undefined, the offer covers all handlers of the type, and the storage of topics.
+   */
   readonly operation: string | undefined;
 }
 
-/** Undefined if the text is no offer. */
+/** Returns undefined if the string is not a valid offer. */
 export function parseOffer(text: string): Offer | undefined {
   const [type = "", operation, ...rest] = text.split(":");
   if (!isNodeType(type) || rest.length > 0) return undefined;
@@ -23,7 +29,7 @@ export function parseOffer(text: string): Offer | undefined {
   return isOperationName(operation) && !isReservedOperation(operation) ? { type, operation } : undefined;
 }
 
-/** The topics of the mesh itself that the other one may read. */
+/** Returns the topics of this mesh that the linked mesh may read. */
 export function offeredTopics(offers: readonly string[]): readonly string[] {
   return offers.filter(isTopic).map((offer) => offer.slice(TOPIC_PREFIX.length));
 }
@@ -36,14 +42,17 @@ export function offeredTypes(offers: readonly string[]): readonly string[] {
   return [...new Set(offers.filter((offer) => !isTopic(offer)).map(typeOf))];
 }
 
-/** Whether nodes of `type` may be called with this operation. Those that read and write topics begin with `mesh.topic.`. */
+/**
+ * Whether nodes of `type` may be called with this operation. All operations that begin with `mesh.topic.` are covered
+ * by the one offer `mesh.topic`.
+ */
 export function isOffered(offers: readonly string[], type: string, operation: string): boolean {
   const wanted = operation.startsWith(`${TOPICS_OFFER}.`) ? TOPICS_OFFER : operation;
   const handler = `${type}:${wanted}`;
   return offers.includes(type) || (offers.includes(handler) && !isTopic(handler));
 }
 
-/** Whole types first, as they travel. */
+/** Sorts offers in the order in which they are encoded: offers of whole types come first. */
 export function inWireOrder(offers: readonly string[]): readonly string[] {
   const isNarrow = (offer: string) => offer.includes(":");
   return [...offers.filter((offer) => !isNarrow(offer)), ...offers.filter(isNarrow)];

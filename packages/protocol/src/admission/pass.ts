@@ -26,37 +26,46 @@ export type PassRole = "member" | "observer";
 
 export interface Pass {
   readonly role: PassRole;
-  /** The types that the holder may have. Empty: any type. */
+  /** The node types that the holder may have. An empty list allows any type. */
   readonly types: readonly string[];
-  /** Counts up while issuers renew passes. This version writes 0 and does not check it. */
+  /** A counter that is reserved for the renewal of passes. This version writes 0 and does not check it. */
   readonly season: number;
   /** The first 16 digits of the key that signed the pass. */
   readonly issuer: string;
-  /** The first 16 digits of the mesh's authority. It tells a node whose issuer was removed from one of another mesh with the same name. */
+  /**
+   * The first 16 digits of the key of the mesh's authority. They distinguish a pass whose issuer was removed from a
+   * pass of another mesh with the same name.
+   */
   readonly root: string;
-  /** When it was issued, in Unix seconds by the issuer's clock. Only for people: no rule depends on it. */
+  /** The time of issue, in Unix seconds by the issuer's clock. It is only displayed, and no check depends on it. */
   readonly issuedAtS: number;
 }
 
-/** `bytes`: the encoded pass, as hellos and records carry it. */
+/** A pass with its signature. `bytes` is the encoded pass, as it appears in hellos and records. */
 export interface SignedPass extends Pass, SignedBytes {}
 
-/** The node that a pass is for, or another mesh. */
+/** The holder of a pass, which is a node or another mesh. */
 export interface PassHolder {
   /** The mesh that the pass is for. */
   readonly mesh: string;
   /** The node's id, or the public key of the other mesh's authority. */
   readonly id: string;
-  /** The pass says which name the authority with this key has. It admits no node, and the pass of a node says nothing about a mesh. */
+  /**
+   * True if the holder is a mesh. Such a pass ties a mesh name to the key of that mesh's authority. A mesh's pass is
+   * never valid for a node, and a node's pass is never valid for a mesh.
+   */
   readonly isMesh?: boolean;
 }
 
-/** A node's id is a key, too. Without a domain of its own, a node of type `berlin` could act as the authority of a mesh with this name. */
+/**
+ * Passes for meshes have their own signature domain, because a node's id is also a key. Otherwise a node of the type
+ * `berlin` could use its pass to act as the authority of a mesh called `berlin`.
+ */
 const MESH_PASS: SignedKind = { what: "pass", domain: "meshwork/mesh-pass/1", lead: [], maxBytes: MAX_PASS_BYTES };
 const NODE_PASS: SignedKind = { ...MESH_PASS, domain: "meshwork/pass/1" };
 const ROLES = ["member", "observer"] as const satisfies readonly PassRole[];
 const PASS = new Message({
-  // A role of a later version grants the least.
+  // An unknown role from a later version is decoded as the role with the fewest rights.
   role: choice(1, ROLES, "observer"),
   types: list(MAX_PASS_TYPES, "types of a pass", nodeType(2)),
   season: orElse(uint(3), 0),

@@ -1,8 +1,8 @@
 /**
- * One line of text that people copy from one mesh to another: `<mesh>:<base32>`, for tickets and links.
+ * The text format of tickets and link codes, `<mesh>:<base32>`.
  *
- * They paste it from chats and terminals. Line breaks, blanks, quotes and upper case are therefore accepted, and a checksum finds missing
- * characters.
+ * People paste these strings from chats and terminals. The parser therefore accepts line breaks, spaces, quotes and
+ * upper case, and a checksum detects missing characters.
  */
 import { DecodeError } from "../errors.js";
 import { isMeshName } from "../names.js";
@@ -11,7 +11,7 @@ import { decodeProto, type ProtoReader } from "../wire/protobuf.js";
 const CHECKSUM_BYTES = 4;
 
 export interface LineKind<T> {
-  /** Such as "ticket", for errors. */
+  /** What error messages call this kind of string, such as "ticket". */
   readonly what: string;
   readonly maxBytes: number;
   readonly read: (reader: ProtoReader) => T;
@@ -25,7 +25,10 @@ export function formatLine(mesh: string, content: Uint8Array): string {
   return `${mesh}:${toBase32(bytes)}`;
 }
 
-/** Throws the `error` of the kind, which says what is wrong. Never repeats the text, because it may contain a secret. */
+/**
+ * Parses a ticket or a link code. If the text is invalid, throws the kind's `error` with the reason. The error never
+ * quotes the encoded content, because it may contain a secret.
+ */
 export function parseLine<T>(text: string, { what, maxBytes, read, error: fail }: LineKind<T>): T & { mesh: string } {
   const cleaned = text.replace(/[\s"'`“”‘’\u200b\ufeff]/g, "");
   const colon = cleaned.indexOf(":");
@@ -62,7 +65,7 @@ function checksum(mesh: string, content: Uint8Array): number {
   return ~crc >>> 0;
 }
 
-/** Base32 without padding (RFC 4648). Upper and lower case mean the same, so texts survive being typed or shown as a QR code. */
+/** Base32 without padding (RFC 4648). It ignores case, so that the strings are easy to type or to show as a QR code. */
 const ALPHABET = "abcdefghijklmnopqrstuvwxyz234567";
 
 export function toBase32(bytes: Uint8Array): string {
@@ -70,7 +73,10 @@ export function toBase32(bytes: Uint8Array): string {
   return bits.replace(/.{1,5}/g, (digit) => ALPHABET[Number.parseInt(digit.padEnd(5, "0"), 2)]!);
 }
 
-/** Returns the position of the first wrong character instead if there is one. Ignores the unused bits at the end. */
+/**
+ * Decodes base32, and ignores the unused bits at the end. For an invalid string, returns the index of the first invalid
+ * character.
+ */
 export function fromBase32(text: string): Uint8Array | number {
   const digits = Array.from(text.toLowerCase(), (digit) => ALPHABET.indexOf(digit));
   if (digits.includes(-1)) return digits.indexOf(-1);

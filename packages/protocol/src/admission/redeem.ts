@@ -1,6 +1,7 @@
 /**
- * The two frames between a guest and a member, on a connection of the protocol `/meshwork-admission/1`. The guest redeems an
- * invitation, or sends an empty request to learn at which address it is seen. QUIC has proven both ids before.
+ * The request and the answer that a guest and a member exchange over the protocol `/meshwork-admission/1`. The guest
+ * redeems an invitation, or sends an empty request to learn the address at which the member sees it. The QUIC handshake
+ * has already authenticated both node ids.
  */
 import { parseSeed } from "../seeds.js";
 import {
@@ -21,7 +22,7 @@ import { MAX_CHARTER_BYTES } from "./charter.js";
 import { TICKET_SECRET_BYTES } from "./ticket.js";
 
 export const MAX_REDEEM_BYTES = 256;
-/** Enough for a full charter, a pass, and 16 seeds with the longest host names. */
+/** This size is enough for a full charter, a pass, and 16 seeds with the longest host names. */
 export const MAX_REDEEMED_BYTES = 12_288;
 
 export interface RedeemRequest {
@@ -42,7 +43,7 @@ export type RedeemAnswer =
     }
   /** The address at which the member sees the guest. Empty if there is no direct path. */
   | { readonly kind: "seen"; readonly address: string }
-  /** Says why, as one sentence for the operator of the guest. */
+  /** `why` gives the reason for the refusal, as one sentence for the operator of the guest. */
   | { readonly kind: "refused"; readonly why: string };
 
 const MAX_SEEDS = 16;
@@ -78,7 +79,8 @@ export function decodeRedeem(content: Uint8Array): RedeemRequest {
 export function encodeRedeemAnswer(answer: RedeemAnswer): Uint8Array {
   if (answer.kind === "refused") return ANSWER.encode({ why: answer.why.slice(0, MAX_WHY_BYTES) });
   if (answer.kind === "seen") return ANSWER.encode({ seen: answer.address });
-  // Earlier versions refuse a longer answer. Even beside a full charter and full rules, nine seeds fit.
+  // Drop seeds until the answer fits, because earlier versions refuse a longer answer. Nine seeds fit even with a
+  // charter and rules of the maximum size.
   for (let seeds = MAX_SEEDS; ; seeds--) {
     const encoded = ANSWER.encode({ ...answer, seeds: answer.seeds.slice(0, seeds) });
     if (encoded.length <= MAX_REDEEMED_BYTES || seeds === 0) return encoded;

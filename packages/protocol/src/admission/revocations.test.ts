@@ -1,4 +1,6 @@
-/** The documents after the byte 0x07: pages of revocations, rules, and the messages that carry them. */
+/**
+ * Tests the documents that begin with the byte 0x07 (rules and pages of revocations), and the messages that carry them.
+ */
 import { expect, test } from "vitest";
 import { testId } from "../membership/testing/records.js";
 import { testSigner, testVerify } from "../membership/testing/signatures.js";

@@ -17,14 +17,17 @@ import { MAX_DOCUMENT_BYTES, signDocument } from "./signed-document.js";
 export const MAX_REVOCATIONS = 100_000;
 /** With the longest name of a mesh, a full page takes about 4,020 bytes. */
 export const REVOCATIONS_PER_PAGE = 240;
-/** A full list has 416 pages. The rest is room for the pages that copies of the authority's file sign differently. */
+/**
+ * A full list has 416 pages. The limit is higher, because copies of the authority's file can sign different pages with
+ * the same index.
+ */
 export const MAX_REVOCATION_PAGES = 1_024;
 const REVOCATIONS_KIND = 0x02;
 const ID_BYTES = REVOKED_DIGITS / 2;
 
 export interface RevocationPage {
   readonly mesh: string;
-  /** The place of the page in the list, counted from 0. */
+  /** The index of the page in the list, counted from 0. */
   readonly index: number;
   /** The first 32 digits of the removed nodes' ids. */
   readonly revoked: readonly string[];
@@ -75,10 +78,11 @@ export function decodeRevocationPage(content: Uint8Array): SignedRevocationPage 
 }
 
 /**
- * The pages of one mesh that a node has. A revocation is never forgotten:
+ * The pages of revocations that a node has for one mesh. A revocation is never forgotten:
  *
  * 1. A page replaces another page with the same index only if it contains all ids of that page.
- * 2. Otherwise both pages stay. Copies of the authority's file have then revoked different nodes, and all of them count.
+ * 2. Otherwise both pages stay, and the revocations of both apply. This happens if copies of the authority's file were
+ * used to revoke different nodes.
  *
  * Owner: the mesh's `Admission`, or the authority's file. Bound: `MAX_REVOCATION_PAGES`; further pages are refused.
  */

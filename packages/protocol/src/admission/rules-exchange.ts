@@ -9,7 +9,7 @@ import { MAX_REVOCATION_PAGES } from "./revocations.js";
 import { MAX_DOCUMENT_BYTES } from "./signed-document.js";
 
 export const RULES_OPERATION = "mesh.rules";
-/** The receiver checks the signatures of one message without a pause, so a message has few documents. */
+/** A message holds only a few documents, because the receiver checks all their signatures without yielding. */
 export const MAX_EXCHANGED_DOCUMENTS = 32;
 /** A node holds the rules, and the pages of its own mesh and of each linked mesh. */
 export const MAX_HELD_DOCUMENTS = 1 + (1 + MAX_LINKS) * MAX_REVOCATION_PAGES;
@@ -38,7 +38,7 @@ export function fingerprintOf({ signature }: SignedBytes): number {
   return signature.subarray(0, FINGERPRINT_BYTES).reduce((sum, byte) => sum * 256 + byte, 0);
 }
 
-/** The digest differs if two nodes have different documents. It is 0 without any. */
+/** Returns a digest that differs if two nodes have different documents. The digest of no documents is 0. */
 export function digestOfDocuments(documents: readonly SignedBytes[]): number {
   return documents.reduce((sum, document) => (sum + fingerprintOf(document)) % 256 ** FINGERPRINT_BYTES, 0);
 }

@@ -1,9 +1,9 @@
 /**
  * The rules of a mesh say who may write, read and keep each topic, and for how long its events stay. The mesh's
- * authority signs them, and every node enforces the newest ones (docs/how-to/rules.md).
+ * authority signs the rules, and every node enforces the newest rules (docs/how-to/rules.md).
  *
- * They travel like the links (docs/protocol/admission.proto). They are a document of their own, because earlier versions
- * drop the fields that they do not know.
+ * The rules are distributed like the links (docs/protocol/admission.proto). They are a separate document, because
+ * earlier versions would drop unknown fields from an existing document.
  */
 import { DecodeError } from "../errors.js";
 import { ALL_TOPICS, isOperationName } from "../names.js";
@@ -23,7 +23,7 @@ import {
 import { hasSigned, openSigned, type Sign, type SignedBytes, type SignedKind, type Verify } from "../wire/signed.js";
 import { MAX_DOCUMENT_BYTES, signDocument } from "./signed-document.js";
 
-/** A second byte follows, which says what kind of document it is. */
+/** The first byte of rules and of pages of revocations. A second byte tells the two kinds apart. */
 export const RULES_LEAD = 0x07;
 const RULES_KIND = 0x01;
 const MAX_PATTERN_BYTES = 65;
@@ -31,21 +31,21 @@ const DAY_S = 86_400;
 
 /** The lists name types of nodes. A missing list allows every type. */
 export interface Rule {
-  /** A topic such as `sales`, all topics that begin alike such as `logs.*`, or `*`. */
+  /** A topic such as `sales`, a prefix pattern such as `logs.*`, or `*` for all topics. */
   readonly topic: string;
   readonly writers?: readonly string[] | undefined;
   readonly readers?: readonly string[] | undefined;
-  /** These types may also write and read. */
+  /** The node types that may keep the topic. They may also write and read it. */
   readonly keepers?: readonly string[] | undefined;
-  /** The events of these types stay readable, but keepers take no new ones. */
+  /** The node types that used to be writers. Their events stay readable, but keepers accept no new events from them. */
   readonly formerWriters?: readonly string[] | undefined;
-  /** The records that these types have written for groups and hubs still count. */
+  /** The node types that used to be keepers. The records that they have written for groups and hubs stay valid. */
   readonly formerKeepers?: readonly string[] | undefined;
   /** Every node deletes events that are this much older than the topic's newest event. */
   readonly days?: number | undefined;
-  /** MQTT hubs use the topic, so `.retained` and `.sessions` belong to it. */
+  /** True if MQTT hubs use the topic. The rule then also covers `<topic>.retained` and `<topic>.sessions`. */
   readonly isMqtt?: boolean | undefined;
-  /** Every node removes the topic and refuses its name. Only a rule for one topic can say this. */
+  /** If true, every node removes the topic and refuses its name. This is not allowed in a rule with a pattern. */
   readonly isDeleted?: boolean | undefined;
 }
 
@@ -60,7 +60,7 @@ export interface Rules {
 
 export interface SignedRules extends Rules, SignedBytes {}
 
-/** Whether a rule can have this text as its `topic`. */
+/** Whether this string is valid as the `topic` of a rule. */
 export const isRulePattern = (text: string): boolean =>
   text === ALL_TOPICS || isOperationName(text.endsWith(".*") ? text.slice(0, -2) : text);
 
@@ -117,7 +117,7 @@ const RULES = new Message({
   root: nodeId(4, "root"),
 });
 
-/** Says why no node would take these rules. */
+/** Returns the reason why the rules are invalid, or undefined if they are valid. */
 function faultOf({ rules }: Rules): string | undefined {
   const topics = new Set<string>();
   for (const { topic, isDeleted } of rules) {
@@ -147,7 +147,7 @@ export function decodeRules(content: Uint8Array): SignedRules {
   return { ...rules, ...signed };
 }
 
-/** True if the rules' own root signed them. The caller decides whether it follows that root. */
+/** Whether the authority named in the rules has signed them. The caller decides whether to trust that authority. */
 export function verifyRules(rules: SignedRules, verify: Verify): boolean {
   return hasSigned(rules.root, KIND, rules, verify);
 }

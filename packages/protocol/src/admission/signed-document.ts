@@ -1,10 +1,11 @@
 /**
- * What charters and links have in common. Each is a signed payload after a leading byte, and travels as the same bytes everywhere. The
- * authority counts its documents, and the one with the highest serial applies.
+ * Shared code for the documents that an authority signs, such as charters and links. Each document consists of a
+ * leading byte and a signed payload, and has the same bytes wherever it is sent or stored. The authority numbers its
+ * documents, and the document with the highest serial applies.
  */
 import { type Sign, type SignedBytes, type SignedKind, signPayload } from "../wire/signed.js";
 
-/** The limit of a broadcast. */
+/** A document has to fit into one broadcast. */
 export const MAX_DOCUMENT_BYTES = 4_056;
 
 /** Throws `RangeError` if the document is too large for a broadcast. */
@@ -20,8 +21,9 @@ interface Numbered {
 }
 
 /**
- * Compares a document with the one in force. Two different ones with the same serial come from copies of the authority's file. The lower bytes
- * then win at every node, and the other document is a `conflict`.
+ * Compares an offered document with the document in force. Copies of the authority's file can produce different
+ * documents with the same serial. Every node then chooses the document whose bytes sort first, and the other document
+ * is a `conflict`.
  */
 export function orderOf(offered: Numbered, inForce: Numbered | undefined): "newer" | "known" | "older" | "conflict" {
   if (inForce === undefined || offered.serial > inForce.serial) return "newer";

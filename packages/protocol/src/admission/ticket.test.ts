@@ -1,4 +1,4 @@
-/** Tickets as people paste them: wrapped, quoted, in upper case, and damaged. */
+/** Tests tickets as people paste them: wrapped, quoted, in upper case, or damaged. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { MeshError } from "../errors.js";
@@ -68,12 +68,12 @@ test.each([
 ])("a ticket of %s gets a message that names the cause", (_, text, why) => {
   const message = whyNot(text);
   expect(message).toContain(why);
-  // A ticket is a secret, and messages end up in logs.
+  // The message must not quote the ticket, because a ticket is a secret and messages end up in logs.
   expect(message).not.toContain(TEXT.slice(10, 40));
 });
 
 test("a ticket of a later version says that this program is too old", () => {
-  // Complete, but without anything that this version can redeem.
+  // This ticket has a correct checksum, but no field that this version can redeem.
   const bytes = Uint8Array.from([0x3a, 0x01, 0x07, 0, 0, 0, 0]);
   new DataView(bytes.buffer).setUint32(3, crc32([...Buffer.from("mesh1"), 0x3a, 0x01, 0x07]));
   expect(whyNot(`mesh1:${toBase32(bytes)}`)).toContain("update this program");
@@ -116,7 +116,7 @@ function swapped(text: string): string {
   return text.slice(0, at) + text[at + 1] + text[at] + text.slice(at + 2);
 }
 
-/** CRC-32 as in zip files, by its definition. */
+/** An independent implementation of the CRC-32 that zip files use. */
 function crc32(bytes: readonly number[]): number {
   let crc = 0xffff_ffff;
   for (const byte of bytes) {

@@ -26,7 +26,7 @@ import { type ProtoReader, required } from "../wire/protobuf.js";
 import type { PassRole } from "./pass.js";
 import { formatLine, type LineKind, parseLine } from "./pasted-line.js";
 
-/** A seed within tickets and links (`Seed` in docs/protocol/admission.proto). */
+/** The maximum size of a seed in a ticket or a link (`Seed` in docs/protocol/admission.proto). */
 const MAX_SEED_BYTES = 600;
 const isHostAddress = (address: string) => !("why" in parseHostAddress(address));
 const SEED = new Message({
@@ -42,9 +42,9 @@ export interface Ticket {
   /** The public key of the mesh's authority. */
   readonly root: string;
   readonly role: PassRole;
-  /** The type that the node will have. Undefined: its operator chooses. */
+  /** The type that the node will have. If it is undefined, the node's operator chooses the type. */
   readonly type?: string | undefined;
-  /** Nodes to join through. For an invitation, the issuer with each of its addresses. */
+  /** The nodes to join through. An invitation lists its issuer here, once for each address. */
   readonly seeds: readonly Seed[];
   readonly grant:
     | { readonly kind: "invitation"; readonly secret: Uint8Array }
@@ -52,7 +52,7 @@ export interface Ticket {
 }
 
 export const TICKET_SECRET_BYTES = 16;
-/** Enough for 16 seeds with the longest host names and a pass. */
+/** This size is enough for a pass and 16 seeds with the longest host names. */
 const MAX_TICKET_BYTES = 6_144;
 const MAX_SEEDS = 16;
 const TICKET = new Message({

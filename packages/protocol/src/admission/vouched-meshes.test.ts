@@ -1,4 +1,7 @@
-/** Meshes without a link of their own: the backbone's pass ties their name to their key, and their charter says who belongs to them. */
+/**
+ * Tests meshes that have no direct link. The backbone's pass ties such a mesh's name to its key, and the mesh's charter
+ * says who belongs to it.
+ */
 import { expect, test } from "vitest";
 import { testId } from "../membership/testing/records.js";
 import { testVerify } from "../membership/testing/signatures.js";
@@ -16,7 +19,7 @@ const revoking = (id: string) => ({ revoked: [id.slice(0, REVOKED_DIGITS)] });
 const meshPass = (changes: Partial<Pass> = {}, holder = {}, issuer = ROOT) =>
   testPass({ types: ["berlin"], ...changes }, { mesh: "backbone", id: BERLIN, isMesh: true, ...holder }, issuer).bytes;
 const charter = (changes: Partial<Charter> = {}) => testCharter({ mesh: "berlin", root: BERLIN, ...changes }).bytes;
-/** What a node of Berlin shows. */
+/** Returns what a node of the mesh berlin presents in its hello. */
 const shown = (changes: Partial<Pass> = {}, issuer = BERLIN, type = "desk") => {
   const pass = { root: BERLIN.slice(0, KEY_PREFIX_DIGITS), types: ["desk"], ...changes };
   return {
@@ -73,7 +76,7 @@ test("a speaker cannot act as its mesh's authority, because its pass is that of 
   const applicant = { id: BERLIN, role: "member", type: "berlin" } as const;
   expect(backbone.standingOf({ ...applicant, credential: speaker }).admitted).toBe(true);
   expect(meshes.offer(charter(), speaker)).toBe("foreign");
-  // Nor does the pass of a mesh let its authority join the backbone.
+  // The authority of a mesh cannot use the mesh's pass to join the backbone as a node either.
   expect(backbone.standingOf({ ...applicant, credential: meshPass() }).admitted).toBe(false);
 });
 

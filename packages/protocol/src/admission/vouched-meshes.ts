@@ -1,13 +1,15 @@
 /**
- * The meshes for which a backbone vouches. A link with the backbone also admits their nodes. A pure state machine: charters go in, each with the
- * mesh's pass, and it says which mesh a node belongs to.
+ * The meshes for which a backbone vouches. A link with the backbone also admits the nodes of these meshes. This pure
+ * state machine takes each mesh's charter and pass as input, and says which mesh a node belongs to.
  *
- * 1. A mesh needs a pass of the backbone's authority for its key and its name. An issuer's pass or that of a node does not count.
- * 2. The pass ends when the newest charter of the backbone revokes the mesh's key.
- * 3. A node belongs to the mesh only with a pass for a member, by the mesh's newest known charter. Without any charter, it does not.
+ * 1. A mesh needs a pass for its key and its name, signed by the backbone's authority. A pass signed by an issuer is
+ * not valid, and neither is a node's pass.
+ * 2. The pass becomes invalid when the newest charter of the backbone revokes the mesh's key.
+ * 3. A node belongs to the mesh only if its member's pass is valid under the mesh's newest known charter. While no
+ * charter is known, no node belongs to the mesh.
  *
- * Owner: the node, one for each linked backbone. Bounds: `maxMeshes` charters; the one that changed least recently leaves first. `MAX_EARLY` charters
- * wait for their voucher.
+ * Owner: the node, one for each linked backbone. Bounds: `maxMeshes` charters, of which the least recently changed is
+ * evicted first, and `MAX_EARLY` charters that wait for their voucher.
  */
 import { dropOldest, setNewest } from "../drop-oldest.js";
 import { DecodeError } from "../errors.js";
@@ -20,12 +22,12 @@ import { decodeCharter, type SignedCharter } from "./charter.js";
 import { decodePass, KEY_PREFIX_DIGITS, verifyPass } from "./pass.js";
 
 export const MAX_VOUCHED_MESHES = 1_000;
-/** Of each mesh. A node whose pass is forgotten only costs another check of its signature. */
+/** The number of verified passes that are cached per mesh. A cache miss costs only one more signature check. */
 const MAX_PROVEN = 32;
 const MAX_EARLY = 16;
 
 export interface VouchedMeshesOptions {
-  /** The link's `Admission` of the backbone, which has its newest charter. */
+  /** The `Admission` that holds the backbone's newest charter. */
   readonly backbone: Admission;
   readonly verify: Verify;
   readonly maxMeshes?: number;
@@ -37,7 +39,7 @@ export interface VouchedNode {
   readonly mesh: string;
   /** The public key of the mesh's authority. */
   readonly root: string;
-  /** Undefined if its pass does not name its type. */
+  /** The node's type. Undefined if the node's pass names no type. */
   readonly type: string | undefined;
 }
 
@@ -50,9 +52,15 @@ export class VouchedMeshes {
   readonly #backbone: VouchedMeshesOptions["backbone"];
   readonly #verify: Verify;
   readonly #maxMeshes: number;
-  /** By name and key, because the backbone may vouch for a new key before it revokes the old one. */
+  /**
+   * The meshes, indexed by both name and key, because the backbone may vouch for a mesh's new key before it revokes the
+   * old key.
+   */
   readonly #meshes = new Map<string, Vouched>();
-  /** By key. A charter and its voucher are two broadcasts, and the charter may be the faster one. */
+  /**
+   * The charters that arrived before their vouchers, by the authority's key. A charter and its voucher are separate
+   * broadcasts, which can arrive in either order.
+   */
   readonly #early = new Map<string, Uint8Array>();
 
   constructor({ backbone, verify, maxMeshes = MAX_VOUCHED_MESHES }: VouchedMeshesOptions) {
@@ -61,31 +69,34 @@ export class VouchedMeshes {
     this.#maxMeshes = maxMeshes;
   }
 
-  /** How many meshes it keeps. */
+  /** The number of known meshes. */
   get size(): number {
     return this.#meshes.size;
   }
 
-  /** Differs if two nodes have other charters. 0 without any. */
+  /** A digest that differs if two nodes have different charters. It is 0 if there are no charters. */
   get digest(): number {
-    // Signatures are random enough. 1,000 numbers of 40 bits add up to less than 53 bits.
+    // The first 40 bits of a signature serve as a hash. The sum of 1,000 such numbers is still a safe integer.
     const partOf = ({ signature }: SignedCharter) => signature.slice(0, 5).reduce((sum, byte) => sum * 256 + byte, 0);
     return this.#complete().reduce((sum, { charter }) => sum + partOf(charter), 0);
   }
 
-  /** For each mesh its voucher, and then its charter. */
+  /** Returns each mesh's voucher, followed by that mesh's charter. */
   documents(): readonly Uint8Array[] {
     return this.#complete().flatMap(({ voucher, charter }) => [encodeVoucher(voucher), charter.bytes]);
   }
 
-  /** Those with a charter for which the backbone still vouches. */
+  /** Returns the meshes whose charter is known, and for which the backbone still vouches. */
   #complete(): { readonly voucher: Voucher; readonly charter: SignedCharter }[] {
     return [...this.#meshes.values()].flatMap(({ voucher, admission: { charter } }) =>
       charter === undefined || this.#backbone.isRevoked(voucher.root) ? [] : { voucher, charter },
     );
   }
 
-  /** Takes a voucher. The charter of the mesh may follow. `foreign`: the backbone does not vouch for it. */
+  /**
+   * Applies a voucher. The mesh's charter may arrive later. Returns `foreign` if the backbone does not vouch for the
+   * mesh.
+   */
   vouch(content: Uint8Array): CharterOutcome {
     const voucher = readable(content, decodeVoucher);
     const mesh = voucher && readable(voucher.pass, decodePass)?.types[0];
@@ -144,7 +155,7 @@ export class VouchedMeshes {
     return verifyPass(pass, { mesh: backbone.mesh, id: root, isMesh: true }, backbone.root, this.#verify);
   }
 
-  /** Undefined if the node does not prove to belong to a mesh for which the backbone vouches. */
+  /** Returns undefined unless the node proves membership of a mesh for which the backbone vouches. */
   nodeOf(shown: Shown): VouchedNode | undefined {
     const { mesh, passes } = shown;
     const credential = passes.find((each) => each.mesh === mesh)?.pass;
@@ -157,7 +168,7 @@ export class VouchedMeshes {
   }
 }
 
-/** Passes name the key of their authority by its first digits. */
+/** The map key uses only the first digits of the authority's key, because a pass contains no more than those. */
 function keyOf(mesh: string, root: string): string {
   return `${mesh} ${root.slice(0, KEY_PREFIX_DIGITS)}`;
 }
@@ -173,8 +184,9 @@ export interface Voucher {
 const VOUCHER = new Message({ root: nodeId(1, "root"), pass: copied(bytes(2, MAX_PASS_BYTES, "pass")) });
 
 /**
- * A voucher tells the nodes of one mesh the key of another one, for which their backbone vouches. It contains the backbone's pass for that mesh, which
- * proves it, so the voucher itself is not signed. It travels before the charter of that mesh (docs/protocol/admission.proto).
+ * A voucher tells the nodes of one mesh the key of another mesh for which their backbone vouches. The voucher needs no
+ * signature, because it contains the backbone's signed pass for that mesh. It is sent before the charter of that mesh
+ * (docs/protocol/admission.proto).
  */
 export function encodeVoucher(voucher: Voucher): Uint8Array {
   return VOUCHER.encode(voucher, [VOUCHER_LEAD]);

@@ -20,9 +20,9 @@ import { PeerSet } from "./peer-set.js";
 export type NeighborRole = "member" | "observer" | "foreign";
 export type RoleOf = (peer: string) => NeighborRole;
 
-/** The places for observers, beside the capacity. */
+/** The number of slots for observers. They do not count against the capacity. */
 export const OBSERVER_PLACES = 2;
-/** The places within the capacity that are reserved for members. */
+/** The number of slots within the capacity that are reserved for members. */
 const MEMBER_PLACES = 2;
 
 export class ActiveView extends PeerSet {
@@ -56,7 +56,9 @@ export class ActiveView extends PeerSet {
       : this.sizeWithoutObservers < this.#capacity;
   }
 
-  /** True if the peer is a member and a peer of another implementation occupies a place reserved for members. */
+  /**
+   * True if the peer is a member, and a peer of another implementation occupies a slot that is reserved for members.
+   */
   hasReservedPlaceFor(peer: string): boolean {
     return this.#mustKeepMembers && this.#roleOf(peer) === "member" && this.#count("member") < MEMBER_PLACES;
   }

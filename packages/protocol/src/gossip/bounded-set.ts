@@ -1,8 +1,8 @@
 import { dropOldest } from "../drop-oldest.js";
 
 /**
- * A set of ids that drops its oldest entry when it is full. It holds marks that are removed only when a peer does
- * something. A peer that never does it costs a slot, but no further memory.
+ * A set of ids that drops its oldest entry when it is full. Use it for entries that are removed only when a peer
+ * responds, so that peers that never respond cannot make the set grow without limit.
  */
 export class BoundedSet extends Set<string> {
   readonly #capacity: number;

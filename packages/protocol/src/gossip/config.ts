@@ -8,7 +8,7 @@ import { BROADCAST_MAX_BYTES } from "../wire/gossip-codec.js";
 export const TIMER_SLACK_MS = 50;
 
 export const DEFAULT_GOSSIP_CONFIG = {
-  /** HyParView */
+  /** The settings of HyParView. */
   activeViewCapacity: 5,
   passiveViewCapacity: 30,
   /** Hops of a ForwardJoin (ARWL), and the remaining hops at which the joiner enters a passive view (PRWL). */
@@ -17,11 +17,16 @@ export const DEFAULT_GOSSIP_CONFIG = {
   shuffleRandomWalkLength: 6,
   shuffleActiveCount: 3,
   shufflePassiveCount: 4,
-  /** Ours; iroh-gossip shuffles every minute. Each shuffle opens a connection, and a node also finds neighbours in its directory. */
+  /**
+   * This differs from iroh-gossip, which shuffles every minute. Shuffles are rarer here, because each one opens a
+   * connection, and a node can also find neighbours in its directory.
+   */
   shuffleIntervalMs: 300_000,
   neighborRequestTimeoutMs: 500,
 
-  /** Plumtree. The first and all further timeouts for a message that was only announced. */
+  /**
+   * Plumtree's timeouts for a message that was announced but has not arrived: the first timeout, and each later one.
+   */
   graftFirstTimeoutMs: 80,
   graftNextTimeoutMs: 40,
   /** How long IHaves are collected before they are sent in one frame. */
@@ -32,7 +37,9 @@ export const DEFAULT_GOSSIP_CONFIG = {
   cacheEvictIntervalMs: 1_000,
   broadcastMaxBytes: BROADCAST_MAX_BYTES,
 
-  /** Joining (ours). The delays before the 2nd, 3rd and 4th Join while the topic has no neighbours. */
+  /**
+   * The delays before the 2nd, 3rd and 4th Join while the topic has no neighbours. iroh-gossip does not retry Joins.
+   */
   joinRetryDelaysMs: [1_000, 2_000, 4_000],
   /** The delay before every further Join. */
   joinRetrySteadyMs: 30_000,
@@ -41,7 +48,10 @@ export const DEFAULT_GOSSIP_CONFIG = {
   /** How many contacts get a Join at once. Each of them forwards it to its whole active view. */
   joinRetryFanout: 3,
 
-  /** Bounds (ours). The class that holds a collection says what it drops when it is full. */
+  /**
+   * The limits of the collections, which iroh-gossip does not have. The class that holds a collection says what it
+   * drops at the limit.
+   */
   contactsCapacity: 64,
   pendingNeighborsCapacity: 4_096,
   keepMarksCapacity: 128,
@@ -55,7 +65,7 @@ export const DEFAULT_GOSSIP_CONFIG = {
 
 export type GossipConfig = Readonly<typeof DEFAULT_GOSSIP_CONFIG>;
 
-/** The defaults with `overrides`. Throws RangeError for unusable values. */
+/** Returns the defaults with `overrides` applied. Throws RangeError for unusable values. */
 export function gossipConfig(overrides: Partial<GossipConfig> = {}): GossipConfig {
   const config = { ...DEFAULT_GOSSIP_CONFIG, ...overrides };
   if (config.activeViewCapacity < 1 || config.passiveViewCapacity < 1) throw new RangeError("views hold at least one");

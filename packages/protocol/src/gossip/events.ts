@@ -12,7 +12,10 @@ export type GossipTimer =
   | { readonly kind: "send-ihave" }
   | { readonly kind: "graft"; readonly messageId: string }
   | { readonly kind: "evict-cache" }
-  /** Ours: repeats the Join with back-off while the topic has no neighbours. The machine ignores all tokens but the newest. */
+  /**
+   * Repeats the Join with back-off while the topic has no neighbours (not in iroh-gossip). Only the timer with the
+   * newest token has an effect.
+   */
   | { readonly kind: "join-retry"; readonly token: number };
 
 /** Options of one topic. The first join of a topic sets them; later joins ignore them. */
@@ -27,12 +30,15 @@ export type GossipInput =
       readonly kind: "join";
       readonly peers: readonly string[];
       readonly options?: TopicOptions;
-      /** For healing contacts: how long they are protected from eviction once they are neighbours. */
+      /** How long these peers are protected from eviction once they are neighbours. Set when healing a partition. */
       readonly protectMs?: number | undefined;
     }
-  /** Only one end considers the other a neighbour, as found by the failure detector. Asks the peer again, or sends a Disconnect. */
+  /**
+   * The failure detector has found that only one of two peers considers the other a neighbour. The node asks the peer
+   * again, or sends it a Disconnect.
+   */
   | { readonly kind: "repair"; readonly peer: string }
-  /** Members that may become neighbours, for an active view with too few peers. */
+  /** Offers members as possible neighbours, because the active view has too few peers. */
   | { readonly kind: "replenish"; readonly peers: readonly string[] }
   /** Ends the link to this peer at both ends. The peer stays a candidate. */
   | { readonly kind: "drop"; readonly peer: string }
@@ -43,7 +49,9 @@ export type GossipInput =
   | { readonly kind: "broadcast"; readonly content: Uint8Array; readonly scope: GossipScope["kind"] }
   /** Our own PeerData changed. */
   | { readonly kind: "own-data"; readonly data: Uint8Array | undefined }
-  /** More contacts for rejoining: seeds or members of the directory. Sends nothing while the topic has neighbours. */
+  /**
+   * Adds seeds or members of the directory as contacts for rejoining. Nothing is sent while the topic has neighbours.
+   */
   | { readonly kind: "contacts"; readonly peers: readonly string[] }
   | { readonly kind: "quit" };
 

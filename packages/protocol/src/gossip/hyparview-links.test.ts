@@ -1,4 +1,4 @@
-/** Repairs of single links, and protected contacts. The simulator's `gossip.test.ts` tests whole swarms. */
+/** Tests the repair of single links, and protected contacts. The simulator's `gossip.test.ts` tests whole swarms. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { idOf as peer } from "../testing/ids.js";
@@ -20,7 +20,7 @@ test("repair sends one request to a neighbour, two to a peer that may hold the l
   feed({ kind: "own-data", data: undefined }, 0);
   expect(words(feed({ kind: "repair", peer: peer(9) }, 0))).toEqual(["neighbor high", "neighbor high"]);
   for (let number = 1; number <= 4; number++) contact(peer(number), 0);
-  // The pending mark of the first request does not stop the second.
+  // The second request is sent although the first request is still pending.
   expect(words(feed({ kind: "repair", peer: peer(1) }, 0))).toEqual(["neighbor low"]);
   expect(words(feed({ kind: "repair", peer: peer(1) }, 0))).toEqual(["neighbor low"]);
   expect(words(feed({ kind: "repair", peer: peer(9) }, 0))).toEqual(["neighbor low", "neighbor low"]);
@@ -77,7 +77,7 @@ test("other peers cannot evict a healing contact within one minute", () => {
           contacts.delete(gone);
         }
       }
-      // The protection ends.
+      // After a minute, the protection has ended and the contacts can be evicted.
       for (let number = 0; number < 400; number++) evict(peer(0x8_000 + number), nowMs + MINUTE_MS);
       expect([...swarm.active].filter((id) => contacts.has(id))).toEqual([]);
       expect(swarm.sizes().protectedContacts).toBe(0);

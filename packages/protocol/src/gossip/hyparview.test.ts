@@ -38,7 +38,7 @@ function machine(
     for (const each of peers) from(each, { kind: "neighbor", priority: "high", data: undefined });
   };
   const passive = (...peers: number[]) => {
-    // Peer 99's ShuffleReply brings these peers. The machine may also ask one of them.
+    // A ShuffleReply adds these peers to the passive view. The machine may then ask one of them to be a neighbour.
     from(0xeee, { kind: "shuffle-reply", nodes: peers.map((id) => ({ id: peer(id), data: undefined })) });
   };
   feed({ kind: "own-data", data: undefined });
@@ -237,7 +237,7 @@ describe("leaving", () => {
         from(1, { kind: "forward-join", peer: { id: peer(id), data: undefined }, ttl: 0 });
       passive(7);
       passive(8);
-      // The open request still takes the last place, so the ShuffleReply of the refusal asks nobody.
+      // The pending request still occupies the last slot, so the ShuffleReply before the refusal triggers no request.
       expect(from(7, { kind: "shuffle-reply", nodes: [] })).toEqual(["disconnect-peer 7"]);
       const next = ["neighbor low to 8", "neighbor-request in 500"];
       expect(from(7, { kind: "disconnect", alive: true })).toEqual([]);

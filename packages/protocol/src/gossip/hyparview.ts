@@ -57,8 +57,8 @@ export class HyParView {
   readonly passive: PassiveView;
   readonly #requests: NeighborRequests;
   /**
-   * Peers that left A but stay alive. They stay in P when their connection closes, which removes the mark. At the bound
-   * the oldest mark is removed.
+   * Peers that left the active view but are alive. Such a peer stays in the passive view when its connection closes,
+   * and is then removed from this set. If the set is full, its oldest entry is removed.
    */
   readonly #keep: BoundedSet;
   readonly #protected = new ProtectedContacts();
@@ -168,9 +168,9 @@ export class HyParView {
   }
 
   /**
-   * Accepts the newcomer, if necessary in place of another neighbour, and tells all other neighbours about it. Removes
-   * the pending mark first. The Rust version keeps it, and does not answer a restarted peer until the old connection
-   * times out.
+   * Accepts the newcomer, evicting another neighbour if necessary, and tells all other neighbours about it. Any pending
+   * request to the newcomer is forgotten first. iroh-gossip keeps that request, and therefore does not answer a
+   * restarted peer until the old connection times out.
    */
   #onJoin(from: string, data: Uint8Array | undefined, nowMs: number, out: GossipOutput[]): void {
     this.#requests.delete(from);
@@ -183,8 +183,8 @@ export class HyParView {
   }
 
   /**
-   * A newcomer takes a random walk through the swarm. The node at its end becomes a neighbour, once the newcomer has
-   * answered. A node on the way keeps the newcomer as a candidate.
+   * A ForwardJoin carries a newcomer's id on a random walk through the swarm. The last node of the walk becomes a
+   * neighbour, once the newcomer has answered. One node on the way adds the newcomer to its passive view.
    */
   #onForwardJoin(from: string, peer: PeerInfo, ttl: number, out: GossipOutput[]): void {
     if (peer.id === this.#self) return;
@@ -200,7 +200,7 @@ export class HyParView {
     out.push({ kind: "send", to: next, message: { kind: "forward-join", peer: forwardable(peer), ttl: ttl - 1 } });
   }
 
-  /** A request and its answer look the same on the wire. Only the pending mark shows which one this is. */
+  /** A Neighbor request and its answer look the same on the wire. The message is an answer if a request is pending. */
   #onNeighbor(
     from: string,
     priority: Priority,
@@ -213,7 +213,10 @@ export class HyParView {
     if (!added) this.#sendDisconnect(from, true, out);
   }
 
-  /** Returns false if all places are taken. A request with high priority then takes the place of another neighbour. */
+  /**
+   * Adds a neighbour, and returns false if there is no slot for it. If all slots are taken, a request with high
+   * priority evicts another neighbour.
+   */
   #addActive(
     peer: string,
     data: Uint8Array | undefined,
@@ -237,10 +240,7 @@ export class HyParView {
     return true;
   }
 
-  /**
-   * A random neighbour among those that may be evicted. Healing contacts under protection are chosen only if no other
-   * peer is left.
-   */
+  /** Picks a random neighbour that may be evicted. A protected contact is picked only if there is no other choice. */
   #chooseEviction(nowMs: number): string {
     const stays = (peer: string) => !this.active.isEvictable(peer);
     const isProtected = (peer: string) => this.#protected.has(peer, nowMs);
@@ -249,11 +249,12 @@ export class HyParView {
   }
 
   /**
-   * Crossing frames of an old and a new connection can leave a link that only one end holds. Either the peer accepts
-   * this request and both hold the link, or it refuses and neither does.
+   * Repairs a link that only one end holds, which can result when frames of an old and a new connection cross. The node
+   * sends a Neighbor request. If the peer accepts it, both ends hold the link; if the peer refuses, neither end does.
    *
-   * Our own pending mark would stop the request, so it is removed first. The peer may have such a mark as well. It would
-   * then take our first request for an answer and not reply. The second request finds no mark and gets a reply.
+   * A pending request would suppress the new request, so it is forgotten first. The peer may have a pending request
+   * too, and would then mistake our request for the answer and not reply. So a peer that is not our neighbour gets a
+   * second request, which it does answer.
    */
   #repair(peer: string, out: GossipOutput[]): void {
     if (peer === this.#self) return;
@@ -288,7 +289,9 @@ export class HyParView {
     out.push({ kind: "send", to: peer, message: { kind: "neighbor", priority, data: this.#ownData } });
   }
 
-  /** A shuffle takes a random walk, too. The node at its end exchanges candidates with the origin. */
+  /**
+   * A Shuffle takes a random walk through the swarm. The last node of the walk exchanges candidates with the origin.
+   */
   #onShuffle(from: string, message: Extract<SwarmMessage, { kind: "shuffle" }>, out: GossipOutput[]): void {
     const { origin, nodes, ttl } = message;
     if (origin === this.#self) return;
@@ -306,10 +309,11 @@ export class HyParView {
   }
 
   /**
-   * A neighbour that stays alive becomes a candidate, and remains one when its connection closes.
+   * Removes a neighbour. If the peer is alive, it moves to the passive view, and stays there when its connection
+   * closes.
    *
-   * An evicted peer keeps its pending mark, although its next request then looks like an answer. These marks dampen
-   * evictions: if 100 nodes join one contact at once, evictions end after 2 s, and without the marks after 100 s.
+   * A request to an evicted peer deliberately stays pending, although the peer's next request then looks like an
+   * answer. This dampens evictions: if 100 nodes join one contact at once, evictions end after 2 s instead of 100 s.
    */
   #remove(peer: string, reason: RemovalReason, out: GossipOutput[]): void {
     this.active.delete(peer);
@@ -327,14 +331,17 @@ export class HyParView {
     if (reason !== "random") this.#refill(peer, out);
   }
 
-  /** Gives the peer candidates to ask instead, as many as a shuffle carries besides its sender. */
+  /**
+   * Sends a Disconnect, preceded by other candidates that the peer can ask. It lists as many candidates as a Shuffle
+   * does.
+   */
   #sendDisconnect(peer: string, alive: boolean, out: GossipOutput[]): void {
     this.#shuffles.reply(peer, this.#config.shuffleActiveCount + this.#config.shufflePassiveCount, out);
     out.push({ kind: "send", to: peer, message: { kind: "disconnect", alive } });
     out.push({ kind: "disconnect-peer", peer });
   }
 
-  /** A peer that stays alive ends the link or refuses our request. Otherwise it leaves the topic. */
+  /** If `alive` is true, the peer only ends the link or refuses our request. Otherwise the peer leaves the topic. */
   #onDisconnect(from: string, alive: boolean, out: GossipOutput[]): void {
     this.#requests.delete(from);
     if (alive && !this.active.has(from)) this.#requests.countRefusal(this.active.size === 0);
@@ -343,8 +350,9 @@ export class HyParView {
   }
 
   /**
-   * The peer has died, unless it said before that it stays alive. If it was asked, the next candidate is asked now: the
-   * timer of the request will find no pending mark and ask nobody. In the Rust version, a failed dial ends the search.
+   * Treats the peer as dead, unless its Disconnect said that it stays alive. If a request to the peer was pending, the
+   * next candidate is asked now, because the timer of a removed request asks nobody. In iroh-gossip, a failed dial ends
+   * the search for neighbours.
    */
   #onConnectionClosed(peer: string, out: GossipOutput[]): void {
     const asked = this.#requests.delete(peer);
@@ -357,8 +365,8 @@ export class HyParView {
   }
 
   /**
-   * Asks a candidate if a place is free. Each call asks one at most. The Rust version counts a neighbour with a pending
-   * mark twice, which leaves views half full.
+   * Asks at most one candidate to become a neighbour, if a slot is free. A neighbour with a pending request occupies
+   * one slot. iroh-gossip counts such a neighbour twice, which leaves views half full.
    */
   #refill(skip: string | undefined, out: GossipOutput[]): void {
     let taken = this.active.sizeWithoutObservers + this.#requests.size;
@@ -374,7 +382,7 @@ export class HyParView {
     out.push({ kind: "schedule", afterMs, timer });
   }
 
-  /** The peer did not answer in time, so the next one is asked. */
+  /** If the peer has not answered in time, asks the next candidate. */
   #onNeighborRequestTimer(peer: string, out: GossipOutput[]): void {
     if (this.#requests.delete(peer)) this.passive.delete(peer);
     else if (!this.#isAloneAfterRefusal(peer)) return;
@@ -382,9 +390,9 @@ export class HyParView {
   }
 
   /**
-   * True if the peer asked last refused and this node has very few neighbours. The ShuffleReply that came with the
-   * refusal did not ask anybody, because the open request still took a place. Without this check, a pair would stay
-   * alone until the next shuffle.
+   * True if the most recently asked peer refused, and this node has very few neighbours. The ShuffleReply that came
+   * with the refusal triggered no new request, because the pending request still occupied a slot. Without this check,
+   * two nodes could stay isolated until the next shuffle.
    */
   #isAloneAfterRefusal(asked: string): boolean {
     return (
@@ -423,10 +431,14 @@ export class HyParView {
   }
 }
 
-/** A healing ends after three contacts. */
+/** The maximum number of protected contacts. Healing one partition needs at most three. */
 const MAX_PROTECTED = 8;
 
-/** Contacts of a healing, which other peers do not replace for a while. Owner: HyParView. Expired ones are removed with the next look. */
+/**
+ * The peers that were contacted to heal a partition, and that are protected from eviction for a while.
+ *
+ * Owner: HyParView. Expired entries are removed at the next access.
+ */
 class ProtectedContacts {
   /** Each contact and the end of its protection. */
   readonly #untilMs = new Map<string, number>();
@@ -457,24 +469,25 @@ class ProtectedContacts {
 const MAX_REFUSALS = 10;
 
 /**
- * The requests of a topic's node to become a neighbour: who was asked and has not answered, and how many refused.
+ * Tracks this node's Neighbor requests in one topic: the peers that have not answered yet, and the number of refusals.
  *
- * Owner: HyParView. A request is removed on the peer's Neighbor or Disconnect, on connection loss, on timeout, or as the oldest.
+ * Owner: HyParView. A request is removed on the peer's Neighbor or Disconnect, on connection loss, or on timeout. If
+ * the set is full, the oldest request is removed.
  */
 class NeighborRequests extends BoundedSet {
   /** Refusals since the last shuffle timer. */
   #refusals = 0;
-  /** Those of them that came while this node had no neighbours. A rejoin resets this count, too. */
+  /** The refusals since the last shuffle timer or rejoin that arrived while this node had no neighbours. */
   #refusalsAlone = 0;
   lastAsked: string | undefined;
 
-  /** Clears the marks of unanswered requests, because they would count as taken places. */
+  /** Forgets all unanswered requests, because each of them occupies a slot of the active view. */
   override clear(): void {
     super.clear();
     this.#refusalsAlone = 0;
   }
 
-  /** `isAlone`: this node has no neighbours. */
+  /** `isAlone` is true if this node has no neighbours. */
   countRefusal(isAlone: boolean): void {
     this.#refusals++;
     if (isAlone) this.#refusalsAlone++;

@@ -1,9 +1,11 @@
 /**
- * Join retry: brings a topic without neighbours back into the swarm. The Rust version sends only one Join.
- * If the seed is down at that moment, or if the node later loses all neighbours, it stays isolated for ever.
+ * Retries the Join while a topic has no neighbours. iroh-gossip sends only one Join, so its node stays isolated if the
+ * seed is down at that moment, or if the node later loses all neighbours.
  *
- * Retries use capped exponential back-off with jitter. Only the newest timer is valid; its token tells it from older
- * timers, which the driver cannot cancel. Owner: TopicState; ends with the topic.
+ * Retries use capped exponential back-off with jitter. The driver cannot cancel timers, so each timer carries a token,
+ * and only the newest token is valid.
+ *
+ * Owner: TopicState, until the topic ends.
  */
 
 import { dropOldest } from "../drop-oldest.js";

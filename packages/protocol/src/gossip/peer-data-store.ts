@@ -1,8 +1,9 @@
 /**
- * The contact information (opaque PeerData) that peers gave of themselves, to be passed on in ForwardJoin and Shuffle.
+ * Stores the contact information (opaque PeerData) that peers have sent about themselves, so that ForwardJoin and
+ * Shuffle can pass it on.
  *
- * Owner: HyParView. An entry leaves when its peer has left the views and the pending requests. At `capacity`
- * the oldest entry is removed.
+ * Owner: HyParView. An entry is removed when its peer is in neither view and has no pending request. At `capacity` the
+ * oldest entry is removed.
  */
 import { dropOldest } from "../drop-oldest.js";
 import { sameBytes } from "../same-bytes.js";
@@ -10,9 +11,11 @@ import { MAX_MESSAGE_SIZE, type PeerInfo } from "../wire/gossip-codec.js";
 
 /** The reader rejects a frame of exactly the maximum size. */
 const FRAME_MAX_BYTES = MAX_MESSAGE_SIZE - 1;
-/** What surrounds the data: two enum tags, id, option, length of the data (≤ 2 bytes) and ttl (≤ 3 bytes). */
+/**
+ * The other 40 bytes hold two enum tags, the id, an option flag, the data's length (≤ 2 bytes) and the ttl (≤ 3 bytes).
+ */
 const FORWARD_JOIN_DATA_MAX_BYTES = FRAME_MAX_BYTES - 40;
-/** What surrounds the nodes: two enum tags, origin, count (≤ 2 bytes) and ttl (≤ 3 bytes). */
+/** The other 39 bytes hold two enum tags, the origin, the count (≤ 2 bytes) and the ttl (≤ 3 bytes). */
 const NODES_MAX_BYTES = FRAME_MAX_BYTES - 39;
 
 export class PeerDataStore {

@@ -40,7 +40,7 @@ const GRAFT_TIMEOUT_MAX_MS = 500;
 export interface PlumtreeOptions {
   readonly self: string;
   readonly config: GossipConfig;
-  /** BLAKE3-256. */
+  /** Computes BLAKE3-256. */
   readonly hash: (content: Uint8Array) => Uint8Array;
   readonly rttMs: PeerRtt;
 }
@@ -136,7 +136,7 @@ export class Plumtree {
     this.#lazyQueue.delete(peer);
   }
 
-  /** Lazy peers do not hear of a broadcast to neighbours. It is neither marked as received nor cached. */
+  /** A broadcast with the scope `neighbors` goes only to eager peers. It is neither marked as received nor cached. */
   #broadcast(content: Uint8Array, scope: GossipScope["kind"], nowMs: number, out: GossipOutput[]): void {
     const limitBytes = this.#config.broadcastMaxBytes;
     if (content.length > limitBytes) {
@@ -208,8 +208,8 @@ export class Plumtree {
   }
 
   /**
-   * Peers cannot graft a message from a node that has left. A node with only lazy neighbours therefore sends its
-   * last messages in full.
+   * Sends the queued announcements as full messages before the node leaves, because peers cannot request (graft) a
+   * message from a node that has left. Otherwise a node with only lazy neighbours would lose its last messages.
    */
   #sendQueuedInFull(out: GossipOutput[]): void {
     for (const [to, queue] of this.#lazyQueue) {
@@ -222,8 +222,8 @@ export class Plumtree {
   }
 
   /**
-   * Gives the tree 80 ms to bring an announced message. This first timeout does not grow with the round trip, because
-   * deliveries would take longer.
+   * Waits 80 ms for an announced message to arrive through the tree. This first timeout does not grow with the
+   * round-trip time, because that would delay deliveries.
    */
   #onIHave(from: string, messages: readonly IHave[], out: GossipOutput[]): void {
     if (!this.peers.has(from)) return;
@@ -238,7 +238,10 @@ export class Plumtree {
     }
   }
 
-  /** The message did not come, so the tree is broken here. Its first announcer sends it and becomes part of the tree. */
+  /**
+   * An announced message has not arrived, so the tree is broken here. The node requests the message from its first
+   * announcer, and adds that link to the tree.
+   */
   #onGraftTimer(id: string, out: GossipOutput[]): void {
     this.#graftTimers.delete(id);
     if (this.#cache.hasReceived(id)) return;
@@ -282,7 +285,7 @@ export class Plumtree {
     if (this.#evictDueMs === undefined) this.#scheduleEviction(nowMs, out);
   }
 
-  /** Ignores a timer that fires early: it belongs to an earlier life of this topic. */
+  /** Ignores a timer that fires early, because it was set before the node left and rejoined this topic. */
   #onEvictTimer(nowMs: number, out: GossipOutput[]): void {
     if (this.#evictDueMs === undefined || nowMs < this.#evictDueMs - TIMER_SLACK_MS) return;
     this.#cache.evict(nowMs);
@@ -319,8 +322,9 @@ export class Plumtree {
  * to its lazy peers. The eager links of all nodes form the spanning tree.
  *
  * Every neighbour is in exactly one of the two sets, and no other peer is in either. Only NeighborUp adds a peer, and
- * only NeighborDown removes one. The Rust version also inserts any other sender. Late
- * messages of former neighbours then bring them back, and with them traffic and dials.
+ * only NeighborDown removes one. iroh-gossip also adds any other sender, so a late message from a former neighbour
+ * causes needless traffic and dials there.
+ *
  * Owner: Plumtree.
  */
 class EagerLazy {

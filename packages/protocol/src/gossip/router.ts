@@ -27,18 +27,20 @@ const CLOSING_CAPACITY = 64;
 const NOBODY: readonly string[] = [];
 
 export interface GossipRouterOptions {
-  /** The own node id, 64 hex digits. */
+  /** This node's id, as 64 hex digits. */
   readonly self: string;
   readonly config?: Partial<GossipConfig>;
-  /** Uniform in [0, 1). */
+  /** Returns a uniformly distributed number in [0, 1). */
   readonly random: () => number;
-  /** BLAKE3-256 (32 bytes). */
+  /** Computes BLAKE3-256 (32 bytes). */
   readonly hash: (bytes: Uint8Array) => Uint8Array;
-  /** Without it, the timeouts for grafted messages are fixed. */
+  /** Returns the round-trip time to a peer. If this is not set, the timeouts of Grafts are fixed. */
   readonly rttMs?: PeerRtt;
-  /** Without it, the timeouts of neighbour requests are fixed. */
+  /**
+   * Estimates how long connecting to a peer takes. If this is not set, the timeouts of neighbour requests are fixed.
+   */
   readonly connectMs?: ConnectMs;
-  /** The role of a connected peer in a topic. Without it, all peers are members. */
+  /** Returns the role of a connected peer in a topic. If this is not set, all peers are members. */
   readonly roleOf?: (peer: string, topic: string) => NeighborRole;
 }
 
@@ -57,8 +59,8 @@ export class GossipRouter {
    */
   readonly #peerTopics = new Map<string, Set<string>>();
   /**
-   * Peers whose connection the router asked to close. An entry is removed when the connection ends, on the next message from
-   * or to the peer, or as the oldest.
+   * Peers whose connection the router asked to close. An entry is removed when the connection ends, or on the next
+   * message from or to the peer. If the set is full, the oldest entry is removed.
    */
   readonly #closing = new BoundedSet(CLOSING_CAPACITY);
   #ownData: Uint8Array | undefined;
@@ -90,7 +92,7 @@ export class GossipRouter {
     return routed;
   }
 
-  /** No connection to this peer is left, or a dial to it failed. */
+  /** Call this when no connection to the peer is left, or a dial to it has failed. */
   peerLost(peer: string, nowMs: number): RoutedOutput[] {
     if (this.#closing.delete(peer)) return [];
     this.#peerTopics.delete(peer);
@@ -103,7 +105,7 @@ export class GossipRouter {
     return routed;
   }
 
-  /** An idle connection was closed. The peer keeps its place in the views. */
+  /** Call this when an idle connection was closed. The peer stays in the views. */
   peerIdle(peer: string): void {
     this.#closing.delete(peer);
     this.#peerTopics.delete(peer);
@@ -117,12 +119,12 @@ export class GossipRouter {
     return routed;
   }
 
-  /** The neighbours. This is no copy and changes with the state. */
+  /** Returns the neighbours. The array is not a copy, so it changes with the view. */
   activeView(topic: string): readonly string[] {
     return this.#topics.get(topic)?.swarm.active.values() ?? NOBODY;
   }
 
-  /** The candidate neighbours. This is no copy and changes with the state. */
+  /** Returns the candidate neighbours. The array is not a copy, so it changes with the view. */
   passiveView(topic: string): readonly string[] {
     return this.#topics.get(topic)?.swarm.passive.values() ?? NOBODY;
   }
@@ -193,7 +195,7 @@ export class GossipRouter {
     return true;
   }
 
-  /** Whether another topic than `except` has the peer as a neighbour or awaits its answer. */
+  /** Whether any topic other than `except` has the peer as a neighbour or awaits its answer. */
   #isNeededElsewhere(peer: string, except: string): boolean {
     for (const [topic, state] of this.#topics) {
       if (topic !== except && (state.swarm.active.has(peer) || state.swarm.isPending(peer))) return true;

@@ -1,6 +1,8 @@
 /**
- * Shuffles exchange candidates with distant nodes of the topic (HyParView §4.4). A timer sends one to a random neighbour, and each node on the way
- * passes it on. Owner: HyParView, whose views this reads.
+ * Shuffles exchange candidate neighbours with distant nodes of the topic (HyParView §4.4). A timer sends a Shuffle to a
+ * random neighbour, from where it is forwarded on a random walk.
+ *
+ * Owner: HyParView, whose views this class reads.
  */
 import type { PeerInfo, TopicMessage } from "../wire/gossip-codec.js";
 import type { ActiveView } from "./active-view.js";
@@ -31,8 +33,9 @@ export class Shuffles {
   }
 
   /**
-   * Sends some peers of both views, and this node itself, to a random neighbour. Returns false for a timer that fires early: it belongs to an earlier
-   * life of this topic, and answering it would start a second series.
+   * Sends some peers of both views, and this node itself, to a random neighbour. Returns false for a timer that fires
+   * early. Such a timer was set before the node left and rejoined this topic, and handling it would start a second
+   * series of timers.
    */
   onTimer(self: PeerInfo, nowMs: number, out: GossipOutput[]): boolean {
     if (this.#dueMs !== undefined && nowMs < this.#dueMs - TIMER_SLACK_MS) return false;
@@ -55,7 +58,9 @@ export class Shuffles {
     if (next !== undefined) out.push({ kind: "send", to: next, message: { ...message, ttl: message.ttl - 1 } });
   }
 
-  /** Sends candidates and, if there are too few, neighbours. */
+  /**
+   * Sends a ShuffleReply with `count` peers from the passive view. If that view has too few, neighbours fill the list.
+   */
   reply(to: string, count: number, out: GossipOutput[]): void {
     const { random, active, passive, data } = this.#views;
     const peers = passive.sample(random, count);

@@ -1,8 +1,8 @@
 /**
- * One topic. It combines HyParView, Plumtree and the join retry, and passes HyParView's neighbour changes on to
- * Plumtree.
+ * The gossip state of one topic. It combines HyParView, Plumtree and the join retry, and passes HyParView's neighbour
+ * changes on to Plumtree.
  *
- * Owner: GossipRouter. The first local join creates it; a quit ends it.
+ * Owner: GossipRouter, from the first local join until the node quits the topic.
  */
 
 import type { TopicMessage } from "../wire/gossip-codec.js";
@@ -12,8 +12,8 @@ import { JoinRetry } from "./join-retry.js";
 import { type PeerRtt, Plumtree } from "./plumtree.js";
 
 /**
- * With five passive peers or fewer, a retry adds contacts to them, because the others did not answer. Without this, if
- * 80 % of 500 nodes die, one in a thousand survivors knows only dead peers.
+ * If unanswered requests have shrunk the passive view to this size, a join retry refills it from the contacts. Without
+ * the refill, one in a thousand survivors knows only dead peers after 80 % of 500 nodes have died.
  */
 const FEW_PASSIVE_PEERS = 5;
 

@@ -1,13 +1,15 @@
 /**
- * Decides which node a leaf visits, and when. A visit returns a list of keepers, and makes a listed keeper the home.
+ * Decides which node a leaf contacts ("visits"), and when. The visited node returns a list of keepers. If that node is
+ * itself on the list, it becomes the leaf's home.
  *
- * 1. A leaf without a home visits the keeper that fits it best. Among equal keepers, it picks one at random.
- * 2. If no listed keeper is due, it asks a seed or a former keeper for a new list.
+ * 1. A leaf without a home visits the keeper that best fits its wishes. Among equal keepers, it picks one at random.
+ * 2. If no listed keeper may be tried now, the leaf asks a seed or a former keeper for a new list.
  * 3. A leaf stays at its home, unless another keeper fits it better.
- * 4. After each failure, a node is left alone for a random pause, which grows to five minutes.
+ * 4. After each failed visit, the leaf avoids that node for a random pause, which grows to five minutes.
  * 5. A leaf without a home uses no keeper, so its topics dial nobody.
  *
- * Pure. Owner: a leaf. Bounds: its seeds, `LEAF_LIMITS.keepers` listed keepers, and `LEAF_LIMITS.homes` former ones.
+ * The class does no I/O. Owner: a leaf. Bounds: its seeds, `LEAF_LIMITS.keepers` listed keepers, and
+ * `LEAF_LIMITS.homes` former keepers.
  */
 import { ownerOfTopic } from "../topics/companions.js";
 import { SITES_TOPIC } from "../topics/sites.js";
@@ -19,7 +21,7 @@ const FIRST_PAUSE_MS = 1_000;
 const MAX_PAUSE_MS = 300_000;
 /** A leaf that has a home gives up on a better keeper after this many attempts, because each costs several kB. */
 const MOVE_ATTEMPTS = 3;
-/** A home that is lost sooner than this makes the next pause longer. */
+/** If the leaf loses its home within this time of choosing it, the pause before the next visit grows. */
 const SHORT_STAY_MS = 10_000;
 
 interface Candidate {
@@ -28,7 +30,7 @@ interface Candidate {
   record: NodeRecord | undefined;
   isListed: boolean;
   isSeed: boolean;
-  /** The lower number wins among equal candidates. */
+  /** A random tie-breaker. Among equal candidates, the lowest number wins. */
   luck: number;
   failures: number;
   notBeforeMs: number;
@@ -75,14 +77,14 @@ export class HomeChoice {
     this.#candidateOf(id).isSeed = true;
   }
 
-  /** Lets this keeper win among equal ones, because it has the leaf's latest events. */
+  /** Makes this keeper win ties with other keepers, because it has the leaf's latest events. */
   prefer(id: string): void {
     const candidate = this.#candidates.get(id);
     if (candidate !== undefined)
       candidate.luck = Math.min(...[...this.#candidates.values()].map(({ luck }) => luck)) - 1;
   }
 
-  /** Returns true if the topic is new among the leaf's wishes. */
+  /** Records that the leaf uses a topic. Returns true if that adds a topic to the leaf's wishes. */
   uses(topic: string): boolean {
     const name = ownerOfTopic(topic) ?? topic;
     if (name === SITES_TOPIC || this.#topics.includes(name)) return false;
@@ -108,12 +110,13 @@ export class HomeChoice {
     const isWanted = (each: Candidate) =>
       home === undefined || (each.failures < MOVE_ATTEMPTS && this.#fitOf(each) > this.#fitOf(home));
     const due = ranked.filter((each) => each.notBeforeMs <= nowMs && isWanted(each));
-    // Dials take longer than the first pauses, so the nodes that have failed least go first.
+    // Prefer the nodes with the fewest failures. A dial takes longer than the first pauses, so the best-ranked nodes
+    // would otherwise be retried before the rest get a turn.
     const [first] = due.sort((one, other) => one.failures - other.failures);
     return first?.id ?? Math.min(...ranked.map(({ notBeforeMs }) => notBeforeMs).filter((atMs) => atMs > nowMs));
   }
 
-  /** Returns the keepers that the leaf's topics may use now, in the order in which they should. The home is the first. */
+  /** Returns the keepers that the leaf's topics may use now, in order of preference. The home comes first. */
   keepers(nowMs: number): readonly NodeRecord[] {
     if (this.#home === undefined) return [];
     const rankOf = ({ id, failures }: Candidate) => (id === this.home ? -1 : failures);
@@ -123,7 +126,7 @@ export class HomeChoice {
       .map(({ record }) => record!);
   }
 
-  /** The keeper has agreed to be the home. */
+  /** Call this when a keeper has agreed to be the home. */
   settled(id: string, nowMs: number): void {
     // The leaf may have had no network, so its failures say nothing about the other nodes.
     if (this.#home === undefined) this.retryAll();
@@ -131,7 +134,10 @@ export class HomeChoice {
     this.prefer(id);
   }
 
-  /** A node has sent a list, and is not the home. The other seeds would send the same list. */
+  /**
+   * Call this when a node has sent a list of keepers without becoming the home. It pauses all unlisted nodes, because
+   * they would send the same list.
+   */
   asked(nowMs: number): void {
     for (const { id, isListed } of this.#candidates.values()) if (!isListed) this.failed(id, nowMs);
   }
@@ -139,7 +145,7 @@ export class HomeChoice {
   failed(id: string, nowMs: number, leastPauseMs = 0): void {
     const candidate = this.#candidates.get(id);
     if (candidate === undefined) return;
-    // Several topics can wait for the same dial.
+    // Count at most one failure per pause, because several topics can report the same failed dial.
     if (candidate.notBeforeMs <= nowMs) candidate.notBeforeMs = nowMs + this.#pauseMs(candidate.failures++);
     candidate.notBeforeMs = Math.max(candidate.notBeforeMs, nowMs + leastPauseMs);
   }

@@ -15,7 +15,7 @@ export function testCharter(changes: Partial<Charter> = {}): SignedCharter {
   return signCharter(changed, testSigner(changed.root));
 }
 
-/** `issuer` signs it, by default the authority. */
+/** Returns a pass that is signed by `issuer`, which defaults to the authority. */
 export function testPass(changes: Partial<Pass> = {}, holder = HOLDER, issuer = ROOT): SignedPass {
   const [issuerPrefix, root] = [issuer, ROOT].map((key) => key.slice(0, KEY_PREFIX_DIGITS)) as [string, string];
   const pass: Pass = { role: "member", types: [], season: 0, issuer: issuerPrefix, root, issuedAtS: 1_790_000_000 };
