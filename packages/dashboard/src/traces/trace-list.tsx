@@ -111,9 +111,9 @@ function useTraceList(search: TraceSearch, { messages }: LiveData) {
 }
 
 /**
- * Detects from the stream's messages that the console may have newer traces than the list shows. When the newest message whose trace may match the
- * search reached the console, by the page's clock. 0 if there is none. Only the console can tell for sure, because a match may depend on other spans
- * of the trace.
+ * Returns when the console received the newest message whose trace may match the search, by the page's clock, or 0 if
+ * there is none. The list uses this time to detect that it may be out of date. Only the console can tell for sure
+ * whether a trace matches, because that may depend on its other spans.
  */
 export function newestFor(search: TraceSearch, messages: readonly Received<MessageView>[]): number {
   if (search.kind !== "" && search.kind !== "message") return 0;
@@ -181,7 +181,7 @@ const KINDS = ["message", "boot", "console", "other"] as const;
 
 type TraceSearch = Readonly<Record<(typeof TRACE_FILTER)[number], string>>;
 
-/** The API's limit. */
+/** The longest search string that the API accepts. */
 const MAX_CHARS = 64;
 
 /** The query for the API. It leaves out values that the API would refuse. */

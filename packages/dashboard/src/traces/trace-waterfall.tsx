@@ -13,7 +13,7 @@ const MAX_INDENT = 8;
 
 export interface TraceWaterfallProps {
   readonly trace: TraceView;
-  /** Id of the span that the address names. */
+  /** The id of the span that is selected in the URL. */
   readonly chosen: string | null;
 }
 

@@ -13,7 +13,7 @@ import { TraceList } from "./trace-list.js";
 import { TraceWaterfall } from "./trace-waterfall.js";
 import { useArrivals } from "./use-arrivals.js";
 
-/** The address can name a span, too: `#/traces/<trace id>/<span id>`. */
+/** The URL can also select a span: `#/traces/<trace id>/<span id>`. */
 export function TracesTab({ data, item }: TabProps) {
   const [trace = null, span = null] = item?.split("/", 2) ?? [];
   return (
@@ -30,7 +30,7 @@ const SETTLED_MS = 30_000;
 
 interface TraceSectionProps {
   readonly id: string;
-  /** The span that the address names. */
+  /** The id of the span that is selected in the URL. */
   readonly span: string | null;
   readonly data: LiveData;
 }
@@ -103,8 +103,8 @@ function WhatFailed({ trace, span }: { readonly trace: TraceView; readonly span:
 }
 
 /**
- * Finds where a failed call went wrong. Of the chosen span and all below it, or else of the whole trace: the deepest one that failed. The others
- * failed because of it.
+ * Returns the deepest failed span, which is the cause of the failures above it. If a span is chosen, only that span and
+ * its descendants are searched. Otherwise the whole trace is searched.
  */
 export function failureIn({ spans }: TraceView, chosen: string | null): SpanView | undefined {
   const from = Math.max(
@@ -122,11 +122,11 @@ export function failureIn({ spans }: TraceView, chosen: string | null): SpanView
     );
 }
 
-/** Why a span took so long: the reasons from the span down to the last one, and what to do about that. */
+/** Explains why a span was slow. It shows the chain of reasons down to the root cause, and advice for that cause. */
 function WhySlow({ trace, span: chosen }: { readonly trace: TraceView; readonly span: string | null }) {
   const span = trace.spans.find(({ spanId }) => spanId === chosen) ?? slowestOf(trace);
   const ref = useRef<HTMLElement>(null);
-  // On small screens, the list of traces fills the page.
+  // Scroll to the explanation, because on small screens the list of traces fills the page.
   useEffect(() => {
     if (chosen !== null) ref.current?.scrollIntoView({ block: "nearest" });
   }, [chosen]);

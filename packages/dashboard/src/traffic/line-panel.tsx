@@ -1,4 +1,7 @@
-/** Beside the map: the figures of the chosen line, its failed and slowest calls, and the pairs of nodes behind it. */
+/**
+ * The panel beside the traffic map. It shows the figures of the chosen line, its failed and slowest calls, and the
+ * pairs of nodes that make these calls.
+ */
 
 import { targetOf } from "@meshwork/console/client";
 import { useEffect } from "react";
@@ -14,9 +17,9 @@ import { useArrivals } from "../traces/use-arrivals.js";
 import type { TrafficLine } from "./traffic.js";
 
 export interface LinePanelProps {
-  /** Null if none is chosen. */
+  /** The chosen line, or null if no line is chosen. */
   readonly line: TrafficLine | null;
-  /** The lines between nodes that the chosen one contains. */
+  /** The node-to-node lines that make up the chosen line. */
   readonly within: readonly TrafficLine[];
   readonly live: LiveData;
 }
@@ -86,7 +89,7 @@ const SHOWN = 12;
 const AGAIN_MS = 2_000;
 
 interface SlowCallsProps {
-  /** Services or nodes. Null for any. */
+  /** The calling and the called service or node. Null matches any. */
   readonly from: string | null;
   readonly to: string | null;
   readonly live: LiveData;

@@ -1,6 +1,7 @@
 /**
- * Where the boxes of the traffic map are. Callers stand before those that they call, and each mesh has a band of rows. `a` goes along the calls and `c`
- * across them, because narrow screens show the map turned. Pure.
+ * Computes the positions of the traffic map's boxes. A caller is placed before the boxes that it calls, and each mesh
+ * has a band of rows. Narrow screens show the map rotated, so the coordinates are not x and y: `a` runs along the
+ * direction of the calls, and `c` runs across it.
  */
 import { groupsOf } from "../format/groups.js";
 import { byType, compareText } from "../format/texts.js";
@@ -14,27 +15,29 @@ export interface Spot {
 export interface Placed extends Spot {
   readonly end: TrafficEnd;
   readonly column: number;
-  /** On which side its calls go around boxes in their way. 0: behind them. */
+  /** The side on which this box's lines curve around other boxes. With 0, the lines pass behind those boxes. */
   readonly bend: -1 | 0 | 1;
 }
 
-/** All sizes are along or across the calls. */
+/**
+ * The sizes of the layout. `long` is the size of a box along the direction of the calls, and `wide` is its size across.
+ */
 export interface Measures {
   readonly long: number;
   readonly wide: number;
-  /** Before the first column. */
+  /** The margin before the first column. */
   readonly lead: number;
-  /** Between two columns. */
+  /** The gap between two columns. */
   readonly gap: number;
-  /** Before the band of each mesh. */
+  /** The space for the title before the band of each mesh. */
   readonly title: number;
-  /** After the band of each mesh. */
+  /** The gap after the band of each mesh. */
   readonly meshGap: number;
-  /** Room for calls that go around boxes. Without any, they go behind them. */
+  /** The space for lines that curve around boxes. If it is 0, the lines pass behind the boxes. */
   readonly room: number;
 }
 
-/** Positions across the calls. */
+/** The band of rows of one mesh. Its positions are on the `c` axis, across the direction of the calls. */
 export interface Band {
   readonly mesh: string;
   readonly top: number;
@@ -44,12 +47,12 @@ export interface Band {
 export interface Places {
   readonly ends: ReadonlyMap<string, Placed>;
   readonly bands: readonly Band[];
-  /** The size of everything across the calls. */
+  /** The size of the whole map on the `c` axis, across the direction of the calls. */
   readonly depth: number;
 }
 
 const ROW_GAP = 8;
-/** How far a call goes around boxes, at most. */
+/** The largest distance by which a line curves around boxes. */
 const BOW = 46;
 
 export function columnsOf({ ends, lines }: Traffic): ReadonlyMap<string, number> {
@@ -69,7 +72,8 @@ export function placesOf(
   for (const [mesh, members] of [...groupsOf(ends, (end) => end.mesh)].sort(([a], [b]) => compareText(a, b))) {
     const groups = groupsOf(members, ({ type }) => String(columns.get(type) ?? 0));
     const rows = Math.max(...[...groups.values()].map(({ length }) => length));
-    // The only row of the first mesh bends up and those of others down, because calls between meshes need the space in between.
+    // In a mesh with a single row, lines bend up if it is the first mesh, and otherwise down. This keeps the space
+    // between the meshes free for calls between them.
     const bendsUp = rows > 1 || bands.length === 0;
     const bendsDown = rows > 1 || bands.length > 0;
     const top = depth + title + (bendsUp ? room : 0);
@@ -90,7 +94,7 @@ export function placesOf(
   return { ends: placed, bands, depth };
 }
 
-/** The corners of the curve from one box to another. */
+/** Returns the start, the two control points and the end of the Bézier curve from one box to another. */
 export function curveBetween(
   from: Placed,
   to: Placed,
@@ -132,7 +136,10 @@ export function curveBetween(
   ];
 }
 
-/** Longer ways go further around. A curve reaches three quarters of it. */
+/**
+ * Returns the offset of a curve's control points, which grows with the number of columns that the curve spans. The
+ * curve itself reaches three quarters of this offset.
+ */
 function bowOf(steps: number): number {
   return (BOW / 0.75) * (steps / (steps + 1));
 }
@@ -168,7 +175,7 @@ export function typeColumns(types: readonly string[], calls: readonly TypeCall[]
   return new Map(sorted.map((type) => [type, deepest - depth.get(type)!]));
 }
 
-/** The same order, with a column for each type. */
+/** Gives each type a column of its own, and keeps the order of the types. */
 export function singleColumns(columns: ReadonlyMap<string, number>): ReadonlyMap<string, number> {
   const sorted = [...columns].sort(([a, one], [b, other]) => one - other || byType(a, b));
   return new Map(sorted.map(([type], column) => [type, column]));

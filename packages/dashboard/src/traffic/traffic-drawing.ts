@@ -28,24 +28,29 @@ export interface BoxStyle extends Size {
 export const SERVICE_BOX: BoxStyle = { width: 104, height: 38, isDense: false };
 export const NODE_BOX: BoxStyle = { width: 64, height: 20, isDense: true };
 export const LABEL: Size = { width: 58, height: 16 };
-/** Callers then stand above those that they call, unless too many nodes would stand beside each other. */
+/**
+ * Below this width, the map is rotated so that callers are above the boxes that they call. A dense map is not rotated
+ * if it would then be too wide.
+ */
 const PHONE_PX = 560;
 const DENSE_LABELS = 16;
 /** Faster calls need no label on a dense map. */
 const SLOW_MS = 10;
 const TITLE = 26;
-/** Between services, two labels of calls that cross each other also need room. */
+/**
+ * The gap between two meshes. The service map adds the height of a label, so that the labels of two crossing lines fit.
+ */
 const MESH_GAP = 24;
-/** Beside the first and the last column, for calls between boxes of the same column. */
+/** The margin beside the first and the last column. It holds the lines between boxes of the same column. */
 const EDGE = 40;
 const MIN_GAP = 77;
-/** Of a dense map on a phone. */
+/** The sizes of a dense map on a phone. */
 const PHONE_EDGE = 20;
 const PHONE_GAP = 24;
 const PHONE_NODE_WIDTH = 52;
 const TURNED_GAP = 56;
 const TURNED_BOX_WIDTH = 86;
-/** Beside the boxes, with the labels of calls that go around them. */
+/** The space beside the boxes for the lines that curve around them, including the labels of these lines. */
 const ROOM = 46;
 const TURNED_ROOM = 60;
 
@@ -93,7 +98,10 @@ function drawingOf(traffic: Traffic, { isDense, ...full }: BoxStyle, width: numb
   };
 }
 
-/** Slow lines get their labels first. Powers of two keep this order while the figures change a little. */
+/**
+ * Positions the labels, starting with the slowest lines. Durations are rounded to powers of two, so that small changes
+ * do not alter this order.
+ */
 function labelsOf(
   curves: readonly { readonly line: TrafficLine; readonly curve: Curve }[],
   ends: readonly Rect[],
@@ -118,13 +126,13 @@ interface Rect extends Point, Size {}
 /** Start, two control points and end of a Bézier curve. */
 type Curve = readonly [Point, Point, Point, Point];
 
-/** Curves between boxes, and free places for their labels. */
+/** Returns the SVG path of a curve. */
 function pathOf([from, one, other, to]: Curve): string {
   const text = ({ x, y }: Point) => `${Math.round(x * 10) / 10} ${Math.round(y * 10) / 10}`;
   return `M${text(from)}C${text(one)} ${text(other)} ${text(to)}`;
 }
 
-/** In the order of the search, as shares of the curve. */
+/** The positions that are tried for a label, in this order, as fractions of the curve. */
 const PLACES = [0.5, 0.54, 0.46, 0.58, 0.42, 0.62, 0.38, 0.66, 0.34, 0.7, 0.3, 0.74, 0.26, 0.82, 0.18];
 
 /** The first place on the curve where the label covers nothing, or else as little as possible. */

@@ -17,12 +17,12 @@ export interface TrafficMapProps {
   readonly chosen: string | null;
 }
 
-/** More lines are thinner and fainter, so that the map does not turn grey. */
+/** Above this number of lines, the lines are drawn thinner and fainter, so that the map does not turn grey. */
 const FULL_INK_LINES = 60;
 /** From this rate on, a line has its full width. */
 const FULL_PER_MINUTE = 10_000;
 const CHAR_PX = 8;
-/** The same share as for the alert about failing calls. */
+/** The share of failed calls that counts as many. The alert about failing calls uses the same threshold. */
 const MANY_FAILED = 0.1;
 
 export function TrafficMap({ traffic, level, chosen }: TrafficMapProps) {
@@ -32,7 +32,7 @@ export function TrafficMap({ traffic, level, chosen }: TrafficMapProps) {
   const drawing = useMemo(() => (width === 0 ? null : trafficDrawing(traffic, box, width)), [traffic, box, width]);
   const touches = ({ from, to }: TrafficLine) => pointed === null || from === pointed || to === pointed;
   const ink = Math.min(1, Math.sqrt(FULL_INK_LINES / Math.max(1, traffic.lines.length)));
-  // Those with failures are drawn last, above all others.
+  // Lines with failures are drawn last, so that they lie on top.
   const calm = drawing?.lines.filter((line) => failedShare(line) === 0) ?? [];
   const failing = drawing?.lines.filter((line) => failedShare(line) > 0) ?? [];
   return (
@@ -68,7 +68,7 @@ interface CallLineProps {
   readonly isFaded: boolean;
 }
 
-/** Hundreds of nodes have hundreds of lines, and few of them change within a second. */
+/** The component is memoized, because a large map has hundreds of lines, and few of them change within a second. */
 const CallLine = memo(function CallLine({ line, isChosen, isFaded }: CallLineProps) {
   const { key, path, label, isAcross } = line;
   const look = `call ${toneOf(line)}${isAcross ? " crossing" : ""}${isFaded ? " faded" : ""}`;
@@ -111,7 +111,7 @@ function cornerOf({ x, y }: Point): Point {
   return { x: x - LABEL.width / 2, y: y - LABEL.height / 2 };
 }
 
-/** Above all lines. The pointer reaches the link through it. */
+/** The label of a line, drawn above all lines. Pointer events pass through it to the line's link. */
 function CallLabel({ line, isFaded }: { readonly line: DrawnLine; readonly isFaded: boolean }) {
   const { label, p95Ms } = line;
   if (label === null) return null;
@@ -161,7 +161,7 @@ function toneOf(line: TrafficLine): string {
   return share === 0 ? "" : share < MANY_FAILED ? "tone-warn" : "tone-bad";
 }
 
-/** Grows with the logarithm of the rate. */
+/** Returns the width of a line, which grows with the logarithm of the rate. */
 function widthPx(perMinute: number | null): number {
   return 1.3 + 5.7 * Math.min(1, Math.log10(1 + (perMinute ?? 0)) / Math.log10(1 + FULL_PER_MINUTE));
 }

@@ -13,7 +13,7 @@ import { LinePanel } from "./line-panel.js";
 import { nodeTraffic, quietLines, serviceTraffic, withoutLines } from "./traffic.js";
 import { TrafficMap } from "./traffic-map.js";
 
-/** `mesh1.gateway.5dfc4b>…`: the line connects two nodes. */
+/** Matches the key of a line between two nodes, such as `mesh1.gateway.5dfc4b>…`. */
 const BETWEEN_NODES = /^[^.>]+\.[^.>]+\.[^.>]+>/;
 
 export function TrafficTab({ data, item }: TabProps) {

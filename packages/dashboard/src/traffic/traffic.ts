@@ -18,12 +18,14 @@ export interface TrafficLine {
   readonly from: string;
   readonly to: string;
   readonly isAcross: boolean;
-  /** Over the last minute, like the failures. Null while the console has not counted for long enough. */
+  /** The calls and the failed calls in the last minute. Both are null until the console has counted for long enough. */
   readonly perMinute: number | null;
   readonly failedPerMinute: number | null;
-  /** Of the slowest operation. Null if only byte streams are known. */
+  /** The 95th percentile of the duration of the slowest operation. Null if the line has only byte streams. */
   readonly p95Ms: number | null;
-  /** That operation. Null between nodes, whose operations are counted together. */
+  /**
+   * The name of the slowest operation. Null for a line between nodes, because their operations are counted together.
+   */
   readonly slowest: string | null;
 }
 
@@ -40,12 +42,15 @@ export function serviceTraffic({ edges, services }: ServiceGraph): Traffic {
   return { ends: distinct(ends), lines: [...bundles].map(([key, bundle]) => lineOf(key, bundle)).sort(byKey) };
 }
 
-/** Lines on which nobody has called within the last minute, such as those of a chaos run that is over. The chosen one is not among them. */
+/**
+ * Returns the lines without calls in the last minute, such as the lines of a finished chaos run. The chosen line is
+ * never included.
+ */
 export function quietLines({ lines }: Traffic, chosen: string | null): ReadonlySet<TrafficLine> {
   return new Set(lines.filter(({ key, perMinute }) => perMinute === 0 && key !== chosen));
 }
 
-/** Without these lines, and without the services that have neither another line nor a live node. */
+/** Removes the lines in `left`, and then the services that have neither a remaining line nor a live node. */
 export function withoutLines(traffic: Traffic, left: ReadonlySet<TrafficLine>, nodes: Iterable<NodeView>): Traffic {
   const lines = traffic.lines.filter((line) => !left.has(line));
   const live = [...nodes].flatMap(({ live, mesh, type }) => (live ? [`${mesh}.${type}`] : []));
@@ -56,7 +61,7 @@ export function withoutLines(traffic: Traffic, left: ReadonlySet<TrafficLine>, n
 function lineOf(key: string, edges: readonly ServiceEdge[]): TrafficLine {
   const [{ from, to }] = edges as readonly [ServiceEdge];
   const timed = edges.filter(({ isStream }) => !isStream);
-  // An operation that nobody calls any more was slow long ago.
+  // Prefer operations that are still being called, because the duration of an idle operation is outdated.
   const called = timed.filter(({ callsPerMinute }) => callsPerMinute !== 0);
   const slowest = (called.length > 0 ? called : timed).toSorted((a, b) => b.p95Ms - a.p95Ms)[0];
   return {
@@ -88,7 +93,7 @@ export function nodeTraffic({ nodeEdges }: ServiceGraph, nodes: Iterable<NodeVie
   };
 }
 
-/** 0 without calls. */
+/** Returns the share of a line's calls that failed, or 0 if there are no calls. */
 export function failedShare({ perMinute, failedPerMinute }: TrafficLine): number {
   return perMinute ? (failedPerMinute ?? 0) / perMinute : 0;
 }
@@ -102,7 +107,7 @@ function keyOf({ mesh, service }: ServiceEdge["from"]): string {
   return `${mesh}.${service}`;
 }
 
-/** Null if any part is unknown, because a partial sum would mislead. */
+/** Returns the sum, or null if any value is unknown, because a partial sum would mislead. */
 function sumOf(values: readonly (number | null)[]): number | null {
   return values.reduce((sum, value) => (sum === null || value === null ? null : sum + value), 0);
 }

@@ -1,4 +1,4 @@
-/** How the mesh is, in one sentence that can be read across a room. Escape leaves it. */
+/** Shows the health of the mesh in one sentence that can be read across a room. Escape closes the view. */
 
 import { useEffect } from "react";
 import { ageNow, briefAgeText } from "../format/texts.js";

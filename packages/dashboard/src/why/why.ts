@@ -11,13 +11,16 @@ const PROCESS_EVENTS: readonly string[] = ["process.frozen", "process.exited"];
 export interface WhyFacts {
   readonly a: NodeView;
   readonly b: NodeView;
-  /** Null if the node did not answer. `failureOfA` and `failureOfB` then say why. */
+  /**
+   * The directories of A and B. A directory is null if its node did not answer, and `failureOfA` or `failureOfB` then
+   * says why.
+   */
   readonly ofA: DirectoryView | null;
   readonly ofB: DirectoryView | null;
   readonly failureOfA: string | null;
   readonly failureOfB: string | null;
   readonly links: readonly LinkView[];
-  /** Newest first. */
+  /** The latest events, newest first. */
   readonly events: readonly EventView[];
 }
 
@@ -71,7 +74,10 @@ function verdictOf(facts: WhyFacts, line: DirectoryLine | undefined): Finding {
   };
 }
 
-/** The reason comes first. The error of the request is of interest only if there is no better one. */
+/**
+ * Explains why node A did not answer. The request's error is shown only if neither A's process nor its state explains
+ * the silence.
+ */
 function silenceOf({ a, failureOfA, events }: WhyFacts): Finding {
   const [own] = processFindings(a, events);
   if (own !== undefined) return own;

@@ -1,4 +1,7 @@
-/** The failed events of a group with their errors. One click retries an event; everything else asks first. */
+/**
+ * Lists the failed events of a group with their errors. Retrying a single event takes one click. All other actions ask
+ * for confirmation.
+ */
 import type { FailedJobs } from "@meshwork/console/api-types";
 import { targetOf } from "@meshwork/console/client";
 import { countText, minuteText } from "../format/texts.js";
@@ -15,7 +18,7 @@ import type { GroupRow } from "../topics/group-table.js";
 
 type Job = FailedJobs["jobs"][number];
 
-/** Without a job, it means all failed events of the group. */
+/** An action on one failed event or, if `job` is omitted, on all failed events of the group. */
 interface Settlement {
   readonly action: "retry" | "discard";
   readonly job?: Job;
@@ -33,7 +36,8 @@ const HEADS = ["Error", "Event", "Key", num("Attempts"), num("Failed at")];
 export function FailedJobsSection({ group, row, onChange }: FailedJobsProps) {
   const paging = usePaging();
   const target = targetOf("GET /api/groups/failed", { query: { ...group, ...paging.query } });
-  // An event that fails again leaves `failed` as it was, so the list also follows the events that the group has finished.
+  // The list is also reloaded when `done` changes, because an event that fails again leaves the `failed` count
+  // unchanged.
   const { data, failure, receivedAtMs, refresh } = useSlowApi(target, row?.failed ? `${row.failed} ${row.done}` : 0);
   const { mayRepair, asked, ask, handlers, note } = useRepairs<Settlement>(() => {
     refresh();
@@ -47,7 +51,7 @@ export function FailedJobsSection({ group, row, onChange }: FailedJobsProps) {
       const { events } = await api.act(`POST /api/groups/${action}`, { body }, PATIENT);
       return settledText(action, events, row?.programs);
     };
-  // A keeper can retry events that the console's node may not read.
+  // Fall back to the keeper's count, because a keeper can retry events that the console's node may not read.
   const failed = data?.failed ?? row?.failed ?? 0;
   const aside = mayRepair && failed > 0 && (
     <span className="row-actions">

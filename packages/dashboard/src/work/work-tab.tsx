@@ -43,7 +43,7 @@ function GroupList({ all, onChange }: { readonly all: readonly TopicView[]; read
       </Empty>
     );
   }
-  // The order ignores the figures, so that a row does not move away from under the pointer.
+  // Sort by urgency and name instead of by counts, so that a row does not move away from under the pointer.
   const shown = rows
     .filter((row) => `${row.name} ${nameOf(row)}`.includes(text.trim().toLowerCase()))
     .sort((one, other) => urgencyOf(other) - urgencyOf(one) || one.name.localeCompare(other.name));
