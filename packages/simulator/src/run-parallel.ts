@@ -6,7 +6,10 @@ import { availableParallelism } from "node:os";
 import { Worker } from "node:worker_threads";
 import type { ScenarioResult, ScenarioTask } from "./scenarios/tasks.js";
 
-/** A simulation creates much short-lived garbage. With the default size, garbage collection takes a seventh of the time. */
+/**
+ * Enlarges V8's young generation, because a simulation creates much short-lived garbage. With the default size, garbage
+ * collection takes a seventh of the time.
+ */
 const LIMITS = { maxYoungGenerationSizeMb: 192 } as const;
 
 interface Outcome {

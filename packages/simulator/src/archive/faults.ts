@@ -4,9 +4,12 @@ import { BUCKET_FOLDER, type Fault, TOPIC, type World } from "./world.js";
 
 type Files = ReadonlyMap<string, Uint8Array>;
 
-/** A client gives up an upload after a minute, so the latest uploads land after their successors. */
+/**
+ * The possible delays of a late upload. The longest delay exceeds the client's timeout of a minute, so such an upload
+ * lands after the uploads that follow it.
+ */
 const LATE_MS = [300, 2_000, 8_000, 70_000];
-/** Another keeper takes over while such an upload runs. */
+/** The delay of an upload in a race between keepers. It is long enough for another keeper to take over meanwhile. */
 const RACE_MS = 10_000;
 const UPLOAD_TIMEOUT_MS = 60_000;
 
@@ -62,7 +65,7 @@ export class Faults {
     const { random, bucket } = mesh;
     this.#repair(0.4);
     if (random.chance(0.5)) await this.#inject(random.pick(plan.faults));
-    // Nothing shows that the last object is gone, so only earlier ones are removed.
+    // The last object is never removed, because nothing in the bucket would reveal its loss.
     const names = plan.loss === "damage" && random.chance(0.1) ? this.#world.objects.slice(1, -1) : [];
     if (names.length === 0) return;
     const path = `${BUCKET_FOLDER}/${random.pick(names)}`;
@@ -146,7 +149,10 @@ export class Faults {
     return backUp(this.#world.mesh, name, TOPIC);
   }
 
-  /** Only an event that is on this keeper's disk now, and on no other keeper's, may get lost with the disk. */
+  /**
+   * Replaces the topic's files on a machine. Events that were on this keeper's disk, and are now on no keeper's disk,
+   * are recorded as allowed losses.
+   */
   async #setDisk(machine: VirtualMachine, files: Files): Promise<void> {
     const { mesh, keepers, destroyed } = this.#world;
     machine.node!.crash();

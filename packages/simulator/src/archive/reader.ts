@@ -3,7 +3,10 @@ import type { VirtualNode } from "@meshwork/events/testing";
 import { writerOf } from "@meshwork/log";
 import { type Sale, TOPIC, type World } from "./world.js";
 
-/** A reader has 5 s to finish a file that was deleted, so the longest pause loses that file. */
+/**
+ * The pauses of a slow reader. A reader has 5 s to finish a file that was deleted, so it loses that file during the
+ * longest pause.
+ */
 const PAUSES_MS = [0, 0, 0, 1_000, 7_000];
 
 export class Reader {
@@ -23,7 +26,7 @@ export class Reader {
     this.isSlow = isSlow;
   }
 
-  /** Reads on from the last event. Resolves with the reason if the read has failed or its process has ended. */
+  /** Resumes reading after the last event. Resolves with the reason if the read has failed or its process has ended. */
   async read(node: VirtualNode, live: boolean): Promise<string | undefined> {
     this.#world.log(`${this.#name} reads at ${node.name}`);
     const reading = this.#read(node, live).then(() => undefined, String);
@@ -54,7 +57,10 @@ export class Reader {
     }
   }
 
-  /** Events can come late after a keeper has lost some, or while it catches up with other keepers. */
+  /**
+   * Whether each writer's events must arrive in order. They may arrive out of order after a keeper has lost events, or
+   * while it catches up with other keepers.
+   */
   get #expectsOrder(): boolean {
     const { keepers, loss, faults, isRace } = this.#world.plan;
     const disturbing = ["lost-disk", "backup", "replacement", ...(keepers > 1 ? ["kill", "stop", "split"] : [])];

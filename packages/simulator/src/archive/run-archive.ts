@@ -25,14 +25,20 @@ const RACE_PAUSE_MS = 6_000;
 const MAX_RUN_MS = 3_600_000;
 /** After the faults, the mesh has this time for each kind of recovery. */
 const RECOVERY_MS = 400_000;
-/** A disk also holds the events of the last objects, which are not settled yet. */
+/**
+ * The most files that a keeper's disk may hold. It allows for the events of the newest objects, which stay on disk
+ * until these objects are settled (docs/archive-format.md).
+ */
 const MAX_FILES = 5;
 
 export interface ArchiveOptions {
   readonly seed: number;
-  /** Takes a rule away from the code. Some schedule has to fail. */
+  /** Disables one rule of the real code, to prove that some schedule then fails. */
   readonly omit?: ArchiveFault | undefined;
-  /** With any string, the result has a trace of all that the programs, the faults and the bucket did. */
+  /**
+   * If this is set to any string, the result includes a trace of everything that the programs, the faults and the
+   * bucket did.
+   */
   readonly traced?: string | undefined;
 }
 
@@ -70,7 +76,10 @@ export async function runArchive({ seed, omit, traced }: ArchiveOptions): Promis
 
 const numberOf = (name: string): string => name.split("-")[0]!;
 
-/** Judges each deletion. Returns a map that gets the time at which each object first lands. */
+/**
+ * Checks that no object is deleted too early. Returns a map that is filled with the time at which each object is first
+ * stored.
+ */
 function watchBucket(world: World): ReadonlyMap<string, number> {
   const storedAtMs = new Map<string, number>();
   world.mesh.bucket.onChange = (change, path) => {
@@ -78,7 +87,7 @@ function watchBucket(world: World): ReadonlyMap<string, number> {
     if (path.startsWith(`${BUCKET_FOLDER}/expired-`)) return;
     if (!storedAtMs.has(path)) storedAtMs.set(path, world.nowMs);
     if (change === "stored") return;
-    // A late twin goes together with the older object of its number.
+    // Objects with the same number expire together, so their age counts from the oldest of them.
     const times = [...storedAtMs].flatMap(([other, atMs]) => (numberOf(other) === numberOf(path) ? atMs : []));
     if (world.plan.loss !== "expiry" || world.nowMs - Math.min(...times) < MAX_AGE_MS - 1)
       world.find("deleted-early", path);
@@ -112,7 +121,8 @@ async function play(world: World, faults: Faults): Promise<void> {
     await faults.next();
   }
   live.isSlow = slow.isSlow = false;
-  // Writers would bring back what the keepers have deleted too early, and hide that fault.
+  // Crash the writers. Otherwise they would resend events that the keepers have deleted too early, and so hide that
+  // bug.
   for (const writer of writers) writer.node!.crash();
   if (liveHosts === writers) writers.splice(0, writers.length, world.add("page"));
   await faults.end();
@@ -142,19 +152,21 @@ async function judgeRecovery(world: World, live: Reader): Promise<void> {
     const files = async () =>
       [...(await backUp(mesh, name, TOPIC)).keys()].filter((file) => file.endsWith(".log")).length;
     const isSmall = async () => (await files()) <= MAX_FILES;
-    // After a split, the last object can have events of this keeper's oldest file. Only further objects settle it.
+    // After a split, the bucket's last object can hold events of this keeper's oldest file. That file cannot be deleted
+    // until later objects exist, so append more events.
     for (let round = 0; round < 3 && !(await isSmall()); round++) {
       world.append(node!, 0);
       await mesh.sleep(30_000);
     }
     if (!(await recovers(world, isSmall))) world.find("disk", `${name} has ${await files()} files`);
   }
-  // In the other schedules with expiry, the young events have to be there at the end.
+  // Only some schedules wait for the objects to expire. The remaining schedules check at the end that recent events
+  // still exist.
   if (plan.loss !== "expiry" || mesh.random.chance(0.7)) return;
   if (!(await recovers(world, () => settled().length <= 1))) world.find("not-expired", `the bucket has ${numbers()}`);
 }
 
-/** All disks are gone now. */
+/** Checks that a new, empty keeper can serve the topic from the bucket alone. All earlier nodes have stopped by now. */
 async function judgeBucket(world: World, earlier: Reader): Promise<void> {
   const keeper = world.addKeeper();
   const page = world.add("page");

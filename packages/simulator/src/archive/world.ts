@@ -6,9 +6,9 @@ export const BUCKET_FOLDER = `shop/${TOPIC}`;
 /** A file and an object hold about two events, and a keeper's disk one or two files. */
 const EVENT_BYTES = 400;
 const FILE_BYTES = 1_024;
-/** This time stands for the hour after which a keeper uploads. */
+/** The interval between a keeper's uploads. A real keeper uses one hour. */
 const ARCHIVE_EVERY_MS = 5_000;
-/** In a schedule with expiry, `days` is this time. */
+/** The retention time (`days`) in schedules with expiry. */
 export const MAX_AGE_MS = 60_000;
 
 const FAULTS = [
@@ -28,7 +28,10 @@ export type Fault = (typeof FAULTS)[number];
 interface Plan {
   readonly keepers: number;
   readonly diskBytes: number;
-  /** In a race, the keepers are split from the start and uploads are faulty, so twins have different events. */
+  /**
+   * In a race, the keepers are split from the start and uploads are faulty. They then upload objects with the same
+   * number but different events.
+   */
   readonly isRace: boolean;
   readonly isClosed: boolean;
   /** Says how objects can get lost. */
@@ -112,7 +115,7 @@ export class World {
       node.onNotice = (notice) => this.log(`${name}: ${notice.kind} ${"error" in notice ? notice.error : ""}`);
   }
 
-  /** Stops a node in order, and checks that nothing outlives it. */
+  /** Stops a node gracefully, and checks that no timer, file or stream outlives it. */
   async stop({ node, name }: VirtualMachine): Promise<void> {
     const left = await node!.close();
     this.log(`${name} has stopped`);

@@ -28,14 +28,17 @@ export class Host {
   readonly random: Random;
   up = false;
   frozen = false;
-  /** Counts starts. */
+  /** How often the host has been started. Each run of the host is called a "life". */
   life = 0;
   clockRate = 1;
   clockOffsetMs = 0;
-  /** Undefined: its work takes no time. */
+  /** The processor that does the host's work. If it is undefined, the work takes no time. */
   processor: Processor | undefined;
   frozenSinceMs = 0;
-  /** The true time since which it has been running without a freeze. Meaningless while it is down or frozen. */
+  /**
+   * The world time since which the host has been running without a freeze. The value is meaningless while the host is
+   * down or frozen.
+   */
   runningSinceMs = 0;
   #lateTimers: Task[] = [];
   #lateInputs: Task[] = [];

@@ -1,17 +1,25 @@
-/** How long scenarios wait and how often they look. Times that only one scenario has stand there. */
+/**
+ * Timeouts and polling intervals that the scenarios share. A time that only one scenario uses is defined in that
+ * scenario.
+ */
 
-/** From the last boot until all nodes have joined. */
+/** The time from the last boot until all nodes have joined. */
 export const JOIN_MS = 10_000;
-/** From the last boot until the mesh stands still, because other records have replaced those of the boot. */
+/**
+ * The time from the last boot until the mesh is quiet. By then, newer records have replaced the records from the boot.
+ */
 export const SETTLE_MS = 60_000;
-/** From the end of all faults until the mesh must be whole. */
+/** The time within which the mesh must recover after all faults have ended. */
 export const HEAL_MS = 60_000;
 
 const LOOK_MS = 250;
-/** What is found by looking is up to one look late. With so many looks, that is at most 5 % of the limit. */
+/**
+ * The minimum number of polls within a time limit. Polling notices a change up to one interval late, which is then at
+ * most 5 % of the limit.
+ */
 const LEAST_LOOKS = 20;
 
-/** How often to look for something that must happen within this time. */
+/** Returns the polling interval for something that must happen within `limitMs`. */
 export const lookEveryMs = (limitMs: number) => limitMs / LEAST_LOOKS;
 
 /**

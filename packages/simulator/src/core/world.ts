@@ -15,7 +15,7 @@ export class World {
   events = 0;
   readonly trace = new Trace();
   readonly hosts: Host[] = [];
-  /** For the scenario itself. Other parts use forks of it. */
+  /** The scenario's own random generator. Other parts use forks of it. */
   readonly random: Random;
   readonly #queue = new EventQueue<Task>();
 
@@ -30,7 +30,7 @@ export class World {
     return host;
   }
 
-  /** A time in the past means now. Infinity means never. */
+  /** Schedules a task. A time in the past means now, and Infinity means never. */
   schedule(atMs: number, task: Task): void {
     if (atMs !== Number.POSITIVE_INFINITY) this.#queue.push(Math.max(atMs, this.nowMs), task);
   }
@@ -81,7 +81,7 @@ class Trace {
     this.#high = Math.imul(this.#high ^ this.#low, 0x01000193);
   }
 
-  /** 16 hex digits. */
+  /** Returns the digest as 16 hex digits. */
   digest(): string {
     return (this.#high >>> 0).toString(16).padStart(8, "0") + (this.#low >>> 0).toString(16).padStart(8, "0");
   }

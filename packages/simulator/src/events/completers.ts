@@ -1,4 +1,7 @@
-/** Programs that ask whether the topic is complete, and the judge that looks for events which have come afterwards. */
+/**
+ * Programs that ask whether the topic is complete up to a time, and the judge that checks that no earlier event arrives
+ * after a "yes".
+ */
 import type { Completeness, SiteList } from "@meshwork/events";
 import type { VirtualNode } from "@meshwork/events/testing";
 import { positionFromText, writerOf } from "@meshwork/log";
@@ -7,7 +10,9 @@ import type { Sale, Writers } from "./writers.js";
 
 interface Promised {
   readonly answer: Completeness;
-  /** The answer speaks for these writers. One that is not declared, and has never delivered, is not missed. */
+  /**
+   * The writers that the answer covers. A writer that is not declared and has never delivered an event is not covered.
+   */
   readonly writers: ReadonlySet<string>;
 }
 
@@ -17,7 +22,7 @@ export class Completers implements Workload {
   readonly #promises: Promised[] = [];
   /** Holds the error of each machine's clock at the last step. */
   readonly #clockErrorsMs = new Map<string, number>();
-  /** A clock that is set back can give new events an earlier time. The manual says so. */
+  /** The machines whose clock was set back. The manual allows their new events to have an earlier time. */
   readonly #setBack = new Set<string>();
   #wasKeeperAhead = false;
 
@@ -37,7 +42,7 @@ export class Completers implements Workload {
         node.events.sites.expectType(random.pick(mesh.machines).name, { writes: [TOPICS.events] });
       void world.run(node, () => world.call(node, "expectType", declaring()));
     }
-    // Most questions come while the appends of this step are being written.
+    // Most completeness queries run while the appends of this step are still being written.
     if (random.chance(0.5)) void world.run(node, () => this.#ask(node, random.pick([1, 1, 1, 500, 20_000])));
   }
 
@@ -64,7 +69,8 @@ export class Completers implements Workload {
 
   async finish(): Promise<void> {
     this.#watchClocks();
-    // "Complete" cannot see events that were lost with a disk, and they may come back from another keeper.
+    // Skip this check if a file was lost. A completeness answer cannot account for lost events, which may later come
+    // back from another keeper.
     if (!this.#world.history.has("lost-file")) for (const promise of this.#promises) await this.#judge(promise);
     await this.#judgeRoster();
   }

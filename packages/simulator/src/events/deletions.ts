@@ -1,4 +1,7 @@
-/** Programs use a topic that the authority deletes and frees again. The judge looks for what is left, and what is lost. */
+/**
+ * Programs use a topic that the authority deletes and later allows again. The judge checks that deleted events are
+ * gone, and that no other events are lost.
+ */
 import type { VirtualNode } from "@meshwork/events/testing";
 import type { MeshError } from "@meshwork/protocol";
 import { type Authority, serialAt } from "./authority.js";
@@ -38,7 +41,10 @@ export class Deletions implements Workload {
     if (random.chance(0.2)) void world.run(node, () => random.pick(PROGRAMS)(node));
   }
 
-  /** The manual allows a node that has missed a deletion to bring events back. So a clearing waits for all machines. */
+  /**
+   * Deletes the topic, or clears its deletion rule. The rule is cleared only after all machines have it, because the
+   * manual allows a node that missed a deletion to bring events back.
+   */
   #toggle(): void {
     const authority = this.#authority;
     if (this.#isDeleted && authority.countLacking(this.#deletedBy) > 0) return;
@@ -109,7 +115,7 @@ export class Deletions implements Workload {
     for (const { name, drive } of this.#world.mesh.machines)
       for (const file of [...drive.foldersAt("topics/shop"), ...drive.textsAt("tables/shop").keys()]) {
         if (!file.includes(TOPIC) || file === LOOKALIKE) continue;
-        // A folder without events does not show whether a group or a program has begun it, so it stays.
+        // An empty `.failed` folder may stay, because the node cannot tell whether a group or a program created it.
         const mayStay = file.endsWith(".failed") && (await heldOn(drive.diskAt(`topics/shop/${file}`))).count === 0;
         if (!mayStay) left.push(`${name} still has ${file}`);
       }

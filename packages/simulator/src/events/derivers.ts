@@ -14,9 +14,9 @@ export class Derivers implements Workload {
   readonly #homes: readonly string[];
   /** Whether results get a key that is computed from the event. */
   readonly #hasLabels: boolean;
-  /** Holds undefined while a node's call of `derive` or `close` is pending. */
+  /** The derived topic of each node. The value is undefined while the node's call of `derive` or `close` is pending. */
   readonly #running = new Map<VirtualNode, DerivedTopic | undefined>();
-  /** Holds when the function has run first and last for each serial number. */
+  /** The times of the function's first and last call, for each serial number. */
   readonly #ran = new Map<number, { readonly firstMs: number; readonly lastMs: number }>();
 
   constructor(world: World) {
@@ -85,7 +85,10 @@ export class Derivers implements Workload {
       world.find("derive/result-twice", `readers get ${twice.length} results twice, such as ${twice[0]}`);
   }
 
-  /** The manual allows a second result if the node that made it has reached none of the keepers with the first one. */
+  /**
+   * Whether a duplicate result is allowed. The manual allows it if the deriving node could not reach any keeper that
+   * has the first result.
+   */
   #mayRepeat(serial: number): boolean {
     const keepers = this.#world.keepers.map(({ name }) => name);
     const { firstMs, lastMs } = this.#ran.get(serial)!;

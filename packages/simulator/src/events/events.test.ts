@@ -77,7 +77,10 @@ const WITH_FLOOD: Rule = [
   { ...workers, flood: 8_000, hotShare: 0.5, keyShare: 1 },
 ];
 
-/** Each rule has a seed whose schedule needs it. After a change of the code, the search goes on from that seed. */
+/**
+ * Each case disables a rule, and names a seed whose schedule then fails. If a change of the code makes that seed pass,
+ * the test tries the following seeds.
+ */
 test.each<Rule>([
   ["hand-out-every-job", "handled/never-ended", 1, workers],
   ["one-job-per-key", "order/overlapped", 1, workers],

@@ -1,6 +1,6 @@
 /**
- * Programs append to a topic whose days the authority changes. After the faults, one writer is cut off while the old
- * events expire. It comes back when a new keeper starts, and the judge then looks at every disk.
+ * Programs append to a topic whose retention (`days`) the authority changes. After the faults, one writer is cut off
+ * while the old events expire. The writer reconnects when a new keeper starts, and the judge then checks every disk.
  */
 import type { VirtualMachine, VirtualNode } from "@meshwork/events/testing";
 import { type EventName, Position, writerOf } from "@meshwork/log";
@@ -12,7 +12,10 @@ const TOPIC = RULED.expiring;
 const DAY_MS = 86_400_000;
 const SHORT_MS = 20_000;
 const LONG_MS = 60_000;
-/** Events stay for twice their days. Nodes check every 10 s, and a wrong clock can be a minute ahead. */
+/**
+ * The time after which old events must be gone. Events stay for up to twice their retention, nodes check every 10 s,
+ * and a wrong clock can be a minute ahead.
+ */
 const EXPIRY_MS = 2 * SHORT_MS + 100_000;
 const PAUSE_MS = 4_000;
 
@@ -36,7 +39,10 @@ export class Expiries implements Workload {
     this.#authority = authority;
   }
 
-  /** A keeper that starts while the topic has no days forgets what it has deleted, because it wants all events back. */
+  /**
+   * Records which events a starting keeper has seen. If the topic has no retention at that moment, the keeper forgets
+   * what it has deleted, so that it can get all events back.
+   */
   onStart({ name }: VirtualNode): void {
     if (!isKeeper(name)) return;
     const disk = this.#world.mesh.machine(name).drive.diskAt(`topics/shop/${TOPIC}`);
@@ -101,7 +107,10 @@ export class Expiries implements Workload {
     }
   }
 
-  /** Every stored event reaches a keeper, whatever the clocks say. The young ones are still there. */
+  /**
+   * Checks that every stored event has reached a keeper, even with wrong clocks, and that recent events have not
+   * expired.
+   */
   async #judgeLosses(): Promise<void> {
     const world = this.#world;
     let unseen: readonly Written[] = [];

@@ -93,7 +93,7 @@ export class Faults {
     mesh.clock.after(random.pick([300, 3_000, 12_000, 40_000]), end);
   }
 
-  /** The disk of the first keeper is failing. It loses a file only while another keeper has all its events. */
+  /** Removes a log file from the first keeper's disk, but only if another keeper has all of that keeper's events. */
   async #loseFile(): Promise<void> {
     const { keepers, history, random, nowMs } = this.#world;
     const [{ node, name, drive }] = keepers as [(typeof keepers)[number]];

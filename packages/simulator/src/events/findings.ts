@@ -6,32 +6,43 @@ export const JUDGES = {
   repeats: ["ran-twice"],
   /** Two events of a key never run at the same time, and the events of one writer keep their order. */
   order: ["overlapped", "overtook"],
-  /** An event of a free key starts within a bounded time while a worker has room. */
+  /** If a worker has spare capacity, an event whose key is not busy starts within a bounded time. */
   blocking: ["free-key-waits"],
   /**
-   * A table that a connected node opens has every value that a keeper had confirmed. All tables end the same. The
-   * exception is a table which says that it has missed events, and only a keeper's limit may cause that.
+   * A table that a connected node opens has every value that a keeper had confirmed. All tables end with the same
+   * values. The exception is a table which says that it has missed events, and only a keeper's limit may cause that.
    */
   tables: ["stale-when-opened", "stale-for-ever", "foreign-value", "differ", "false-alarm"],
-  /** A cursor skips nothing, and never moves back. A live loop goes on whatever happens to other nodes. */
+  /** A cursor skips nothing, and never moves back. A live read loop keeps running, whatever happens to other nodes. */
   cursors: ["skipped", "moved-back", "loop-failed"],
   /** Readers see each result once. */
   derive: ["result-twice", "result-missing"],
-  /** What a call, an error or a status says was stored, is what was stored. */
+  /** Calls, errors and the status report correctly which events were stored. */
   counts: ["lost", "duplicated", "refused-but-stored", "held-back", "keeper-lacks", "wrong-status"],
-  /** Days hold on every disk. They remove no event that is younger, and none that no keeper has confirmed. */
+  /**
+   * The retention (`days`) is enforced on every disk. It removes neither younger events nor events that no keeper has
+   * confirmed.
+   */
   days: ["stays-at-keeper", "stays-at-writer", "back-at-new-keeper", "young-lost", "unconfirmed-lost"],
-  /** A deleted topic leaves every disk, stays refused, and does not come back. It takes no other events with it. */
+  /**
+   * A deleted topic disappears from every disk, refuses appends, and does not come back. Its deletion removes no events
+   * of other topics.
+   */
   deletion: ["left-on-disk", "not-refused", "came-back", "took-others"],
   /** A new keeper gets the history from other keepers, and does not get what their limits have deleted. */
   replacement: ["uploaded-again", "deleted-returned", "newest-lost"],
-  /** No earlier event arrives after "complete". In a healed mesh, each site is listed and the topic becomes complete. */
+  /**
+   * Once a topic is reported complete up to a time, no earlier event arrives. In a healed mesh, each site is listed and
+   * the topic becomes complete.
+   */
   complete: ["late-event", "never", "site-unlisted"],
   /** A leaf finds a home, loses no confirmed event with that home, spares its uplink, and stays out once it is revoked. */
   leaves: ["homeless", "confirmed-lost", "uploaded-again", "revoked-got-in"],
   /** Each promise settles, no error ends a process, and no timer, stream or file outlives `close`. */
   ends: ["unsettled", "uncaught", "left-open"],
-  /** No single step costs more than a fixed amount of work, and no position comes near to being refused. */
+  /**
+   * No single step costs more than a fixed amount of work, and no position approaches the size at which logs refuse it.
+   */
   bounded: ["long-step", "heavy-position"],
 } as const;
 

@@ -4,7 +4,7 @@ import { RECOVERY_MS } from "./history.js";
 import { isKeeper, type World } from "./world.js";
 import type { Offered } from "./writers.js";
 
-/** An event of a free key starts within this time. */
+/** An event whose key is not busy must start within this time. */
 const FREE_KEY_MS = 15_000;
 
 /** One call of `work`. */
@@ -13,7 +13,7 @@ export interface Member {
   readonly parallel: number;
   readonly sinceMs: number;
   running: number;
-  /** The last time at which the member had no room. */
+  /** The last time at which the member was running as many jobs as it may. */
   fullAtMs: number;
   isClosing: boolean;
 }
@@ -41,7 +41,10 @@ interface KeyState {
 export class GroupJudge {
   readonly members = new Set<Member>();
   readonly done = new Set<string>();
-  /** The group has to run the events from this serial number on. Infinite until a group from "now" has begun. */
+  /**
+   * The group has to run the events from this serial number on. For a group with `from: "now"`, the number is infinite
+   * until the group has begun.
+   */
   firstSerial = 0;
   readonly #world: World;
   readonly #name: string;
@@ -66,7 +69,7 @@ export class GroupJudge {
     return this.#keys.get(key)!;
   }
 
-  /** The event is stored in the group's topic. */
+  /** Records that an event is stored in the group's topic, so that the group must run it. */
   expect(offered: Offered): void {
     if (!this.#begun.has(offered)) this.#stateOf(offered.key).waiting.add(offered);
   }
@@ -118,8 +121,8 @@ export class GroupJudge {
   }
 
   /**
-   * Whether the leader may have lost track of this run. The mesh has to cope with one keeper that ends or starts, with
-   * a broken connection, and with workers that stop in order.
+   * Whether the leader may have lost track of this run, which would excuse a repeat. A single keeper that stops or
+   * starts, a broken connection and a worker's graceful stop are no excuse.
    */
   #mayBeRepeated({ member, fromMs, outcome }: Run): boolean {
     const { node, sinceMs, isClosing } = member;
@@ -139,15 +142,18 @@ export class GroupJudge {
     return !["off", "crashed", "stopped"].includes(only.kind) || isLeaving || sinceMs + RECOVERY_MS > only.fromMs;
   }
 
-  /** Call this now and then. */
+  /**
+   * Reports events that wait although their key is not busy and a member has spare capacity. Call this periodically.
+   */
   judgeWaiting(): void {
     const { history, nowMs } = this.#world;
     const sinceMs = nowMs - FREE_KEY_MS;
     const hasRoom = (member: Member) =>
       !member.isClosing && member.node.life.isAlive && Math.max(member.sinceMs, member.fullAtMs) < sinceMs;
-    // A new leader waits for the members of the previous one, for as long as they have asked.
+    // Allow for `graceMs`, during which a new leader waits for the members of the previous leader.
     if (!history.isCalmSince(sinceMs - this.#graceMs) || ![...this.members].some(hasRoom)) return;
-    // A distant member seems to have room while its jobs travel. It is busy if it works off events without a key.
+    // A member with high latency seems idle while its jobs are in transit. The group therefore counts as busy while it
+    // works through a backlog of events without a key.
     const keyless = this.#stateOf(undefined);
     if (keyless.waiting.size > 0 && keyless.doneAtMs >= sinceMs) return;
     for (const [key, { waiting, open, doneAtMs }] of this.#keys) {
@@ -159,5 +165,8 @@ export class GroupJudge {
   }
 }
 
-/** The id of a virtual node repeats one byte. */
+/**
+ * Shortens the node id in an event's id to one byte. Nothing is lost, because the id of a virtual node repeats that
+ * byte.
+ */
 export const short = (id: string): string => id.replace(/^\w+(\w\w\/)/, "$1");

@@ -17,12 +17,12 @@ export interface Disturbance {
     | "full"
     | "lost-file"
     | "forged";
-  /** Undefined if the disturbance concerns the whole mesh. */
+  /** The affected machine, or undefined if the disturbance concerns the whole mesh. */
   readonly machine: string | undefined;
   /** A split has cut these machines off from the others. */
   readonly side?: readonly string[] | undefined;
   readonly fromMs: number;
-  /** Infinite for as long as the disturbance lasts. */
+  /** When the disturbance ended. The value is infinite while the disturbance lasts. */
   toMs: number;
 }
 

@@ -3,7 +3,7 @@ import type { VirtualNode } from "@meshwork/events/testing";
 import { RECOVERY_MS } from "./history.js";
 import { isUsable, type Workload, type World } from "./world.js";
 
-/** The pauses of a leaf without a home grow to five minutes. */
+/** The time within which a leaf must find a home. The pauses between its attempts grow to five minutes. */
 export const FIND_HOME_MS = 360_000;
 
 export class Leaves implements Workload {

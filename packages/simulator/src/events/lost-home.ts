@@ -1,6 +1,6 @@
 /**
- * Takes a leaf through the losses that never heal, in a small mesh of its own. Its home dies for good just after a
- * confirmation, a new keeper becomes its home, and at last it is revoked while it is offline.
+ * Tests a leaf against permanent losses, in a separate small mesh. First the leaf's home dies for good just after a
+ * confirmation. Then a new keeper becomes its home. Finally the leaf is revoked while it is offline.
  */
 import { bytesOf, recordTraffic, VirtualMesh, type VirtualNode } from "@meshwork/events/testing";
 import { FIND_HOME_MS } from "./leaves.js";
@@ -34,7 +34,7 @@ export function loseHome(world: World, seed: number): Promise<void> {
   }, seed);
 }
 
-/** The new keeper is slow to pull, so the leaf meets it while it is incomplete. */
+/** Moves the leaf to a new keeper. That keeper pulls slowly, so it still lacks events when the leaf connects. */
 async function moveToNewKeeper(world: World, mesh: VirtualMesh): Promise<VirtualNode> {
   const machine = mesh.machine("truck");
   machine.node!.crash();
@@ -56,7 +56,7 @@ async function revoke(world: World, mesh: VirtualMesh, keepers: readonly Virtual
   mesh.split("truck");
   await truck.append(TOPIC, "offline");
   mesh.revoke("truck", random.pick(keepers).name);
-  // After a short gap, the leaf still believes in its connection.
+  // After the shorter outage, the leaf has not yet noticed that its connection is broken.
   await mesh.sleep(random.pick([2_000, SETTLE_MS]));
   mesh.heal();
   await truck.append(TOPIC, "revoked", { copies: 1, timeoutMs: 2 * SETTLE_MS }).catch(() => {});

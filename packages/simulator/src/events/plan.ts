@@ -25,20 +25,28 @@ export interface Plan {
   readonly faults: readonly Fault[];
   /** Whether the machines start one after the other, while programs already run. */
   readonly isStaggered: boolean;
-  /** Whether the authority signs days, deletions and clearings for further topics. */
+  /**
+   * Whether the authority signs rules that set the retention of additional topics, delete them, and allow them again.
+   */
   readonly hasRules: boolean;
   /** Who keeps the roster. With `apart`, it is a node that does not keep the topics. */
   readonly roster: "none" | "keepers" | "apart";
   readonly fileBytes: number;
   /** The keepers' limits for the topic of the table. */
   readonly tableLimits: KeepLimits;
-  /** These shares of the events have a key, have the one hot key, and are large. */
+  /**
+   * The shares of events that have a key (`keyShare`), use the single hot key (`hotShare`), or are large
+   * (`largeShare`).
+   */
   readonly keyShare: number;
   readonly hotShare: number;
   readonly largeShare: number;
-  /** A writer appends this many events at once, one time. */
+  /** The number of events that one writer appends in a single burst. */
   readonly flood: number;
-  /** These shares of the jobs are slow, fail now and then, fail until a repair, end their process, and block it. */
+  /**
+   * The next five fields are shares of the jobs. A slow job takes long, a flaky job fails now and then, and a broken
+   * job fails until a repair. A poison job ends its process, and a computing job blocks it.
+   */
   readonly slowShare: number;
   readonly flakyShare: number;
   readonly brokenShare: number;
@@ -66,7 +74,8 @@ function draw(random: Random, seed: number): Plan {
     programs: programs.length > 0 ? programs : [random.pick(all)],
     faults: FAULTS.filter(() => random.chance(faultChance)),
     isStaggered: random.chance(0.2),
-    // These draw no random number, so that the other schedules do not depend on them.
+    // These fields are derived from the seed without drawing a random number, so that they do not shift the other
+    // random choices.
     leaves: seed % 5 === 0 && seed % 4 !== 0 ? 1 + (seed % 3) : 0,
     compresses: seed % 5 === 1,
     hasRules: seed % 4 === 0,

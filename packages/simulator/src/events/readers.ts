@@ -72,7 +72,10 @@ export class Readers implements Workload {
     }
   }
 
-  /** A keeper that had the confirmation may be away, and another keeper may not have it yet. */
+  /**
+   * Reports an event that is delivered again after `done`. With several keepers, a disturbance excuses the repeat,
+   * because the keeper with the newest cursor may be away.
+   */
   #judgeRepeat(node: VirtualNode, serial: number): void {
     const { history, keepers } = this.#world;
     const atMs = this.#confirmedAtMs.get(serial);

@@ -9,7 +9,7 @@ const TOPIC = "readings";
 const EVENTS = 40;
 const EVENT_BYTES = 1_000;
 const FILE_BYTES = 2_048;
-/** Keepers check the age of events once an hour. */
+/** The pause between two appends. The test must span hours, because keepers check the age of events once an hour. */
 const PAUSE_MS = 600_000;
 const LIMITS = [{ days: 1 / 24 }, { bytes: 5 * FILE_BYTES }, { compact: true }];
 

@@ -1,6 +1,6 @@
 /**
- * One random schedule of programs and faults on the real code of `@meshwork/events`. The programs use only the public
- * calls. After the faults, the mesh heals and the judges of `findings.ts` speak. Then all nodes close.
+ * Runs one random schedule of programs and faults on the real code of `@meshwork/events`. The programs use only the
+ * public calls. After the faults, the mesh heals and the checks listed in `findings.ts` run. Then all nodes close.
  */
 
 import { forceIncrements, PLANTED_FAULTS, type PlantedFault } from "@meshwork/events/testing";
@@ -30,14 +30,17 @@ const STEPS = 40;
 const MAX_RUN_MS = 4 * 3_600_000;
 /** One step may walk this many ranges of positions, which takes about 20 ms. */
 const MAX_RANGES_OF_STEP = 2_000_000;
-/** Logs refuse positions that are ten times as heavy. */
+/**
+ * The largest weight that a position may reach in a schedule. It is a tenth of the weight at which logs refuse a
+ * position.
+ */
 const MAX_WEIGHT = WEIGHT_MARGIN / 10;
 
 export interface EventsOptions {
   readonly seed: number;
-  /** Takes a rule away from the code. Some judge has to notice. */
+  /** Disables one rule of the real code, to prove that some judge notices. */
   readonly omit?: PlantedFault | undefined;
-  /** With any string, the result has a trace of all that the programs and faults did. */
+  /** If this is set to any string, the result includes a trace of everything that the programs and faults did. */
   readonly traced?: string | undefined;
   /** Replaces parts of the plan that the seed draws. */
   readonly plan?: Partial<Plan> | undefined;
@@ -136,7 +139,10 @@ async function play(world: World, faults: Faults): Promise<void> {
   await mesh.sleep(1);
 }
 
-/** An unhandled rejection would end a real node. Here it must not end the process, or fail an unrelated test. */
+/**
+ * Passes unhandled rejections to `onRejection` while `run` runs. Such a rejection would end a real node, but here it
+ * must not end the process or fail an unrelated test.
+ */
 export async function catchingRejections(
   onRejection: (error: unknown) => void,
   run: () => Promise<void>,

@@ -60,7 +60,7 @@ export class Tables implements Workload {
     world.log(`${node.name} opens the table`);
     const handle = { node, table: await world.call(node, "table", node.table<Price>(TOPICS.table)) };
     if (!world.history.isCalmSince(calledAtMs)) return handle;
-    // A leaf gives its change to one keeper, and the other keepers pull it ten seconds later.
+    // A leaf pushes its change to one keeper, and the other keepers pull it ten seconds later.
     const behindMs = world.plan.leaves > 0 ? 15_000 : 2_000;
     const stale = this.#staleIn(handle, calledAtMs - (isShared ? behindMs : 0));
     if (stale) world.find(verdict, stale);
@@ -101,8 +101,8 @@ export class Tables implements Workload {
   }
 
   /**
-   * Describes a value of the table that a change had replaced which was confirmed before this time. Call this only in a
-   * calm mesh, where a table also has to say that it is current.
+   * Describes a stale value in the table, if there is one. A value is stale if a change that was confirmed before
+   * `beforeMs` has replaced it. Call this only in an undisturbed mesh, because it also requires `isCurrent`.
    */
   #staleIn(handle: Handle, beforeMs: number): string | undefined {
     if (!handle.table.isCurrent) return `${handle.node.name} says that its table is not current`;
@@ -120,7 +120,10 @@ export class Tables implements Workload {
     return undefined;
   }
 
-  /** A table that says that it has missed events may lack values. Only a limit gives it a reason to say so. */
+  /**
+   * Whether the table may lack values because it reports missed events. Such a report is a false alarm unless the
+   * keepers have a size limit.
+   */
   #mayLackValues({ node, table }: Handle): boolean {
     const world = this.#world;
     if (table.hasMissedEvents && world.plan.tableLimits.bytes === undefined)

@@ -24,7 +24,7 @@ export class Workers implements Workload {
   #judge: GroupJudge;
   #isRepaired = false;
   #isForgetting = false;
-  /** These events were done before the group was perhaps forgotten. */
+  /** The events that were done before a `forget` whose outcome is unknown. */
   #doneBefore = new Set<string>();
   runs = 0;
 
@@ -32,7 +32,7 @@ export class Workers implements Workload {
     const { random, mesh } = world;
     const from =
       topic === TOPICS.events && !world.plan.faults.includes("clock") && random.chance(0.25) ? "now" : undefined;
-    // The manual asks programs whose handlers block the process for this option.
+    // The manual tells programs to set `graceMs` if their handlers block the process.
     const graceMs = world.plan.computingShare > 0 ? 120_000 : undefined;
     this.#world = world;
     this.#writers = writers;
@@ -102,7 +102,7 @@ export class Workers implements Workload {
     const { node } = member;
     const { serial } = json();
     const is = (trait: number, share: number) => !this.#isRepaired && hashedUnit(this.#salt, serial, trait) < share;
-    // The events of a flood are ordinary ones, except for a few.
+    // In a schedule with a burst of events, far fewer jobs are slow or faulty.
     const scale = plan.flood > 0 ? 0.02 : 1;
     if (!node.life.isAlive) return;
     this.runs++;
@@ -157,7 +157,7 @@ export class Workers implements Workload {
   async finish(): Promise<void> {
     const world = this.#world;
     const { group } = this.#options;
-    // A node whose handler computes could not start its worker.
+    // Wait until no handler blocks its process, because a blocked node cannot start its worker.
     const isBlocked = () => world.mesh.machines.some(({ node }) => node?.life.isAlive && node.life.isFrozen);
     await world.mesh.until(() => !this.#isForgetting && !isBlocked(), 600_000);
     for (const node of world.nodes) this.onStart(node);
@@ -170,7 +170,7 @@ export class Workers implements Workload {
       this.#judge.judgeWaiting();
       const failed = new Set((await world.readAll(failedTopicOf(this.#topic, group))).map(failedIdOf));
       open = undone().filter(({ id }) => !failed.has(id));
-      // A group that was forgotten first runs events that the judge does not ask for. That is progress too.
+      // A forgotten group first runs events that the judge does not require. These runs also count as progress.
       return open.length === 0 ? 0 : open.length + all.length - this.#judge.done.size;
     }, 150_000);
     // The developers repair the handler, and the operator sends the failed events back.
@@ -188,7 +188,7 @@ export class Workers implements Workload {
     this.#world.find(verdict, `${where}, such as ${events[0]!.json().serial}`);
   }
 
-  /** All events are done, and the status has to say so. */
+  /** Checks that the group's status reports all events as done. */
   async #judgeStatus(): Promise<void> {
     const world = this.#world;
     const { group } = this.#options;

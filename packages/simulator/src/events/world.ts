@@ -7,25 +7,31 @@ import type { Finding, Verdict } from "./findings.js";
 import { History } from "./history.js";
 import { drawPlan, type Plan } from "./plan.js";
 
-/** Writers append to the first topic, the table is the second one, and `derive` makes the third one. */
+/** Writers append to `events`, tables use `table`, and `derive` writes to `derived`. */
 export const TOPICS = { events: "sales", table: "prices", derived: "toys" } as const;
 
-/** Rules give days to the first topic, and delete the second one. The third one only looks like its companion. */
+/**
+ * Signed rules set a retention for `expiring` and delete `deleted`. `lookalike` is an independent topic whose name only
+ * looks like a dead-letter topic of `deleted`.
+ */
 export const RULED = { expiring: "logs", deleted: "trial", lookalike: "trial.payment.failed" } as const;
 
 /** In a healed mesh, a call of a judge ends within this time. */
 const CALL_MS = 120_000;
 
-/** Handlers that block their process can keep a node from a judge for minutes. */
+/** How often a judge tries its call. Handlers that block their process can make a node unavailable for minutes. */
 const JUDGE_ATTEMPTS = 100;
 
 /** A kind of program, with the judges of its promises. */
 export interface Workload {
-  /** A process has started, and may begin its programs. */
+  /** Called when a process has started, so that the workload can start its programs there. */
   onStart?(node: VirtualNode): void;
-  /** Does something at random. */
+  /** Performs one random action of the workload. */
   step(): void;
-  /** The faults are over. Resolves when the programs have had time to catch up, and the judges have spoken. */
+  /**
+   * Called when the faults are over. Resolves when the programs have had time to catch up and the final checks have
+   * run.
+   */
   finish(): Promise<void>;
 }
 
@@ -42,7 +48,7 @@ export class World {
   phase: "faults" | "healed" | "over" = "faults";
   /** Holds the calls that have not settled, by process. */
   readonly #calls = new Map<VirtualNode, Set<{ readonly what: string }>>();
-  /** Ends the disturbance of each machine that is down. */
+  /** For each machine that is down, the function that records the end of its downtime. */
   readonly #downtimes = new Map<string, () => void>();
 
   constructor(seed: number, isTraced: boolean, changes: Partial<Plan> = {}) {
@@ -107,7 +113,10 @@ export class World {
     for (const workload of this.workloads) workload.onStart?.(node);
   }
 
-  /** Closes a node in order, and judges what it leaves behind. It never resolves if the node crashes meanwhile. */
+  /**
+   * Closes a node gracefully, and reports anything that it leaves open. The promise never resolves if the node crashes
+   * meanwhile.
+   */
   async stop(node: VirtualNode, drainMs?: number): Promise<void> {
     this.log(`${node.name} stops within ${drainMs ?? "the default"} ms`);
     if (!this.#downtimes.has(node.name)) this.#downtimes.set(node.name, this.history.begin("stopped", node.name));

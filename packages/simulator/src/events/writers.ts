@@ -96,7 +96,8 @@ export class Writers implements Workload {
       // When its node closes, a program either ends its stream, or leaves it open and silent.
       if (node.isClosing) return void (random.chance(0.5) && (await new Promise(() => {})));
       if (pauseMs < STREAM_MS || !history.isCalmSince(this.#world.nowMs - STREAM_MS)) continue;
-      // If an earlier event of the call has failed, this one is refused. So the verdict waits for the call's end.
+      // Only mark the event here, and judge it when the call ends. It may be missing because an earlier event of the
+      // call has failed.
       if (!(await isOnDisk(node, sale))) this.offered[sale.serial]!.wasLate = true;
     }
   }

@@ -8,7 +8,7 @@ export function isWhole(cluster: Cluster): boolean {
   return components(overlayOf(cluster)).length === 1 && countDivergentDirectories(cluster) === 0;
 }
 
-/** How long it takes until the mesh is whole. Undefined if that takes longer. */
+/** Returns how long it takes until `isWhole` holds, or undefined if that takes longer than `limitMs`. */
 export function untilWhole(cluster: Cluster, limitMs: number): number | undefined {
   return stepUntil(cluster.world, () => isWhole(cluster), { limitMs });
 }

@@ -21,7 +21,7 @@ const STUCK_MS = 1_000;
 interface Death {
   readonly victim: number;
   readonly atMs: number;
-  /** The nodes that were running when it died. */
+  /** The nodes that were running when the victim died. */
   readonly survivors: readonly number[];
   readonly knownAtMs: Map<number, number>;
 }
@@ -75,7 +75,7 @@ export class MembershipWatch {
     }
   }
 
-  /** How many nodes were declared dead that had not been killed, frozen or not. */
+  /** The number of nodes that were declared dead without having been killed. Frozen nodes count too. */
   get mistakes(): number {
     return this.#mistakes.size;
   }
@@ -94,7 +94,7 @@ export class MembershipWatch {
     return histogram;
   }
 
-  /** The same times one by one. Infinity means never. */
+  /** Like `detections`, but returns the individual times. Infinity means that a survivor never learned of the death. */
   detectionsMs(): number[] {
     return [...this.#deaths.values()].flatMap((death) => this.#detectionsMs(death));
   }
@@ -149,7 +149,8 @@ export class MembershipWatch {
       this.#mistakes.add(`${keyOf(accused, record.generation)}.${record.sequence}`);
       this.#absentSinceMs.set(`${node}/${accused}`, nowMs);
     }
-    // An observer accuses nobody itself. It may connect two parts of a mesh that cannot reach each other, so the issuer's paths decide.
+    // An observer accuses nobody itself, and may reach two parts of a mesh that cannot reach each other. For an
+    // observer, reachability is therefore judged from the obituary's issuer.
     const from = this.#cluster.observes(node) ? (by[0] ?? node) : node;
     if (this.#reachable(from, accused, record, FALSE_DEATH_MS)) {
       this.falseDeaths.push({ observer: node, accused, by, atMs: nowMs });
@@ -168,7 +169,9 @@ export class MembershipWatch {
     return network.paths.wasReachableSince(node, accused, others, sinceMs);
   }
 
-  /** A process that answers seconds late is as good as frozen. */
+  /**
+   * Whether the host has run without interruption since `sinceMs`. A host that answers seconds late counts as frozen.
+   */
   #ranSince(index: number, sinceMs: number): boolean {
     const host = this.#cluster.world.hosts[index]!;
     return host.up && !host.frozen && host.runningSinceMs <= sinceMs && (host.processor?.backlogMs ?? 0) < STUCK_MS;

@@ -1,7 +1,7 @@
 /** Reads the overlay graph from the nodes' active views, without changing anything. */
 import type { Cluster } from "../node/cluster.js";
 
-/** Members are numbers of hosts, or ids. */
+/** A member is identified by its host index or by its node id. */
 export interface OverlayGraph<Member = number> {
   readonly members: readonly Member[];
   /** The active view of each member. It may contain dead hosts. */

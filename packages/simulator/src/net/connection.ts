@@ -35,9 +35,9 @@ interface ConnectionEnd {
   silentSinceMs: number | undefined;
   /** How many nudges and acknowledgements this end received. */
   packets: number;
-  /** The end answers later packets with a reset. */
+  /** True once this end has dropped the connection. It then answers packets with a reset. */
   isLost: boolean;
-  /** The lane for gossip, which most connections have alone. */
+  /** The lane for gossip. Most connections have no other lane. */
   main: Lane | undefined;
 }
 
@@ -49,7 +49,7 @@ export class Connection {
   readonly a: ConnectionEnd;
   readonly b: ConnectionEnd;
   lastUsedMs: number;
-  /** Undefined if the nodes talk to everybody. */
+  /** The exchange of hellos. Undefined if the nodes admit every peer. */
   hellos: HelloExchange | undefined;
   #others: Map<number, Lane> | undefined;
 

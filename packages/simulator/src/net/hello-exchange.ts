@@ -1,15 +1,15 @@
 /**
- * The hello exchange of nodes that do not talk to everybody. The dialler shows its hello first. The accepting node judges it
- * before it answers, as `packages/transport` does (hello.ts), and the dialler judges the answer.
+ * The hello exchange of nodes that admit only some peers. The dialler sends its hello first. The accepting node checks
+ * that hello before it answers, as `packages/transport` does (hello.ts), and the dialler checks the answer.
  *
  * Owner: one per connection; it ends with the exchange.
  */
 import type { Host } from "../core/host.js";
 
 export interface Gate {
-  /** What this node shows of itself at this moment. */
+  /** Returns the hello that this node would send now. */
   hello(): unknown;
-  /** Judges the peer. If this returns false, the connection never counts. */
+  /** Whether the peer is admitted. If it is not, the connection never becomes usable. */
   admits(peer: number, hello: unknown): boolean;
 }
 
@@ -22,12 +22,15 @@ export class HelloExchange {
     this.#dialler = dialler;
   }
 
-  /** The dialler's hello leaves. */
+  /** Records the hello that the dialler sends. */
   offer(gate: Gate): void {
     this.#offer = gate.hello();
   }
 
-  /** The peer's hello arrives at `host`. There is none if the peer refused this node, stopped or stood still. */
+  /**
+   * Called when the peer's hello is due at `host`. Returns whether the peer is admitted. No hello arrives if the peer
+   * has refused this node, has stopped or is frozen.
+   */
   arrived(host: Host, peer: number, gate: Gate): boolean {
     const isDialler = host === this.#dialler;
     const shown = isDialler ? this.#answer : this.#offer;

@@ -319,7 +319,7 @@ export class Network {
     else this.world.schedule(limitMs, new Delivery(from, "timer", () => this.#dialFailed(from, life, to), life));
   }
 
-  /** The connection becomes usable at this end. */
+  /** Makes the connection usable at this end. */
   #ready(connection: Connection, host: Host, peer: number): void {
     if (!host.up || host.life !== connection.at(host).life) return;
     const end = this.#end(host.index);
@@ -437,7 +437,10 @@ export class Network {
     traffic.sentBytes += bytes;
   }
 
-  /** Checks all connections for silence from now on. To save time, this ends when those that a fault affected are gone. */
+  /**
+   * Starts to scan all connections for silence. To save time, the scanning stops once the connections that a fault
+   * affected must have timed out.
+   */
   #watchForSilence(): void {
     this.#scanUntilMs = this.world.nowMs + SCAN_AFTER_MS;
     if (this.#scanning) return;

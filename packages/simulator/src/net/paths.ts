@@ -24,7 +24,7 @@ interface Broken {
   /** The side of each host during a partition. `sideCut` says which directions between the sides are blocked. */
   readonly side?: (host: number) => number;
   readonly sideCut: SideCut;
-  /** Directed pairs. */
+  /** The paths that are cut, each encoded as `from * PAIR_FACTOR + to`. */
   readonly cuts: ReadonlySet<number>;
 }
 
@@ -32,7 +32,7 @@ const INTACT: Broken = { sideCut: ALL_CUT, cuts: new Set() };
 
 export class Paths {
   readonly profile: NetProfile;
-  /** How far back `openThroughout` can look. 0 stores no history. */
+  /** How long past faults are remembered for `wasReachableSince`. With 0, no history is stored. */
   historyMs = 0;
   loss: number;
   duplication: number;
@@ -43,10 +43,10 @@ export class Paths {
   #now = INTACT;
   /** Directed pairs whose frames are delayed, and until when. */
   readonly #clogs = new Map<number, number>();
-  /** The number of `healAll` calls. It ends flapping that started before the last one. */
+  /** The number of `healAll` calls. A flapping path stops flapping when this number changes. */
   #heals = 0;
   readonly #onChange: () => void;
-  /** Earlier faults in order of time. Entries older than `remembersMs` are removed at the next change. */
+  /** Earlier faults in order of time. Entries older than `historyMs` are removed at the next change. */
   #past: { readonly faults: Broken; readonly untilMs: number }[] = [];
 
   constructor(world: World, profile: NetProfile, onChange: () => void) {

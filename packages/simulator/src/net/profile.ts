@@ -5,7 +5,9 @@ export const QUIC = {
   /** One-way latency. It is drawn once per pair of hosts and is the same in both directions. */
   latencyMinMs: 10,
   latencyMaxMs: 50,
-  /** Added to each packet, uniform in [0, this]. It can reorder datagrams, but not frames of one stream. */
+  /**
+   * Each packet gets an extra delay between 0 and this value. That can reorder datagrams, but not frames of one stream.
+   */
   jitterMs: 5,
   /** The share of lost packets. A stream retransmits them; a datagram is gone. */
   loss: 0,
@@ -29,7 +31,10 @@ export const QUIC = {
 
 export type NetProfile = Readonly<typeof QUIC>;
 
-/** For results that are compared with iroh-gossip's own simulator (`proto/sim.rs`): one latency per pair, no loss and no handshake. */
+/**
+ * A profile with one latency per pair, no loss and no handshake. Its results can be compared with those of
+ * iroh-gossip's own simulator (`proto/sim.rs`).
+ */
 export const PLAIN: NetProfile = {
   ...QUIC,
   latencyMaxMs: 100,

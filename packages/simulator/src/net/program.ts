@@ -9,7 +9,7 @@ export type LossReason = "closed" | "reset" | "timeout";
 
 /** The program that runs on a host. Peers are identified by host index. */
 export interface Program {
-  /** Judges peers before a connection to them counts. Without one, the program talks to everybody. */
+  /** Checks each peer before a connection to it becomes usable. Without a gate, the program admits every peer. */
   readonly gate?: Gate | undefined;
   onFrame(from: number, lane: number, payload: unknown): void;
   onDatagram(from: number, payload: unknown): void;

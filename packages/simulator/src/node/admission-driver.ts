@@ -1,8 +1,9 @@
 /**
- * Drives a node's `Admission` as `packages/node` does: judges peers by their hello, takes over newer charters, passes them on,
- * and closes the connections of peers that lose their place.
+ * Drives a node's `Admission` as `packages/node` does. It checks peers by their hello, adopts and forwards newer
+ * charters, and disconnects peers that are no longer admitted.
  *
- * Owner: SimNode. Ends with the life of its host. Bounds: one hello for each peer that was admitted in this life.
+ * Owner: SimNode. It ends when its host stops. Bounds: one hello for each peer that was admitted since the host
+ * started.
  */
 import { Admission, CHARTER_LEAD, CharterRepeats, type PassRole } from "@meshwork/protocol";
 import type { Gate } from "../net/hello-exchange.js";
@@ -44,7 +45,7 @@ export class AdmissionDriver implements Gate {
     return this.#stored.pass;
   }
 
-  /** Undefined if the node follows no authority. */
+  /** The serial of the node's charter, or undefined if the node follows no authority. */
   get serial(): number | undefined {
     return this.admission.root === undefined ? undefined : this.admission.serial;
   }
@@ -64,7 +65,7 @@ export class AdmissionDriver implements Gate {
     return isAdmitted;
   }
 
-  /** A charter from a peer's hello or from the operator. */
+  /** Applies a charter from a peer's hello or from the operator, and broadcasts it if it is new. */
   learn(charter: Uint8Array): void {
     if (this.admission.offer(charter) !== "applied") return;
     this.#apply();
@@ -78,7 +79,7 @@ export class AdmissionDriver implements Gate {
     return true;
   }
 
-  /** A peer showed this serial in a sync. */
+  /** Called when a peer reports its charter's serial in a sync. */
   peerHas(serial: number): void {
     const charter = this.#repeats.peerHas(serial, this.#node.host.now());
     if (charter !== undefined) this.#node.broadcast(charter);

@@ -23,7 +23,7 @@ export class BroadcastStat {
     this.lastDeliveryMs = sentAtMs;
   }
 
-  /** Returns false if the node already had it. */
+  /** Records a delivery. Returns false if the node already had the broadcast. */
   delivered(node: number, hops: number, atMs: number): boolean {
     if (this.reached.has(node) || node === this.from) return false;
     this.reached.add(node);

@@ -13,17 +13,22 @@ export interface ClusterOptions {
   readonly admission?: (index: number) => StoredMembership;
   /** The type and tags of each member. By default all have the same type. */
   readonly labels?: (index: number) => Pick<NodeRecord, "type" | "tags">;
-  /** For several clusters in one run, which then share their hashes and signature checks. */
+  /** Pass the same object to several clusters of one run, so that they share their hashes and signature checks. */
   readonly crypto?: SharedCrypto;
-  /** For large closed meshes: nodes with the same charter share the passes that they have verified. */
+  /**
+   * If true, nodes with the same charter share the passes that they have verified. This speeds up large closed meshes.
+   */
   readonly sharesJudgements?: boolean;
   /** Selects the members, if not all hosts are. The other hosts act like other implementations without a directory. */
   readonly isMember?: (index: number) => boolean;
   /** Selects observers. They have a directory of the mesh but publish no record in it, like a node that observes another mesh. */
   readonly observes?: (index: number) => boolean;
-  /** Without membership: watches the active links, so that a node notices a dead neighbour after 3.7 s and not after QUIC's 30 s. */
+  /**
+   * Makes nodes without `membership` probe their active links, so that they notice a dead neighbour after 3.7 s instead
+   * of QUIC's 30 s.
+   */
   readonly probeLinks?: boolean;
-  /** Without membership: uses public keys as ids, so that a scenario can sign for the hosts. */
+  /** Uses public keys as ids even without `membership`, so that a scenario can sign for the hosts. */
   readonly keys?: boolean;
 }
 
@@ -31,7 +36,10 @@ export interface SimMembershipOptions {
   readonly mesh: string;
   readonly gossipIntervalMs?: number;
   readonly stalenessMs?: number;
-  /** What a node has of the mesh's links (`MeshLinks.serials`), and what it does about those that a peer showed in a sync. */
+  /**
+   * `linkSerials` returns the serials of a node's link documents (`MeshLinks.serials`). `onLinkSerials` is called with
+   * the serials that a peer reports in a sync.
+   */
   readonly linkSerials?: (node: number) => readonly number[];
   readonly onLinkSerials?: (node: number, serials: readonly number[], peer: number) => void;
   /** Breaks a rule on purpose, to show that a judge notices. If a function returns false, the node ignores the event, or does not act on the output. */
@@ -43,7 +51,7 @@ export interface SimMembershipOptions {
 
 /** What a node keeps on disk. It survives restarts. */
 export interface StoredMembership {
-  /** The authority that the node follows. Undefined: it follows none. */
+  /** The authority that the node follows, or undefined if it follows none. */
   readonly root: string | undefined;
   readonly pass: Uint8Array | undefined;
   charter: Uint8Array | undefined;

@@ -36,7 +36,7 @@ export class Cluster implements ClusterContext {
   readonly network: Network;
   readonly crypto: SharedCrypto;
   readonly records = new RecordCache();
-  /** With `sharesJudgements`: one for each charter. */
+  /** The `Admission` that nodes share for each charter, if `sharesJudgements` is set. */
   readonly judgements = new Map<string, Admission>();
   readonly topic: string;
   /** The running node of each host. Undefined if the host is down. */
@@ -165,7 +165,7 @@ export class Cluster implements ClusterContext {
     directoryCopier.spreadRefreshes();
   }
 
-  /** SIGKILL. */
+  /** Kills the host without notice, like SIGKILL. */
   kill(index: number): void {
     this.network.kill(index);
     this.nodes[index] = undefined;
@@ -207,7 +207,10 @@ export class Cluster implements ClusterContext {
     return random.sample(others, 3).map(({ index }) => index);
   }
 
-  /** Broadcasts a text and tracks its delivery. The text must be new, because gossip drops equal bytes as duplicates for 90 s. */
+  /**
+   * Broadcasts a string and tracks its delivery. The string must be new, because gossip drops equal bytes as duplicates
+   * for 90 s.
+   */
   broadcast(from: number, text: string): BroadcastStat {
     const content = new TextEncoder().encode(text);
     const stat = new BroadcastStat(from, this.world.nowMs);
@@ -260,7 +263,7 @@ function contentKind(content: Uint8Array): TrafficKind {
  */
 class DirectoryCopier {
   readonly #cluster: Cluster;
-  /** In the order in which they joined. No member leaves during the boot. */
+  /** The members in the order in which they joined. No member leaves during the boot. */
   readonly #members: SimNode[] = [];
   /** The newest record of each member, and when it was published. */
   readonly #held = new Map<string, { readonly signed: SignedRecord; readonly atMs: number }>();

@@ -22,12 +22,20 @@ export interface ClusterWatch {
   change?(node: number, change: DirectoryChange): void;
   /** Called before the issuer broadcasts an obituary. */
   obituary?(issuer: number, obituary: Obituary): void;
-  /** With `admission`: a node judged a peer, by its hello or by a new charter. */
+  /**
+   * Called when a node has checked a peer, after its hello or after a new charter. This requires the option
+   * `admission`.
+   */
   judged?(node: number, peer: number, standing: Standing): void;
-  /** Sees each new broadcast first. Returns true if it was for the scenario. */
+  /**
+   * Called for each new broadcast before the node handles it. Returns true if the broadcast was meant for the scenario.
+   */
   received?(node: number, content: Uint8Array): boolean;
   neighborUp?(node: number, peer: number): void;
-  /** With `probeLinks`: a neighbour was silent on every path until it counted as dead, and its link ends. */
+  /**
+   * Called when a node drops a neighbour that was silent on every path for long enough to count as dead. This requires
+   * the option `probeLinks`.
+   */
   silent?(node: number, peer: number): void;
 }
 

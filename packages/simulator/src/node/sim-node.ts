@@ -26,7 +26,7 @@ import { FRAME_HEADER_BYTES, NEIGHBOR_PING, PING, PING_BYTES, PONG, type ProbePa
 import { SimulatedPort } from "./simulated-port.js";
 
 const GOSSIP_LANE = 0;
-/** For pings that must arrive. They are sent on a stream instead of as datagrams. */
+/** The lane for pings that must arrive. They are sent on a stream instead of as datagrams. */
 const PING_LANE = 1;
 const MAX_PINGS_WAITING = 64;
 /** The same value as in the real node's gossip driver. */
@@ -40,7 +40,10 @@ export class SimNode implements Program, NodeContext {
   readonly gate: AdmissionDriver | undefined;
   readonly membership: MeshPeer | undefined;
   readonly links: LinkDetector | undefined;
-  /** The life in which each connected peer is. An entry is removed when the peer is lost. */
+  /**
+   * The `Host.life` of each connected peer, which changes when the peer restarts. An entry is removed when the peer is
+   * lost.
+   */
   readonly #lives = new Map<number, number>();
   /** Signs of life of each connected peer, in the host's own time. The map is keyed by node id, because every probe looks up an id. */
   readonly #signs = new Map<string, { readonly peer: number; readonly life: LifeSigns }>();
@@ -69,7 +72,7 @@ export class SimNode implements Program, NodeContext {
     this.gate = stored && new AdmissionDriver(this, membership?.mesh ?? "sim", stored);
     const isOne = membership !== undefined && cluster.isMember(host.index);
     this.membership = isOne ? new SimulatedPort(this, membership).peer : undefined;
-    // If some hosts are no members, a member watches its links to them as those hosts do.
+    // If some hosts are not members, members need a link detector too, to watch their links to these hosts.
     const othersAreNone = !isOne || isMember !== undefined;
     this.links = othersAreNone && options.probeLinks === true ? new LinkDetector(this) : undefined;
     this.#listens = this.membership !== undefined || this.links !== undefined;

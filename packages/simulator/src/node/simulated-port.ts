@@ -24,7 +24,7 @@ import { packetBytes, packetKind } from "./packets.js";
 
 const VERSION = "0.1.0";
 
-/** Each life of a host is another process. */
+/** Returns the boot nonce for one run of a host. Each run stands for a new process, so it has its own nonce. */
 export const bootNonceOf = (life: number): string => life.toString(16).padStart(16, "0");
 
 /** The port also asks the node's gate, which is undefined if the cluster has no `admission`. */
@@ -86,7 +86,7 @@ export class SimulatedPort implements PeerPort {
     this.#node.ping(this.#indexOf(peer), dial, asNeighbor);
   }
 
-  /** The simulated network reports everything that arrives. */
+  /** Always returns false, because the simulated network already reports everything that arrives. */
   wasHeardSince(): boolean {
     return false;
   }
@@ -95,7 +95,7 @@ export class SimulatedPort implements PeerPort {
     return { shared: true, observer: this.#node.cluster.observes(this.#indexOf(peer)) };
   }
 
-  /** The peer's numbers have the other parity. */
+  /** Returns a new lane number. One end uses even numbers and the other end odd numbers, so they never collide. */
   newLane(peer: string): number {
     return this.#nextLane++ * 2 + (this.#node.index < this.#indexOf(peer) ? 0 : 1);
   }
@@ -140,7 +140,10 @@ export class SimulatedPort implements PeerPort {
     return directoryCopier?.record(this.#node, output.content) !== true;
   }
 
-  /** A killed process does not close its connections. Real nodes find them with a ping (`SilentConnections`). */
+  /**
+   * Closes the connection to a peer's previous process, because a killed process cannot close it. Real nodes find such
+   * connections with a ping (`SilentConnections`).
+   */
   #closeFormer(change: DirectoryChange): void {
     if (change.kind !== "joined" && change.kind !== "updated") return;
     const peer = this.#indexOf(change.entry.id);
@@ -183,7 +186,7 @@ function membershipOptions(node: GatedNode, options: SimMembershipOptions): Memb
 function ownOf(node: GatedNode): NonNullable<MembershipOptions["own"]> {
   const { host, cluster, index } = node;
   return {
-    // The host counts the life when it starts, after this.
+    // Add 1, because the host increments `life` only when it starts, which happens after this call.
     bootNonce: bootNonceOf(host.life + 1),
     generation: cluster.nextGeneration(index),
     nextGeneration: (atLeast) => cluster.nextGeneration(index, atLeast),

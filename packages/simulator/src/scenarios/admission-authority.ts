@@ -1,6 +1,6 @@
 /**
- * An authority of the admission scenario: it signs charters, and remembers who got which pass. From that it tells who may take part,
- * without the code that it tests.
+ * An authority of the admission scenario. It signs charters and remembers who got which pass. It can therefore tell who
+ * should be admitted without using the code under test.
  */
 import {
   type Charter,
@@ -35,12 +35,18 @@ export class SimAuthority {
     this.sign(first, blank);
   }
 
-  /** The charter that all members must end with: the highest serial, and of two with the same one the lower bytes. */
+  /**
+   * The charter that all members must end with, which is the one with the highest serial. If two charters have the same
+   * serial, the lower bytes win.
+   */
   get newest(): SignedCharter {
     return this.charters.reduce((one, other) => (isNewer(other, one) ? other : one));
   }
 
-  /** `base` is an older charter if a copy of the authority's file signs. Two charters may then have the same serial. */
+  /**
+   * Signs a changed charter. Pass an older charter as `base` to simulate signing with an outdated copy of the
+   * authority's file. Two charters may then have the same serial.
+   */
   sign(change: CharterChange, base: Charter = this.newest): SignedCharter {
     const { mesh, serial, admission, issuers, revoked, root } = base;
     const next = { mesh, serial: serial + 1, admission, issuers, revoked, root, ...change };
@@ -64,7 +70,10 @@ export class SimAuthority {
     return signPass(pass, { mesh: this.mesh, id: root, isMesh: true }, this.#keys.sign).bytes;
   }
 
-  /** The links of this mesh: one with its backbone, for all meshes there. */
+  /**
+   * Returns the signed links of this mesh. They consist of one link with the backbone, which covers all meshes of that
+   * backbone.
+   */
   linkWith(backbone: SimAuthority, offers: readonly string[]): SignedLinks {
     const { mesh, root } = backbone;
     const link = { mesh, root, name: mesh, seeds: [], offers, pass: backbone.vouchFor(this) };

@@ -22,7 +22,10 @@ const MAX_REFUSALS = 1;
 
 export class AdmissionJudge {
   readonly violations: string[] = [];
-  /** How long revoked ids stayed in directories that were linked to the change. */
+  /**
+   * The longest time for which a directory kept listing a revoked id while its node was connected to a node that knew
+   * of the revocation.
+   */
   longestListedMs = 0;
   refusals = 0;
   readonly #cluster: Cluster;
@@ -31,7 +34,7 @@ export class AdmissionJudge {
   readonly #wronged = new Map<string, number>();
   /** Since when a directory lists an id, although a node to which it is linked knows that the id was revoked. */
   #listedSinceMs = new Map<string, number>();
-  /** Hosts whose directory changed since the last look. */
+  /** Hosts whose directory changed since the last check. */
   readonly #changed = new Set<number>();
   /** The serial that each host had last, across its restarts. */
   readonly #serials = new Map<number, number>();
@@ -113,7 +116,10 @@ export class AdmissionJudge {
     }
   }
 
-  /** Invariant 1 covers nodes with the newest charter, so only those behind it need a look. */
+  /**
+   * Checks that revoked ids leave the directories in time. Only nodes with an outdated charter need this check, because
+   * invariant 1 covers nodes with the newest charter.
+   */
   #checkRevoked(): void {
     const before = this.#listedSinceMs;
     this.#listedSinceMs = new Map();

@@ -53,7 +53,7 @@ class Scenario {
   readonly #stored: StoredMembership[] = [];
   /** Hosts that hold a pass of the authority. */
   readonly #members: number[] = [];
-  /** Hosts without one, and those of the other authority. */
+  /** Hosts without a pass, and hosts of the other authority. */
   readonly #strangers: number[] = [];
 
   constructor({ seed, spoil }: AdmissionOptions) {
@@ -92,7 +92,7 @@ class Scenario {
       refusals: this.#judge.refusals,
       violations,
       longestListedMs: this.#judge.longestListedMs,
-      /** From the end of the last fault until all directories and charters were right. */
+      /** The time from the end of the last fault until all directories and charters were right. */
       recoveredAfterMs,
       virtualMs: world.nowMs,
       trace: world.trace.digest(),
@@ -203,7 +203,7 @@ class Scenario {
     }
   }
 
-  /** Half of the changes meet a split that begins at about the same time. */
+  /** Publishes a changed charter. In about half of the cases, a network split begins at about the same time. */
   #publish(change: Parameters<SimAuthority["sign"]>[0]): void {
     const random = this.#random;
     const { world } = this.#cluster;
@@ -212,7 +212,7 @@ class Scenario {
     if (random.chance(0.25)) world.after(random.between(0, 300), () => this.#split());
   }
 
-  /** The operator gives the charter to one running node that it admits. */
+  /** Hands the charter to one running, admitted node, as an operator would. */
   #hand(charter: Uint8Array): void {
     this.#random.pick(this.#admitted()).gate!.learn(charter);
   }
@@ -251,7 +251,7 @@ class Scenario {
     const { world, network } = this.#cluster;
     network.paths.healAll();
     for (const index of this.#members) this.#return(index);
-    // They may know only nodes that were removed meanwhile.
+    // Restart the strangers with new contacts, because all nodes that they know may have been removed.
     for (const index of this.#strangers) this.#cluster.restart(index, this.#contacts(index));
     let wrong: string[] = [];
     const isRight = () => {

@@ -136,8 +136,8 @@ describe("links", () => {
     cluster.nodes[node]!.handle({ kind, peer: cluster.idOf(other) });
 
   /**
-   * Waits until no shuffles are near. All nodes send them at the full minute, and they can make a link one-sided again
-   * if they cross an answer.
+   * Waits until no shuffle is about to happen. All nodes shuffle at the full minute, and a shuffle that crosses an
+   * answer can make a link one-sided again.
    */
   const betweenShuffles = ({ world }: Cluster) => {
     if (world.nowMs % MINUTE_MS > 50_000) world.runFor(MINUTE_MS + 5_000 - (world.nowMs % MINUTE_MS));
@@ -232,7 +232,7 @@ describe("links", () => {
   test("dropping a link ends it at both ends and keeps both peers as candidates, and its place is taken again", () => {
     const cluster = swarm(3, 20);
     const { topic, world } = cluster;
-    // The shuffles have told each node of others.
+    // Wait until the shuffles have told each node about other nodes.
     world.runFor(2 * DEFAULT_GOSSIP_CONFIG.shuffleIntervalMs);
     const node = cluster.nodes[4]!;
     const other = cluster.nodes[cluster.indexOf(node.neighbors()[0]!)]!;

@@ -57,7 +57,10 @@ export function runLoadedBoot(options: LoadedMachineOptions) {
     components(overlayOf(cluster)).length === 1;
   const wholeAfterMs = stepUntil({ runFor }, isWhole, { stepMs: STEP_MS, limitMs });
   return {
-    /** From the last boot until every directory is complete and the overlay is one component. Undefined if not within the limit. */
+    /**
+     * The time from the last boot until every directory is complete and the overlay is one component. Undefined if that
+     * exceeded the limit.
+     */
     wholeAfterMs,
     longestBacklogMs: processor.longestBacklogMs,
     /** The most simultaneous dials of all nodes together. */
@@ -96,7 +99,7 @@ export function runLoadedLoss(options: LoadedMachineOptions) {
     cluster.running().every(({ membership }) => dead.every((id) => membership?.directory.versionOf(id) === undefined));
   const goneAfterMs = stepUntil(world, areGone, { stepMs: STEP_MS, limitMs });
   return {
-    /** From the loss until no directory lists a dead node. Undefined if not within the limit. */
+    /** The time from the kills until no directory lists a dead node. Undefined if that exceeded the limit. */
     goneAfterMs,
     falseDeaths: watch.falseDeaths.length,
     longestBacklogMs: processor.longestBacklogMs,

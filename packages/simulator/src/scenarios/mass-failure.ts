@@ -23,7 +23,10 @@ export interface MassFailureOptions {
 }
 
 export interface MassFailureResult {
-  /** From the failure until the survivors were one component again and stayed so. Undefined if not within two cycles. */
+  /**
+   * The time from the failure until the survivors were one component again and stayed so. Undefined if that took more
+   * than two cycles.
+   */
   readonly connectedAfterMs: number | undefined;
   /** The mean share of survivors that broadcasts reach 30 s and two cycles after the failure. */
   readonly deliveredAfter30s: number;

@@ -25,19 +25,27 @@ const NO_TIMES = new Histogram().data();
 
 /** The results that only some cases have. The other results are read after each case. All are plain data, which a worker can send. */
 export const NO_FINDINGS = {
-  /** Crashes: the times until the last survivor knows of each death, and until each survivor knows of it. */
+  /**
+   * The crash cases measure the times until the last survivor knows of each death, and until each survivor knows of it.
+   */
   everywhereMs: NO_TIMES,
   detections: NO_TIMES,
   floodsPerDeath: [] as readonly number[],
-  /** Newcomers: from the first neighbour until the newcomer knows the whole mesh, and from its start until every directory lists it. */
+  /**
+   * `completeMs` is the time from a newcomer's first neighbour until it knows the whole mesh. `knownMs` is the time
+   * from its start until every directory lists it.
+   */
   completeMs: NO_TIMES,
   knownMs: NO_TIMES,
-  /** Splits: from the end of the split until the overlay is one component and all directories are equal. */
+  /** The time from the end of a split until the overlay is one component and all directories are equal. */
   healedMs: NO_TIMES,
   /** Application bytes sent and received, per node and second. */
   bytesPerNodeSecond: undefined as number | undefined,
   bytesByKind: {} as Readonly<Record<string, number>>,
-  /** Networks: how often nodes froze, how many were declared dead for it, and how long directories missed them. */
+  /**
+   * The network cases measure how often nodes froze, how many were declared dead for it, and how long they were missing
+   * from directories.
+   */
   freezes: 0,
   mistakes: 0,
   absencesMs: NO_TIMES,

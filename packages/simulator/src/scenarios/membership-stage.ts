@@ -6,7 +6,7 @@ import type { SimMembershipOptions } from "../node/cluster-options.js";
 import type { TrafficKind } from "../node/packets.js";
 
 const JOIN_SPACING_MS = 50;
-/** For `longUp`: joins overlap. */
+/** The time between two boots with `longUp`. It is so short that the joins overlap. */
 const LONG_UP_SPACING_MS = 20;
 /** The pause between two cases. */
 const REST_MS = 30_000;
@@ -36,7 +36,7 @@ export class Stage {
   readonly nodes: number;
   readonly longUp: boolean;
   readonly networkMs: number;
-  /** For the current case. */
+  /** Watches the current case. `rest` replaces it. */
   watch: MembershipWatch;
 
   constructor({ seed, nodes, observers = 0, longUp, networkMs, spoil }: StageOptions) {

@@ -1,4 +1,7 @@
-/** A few nodes that lose the rest of their mesh can't examine all of it at once, because only they can witness. */
+/**
+ * Tests a few nodes that are cut off from the rest of their mesh. They cannot check all lost members at once, because
+ * they have only each other as witnesses.
+ */
 import { expect, test } from "vitest";
 import { QUIC } from "../net/profile.js";
 import { Cluster } from "../node/cluster.js";
@@ -20,8 +23,8 @@ test.each([1, 2, 3, 4, 5, 6])(
 );
 
 /**
- * A newcomer's first record names only its seed as a neighbour. The seed soon gives that place to the next newcomer,
- * and the record is outdated for up to 45 s.
+ * A newcomer's first record names only its seed as a neighbour. The seed soon replaces that neighbour with the next
+ * newcomer, so the record is outdated for up to 45 s.
  */
 test.each([1, 2, 3, 4, 5, 6, 7, 8])(
   "a seed and two nodes that are cut off also drop the nodes that have just joined (seed %i)",

@@ -1,6 +1,6 @@
 /**
- * A node that learns of a death must not contact the dead node. When every node sent it a Disconnect, each of them had
- * to dial, and all connected at once when the dead node returned.
+ * A node that learns of a death must not contact the dead node. If every node sent it a Disconnect, every node would
+ * have to dial it, and all would connect at once when it returned.
  */
 import { expect, test } from "vitest";
 import { Cluster } from "../node/cluster.js";
@@ -29,7 +29,7 @@ test("after a death or a leave, only healing dials the node that is gone", () =>
     expect(world.runFor(10_000, isKnown)).toBe(true);
     world.runFor(5_000);
     network.send = send;
-    // Its neighbours may have sent to it before they learned of its death.
+    // The dead node's neighbours may have sent to it before they learned of its death.
     expect(dialled.length).toBeLessThanOrEqual(5);
   }
 });

@@ -27,7 +27,7 @@ export type FaultKind = (typeof FAULT_KINDS)[number];
 export interface FaultOptions {
   readonly cluster: Cluster;
   readonly random: Random;
-  /** The host that suffers, and the other end of its link. */
+  /** `one` is the host that the fault hits. For a link fault, `other` is the other end of the link. */
   readonly one: number;
   readonly other: number;
   /** Whether the mesh can do without the host. */
@@ -63,7 +63,8 @@ export function injectFault(kind: FaultKind, options: FaultOptions): void {
       host.processor = new Processor(world, { timer: workMs, input: workMs, connection: workMs, datagram: workMs });
       world.after(durationMs, () => {
         host.processor = undefined;
-        // What it did late until now excuses others for a while.
+        // Count the host as running only from now on. It has answered late until now, so declaring it dead is excused
+        // for a while.
         host.runningSinceMs = world.nowMs;
       });
       break;

@@ -67,10 +67,13 @@ export function runScale(options: ScaleOptions) {
     deliveredBefore: before.delivered,
     lastDeliveryMs: before.lastMs,
     killed: victims.length,
-    /** From the failure until the overlay was one component again and stayed so. Undefined if not within the limit. */
+    /**
+     * The time from the failure until the overlay was one component again and stayed so. Undefined if that exceeded the
+     * limit.
+     */
     connectedAfterMs,
     deliveredAfter30s: after.delivered,
-    /** From the failure until every directory listed exactly the survivors. */
+    /** The time from the failure until every directory listed exactly the survivors. */
     wholeAfterMs,
     falseDeaths: watch.falseDeaths.length,
     virtualMs: world.nowMs,

@@ -31,7 +31,10 @@ import { FAULT_KINDS, type FaultKind, injectFault } from "./random-faults.js";
 const MAX_NODES = 50;
 const MAX_FAULTY_MS = 180_000;
 const INVARIANTS_EVERY_MS = 5_000;
-/** One-sided links are repaired after 9 s and dropped after 18 s. One that is older will never end. */
+/**
+ * One-sided links are repaired after 9 s and dropped after 18 s. A link that is still one-sided after this time is
+ * stuck.
+ */
 const ONE_SIDED_MS = 23_000;
 /** How long obituaries from a split can have an effect after the sides have met. */
 const AFTER_SPLIT_MS = 20_000;
@@ -66,7 +69,10 @@ class Swarm {
   readonly #oldOneSided = new Set<string>();
   /** The newest version for each observer's life and id, for invariant 3. */
   readonly #seen = new Map<string, { generation: number; sequence: number }>();
-  /** Lives whose own record was from a former generation at the last check. A new record replaces it within two seconds. */
+  /**
+   * The processes whose own record was from a former generation at the last check. A new record replaces such a record
+   * within two seconds.
+   */
   #outdated = new Set<string>();
   readonly #splits: { readonly fromMs: number; readonly untilMs: number }[] = [];
   #faults = 0;

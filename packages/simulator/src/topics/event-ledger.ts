@@ -1,8 +1,8 @@
 /**
- * Which events were confirmed, which of them are on a disk, and which may be lost.
+ * Tracks which events were confirmed, which of them are on a disk, and which are allowed to be lost.
  *
- * An event may be lost if all disks that had it were lost or damaged, or if a keeper has deleted it because of its limit. Whoever deletes a last copy without
- * such a reason fails the schedule.
+ * An event may be lost if all disks that had it were lost or damaged, or if a keeper has deleted it because of its
+ * limit. The schedule fails if a machine deletes a last copy for any other reason.
  */
 
 import { BATCH_MARKER, batchLength, decodeBatch, eventsOf, isSigned } from "@meshwork/log";
@@ -12,7 +12,10 @@ import type { TopicMachine } from "./topic-machine.js";
 import type { TopicWorld } from "./topic-world.js";
 import { nameOf } from "./trace.js";
 
-/** A keeper may lose an event while its answer, which confirms it, is on the way. */
+/**
+ * How long a keeper's confirmation may be in transit. The keeper can lose the event during this time, without the
+ * writer knowing.
+ */
 const ANSWER_MS = 2_000;
 
 interface Deletion {
@@ -24,15 +27,17 @@ interface Deletion {
 export class EventLedger {
   readonly #world: TopicWorld;
   readonly #confirmed = new Set<string>();
-  /** Lost with all disks that had them, or deleted because of a limit. */
+  /**
+   * Events that are allowed to be missing, because all disks that had them were lost, or because a limit deleted them.
+   */
   readonly #excused = new Set<string>();
-  /** Deleted by a keeper because of its limit. A reader that follows it may miss them. */
+  /** Events that a keeper has deleted because of its limit. A reader that reads from this keeper may miss them. */
   readonly #expired = new Set<string>();
-  /** When a disk with this event was harmed. */
+  /** For each event, the last time at which a disk fault destroyed a copy of it. */
   readonly #harmedAtMs = new Map<string, number>();
-  /** A disk with this event has damaged it, and its log does not notice before it reads there. */
+  /** Events of which a copy is corrupted. A log does not notice the corruption until it reads that part of the file. */
   readonly #damaged = new Set<string>();
-  /** Those that go on, or have ended with a crash. */
+  /** The deletions that are still running, or that a crash has interrupted. */
   readonly #deletions = new Set<Deletion>();
 
   constructor(world: TopicWorld) {
@@ -43,7 +48,7 @@ export class EventLedger {
     return this.#confirmed.size;
   }
 
-  /** What is on the disks of these machines. */
+  /** Returns the values of all events on the disks of these machines. */
   async stored(machines: readonly TopicMachine[] = this.#world.machines): Promise<Set<string>> {
     const all = new Set<string>();
     for (const { disks, options } of machines)
@@ -58,7 +63,7 @@ export class EventLedger {
     return holders.join(" ");
   }
 
-  /** `copies`: how many keepers have confirmed it. */
+  /** Records that an append has succeeded. `copies` is the number of keepers that have confirmed the event. */
   async confirm(value: string, copies: number): Promise<void> {
     this.#confirmed.add(value);
     if (copies === 0 || this.#excused.has(value) || this.#expired.has(value)) return;
@@ -67,17 +72,17 @@ export class EventLedger {
       this.#world.fail(`${value} was confirmed, and no keeper had it`);
   }
 
-  /** Confirmed events that a keeper without a limit should have, and does not. */
+  /** Returns the confirmed events that a keeper without a limit should have, but that are missing from `values`. */
   missingFrom(values: ReadonlySet<string>): string[] {
     return [...this.#confirmed].filter((value) => !values.has(value) && !this.#excused.has(value));
   }
 
-  /** The same for a reader. */
+  /** Like `missingFrom`, but for a reader, which may also miss events that a keeper's limit has deleted. */
   unreadBy(values: ReadonlySet<string>): string[] {
     return this.missingFrom(values).filter((value) => !this.#expired.has(value));
   }
 
-  /** Whatever is on no disk afterwards is lost. */
+  /** Applies a disk fault. Events that are on no disk afterwards are allowed to be missing. */
   async harm(machine: TopicMachine, harm: () => void): Promise<void> {
     const before = await this.stored([machine]);
     harm();
@@ -89,7 +94,7 @@ export class EventLedger {
     }
   }
 
-  /** The disk changes a bit. */
+  /** Flips a bit in a file, and records which events this corrupts. */
   async damage(machine: TopicMachine, disk: SimulatedDisk, name: string, at: number): Promise<void> {
     const before = await this.stored([machine]);
     await this.harm(machine, () => disk.damage(name, at));
@@ -97,7 +102,10 @@ export class EventLedger {
     for (const value of before) if (!after.has(value)) this.#damaged.add(value);
   }
 
-  /** `isKept`: the machine deletes these events because a keeper has them, and not because of its own limit. */
+  /**
+   * Runs a deletion and checks that it was allowed. `isKept` is true if the machine deletes the events because a keeper
+   * has them, and false if it deletes them because of its own limit.
+   */
   async delete(machine: TopicMachine, isKept: boolean, work: () => Promise<number>): Promise<number> {
     const deletion = { machine, isKept, before: await this.stored([machine]) };
     this.#deletions.add(deletion);
@@ -106,7 +114,7 @@ export class EventLedger {
     return deleted;
   }
 
-  /** To be called when a machine starts again. It may have crashed while it deleted events. */
+  /** Checks the deletions that a crash of the machine has interrupted. Call this when the machine starts again. */
   async judgeDeletions(machine: TopicMachine): Promise<void> {
     for (const deletion of [...this.#deletions]) if (deletion.machine === machine) await this.#judge(deletion);
   }
@@ -118,7 +126,7 @@ export class EventLedger {
       if (own.has(value)) continue;
       if (!deletion.isKept) this.#expired.add(value);
       if (all.has(value) || this.#excused.has(value)) continue;
-      // A keeper may be deleting it because of its own limit.
+      // A keeper may be deleting the event at the same time because of its own limit.
       const isExpiring = [...this.#deletions].some((other) => !other.isKept && other.before.has(value));
       const harmedMsAgo = this.#world.clock.nowMs() - (this.#harmedAtMs.get(value) ?? Number.NEGATIVE_INFINITY);
       if (isExpiring || this.#expired.has(value) || this.#damaged.has(value) || harmedMsAgo < ANSWER_MS)
@@ -130,9 +138,10 @@ export class EventLedger {
 }
 
 /**
- * Which events can be read from a disk, whatever its log thinks. Each event begins with a value of its own.
+ * Returns the values of the events that can be read from a disk. It scans the files instead of asking the log. Each
+ * event begins with a unique value.
  *
- * `owner`: the node that writes there. It can sign its own events again.
+ * `owner` is the node that owns the disk. Its own events need no valid signature, because it can sign them again.
  */
 async function valuesOn(topic: string, owner: string, disk: SimulatedDisk): Promise<Set<string>> {
   const copy = disk.copy();

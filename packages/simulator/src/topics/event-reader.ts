@@ -1,4 +1,7 @@
-/** A reader of a topic, as a node gives it to a program, with only what the simulation needs of each event. */
+/**
+ * Reads a topic with the same reader that programs use, but returns only the fields of each event that the simulation
+ * needs.
+ */
 
 import { type Batch, eventsOf, Position } from "@meshwork/log";
 import { TopicReader } from "@meshwork/replicator";
@@ -10,7 +13,7 @@ export interface ReadEvent {
   readonly value: string;
 }
 
-/** Reads on from the position, and adds to it what it has read. */
+/** Follows the topic from `position`, and adds each event that it reads to `position`. */
 export function readLive(running: Running, position: Position): AsyncIterable<readonly ReadEvent[]> {
   return read(running, position, true, 0);
 }
@@ -34,7 +37,7 @@ function read({ replicator, server }: Running, position: Position, live: boolean
   return reader.read({ position, live, timeoutMs, signal, beginning: undefined, seenBefore: undefined, askedAtMs: 0 });
 }
 
-/** Adds the events to the position, and returns those that it lacked. */
+/** Adds the events to the position, and returns the events that were not in it yet. */
 function newEvents(batches: readonly Batch[], position: Position): ReadEvent[] {
   const found: ReadEvent[] = [];
   for (const batch of batches) {

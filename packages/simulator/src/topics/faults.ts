@@ -1,4 +1,4 @@
-/** What happens at random in a schedule, and how often: events, and everything that can go wrong. */
+/** The random steps of a schedule, which are appends and faults, with their relative frequencies. */
 import type { Random } from "@meshwork/protocol/testing";
 import type { Simulation } from "./simulation.js";
 import type { Disks, TopicMachine } from "./topic-machine.js";
@@ -82,7 +82,7 @@ const FAULTS: Readonly<Record<Kind, (simulation: Simulation, any: TopicMachine, 
   },
 };
 
-/** Returns the name of what has happened. */
+/** Applies one random step and returns its kind. */
 export function applyFault(simulation: Simulation, weights: Weights): Kind {
   const { random, machines, keepers, trace } = simulation.world;
   const kind = random.weighted(weights);
@@ -92,11 +92,7 @@ export function applyFault(simulation: Simulation, weights: Weights): Kind {
   return kind;
 }
 
-/**
- * Keepers that stop keeping the topics for a while, or that others believe to be dead.
- *
- * A keeper closes, starts again without keeping the topics, and later keeps them again.
- */
+/** Closes a keeper and restarts it as a node that does not keep the topics. Later the node becomes a keeper again. */
 async function stopKeeping({ world, processes }: Simulation, machine: TopicMachine): Promise<void> {
   const { random, clock } = world;
   const { running, life } = machine;
@@ -135,17 +131,14 @@ function misjudge({ random, clock }: TopicWorld, machine: TopicMachine, keeper: 
 
 export const copyOf = (disks: Disks): Disks => new Map([...disks].map(([topic, disk]) => [topic, disk.copy()]));
 
-/**
- * Disks that are lost, replaced by an old backup, cloned or damaged.
- *
- * With an old backup, or with nothing.
- */
+/** Crashes a machine and replaces its disks with an old backup, or with empty disks if `backup` is undefined. */
 export async function replaceDisks(
   { world, ledger, processes }: Simulation,
   machine: TopicMachine,
   backup: Disks | undefined,
 ): Promise<void> {
-  // Events that only a writer has are lost with its disk, so this would mostly test nothing.
+  // Usually skip wiping a writer's disk. Events that only the writer has are allowed to be lost with it, so the fault
+  // tests little.
   if (backup === undefined && machine.options.role === "writer" && world.random.chance(0.7)) return;
   processes.crash(machine);
   const disks = backup === undefined ? world.newDisks() : copyOf(backup);
@@ -153,7 +146,7 @@ export async function replaceDisks(
   processes.restart(machine, world.random.int(20_000));
 }
 
-/** Another machine with the same identity and the same events. */
+/** Starts another machine with the same identity and the same events. */
 function clone({ world, processes }: Simulation, machine: TopicMachine): void {
   const { id, isRemote } = machine.options;
   if (world.machines.filter(({ options }) => options.id === id).length > 2 || isRemote) return;
@@ -161,7 +154,7 @@ function clone({ world, processes }: Simulation, machine: TopicMachine): void {
   void processes.start(world.add(0, "writer", { id, address }, copyOf(machine.disks)));
 }
 
-/** Somebody empties or cuts a file of the log while its process is away. */
+/** Crashes a machine, and empties or truncates one of its log files before it restarts. */
 async function cutFile({ world, ledger, processes }: Simulation, machine: TopicMachine): Promise<void> {
   const { random } = world;
   const disk = random.pick([...machine.disks.values()]);
@@ -172,7 +165,7 @@ async function cutFile({ world, ledger, processes }: Simulation, machine: TopicM
   processes.restart(machine, random.int(20_000));
 }
 
-/** The disk changes a bit anywhere. The log notices when it reads there. */
+/** Flips a random bit on a disk. The log notices the damage only when it reads that part of the file. */
 async function damage({ world: { random }, ledger }: Simulation, machine: TopicMachine): Promise<void> {
   const disk = random.pick([...machine.disks.values()]);
   const names = (await disk.copy().list()).filter((name) => disk.bytesOf(name).length > 0).sort();

@@ -27,16 +27,17 @@ const newEvent = (world: TopicWorld) => Buffer.from(world.newValue());
 
 const unlimited = ({ keepers }: TopicWorld) => keepers.filter(({ options }) => options.maxBytes === undefined);
 
-/** All events that it gets have to be there, whatever the order. */
+/** Checks that a read to the end returns every event of the keepers that the reader knows, in any order. */
 async function checkWholeRead(world: TopicWorld, machine: TopicMachine, topic: string): Promise<void> {
   const values = new Set<string>();
   for await (const events of readWhole(machine.running!.get(topic)!)) for (const { value } of events) values.add(value);
   for (const keeper of world.keepers) {
-    // A node of a linked mesh knows the keepers that it has found.
+    // A node of a linked mesh knows only the keepers that it has found.
     if (keeper !== machine && !machine.view.has(keeper.options.address)) continue;
     const log = keeper.running?.get(topic)?.log;
     for await (const batches of log?.read(new Position()) ?? []) {
-      // The disk may damage a signature before it has a checksum. Then the log does not notice, and nobody accepts the event.
+      // Skip events with an invalid signature, which no node accepts. If the disk damages a signature before it has a
+      // checksum, the log does not notice.
       const signed = batches.filter((batch) => isSigned(topic, batch, testVerify));
       for (const event of signed.flatMap((batch) => [...eventsOf(batch)]))
         if (!values.has(valueIn(event)))
@@ -45,7 +46,10 @@ async function checkWholeRead(world: TopicWorld, machine: TopicMachine, topic: s
   }
 }
 
-/** Each keeper reads the topic, and refuses events from then on. When they start again, they get at once what they have refused. */
+/**
+ * Makes each keeper read the topic and then refuse events. After a restart, the keepers must promptly get the events
+ * that they refused.
+ */
 async function checkRefusalByAll({ world, processes }: Simulation, topic: string): Promise<void> {
   const { keepers } = world;
   for (const keeper of keepers) {
@@ -59,12 +63,16 @@ async function checkRefusalByAll({ world, processes }: Simulation, topic: string
     processes.crash(keeper);
     processes.restart(keeper, 0);
   }
-  // A lane that opens at this moment finds nobody, and hears that only after up to 8 s.
+  // The limit allows for a stream that the writer opens while the keeper is down. Such a stream fails only after up to
+  // 8 s.
   await world.during(appended, 12_000, "a keeper that has refused events starts again and gets them");
   await world.pass(30_000);
 }
 
-/** A keeper refuses what another one has, and its writer is gone. When it takes events again, nothing has changed elsewhere. */
+/**
+ * One keeper refuses an event that the other keepers store, and the writer then crashes. When the keeper accepts events
+ * again, it must get that event although nothing has changed on any other node.
+ */
 async function checkRefusalByOne({ world, ledger, processes }: Simulation, topic: string): Promise<void> {
   const event = newEvent(world);
   const [keeper, ...others] = unlimited(world);
@@ -83,8 +91,9 @@ async function checkRefusalByOne({ world, ledger, processes }: Simulation, topic
 }
 
 /**
- * A reader goes on at a keeper that has lost its disk, after a writer's machine was set back. The position names only starts that this keeper never saw.
- * Another one knows them, and cannot be asked at first.
+ * A writer is restored from a backup, and a reader then resumes at a keeper that has lost its disk. The reader's
+ * position names only incarnations that this keeper has never seen. A second keeper knows these incarnations, but is
+ * unreachable at first.
  */
 async function checkForgottenIncarnations(
   { world, links, programs, processes }: Simulation,
@@ -112,7 +121,7 @@ async function checkForgottenIncarnations(
   await world.pass(40_000);
   links.cut(reader, one);
   processes.restart(reader, 0);
-  // The reader is already here when the other keeper can be asked.
+  // Let the reader connect before the two keepers can reach each other.
   await world.pass(5_000);
   links.between(one, other).isCut = false;
   await world.pass(8_000);

@@ -19,7 +19,7 @@ export class Links {
     this.#world = world;
   }
 
-  /** How many were sent so far. */
+  /** The number of messages sent so far. */
   get messages(): number {
     return this.#messages;
   }
@@ -52,7 +52,10 @@ export class Links {
     this.#failStreamsOf((end) => end.life === life, SILENCE_MS);
   }
 
-  /** A machine answers again, and knows nothing of old streams. */
+  /**
+   * Called when a machine has restarted. Resets the streams of ended processes, because the new process does not know
+   * them.
+   */
   hasRestarted(): void {
     this.#failStreamsOf((end) => !end.life.isAlive, RESET_MS);
   }

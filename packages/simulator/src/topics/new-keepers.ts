@@ -9,9 +9,9 @@ import { nameOf } from "./trace.js";
 
 const HISTORY = 12;
 const PADDING = "x".repeat(250);
-/** With this limit, a keeper deletes the first of two histories. */
+/** With this limit, a keeper that gets `2 * HISTORY` events deletes the first half of them. */
 const MAX_BYTES = 8_000;
-/** A pull with this pause before each chunk outlasts all the times for which a writer waits. */
+/** With this pause before each chunk, a pull takes longer than all timeouts of a writer. */
 const SLOW_PULL_MS = 12_000;
 
 class Story {
@@ -84,7 +84,7 @@ async function addKeepers(simulation: Simulation): Promise<void> {
   }
 }
 
-/** A program needs the new keeper long before it has pulled everything. */
+/** A program needs a confirmation from the new keeper long before that keeper has pulled all events. */
 async function needNewKeeper(simulation: Simulation): Promise<void> {
   const { world, links } = simulation;
   const story = new Story(simulation, undefined);

@@ -18,7 +18,7 @@ export class Processes {
   readonly #programs: Programs;
   readonly #around: Surroundings;
 
-  /** `omit`: a rule that the nodes break. */
+  /** `omit` names a rule that the nodes break on purpose. */
   constructor(world: TopicWorld, links: Links, ledger: EventLedger, programs: Programs, omit: Invariant | undefined) {
     this.#world = world;
     this.#links = links;
@@ -56,7 +56,7 @@ export class Processes {
       for (const [topic, running] of machine.running!) void this.#programs.read(machine, topic, running);
   }
 
-  /** Members hear of a keeper that has started, or is gone. */
+  /** Tells the other members, after a random delay, that a keeper has started or is gone. */
   announce(machine: TopicMachine): void {
     const { random, clock, machines } = this.#world;
     const { boots } = machine;
@@ -97,7 +97,7 @@ export class Processes {
     });
   }
 
-  /** Does nothing if the machine was started earlier for another reason. */
+  /** Restarts the machine after `afterMs`, unless something else has started it by then. */
   restart(machine: TopicMachine, afterMs: number): void {
     const { boots } = machine;
     this.#world.clock.after(afterMs, () => {

@@ -21,7 +21,7 @@ export class Programs {
     this.#ledger = ledger;
   }
 
-  /** `wantedCopies`: waits until so many keepers have the event. */
+  /** Appends a new event, and waits until `wantedCopies` keepers have it. */
   async append(
     machine: TopicMachine,
     wantedCopies: number,
@@ -59,8 +59,9 @@ export class Programs {
   }
 
   /**
-   * Positions name the last three starts of a writer. If no keeper knows any of them, readers get events twice. That is by design, and happens if a keeper has
-   * lost its disk while others are away, or while it could store nothing.
+   * Fails the schedule for an event that was read twice, unless the design allows the duplicate. A position names the
+   * last three incarnations of a writer. If no keeper knows any of them, readers get events twice. That happens if a
+   * keeper has lost its disk while the other keepers are away, or while it could store nothing.
    */
   #readTwice(machine: TopicMachine, topic: string, writer: string, value: string): void {
     const { keepers, clock, healedAtMs } = this.#world;

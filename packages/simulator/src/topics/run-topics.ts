@@ -24,7 +24,10 @@ export interface TopicsOptions {
   readonly seed: number;
   /** The nodes break this rule, and the schedules must notice. */
   readonly omit?: Invariant | undefined;
-  /** Notes each fault, and what the machine with this name decides: the first byte of its id. */
+  /**
+   * If set, the trace records each fault, and the decisions of the machine with this name. A machine's name is the
+   * first byte of its id.
+   */
   readonly traced?: string | undefined;
 }
 
@@ -110,10 +113,11 @@ async function findLosses(simulation: Simulation): Promise<void> {
   // A node notices damage when it reads the file.
   for (const { running } of world.machines)
     for (const { log } of running?.values() ?? []) await world.during(log.check());
-  // Writers of the mesh notice it, also if they have nothing new.
+  // The mesh's writers must notice that a keeper has lost its disk, even if they have no new events.
   await replaceDisks(simulation, world.keepers[0]!, undefined);
   await world.pass(30_000);
-  // A linked mesh looks for keepers when it has new events. The directory lists only one machine of each writer, so clones learn then what is lost, too.
+  // Writers of a linked mesh search for keepers only when they have new events, so make them append. Clones must append
+  // too before they learn of losses, because the directory lists only one machine of each writer.
   for (const machine of world.writers)
     if (machine.options.isRemote || machine.options.address !== machine.options.id)
       for (const topic of world.topics) void programs.append(machine, 0, topic);

@@ -31,7 +31,7 @@ const START_MS = 1_700_000_000_000;
 const KEEPER_FILE_BYTES = 3_000;
 const WRITER_FILE_BYTES = 1_000;
 const WRITER_BYTES = 5_000;
-/** A keeper takes so long for a batch of a linked mesh, because it limits them. */
+/** The time that a keeper takes for each batch from a linked mesh, because it rate-limits such batches. */
 const GUEST_MS = 20;
 
 export type Role = "keeper" | "writer" | "reader";
@@ -42,21 +42,21 @@ export interface Running {
   readonly server: TopicServer;
 }
 
-/** By topic. */
+/** The disks of a machine, by topic. */
 export type Disks = ReadonlyMap<string, SimulatedDisk>;
 
-/** What a program has stored of a topic, always together. */
+/** A reader's position and the values that it has read from one topic. The program always stores both together. */
 export interface Saved {
   readonly position: string;
   readonly values: readonly string[];
 }
 
 export interface MachineOptions {
-  /** Its node's id, and something more if its disk was cloned. */
+  /** The node's id, followed by a suffix if the machine is a clone. */
   readonly address: string;
   readonly id: string;
   readonly role: Role;
-  /** In a linked mesh, so that it has to search for keepers. */
+  /** True if the machine is in a linked mesh, and so has to search for keepers. */
   readonly isRemote: boolean;
   /** A keeper deletes the oldest events above this size. */
   readonly maxBytes?: number | undefined;
@@ -64,15 +64,15 @@ export interface MachineOptions {
   readonly maxOwnBytes?: number;
 }
 
-/** What the world does for a process. */
+/** The services that the simulation provides to a machine's process. */
 export interface Surroundings {
   readonly clock: VirtualClock;
   readonly omit: Invariant | undefined;
   readonly networkOf: (machine: TopicMachine, topic: string, life: Life) => Network;
   readonly search: (machine: TopicMachine, topic: string, life: Life) => void;
-  /** Before its logs open. */
+  /** Called when a process starts, before its logs open. */
   readonly onStart: (machine: TopicMachine) => Promise<void>;
-  /** Before and after a log deletes old events. `isKept`: because a keeper has them. */
+  /** Wraps each deletion of old events. `isKept` is true if the events are deleted because a keeper has them. */
   readonly onDelete: (machine: TopicMachine, isKept: boolean, work: () => Promise<number>) => Promise<number>;
   readonly machineAt: (address: string) => TopicMachine;
   readonly writerAt: (writer: string) => string | undefined;
@@ -102,7 +102,7 @@ export class TopicMachine {
   pullMs = 0;
   /** Holds the values of the events that writers have pushed to this machine. */
   readonly pushedValues = new Set<string>();
-  /** Its disk is too full for events of others. */
+  /** True while the machine's disk is too full to accept events from other nodes. */
   refuses = false;
   clockAheadMs = 0;
 
@@ -116,7 +116,7 @@ export class TopicMachine {
     return { id: this.options.address, boot: `${this.boots}` };
   }
 
-  /** What its programs have read, of all topics. */
+  /** The values that this machine's programs have read from all topics. */
   get valuesRead(): string[] {
     return [...this.saved.values()].flatMap(({ values }) => values);
   }
@@ -220,7 +220,9 @@ export class TopicMachine {
     for (const { replicator } of this.running?.values() ?? []) replicator.keepersAre([...this.view.values()]);
   }
 
-  /** Whether a program with this position can tell which events of a writer it has. */
+  /**
+   * Whether the keepers know enough of a writer's incarnations to tell which of its events the saved position contains.
+   */
   isClear(topic: string, writer: string, keepers: readonly TopicMachine[]): boolean {
     const incarnations = new Incarnations();
     for (const { running, refuses } of keepers) {

@@ -4,7 +4,7 @@ import { Random } from "@meshwork/protocol/testing";
 import { type Disks, type MachineOptions, type Role, TopicMachine } from "./topic-machine.js";
 import { Trace } from "./trace.js";
 
-/** Something that must hold does not. */
+/** Thrown when a schedule violates an invariant. */
 export class Failure extends Error {}
 
 export class TopicWorld {
@@ -13,7 +13,7 @@ export class TopicWorld {
   readonly trace: Trace;
   readonly topics: readonly string[];
   readonly machines: TopicMachine[] = [];
-  /** When a link or a full disk worked again. Keepers learn only then what others know. */
+  /** When a cut link or a full disk last recovered. Keepers cannot catch up with each other before this time. */
   healedAtMs = Number.NEGATIVE_INFINITY;
   #values = 0;
   #failure: Failure | undefined;
@@ -35,7 +35,7 @@ export class TopicWorld {
     return new Map(this.topics.map((topic) => [topic, new SimulatedDisk(this.random.fork())]));
   }
 
-  /** Each event begins with another one. */
+  /** Returns a unique value with which a new event begins. */
   newValue(): string {
     return `v${++this.#values}`;
   }
@@ -60,7 +60,7 @@ export class TopicWorld {
     return this.machines.filter(({ options }) => options.role === role);
   }
 
-  /** Ends the schedule when virtual time goes on. */
+  /** Records a failure. The next call of `pass` throws it, which ends the schedule. */
   fail(text: string): void {
     this.trace.add(`FAILURE ${text}`);
     this.#failure ??= new Failure(text);

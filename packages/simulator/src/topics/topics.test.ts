@@ -19,8 +19,8 @@ test.each(Array.from({ length: SCHEDULES / GROUP }, (_, group) => group * GROUP 
 );
 
 /**
- * The invariants that `topic-core.ts` and docs/topic-logs.md name, each with a schedule that needs it. If the code changes, another one may need it,
- * so the search goes on from there.
+ * For each invariant of `topic-core.ts` and docs/topic-logs.md, the seed of a schedule that fails without the
+ * invariant. If a change of the code makes that seed pass, the test tries the following seeds.
  */
 const NEEDED_BY = [8, 2, 1, 3, 1, 5, 4, 1, 1, 1, 105, 2, 112, 4, 1, 15, 5];
 const MOST_SEEDS = 50;

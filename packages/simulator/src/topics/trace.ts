@@ -9,7 +9,7 @@ export class Trace {
   readonly #clock: VirtualClock;
   readonly #traced: string | undefined;
 
-  /** `traced`: the name of the machine whose decisions to note. Without it, the trace stays empty. */
+  /** `traced` is the name of the machine whose decisions are recorded. If it is undefined, the trace stays empty. */
   constructor(clock: VirtualClock, traced: string | undefined) {
     this.#clock = clock;
     this.#traced = traced;
@@ -24,7 +24,7 @@ export class Trace {
   }
 }
 
-/** The first byte of its id, and what tells clones apart. */
+/** Returns a machine's name, which is the first byte of its id plus the suffix of a clone. */
 export const nameOf = ({ options: { address } }: TopicMachine): string => address.slice(0, 2) + address.slice(64);
 
 function inWords(value: CoreEvent | Decision): string {

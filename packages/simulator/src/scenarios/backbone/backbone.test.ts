@@ -19,7 +19,7 @@ test("seed 3: callers of 20 meshes find all live members, and no removed node ge
   expect(runBackbone(SMALL)).toEqual(first);
 });
 
-/** Nodes take only the first charter of each mesh that is meant. */
+/** Makes nodes ignore all charters but the first, for each mesh that `isMeant` selects. */
 const ignoresNews =
   (isMeant: (mesh: string) => boolean) =>
   ({ links }: GuestGate) => {

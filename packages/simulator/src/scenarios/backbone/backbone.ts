@@ -28,7 +28,10 @@ const KNOWN_MS = 10_000;
 const SPLIT_MS = 20_000;
 const HEAL_LIMIT_MS = 120_000;
 const SHARE = { churn: 0.05, cut: 0.05, removed: 0.005 } as const;
-/** Every death and return reaches all speakers, which takes most of a large run. */
+/**
+ * The most meshes that one kind of fault affects. The number is capped because every death and return reaches all
+ * speakers, which takes most of the time of a large run.
+ */
 const MAX_AFFECTED = 10;
 /** How many meshes each intruder tries. */
 const TRIED_MESHES = 100;
@@ -44,7 +47,7 @@ export function runBackbone(options: BackboneOptions) {
   return new Scenario(options).run();
 }
 
-/** A removed node, with what it shows. */
+/** A removed node that still tries to connect to other meshes. */
 interface Intruder {
   readonly mesh: number;
   readonly host: number;
@@ -102,13 +105,19 @@ class Scenario {
       longestWaitMs: this.#longestWaitMs,
       /** Application bytes sent and received, per speaker and second, without calls. */
       bytesPerSpeakerSecond,
-      /** From the death of a speaker until the last directory had removed it. */
+      /** The time from the death of a speaker until the last directory had removed it. */
       speakerGoneAfterMs: this.#speakerGoneAfterMs,
-      /** From the end of the split until all directories of the backbone were complete. Undefined if not within the limit. */
+      /**
+       * The time from the end of the split until all directories of the backbone were complete. Undefined if that
+       * exceeded the limit.
+       */
       wholeAfterMs,
-      /** Speakers that others declared dead although they reached them. */
+      /** How often a speaker was declared dead although it was reachable. */
       falseDeaths: this.#falseDeaths(),
-      /** Dials of removed nodes: refused, and admitted where the charter had not arrived. */
+      /**
+       * How many dials of removed nodes were refused, and how many were admitted because the new charter had not
+       * arrived yet.
+       */
       refused: this.#judge.refused,
       admittedBefore: this.#judge.admittedBefore,
       violations: this.#judge.violations,
@@ -134,7 +143,10 @@ class Scenario {
     }
   }
 
-  /** The home meshes stand still meanwhile. */
+  /**
+   * Measures the backbone's traffic in bytes per speaker and second. The home meshes are not simulated during this
+   * time.
+   */
   #traffic(): number {
     const { network, world } = this.#speakers.cluster;
     const total = () =>
@@ -144,7 +156,10 @@ class Scenario {
     return Math.round((total() - before) / (TRAFFIC_MS / 1_000) / network.traffic.length);
   }
 
-  /** Removed speakers and the others give each other up. */
+  /**
+   * Counts the false deaths in the backbone. Removed speakers are left out, because they and the remaining speakers
+   * rightly declare each other dead.
+   */
   #falseDeaths(): number {
     const belongs = (speaker: number) => !this.#removedMeshes.has(meshOf(speaker));
     return this.#speakers.watch.falseDeaths.filter(({ observer, accused }) => belongs(observer) && belongs(accused))
@@ -164,7 +179,10 @@ class Scenario {
     return [...this.#homes.keys()].filter((mesh) => !this.#removedMeshes.has(mesh));
   }
 
-  /** Calls every mesh from another one on its side, which must find all its live members. */
+  /**
+   * Calls every mesh from another mesh on the same side of the split. The caller must find all live members of the
+   * called mesh.
+   */
   #everyMeshCalls(): void {
     for (const side of [false, true]) {
       const ofSide = this.#meshes().filter((mesh) => this.#sideOf(mesh) === side);
@@ -183,7 +201,7 @@ class Scenario {
     if (missing.length > 0) this.#judge.report(1, `${meshName(from)}/${host} did not find ${target.name}/${missing}`);
   }
 
-  /** Kills a speaker in some meshes, and another node in others. Calls go on at once. */
+  /** Kills a speaker in some meshes, and an ordinary node in some other meshes. Calls continue immediately. */
   #churn(): void {
     const { speakers, churned } = { speakers: this.#speakers, churned: this.#count(SHARE.churn) };
     const meshes = this.#random.sample(this.#meshes(), 2 * churned);
@@ -207,7 +225,7 @@ class Scenario {
     this.#everyMeshCalls();
   }
 
-  /** Cuts some meshes off. Meanwhile nodes of both sides are removed, and whole meshes. */
+  /** Cuts some meshes off. During the split, single nodes on both sides and whole meshes are removed. */
   #split(): number | undefined {
     const { paths } = this.#speakers.cluster.network;
     const cutOff = this.#random.sample(this.#meshes(), this.#count(SHARE.cut) + 1);
@@ -244,7 +262,7 @@ class Scenario {
     this.#bringCharter(mesh);
   }
 
-  /** A speaker tells the other meshes. */
+  /** Delivers a mesh's charter to all other reachable meshes, as its speaker would. */
   #bringCharter(mesh: number): void {
     const home = this.#homes[mesh]!;
     const { documents } = home.helloOf(home.live()[0]!);
@@ -286,7 +304,10 @@ class Scenario {
     });
   }
 
-  /** All charters are brought again to those that were cut off. Then no removed node gets in anywhere. */
+  /**
+   * Delivers all charters again, for the meshes that were cut off. Then checks that no removed node is admitted
+   * anywhere.
+   */
   #endRemovals(): void {
     for (const { mesh } of this.#intruders) if (!this.#removedMeshes.has(mesh)) this.#bringCharter(mesh);
     this.#runFor(KNOWN_MS);

@@ -65,7 +65,10 @@ export class Calls {
     for (const member of this.#options.homes[to]!.live()) this.#dial(from, host, to, member);
   }
 
-  /** Undefined if the contact is dead. Otherwise its hello also brings the backbone's charter to the caller's mesh. */
+  /**
+   * Asks a speaker for the speakers of `mesh`. Returns undefined if that contact is dead. A live contact's hello also
+   * brings the backbone's charter to the caller's mesh.
+   */
   #askBackbone(contact: number, home: HomeMesh, host: number, mesh: number): number[] | undefined {
     const { speakers } = this.#options;
     if (speakers.cluster.nodes[contact] === undefined) return undefined;

@@ -24,7 +24,7 @@ export class GuestGate {
     this.links = new MeshLinks(options);
   }
 
-  /** Returns whether the document is news. Undefined if it does not concern other meshes. */
+  /** Offers a document to the node. Returns whether it was new, or undefined if it does not concern other meshes. */
   learn(content: Uint8Array): boolean | undefined {
     const outcome = LEADS.includes(content[0]) ? this.links.offer(content) : "foreign";
     return outcome === "foreign" ? undefined : outcome === "applied";

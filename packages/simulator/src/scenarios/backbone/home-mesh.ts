@@ -30,7 +30,7 @@ export class HomeMesh {
   readonly name: string;
   readonly cluster: Cluster;
   readonly authority: SimAuthority;
-  /** By host. */
+  /** The gate of each node, by host index. */
   readonly gates: readonly GuestGate[];
   readonly #stored: StoredMembership[] = [];
   readonly #onArrival: HomeMeshOptions["onArrival"];
@@ -112,7 +112,7 @@ export class HomeMesh {
     return entries.filter(({ type }) => type === TYPE).map(({ id }) => this.cluster.indexOf(id));
   }
 
-  /** A guest dials the node, which first takes what the guest shows. */
+  /** Whether the node admits a guest that dials it. The node first applies the documents in the guest's hello. */
   admits(host: number, guest: GuestHello): boolean {
     for (const document of guest.documents) this.learn(host, document);
     return this.gates[host]!.admits(guest);

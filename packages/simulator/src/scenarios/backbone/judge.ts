@@ -26,16 +26,19 @@ export interface Place {
 export class BackboneJudge {
   readonly violations: string[] = [];
   calls = 0;
-  /** Dials of removed nodes, by result. */
+  /** The number of dials by removed nodes that were refused. */
   refused = 0;
-  /** The charter had not arrived there. */
+  /** The number of dials by removed nodes that were admitted because the new charter had not arrived yet. */
   admittedBefore = 0;
   readonly #now: () => number;
-  /** By the mesh where it arrived and the mesh of the charter: its arrivals at each node, the newest last. */
+  /**
+   * The arrivals of charters at each node, with the newest last. The key consists of the receiving mesh and the
+   * charter's mesh.
+   */
   readonly #arrivals = new Map<string, Map<number, Arrival>>();
   /** The serial of the charter that removed a node or mesh, by the mesh of the charter and the removed id. */
   readonly #removals = new Map<string, number>();
-  /** They tell the others of their mesh nothing any more. */
+  /** The hosts of removed nodes. They no longer pass documents on to the other nodes of their mesh. */
   readonly #removedHosts = new Set<string>();
   /** When a host started again. It may have missed what arrived before. */
   readonly #restarts = new Map<string, number>();
@@ -44,7 +47,7 @@ export class BackboneJudge {
     this.#now = now;
   }
 
-  /** `host` is that of a removed node. A removed mesh has none. */
+  /** Records the removal of a node or of a whole mesh. `host` is given only for a node. */
   removed(mesh: string, id: string, serial: number, host?: number): void {
     this.#removals.set(`${mesh} ${id}`, serial);
     if (host !== undefined) this.#removedHosts.add(`${mesh}/${host}`);
@@ -64,7 +67,10 @@ export class BackboneJudge {
     arrivals.set(host, { serial: charter.serial, atMs: this.#now() });
   }
 
-  /** Judges whether a node treated a guest rightly. `removals` names the charters that may remove it, and the id there. */
+  /**
+   * Checks whether a node was right to admit or refuse a guest. Each entry of `removals` names a mesh whose charter may
+   * have revoked the guest, and the id that this charter would list.
+   */
   dialled(place: Place, guest: string, removals: readonly { mesh: string; id: string }[], isAdmitted: boolean): void {
     const removedBy = removals.filter(({ mesh, id }) => this.#removals.has(`${mesh} ${id}`));
     const where = `${place.mesh}/${place.host}`;

@@ -1,5 +1,6 @@
 /**
- * The backbone: an ordinary closed mesh with the second nodes of all speakers. Its members run the real gossip, membership and admission.
+ * The backbone, which is an ordinary closed mesh. Each speaker runs one node in it, besides the node in its home mesh.
+ * The members run the real gossip, membership and admission.
  *
  * Owner: the scenario.
  */
@@ -66,7 +67,8 @@ export class Speakers {
     this.#gates.set(own, guests);
     for (const document of guest.documents) guests.learn(document);
     if (!guests.admits(guest)) return undefined;
-    // Only these have the type of the mesh. Reading the whole directory for each call would take most of a run.
+    // Look up only the mesh's speakers, because no other member has the mesh's type. Reading the whole directory for
+    // each call would take most of a run.
     const found = speakersOf(mesh).flatMap((other) => membership!.directory.get(this.cluster.idOf(other)) ?? []);
     return found.map(({ record }) => Number(record.tags?.home));
   }
