@@ -16,7 +16,9 @@ import { type ProcessInfo, readProcess } from "@meshwork/telemetry/process";
 const SHELL = /^-?(sh|bash|dash|zsh|fish|ksh|mksh|ash|tcsh|csh|pwsh|nu|elvish|xonsh)$/;
 const RUNNER_SCRIPT = /(^|\/)(npm|npx|pnpm|pnpx|yarn|yarnpkg)(-cli)?(\.[cm]?js)?$/;
 const MAX_DEPTH = 64;
-/** `ps` takes some ms for each process. /proc is much faster. */
+/**
+ * Linux polls more often, because it reads /proc. Other platforms run `ps`, which takes several ms for each process.
+ */
 const POLL_MS = process.platform === "linux" ? 500 : 1_500;
 
 /** Returns a function that ends the watch. */

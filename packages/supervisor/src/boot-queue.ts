@@ -1,12 +1,13 @@
 /**
  * Decides which node boots next.
  *
- * 1. Only a few nodes boot at the same time. Booting is limited by the CPU, so more of them in parallel would only delay all.
- * 2. The first node of a mesh boots before the others of that mesh, so that they have a seed.
+ * 1. Only a few nodes boot at the same time. Booting is limited by the CPU, so more parallel boots would only delay
+ * them all.
+ * 2. The first node of a mesh boots before the other nodes of that mesh, so that they have a seed.
  * 3. A node that calls another mesh waits until that mesh has a ready node, if any node of it is booting or queued.
- * 4. If these rules let no node boot, the first one in the queue boots anyway.
+ * 4. If these rules let no node boot, the first node in the queue boots anyway.
  *
- * Owner: the supervisor. A queued node already has a place in the pool, so the pool limits the queue.
+ * Owner: the supervisor. A queued node already counts towards the pool, so the pool's size limits the queue.
  */
 export interface BootJob {
   readonly mesh: string;
@@ -41,7 +42,7 @@ export class BootQueue {
     return this.#running.size;
   }
 
-  /** Deferred, so that calls made together are all in the queue before the first node is chosen. */
+  /** Defers choosing the next node, so that nodes that are requested together are all in the queue first. */
   #plan(): void {
     if (this.#pumpPlanned) return;
     this.#pumpPlanned = true;

@@ -64,7 +64,10 @@ export function parseChildMessage(raw: unknown): ChildMessage | undefined {
   }
 }
 
-/** A child trusts its launcher, which also chose its program. The channel carries other messages, too. */
+/**
+ * Tells the launcher's commands from the other messages on the channel. Only `kind` is checked, because a child trusts
+ * the launcher that chose its program.
+ */
 export function isParentMessage(raw: unknown): raw is ParentMessage {
   return isRecord(raw) && ["stop", "add", "remove"].includes(raw.kind as string);
 }

@@ -9,7 +9,7 @@ import type { NodeSpec, SupervisorOptions } from "./types.js";
 import type { Watchdog } from "./watchdog.js";
 
 const OWN_SEEDS = 3;
-/** Of each other mesh. */
+/** The number of seeds that a node gets for each other mesh. */
 const OTHER_SEEDS = 2;
 
 /** Returns up to `count` seeds of ready nodes in a mesh. `except` is the slot of the new node itself. */
@@ -27,7 +27,7 @@ export class ChildSettings {
   readonly #options: SupervisorOptions;
   readonly #pickSeeds: PickSeeds;
   readonly #watchdog: Watchdog;
-  /** Of all processes. */
+  /** The environment variables that all child processes get. */
   readonly baseEnv: Readonly<Record<string, string>>;
 
   constructor(options: SupervisorOptions, pickSeeds: PickSeeds, watchdog: Watchdog) {
@@ -40,7 +40,7 @@ export class ChildSettings {
   /** `label` is the prefix of the child's lines in the log. It is the slot, if the child has one. */
   child(entry: string, env: Readonly<Record<string, string>>, label: string, dataDir?: string): ManagedChildOptions {
     const { log, placeFor } = this.#options;
-    // A line of JSON names its node itself.
+    // A JSON log line gets no prefix, because it already names its node.
     const onLine = log && ((line: string) => log(line.startsWith("{") ? line : `${label}: ${line}`));
     const place = dataDir === undefined ? undefined : placeFor?.(label, dataDir);
     return {

@@ -21,7 +21,7 @@ export type CleanupLine =
   | { readonly op: "goodbye" };
 
 export class CleanupList {
-  /** By pid or path. */
+  /** The entries, keyed by pid or path. */
   readonly #entries = new Map<number | string, CleanupLine>();
 
   apply(line: CleanupLine): void {
@@ -39,7 +39,10 @@ export class CleanupList {
     return [...this.#entries.values()];
   }
 
-  /** Sends SIGKILL to each process that is still the same one. This also ends frozen processes. Returns how many were still alive. */
+  /**
+   * Sends SIGKILL to each listed process, unless its pid has been reused. This also ends frozen processes. Returns how
+   * many were still alive.
+   */
   killAll(): number {
     return this.lines().filter((line) => line.op === "process" && signalExactly(line.pid, line.start, "SIGKILL"))
       .length;
@@ -80,6 +83,6 @@ function removeExactly(path: string, inode: number, directory: boolean): void {
     if (directory && hasEvents(path)) return;
     rmSync(path, { recursive: directory, force: true });
   } catch {
-    // Already removed, or not removable. No caller is left to report this to.
+    // The path is already gone or cannot be removed. No caller is left to report this to.
   }
 }

@@ -12,7 +12,7 @@ import { isRecord } from "./validate.js";
 const MAX_WAITING_CALLS = 256;
 const MAX_ANSWERING_CALLS = 256;
 const MAX_QUEUED_EVENTS = 1_024;
-/** Longer than the 15 s of a boot, so that the boot's own error arrives first. */
+/** This timeout exceeds the 15 s limit of a boot, so that the boot's own error arrives first. */
 const CALL_TIMEOUT_MS = 20_000;
 
 /** Parameters and results by operation. Both must be JSON values. */
@@ -78,7 +78,10 @@ interface WaitingCall {
   readonly timer: NodeJS.Timeout;
 }
 
-/** `goneCode`: with which calls fail if the other process ends. The launcher uses this for its end of the link. */
+/**
+ * Creates one end of the link. The launcher calls this function directly. If the other process ends, calls fail with
+ * `goneCode`.
+ */
 export function createLink(
   port: LinkPort,
   handlers: Handlers<OperationTable>,

@@ -109,7 +109,7 @@ test("unanswered calls time out, too many waiting calls are rejected, and close 
   expect(codes.filter((code) => code === "MESH_E_LINK_BUSY").length).toBeGreaterThanOrEqual(300 - 256);
   expect(codes.filter((code) => code === "MESH_E_CONSOLE_GONE").length).toBeGreaterThan(0);
   expect(isRunning(pid)).toBe(false);
-  // Longer than the pause before the first restart.
+  // Wait longer than the pause before the first restart.
   await new Promise((resolve) => setTimeout(resolve, 200));
   expect([gui.pid, gui.restarts]).toEqual([undefined, 0]);
   expect(listening).toEqual([]);

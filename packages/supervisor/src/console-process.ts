@@ -40,7 +40,7 @@ const FAILED_EXIT_MS = 500;
 export class ConsoleProcess {
   port: number;
   restarts = 0;
-  /** Of its node. Undefined while it starts. */
+  /** What the console's node reported when it became ready. Undefined while the console starts. */
   info: ReadyInfo | undefined;
   readonly #options: ConsoleOptions;
   readonly #childOptions: (port: number) => ManagedChildOptions;

@@ -105,7 +105,7 @@ export class RemoteError extends Error {
   }
 }
 
-/** An error as the other process gets it. */
+/** Converts an error to the form in which it is sent to the other process. */
 export function failureOf(error: unknown): { code: string; message: string; hint: string } {
   const fields = typeof error === "object" && error !== null ? (error as Record<string, unknown>) : {};
   const code = typeof fields.code === "string" && /^[A-Z][A-Z0-9_]{0,63}$/.test(fields.code) ? fields.code : "";

@@ -18,7 +18,7 @@ const DRAIN_MS = 250;
 export interface ManagedChildOptions {
   readonly entry: string;
   readonly nodeArgs: readonly string[];
-  /** Put before the command line (see ProcessPlace). */
+  /** Arguments that are put before the command line (see `ProcessPlace`). */
   readonly prefix?: readonly string[];
   readonly env: Readonly<Record<string, string>>;
   readonly watchdog: Pick<Watchdog, "watchProcess" | "forgetProcess">;
@@ -30,7 +30,7 @@ export class ManagedChild {
   /** Resolves after the last messages and lines have been read. Never rejects. If the process could not be started, code and signal are both null. */
   readonly exited: Promise<ExitInfo>;
   readonly output: OutputTail;
-  /** Only for messages and for passing on connections. */
+  /** Use this handle only for messages and for passing on connections. */
   readonly process: ChildProcess;
   spawnError: Error | undefined;
   #stopping: Promise<"graceful" | "forced"> | undefined;
@@ -83,7 +83,7 @@ export class ManagedChild {
   }
 
   async #stopByDegrees(reason: string, graceMs: number): Promise<"graceful" | "forced"> {
-    // Windows has no such signal, and freezes no processes.
+    // Windows has no SIGCONT, and processes are never frozen there.
     if (process.platform !== "win32") this.signal("SIGCONT");
     if (this.process.connected) this.send({ kind: "stop", reason });
     else this.signal("SIGTERM");

@@ -1,11 +1,12 @@
 /**
- * The data directories of the nodes, `<dataDir>/nodes/<name>.<number>` with mode 0700. A marker file names the launcher that uses the directory, by pid
- * and start time.
+ * The data directories of the nodes, `<dataDir>/nodes/<name>.<number>` with mode 0700. A marker file names the launcher
+ * that uses the directory, by pid and start time.
  *
- * Each directory contains a private key, so it is removed when the supervisor forgets its node, or at the next start after a crash. It stays if it lasts,
- * or if it contains events of topics. The next node of this name then takes it over. Only `delete` removes events.
+ * Each directory contains a private key, so it is removed when the supervisor forgets its node, or at the next start
+ * after a crash. A directory stays if it is persistent (`lasts`), or if it contains events of topics. The next node
+ * with the same directory name then reuses it. Only `delete` removes events.
  *
- * Links, directories without a marker and those of other running launchers are left alone.
+ * Symbolic links, directories without a marker and directories of other running launchers are left alone.
  */
 import { randomBytes } from "node:crypto";
 import { existsSync, lstatSync, mkdirSync, readdirSync, readFileSync, rmdirSync, rmSync, writeFileSync } from "node:fs";
@@ -35,7 +36,9 @@ export class NodeDirs {
     }
   }
 
-  /** Creates a new slot with a directory of this name: one that an earlier node has left, or a new one. */
+  /**
+   * Creates a new slot. It reuses a directory of this name that an earlier node has left, or else creates a directory.
+   */
   take(name: string, lasts: boolean): { readonly slot: string; readonly dataDir: string } {
     const pathOf = (number: number) => join(this.root, `${name}.${number}`);
     const numbers = this.#numbersOf(name);
@@ -52,13 +55,16 @@ export class NodeDirs {
     return { slot: `n${this.#counter}-${randomBytes(4).toString("hex")}`, dataDir: path };
   }
 
-  /** Its node is forgotten. */
+  /**
+   * Called when the supervisor forgets a node. Deletes the directory, or frees it for reuse if it is persistent or
+   * contains events.
+   */
   release(path: string, lasts: boolean): void {
     if (lasts || hasEvents(path)) rmSync(join(path, MARKER), { force: true });
     else this.delete(path);
   }
 
-  /** Also deletes events of topics. */
+  /** Deletes the directory, even if it contains events. */
   delete(path: string): void {
     try {
       rmSync(path, { recursive: true, force: true, maxRetries: 3 });
@@ -78,7 +84,10 @@ export class NodeDirs {
       .sort((a, b) => a - b);
   }
 
-  /** Removes what crashed launchers left, but for directories that last or contain events. Returns the names. */
+  /**
+   * Removes the directories that crashed launchers left, unless they are persistent or contain events. Returns the
+   * names of the removed directories.
+   */
   sweep(): string[] {
     const removed: string[] = [];
     for (const entry of readdirSync(this.root, { withFileTypes: true })) {
@@ -87,7 +96,8 @@ export class NodeDirs {
       const owner = parseMark(marker);
       // An unknown directory stays.
       if (owner === undefined || isHeld(owner) || hasEvents(path)) continue;
-      // Earlier markers do not say `lasts`. The directories that did not were named like slots.
+      // Markers of older versions have no `lasts` field. In those versions, temporary directories were named like
+      // slots.
       if (marker?.lasts ?? !isSlot(entry.name)) continue;
       this.delete(path);
       removed.push(entry.name);
@@ -105,7 +115,7 @@ export class NodeDirs {
   }
 }
 
-/** Undefined if there is no readable marker. */
+/** Reads the directory's marker file. Returns undefined if it is missing or unreadable. */
 function markerOf(path: string): { readonly lasts?: boolean } | undefined {
   const marker = join(path, MARKER);
   return attempt(() => (lstatSync(marker).isFile() ? JSON.parse(readFileSync(marker, "utf8")) : undefined));

@@ -11,7 +11,7 @@ import type { ExitInfo, NodeSpec, ReadyInfo } from "./types.js";
 export interface NodeRun {
   readonly pid: number | undefined;
   readonly ready: Promise<ReadyInfo>;
-  /** Never rejects. */
+  /** Resolves when the node has exited, and never rejects. */
   readonly exited: Promise<ExitInfo>;
   stop(reason: string, graceMs: number): Promise<"graceful" | "forced">;
   /** Throws MESH_E_SHARED_PROCESS if other nodes run in the same process. */

@@ -32,7 +32,7 @@ function fromProc(port: number): number | undefined {
   const tables = ["tcp", "tcp6"].map((name) => attempt(() => readFileSync(`/proc/net/${name}`, "utf8")) ?? "");
   const sockets = new Set(tables.flatMap((table) => listeningInodes(table, port)).map((inode) => `socket:[${inode}]`));
   if (sockets.size === 0) return undefined;
-  // Files may close meanwhile, and those of other users cannot be read.
+  // Errors are ignored, because descriptors may close meanwhile, and other users' descriptors cannot be read.
   const holds = (pid: number) =>
     attempt(() => readdirSync(`/proc/${pid}/fd`))?.some((fd) =>
       sockets.has(attempt(() => readlinkSync(`/proc/${pid}/fd/${fd}`)) ?? ""),

@@ -1,10 +1,11 @@
 /**
- * The nodes of the supervisor. It also enforces the size of the pool.
- * A node takes a place in the pool while it waits, boots, runs, stops or restarts. The check and the additions happen without an `await` in between,
- * so parallel calls cannot exceed the limit together.
+ * The table of the supervisor's nodes. It also enforces the size of the pool. A node counts towards the pool while it
+ * waits, boots, runs, stops or restarts. The check and the additions happen without an `await` in between, so parallel
+ * calls cannot exceed the limit together.
  *
- * Owner: the supervisor. The entry of a node that has ended stays, so that a restart can reuse its identity. There are at most as many of these as
- * places in the pool. The supervisor forgets the oldest first, whose events stay on disk.
+ * Owner: the supervisor. The entry of a node that has ended stays, so that a restart can reuse its identity. At most
+ * `maxNodes` such entries are kept. The supervisor forgets the oldest entry first, and leaves that node's events on
+ * disk.
  */
 import { SupervisorError } from "./errors.js";
 import type { NodeRun } from "./node-process.js";
@@ -13,7 +14,7 @@ import { isSlot } from "./validate.js";
 
 /** What the supervisor knows of a node. Everybody else gets a copy of `node`. */
 export interface Entry {
-  /** The name, the id and what else the node reported stay during a restart, because the identity stays the same. */
+  /** The name, the id and the other reported fields are kept during a restart, because the identity stays the same. */
   readonly node: { -readonly [Field in keyof ManagedNode]: ManagedNode[Field] };
   /** Whether the directory outlives the cluster even without events. */
   readonly lasts: boolean;
@@ -84,7 +85,7 @@ export class ProcessTable {
     return this.#bySlot.get(slot) === entry && this.#bySlot.delete(slot);
   }
 
-  /** Returns the ended entry to forget next, if there are more of them than places in the pool. */
+  /** Returns the ended entry to forget next, if more than `maxNodes` entries have ended. */
   surplusEnded(): Entry | undefined {
     const ended = this.all().filter(hasEnded);
     return ended.length > this.#maxNodes ? ended[0] : undefined;

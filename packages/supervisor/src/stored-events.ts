@@ -1,4 +1,7 @@
-/** Tells whether a node's directory contains events of topics. They may exist nowhere else, so nothing deletes such a directory by itself. */
+/**
+ * Tells whether a node's directory contains events of topics. The events may exist nowhere else, so such a directory is
+ * never deleted automatically.
+ */
 import { readdirSync } from "node:fs";
 import { join } from "node:path";
 
@@ -7,7 +10,7 @@ export function hasEvents(dataDir: string): boolean {
     const entries = readdirSync(join(dataDir, "topics"), { recursive: true, withFileTypes: true });
     return entries.some((entry) => !entry.isDirectory());
   } catch (error) {
-    // What cannot be read may contain some.
+    // A directory that cannot be read may contain events.
     return (error as NodeJS.ErrnoException).code !== "ENOENT";
   }
 }

@@ -302,7 +302,7 @@ test("a stop interrupts a restart and a boot", async () => {
   const boot = supervisor.spawn({ mesh: "mesh1", type: "slow" }).catch((error) => error.code);
   await supervisor.stop((await spawned).node.slot);
   expect(["MESH_E_BAD_STATE", "MESH_E_SPAWN_FAILED"]).toContain(await boot);
-  // It had no identity yet.
+  // The interrupted node had no identity yet, so it leaves no entry and no directory.
   expect(supervisor.list()).toHaveLength(1);
   expect(nodeDirs(supervisor.dataDir)).toHaveLength(1);
 });
@@ -355,7 +355,7 @@ test("old entries of nodes that have ended are forgotten, but not their events",
     await exited;
   }
   expect(supervisor.sizes()).toMatchObject({ nodes: 2, exited: 2, watchedDirectories: 2 });
-  // Another node of its type has taken it over.
+  // Another node of the same type has reused the first directory.
   expect(nodeDirs(supervisor.dataDir)).toHaveLength(2);
   expect(existsSync(join(first, "topics"))).toBe(true);
 });
@@ -414,7 +414,7 @@ test("the start removes what crashed launchers left, but for directories that la
   add("mesh1.gateway.1", { ...crashed, lasts: true });
   storeEvent(add("mesh1.compute.2", { ...crashed, lasts: false }));
   add("mesh1.unknown.1");
-  // As version 0.1 left them.
+  // These directories look as version 0.1 left them.
   add("n9-00000000", crashed);
   add("mesh1.gateway.2", crashed);
   const outside = join(bench.dir, "outside");

@@ -1,12 +1,14 @@
 /**
- * The supervisor owns the node processes and the console of one `mesh up`. It starts, stops, kills, freezes and restarts them. However the launcher
- * ends, it leaves no process behind, and private keys only in directories that last or contain events.
+ * The supervisor owns the node processes and the console of one `mesh up`. It starts, stops, kills, freezes and
+ * restarts them. However the launcher ends, it leaves no process behind. Private keys remain only in directories that
+ * are persistent (`directoryLasts`) or contain events.
  *
  * Invariants:
  * 1. There are never more than `maxNodes` nodes that have not ended (ProcessTable).
  * 2. The watchdog knows each child process from its start until its exit.
- * 3. An exit changes an entry only if the process that exited is still the entry's current one.
- * 4. A data directory exists at least as long as its entry. Only `delete` removes one that lasts or contains events.
+ * 3. An exit changes an entry only if the process that exited is still the entry's current process.
+ * 4. A data directory exists at least as long as its entry. Only `delete` removes a directory that is persistent or
+ * contains events.
  */
 import { availableParallelism } from "node:os";
 import { fileURLToPath } from "node:url";
@@ -144,8 +146,8 @@ export class Supervisor {
   }
 
   /**
-   * Forgets a node that does not run and that nobody will start again. If its directory lasts or contains events, the next node of its mesh and type
-   * takes it over, otherwise it is deleted. Throws MESH_E_BAD_STATE.
+   * Forgets a node that has ended and will not be started again. If its directory is persistent or contains events, the
+   * next node of its mesh and type reuses it. Otherwise the directory is deleted. Throws MESH_E_BAD_STATE.
    */
   release(name: string): void {
     const entry = this.#findEnded(name);
@@ -182,7 +184,7 @@ export class Supervisor {
     const entry = this.#requireAlone(name);
     if (entry.node.state !== "frozen" && entry.node.state !== "ready")
       throw new SupervisorError("MESH_E_BAD_STATE", `${name} is ${entry.node.state}`);
-    // Somebody else can have stopped a process that was not frozen here.
+    // Send SIGCONT even if the node is not marked as frozen, because somebody else may have sent it SIGSTOP.
     entry.run?.signal("SIGCONT");
     if (entry.node.state === "ready") return;
     entry.node.state = "ready";
@@ -268,8 +270,8 @@ export class Supervisor {
   }
 
   /**
-   * Ends all processes within 5 s, frozen ones included, and removes their files and directories, except those that last or contain events.
-   * Further calls return the same promise.
+   * Ends all processes within 5 s, frozen ones included, and removes their files and directories. Directories that are
+   * persistent or contain events stay. Further calls return the same promise.
    */
   close(): Promise<void> {
     this.#closing ??= this.#closeAll(Math.min(this.#stopGraceMs, MAX_CLOSE_GRACE_MS));
@@ -411,7 +413,10 @@ export class Supervisor {
     return this.#boot(entry);
   }
 
-  /** A node without a process keeps its identity for the next start. One that was never ready has none, and leaves nothing behind. */
+  /**
+   * A node without a process keeps its identity for the next start. A node that was never ready has no identity, and is
+   * forgotten.
+   */
   #settle(entry: Entry): void {
     if (entry.node.id === undefined) this.#forget(entry);
     else if (entry.run === undefined) entry.node.state = entry.intent === "stop" ? "stopped" : "exited";
@@ -464,7 +469,7 @@ export class Supervisor {
     if (entry.intent !== "run") throw new SupervisorError("MESH_E_BAD_STATE", "it was stopped before it was ready");
   }
 
-  /** Throws MESH_E_BAD_STATE. */
+  /** Returns the entry of a node that has ended. Throws MESH_E_BAD_STATE if the node has not ended. */
   #findEnded(name: string): Entry | undefined {
     const entry = this.#table.find(validateRef(name));
     if (entry !== undefined && !hasEnded(entry))

@@ -13,11 +13,17 @@ export interface SupervisorOptions {
   readonly watchdogEntry?: string;
   /** Each node keeps its data in `<dataDir>/nodes`. */
   readonly dataDir: string;
-  /** The name of a node's directory. The next cluster starts nodes in the directories of the same name that are left. Default `<mesh>.<type>`. */
+  /**
+   * The name of a node's directory. A later cluster reuses leftover directories of the same name for its nodes. Default
+   * `<mesh>.<type>`.
+   */
   readonly directoryName?: (spec: NodeSpec) => string;
-  /** Whether the directory, and with it the node's key, has to outlast the cluster. By default, only those with events of topics last. */
+  /**
+   * Whether the directory, and with it the node's key, has to outlast the cluster. By default, only directories that
+   * contain events are kept.
+   */
   readonly directoryLasts?: (spec: NodeSpec) => boolean;
-  /** Largest number of nodes, also for parallel calls. Default 64. */
+  /** The largest number of nodes, which parallel calls cannot exceed either. Default 64. */
   readonly maxNodes?: number;
   /** Source of the environment variables that nodes may get (see node-environment.ts). Default `process.env`. */
   readonly env?: Readonly<Record<string, string | undefined>>;
@@ -27,7 +33,10 @@ export interface SupervisorOptions {
   readonly intake?: TelemetryIntake;
   /** The meshes of this cluster, including those without a running node. */
   readonly meshes: readonly string[];
-  /** Returns the tickets that a new node needs for closed meshes. Not called for a restarted node, which has stored its pass. By default none. */
+  /**
+   * Returns the tickets that a new node needs for closed meshes. It is not called for a restarted node, which has
+   * stored its pass. By default, nodes get no tickets.
+   */
   readonly ticketsFor?: (spec: NodeSpec) => Promise<readonly string[]>;
   /** Number of nodes that may boot at the same time. Default is the number of cores. */
   readonly bootConcurrency?: number;
@@ -86,7 +95,7 @@ export interface ReadyInfo {
   /** `<id>@<ip:port>` */
   readonly seed: string;
   readonly bootMs: number;
-  /** 32 hex digits. */
+  /** The id of the boot trace, as 32 hex digits. */
   readonly bootTraceId: string;
   readonly pid: number;
 }
@@ -134,7 +143,10 @@ export type SupervisorEvent =
   | { readonly kind: "ready"; readonly node: ReadyNode }
   /** `expected` is true if the supervisor ended the process on purpose. */
   | { readonly kind: "exited"; readonly node: ManagedNode; readonly exit: ExitInfo; readonly expected: boolean }
-  /** The supervisor has forgotten the node. Its data directory is gone, unless it lasts or contains events of topics. */
+  /**
+   * The supervisor has forgotten the node. Its data directory is gone, unless it is persistent or contains events of
+   * topics.
+   */
   | { readonly kind: "removed"; readonly node: ManagedNode }
   | { readonly kind: "console-listening"; readonly restarts: number }
   | { readonly kind: "console-ready"; readonly info: ReadyInfo }

@@ -28,7 +28,7 @@ const STALLED = "stalled";
 
 export interface BootTraceOptions {
   readonly telemetry: Pick<Telemetry, "startSpan" | "flush">;
-  /** For the root and all steps. */
+  /** Attributes for the root span and for all steps. */
   readonly attributes?: Attributes;
   readonly stalledAfterMs?: number;
   /** Called once for each stalled step, so that the node can log it. */
@@ -40,7 +40,7 @@ export interface BootTraceOptions {
 /** Lets a running step describe itself. */
 export interface BootStep {
   setAttributes(attributes: Attributes): void;
-  /** For a step whose name depends on its result, such as `identity_loaded` or `identity_minted`. */
+  /** Renames the step. Use it if the name depends on the result, such as `identity_loaded` or `identity_minted`. */
   rename(name: string): void;
 }
 
@@ -126,7 +126,9 @@ export class BootTrace {
     this.#rootNow.end();
   }
 
-  /** Ends the root with an error and exports the trace. For a boot that failed between two steps or was abandoned. */
+  /**
+   * Ends the root with an error and exports the trace. Call it if the boot failed between two steps or was abandoned.
+   */
   fail(error: unknown): void {
     this.#fail(error, undefined);
   }
@@ -158,7 +160,7 @@ export class BootTrace {
     this.#send();
   }
 
-  /** Not awaited, because a slow collector must not delay the boot or its error. */
+  /** Exports the spans without waiting, because a slow collector must not delay the boot or its error. */
   #send(): void {
     void this.#options.telemetry.flush(FLUSH_TIMEOUT_MS);
   }

@@ -20,7 +20,7 @@ interface CollectorRouteOptions {
   readonly url: string;
   readonly timeoutMs: number;
   readonly onReport: ((report: ExportReport) => void) | undefined;
-  /** Reads the collector's answer. Throws if it is only a status that says that all is well. */
+  /** Decodes the collector's answer. It may throw if a successful answer has no OTLP body. */
   readonly readAnswer: (answer: Uint8Array) => { readonly partialSuccess?: PartialSuccess };
 }
 
@@ -45,7 +45,10 @@ export class CollectorRoute {
     return route !== undefined && (routeOnly === true || performance.now() < this.#awayUntilMs);
   }
 
-  /** Undefined if the batch has to take the other route. `rejected`: how many spans or points the collector left out. */
+  /**
+   * Posts a batch to the collector. Resolves with undefined if the batch has to take the fallback route (`sink.route`).
+   * `rejected` is the number of spans or points that the collector left out.
+   */
   async post(body: Uint8Array): Promise<(OtlpOutcome & { readonly rejected: number }) | undefined> {
     if (this.isAway) return undefined;
     const { sink, signal, readAnswer } = this.#options;
@@ -64,7 +67,7 @@ export class CollectorRoute {
     return { ...outcome, rejected: rejected.count };
   }
 
-  /** Takes the other route. */
+  /** Sends a batch over the fallback route (`sink.route`). */
   async offer(body: Uint8Array): Promise<RouteAnswer> {
     return this.#options.sink.route?.offer(this.#options.signal, body) ?? "lost";
   }

@@ -72,7 +72,7 @@ interface Sink {
   readonly metrics: MetricSink | undefined;
 }
 
-/** The sampler for ratios parses the id of each trace. */
+/** Uses the constant samplers for 0 and 1, because the ratio sampler spends time on parsing each trace id. */
 function samplerOf(ratio: number): Sampler {
   if (ratio === 0) return new AlwaysOffSampler();
   return ratio === 1 ? new AlwaysOnSampler() : new TraceIdRatioBasedSampler(ratio);
@@ -81,7 +81,7 @@ function samplerOf(ratio: number): Sampler {
 export class Telemetry {
   readonly tracer: Tracer;
   readonly meter: Meter;
-  /** Spans of an unsampled trace are not sampled. */
+  /** If true, a span whose parent is unsampled is not sampled either. */
   readonly #followsParent: boolean;
   readonly #resource: NodeResource;
   readonly #sinks: readonly Sink[];
@@ -134,7 +134,8 @@ export class Telemetry {
   /** Starts a span in the given context, or in the active one. */
   startSpan(name: string, options?: SpanOptions, parent: Context = context.active()): Span {
     const caller = this.#followsParent && options?.root !== true ? trace.getSpan(parent) : undefined;
-    // Nobody sees the spans of an unsampled trace. To create them would take a tenth of the time of a request.
+    // Reuse the parent instead of creating a span that nobody would see. Creating such spans would take a tenth of the
+    // time of a request.
     if (caller !== undefined && isUnsampled(caller)) return caller;
     return this.tracer.startSpan(name, options, parent);
   }
@@ -195,7 +196,7 @@ function isUnsampled(span: Span): boolean {
 
 /** Marks a span as failed and records the error with its stack as an event. Does not end the span. */
 export function markFailed(span: Span, error: unknown): void {
-  // Not `instanceof`: under some test runners, Node's own errors come from another realm.
+  // Avoid `instanceof Error`, because under some test runners, Node's own errors come from another JavaScript realm.
   const { message, name, code } = (error ?? {}) as { readonly message?: string; name?: string; code?: unknown };
   const failure = typeof message === "string" ? (error as Error) : new Error(String(error));
   span.setAttribute(ATTR.errorType, typeof code === "string" ? code : (name ?? failure.name));
@@ -242,7 +243,10 @@ function observeSinks(meter: Meter, sinks: readonly Sink[]): void {
 
 const RESERVE_BYTES = 6_144;
 
-/** Random ids of traces and spans, made many at a time. One by one, they take a twentieth of the time of a request. */
+/**
+ * Generates random trace and span ids in bulk. Generating them one by one would take a twentieth of the time of a
+ * request.
+ */
 export class RandomIds implements IdGenerator {
   #hex = "";
   #at = 0;

@@ -1,11 +1,15 @@
 /**
- * Tells the operator if a collector does not take what a sink sends to it, and when it does again. Without traces, nobody would look for a counter.
+ * Tells the operator when a collector stops accepting a sink's telemetry, and when it recovers. A counter would not be
+ * enough, because an operator who gets no traces would not think to check it.
  *
  * - A refusal is reported at once, because its batch is lost.
- * - A collector that does not answer or is busy gets half a minute. Until then, spans wait for it, and it may only be restarting.
- * - Each cause is reported once, and again after an hour if the collector has worked in between or failed for another reason.
+ * - A collector that is silent or busy is reported only after half a minute, because it may just be restarting. Spans
+ *   are queued meanwhile.
+ * - Each cause is reported once, and again after an hour if the collector has worked in between or failed for another
+ *   reason.
  *
- * Owner: a sink, with one object for each kind of telemetry. It remembers one time for each cause, which are the statuses of HTTP and a few more.
+ * Owner: a sink, with one object for each kind of telemetry. The object stores one timestamp for each cause. The causes
+ * are the HTTP statuses and a few other failures.
  */
 
 import type { OtlpOutcome } from "./otlp-client.js";
@@ -28,7 +32,10 @@ export type PartialSuccess = Partial<Record<"rejectedSpans" | "rejectedDataPoint
   readonly errorMessage?: string;
 };
 
-/** What the collector left out, although it accepted the request. `read` throws if the answer is only a status that says that all is well. */
+/**
+ * Returns what the collector left out of a request that it accepted. If `read` throws because the answer has no OTLP
+ * body, nothing counts as rejected.
+ */
 export function rejectedOf(read: () => { readonly partialSuccess?: PartialSuccess }): Rejected {
   try {
     const { rejectedSpans = 0, rejectedDataPoints = 0, errorMessage = "" } = read().partialSuccess ?? {};
@@ -47,7 +54,10 @@ export class ExportHealth {
   readonly #options: ExportHealthOptions;
   #failsSinceMs: number | undefined;
   readonly #reportedAtMs = new Map<string, number>();
-  /** Why it fails, as the operator knows. Undefined if it works, as far as the operator knows. */
+  /**
+   * The cause of the failure that was last reported to the operator. Undefined if no failure has been reported since
+   * the last recovery.
+   */
   #knownCause: string | undefined;
 
   constructor(options: ExportHealthOptions) {

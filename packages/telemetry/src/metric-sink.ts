@@ -24,7 +24,7 @@ const READER_TIMER_MARGIN_MS = 250;
 export class MetricSink {
   readonly reader: PeriodicExportingMetricReader;
   readonly route: CollectorRoute;
-  /** Until then the collector wants no requests. */
+  /** The collector has asked not to get requests before this time. */
   #notBeforeMs = 0;
 
   constructor(sink: TelemetrySink, limits: SinkLimits, intervalMs: number, onReport?: (report: ExportReport) => void) {
@@ -42,7 +42,8 @@ export class MetricSink {
         export: (metrics, report) => void this.#export(metrics).then(report),
         forceFlush: async () => {},
         shutdown: async () => {},
-        // A cumulative gauge would repeat for ever what a group or reader had that is gone.
+        // Gauges use delta temporality. A cumulative gauge would keep reporting the last value of a group or reader
+        // that no longer exists.
         selectAggregationTemporality: (type) =>
           type === InstrumentType.OBSERVABLE_GAUGE ? AggregationTemporality.DELTA : AggregationTemporality.CUMULATIVE,
       },

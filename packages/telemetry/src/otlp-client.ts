@@ -12,7 +12,7 @@ import { publicUrl } from "./public-url.js";
 
 /** The answers after which OTLP/HTTP lets a client send the same request again. */
 const RETRYABLE_STATUSES = new Set([429, 502, 503, 504]);
-/** A `Retry-After` beyond this counts as this much. */
+/** A longer `Retry-After` is capped at this value. */
 const MAX_RETRY_AFTER_MS = 3_600_000;
 /** The answer to an export takes a few bytes. Anything beyond the limit is discarded. */
 const MAX_ANSWER_BYTES = 64 * 1024;
@@ -45,7 +45,7 @@ export class OtlpClient {
     this.#target = target;
   }
 
-  /** Never rejects. */
+  /** Sends one export request. The promise never rejects, because failures are returned as outcomes. */
   async post(body: Uint8Array): Promise<OtlpOutcome> {
     const { url, headers } = this.#target;
     const http = url.startsWith("https:") ? await import("node:https") : await import("node:http");
@@ -62,7 +62,8 @@ export class OtlpClient {
       },
     };
     try {
-      // Otherwise an instrumented program would record a span for each export, and export that one too.
+      // Suppress tracing. Otherwise an instrumented program would record a span for each export, and then export that
+      // span too.
       const request = context.with(suppressTracing(context.active()), () => http.request(url, options));
       return await this.#exchange(request, body);
     } catch (error) {
@@ -115,7 +116,10 @@ function outcomeOf({ statusCode: status = 0, headers }: IncomingMessage, answer:
   return { ...unavailable(error, retryAfterMs(headers["retry-after"], Date.now())), status };
 }
 
-/** OTLP does not follow redirections, which would take the key in the headers to another server. */
+/**
+ * Describes the target of a redirect for the error message. Redirects are not followed, because that would send the key
+ * in the headers to another server.
+ */
 function redirection(location: string | undefined, url: string): string {
   return location === undefined || !URL.canParse(location, url)
     ? ""

@@ -23,7 +23,7 @@ export interface TraceHeaders {
 }
 
 const TRACEPARENT = /^(?!ff)[0-9a-f]{2}-(?!0{32})[0-9a-f]{32}-(?!0{16})[0-9a-f]{16}-[0-9a-f]{2}(?:-|$)/;
-/** Later versions may append fields. */
+/** The length of a `traceparent` of version 00. Later versions may append fields. */
 const VERSION_00_CHARS = 55;
 let installed = false;
 
@@ -37,8 +37,8 @@ export function installContextManager(): void {
 }
 
 /**
- * Returns the headers of `span`, or of the active span. They are empty if there is none. The library's way takes a context, and creating one for
- * each request takes longer than the rest.
+ * Returns the headers of `span`, or of the active span. They are empty if there is no span. OpenTelemetry's propagator
+ * is not used because it needs a context, and creating one takes longer than building the headers.
  */
 export function injectHeaders(span: Span | undefined = trace.getActiveSpan()): TraceHeaders {
   const { traceId, spanId, traceFlags, traceState } = span?.spanContext() ?? INVALID_SPAN_CONTEXT;

@@ -3,17 +3,23 @@ import { BinaryReader, BinaryWriter } from "@bufbuild/protobuf/wire";
 import { ProtobufTraceSerializer } from "@opentelemetry/otlp-transformer";
 import type { ReadableSpan } from "@opentelemetry/sdk-trace-base";
 
-/** The first field of an ExportTraceServiceRequest, and of its ResourceSpans. Both are messages. */
+/**
+ * The protobuf tag of a message in field 1. Both an ExportTraceServiceRequest and its ResourceSpans begin with this
+ * tag.
+ */
 const FIRST_MESSAGE = (1 << 3) | 2;
 
-/** Both parts are encoded fields of a ResourceSpans message. */
+/** `resource` and `scopes` are encoded fields of a ResourceSpans message. */
 export interface EncodedSpans {
   readonly spans: number;
   readonly resource: Uint8Array;
   readonly scopes: Uint8Array;
 }
 
-/** All spans must come from one node. Undefined if a program has put something into them that cannot be encoded, for example a name that is no text. */
+/**
+ * Encodes spans, which must all come from one node. Returns undefined if a span contains something that cannot be
+ * encoded, for example a name that is not a string.
+ */
 export function encodeSpans(spans: ReadableSpan[]): EncodedSpans | undefined {
   try {
     const request = ProtobufTraceSerializer.serializeRequest(spans) as Uint8Array;
@@ -29,7 +35,7 @@ export function encodeSpans(spans: ReadableSpan[]): EncodedSpans | undefined {
   }
 }
 
-/** Joins at least one group. The last one has the newest description of the node. */
+/** Joins one or more groups. The result uses the last group's resource, which is the newest description of the node. */
 export function joinSpans(groups: readonly EncodedSpans[]): EncodedSpans {
   const [last] = groups.slice(-1) as [EncodedSpans];
   if (groups.length === 1) return last;

@@ -19,30 +19,39 @@ import type { NodeResource } from "./node-resource.js";
 import { type EncodedSpans, encodeSpans, joinSpans, requestOf } from "./span-groups.js";
 import type { ExportReport, SinkLimits, TelemetrySink } from "./types.js";
 
-/** They take about 0.07 ms, which is less than the time until the next answer. */
+/**
+ * Spans are encoded in groups of this size. Encoding a group takes about 0.07 ms, which is less than a node waits for
+ * the answer to a request.
+ */
 const GROUP_SPANS = 8;
 /** A request with 512 spans has about 130 kB. */
 export const REQUEST_SPANS = 512;
 /** The first pause is about the time that a new node needs to learn of the other members. */
 const PAUSES_MS = [500, 1_000, 2_000, 4_000, 8_000, 15_000] as const;
-/** Nodes that lost the same collector do not all return at the same moment. */
+/** Pauses vary by this share, so that nodes that lost the same collector do not all retry at the same moment. */
 const JITTER = 0.25;
 
 export class SpanOutbox implements SpanProcessor {
   readonly #resource: NodeResource;
   readonly #limits: SinkLimits;
   readonly route: CollectorRoute;
-  /** Timers start with the span of any call, and send those of many. */
+  /**
+   * Runs timers in the outbox's own async context. A timer sends the spans of many calls, so it must not inherit the
+   * context of the call that happened to start it.
+   */
   readonly #inOwnContext = AsyncLocalStorage.snapshot();
-  /** Spans that are not encoded yet. That happens after this turn of the event loop, because a request may wait for the end of its span. */
+  /**
+   * Spans that are not encoded yet. They are encoded after this turn of the event loop, so that ending a span does not
+   * delay its request.
+   */
   #ended: ReadableSpan[] = [];
   #encoded: EncodedSpans[] = [];
   #delay: NodeJS.Timeout | undefined;
-  /** The encoded spans leave although they do not fill a request. */
+  /** True if the encoded spans must be sent even though they do not fill a request. */
   #isDue = false;
   #isSending = false;
   #pause: NodeJS.Timeout | undefined;
-  /** Until then the collector wants no requests. */
+  /** The collector has asked not to get requests before this time. */
   #notBeforeMs = 0;
   #failures = 0;
   #isEnding = false;
@@ -209,7 +218,7 @@ export class SpanOutbox implements SpanProcessor {
     this.#settle(batch.spans, answer === "taken" ? 0 : batch.spans);
   }
 
-  /** `lost` of the spans did not arrive, the others did. */
+  /** Counts a finished batch of `spans` spans, of which `lost` did not arrive. */
   #settle(spans: number, lost: number): void {
     this.#failures = 0;
     this.exportedSpans += spans - lost;
@@ -244,7 +253,11 @@ export class SpanOutbox implements SpanProcessor {
     void this.#send();
   }
 
-  /** A flush does not wait for a collector that is away, but for the other route, and a shutdown waits for a pause that the collector asked for. */
+  /**
+   * The number of spans for which a flush no longer waits. Paused spans normally count as settled, so that a flush does
+   * not wait for an unavailable collector. They do not count while the fallback route is in use, or during a shutdown,
+   * which waits out a pause that the collector asked for.
+   */
   get #settled(): number {
     const waits = this.#isEnding || this.route.isAway;
     return this.exportedSpans + this.#lost + (waits ? 0 : this.pausedSpans);

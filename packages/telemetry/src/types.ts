@@ -4,7 +4,10 @@ export interface TelemetryOptions {
   readonly serviceName: string;
   readonly serviceVersion: string;
   readonly meshId: string;
-  /** A promise if the identity is not loaded yet. Exports wait for it. If it resolves to undefined, the attribute is left out. */
+  /**
+   * The node's name and id may be promises if the identity is not loaded yet. Exports wait for them. If a promise
+   * resolves to undefined, its attribute is left out.
+   */
   readonly nodeName: string | Promise<string | undefined>;
   readonly nodeId: string | Promise<string | undefined>;
   /** The collectors. Each one gets every span once and has its own queue. `url` is the base, without `/v1/traces`. */
@@ -21,21 +24,21 @@ export interface TelemetryOptions {
   readonly tracerProvider?: { getTracer(name: string, version?: string): object } | undefined;
   /** Limits for each sink. Default DEFAULT_SINK_LIMITS. */
   readonly limits?: Partial<SinkLimits>;
-  /** Hears of collectors that take no telemetry, and when they do again. */
+  /** Called when a collector stops accepting telemetry, and when it recovers. */
   readonly onExportReport?: (report: ExportReport) => void;
 }
 
-/** Contains no secrets. */
+/** Reports that a collector has failed or recovered. The report contains no secrets. */
 export interface ExportReport {
   /** The name of the sink. */
   readonly sink: string;
   readonly signal: "traces" | "metrics";
   readonly url: string;
-  /** False: the collector takes nothing. True: it does again. */
+  /** False if exports to the collector fail, and true if they work again. */
   readonly works: boolean;
   /** What the collector answered, or why there is no answer. */
   readonly why: string;
-  /** The status of its answer. */
+  /** The HTTP status of the collector's answer. */
   readonly status: number | undefined;
 }
 
@@ -58,24 +61,27 @@ export interface TelemetrySink {
   readonly headers?: Readonly<Record<string, string>>;
   /** The whole URL for spans. Default `<url>/v1/traces`. */
   readonly tracesUrl?: string;
-  /** False: the collector gets only spans. */
+  /** If false, the collector gets only spans and no metrics. */
   readonly metrics?: boolean;
   /** Replaces `exportTimeoutMs` of the limits. */
   readonly timeoutMs?: number;
-  /** Another way to the collector, for batches that it did not answer: over the mesh. */
+  /** A fallback route over the mesh, for batches that the collector did not answer over HTTP. */
   readonly route?: BatchRoute;
   /** Sends everything over `route` and nothing to `url`. */
   readonly routeOnly?: boolean;
 }
 
-/** `taken`: the collector has it. `lost`: it will never take it. `later`: the sink keeps it and tries again. */
+/**
+ * The outcome of offering a batch. `taken` means that the collector has the batch, and `lost` that it will never accept
+ * it. With `later`, the sink keeps the batch and tries again.
+ */
 export type RouteAnswer = "taken" | "lost" | "later";
 
-/** Another way to a collector. */
+/** A fallback route to a collector. */
 export interface BatchRoute {
   /** Makes one attempt to deliver an OTLP export request in protobuf. Never rejects. */
   offer(kind: "traces" | "metrics", body: Uint8Array): Promise<RouteAnswer>;
-  /** The route calls `retry` when a batch may find the collector that did not find it before. */
+  /** The route calls `retry` when a collector that was unreachable may have become reachable. */
   onReady?(retry: () => void): void;
 }
 
@@ -87,11 +93,11 @@ export interface SinkStats {
   readonly droppedSpans: number;
   /** Spans that are being sent, or wait for their first or another attempt. */
   readonly queuedSpans: number;
-  /** Those of the queued spans that wait because the collector is away or busy. */
+  /** The queued spans that wait because the collector is unreachable or busy. */
   readonly pausedSpans: number;
   /** Failed requests, including those with metrics. */
   readonly failedExports: number;
-  /** Exported spans that took the other route. */
+  /** Spans that were exported over the fallback route. */
   readonly reroutedSpans: number;
 }
 
@@ -111,7 +117,7 @@ export interface IntakeSpan {
     readonly timeMs: number;
     readonly attributes: Readonly<Record<string, AttributeValue>>;
   }[];
-  /** 0 unset, 1 ok, 2 error. */
+  /** The span's status as in OTLP: 0 unset, 1 ok, 2 error. */
   readonly statusCode: number;
   readonly statusMessage: string;
   readonly resource: Readonly<Record<string, AttributeValue>>;

@@ -26,7 +26,7 @@ export const SPAN = {
   /** The connection to a neighbour changed between a direct path and a relay. */
   pathChanged: "mesh.path.changed",
   homeRelayChanged: "mesh.relay.changed",
-  /** The addresses that the node publishes. */
+  /** The addresses that the node publishes have changed. */
   addressesChanged: "mesh.addresses.changed",
   seedRetry: "mesh.seed.retry",
   seedGiveup: "mesh.seed.giveup",
@@ -37,8 +37,8 @@ export const SPAN = {
   /** The receiver's span of the same message, in the same trace. */
   messageReceived: "mesh.message.received",
   /**
-   * Like `messageSent`, for requests of the mesh itself such as `mesh.directory`.
-   * They are no application traffic, so the service graph leaves them out.
+   * Like `messageSent`, for requests of the mesh itself such as `mesh.directory`. They are not application traffic, so
+   * the service graph leaves them out.
    */
   systemSent: "mesh.system.sent",
   systemReceived: "mesh.system.received",
@@ -101,7 +101,7 @@ export const ATTR = {
   durationMs: "mesh.duration_ms",
   /** How long the node's event loop was busy during a call of at least 10 ms. */
   loopBusyMs: "mesh.loop.busy_ms",
-  /** How long a one-way message waited until the node had a place for its handler. */
+  /** How long a one-way message waited until the node had a free slot for its handler. */
   queuedMs: "mesh.queued_ms",
   operation: "mesh.operation",
   /** `<mesh>.<type>`, if the target was chosen by mesh and type. */

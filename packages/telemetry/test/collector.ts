@@ -15,9 +15,9 @@ import { createServer, type ServerResponse } from "node:http";
 import type { AddressInfo } from "node:net";
 import { decodeMetricsRequest, decodeTraceRequest, type IntakePoint, type IntakeSpan } from "../src/intake/index.js";
 
-/** For timeouts that must not fire in a test, even on a slow or busy machine. */
+/** A value for timeouts that must not fire in a test, even on a slow or busy machine. */
 export const HANG_LIMIT_MS = 110_000;
-/** Longer than any test may take. A test that waits for this timeout fails. */
+/** This timeout is longer than any test may take, so a test that waits for it fails. */
 export const NEVER_MS = 600_000;
 
 export type CollectorMode = "ok" | "partial" | "refuse" | "page" | "elsewhere" | "busy" | "hang" | "trickle";

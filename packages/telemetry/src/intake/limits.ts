@@ -8,7 +8,7 @@ export const DEFAULT_INTAKE_LIMITS = {
   maxResources: 1_000,
   maxSpans: 20_000,
   maxPoints: 50_000,
-  /** For each span, event, point and resource, and for each map or array in a value. */
+  /** This limit applies to each span, event, point and resource, and to each map or array in a value. */
   maxAttributes: 256,
   maxEvents: 256,
   maxBuckets: 512,
@@ -31,7 +31,7 @@ export class IntakeError extends Error {
   }
 }
 
-/** The request can be read, but one part of it cannot be taken. The other parts can. */
+/** One part of a readable request is invalid. The other parts can still be accepted. */
 export class RejectedPartError extends IntakeError {}
 
 /** Called for each part that a decoder leaves out. */

@@ -22,7 +22,7 @@ export interface IntakePoint {
   readonly startMs: number;
   readonly timeMs: number;
   readonly attributes: Readonly<Record<string, AttributeValue>>;
-  /** For a gauge or a sum. Undefined if no value was recorded. */
+  /** The value of a gauge or a sum. Undefined if no value was recorded. */
   readonly value: number | undefined;
   readonly histogram: IntakeHistogram | undefined;
   readonly resource: Readonly<Record<string, AttributeValue>>;
@@ -55,7 +55,10 @@ interface Data {
   points: Point[];
 }
 
-/** `onSkipped` gets the number of points in each metric of another kind. @throws only IntakeError */
+/**
+ * `onSkipped` is called with the number of points in each metric of an unsupported kind.
+ * @throws only IntakeError
+ */
 export function decodeMetricsRequest(
   bytes: Uint8Array,
   limits: IntakeLimits = DEFAULT_INTAKE_LIMITS,

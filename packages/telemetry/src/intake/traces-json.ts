@@ -1,8 +1,9 @@
 /**
- * Decodes `POST /v1/traces` in OTLP/JSON: writes the request in protobuf, and lets that reader decode and check it.
+ * Decodes `POST /v1/traces` in OTLP/JSON. It converts the request to protobuf, and lets the protobuf decoder
+ * (traces.ts) decode and check it.
  *
- * In OTLP/JSON, names are in lower camel case, ids are hex digits, 64-bit integers and doubles are strings or
- * numbers, and enums are numbers. `null` means that a field is absent. Unknown fields are ignored.
+ * In OTLP/JSON, names are in lower camel case, ids are hex digits, 64-bit integers and doubles are strings or numbers,
+ * and enums are numbers. `null` means that a field is absent. Unknown fields are ignored.
  */
 import { BinaryWriter } from "@bufbuild/protobuf/wire";
 import type { IntakeSpan } from "../types.js";
@@ -10,10 +11,16 @@ import { decoding, IntakeError, type IntakeLimits, type OnRejected } from "./lim
 import { decodeTraceRequest } from "./traces.js";
 import { BYTES, FIXED64, VARINT } from "./wire.js";
 
-/** The reader accepts less. Deeper values are left out, so that they cannot fill the stack. */
+/**
+ * Values nested deeper than this are left out, so that they cannot overflow the stack. The protobuf decoder has a lower
+ * limit anyway.
+ */
 const MAX_DEPTH = 64;
 
-/** `limits` and `onRejected` as for `decodeTraceRequest`. @throws only IntakeError */
+/**
+ * `limits` and `onRejected` work as in `decodeTraceRequest`.
+ * @throws only IntakeError
+ */
 export function decodeTraceRequestJson(text: string, limits?: IntakeLimits, onRejected?: OnRejected): IntakeSpan[] {
   return decoding("trace request", () => {
     const writer = new BinaryWriter();
@@ -24,13 +31,13 @@ export function decodeTraceRequestJson(text: string, limits?: IntakeLimits, onRe
 
 interface Scalar {
   readonly wireType: number;
-  /** What the value has to be, for the error. */
+  /** Describes the expected value in error messages. */
   readonly what: string;
   readonly isValid: (value: unknown) => boolean;
   readonly write: (writer: BinaryWriter, value: never) => void;
 }
 
-/** By name: the field's number in protobuf, and its type. */
+/** Maps the JSON name of each field to its protobuf number and its type. */
 interface Message {
   readonly [name: string]: readonly [field: number, type: Scalar | (() => Message), isList?: "list"];
 }

@@ -10,9 +10,12 @@ import { readFileSync } from "node:fs";
 export interface ProcessInfo {
   readonly pid: number;
   readonly parentPid: number;
-  /** On Linux `<clock ticks since boot>@<boot id>`, and a date in UTC elsewhere. Only to be compared. */
+  /**
+   * When the process started: `<clock ticks since boot>@<boot id>` on Linux, and a date in UTC elsewhere. Use it only
+   * to compare for equality.
+   */
   readonly startTime: string;
-  /** Also false for a zombie, which is dead but not yet collected by its parent. */
+  /** Whether the process runs. A zombie, which is dead but not yet collected by its parent, is not alive. */
   readonly alive: boolean;
   /** The kernel's short name of the process. */
   readonly name: string;
@@ -51,7 +54,7 @@ function isSameStart(now: string, known: string): boolean {
   return now === known || now.startsWith(`${known}@`);
 }
 
-/** Undefined if the process has ended. */
+/** Returns the mark that identifies a running process, or undefined if the process has ended. */
 export function markOf(pid: number): Required<ProcessMark> | undefined {
   const info = readProcess(pid);
   if (info === undefined) return answersSignals(pid) ? { pid, start: "" } : undefined;
@@ -77,7 +80,8 @@ export function parseMark(value: unknown): ProcessMark | undefined {
  * A process in another container is not visible, so it counts as ended.
  */
 export function isRunning({ pid, start }: ProcessMark): boolean {
-  // This process writes complete marks. Such a file is from an earlier process with the same pid.
+  // This process always writes its start time. A mark with this pid but no start time is therefore from an earlier
+  // process.
   if (start === undefined && pid === process.pid) return false;
   const now = readProcess(pid);
   if (now === undefined) return answersSignals(pid);
@@ -125,7 +129,10 @@ export function parseStat(line: string): Pick<ProcessInfo, "parentPid" | "startT
   return { name: line.slice(open + 1, close), parentPid: Number(parent), startTime, alive: !/^[ZXx]/.test(state) };
 }
 
-/** Two boots of a machine can start the same program with the same pid at the same tick. */
+/**
+ * Returns the kernel's boot id. A start time includes it, because two boots of a machine can start a process with the
+ * same pid at the same tick.
+ */
 function readBootId(): string {
   try {
     bootId ??= readFileSync("/proc/sys/kernel/random/boot_id", "utf8").trim();
@@ -144,7 +151,10 @@ function commandLine(pid: number): string {
   }
 }
 
-/** `ps` prints the time by the clock on the wall, and on macOS in the user's language. Another shell, or a journey, would change it. */
+/**
+ * `ps` prints the start time in the local time zone, and on macOS in the user's language. These settings make the
+ * output the same in every shell and time zone.
+ */
 const PS_ENVIRONMENT = { TZ: "UTC", LC_ALL: "C" };
 
 export function readFromPs(pid: number): ProcessInfo | undefined {

@@ -4,7 +4,7 @@ import { tmpdir } from "node:os";
 import { join } from "node:path";
 import { expect, test } from "vitest";
 
-/** Reports on the process channel, because its standard streams are what the test varies. */
+/** The program reports over IPC, because the test varies its standard streams. */
 const PROGRAM = `
 import { stopSignals } from "@meshwork/telemetry/process";
 const signals = stopSignals(process.argv[1] === "child");

@@ -50,16 +50,17 @@ const endUnlessHandled = (signal: NodeJS.Signals): void => {
 };
 
 /**
- * Process 1 of a container has no default action for signals: the system ignores a SIGTERM that the process does not handle. A program that is stopped
- * while it starts would then run until the end of its grace period. This module ends the process as the system ends any other.
- * bin/mesh.js does the same from its first line on.
+ * Makes process 1 of a container exit on stop signals, as any other process does. The kernel ignores a SIGTERM that
+ * process 1 does not handle. A program that is stopped while it starts would otherwise run until the end of its grace
+ * period. bin/mesh.js does the same from its first line on.
  *
- * Has no effect except in process 1. Returns a function to call once, when the caller has ended. `pid` is for tests.
+ * The function has no effect in other processes. It returns a cleanup function, which the caller must call once when it
+ * has ended. `pid` is a parameter only for tests.
  */
 export function restoreDefaultSignals(pid: number = process.pid): () => void {
   if (pid !== 1) return () => {};
   users += 1;
-  // A program that handles the signal already needs nothing.
+  // Leave a signal alone if the program already handles it.
   if (users === 1)
     for (const signal of SIGNALS) if (process.listenerCount(signal) === 0) process.on(signal, endUnlessHandled);
   return () => {
