@@ -191,7 +191,7 @@ test("batches take the other route if the collector does not answer, but not if 
   await dead.flush(HANG_LIMIT_MS);
   expect(dead.stats()[0]).toMatchObject({ exportedSpans: 3, reroutedSpans: 3, droppedSpans: 0, failedExports: 1 });
   expect(decodeTraceRequest(offered[0]!).map(({ name }) => name)).toEqual(Array(3).fill(SPAN.messageSent));
-  // For a while the sink does not try the collector again. Spans that the other route drops are lost.
+  // For a while the sink does not try the collector again. Spans that the fallback route drops are lost.
   takes = false;
   await spans(dead, 2);
   await dead.shutdown(HANG_LIMIT_MS);

@@ -1,9 +1,11 @@
 /**
- * Brings the batches of a sink to its collector, or over the sink's other route while the collector is away.
+ * Sends the batches of a sink to its collector over HTTP, or over the sink's fallback route while HTTP fails.
  *
- * - If the collector rejects a batch, the batch is lost, because the collector would reject it over the other route too.
- * - If the collector does not answer or is busy, batches take the other route. After 30 s, or the longer pause that the collector asked for, it
- *   gets another chance. Without this pause, every batch would first wait for the timeout.
+ * - If the collector rejects a batch, the batch is lost, because the collector would reject it over the fallback route
+ *   too.
+ * - If the collector does not answer or is busy, batches take the fallback route. HTTP is tried again after 30 s, or
+ *   after a longer pause if the collector asked for one. Without this pause, every batch would first wait for the
+ *   timeout.
  *
  * Owner: a sink, which ends it with `close`.
  */

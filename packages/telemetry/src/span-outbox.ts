@@ -1,14 +1,18 @@
 /**
  * Keeps the ended spans of a node until one collector has them.
  *
- * 1. Spans are encoded in small groups while the node waits for the network. More at once would delay one request in thirty.
- * 2. A request takes the oldest groups. It leaves when it is full, or `exportDelayMs` after the first of its spans. There is one request at a time.
- * 3. If the collector does not answer or is busy, the spans take the sink's other route. Without one, or if that has no receiver now, they wait and
- *    are sent again. The pauses grow from 0.5 s to 15 s, or are as long as the collector asked for (`Retry-After`).
- * 4. Spans that the collector refuses are lost. So are new ones while `queueSpans` wait: the oldest ones stay, and among them the boot trace.
+ * 1. Spans are encoded in small groups while the node waits for the network. Larger groups would delay one in thirty of
+ *    the node's requests.
+ * 2. An export request takes the oldest groups. It is sent when it is full, or `exportDelayMs` after the first of its
+ *    spans. There is one request at a time.
+ * 3. If the collector does not answer or is busy, the spans take the sink's fallback route. If there is no such route,
+ *    or it has no receiver now, the spans wait and are sent again. The pauses grow from 0.5 s to 15 s, or are as long
+ *    as the collector asked for (`Retry-After`).
+ * 4. Spans that the collector refuses are lost. New spans are dropped while `queueSpans` spans are waiting. This keeps
+ *    the oldest spans, which include the boot trace.
  *
- * Invariant: accepted spans = exported + lost + queued.
- * Owner: createTelemetry, one for each collector. It ends with `close`.
+ * Invariant: accepted spans = exported + lost + queued. Owner: createTelemetry, one for each collector. It ends with
+ * `close`.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { TraceFlags } from "@opentelemetry/api";

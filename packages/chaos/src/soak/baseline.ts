@@ -1,17 +1,20 @@
 /**
- * Checks whether a process holds no more after a soak than before it: handles, descriptors, threads, connections and every owned collection. The kind
- * of a count decides what is allowed:
+ * Checks whether a process holds no more after a soak than before it: handles, descriptors, threads, connections and
+ * every owned collection. The kind of a count decides what is allowed:
  *
- * - `exact`: no more than before.
- * - `peers`: connections and what belongs to them. A connection that carried a request stays open for 300 s after its last use, and regular checks keep using
- *   it. Allowed is one for each member that the directory lists, and a few for the console and the other mesh.
- * - `links`: follow the neighbours that the overlay chose, which change with churn. Each additional neighbour allows one more.
- * - `streams`: live as long as their connections. Allowed is one for each topic and connection.
- * - `flow`: work in progress or just finished, which never stands still. Allowed is its cap.
- * - `past`: what the protocol remembers of departed nodes, or what a store keeps. Allowed is its cap.
+ * - `exact`: the count must not be higher than before.
+ * - `peers`: connections and what belongs to them. A connection that carried a request stays open for 300 s after its
+ *   last use, and regular checks keep using it. A node may have one for each member that its directory lists, and a few
+ *   for the console and the other mesh.
+ * - `links`: entries for the node's neighbours, which change with churn. Each additional neighbour allows one more
+ *   entry.
+ * - `streams`: streams that live as long as their connections. A node may have one for each topic and connection.
+ * - `flow`: work in progress or just finished, which changes all the time. The count must stay within its cap.
+ * - `past`: what the protocol remembers of departed nodes, or what a store keeps. The count must stay within its cap.
  * - `tally`: counts events and never shrinks.
  *
- * A collection that is not listed here is `exact`, so a new collection fails the check until someone says what removes its entries.
+ * A collection that is not listed here is `exact`, so a new collection fails the check until someone says what removes
+ * its entries.
  */
 export type CountKind = "exact" | "peers" | "links" | "streams" | "flow" | "past" | "tally";
 

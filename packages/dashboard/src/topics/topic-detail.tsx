@@ -30,7 +30,7 @@ export interface TopicDetailProps {
   readonly topic: TopicView;
   /** The topic's activity, or null until a keeper has reported it. */
   readonly activity: TopicActivity | null;
-  /** When the activity was received, by the clock of the user's machine. */
+  /** The current time, by the clock of the user's machine. */
   readonly nowMs: number;
   /** Called after a repair. */
   readonly onChange: () => void;

@@ -30,10 +30,7 @@ const STEPS = 40;
 const MAX_RUN_MS = 4 * 3_600_000;
 /** One step may walk this many ranges of positions, which takes about 20 ms. */
 const MAX_RANGES_OF_STEP = 2_000_000;
-/**
- * The largest weight that a position may reach in a schedule. It is a tenth of the weight at which logs refuse a
- * position.
- */
+/** The largest weight that a position may reach in a schedule. Logs refuse positions that are ten times as heavy. */
 const MAX_WEIGHT = WEIGHT_MARGIN / 10;
 
 export interface EventsOptions {

@@ -3,9 +3,9 @@
  * connection, dials take round trips and can fail, and streams keep their order while datagrams do not.
  *
  * - A killed process sends nothing. The QUIC of its peers gives up after the idle timeout. When the process restarts,
- *   its first connection reveals the new life and replaces the old connection.
+ *   its first connection reveals the restart and replaces the old connection.
  * - A cut path looks the same. Each end gives up by itself. An end that has given up answers later frames with a reset.
- *   A restarted process does not answer frames for its former life.
+ *   A restarted process does not answer frames that were meant for the previous process.
  * - Two simultaneous dials result in one connection. The transport's registry, which settles this, is not modelled
  *   frame by frame.
  *

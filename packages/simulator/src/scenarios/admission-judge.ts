@@ -1,12 +1,12 @@
 /**
- * Checks the invariants of closed meshes while a simulation runs. It looks at every node four times a second, and at every
- * judgement that a node passes on a peer.
+ * Checks the invariants of closed meshes while a simulation runs. It inspects every node four times a second, and
+ * checks each decision to admit or refuse a peer.
  *
- *   1. No directory of a closed mesh lists an id without a valid pass.
- *   2. A node that both ends' charters admit is refused once at most, until the charters have been exchanged.
- *   3. Within 5 s, a revoked id is gone from every directory that is linked to a node with the new charter.
- *   4. The charter of a node never goes back.
- *   5. Nodes with different authorities never connect, and never list each other.
+ * 1. No directory of a closed mesh lists an id without a valid pass.
+ * 2. A node that both ends' charters admit is refused once at most, until the charters have been exchanged.
+ * 3. Within 5 s, a revoked id is gone from every directory that is linked to a node with the new charter.
+ * 4. A node never returns to an older charter.
+ * 5. Nodes with different authorities never connect, and never list each other.
  *
  * "Valid" is what the charter of the observing node says. Owner: the scenario.
  */

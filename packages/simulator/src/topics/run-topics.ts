@@ -1,13 +1,15 @@
 /**
- * Machines that keep topics for each other, and everything that can happen to them. The code of their logs and replicators is that of real nodes.
+ * Simulates machines that store topics for each other under random faults. They run the same logs and replicators as
+ * real nodes.
  *
- * For some minutes of virtual time, machines crash, lose disks and get old backups back, links are cut, streams hang, disks are slow, full or damaged, and keepers come
- * and go. Then all heals, and must hold:
+ * For some minutes of virtual time, machines crash, lose disks and get old backups back, links are cut, streams hang,
+ * disks are slow, full or damaged, and keepers come and go. Then all faults end, and the following must hold:
  *
- * - Each reader and each keeper without a limit has every confirmed event, unless all disks that had it were lost, or a limit deleted it. No reader got one
- *   twice, unless no keeper that it reached could place its position (docs/topic-logs.md).
+ * - Each reader and each keeper without a limit has every confirmed event, unless all disks that had it were lost, or a
+ *   limit deleted it. No reader got an event twice, unless none of the keepers that it reached could interpret its
+ *   position (docs/topic-logs.md).
  * - Nobody has deleted the last copy, and no copy was confirmed before it was on a keeper's disk.
- * - If nothing changes, nobody sends anything. And without faults, everything is quick.
+ * - If nothing changes, nobody sends anything. Without faults, events are confirmed and read quickly.
  * - A new keeper gets the history from other keepers, and does not get what they have deleted (`new-keepers.ts`).
  */
 import type { Invariant } from "@meshwork/replicator";
