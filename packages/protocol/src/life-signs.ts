@@ -1,10 +1,12 @@
 /**
- * The signs of life that a peer gives on one connection. There are two kinds: data from its own code, and acknowledgements from its QUIC
- * layer. A process whose code is stuck still acknowledges. Acknowledgements therefore count for at most `QUIC_ALONE_MS` after the
- * last data from its code.
+ * Tracks a peer's signs of life on one connection. There are two kinds: data from the peer's application code, and
+ * acknowledgements from its QUIC layer. A process whose event loop is stuck still acknowledges packets.
+ * Acknowledgements therefore count for at most `QUIC_ALONE_MS` after the last application data.
  *
- * Both ends look at the connection once a second. The end that leads then lets QUIC ask for an acknowledgement, which its next look finds. That
- * question is a sign of life for the other end. The other end only asks itself if none came. No code has to wake up for this.
+ * Both ends check the connection once a second. At each check, one end (the leader) makes QUIC send a packet that needs
+ * an acknowledgement, and finds the acknowledgement at its next check. The same packet is a sign of life for the other
+ * end, which sends such a packet itself only if nothing has arrived. These packets do not wake the receiver's
+ * JavaScript.
  *
  * Owner: the owner of the connection.
  */
@@ -14,7 +16,7 @@ const EARLY_LOOK_MS = 200;
 const SILENT_MS = 1_400;
 
 export class LifeSigns {
-  /** When the last data from the peer's own code came. */
+  /** The time at which the last data from the peer's application code arrived. */
   heardMs: number;
   #receivedPackets = 0;
   #acknowledgedMs: number;
@@ -29,7 +31,7 @@ export class LifeSigns {
     this.#lookedAtMs = nowMs;
   }
 
-  /** Looks at QUIC's packet count. Returns true if QUIC should ask the peer for an acknowledgement now. */
+  /** Checks QUIC's count of received packets. Returns true if QUIC should ask the peer for an acknowledgement now. */
   look(receivedPackets: number, leads: boolean, nowMs: number): boolean {
     if (receivedPackets !== this.#receivedPackets) {
       this.#receivedPackets = receivedPackets;
@@ -43,14 +45,15 @@ export class LifeSigns {
     return true;
   }
 
-  /** When the peer last gave a sign of life, as of the last look. */
+  /** Returns the time of the peer's last sign of life, as known at the last check. */
   lifeMs(nowMs: number): number {
     return nowMs - this.heardMs > QUIC_ALONE_MS ? this.heardMs : Math.max(this.heardMs, this.#acknowledgedMs);
   }
 
   /**
-   * How to ping the peer now. Undefined as long as acknowledgements are enough. If the peer's QUIC layer lives but its code has not answered the last
-   * ping, the ping goes over a stream, because two lost datagrams would otherwise be a suspicion. `look` returns `lifeMs` after a look.
+   * Returns how to ping the peer now, or undefined while acknowledgements are enough. If the peer's QUIC layer responds
+   * but its code has not answered the last ping, the next ping uses a reliable stream. Otherwise two lost datagrams
+   * would make the peer a suspect. The callback `look` checks the connection and returns `lifeMs`.
    */
   needsPing(nowMs: number, look: () => number): "datagram" | "stream" | undefined {
     const isDue = nowMs - this.#pingedAtMs >= PING_EVERY_MS - LOOK_MS / 2;

@@ -1,4 +1,4 @@
-/** The items of a list with commas between, without spaces around them. Paths may contain commas, so they have a reader of their own. */
+/** Splits a comma-separated list, and trims each item. Do not use this for paths, which may contain commas. */
 export function listItems(text: string | undefined): string[] {
   return (text ?? "")
     .split(",")

@@ -28,7 +28,7 @@ function indexed(entries: readonly Named[]): NameIndex<Named> {
   return index;
 }
 
-/** List and index must agree on everything. */
+/** Resolves a name with both the plain list and the index, and checks that they agree. */
 function resolve(text: string): Named {
   let fromList: Named;
   try {

@@ -1,6 +1,7 @@
 /**
- * Finds the one live node that a user means: by its full name, a name with another number of digits, an id, or at least six digits of
- * one. If several nodes match, the error lists longer names. If none does, it lists similar ones. A node is never guessed.
+ * Finds the one live node that a user means. The user can type a node's name with any number of id digits, or at least
+ * six digits of its id. If several nodes match, the error lists their longer names. If no node matches, the error lists
+ * similar names. The code never guesses a node.
  */
 import { editDistance } from "./edit-distance.js";
 import { MeshError } from "./errors.js";
@@ -15,7 +16,7 @@ export interface Named {
 const BARE_ID = /^[0-9a-f]{6,64}$/;
 const MAX_LISTED = 8;
 const MAX_SUGGESTIONS = 3;
-/** Comparing a name takes about 2 µs. An unknown name may take 2 ms. */
+/** Suggestions compare at most this many names. At about 2 µs per name, an unknown name costs up to 2 ms. */
 const MAX_COMPARED = 1_000;
 const MAX_COMPARED_LENGTH = 80;
 
@@ -38,7 +39,7 @@ export function resolveName<T extends Named>(entries: Iterable<T>, text: string)
  * changes.
  */
 export class NameIndex<T extends Named> {
-  /** By the first six digits of the id. */
+  /** The entries, indexed by the first six digits of their ids. */
   readonly #byDigits = new Map<string, readonly T[]>();
 
   /** Adds an entry, or replaces the one with the same mesh and id. */

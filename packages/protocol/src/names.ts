@@ -12,7 +12,7 @@ const LABEL = /^[a-z0-9][a-z0-9-]{0,62}$/;
 const OPERATION = /^[a-z0-9][a-z0-9._-]{0,63}$/;
 const ID_PREFIX = /^[0-9a-f]{1,64}$/;
 
-/** A name or id as people type it. Letter case and spaces around it do not matter. */
+/** Normalizes a name or id that a person has typed, so that letter case and surrounding spaces do not matter. */
 export function toName(text: string): string {
   return text.trim().toLowerCase();
 }
@@ -66,7 +66,8 @@ const MAX_CHARS = 128;
 const TENANT = /^@([^/]+)\/(.+)$/;
 
 /**
- * The name of a kept topic. A linked mesh has topics of its own at the keepers of this one: its `orders` are `@acme/orders` here, after the name of the link.
+ * The name of a kept topic. A linked mesh can store its own topics at this mesh's keepers. Such topics are prefixed
+ * with the name of the link, so acme's topic `orders` is called `@acme/orders` here.
  */
 export interface KeptName {
   /** The linked mesh. Undefined for topics of the keeper's own mesh. */
@@ -74,7 +75,7 @@ export interface KeptName {
   readonly topic: string;
 }
 
-/** Undefined if this is no name of a kept topic. */
+/** Returns undefined if the string is not a valid name of a kept topic. */
 export function parseKeptName(text: string): KeptName | undefined {
   const [, tenant, topic = text] = TENANT.exec(text) ?? [];
   const isValid = isOperationName(topic) && (tenant === undefined || isMeshName(tenant)) && text.length <= MAX_CHARS;
@@ -84,23 +85,29 @@ export function parseKeptName(text: string): KeptName | undefined {
 /** Stands for all topics of a keeper's own mesh. */
 export const ALL_TOPICS = "*";
 
-/** What a node can keep: a topic, `*`, or `@acme/*` for all topics of a linked mesh. */
+/** Whether a node can be told to keep this name: a topic, `*`, or `@acme/*` for all topics of a linked mesh. */
 export function isKeepName(text: string): boolean {
   return text === ALL_TOPICS || parseKeptName(text.replace(/^(@.*\/)\*$/, "$1all")) !== undefined;
 }
 
-/** What stands for all topics of the same mesh: `*`, or `@acme/*` for a topic of acme. Also for keys: `shop/*` for `shop/sales`. */
+/**
+ * Returns the pattern for all topics of the same mesh: `*` for `sales`, and `@acme/*` for `@acme/orders`. For a topic
+ * key such as `shop/sales`, it returns `shop/*`.
+ */
 export const patternOf = (topic: string): string => topic.slice(0, topic.lastIndexOf("/") + 1) + ALL_TOPICS;
 
-/** The parts of a topic's key, by which a node tells the topics of all meshes apart: `shop/sales`, or `shop/@acme/orders`. */
+/**
+ * The parts of a topic key, such as `shop/sales` or `shop/@acme/orders`. The key identifies a topic across all meshes
+ * that a node uses.
+ */
 export interface TopicKey {
-  /** The mesh whose nodes have the topic, by the name that this node uses for it: `shop`. */
+  /** The local name of the mesh that stores the topic, such as `shop`. */
   readonly mesh: string;
-  /** What the nodes of that mesh call the topic: `sales`, or `@acme/orders`. */
+  /** The topic's name in the mesh that stores it, such as `sales` or `@acme/orders`. */
   readonly name: string;
-  /** The linked mesh to which the topic belongs: `acme`. Undefined if it belongs to `mesh`. */
+  /** The linked mesh that owns the topic, such as `acme`. Undefined if `mesh` itself owns the topic. */
   readonly tenant: string | undefined;
-  /** What the nodes of the mesh to which it belongs call the topic: `sales`, or `orders`. */
+  /** The topic's name in the mesh that owns it, such as `sales` or `orders`. */
   readonly topic: string;
 }
 

@@ -1,6 +1,7 @@
 /**
  * Helpers that work with every kind of promise. A program may replace the global `Promise`, as zone.js and Bluebird do,
- * while `async` functions still return the built-in one. The linter forbids the two constructs that then go wrong.
+ * while `async` functions still return built-in promises. `instanceof Promise` and `Promise.allSettled` then misbehave,
+ * so the linter forbids them.
  */
 
 /** Replaces a test with `instanceof`, which misses the promises of other classes and realms. */

@@ -18,7 +18,10 @@ const UNIT_MS: readonly (readonly [unit: RegExp, ms: number])[] = [
   [/^(?:h|hrs?|hours?)$/, 3_600_000],
   [/^(?:d|days?)$/, 86_400_000],
 ];
-/** Digits in groups of three. In half of the world, the separator marks the fraction: `60.000` is 60 or 60,000. */
+/**
+ * Matches digits in groups of three. Such a number is ambiguous: `60.000` is 60 in some countries, and 60,000 in
+ * others.
+ */
 const GROUPED = /^[1-9]\d{0,2}(?:[.,]\d{3})+$/;
 
 export function readQuantity(kind: Quantity, text: string, min = 0, max = Number.MAX_SAFE_INTEGER): number | Misread {

@@ -1,12 +1,15 @@
 /**
- * The URLs of relays: `http://relay.example.org:3340/` or `https://relay.example.org/`. They stand beside socket addresses wherever a node
- * keeps or passes on how a peer can be reached.
+ * Parses the URLs of relays, such as `http://relay.example.org:3340/` or `https://relay.example.org/`. Wherever a node
+ * stores or sends a peer's socket addresses, a relay URL can appear with them.
  */
 import { isHostName, parseHostAddress } from "./socket-address.js";
 
 const MAX_CHARACTERS = 128;
 
-/** The normal form, which ends with a slash. Undefined if the text is no URL of a relay: it must have no path, user or query. */
+/**
+ * Returns the normalized URL, which ends with a slash, or undefined if the string is not a valid relay URL. A relay URL
+ * has no path, user or query.
+ */
 export function relayUrl(text: string): string | undefined {
   const match = /^(https?):\/\/([^/?#@\s]+)\/?$/i.exec(text.trim());
   if (match === null || text.length > MAX_CHARACTERS) return undefined;

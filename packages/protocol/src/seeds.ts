@@ -9,9 +9,9 @@ import { relayUrl } from "./relay-url.js";
 import { parseHostAddress } from "./socket-address.js";
 
 export interface Seed {
-  /** 64 lower-case hex digits. */
+  /** The node's id, as 64 lower-case hex digits. */
   readonly id: string;
-  /** `ip:port`, `[ip]:port` or `name:port`. */
+  /** The node's address, as `ip:port`, `[ip]:port` or `name:port`. */
   readonly address: string;
   /** URL of a relay through which the node can be reached, too. */
   readonly relay?: string | undefined;

@@ -7,7 +7,7 @@ export class Semaphore {
     this.#free = count;
   }
 
-  /** A lifted semaphore lets everybody pass. */
+  /** Whether `lift` has removed the limit. */
   get isLifted(): boolean {
     return !Number.isFinite(this.#free);
   }

@@ -1,10 +1,13 @@
-/** Chooses the keepers that a leaf is told of. Each change of that list costs the leaf bytes, so it is short and stable. */
+/**
+ * Chooses the keepers that are listed for a leaf. The list is short and stable, because every change has to be sent
+ * over the leaf's metered uplink.
+ */
 import { keepsTopic } from "../topics/companions.js";
 import { SITES_TOPIC } from "../topics/sites.js";
 import type { NodeRecord } from "../wire/record.js";
 import { LEAF_LIMITS } from "./leaf-messages.js";
 
-/** A list has up to this many keepers of each topic, so that the leaf can wait for as many copies. */
+/** A list has up to this many keepers of each topic, so that the leaf can wait for that many copies of an event. */
 const KEEPERS_OF_TOPIC = 3;
 
 export interface LeafWishes {
@@ -12,14 +15,20 @@ export interface LeafWishes {
   readonly homeTags: readonly (readonly [key: string, value: string])[];
 }
 
-/** A leaf prefers a keeper of this version, then one that keeps more of its topics, and then one with its tags. */
+/**
+ * Scores how well a keeper suits a leaf. Support for leaves counts most, then the number of the leaf's topics that the
+ * keeper keeps, and then whether it has the wanted tags.
+ */
 export function fitOf({ takesLeaves, keeps, tags }: NodeRecord, { topics, homeTags }: LeafWishes): number {
   const kept = topics.filter((topic) => keepsTopic(keeps, topic)).length;
   const hasTags = homeTags.every(([key, value]) => tags?.[key] === value);
   return 2 * ((takesLeaves ? LEAF_LIMITS.topics + 1 : 0) + kept) + (hasTags ? 1 : 0);
 }
 
-/** `home` is always in the list if it is a keeper. Among equal keepers, the leaf's id decides, which spreads the leaves. */
+/**
+ * Returns the keepers to list for a leaf. `home` is always in the list if it is a keeper. Ties are broken by the leaf's
+ * id, which spreads the leaves over the keepers.
+ */
 export function keepersFor(
   leaf: string,
   home: string,

@@ -22,13 +22,13 @@ import { decodeRecord, encodeRecord, RECORD_LIMITS } from "../wire/record.js";
 import { LABEL_LIMITS, tagField } from "../wire/record-labels.js";
 
 export const LEAF_OPERATIONS = {
-  /** A leaf asks a member for keepers, and may ask it to be its home. */
+  /** A leaf asks a member for a list of keepers, and may ask that member to become its home. */
   visit: "mesh.leaf.visit",
-  /** A member asks a home for the leaves with a name. */
+  /** A member asks a home which of its leaves match a name. */
   find: "mesh.leaf.find",
   /** A member asks a leaf, through its home, to connect to that member. */
   dial: "mesh.leaf.dial",
-  /** A keeper of the roster asks a leaf, through its home, where its log ends. */
+  /** A keeper of the roster asks a leaf, through the leaf's home, where the leaf's log ends. */
   status: "mesh.leaf.status",
   /** On this stream, a home tells a keeper of the roster which leaves come and go. */
   report: "mesh.leaf.report",
@@ -37,12 +37,12 @@ export const LEAF_OPERATIONS = {
 } as const;
 
 export const LEAF_LIMITS = {
-  /** A leaf names the topics that it has used last. */
+  /** A leaf reports at most this many of its most recently used topics. */
   topics: 64,
   /** A list has this many keepers, unless the leaf's topics need further ones. */
   homes: 8,
   keepers: 32,
-  /** More leaves than this make a name ambiguous in any case. */
+  /** An answer to `find` lists at most this many leaves, which is enough to show that a name is ambiguous. */
   found: 8,
   questionBytes: 16 * 1024,
   answerBytes: 256 * 1024,
@@ -59,7 +59,7 @@ const PRESENCE = new Message({
 export type LeafPresence = ReturnType<typeof PRESENCE.read>;
 const presence = (number: number) => optional(nested(number, LEAF_LIMITS.questionBytes, "presence", PRESENCE));
 
-/** Binds a message to its limit. `decode` throws only `DecodeError`. */
+/** Returns a codec for a message with a size limit. `decode` throws only `DecodeError`. */
 function codec<Written, Read>(
   what: string,
   maxBytes: number,
@@ -67,7 +67,8 @@ function codec<Written, Read>(
 ) {
   return {
     encode: (values: Written): Uint8Array => message.encode(values),
-    // `slice` of a Buffer does not copy, so a field that is kept would keep the network's whole buffer in memory.
+    // Decode from a plain Uint8Array. `slice` of a Buffer does not copy, so a stored field would keep the whole network
+    // buffer in memory.
     decode: ({ buffer, byteOffset, byteLength }: Uint8Array): Read =>
       message.decode(new Uint8Array(buffer, byteOffset, byteLength), maxBytes, what),
   };

@@ -1,26 +1,31 @@
 /**
- * Judges one connection of a leaf by its counters, so that watching it costs no packet. It counts checks instead of
- * time, because a leaf that was stalled itself has not been left without an answer.
+ * Judges the health of a leaf's connection from its packet counters, so that monitoring sends no packets. It counts
+ * checks instead of elapsed time, so that a leaf does not blame the peer for its own stall.
  *
- * Pure. Owner: a leaf, which has one for each connection.
+ * The class does no I/O. Owner: a leaf, which has one watch for each connection.
  */
 
 export const UPLINK_CHECK_MS = 1_000;
-/** A leaf leaves a node that has not answered for this many checks. */
+/** A leaf gives up on a node that has not answered for this many checks. */
 export const UNANSWERED_CHECKS = 15;
-/** QUIC repeats a packet that is not acknowledged. One or two packets can be acknowledgements, which get no answer. */
+/**
+ * The peer counts as silent once this many sent packets are unanswered, which means that QUIC is retransmitting. One or
+ * two unanswered packets could be acknowledgements, which need no answer.
+ */
 const REPEATED_PACKETS = 3;
-/** A home confirms events more often than this. */
+/**
+ * The peer's code counts as hung if it leaves frames unanswered for this long. A healthy home confirms events sooner.
+ */
 const UNHEARD_MS = 120_000;
-/** A NAT counts as forgetful if the leaf's port has changed at this many keep-alives in a row. */
+/** A NAT is assumed to forget mappings too soon if the leaf's port has changed at this many keep-alives in a row. */
 const NEW_PORTS = 3;
 
 export interface UplinkCounters {
   readonly sentPackets: number;
   readonly receivedPackets: number;
-  /** The peer checks the leaf's address whenever it sees a new one. */
+  /** The number of QUIC path challenges from the peer, which sends them whenever it sees the leaf at a new address. */
   readonly pathChallenges?: number | undefined;
-  /** The time from the last frame of the peer's own code to the leaf's last frame. */
+  /** The time between the last frame from the peer's application code and the last frame that the leaf has sent. */
   readonly unheardMs: number;
 }
 

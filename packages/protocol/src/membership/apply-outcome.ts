@@ -6,33 +6,33 @@ import type { DirectoryEntry } from "./types.js";
 
 /** Where a record came from. */
 export interface RecordSource {
-  /** The neighbour that delivered it by gossip. */
+  /** The neighbour that delivered the record by gossip. */
   readonly deliveredBy?: string | undefined;
-  /** Whether it came by sync. */
+  /** Whether the record arrived in a sync. */
   readonly viaSync?: boolean | undefined;
-  /** Its age according to the sync. */
+  /** The age of the record, as the sync partner reported it. */
   readonly ageMs?: number | undefined;
 }
 
 export type ApplyOutcome =
   | { readonly kind: "accepted-new" }
   | { readonly kind: "accepted-newer"; readonly previous: NodeRecord }
-  /** A leave. `entry` is undefined if the member was unknown. */
+  /** The record says that the member leaves. `entry` is undefined if the member was unknown. */
   | { readonly kind: "left"; readonly entry: DirectoryEntry | undefined }
-  /** The version is known. */
+  /** The directory already has this version of the record. */
   | { readonly kind: "duplicate" }
   | { readonly kind: "older" }
   /** The record has expired. */
   | { readonly kind: "stale" }
-  /** The member has left or died since. */
+  /** The member has left or died since it published the record. */
   | { readonly kind: "buried"; readonly tombstone: Tombstone }
   | { readonly kind: "wrong-mesh" }
-  /** No room, and every member has proven its key. */
+  /** The directory is full, and no member can be evicted, because every member has proven its key. */
   | { readonly kind: "full" }
-  /** Another process uses our id. Take this generation, and publish. */
+  /** Another process uses this node's id. The node has to move to this generation and publish a new record. */
   | { readonly kind: "self-conflict"; readonly generation: number; readonly bootNonce: string };
 
-/** Shared objects, because most records are duplicates. */
+/** These outcomes are shared objects, which avoids an allocation for each of the many duplicate records. */
 export const ACCEPTED_NEW: ApplyOutcome = { kind: "accepted-new" };
 export const WRONG_MESH: ApplyOutcome = { kind: "wrong-mesh" };
 export const DUPLICATE: ApplyOutcome = { kind: "duplicate" };
@@ -40,7 +40,7 @@ export const OLDER: ApplyOutcome = { kind: "older" };
 export const STALE: ApplyOutcome = { kind: "stale" };
 export const FULL: ApplyOutcome = { kind: "full" };
 
-/** Never negative. A negative age would renew the record. */
+/** Returns the reported age of a record, but at least 0, because a negative age would extend the record's life. */
 export function carriedAge(source: RecordSource): number {
   const ageMs = source.ageMs ?? 0;
   return Math.max(ageMs, 0);

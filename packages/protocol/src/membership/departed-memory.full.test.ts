@@ -1,4 +1,7 @@
-/** What it costs to remember the departed for a day: measured, since one kept reference can hold a whole record (2.7 kB in all). */
+/**
+ * Measures the memory needed to remember departed members for a day. A single stray reference could keep a member's
+ * whole record (2.7 kB) alive.
+ */
 import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { expect, test } from "vitest";
@@ -15,9 +18,9 @@ const collectGarbage = runInNewContext("gc") as () => void;
 const SELF = testId(0);
 const [ISSUER, WITNESS, ...OTHERS] = [1, 2, 3, 4, 5].map((number) => testId(1_000_000 + number)) as [string, string];
 const NEIGHBORS = [ISSUER, WITNESS, ...OTHERS];
-/** Below the bounds of what is remembered. */
+/** This number is below the directory's limits, so every departed member is remembered. */
 const DEPARTED = 250;
-/** With few members, the figure shows what the machine itself costs. */
+/** A run with this few members measures the baseline memory of the state machine. */
 const FEW = 50;
 const MESHES = 4;
 const STEP_MS = 10_000;
@@ -30,7 +33,10 @@ function heapBytes(): number {
   return process.memoryUsage().heapUsed;
 }
 
-/** What the heap loses when these are let go. Nothing runs meanwhile, so the code that V8 compiled to fill them does not count. */
+/**
+ * Returns how much the heap shrinks when these meshes are released. Measuring the release keeps the code that V8 has
+ * compiled out of the figure.
+ */
 function heldBytes(held: Mesh[]): number {
   const before = heapBytes();
   held.length = 0;

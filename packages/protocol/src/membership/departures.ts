@@ -1,8 +1,10 @@
 /**
- * Members that are gone, for users who look at the directory: their names, and how and when they went. Nothing depends on this list; tombstones
- * decide which records may come back. Whole records would take three times the memory.
+ * Lists departed members for display: their names, and how and when they departed. The protocol does not use this list;
+ * tombstones decide which records may come back. Only a few fields are kept, because whole records would take three
+ * times the memory.
  *
- * Owner: Directory. An entry is removed when the member is back, after 24 hours, or as the oldest above the bound.
+ * Owner: Directory. An entry is removed when the member returns, or after 24 hours. If the list is full, the oldest
+ * entry is removed.
  */
 import { setNewest } from "../drop-oldest.js";
 import { longerName, NAME_ID_DIGITS } from "../names.js";
@@ -20,9 +22,9 @@ export interface DepartedEntry extends Pick<DirectoryEntry, "id" | "name" | "mes
 export interface Departure {
   readonly entry: DepartedEntry;
   readonly state: "left" | "dead" | "expired";
-  /** In local time. */
+  /** The time of the departure, by this node's clock. */
   readonly sinceMs: number;
-  /** For dead members: the signers of the obituary, the issuer first. */
+  /** The signers of a dead member's obituary, the issuer first. */
   readonly by: readonly string[];
 }
 
@@ -38,7 +40,7 @@ interface Kept extends Omit<Departure, "entry"> {
 }
 
 export class Departures {
-  /** In order of departure. */
+  /** The departures by member id, oldest first. */
   readonly #byId = new Map<string, Kept>();
 
   get size(): number {
@@ -67,7 +69,7 @@ export class Departures {
     }
   }
 
-  /** Newest first. */
+  /** Returns the departures, newest first. */
   list(): Departure[] {
     return Array.from(this.#byId, departureOf).reverse();
   }

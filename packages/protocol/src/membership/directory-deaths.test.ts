@@ -1,4 +1,4 @@
-/** Deaths and suspicions in the directory: what they do, and what undoes them. */
+/** Tests the effects of deaths and suspicions on the directory, and what undoes them. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { Directory } from "./directory.js";

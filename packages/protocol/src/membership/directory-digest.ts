@@ -1,12 +1,15 @@
 /**
- * A digest of all (id, generation, sequence) in a directory. It is updated with each change, so two directories can be compared without
- * reading them.
+ * A digest of all (id, generation, sequence) in a directory. It is updated with each change, so two directories can be
+ * compared without reading them.
  *
- * The first byte of the id selects one of 256 buckets. A bucket has 8 bytes: the XOR of the first 8 bytes of
- * hash(id, generation u64 BE, sequence u64 BE) over its entries. Coarser digests are XORs of finer ones.
+ * The first byte of the id selects one of 256 buckets. A bucket has 8 bytes: the XOR of the first 8 bytes of hash(id,
+ * generation u64 BE, sequence u64 BE) over its entries. A digest with fewer buckets is computed by XORing adjacent
+ * buckets.
  *
- * An attacker with many ids can build sets that cancel out. A sync then overlooks a difference until the next change, while gossip
- * still delivers the records. Owner: Members; 2 KiB per directory.
+ * An attacker with many ids can craft entries whose hashes cancel out. A sync then overlooks a difference until the
+ * next change, but gossip still delivers the records.
+ *
+ * Owner: Members. Bound: 2 KiB per directory.
  */
 import { hexInto } from "../ids.js";
 import { DIGEST_BYTES, type DigestBits } from "../wire/sync.js";
@@ -27,7 +30,7 @@ interface Contribution {
   readonly high: number;
 }
 
-/** What each entry adds. It is needed when the entry comes and when it goes. */
+/** Caches the hash of each entry, because it is needed both when the entry is added and when it is removed. */
 const contributions = new WeakMap<DigestedEntry, Contribution>();
 
 export class DirectoryDigest {
@@ -40,14 +43,14 @@ export class DirectoryDigest {
     this.#hash = hash;
   }
 
-  /** Adds an entry, or removes it if it is in. */
+  /** Adds an entry to the digest, or removes the entry if the digest already includes it. */
   toggle(entry: DigestedEntry): void {
     const { bucket, low, high } = this.#contributionOf(entry);
     this.#words[2 * bucket]! ^= low;
     this.#words[2 * bucket + 1]! ^= high;
   }
 
-  /** 2^bits digests of 8 bytes each. */
+  /** Returns 2^bits digests of 8 bytes each. */
   at(bits: DigestBits): Uint8Array {
     const folded = new Uint32Array(2 << bits);
     for (let bucket = 0; bucket < BUCKETS; bucket++) {

@@ -96,7 +96,7 @@ test("staleness counts from local receipt, and the same version never renews", (
   }
   expect(directory.expire(90_001).map(({ id }) => id)).toEqual([testId(1)]);
   expect(kinds(directory)).toEqual(["joined", "expired"]);
-  // A late copy does not bring it back; a newer record does.
+  // A late copy of the old record does not bring the member back, but a newer record does.
   expect(directory.wants(testSigned())).toBe(false);
   expect(directory.apply(testSigned(), from, 91_000).kind).toBe("stale");
   expect(directory.apply(testSigned({ sequence: 2 }), from, 92_000).kind).toBe("accepted-new");
@@ -108,7 +108,7 @@ test("what comes by sync brings its age, and is not taken when too old", () => {
   expect(directory.apply(testSigned(), { viaSync: true, ageMs: 60_000 }, 1_000_000).kind).toBe("accepted-new");
   expect(directory.get(testId(1))?.receivedAtMs).toBe(940_000);
   expect(directory.envelopeOf(testId(1), 1_010_000)?.ageMs).toBe(70_000);
-  // A newer record was received later than the one it replaces, whatever the peer says.
+  // A newer record never counts as received before the record that it replaces, whatever age the peer reports.
   directory.apply(testSigned({ sequence: 2 }), { viaSync: true, ageMs: 80_000 }, 1_000_000);
   expect(directory.get(testId(1))?.receivedAtMs).toBe(940_000);
   expect(directory.expire(1_030_000)).toEqual([]);
@@ -123,7 +123,7 @@ test("a newcomer in a large mesh takes its long intervals for what they are once
   directory.expectMembers(2_000, 1e9);
   expect(directory.apply(signed, sync, 1e9).kind).toBe("accepted-new");
   expect(directory.expire(1e9 + 600_000)).toEqual([]);
-  // What was expected and never came is forgotten.
+  // After ten minutes, the directory stops expecting the members that never arrived.
   expect(directory.expire(1e9 + 610_001).length).toBe(1);
 });
 
@@ -173,7 +173,7 @@ test("any order of the same records gives the same live set and the same digest"
     leaving: fc.integer({ min: 0, max: 5 }).map((value) => value === 0),
   });
   const script = fc.array(record, { maxLength: 14 }).chain((records) =>
-    // One record per version, as an honest origin signs it.
+    // There is one record per version, because an honest node signs each version only once.
     fc.tuple(fc.constant(records), fc.shuffledSubarray(records, { minLength: records.length })),
   );
   fc.assert(
@@ -268,7 +268,7 @@ test("a neighbour brings 2,000 new identities and 50 a second more; sync is not 
   expect(bring(1, 2_100, from, 0)).toBe(2_000);
   expect(directory.admits(testSigned({ id: testId(2_050) }), from, 0)).toBe(false);
   expect(directory.admits(testSigned({ id: testId(2_051), status: "leaving" }), from, 0)).toBe(false);
-  // Known and buried members cost no token. Neither do claims to the node's own id.
+  // Records of known or departed members use no rate-limit token. Neither do records with this node's own id.
   expect(directory.admits(testSigned({ id: testId(1), sequence: 2 }), from, 0)).toBe(true);
   const leave = testSigned({ id: testId(1), sequence: 3, status: "leaving" });
   expect(directory.admits(leave, from, 0)).toBe(true);
@@ -299,7 +299,7 @@ test("when full, a flood of invented ids displaces itself, and nobody who was ev
     expect(directory.apply(testSigned({ id: testId(number) }), from, 1_000).kind).toBe("accepted-new");
     expect(directory.size).toBe(10);
   }
-  // One place is what the flood fights over; everybody else is still there.
+  // The flood of new ids competes for a single slot. All other members are still listed.
   expect(before.filter((id) => directory.get(id) === undefined)).toEqual([testId(9)]);
   const changes = directory.takeChanges();
   expect(changes.length).toBe(200);

@@ -1,14 +1,18 @@
 /**
- * The live members of one mesh, as this node knows them. Records and obituaries must be verified before they are applied.
+ * The live members of one mesh, as this node knows them. Records and obituaries must be verified before they are
+ * applied.
  *
  * 1. The record with the highest (generation, sequence) wins, in whatever order records arrive.
- * 2. A leave ends its whole generation. A death ends the versions up to the one that it names.
+ * 2. A leave invalidates all records of its generation. An obituary invalidates the records up to the version that it
+ * names.
  * 3. Receiving the same version again does not renew a member.
- * 4. A member expires if no newer record comes in time. Time counts from the receipt here, not from the sender's clock.
- * 5. Only the node itself sets its own record. Other claims to its id are reported.
- * 6. Nodes that the mesh does not admit are no members.
+ * 4. A member expires if no newer record arrives in time. That time counts from the record's arrival at this node, and
+ * ignores the sender's clock.
+ * 5. Only this node sets its own record. A conflicting record with this node's id is reported to the caller.
+ * 6. A node that the mesh does not admit is never listed.
  *
- * Pure. Owner: Membership. Bounds: `maxMembers`, max(4,096, 4 × live) tombstones, 256 token buckets, 8,192 uncollected changes, 256 departures.
+ * The class does no I/O. Owner: Membership. Bounds: `maxMembers`, max(4,096, 4 × live) tombstones, 256 token buckets,
+ * 8,192 uncollected changes, 256 departures.
  */
 import { invariant } from "../errors.js";
 import type { SignedRecord } from "../wire/envelope.js";
@@ -37,29 +41,30 @@ import { TokenBuckets } from "./token-buckets.js";
 import { buries, type Tombstone, Tombstones, tombstoneTtlMs } from "./tombstones.js";
 import type { DirectoryChange, DirectoryEntry } from "./types.js";
 
-/** MESH_MAX_MEMBERS. */
+/** The default of MESH_MAX_MEMBERS. */
 export const DEFAULT_MAX_MEMBERS = 20_000;
 /** Records expire sooner in a smaller mesh. After deaths the directory is therefore checked early, but at most this often. */
 const MIN_SHRUNK_SCAN_GAP_MS = 10_000;
 const EXPECTATION_MS = 600_000;
 /**
- * New identities that one neighbour may deliver. Keys cost nothing to make, so a hostile neighbour could otherwise fill every directory. Members
- * above it arrive by sync, which has limits of its own.
+ * Limits the rate at which one neighbour may introduce new members by gossip. Keys cost nothing to make, so a hostile
+ * neighbour could otherwise fill every directory. Members beyond the limit arrive later by sync, which has its own
+ * limits.
  */
 export const NEWCOMER_BURST = 2_000;
 export const NEWCOMERS_PER_SECOND = 50;
 
 export interface DirectoryOptions {
   readonly mesh: string;
-  /** The node's own id. It is a member once `setOwn` was called. */
+  /** This node's id. The node is listed as a member after the first call of `setOwn`. */
   readonly self: string;
-  /** BLAKE3, for the digests that syncs compare. */
+  /** Computes BLAKE3, for the digests that syncs compare. */
   readonly hash: Hash;
-  /** MESH_STALENESS_MS: how long a record lives at most. */
+  /** The maximum lifetime of a record (MESH_STALENESS_MS). */
   readonly stalenessMs?: number | undefined;
-  /** Default 20,000. */
+  /** The maximum number of members. Default 20,000. */
   readonly maxMembers?: number | undefined;
-  /** Whether a node with this record belongs to the mesh. By default all do. See `Admission`. */
+  /** Whether the node with this record belongs to the mesh (see `Admission`). By default, every node belongs. */
   readonly admits?: ((record: NodeRecord) => boolean) | undefined;
 }
 
@@ -77,7 +82,7 @@ export class Directory {
   #own: SignedRecord | undefined;
   /** No member expires before this time. */
   #nextScanAtMs = 0;
-  /** The last check, and the refresh interval at that time. */
+  /** The time of the last scan for expired members, and the refresh interval at that time. */
   #scannedAtMs = Number.NEGATIVE_INFINITY;
   #scannedIntervalMs = 0;
   #longestStalenessMs = 0;
@@ -93,7 +98,7 @@ export class Directory {
     this.#members = new Members(options.hash);
   }
 
-  /** Live members, this node included. */
+  /** The number of live members, including this node. */
   get size(): number {
     return this.#members.size;
   }
@@ -139,14 +144,14 @@ export class Directory {
     return this.#members.get(id)?.signed.record.neighbors ?? NOBODY_IDS;
   }
 
-  /** Live members that are not suspected, without this one. */
+  /** Counts the live members that are not suspected, excluding the member `id`. */
   unsuspectedBeside(id: string): number {
     const member = this.#members.get(id);
     const counted = member !== undefined && member.suspectedSinceMs === undefined ? 1 : 0;
     return this.#members.size - this.#members.suspected - counted;
   }
 
-  /** Random members, without this node and suspected ones. */
+  /** Returns the ids of random members, excluding this node and suspected members. */
   sample(count: number, random: () => number, accept: (id: string) => boolean): string[] {
     const chosen = this.#members.sample(count, random, ({ signed, suspectedSinceMs }) => {
       const { id } = signed.record;
@@ -155,17 +160,17 @@ export class Directory {
     return chosen.map((member) => member.signed.record.id);
   }
 
-  /** Members that left, died or expired within 24 hours, the newest first. At most 256. */
+  /** Returns up to 256 members that left, died or expired within the last 24 hours, the newest first. */
   departed(): Departure[] {
     return this.#departures.list();
   }
 
-  /** Ids of dead members, for the merged digest. */
+  /** Returns the ids of dead members, which are announced when two parts of a split mesh merge. */
   deadIds(): IterableIterator<string> {
     return this.#tombstones.deadIds();
   }
 
-  /** 2^bits digests over all (id, generation, sequence). */
+  /** Returns 2^bits digests that together cover the id, generation and sequence of every member. */
   digest(bits: DigestBits): Uint8Array {
     return this.#members.digest(bits);
   }
@@ -179,21 +184,24 @@ export class Directory {
     return found;
   }
 
-  /** How long this record lives here. */
+  /** Returns how long this record stays valid in this directory. */
   stalenessMs(record: NodeRecord): number {
     return stalenessLimitMs(record.refreshIntervalMs, this.#expectedIntervalMs(), this.#stalenessBoundMs);
   }
 
   /**
-   * A sync has shown how many members the other side has. Records of a large mesh have long intervals. A newcomer that knows nobody would
-   * otherwise consider them too long, and let the members expire. Forgotten after ten minutes.
+   * Records for ten minutes how many members a sync partner has. Records in a large mesh declare long refresh
+   * intervals. Without this hint, a new node with a nearly empty directory would cap these intervals, and let the
+   * members expire too early.
    */
   expectMembers(live: number, nowMs: number): void {
     this.#expectedMembers = Math.max(this.#expectedMembers, Math.min(live, this.#maxMembers));
     this.#expectedUntilMs = nowMs + EXPECTATION_MS;
   }
 
-  /** Whether this record could change something. Otherwise its signature need not be verified, which takes 40 µs. */
+  /**
+   * Whether this record could change the directory. If not, the caller can skip the signature check, which takes 40 µs.
+   */
   wants(signed: SignedRecord): boolean {
     const { record } = signed;
     if (record.mesh !== this.mesh) return false;
@@ -211,14 +219,14 @@ export class Directory {
   }
 
   /**
-   * Returns false if the record is of a new member and the neighbour that delivered it has brought too many. To be asked before the signature is
-   * verified, because invented ids would otherwise cost that time.
+   * Returns false if the record introduces a new member, and the delivering neighbour has exceeded its rate of new
+   * members. Call this before verifying the signature, so that invented ids cost no verification time.
    */
   admits({ record }: SignedRecord, source: RecordSource, nowMs: number): boolean {
     const { deliveredBy, viaSync } = source;
     if (viaSync === true || deliveredBy === undefined || record.id === this.self) return true;
     if (this.#members.get(record.id) !== undefined) return true;
-    // The leave of an unknown node takes room as well.
+    // The leave of an unknown node is rate-limited too, because it creates a tombstone.
     const tombstone = this.#tombstones.get(record.id);
     if (tombstone !== undefined && (record.status === "leaving" || buries(tombstone, record))) return true;
     return this.#newcomers.take(deliveredBy, nowMs);
@@ -229,12 +237,12 @@ export class Directory {
     return this.#changes.take();
   }
 
-  /** The node has connected and proven its key. It is not removed for unknown ones when the directory is full. */
+  /** Records that a node has connected and proven its key. A full directory never evicts such a node for a newcomer. */
   markProven(id: string): void {
     this.#members.markProven(id);
   }
 
-  /** Sets the node's own record. To be called before it is published. */
+  /** Sets this node's own record. Call this before the record is published. */
   setOwn(signed: SignedRecord, nowMs: number): void {
     const { record } = signed;
     if (record.id !== this.self || record.mesh !== this.mesh) throw new RangeError("setOwn: not the own record");
@@ -265,11 +273,11 @@ export class Directory {
     if (order <= 0) return order === 0 ? DUPLICATE : OLDER;
     const ageMs = carriedAge(source);
     if (ageMs > this.stalenessMs(record)) return STALE;
-    // `wants` has refused it, because a stranger's record would be passed on to all others.
+    // `wants` must have refused an unadmitted record, because this node would pass it on to all other members.
     invariant(this.#admits(record), "a node that the mesh does not admit becomes a member");
     if (member !== undefined) {
       const previous = member.signed.record;
-      // A newer record cannot be older than the one that it replaces.
+      // The receive time never moves back, whatever age the sender reports for the newer record.
       this.#update(member, signed, Math.max(member.receivedAtMs, nowMs - ageMs), nowMs);
       return { kind: "accepted-newer", previous };
     }
@@ -286,7 +294,7 @@ export class Directory {
     return true;
   }
 
-  /** Removes the mark. Returns false if there was none. */
+  /** Stops suspecting a member. Returns false if the member was not suspected. */
   clearSuspicion(id: string, nowMs: number): boolean {
     const member = this.#members.get(id);
     if (member === undefined || !this.#members.clearSuspicion(member)) return false;
@@ -298,7 +306,10 @@ export class Directory {
     return this.#members.get(id)?.suspectedSinceMs !== undefined;
   }
 
-  /** Removes a member by an obituary that has been checked. `ageMs`: since it took effect elsewhere. */
+  /**
+   * Removes the member that a verified obituary declares dead. `ageMs` is the time since the obituary took effect at
+   * the node that sent it.
+   */
   bury({ accused, generation, sequence, issuer, witness, bytes }: Obituary, ageMs: number, nowMs: number): void {
     invariant(accused !== this.self, "this node declares itself dead");
     const member = this.#members.get(accused);
@@ -352,7 +363,10 @@ export class Directory {
     return expired.map((member) => this.#expireMember(member, nowMs));
   }
 
-  /** Nobody can say whether the member is alive. It is back as soon as another node lists it, so there is no tombstone. */
+  /**
+   * Removes a member that could not be proven alive or dead. It gets no tombstone, so that it returns as soon as
+   * another node lists it.
+   */
   lose(id: string, nowMs: number): void {
     const member = this.#members.get(id);
     if (member === undefined) return;
@@ -393,7 +407,7 @@ export class Directory {
     const before = member.signed.record;
     const previous = isWorthTelling(before, signed.record) ? entryOf(member) : undefined;
     this.#members.replace(member, signed, receivedAtMs, nowMs);
-    // It has published since it was suspected.
+    // A record that the member published after the suspicion began refutes the suspicion.
     if (receivedAtMs > (member.suspectedSinceMs ?? nowMs)) this.clearSuspicion(member.id, nowMs);
     this.#expectStale(member);
     if (previous !== undefined) {

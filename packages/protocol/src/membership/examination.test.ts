@@ -10,12 +10,12 @@ const MANY_TICKS = 200;
 const unreached = (version = HELD) => ({ outcome: "unreached", ...version, signature: SIGNATURE }) as const;
 
 interface Course {
-  /** What a helper answers before this tick. */
+  /** The answers of helpers, by the number of the tick before which they arrive. */
   readonly answers?: Readonly<Record<number, IndirectReply>>;
   readonly isProven?: boolean;
 }
 
-/** Ticks until there is a verdict about a suspect that this node never hears. */
+/** Runs an examination until it has a verdict. This node never hears from the suspect directly. */
 function examine({ answers = {}, isProven = false }: Course) {
   const examination = new Examination(PEER, 0);
   const rounds: number[] = [];

@@ -22,9 +22,14 @@ import type { Obituary, ObituarySigner } from "../wire/obituary.js";
 import type { IndirectReply } from "../wire/probe.js";
 import { compareVersions, type RecordVersion } from "../wire/version-order.js";
 
-/** An old obituary is not urgent, and over a lossy link a new connection takes longer. */
+/**
+ * The length of an examination that verifies an old obituary. It is longer than usual, because the result is not
+ * urgent, and a new connection over a lossy link takes time.
+ */
 const REPORT_CHECKED_TICKS = 22;
-/** A node that finds no witness may be cut off itself. It goes on, but every 5 s only. */
+/**
+ * A node that finds no witness may be cut off itself. It continues the examination, but pings and asks only every 5 s.
+ */
 const LATE_ROUND_TICKS = 20;
 /** If another member reached the suspect within the last six ticks, only the link to it is broken. */
 const REACHED_TICKS = 6;
@@ -39,7 +44,7 @@ export class Examination {
   readonly sinceMs: number;
   /** An obituary that this examination confirms or refutes. */
   report: Obituary | undefined;
-  /** An obituary is the reason for this examination, and no observation of this node. */
+  /** True if the examination began because of an obituary, and not because this node noticed the silence itself. */
   readonly isByReport: boolean;
   readonly asked = new Set<string>();
   witness: Witness | undefined;
@@ -58,12 +63,12 @@ export class Examination {
     return this.#ticks > Math.min(...ASK_AT_TICKS);
   }
 
-  /** Nobody could say for 5 s whether the suspect is dead. */
+  /** Whether the examination has run for more than 5 s without a verdict. */
   get isLate(): boolean {
     return this.#ticks > LATE_ROUND_TICKS;
   }
 
-  /** Counts a tick. Returns what it is time for. */
+  /** Counts a tick. Returns whether to ping the suspect now, and whether to ask helpers. */
   tick(): { readonly pings: boolean; readonly asks: boolean } {
     const tick = this.#ticks++;
     const wasReached = this.#lifeTick > 0 && tick === DEAD_AFTER_TICKS;
@@ -72,7 +77,7 @@ export class Examination {
     return { pings: isRound, asks: isRound };
   }
 
-  /** Another member had a sign of life `agoMs` ago. */
+  /** Records that another member had a sign of life from the suspect `agoMs` ago. */
   livesElsewhere(agoMs: number): void {
     const tick = this.#ticks - Math.ceil(agoMs / TICK_MS);
     if (tick <= this.#lifeTick) return;
@@ -82,9 +87,9 @@ export class Examination {
 
   answered(helper: string, reply: IndirectReply, held: RecordVersion): void {
     if (reply.outcome === "reached") {
-      // A fresh sign means that the silence has only just begun, if there is any.
+      // A recent sign of life counts as if it had arrived just now, because such a short silence is normal.
       this.livesElsewhere(reply.heardAgoMs <= LIFE_SIGN_MS ? 0 : reply.heardAgoMs);
-      // It knows best whether the suspect still lives.
+      // Allow this helper to be asked again, because it is the most likely to reach the suspect.
       this.asked.delete(helper);
     } else if (
       reply.outcome === "unreached" &&
@@ -96,7 +101,10 @@ export class Examination {
     }
   }
 
-  /** `isHeard`: the suspect gave this node a sign of life. `isProven`: a death needs no further witness. */
+  /**
+   * Returns the verdict, or undefined if it is too early. `isHeard` means that this node has heard from the suspect.
+   * `isProven` means that no further witness is needed to declare the suspect dead.
+   */
   verdict(isHeard: boolean, isProven: boolean): Verdict | undefined {
     if (isHeard) return "alive";
     if (this.#ticks <= (this.isByReport ? REPORT_CHECKED_TICKS : DEAD_AFTER_TICKS)) return undefined;

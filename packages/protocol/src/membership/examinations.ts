@@ -26,7 +26,9 @@ import { Examination, type Witness } from "./examination.js";
 import { jittered } from "./jitter.js";
 import type { MembershipOutput } from "./membership-events.js";
 
-/** For each of the two reasons. */
+/**
+ * This limit applies separately to examinations caused by obituaries and to those caused by this node's observations.
+ */
 export const MAX_EXAMINATIONS = 64;
 const HELPERS_PER_ROUND = 3;
 const REREAD_MS = 50;
@@ -36,15 +38,18 @@ const AFTER_DEATH_MS = 60_000;
 const CHECKERS_AFTER_DEATH = 3;
 const CHECK_ALONE_MS = 1_000;
 const CHECKED_ALONE = 8;
-/** The share of checks without such a member that examine a random one. Each of them costs a connection. */
+/**
+ * If a regular check finds no unwatched member, it examines a random member with this probability. The probability is
+ * low, because each examination costs a connection.
+ */
 const ANY_MEMBER_SHARE = 0.2;
 const JITTER = 0.2;
 
 export type ExaminationOutput =
   | Extract<MembershipOutput, { readonly kind: "ping" | "ask" | "tell" | "drop" }>
-  /** `lost`: nobody answers this observer any more. */
+  /** `lost` means that this node is an observer, and no member answers it any more. */
   | { readonly kind: "suspect" | "clear" | "lost"; readonly peer: string }
-  /** Issue an obituary, or bury by the `report` that was confirmed. */
+  /** The suspect is dead. The owner applies the confirmed `report`, or issues an obituary if there is no report. */
   | {
       readonly kind: "dead";
       readonly accusation: Accusation;
@@ -55,7 +60,7 @@ export type ExaminationOutput =
 export interface ExaminationsOptions {
   readonly members: Directory;
   readonly role: "member" | "observer";
-  /** 0 to 1. */
+  /** Returns a random number from 0 to 1. */
   readonly random: () => number;
   readonly lastHeardMs: (peer: string) => number | undefined;
   readonly neighbors: ReadonlySet<string>;
@@ -65,7 +70,9 @@ export class Examinations {
   readonly #options: ExaminationsOptions;
   readonly #open = new Map<string, Examination>();
   #tickAtMs = Number.POSITIVE_INFINITY;
-  /** The last tick came late. It is repeated when the node has read what arrived meanwhile. */
+  /**
+   * True if the last tick was late. The tick is then repeated after the node has read the data that arrived meanwhile.
+   */
   #isRereading = false;
   #checkAtMs = Number.POSITIVE_INFINITY;
   #deathAtMs = Number.NEGATIVE_INFINITY;
@@ -82,17 +89,17 @@ export class Examinations {
     return Math.min(this.#tickAtMs, this.#checkAtMs);
   }
 
-  /** Begins the regular checks. Observers make none while they have neighbours. */
+  /** Begins the regular checks of members. An observer makes no such checks while it has neighbours. */
   start(nowMs: number): void {
     this.#checkAtMs = this.#drawCheck(nowMs);
   }
 
-  /** The last neighbour is gone. */
+  /** Call this when the node has lost its last neighbour. */
   alone(nowMs: number): void {
     this.#checkAtMs = Math.min(this.#checkAtMs, nowMs + CHECK_ALONE_MS);
   }
 
-  /** A member has died. */
+  /** Call this when a member has died. The next regular check then runs sooner. */
   died(nowMs: number): void {
     this.#deathAtMs = nowMs;
     const checksOthers = Number.isFinite(this.#checkAtMs) && !this.#isAlone;
@@ -113,16 +120,16 @@ export class Examinations {
     const alike = [...this.#open.values()].filter((other) => other.isByReport === isByReport);
     if (alike.length >= MAX_EXAMINATIONS) return;
     this.#open.set(peer, new Examination(peer, nowMs, report));
-    // An extra tick would count for all the others, too.
+    // Tick at once only if no tick is scheduled, because an extra tick would shorten all other open examinations.
     if (!Number.isFinite(this.#tickAtMs)) this.#tickAtMs = nowMs;
   }
 
-  /** The member is gone, so there is nothing left to examine. */
+  /** Ends the examination of a member that is no longer in the directory. */
   end(peer: string): void {
     this.#open.delete(peer);
   }
 
-  /** The member published a record `agoMs` ago. */
+  /** Records that the member published a record `agoMs` ago, which is a sign of life. */
   published(peer: string, agoMs: number): void {
     this.#open.get(peer)?.livesElsewhere(agoMs);
   }
@@ -132,7 +139,7 @@ export class Examinations {
     if (held !== undefined) this.#open.get(peer)?.answered(helper, reply, held);
   }
 
-  /** Carries on what is open, and begins a regular check if one is due. */
+  /** Advances the open examinations, and begins a regular check if one is due. */
   due(nowMs: number): ExaminationOutput[] {
     if (nowMs >= this.#checkAtMs) {
       const isAfterDeath = this.#isAfterDeath(nowMs);
@@ -141,7 +148,7 @@ export class Examinations {
     }
     if (nowMs < this.#tickAtMs) return [];
     const lateMs = nowMs - this.#tickAtMs;
-    // After a stall the connections may be gone as well, so all examinations begin again.
+    // After a stall, this node may have lost its connections, so all examinations start over.
     for (const { peer, report, isByReport } of lateMs > STALL_MS ? this.#open.values() : [])
       this.#open.set(peer, new Examination(peer, nowMs, report, isByReport));
     this.#isRereading = !this.#isRereading && lateMs > TICK_MS;
@@ -174,7 +181,8 @@ export class Examinations {
     const { members, random, neighbors, role } = this.#options;
     if (this.#isAlone) return members.sample(CHECKED_ALONE, random, (id) => !this.#open.has(id));
     if (role === "observer") return [];
-    // A record may still name this node after their link has ended. This node then knows that it does not watch.
+    // A member's record may still list this node as a neighbour after their link has ended. So this node never counts
+    // itself as a watcher because of a record.
     const mayWatch = (id: string) => id !== members.self && members.versionOf(id) !== undefined;
     const isUnwatched = (id: string) => {
       const declared = members.neighborsOf(id);
@@ -215,7 +223,7 @@ export class Examinations {
     }
     const isLost = verdict === "dead" && held !== undefined && this.#isAlone;
     outputs.push({ kind: isLost ? "lost" : "clear", peer });
-    // The member refutes the report by a newer record.
+    // Send the obituary to the accused member, so that it can refute the obituary with a newer record.
     if (report !== undefined) outputs.push({ kind: "tell", peer, obituary: report });
     if (verdict !== "alive") outputs.push({ kind: "drop", peer, cut: true });
   }
@@ -228,7 +236,7 @@ export class Examinations {
     const accusation = { mesh: members.mesh, accused: peer, generation, sequence };
     const wasAsked = (id: string) => asked.has(id);
     const helpers = pickHelpers(members, peer, HELPERS_PER_ROUND, random, { neighbors, wasAsked });
-    // All have been asked: begin again.
+    // If every possible helper has been asked, the next round may ask them again.
     if (helpers.length === 0) asked.clear();
     for (const helper of helpers) {
       asked.add(helper);
@@ -245,8 +253,9 @@ export class Examinations {
 }
 
 /**
- * Chooses members that try to reach the target. One is a neighbour that the target has declared, because it has a connection to it. The others are
- * neighbours of this node, because a new connection costs more than the question. If all have been asked, a random member is next.
+ * Chooses the helpers that try to reach the target. One helper is a neighbour of the target, because it already has a
+ * connection to the target. The other helpers are neighbours of this node, because a new connection would cost more
+ * than the question itself. If all these nodes have been asked, a random member is chosen.
  */
 export function pickHelpers(
   members: Directory,

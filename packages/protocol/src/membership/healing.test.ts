@@ -13,7 +13,7 @@ interface Setup {
   readonly live?: number;
   readonly hasNeighbors?: boolean;
   readonly members?: readonly string[];
-  /** Whether dials end, without success. */
+  /** If true, every dial fails. If false, dials never finish. */
   readonly dialsEnd?: boolean;
 }
 

@@ -19,30 +19,32 @@ import { jittered } from "./jitter.js";
 const ALONE_MS = 5_000;
 const CONTACTS_PER_PERIOD = 3;
 const JITTER = 0.25;
-/** A dial ends within 5 s. */
+/** A dial without a result counts as finished after this time. Dials normally end within 5 s. */
 const DIAL_TIMEOUT_MS = 10_000;
 const PROTECT_MS = 60_000;
 const MAX_LOST = 1_024;
 const LOST_FOR_MS = 86_400_000;
 const MAX_LEFT = 64;
 const MAX_SEEDS = 64;
-/** A split is noticed everywhere within this time. */
+/** Members that were lost within this time count as lost in the same network split. */
 const TOGETHER_MS = 10_000;
 const ANNOUNCE_GAP_MS = 5_000;
 const SYNC_WITHIN_MS = 3_000;
 const REPUBLISH_GAP_MS = 60_000;
-/** The members of a large mesh do not publish all at once. */
+/**
+ * After a merge, republishing is spread over this time per member, so that a large mesh does not publish all at once.
+ */
 const REPUBLISH_PER_MEMBER_MS = 10;
 const MIN_REPUBLISH_MS = 2_000;
 
 export interface HealingTarget {
   readonly id: string;
-  /** ip:port, as last known. */
+  /** The last known addresses, as `ip:port`. */
   readonly addresses: readonly string[];
 }
 
 export interface HealingView {
-  /** Members of the directory, this node included. */
+  /** The number of members in the directory, including this node. */
   readonly live: number;
   readonly hasNeighbors: boolean;
   isMember(id: string): boolean;
@@ -50,14 +52,14 @@ export interface HealingView {
 
 export class Healing {
   readonly #random: () => number;
-  /** In order of loss. */
+  /** The lost members, in the order in which they were lost. */
   readonly #lost = new Map<string, { readonly target: HealingTarget; readonly atMs: number }>();
-  /** In order of their leaves. */
+  /** The members that have left, in the order in which they left. */
   readonly #left = new Map<string, HealingTarget>();
   readonly #seeds = new Map<string, HealingTarget>();
-  /** Lost members that have answered. Their first sync decides whether there is something to announce. */
+  /** Lost members that have answered a dial. The first sync with such a member decides whether a merge is announced. */
   readonly #found = new BoundedSet(MAX_SEEDS);
-  /** The targets that this node has dialled in the current turn without neighbours. A new turn empties the set. */
+  /** The targets already dialled in the current round, while this node has no neighbours. Each round clears the set. */
   readonly #dialledAlone = new BoundedSet(MAX_LOST + MAX_LEFT + MAX_SEEDS);
   #dialling: { readonly id: string; readonly atMs: number } | undefined;
   nextAtMs = Number.POSITIVE_INFINITY;
@@ -87,17 +89,17 @@ export class Healing {
     dropOldest(this.#left, MAX_LEFT);
   }
 
-  /** The member is back. */
+  /** Stops looking for a member, for example because it has returned. */
   forget(id: string): void {
     this.#lost.delete(id);
     this.#left.delete(id);
   }
 
-  /** Decides when to dial next. To be called when neighbours or members have come or gone. */
+  /** Decides when to dial next. Call this whenever the neighbours or the members change. */
   changed(view: HealingView, nowMs: number): void {
     if (!this.#hasTargets(view)) this.nextAtMs = Number.POSITIVE_INFINITY;
     else if (!view.hasNeighbors) this.nextAtMs = Math.min(this.nextAtMs, nowMs + this.#periodMs(view));
-    // Spread over the whole period, because many nodes lose the same members at once.
+    // Choose a random time within the whole period, because many nodes lose the same members at once.
     else if (!Number.isFinite(this.nextAtMs)) this.nextAtMs = nowMs + this.#periodMs(view) * this.#random();
   }
 
@@ -114,27 +116,36 @@ export class Healing {
     if (this.#dialling?.id === id) this.#dialling = undefined;
   }
 
-  /** A target has answered. Returns how long it is protected from eviction, or undefined if nobody had looked for it. */
+  /**
+   * Call this when a dialled node has answered. Returns how long to protect it from eviction, or undefined if it is not
+   * a healing target.
+   */
   found(id: string): number | undefined {
     const isLost = this.#lost.has(id);
     if (isLost) this.#found.add(id);
     return isLost || this.#left.has(id) || this.#seeds.has(id) ? PROTECT_MS : undefined;
   }
 
-  /** Another mesh, or only an observer, lives there. */
+  /** Stops dialling a target that turned out to be an observer, or a node of another mesh. */
   refuse(id: string): void {
     this.forget(id);
     this.#seeds.delete(id);
   }
 
-  /** A sync has ended. `apart`: how many records were new to one of the sides. Returns true if the mesh must hear of it. */
+  /**
+   * Call this when a sync has ended. `apart` is the number of records that were new to either side. Returns true if
+   * this node should announce that two parts of the mesh have merged.
+   */
   shouldAnnounce(peer: string, apart: number, nowMs: number): boolean {
     if (!this.#found.delete(peer) || apart <= 1 || nowMs - this.#announcedAtMs < ANNOUNCE_GAP_MS) return false;
     this.#announcedAtMs = nowMs;
     return true;
   }
 
-  /** Another node announces that two parts have met. Returns the delays of what to do about it. */
+  /**
+   * Handles another node's announcement that two parts of the mesh have merged. Returns the delays after which this
+   * node should sync and republish its record.
+   */
   merged(
     { buried }: MergedDigest,
     self: string,

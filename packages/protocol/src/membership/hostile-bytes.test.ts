@@ -1,4 +1,4 @@
-/** Damaged and random bytes in broadcasts, probe frames and syncs. */
+/** Tests broadcasts, probe frames and syncs with damaged and random bytes. */
 import fc from "fast-check";
 import { expect, test } from "vitest";
 import { DecodeError } from "../errors.js";
@@ -73,7 +73,7 @@ test("A sync frame is read or refused with DecodeError, and so is the mesh that 
 });
 
 test("A sync of damaged frames succeeds or fails, but never throws", () => {
-  // The valid turns of each side, so that damage comes at every stage.
+  // The valid frames that each side receives, in order. They let the test inject damage at every stage of a sync.
   const [root, , , buckets, ids, records, last, want] = SYNCS as [Uint8Array, ...Uint8Array[]];
   const turns = { initiator: [buckets, records, last, want], responder: [root, ids, records, last] };
   const frames = fc.array(fc.oneof(fc.constantFrom(...SYNCS), damaged(SYNCS)), { maxLength: 8 });
@@ -116,7 +116,7 @@ test("Readable content never breaks a membership, even if all signatures count a
         topic.runTo(topic.nowMs + 300);
       }
       applied += topic.of("change").length - before;
-      // What is believed can be told, and asked for by name.
+      // Every accepted record must have a proper name, and must be available for forwarding.
       for (const { id, name, record } of topic.machine.directory.entries()) {
         expect(name).toContain(record.type);
         expect(topic.machine.directory.envelopeOf(id, topic.nowMs)?.signed.bytes.length).toBeGreaterThan(0);

@@ -15,12 +15,12 @@ const MAX_LINKS = 64;
 
 interface Link {
   isNeighbor: boolean;
-  /** It was a neighbour, and has not been heard since. */
+  /** True if the peer has stopped being a neighbour, and nothing has been heard from it since. */
   isLeaving: boolean;
   heardMs: number;
-  /** The last ping of the end that pings. It shows that this end holds the link. */
+  /** The time of the last neighbour ping. Only one end sends these pings, which show that it still holds the link. */
   pingedMs: number;
-  /** Since when only one end may hold the link. */
+  /** The time since which the link may be one-sided, which means that only one end treats the other as a neighbour. */
   oneSidedSinceMs: number;
   isRepaired: boolean;
 }
@@ -55,12 +55,12 @@ export class LinkWatch {
     this.#agree(link, nowMs);
   }
 
-  /** The member is gone. */
+  /** Stops watching a member that is gone. */
   forget(peer: string): void {
     this.#links.delete(peer);
   }
 
-  /** The peer considers this node its neighbour. */
+  /** Records a ping by which the peer shows that it considers this node its neighbour. */
   pinged(peer: string, nowMs: number): void {
     if (this.#links.size >= MAX_LINKS && !this.#links.has(peer)) return;
     const link = this.#links.get(peer) ?? this.#add(peer, nowMs);
@@ -68,7 +68,7 @@ export class LinkWatch {
     if (link.isNeighbor) this.#agree(link, nowMs);
   }
 
-  /** Looks at all links if it is time. Returns the silent neighbours. */
+  /** Checks all links if a check is due. Returns the silent neighbours. */
   look(outputs: MembershipOutput[], nowMs: number): string[] {
     if (nowMs < this.nextAtMs) return [];
     // A node that has stalled could not read pings, so their absence says nothing about the other end.
@@ -119,7 +119,10 @@ export class LinkWatch {
     link.isRepaired = false;
   }
 
-  /** A neighbour takes the place of a peer that is none. Gossip limits the number of neighbours. */
+  /**
+   * Adds a link. At the limit, it replaces the link of a peer that is not a neighbour. Gossip itself limits the number
+   * of neighbours.
+   */
   #add(peer: string, nowMs: number): Link {
     if (this.#links.size >= MAX_LINKS) {
       const [stranger] = [...this.#links].find(([, link]) => !link.isNeighbor) ?? [];

@@ -1,10 +1,10 @@
 /**
- * The rule of which members a node must list. It lists exactly the live members of its own mesh, and of the meshes that it observes.
- * Everything that judges directories from outside asks here.
+ * Defines which members a node must list: exactly the live members of its own mesh, and of the meshes that it observes.
+ * All code that checks directories from outside uses this definition.
  */
 export interface Lister {
   readonly mesh: string;
-  /** Other meshes whose members it lists too. */
+  /** The other meshes whose members the node also lists. */
   readonly observes?: readonly string[] | "all";
 }
 
@@ -13,7 +13,7 @@ export interface ListedMember {
   readonly mesh: string;
 }
 
-/** The ids in a directory: a set, or a map by id. `has` may say no to one that is listed by an old record. */
+/** The ids in a directory, as a set or as a map by id. `has` may return false for an id whose record is outdated. */
 export type Listing = Pick<ReadonlySet<string>, "size" | "has" | "keys">;
 
 export function mustList({ mesh, observes = [] }: Lister, member: Pick<ListedMember, "mesh">): boolean {
@@ -34,7 +34,10 @@ export function compareListing<M extends ListedMember>(
   };
 }
 
-/** Whether the comparison finds nothing. Stops at the first member that is missing: large meshes that are far from whole are asked quickly. */
+/**
+ * Whether the listing has no missing and no surplus members. It stops at the first missing member, so it is fast for a
+ * large mesh that has not converged yet.
+ */
 export function listsExactly(lister: Lister, listing: Omit<Listing, "keys">, live: readonly ListedMember[]): boolean {
   let wanted = 0;
   for (const member of live) {

@@ -10,7 +10,7 @@ test.each<[number | undefined, number | undefined, LoadClass | undefined, LoadCl
   [0.1, 0.7, undefined, "high"],
   [0.95, 0.1, undefined, "full"],
   [3, 0, "idle", "full"],
-  // Held inside the band, left below it.
+  // Between the two thresholds, the class stays as it was. Below the lower threshold, it drops.
   [0.2, 0, "normal", "normal"],
   [0.2, 0, "idle", "idle"],
   [0.14, 0, "normal", "idle"],
@@ -20,7 +20,7 @@ test.each<[number | undefined, number | undefined, LoadClass | undefined, LoadCl
   [0.86, 0, "full", "full"],
   [0.84, 0, "full", "high"],
   [0, 0, "full", "idle"],
-  // One figure is enough; none changes nothing.
+  // One of the two figures is enough. Without any figure, the class stays as it was.
   [undefined, 0.8, "idle", "high"],
   [0.8, undefined, "idle", "high"],
   [undefined, undefined, "high", "high"],

@@ -1,15 +1,16 @@
 /**
- * The load class says in four steps how busy a node is. The larger share of the CPU and memory budgets decides. The limit for a step down is lower
- * than that for the step up. Otherwise a node at a limit would publish again and again.
+ * The load class says in four steps how busy a node is. It depends on the used fraction of the CPU budget or of the
+ * memory budget, whichever is higher. The threshold for leaving a class is lower than the threshold for entering it.
+ * Otherwise a node near a threshold would keep changing its class and republishing its record.
  */
 import type { LoadClass } from "../wire/record.js";
 
 const ORDER: readonly LoadClass[] = ["idle", "normal", "high", "full"];
-/** The shares of the budget at which a class begins and ends. */
+/** The fractions of the budget at which a node enters and leaves each class. */
 const ENTER = [0, 0.25, 0.7, 0.95] as const;
 const LEAVE = [0, 0.15, 0.6, 0.85] as const;
 
-/** The shares are undefined if unknown. If both are, the class stays as it is. */
+/** Pass undefined for an unknown share. If both shares are unknown, the class stays as it is. */
 export function nextLoadClass(
   cpuShare: number | undefined,
   ramShare: number | undefined,

@@ -11,30 +11,32 @@ import { DirectoryDigest, type Hash } from "./directory-digest.js";
 import type { DirectoryEntry } from "./types.js";
 
 export interface Member {
-  /** The same string for as long as the member is remembered. Each record brings another copy. */
+  /** The member's id. This one string is reused, so that the copies of the id in later records can be freed. */
   readonly id: string;
   signed: SignedRecord;
   receivedAtMs: number;
   firstSeenAtMs: number;
-  /** The member has connected to this node and proven its key. */
+  /** True if the member has connected to this node and proven its key. */
   proven: boolean;
-  /** Its position in `#list`. */
+  /** The member's index in `#list`. */
   at: number;
-  /** Undefined if it is not suspected. */
+  /** The time at which the suspicion began. Undefined if the member is not suspected. */
   suspectedSinceMs: number | undefined;
 }
 
-/** Nodes that connected before their record came. */
+/** The maximum number of remembered nodes that have proven their key before their record arrived. */
 const MAX_PROVEN_AHEAD = 1_024;
 const DRAWS_PER_SAMPLE = 8;
 
 export class Members {
   readonly #byId = new Map<string, Member>();
-  /** The same members, for random choices. */
+  /** The members of `#byId` as an array, for choosing members at random. */
   readonly #list: Member[] = [];
   readonly #digest: DirectoryDigest;
   readonly #provenAhead = new Set<string>();
-  /** Ids that have not proven their key, the newest last. Filled when room is needed. */
+  /**
+   * The members that have not proven their key, the newest last. The list is built only when a member must be evicted.
+   */
   #evictable: string[] = [];
   #suspected = 0;
 
@@ -89,14 +91,14 @@ export class Members {
     this.#digest.toggle(signed.record);
     if (signed.record.generation !== record.generation) {
       member.firstSeenAtMs = nowMs;
-      // The suspicion was about the former process.
+      // The member has restarted, so any suspicion was about its previous process.
       this.clearSuspicion(member);
     }
     member.signed = signed;
     member.receivedAtMs = receivedAtMs;
   }
 
-  /** Removes this very member, not another one with the same id. */
+  /** Removes a member. Does nothing if the table now holds a different object for the same id. */
   remove(member: Member): void {
     const { record } = member.signed;
     if (this.#byId.get(record.id) !== member) return;
@@ -111,7 +113,7 @@ export class Members {
     if (member.suspectedSinceMs !== undefined) this.#suspected--;
   }
 
-  /** Returns false if it is suspected already. */
+  /** Returns false if the member is already suspected. */
   suspect(member: Member, nowMs: number): boolean {
     if (member.suspectedSinceMs !== undefined) return false;
     member.suspectedSinceMs = nowMs;
@@ -119,7 +121,7 @@ export class Members {
     return true;
   }
 
-  /** Returns false if it was not suspected. */
+  /** Returns false if the member was not suspected. */
   clearSuspicion(member: Member): boolean {
     if (member.suspectedSinceMs === undefined) return false;
     member.suspectedSinceMs = undefined;
@@ -128,7 +130,8 @@ export class Members {
   }
 
   /**
-   * Chooses up to `count` random members that `accept` takes. If most random draws fail, it looks at all members instead.
+   * Chooses up to `count` random members for which `accept` returns true. If too many random draws fail, it scans all
+   * members instead.
    */
   sample(count: number, random: () => number, accept: (member: Member) => boolean): Member[] {
     const drawn = new Set<Member>();
@@ -165,8 +168,8 @@ export class Members {
   }
 
   /**
-   * The member that is removed for a newcomer when the directory is full: the newest one that never connected. Invented ids thus displace one
-   * another. Undefined if all members have connected.
+   * Returns the member to evict from a full directory, which is the newest member that has never connected. So invented
+   * ids evict only each other. Returns undefined if all members have connected.
    */
   victim(self: string): Member | undefined {
     if (this.#evictable.length === 0) {
@@ -180,13 +183,13 @@ export class Members {
     }
   }
 
-  /** A newcomer has taken the place of a removed member. It is the next to be removed. */
+  /** Makes a newcomer that has replaced an evicted member the next candidate for eviction. */
   markEvictable(id: string): void {
     this.#evictable.push(id);
   }
 }
 
-/** A member as users see it. */
+/** Converts a member to the directory entry that users see. */
 export function entryOf(member: Member): DirectoryEntry {
   const { id, signed } = member;
   const { record } = signed;

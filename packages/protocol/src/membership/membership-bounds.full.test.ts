@@ -1,4 +1,4 @@
-/** The bounds of `membership-bounds.test.ts` at their real size. */
+/** Runs the checks of `membership-bounds.test.ts` at full size. */
 import { expect, test } from "vitest";
 import {
   expectWithinCaps,
@@ -16,7 +16,7 @@ import { makeTopic } from "./testing/topic.js";
 
 test("A membership keeps its limits in a hundred random runs", () => {
   const seen = playAnything(100);
-  // The random events must reach most of the outputs.
+  // The random events must trigger most kinds of output.
   for (const kind of [
     "broadcast",
     "ping",

@@ -1,4 +1,7 @@
-/** Limits of memory and of processor time under random events and floods. `membership-bounds.full.test.ts` has more and larger runs. */
+/**
+ * Tests the limits of memory and CPU time under random events and floods. `membership-bounds.full.test.ts` has more and
+ * larger runs.
+ */
 import { expect, test } from "vitest";
 import {
   floodWithEverything,

@@ -1,4 +1,4 @@
-/** What goes into the membership of a topic and what comes out of it, as data. The rules are in membership.ts. */
+/** The inputs and outputs of the membership state machine, as plain data. The machine itself is in membership.ts. */
 
 import type { GossipInput } from "../gossip/events.js";
 import type { SignedRecord } from "../wire/envelope.js";
@@ -11,16 +11,16 @@ import type { DirectoryChange } from "./types.js";
 export type MembershipEvent =
   /** The topic is open. A member publishes its first record. */
   | { readonly kind: "boot" }
-  /** The member leaves. It publishes nothing after this. */
+  /** This node leaves the mesh. It publishes nothing after its leave. */
   | { readonly kind: "leaving" }
   /** The node's own addresses, version or status have changed. */
   | { readonly kind: "changed" }
   | { readonly kind: "load-class"; readonly loadClass: LoadClass }
-  /** Another charter applies: some members may no longer belong to the mesh. */
+  /** A new charter is in force, so some members may no longer belong to the mesh. */
   | { readonly kind: "charter" }
-  /** Where the mesh may be found if all neighbours are gone. */
+  /** Sets the seeds through which the node can find the mesh again if it loses all neighbours. */
   | { readonly kind: "seeds"; readonly targets: readonly HealingTarget[] }
-  /** `foreign`: a peer of another implementation, which has no directory and answers no probes. */
+  /** `foreign` means that the peer runs another implementation, which has no directory and answers no probes. */
   | { readonly kind: "neighbor-up"; readonly peer: string; readonly foreign?: boolean }
   | { readonly kind: "neighbor-down"; readonly peer: string }
   /** The peer has sent a ping as a neighbour. */
@@ -28,7 +28,10 @@ export type MembershipEvent =
   | { readonly kind: "broadcast"; readonly content: Uint8Array; readonly deliveredBy: string }
   /** A peer has sent an obituary directly. */
   | { readonly kind: "obituary"; readonly obituary: Obituary; readonly from: string }
-  /** A peer asks whether this node can reach another one. A `reply` with this number follows within the budget. */
+  /**
+   * A peer asks whether this node can reach a suspect. The machine outputs a `reply` with the same `ask` number within
+   * `budgetMs`.
+   */
   | {
       readonly kind: "asked";
       readonly ask: number;
@@ -43,51 +46,57 @@ export type MembershipEvent =
       readonly accusation: Accusation;
       readonly reply: IndirectReply;
     }
-  /** How a `try` ended: the peer gave a sign of life `heardAgoMs` ago, or none. */
+  /** The result of a `try`. `heardAgoMs` is the time since the peer's last sign of life, or undefined without any. */
   | { readonly kind: "tried"; readonly ask: number; readonly heardAgoMs?: number | undefined }
-  /** A `dial` has succeeded. `shared`: the peer has our topic. `observer`: it belongs to another mesh. */
+  /**
+   * A `dial` has succeeded. `shared` means that the peer has joined this mesh's topic. `observer` means that the peer
+   * is a member of another mesh.
+   */
   | { readonly kind: "contacted"; readonly peer: string; readonly shared: boolean; readonly observer?: boolean }
   | { readonly kind: "dial-failed"; readonly peer: string }
-  /** What a sync brought, one by one. */
+  /** A sync has delivered one record. */
   | { readonly kind: "synced-record"; readonly signed: SignedRecord; readonly ageMs: number }
-  /** `ageMs`: since it took effect on the other side. */
+  /** A sync has delivered an obituary. `ageMs` is the time since the obituary took effect at the sender. */
   | { readonly kind: "synced-obituary"; readonly obituary: Obituary; readonly from: string; readonly ageMs: number }
-  /** A sync has ended. Either side may have opened it. `apart`: how many records were new to one of the sides. */
+  /** A sync has ended, whichever side opened it. `apart` is the number of records that were new to either side. */
   | { readonly kind: "synced"; readonly peer: string; readonly ok: boolean; readonly apart: number }
   | { readonly kind: "tick" };
 
 export type MembershipOutput =
   | { readonly kind: "broadcast"; readonly content: Uint8Array }
-  /** `dial`: connect first if there is no connection. `asNeighbor`: the peer must see that this node holds the link. */
+  /**
+   * Ping the peer. With `dial`, connect first if necessary. With `asNeighbor`, the ping tells the peer that this node
+   * considers it a neighbour.
+   */
   | { readonly kind: "ping"; readonly peer: string; readonly dial: boolean; readonly asNeighbor: boolean }
-  /** Ask the helper whether it can reach the accused, and hand in the answer as `answered`. */
+  /** Ask the helper whether it can reach the accused, and report the answer with the event `answered`. */
   | { readonly kind: "ask"; readonly helper: string; readonly accusation: Accusation; readonly budgetMs: number }
-  /** Ping the peer until it answers or the budget is used up, then hand in `tried`. */
+  /** Ping the peer until it answers or the budget is used up, then report the event `tried`. */
   | { readonly kind: "try"; readonly ask: number; readonly peer: string; readonly budgetMs: number }
   /** The answer to `asked`. */
   | { readonly kind: "reply"; readonly ask: number; readonly reply: IndirectReply }
   /** Send an obituary directly. */
   | { readonly kind: "tell"; readonly peer: string; readonly obituary: Obituary }
-  /** Sync with the peer, and hand in `synced`. */
+  /** Sync with the peer, then report the event `synced`. */
   | { readonly kind: "sync"; readonly peer: string }
-  /** Connect, and hand in `contacted` or `dial-failed`. */
+  /** Connect to the target, then report the event `contacted` or `dial-failed`. */
   | { readonly kind: "dial"; readonly target: HealingTarget }
   | Extract<GossipInput, { readonly kind: "replenish" | "repair" | "contacts" }>
-  /** Join the topic through this peer. `protectMs`: how long it is protected from eviction. */
+  /** Join the topic through this peer, and protect the peer from eviction for `protectMs`. */
   | { readonly kind: "join"; readonly peer: string; readonly protectMs?: number }
-  /** Gossip's `drop`. `cut`: close the connections, too. */
+  /** Pass `drop` to gossip, which ends the link to the peer. If `cut` is true, also close the peer's connections. */
   | { readonly kind: "drop"; readonly peer: string; readonly cut: boolean }
-  /** The peer is gone: gossip's `peer-lost`. `cut`: close the connections, too. */
+  /** Pass `peer-lost` to gossip, because the peer is gone. If `cut` is true, also close the peer's connections. */
   | { readonly kind: "forget"; readonly peer: string; readonly cut: boolean }
   /** A contact turned out to belong to another mesh. */
   | { readonly kind: "mismatch"; readonly peer: string }
-  /** Another process that started earlier uses the same identity. This one has to stop. */
+  /** Another process that started earlier uses the same identity. This process has to stop. */
   | { readonly kind: "duplicate-identity"; readonly bootNonce: string }
   /** The directory has changed. */
   | { readonly kind: "change"; readonly change: DirectoryChange };
 
 export interface MembershipDecision {
   readonly outputs: readonly MembershipOutput[];
-  /** Hand in a tick at this time, unless a later decision moves it. */
+  /** The driver has to send the event `tick` at this time, unless a later decision changes the time. */
   readonly nextAtMs: number;
 }

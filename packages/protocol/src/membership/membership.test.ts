@@ -7,7 +7,7 @@ import { testId } from "./testing/records.js";
 import { testObituary, testSignedBy, testSigner, testVerify, testWitness } from "./testing/signatures.js";
 import { everybodyAnswers, forged, makeTopic, nobodyReaches, of, type Topic } from "./testing/topic.js";
 
-/** In order, so that the first one pings the others. */
+/** The ids are sorted, so that SELF has the lowest id and is therefore the end that sends the pings. */
 const IDS = Array.from({ length: 12 }, (_, number) => testId(number)).sort();
 const [SELF, PEER, ISSUER, WITNESS, HELPER] = IDS as [string, string, string, string, string];
 const STRANGER = testId(77);
@@ -21,7 +21,7 @@ const news = (issuer: string, buried: readonly string[] = [], mesh = "mesh1") =>
   signMerged({ mesh, issuer, contact: STRANGER, nonce: 1, buried: buriedBitmap(buried) }, testSigner(issuer)).bytes;
 const lives = (topic: Topic, id: string) => topic.machine.directory.get(id) !== undefined;
 
-/** What makes a member speak. */
+/** The events that make a member publish its record. */
 const REASONS_TO_SPEAK: readonly MembershipEvent[] = [
   { kind: "changed" },
   { kind: "load-class", loadClass: "high" },
@@ -321,7 +321,7 @@ describe("Neighbours of another implementation", () => {
 });
 
 describe("Healing", () => {
-  /** A node without neighbours that has lost PEER, and finds it. */
+  /** Returns a node without neighbours that has lost PEER, and has then found it again. */
   function found(): Topic {
     const topic = makeTopic({ self: SELF, members: IDS });
     for (const accused of [PEER, HELPER])

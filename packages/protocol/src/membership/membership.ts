@@ -1,18 +1,19 @@
 /**
- * The membership of one mesh, as one node sees it. Events and the time go in; what to send, dial and join comes out. Real and simulated nodes
- * run the same machine.
+ * The membership of one mesh, as one node sees it. This state machine takes events and the time as input, and outputs
+ * what to send, dial and join. Real and simulated nodes run the same machine.
  *
  * | part | question |
  * | --- | --- |
  * | directory.ts | Which members are there? |
- * | own-record.ts | When does this node speak about itself? |
+ * | own-record.ts | When does this node publish its record? |
  * | link-watch.ts | Are the neighbours alive? |
  * | examinations.ts | Is this member dead? |
  * | testimony.ts | What do we answer when others ask about a member? |
  * | sync-schedule.ts | When are directories compared? |
  * | neighbor-supply.ts, healing.ts | How does the mesh stay in one piece? |
  *
- * docs/membership.md explains them together. Owner: MeshPeer, one per topic. Bounds: those of the parts.
+ * docs/membership.md explains how the parts work together. Owner: MeshPeer, one per topic. Bounds: each part has its
+ * own.
  */
 
 import { EXAMINATION_MS, LIFE_SIGN_MS, STALL_MS } from "../detection-times.js";
@@ -44,34 +45,45 @@ import { Testimony } from "./testimony.js";
 import { tombstoneAnswer } from "./tombstones.js";
 import type { DirectoryChange, DirectoryEntry } from "./types.js";
 
-/** What a driver gives to the membership of a topic: identity, key, hash, randomness, and what the transport knows about peers. */
+/**
+ * The driver provides the node's identity and key, a hash function, randomness, and what the transport knows about
+ * peers.
+ */
 export interface MembershipOptions extends DirectoryOptions {
   readonly role: "member" | "observer";
-  /** 0 to 1. */
+  /** Returns a random number from 0 to 1. */
   readonly random: () => number;
   readonly verify: (id: string, message: Uint8Array, signature: Uint8Array) => boolean;
-  /** When a connected peer last gave a sign of life. Undefined without a connection. */
+  /** Returns the time of a peer's last sign of life, or undefined if the peer is not connected. */
   readonly lastHeardMs: (peer: string) => number | undefined;
-  /** How long it takes to connect to this peer, judging by recent dials. 0 if there is a connection. */
+  /** Estimates from recent dials how long connecting to this peer takes. Returns 0 if the peer is connected. */
   readonly connectMs?: ((peer: string) => number) | undefined;
-  /** What a neighbour is to this topic. Undefined while the connection is being made. By default all are members. */
+  /**
+   * Returns a neighbour's role in this topic, or undefined while it is still connecting. By default, all neighbours are
+   * members.
+   */
   readonly roleOf?: ((peer: string) => NeighborRole | undefined) | undefined;
   readonly gossipIntervalMs?: number | undefined;
-  /** For members: their key, and what their record says. */
+  /** The key and the content of this node's record. Only members have them. */
   readonly own?: Omit<OwnRecordOptions, "id" | "mesh" | keyof PublicationOptions>;
   /** Simulations read the same bytes many times. They can replace the decoder by a cached one. */
   readonly decode?: (content: Uint8Array) => Broadcast;
 }
 
 const NEVER = Number.POSITIVE_INFINITY;
-/** Members offered to gossip as contacts for rejoining. */
+/** The maximum number of members that are offered to gossip as contacts for rejoining. */
 const MAX_CONTACTS = 16;
 const EXPIRE_EVERY_MS = 5_000;
-/** After a stall, newer records may still wait in the sockets, or come with the syncs of new neighbours. */
+/**
+ * After a stall, expiry pauses for this long, because newer records may still wait in the sockets or arrive by sync.
+ */
 const CATCH_UP_MS = 15_000;
-/** Until then an obituary from a sync is news, like a broadcast that was missed. */
+/** An obituary that arrives by sync and is younger than this is treated like a fresh broadcast. */
 const NEWS_MS = 5_000;
-/** A broadcast takes less. A record that is older when a sync brings it has missed this node, and maybe its neighbours. */
+/**
+ * A broadcast normally arrives within this time. If a sync delivers an older record, the record's broadcast has missed
+ * this node, and perhaps its neighbours too.
+ */
 const LATE_AFTER_MS = 2_000;
 /** A new node publishes its record after its first sync, or at the latest after this time. */
 const INTRODUCTION_MS = 5_000;
@@ -80,9 +92,9 @@ const ANSWERS_TO_BURIED = 3;
 
 interface ObituarySource {
   readonly isNews: boolean;
-  /** Since it took effect elsewhere. */
+  /** The time since the obituary took effect at the node that sent it. */
   readonly ageMs: number;
-  /** The peer that handed it over. Unknown for broadcasts. */
+  /** The peer that sent the obituary directly. Undefined for a broadcast. */
   readonly from?: string;
 }
 
@@ -99,7 +111,7 @@ export class Membership implements HealingView {
   readonly #healing: Healing;
   readonly #neighbors = new Set<string>();
   readonly #foreign = new Set<string>();
-  /** Members that the other side of the current syncs considers dead. */
+  /** The members that the partners of the current syncs consider dead. */
   readonly #deadElsewhere = new Set<string>();
   /** Whether the current syncs brought something that broadcasts have missed. */
   #hasMissed = false;
@@ -138,7 +150,7 @@ export class Membership implements HealingView {
     this.#healing = new Healing(random);
   }
 
-  /** The version of the node's own record. The sequence is 0 before the first one. */
+  /** The version of this node's record. The sequence is 0 until the first record is published. */
   get version(): { readonly generation: number; readonly sequence: number } {
     return { generation: this.#own?.generation ?? 0, sequence: this.#own?.sequence ?? 0 };
   }
@@ -282,7 +294,7 @@ export class Membership implements HealingView {
     const isFirst = this.#neighbors.size === 0;
     this.#neighbors.add(peer);
     this.directory.markProven(peer);
-    // Records that were published without neighbours reached nobody.
+    // Publish again for the first neighbour, because the records that were published before reached nobody.
     if (isFirst) this.#own?.publication.within(INTRODUCTION_MS, nowMs);
     this.#isIntroduced = this.#isIntroduced && !isFirst;
     if (isForeign) this.#foreign.add(peer);
@@ -306,14 +318,17 @@ export class Membership implements HealingView {
     this.#viewChanged(nowMs);
   }
 
-  /** Neighbours or members have come or gone. */
+  /** Tells the other parts that the neighbours or the members have changed. */
   #viewChanged(nowMs: number): void {
     this.#own?.publication.live(this.live);
     this.#supply.changed(this.#neighbors, nowMs);
     this.#healing.changed(this, nowMs);
   }
 
-  /** Neighbours with a directory. If all are foreign, a member that is no neighbour. */
+  /**
+   * Returns the neighbours that have a directory. If all neighbours run another implementation, returns one random
+   * member instead.
+   */
   #syncPartners(): readonly string[] {
     const partners = [...this.#neighbors].filter((peer) => !this.#foreign.has(peer));
     const isAmongForeign = partners.length === 0 && this.hasNeighbors;
@@ -341,13 +356,17 @@ export class Membership implements HealingView {
     if (outcome.kind === "self-conflict") this.#conflict(outcome.generation, record, nowMs);
     else if (outcome.kind === "buried") this.#answerBuried(record.id, source.deliveredBy === record.id);
     else if (outcome.kind === "accepted-new") {
-      // A node whose neighbours are all foreign has nobody to sync with. It asks the first members that it hears of.
+      // If all neighbours run another implementation, the node cannot sync with them. It syncs with the first members
+      // that it hears of instead.
       if (this.#foreign.size > 0 && this.#foreign.size === this.#neighbors.size) this.#syncs.plan(record.id, 0, nowMs);
     } else if (outcome.kind === "accepted-newer") this.#examinations.published(record.id, carriedAge(source));
     this.#collect(nowMs);
   }
 
-  /** Somebody shows the record of a member that left or died. Everybody hears of a leave, the accused of an obituary. */
+  /**
+   * Answers an outdated record of a member that has left or died. A stored leave is broadcast again. A stored obituary
+   * is sent only to the accused member, which can then refute it.
+   */
   #answerBuried(id: string, isFromItself: boolean): void {
     const tombstone = this.directory.tombstoneOf(id);
     const answer = tombstone && tombstoneAnswer(tombstone);
@@ -357,7 +376,10 @@ export class Membership implements HealingView {
     else this.#outputs.push({ kind: "tell", peer: id, obituary: decodeObituary(answer) });
   }
 
-  /** Another node says that a member is dead. `isNews`: it has only just died, so the obituary takes effect if it is proven. */
+  /**
+   * Handles an obituary from another node. `isNews` means that the death is recent, so a proven obituary takes effect
+   * at once.
+   */
   #hear(obituary: Obituary, { isNews, ageMs, from }: ObituarySource, nowMs: number): void {
     const { accused } = obituary;
     const standing = standingOf(obituary, this.directory, from);
@@ -380,8 +402,9 @@ export class Membership implements HealingView {
   }
 
   /**
-   * Old broadcasts arrive after a stall of this node, and after a split. In the second case the signers have just come back, too recently to have
-   * examined the accused since then.
+   * Whether a broadcast obituary may be outdated because it was delayed. That happens after a stall of this node, and
+   * after a network split. A split is recognized by signers that have rejoined too recently to have examined the
+   * accused since then.
    */
   #hasWaited({ issuer, witness = issuer }: Obituary, nowMs: number): boolean {
     const listedAtMs = ({ id }: ObituarySigner) => this.directory.get(id)?.firstSeenAtMs ?? nowMs;
@@ -463,7 +486,7 @@ export class Membership implements HealingView {
     this.#deadElsewhere.clear();
   }
 
-  /** Tells the mesh that `contact` was found again, and which members one of the sides considers dead. */
+  /** Tells the mesh that `contact` was found again, and which members either side of the split considers dead. */
   #announce(contact: string): void {
     const { mesh, self } = this.#options;
     const buried = buriedBitmap([...this.directory.deadIds(), ...this.#deadElsewhere]);
@@ -524,7 +547,7 @@ export class Membership implements HealingView {
       case "left":
         this.#healing.left(targetOf(change.entry));
         this.#examinations.end(id);
-        // Its goodbye to this node may be lost.
+        // Tell gossip that the member is gone, because the member's own Disconnect may have been lost.
         this.#outputs.push({ kind: "forget", peer: id, cut: false });
         break;
       case "updated":

@@ -7,7 +7,10 @@ import { testId } from "./testing/records.js";
 const IDS = Array.from({ length: 30 }, (_, number) => testId(number));
 const MINUTE_MS = 60_000;
 
-/** The members that a node offers to gossip within this time. It has `count` neighbours in a mesh of `size`, itself included. */
+/**
+ * Returns the members that a node offers to gossip until `untilMs`. The node has `count` neighbours in a mesh of `size`
+ * nodes.
+ */
 function offers(count: number, size: number, untilMs: number, options: Partial<NeighborSupplyOptions> = {}) {
   const random = new Random(1).next;
   const sample = (_: number, draw: () => number, accept: (id: string) => boolean) => {

@@ -1,10 +1,12 @@
 /**
- * Offers gossip more members if a node has few of them as neighbours. Gossip asks them politely, so no other neighbour has to go.
+ * Offers members of the directory to gossip as possible neighbours, if the node has too few. Gossip asks them with low
+ * priority, so they evict none of their own neighbours.
  *
- * A node with fewer than three members as neighbours offers eight others after 1, 2, 4, … 64 s. Gossip alone may know too few: if all nodes joined
- * through one and that one dies, the survivors know no others.
+ * A node with fewer than three members as neighbours offers eight other members after 1, 2, 4, … 64 s. This is needed
+ * because gossip alone may know too few peers. For example, if all nodes joined through one seed and that seed dies,
+ * the survivors may know no other peer.
  *
- * Pure. Owner: Membership.
+ * The class does no I/O. Owner: Membership.
  */
 import type { NeighborRole } from "../gossip/active-view.js";
 import type { Directory } from "./directory.js";
@@ -18,10 +20,10 @@ const OFFERED = 8;
 
 export interface NeighborSupplyOptions {
   readonly members: Directory;
-  /** How many members an observer needs as neighbours: it has few places. */
+  /** The number of member neighbours that is enough. An observer sets a lower number, because it has few slots. */
   readonly enough?: number;
   readonly random: () => number;
-  /** Undefined while the connection is being made. */
+  /** Returns a neighbour's role, or undefined while the neighbour is still connecting. */
   readonly roleOf: (peer: string) => NeighborRole | undefined;
 }
 
@@ -34,7 +36,7 @@ export class NeighborSupply {
     this.#options = options;
   }
 
-  /** To be called when a neighbour or a member has come or gone. */
+  /** Call this whenever the neighbours or the members change. */
   changed(neighbors: ReadonlySet<string>, nowMs: number): void {
     if (this.#isEnough(neighbors)) {
       this.#attempts = 0;

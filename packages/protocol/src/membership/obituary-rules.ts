@@ -1,12 +1,13 @@
 /**
- * Rules for declaring a member dead. An obituary needs the signatures of two members that failed to reach the accused: its issuer and a witness.
- * The obituary ends the version of the accused that it names, and all older ones.
+ * Rules for declaring a member dead. An obituary needs the signatures of two members that failed to reach the accused:
+ * its issuer and a witness. The obituary invalidates the accused's records up to the version that it names.
  *
  * | standing | when | what the receiver does |
  * | --- | --- | --- |
- * | proven | Both signers are live members here. One is enough if no third member could sign. | It removes the accused. |
- * | claimed | A signer, or the node that handed it over, is or was a member here. | It examines the accused itself. |
- * | void | Otherwise, or if the version is far ahead of the known one. | It ignores the obituary. |
+ * | proven | Both signers are live members. One signer is enough if no third member could sign. | It removes the
+ * accused. |
+ * | claimed | A signer, or the node that sent the obituary, is or was a member. | It examines the accused itself. |
+ * | void | Neither case applies, or the version is far ahead of the known version. | It ignores the obituary. |
  *
  * The signatures themselves are verified by wire/obituary.ts.
  */
@@ -15,11 +16,14 @@ import { compareVersions, type RecordVersion } from "../wire/version-order.js";
 import type { Tombstone } from "./tombstones.js";
 
 /**
- * How many starts a node may have forgotten after it was restored from a backup. Without a limit, two colluding members
- * could name a version that the accused can never exceed.
+ * How far an obituary's generation may be ahead of the known generation. A node that was restored from a backup may
+ * have forgotten that many restarts. Without a limit, two colluding members could name a version that the accused can
+ * never exceed.
  */
 export const MAX_GENERATIONS_AHEAD = 1_024;
-/** Records that a node may have missed: at one every 2 s, those of half an hour. */
+/**
+ * How far an obituary's sequence may be ahead of the known sequence. At one record every 2 s, this covers half an hour.
+ */
 const MAX_SEQUENCE_AHEAD = 1_024;
 
 export type ObituaryStanding = "proven" | "claimed" | "void";
@@ -51,6 +55,6 @@ export function standingOf(obituary: Obituary, directory: KnownMembers, from?: s
 export function versionToExceed(accused: RecordVersion, own: RecordVersion): RecordVersion {
   if (compareVersions(accused, own) <= 0) return own;
   const isOwnLife = accused.generation === own.generation && accused.sequence <= own.sequence + MAX_SEQUENCE_AHEAD;
-  // The obituary names a life that this node has forgotten.
+  // If the obituary names a version that this process cannot have published, move on to a new generation.
   return isOwnLife ? accused : { generation: accused.generation + 1, sequence: 0 };
 }

@@ -19,7 +19,7 @@ interface Process {
   readonly neighbors?: readonly string[];
 }
 
-/** A process with this identity. `kept` is what its identity file says. */
+/** Simulates a process with this identity. `kept` stands for the content of its identity file. */
 function start({ startedAtMs = 1_000, bootNonce = NONCE, generation = 1, relayUrl, neighbors = [] }: Process = {}) {
   const kept = { generation };
   const unpublished: unknown[] = [];
@@ -93,7 +93,7 @@ test("A version is never used twice, whatever happens", () => {
         expect(compareVersions(signed.record, last)).toBeGreaterThan(0);
         last = signed.record;
       }
-      // A restart takes a higher generation than all of this process.
+      // The current generation must be stored, so that a restart gets a higher generation than this process has used.
       expect(kept.generation).toBe(own.generation);
     }),
   );

@@ -29,12 +29,12 @@ export interface OwnRecordOptions extends PublicationOptions {
   readonly mesh: string;
   readonly bootNonce: string;
   readonly generation: number;
-  /** Takes and stores the next generation, but at least this one. */
+  /** Stores and returns the next generation, which is at least `atLeast`. */
   readonly nextGeneration: (atLeast: number) => number;
   readonly describe: () => RecordDescription;
-  /** 64 bytes of Ed25519. */
+  /** Returns an Ed25519 signature of 64 bytes. */
   readonly sign: (message: Uint8Array) => Uint8Array;
-  /** The record cannot be published as it is. The mesh keeps the last one. */
+  /** Called if the record cannot be published. The mesh then keeps the previous record. */
   readonly unpublishable: (error: unknown) => void;
 }
 
@@ -65,12 +65,12 @@ export class OwnRecord {
     return this.#generation;
   }
 
-  /** 0 until the first record. */
+  /** The sequence of the last record, or 0 before the first record. */
   get sequence(): number {
     return this.#sequence;
   }
 
-  /** Between the first record and the leave. */
+  /** True from the first record until the node leaves. */
   get isPublishing(): boolean {
     return this.#state === "publishing";
   }
@@ -85,7 +85,7 @@ export class OwnRecord {
     return this.publish("alive", nowMs);
   }
 
-  /** Nothing is published after this. */
+  /** Returns the last record, which says that the node leaves. Nothing is published after it. */
   leave(nowMs: number): SignedRecord | undefined {
     if (this.#state === "left") return undefined;
     this.#state = "publishing";
@@ -99,19 +99,19 @@ export class OwnRecord {
     this.#loadClass = loadClass;
   }
 
-  /** A neighbour has come or gone. */
+  /** Schedules a new record if the last record lists fewer than half of the current neighbours. */
   neighborsChanged(neighbors: ReadonlySet<string>, nowMs: number): void {
     const known = this.#declared.filter((id) => neighbors.has(id)).length;
     if (2 * known < neighbors.size) this.publication.neighborsChanged(nowMs);
   }
 
-  /** The next record gets a higher version than this one. */
+  /** Schedules a record with a higher version than `version`, in order to refute an obituary. */
   exceed(version: RecordVersion, nowMs: number): void {
     if (compareVersions(version, this.#toExceed) > 0) this.#toExceed = { ...version };
     this.publication.refute(nowMs);
   }
 
-  /** The record of this moment. Undefined before the boot and after the leave. */
+  /** Creates and signs the next record. Returns undefined before the boot and after the leave. */
   publish(status: NodeRecord["status"], nowMs: number): SignedRecord | undefined {
     if (!this.isPublishing) return undefined;
     const last = versionToExceed(this.#toExceed, this);
@@ -120,7 +120,7 @@ export class OwnRecord {
     this.#sequence++;
     const { id, mesh, bootNonce, describe, sign, unpublishable } = this.#options;
     const described = describe();
-    // Everybody keeps the leave for a day. Without the neighbours it is half as long.
+    // A leave omits the neighbours, which halves its size. That matters because every member stores it for a day.
     const neighbors = status === "leaving" ? [] : described.neighbors;
     this.#declared = [...neighbors];
     const record: NodeRecord = {
@@ -146,9 +146,12 @@ export class OwnRecord {
     }
   }
 
-  /** Another process uses this id, in this generation or a higher one. Returns true if this process has to stop. */
+  /**
+   * Handles a record of another process that uses this node's id, with the same or a higher generation. Returns true if
+   * this process has to stop.
+   */
   conflict(generation: number, other: NodeRecord, nowMs: number): boolean {
-    // Several neighbours may tell the same news before the next record answers it.
+    // Count each conflict once. Several neighbours may deliver the same record before this node has answered it.
     const isNews = this.#generation < generation;
     if (isNews) this.#begin(generation);
     this.publication.refute(nowMs);
@@ -164,7 +167,9 @@ export class OwnRecord {
     this.#generation = this.#options.nextGeneration(Math.min(generation, Number.MAX_SAFE_INTEGER));
   }
 
-  /** Both processes compare the same two starts, so exactly one of them stops. */
+  /**
+   * Whether this process started after the other process. Both make the same comparison, so exactly one of them stops.
+   */
   #isLaterThan(other: NodeRecord): boolean {
     const { startedAtMs } = this.#options.describe();
     if (startedAtMs !== other.startedAtMs) return startedAtMs > other.startedAtMs;
@@ -173,8 +178,9 @@ export class OwnRecord {
 }
 
 /**
- * Compares a received record of this node's id with its own last one. It is an echo, or comes from another process with the same key: a copied
- * data directory or a restored backup. `own` is undefined for observers and after leaving.
+ * Compares a received record that has this node's id with the node's own last record. The received record is either an
+ * echo, or comes from another process with the same key, for example from a copied data directory or a restored backup.
+ * `own` is undefined for observers and after leaving.
  */
 export function compareOwn(claim: SignedRecord, own: SignedRecord | undefined): ApplyOutcome {
   if (own === undefined) return OLDER;

@@ -3,29 +3,29 @@
  *
  * | reason | when |
  * | --- | --- |
- * | A change of addresses, version or status | at once, but `gossipIntervalMs` after the last such record |
- * | Another load class | a minute after the last record |
- * | Most neighbours are others than the last record declares | after 15 to 45 s, so that the neighbours have settled |
- * | Somebody holds the node for dead, or uses its id | at once, but at most every 0.5 s |
- * | Its first neighbour has come | after the first sync, or 5 s: earlier records reached nobody |
- * | Nothing of that | before the interval ends that the last record declares |
+ * | The addresses, version or status change | at once, but at least `gossipIntervalMs` after the last such record |
+ * | The load class changes | a minute after the last record |
+ * | Most neighbours are not listed in the last record | after 15 to 45 s, when the neighbours have settled |
+ * | Another node declares this node dead, or uses its id | at once, but at most every 0.5 s |
+ * | The node gets its first neighbour | after the first sync or after 5 s, because earlier records reached nobody |
+ * | Nothing changes | after the refresh interval that the last record declares |
  *
- * Pure. Owner: OwnRecord.
+ * The class does no I/O. Owner: OwnRecord.
  */
 import { jittered } from "./jitter.js";
 import { REFRESH_JITTER, refreshIntervalMs } from "./staleness.js";
 
-/** MESH_GOSSIP_INTERVAL_MS. */
+/** The default of MESH_GOSSIP_INTERVAL_MS. */
 const DEFAULT_GOSSIP_INTERVAL_MS = 2_000;
 const LOAD_CLASS_INTERVAL_MS = 60_000;
 const REFUTATION_GAP_MS = 500;
 const NEIGHBORS_SETTLE_MS = { least: 15_000, most: 45_000 } as const;
 
 export interface PublicationOptions {
-  /** 0 to 1. */
+  /** Returns a random number from 0 to 1. */
   readonly random: () => number;
   readonly gossipIntervalMs?: number | undefined;
-  /** MESH_STALENESS_MS. A node refreshes three times within it. */
+  /** The maximum lifetime of a record (MESH_STALENESS_MS). A node refreshes its record three times within this time. */
   readonly stalenessMs?: number | undefined;
 }
 
@@ -36,7 +36,7 @@ export class Publication {
   #lastChangeMs = Number.NEGATIVE_INFINITY;
   #hasChanged = false;
   #requestedAtMs = Number.POSITIVE_INFINITY;
-  /** The interval of the last record. Peers count its staleness from that. */
+  /** The refresh interval that the last record declared. Peers compute from it when the record expires. */
   #declaredMs = Number.POSITIVE_INFINITY;
   #jitter = 1;
 
@@ -78,7 +78,7 @@ export class Publication {
     this.#request(nowMs + delayMs, nowMs);
   }
 
-  /** The number of live members, this node included. */
+  /** Sets the number of live members, including this node. */
   live(members: number): void {
     this.#liveMembers = members;
   }

@@ -21,7 +21,7 @@ test.each([
   [1_000_000, 30_000, undefined, 360_000],
   [10_000, 30_000, 30_000, 30_000],
   [2_000, 30_000, 5_000, 5_000],
-  // The bound gives way to one refresh of the sender: it must not make a live node flap.
+  // The limit is never less than one refresh interval of the sender, or a live node would keep expiring.
   [30_000, 30_000, 30_000, 37_500],
   [1_000_000, 30_000, 30_000, 360_000],
 ])("declared %i, own %i, bound %s: stale after %i ms", (declared, own, bound, limitMs) => {

@@ -1,23 +1,29 @@
 /**
- * How often a member renews its record, and how long a record lives without that.
+ * Defines how often a member refreshes its record, and how long a record lives without a refresh.
  *
- * Each member publishes every max(120 s, 5 s × members). A node therefore receives at most one refresh every 5 s, in a mesh of any size. A record
- * lives for three of its intervals, so two broadcasts may be lost.
+ * Each member publishes every max(120 s, 5 s × members). A node therefore receives at most one refresh every 5 s, in a
+ * mesh of any size. A record lives for three of its intervals, so it survives two lost broadcasts.
  */
-/** Shorter intervals cost an idle node of a small mesh more than anything else. */
+/** With a shorter interval, refreshes would be the largest cost of an idle node in a small mesh. */
 export const MIN_REFRESH_INTERVAL_MS = 120_000;
 export const REFRESH_PER_MEMBER_MS = 5_000;
-/** Members that started together do not refresh together. */
+/** Each interval varies by this fraction, so that members that started together do not refresh together. */
 export const REFRESH_JITTER = 0.1;
 
 const INTERVALS_UNTIL_STALE = 3;
 const MIN_STALENESS_MS = 10_000;
-/** A hostile record could declare an endless interval. It lives for at most twelve intervals of the receiver. */
+/**
+ * A record lives for at most this many of the receiver's intervals, because a hostile record could declare any
+ * interval.
+ */
 const MAX_OWN_INTERVALS = 12;
-/** An interval with its jitter and the way. */
+/** A refresh can take this multiple of its interval to arrive, allowing for jitter and network delay. */
 const ONE_REFRESH = 1.25;
 
-/** The interval that a node declares and keeps. With MESH_STALENESS_MS, it is at most a third of that. */
+/**
+ * Returns the refresh interval that a node declares and uses. It is at most a third of MESH_STALENESS_MS, if that is
+ * set.
+ */
 export function refreshIntervalMs(liveMembers: number, stalenessBoundMs?: number): number {
   const intervalMs = Math.max(MIN_REFRESH_INTERVAL_MS, REFRESH_PER_MEMBER_MS * liveMembers);
   if (stalenessBoundMs === undefined) return intervalMs;

@@ -20,17 +20,20 @@ const LARGER_WAITS_MS = 1_000;
 const SETTLING_DELAYS_MS = [3_000, 10_000];
 const FIRST_RETRY_MS = 500;
 const MAX_RETRIES = 4;
-/** Two reasons within this time need one sync. */
+/** A sync that happened within this time before another sync was requested also satisfies that request. */
 const RECENT_MS = 500;
 const SPREAD_WITHIN_MS = 2_000;
 const SLOW_AFTER_MS = 5_000;
-/** Longer than any sync lasts. Its end is always reported, but the schedule must not depend on that. */
+/**
+ * A running sync is forgotten after this time, which is longer than any sync lasts. This is a safeguard in case the end
+ * of a sync is never reported.
+ */
 const LOST_AFTER_MS = 15_000;
 const MAX_PLANNED = 64;
 
 interface Planned {
   readonly atMs: number;
-  /** A sync since then makes this one unnecessary. */
+  /** The planned sync is skipped if another sync with the peer has succeeded since this time. */
   readonly sinceMs: number;
   readonly retries: number;
 }
@@ -39,11 +42,11 @@ export class SyncSchedule {
   readonly #self: string;
   readonly #random: () => number;
   readonly #planned = new Map<string, Planned>();
-  /** The last successful sync with each neighbour. */
+  /** The time of the last successful sync with each neighbour. */
   readonly #lastMs = new Map<string, number>();
-  /** The start of each running sync that this node opened, and which attempt it is. */
+  /** The start time and the retry count of each running sync that this node opened. */
   readonly #running = new Map<string, { readonly sinceMs: number; readonly retries: number }>();
-  /** When to sync with a random neighbour. */
+  /** The planned times of syncs with a random neighbour. */
   #randomAtMs: readonly number[] = [];
 
   constructor(self: string, random: () => number) {
@@ -72,7 +75,7 @@ export class SyncSchedule {
     this.plan(peer, this.#self < peer ? 0 : LARGER_WAITS_MS, nowMs);
   }
 
-  /** It may be dead. A sync with it must not hold up the others. */
+  /** Forgets all syncs with a former neighbour. The peer may be dead, and must not delay the syncs with other peers. */
   neighborDown(peer: string): void {
     this.#planned.delete(peer);
     this.#lastMs.delete(peer);
@@ -90,7 +93,7 @@ export class SyncSchedule {
     for (const peer of neighbors) if (peer !== except) this.plan(peer, SPREAD_WITHIN_MS * this.#random(), nowMs);
   }
 
-  /** A sync has ended. Either side may have opened it. */
+  /** Call this when a sync has ended, whichever side opened it. */
   ended(peer: string, isOk: boolean, isNeighbor: boolean, nowMs: number): void {
     const retries = this.#running.get(peer)?.retries ?? 0;
     this.#running.delete(peer);
@@ -129,7 +132,7 @@ export class SyncSchedule {
     return neighbors[Math.floor(this.#random() * neighbors.length)];
   }
 
-  /** When the next sync may begin, if none ends before. */
+  /** The time at which the next sync may begin, unless a running sync ends earlier. */
   get #freeAtMs(): number {
     const [first, second] = this.#running.values();
     if (first === undefined) return Number.NEGATIVE_INFINITY;

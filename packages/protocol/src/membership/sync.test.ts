@@ -16,7 +16,10 @@ interface Run {
   readonly bytes: number;
 }
 
-/** Plays both shells: carries frames in order, "verifies" everything, applies it with the age it came with. */
+/**
+ * Runs a sync between two directories. It delivers the frames in order, and applies each record with its reported age,
+ * without verifying it.
+ */
 function sync(a: Directory, b: Directory, nowMs: number, delayMs = 0): Run {
   const sides = [
     { directory: a, session: new SyncSession(a) },

@@ -38,32 +38,32 @@ import { standingOf } from "./obituary-rules.js";
 import { buries, tombstoneAnswer } from "./tombstones.js";
 
 export const SYNC_LIMITS = { ids: 65_536, records: 4_096, receivedBytes: 64 * 1_048_576 } as const;
-/** Up to this size 16 buckets are enough. A bucket then has eight ids. */
+/** A directory with up to this many members uses only 16 buckets, which then hold up to eight ids each on average. */
 const COARSE_UP_TO_MEMBERS = 128;
 const FRAME_BUDGET_BYTES = MAX_SYNC_FRAME_BYTES - 512;
 
 export interface ReceivedRecord {
   readonly signed: SignedRecord;
-  /** When the frame came. */
+  /** The age of the record at the time when its frame arrived. */
   readonly ageMs: number;
 }
 
 export interface ReceivedObituary {
   readonly obituary: Obituary;
-  /** Since it took effect on the other side. */
+  /** The time since the obituary took effect at the peer. */
   readonly ageMs: number;
 }
 
 export type SyncOutput =
   | { readonly kind: "send"; readonly frame: Uint8Array }
-  /** Verify and apply these. */
+  /** The driver has to verify and apply these records. */
   | {
       readonly kind: "verify";
       readonly records: readonly ReceivedRecord[];
-      /** Members of ours that the other side considers dead. */
+      /** The peer's obituaries of members that this node still lists. */
       readonly obituaries?: readonly ReceivedObituary[];
     }
-  /** Finish the sending half. */
+  /** The driver has to finish the sending half of the stream. */
   | { readonly kind: "done"; readonly sentRecords: number }
   /** The peer broke the protocol. Reset the stream. */
   | { readonly kind: "failed"; readonly error: DecodeError };
@@ -79,13 +79,17 @@ export function readSyncOpening(frame: Uint8Array): { readonly mesh: string } {
 
 export class SyncSession {
   readonly #directory: Directory;
-  /** What this node shows in its first frame. */
+  /** The versions of the links and rules that this node reports in its first frame. */
   readonly #shown: { readonly linkSerials: readonly number[] | undefined; readonly rules: RulesVersion | undefined };
-  /** What the other side has shown of its rules. Undefined until its first frame, and if it does not know rules. */
+  /**
+   * The version of the peer's rules. Undefined before the peer's first frame, and if the peer does not support rules.
+   */
   theirRules: RulesVersion | undefined;
-  /** What the other side has shown of its links. Undefined until its first frame, and if it does not know links. */
+  /**
+   * The serials of the peer's links. Undefined before the peer's first frame, and if the peer does not support links.
+   */
   theirLinks: readonly number[] | undefined;
-  /** The serial of the initiator's charter, if it follows an authority. */
+  /** The serial of the initiator's charter. Undefined if the initiator has no authority. */
   theirCharter: number | undefined;
   #state: State = "new";
   #bits: DigestBits = 8;
@@ -99,13 +103,19 @@ export class SyncSession {
   #receivedRecords = 0;
   #receivedBytes = 0;
 
-  /** `linkSerials` and `rules` say what this node has of the mesh's links and rules, if the mesh has an authority. */
+  /**
+   * `linkSerials` and `rules` are the versions of this node's links and rules. They are set if the mesh has an
+   * authority.
+   */
   constructor(directory: Directory, linkSerials?: readonly number[], rules?: RulesVersion) {
     this.#directory = directory;
     this.#shown = { linkSerials, rules };
   }
 
-  /** Opens as initiator. The responder just handles what comes. `charterSerial`: that of our charter, if this node follows an authority. */
+  /**
+   * Opens the sync as its initiator. The responder calls only `handle`. `charterSerial` is the serial of this node's
+   * charter, if the mesh has an authority.
+   */
   start(charterSerial?: number): readonly SyncOutput[] {
     if (this.#state !== "new") throw new RangeError("a sync session starts once");
     this.#send({
@@ -208,7 +218,10 @@ export class SyncSession {
     if (frame.last) this.#offer(nowMs);
   }
 
-  /** The responder sends what is newer here, and asks for what is newer there. */
+  /**
+   * The responder sends the records of which it has a newer version, and requests those of which the initiator has a
+   * newer version.
+   */
   #offer(nowMs: number): void {
     const newerHere: string[] = [];
     for (const record of this.#directory.recordsIn(this.#bits, this.#buckets)) {
@@ -244,7 +257,7 @@ export class SyncSession {
       const read = this.#read(envelope);
       if (read !== undefined && "accused" in read) {
         this.#receivedRecords++;
-        // The membership judges it again, and then knows which peer sent it.
+        // This is only a first filter. `Membership` judges the obituary again, with the id of the peer that sent it.
         if (standingOf(read, this.#directory, this.#directory.self) !== "void")
           obituaries.push({ obituary: read, ageMs });
         continue;
@@ -257,20 +270,23 @@ export class SyncSession {
       this.#receivedRecords++;
       records.push({ signed, ageMs });
     }
-    // Leaves come on top of what was asked for.
+    // The limit is doubled, because the peer sends leaves in addition to the requested records.
     if (this.#receivedRecords > 2 * SYNC_LIMITS.records) throw new DecodeError("a sync of too many records");
     if (records.length === 0 && obituaries.length === 0) return;
     this.#outputs.push({ kind: "verify", records, ...(obituaries.length === 0 ? {} : { obituaries }) });
   }
 
-  /** Undefined for what a newer or hostile peer may send. */
+  /** Decodes a record or an obituary. Returns undefined for anything else, which a newer or hostile peer may send. */
   #read(envelope: Uint8Array): SignedRecord | Obituary | undefined {
     const broadcast = readable(envelope, decodeBroadcast);
     if (broadcast?.kind === "record") return broadcast.signed;
     return broadcast?.kind === "obituary" ? broadcast.obituary : undefined;
   }
 
-  /** Returns true if the member is gone here. Its leave or obituary is then part of the answer. */
+  /**
+   * Returns true if a tombstone invalidates this version of the member. The member's leave or obituary is then added to
+   * the answer.
+   */
   #contradicts(id: string, version: RecordVersion, nowMs: number): boolean {
     const tombstone = this.#directory.tombstoneOf(id);
     if (tombstone === undefined || !buries(tombstone, version)) return false;
@@ -327,7 +343,9 @@ export class SyncSession {
   }
 }
 
-/** Sends at least one chunk, so that there is a last one. */
+/**
+ * Sends a list in chunks. Even an empty list gets one chunk, because the peer waits for a chunk that is marked as last.
+ */
 function inChunks<T extends SyncVersion | string>(
   list: readonly T[],
   size: number,

@@ -1,12 +1,13 @@
 /**
- * Answers other members that ask whether this node can reach a third one.
+ * Answers other members that ask whether this node can reach a suspect.
  *
- * - If this node heard the suspect within the last 1.5 s, it says so.
+ * - If this node heard from the suspect within the last 1.5 s, it says so.
  * - If it knows that the suspect has died or left, it passes that on.
- * - Otherwise it pings the suspect for the time that the question allows. If that fails, it signs as a witness.
- * - It declines if it stalled meanwhile, does not know the suspect, or gets too many questions.
+ * - Otherwise it pings the suspect for the time that the question allows. If the suspect does not answer, this node
+ *   signs as a witness.
+ * - This node declines if it stalled meanwhile, does not know the suspect, or gets too many questions.
  *
- * Owner: Membership. Bounds: 64 attempts, each of 5 s at most; 16 questions per second and member.
+ * Owner: Membership. Bounds: 64 attempts of at most 5 s each, and 16 questions per second from each member.
  */
 import { LIFE_SIGN_MS } from "../detection-times.js";
 import { type Accusation, decodeObituary, obituarySignatureInput } from "../wire/obituary.js";
@@ -28,7 +29,7 @@ export interface TestimonyOptions {
   readonly directory: Directory;
   readonly sign: (message: Uint8Array) => Uint8Array;
   readonly lastHeardMs: (peer: string) => number | undefined;
-  /** How long a connection to this peer takes. 0 if there is one. */
+  /** Estimates how long connecting to this peer takes. Returns 0 if the peer is connected. */
   readonly connectMs: (peer: string) => number;
 }
 
@@ -55,7 +56,7 @@ export class Testimony {
     const tombstone = directory.tombstoneOf(accused);
     if (tombstone !== undefined && buries(tombstone, accusation)) {
       const { obituary } = tombstone;
-      // The asker has missed the obituary, or the goodbye.
+      // The asking node has missed the suspect's obituary or leave, so bring it up to date.
       const news: MembershipOutput =
         obituary === undefined
           ? { kind: "sync", peer: from }

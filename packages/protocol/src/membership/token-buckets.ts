@@ -3,8 +3,10 @@ import { setNewest } from "../drop-oldest.js";
 /**
  * Limits how often each peer may do something, with one token bucket per peer.
  *
- * A bucket is removed when it is full again, and never before, because a peer that reconnects would otherwise get a new burst.
- * Above `maxPeers` the longest unused one is removed. Owner: the class that asks for tokens.
+ * A bucket stays until it is full again, so that a peer cannot get a new burst by reconnecting. If there are more than
+ * `maxPeers` buckets, the least recently used bucket is removed.
+ *
+ * Owner: the class that asks for tokens.
  */
 interface Bucket {
   tokens: number;
@@ -15,7 +17,7 @@ export class TokenBuckets {
   readonly #burst: number;
   readonly #perSecond: number;
   readonly #maxPeers: number;
-  /** In order of use. */
+  /** The bucket of each peer, the least recently used first. */
   readonly #buckets = new Map<string, Bucket>();
 
   constructor(burst: number, perSecond: number, maxPeers = 256) {

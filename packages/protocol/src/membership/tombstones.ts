@@ -1,16 +1,16 @@
 /**
- * Tombstones prevent late or repeated records from bringing members back that are gone.
+ * Tombstones prevent late or repeated records from bringing departed members back.
  *
- * | state | who says so | the member is back with |
+ * | state | who says so | a record that brings the member back needs |
  * | --- | --- | --- |
  * | left | the member, by a signed leave | a higher generation |
  * | dead | two other members, by an obituary | a higher sequence |
  * | expired | only this node, which got no newer record | a higher sequence |
  *
- * The leave or obituary is kept, as an answer to nodes that still show the old record.
+ * A tombstone keeps the leave or the obituary, in order to answer nodes that still send the old record.
  *
- * Owner: Directory. Tombstones are removed when the member is back, after `ttlMs`, or if there are too many: expired ones first, then the
- * oldest that left.
+ * Owner: Directory. A tombstone is removed when the member returns, or after `ttlMs`. If there are too many, the
+ * tombstones of expired members are removed first, and then the oldest of the members that left.
  */
 import { compareVersions, type RecordVersion } from "../wire/version-order.js";
 
@@ -19,11 +19,11 @@ export type TombstoneState = "left" | "dead" | "expired";
 export interface Tombstone extends RecordVersion {
   readonly id: string;
   readonly state: TombstoneState;
-  /** When it happened, in local time. */
+  /** The time of the departure, by this node's clock. */
   readonly atMs: number;
-  /** The signed leave, for `left`. */
+  /** The signed leave, if the state is `left`. */
   readonly leave?: Uint8Array;
-  /** The obituary, for `dead`. */
+  /** The obituary, if the state is `dead`. */
   readonly obituary?: Uint8Array;
 }
 
@@ -31,7 +31,7 @@ const DAY_MS = 86_400_000;
 const MIN_BOUND = 4_096;
 const BOUND_PER_LIVE = 4;
 
-/** Longer than any split that is promised to heal. */
+/** Returns how long a tombstone is kept. It has to outlast the longest network split that the mesh promises to heal. */
 export function tombstoneTtlMs(longestStalenessMs: number): number {
   return Math.max(DAY_MS, 2 * longestStalenessMs);
 }
@@ -42,13 +42,16 @@ export function buries(tombstone: Tombstone, record: RecordVersion): boolean {
   return compareVersions(record, tombstone) <= 0;
 }
 
-/** The answer to a node that still shows the old record. An expiry is never passed on, because other nodes may have newer records. */
+/**
+ * Returns the leave or obituary for a node that still sends the old record. An expiry is never passed on, because other
+ * nodes may have newer records.
+ */
 export function tombstoneAnswer(tombstone: Tombstone): Uint8Array | undefined {
   return tombstone.leave ?? tombstone.obituary;
 }
 
 export class Tombstones {
-  /** One map per state, in the order of time. An id is in at most one of them. */
+  /** Each state has its own map, ordered from oldest to newest. An id is in at most one of the maps. */
   readonly #expired = new Map<string, Tombstone>();
   readonly #left = new Map<string, Tombstone>();
   readonly #dead = new Map<string, Tombstone>();

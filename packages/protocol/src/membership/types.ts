@@ -1,7 +1,7 @@
-/** What the directory tells its readers. */
+/** The entries and changes that a directory exposes to its readers. */
 import type { NodeRecord } from "../wire/record.js";
 
-/** A line of the directory. Times are the receiver's own monotonic clock. */
+/** One member in the directory. All times use this node's monotonic clock. */
 export interface DirectoryEntry {
   readonly id: string;
   readonly name: string;
@@ -9,18 +9,21 @@ export interface DirectoryEntry {
   readonly type: string;
   readonly record: NodeRecord;
   readonly state: "alive";
-  /** Since when this node suspects the member. Absent if it does not. A suspected member is still live. */
+  /** The time since which this node suspects the member, if it does. A suspected member still counts as live. */
   readonly suspectedSinceMs?: number;
-  /** When the newest (generation, sequence) was received, minus the age it carried. */
+  /** The time at which the member's newest record arrived, minus the age that the sender reported for it. */
   readonly receivedAtMs: number;
   /** When this node first learned of the id in its present generation. */
   readonly firstSeenAtMs: number;
 }
 
 export type DirectoryChange =
-  /** `returned`: it had died or expired here. */
+  /** A member has joined. `returned` is set if this node had considered it dead or expired. */
   | { readonly kind: "joined"; readonly entry: DirectoryEntry; readonly returned?: true; readonly atMs: number }
-  /** Address, status, version, load class, tags, topics or generation changed. Mere refreshes are no change. */
+  /**
+   * The member's address, status, version, load class, tags, topics or generation changed. A mere refresh is not
+   * reported.
+   */
   | {
       readonly kind: "updated";
       readonly entry: DirectoryEntry;
@@ -32,9 +35,15 @@ export type DirectoryChange =
   | { readonly kind: "suspected"; readonly entry: DirectoryEntry; readonly atMs: number }
   /** This node no longer suspects the member: it heard from it, had stalled itself, or no longer watches the link. */
   | { readonly kind: "refuted"; readonly entry: DirectoryEntry; readonly atMs: number }
-  /** Declared dead. `by` are the ids of the signers, the issuer first. If the member was not dead, it comes back as `joined`. */
+  /**
+   * The member was declared dead. `by` lists the signers of the obituary, the issuer first. A member that is in fact
+   * alive comes back as `joined`.
+   */
   | { readonly kind: "dead"; readonly entry: DirectoryEntry; readonly by: readonly string[]; readonly atMs: number }
-  /** No newer record came within the staleness limit. `evicted`: removed for a newcomer because the directory is full. */
+  /**
+   * No newer record arrived in time. If `evicted` is set, the member was instead removed from a full directory to make
+   * room for a newcomer.
+   */
   | { readonly kind: "expired"; readonly entry: DirectoryEntry; readonly atMs: number; readonly evicted?: true }
   /** The reader was too slow and `missed` changes were dropped; read `entries()` again. */
   | { readonly kind: "lagged"; readonly entry?: undefined; readonly missed: number; readonly atMs: number };

@@ -1,4 +1,4 @@
-/** One peer opens as many lanes as it can. The others still get theirs. */
+/** Tests that other peers can still open lanes while one peer opens as many as it can. */
 import { describe, expect, test } from "vitest";
 import { Directory } from "../membership/directory.js";
 import type { MembershipEvent } from "../membership/membership-events.js";
@@ -10,7 +10,7 @@ import { SyncLanes } from "./sync-lanes.js";
 
 const [SELF, ACCUSED] = [testId(0), testId(1)];
 
-/** `ended` has the peers whose lanes this node has ended. */
+/** Returns a fake port. `ended` lists the peers whose lanes this node has ended. */
 function port() {
   const ended: string[] = [];
   const refusing = (peer: string) => void ended.push(peer);
@@ -36,7 +36,7 @@ describe("One peer cannot use up the places for", () => {
     for (let lane = 0; lane < 100; lane++) ask("greedy", lane);
     expect([countOf(asked, "greedy"), countOf(ended, "greedy")]).toEqual([64, 36]);
     for (let lane = 0; lane < 40; lane++) ask("other", lane);
-    // Half of the places each.
+    // Each of the two peers gets half of the slots.
     expect([countOf(asked, "other"), countOf(ended, "other")]).toEqual([32, 8]);
     expect(lanes.sizes().probeStreamsUnanswered).toBe(64);
   });

@@ -1,6 +1,7 @@
 /**
- * When all places are taken, the peer that has most of them gives way, unless the newcomer would then have as many. One peer can therefore
- * use all places while nobody else needs them, and keeps nobody out.
+ * Chooses the slot to free for a newcomer when all slots are taken. The peer with the most slots loses one, if it has
+ * at least two more than the newcomer. So one peer can use all slots while nobody else needs them, but cannot lock
+ * other peers out.
  */
 export function givesWay<T extends { readonly peer: string }>(taken: Iterable<T>, newcomer: string): T | undefined {
   const byPeer = new Map<string, T[]>();
@@ -12,6 +13,6 @@ export function givesWay<T extends { readonly peer: string }>(taken: Iterable<T>
   let most: readonly T[] = [];
   for (const places of byPeer.values()) if (places.length > most.length) most = places;
   const ofNewcomer = byPeer.get(newcomer)?.length ?? 0;
-  // The newest one has got least far.
+  // Free the newest slot, because its work has made the least progress.
   return most.length > ofNewcomer + 1 ? most.at(-1) : undefined;
 }

@@ -1,8 +1,8 @@
 /**
- * One node in one mesh: the membership machine with its syncs, indirect probes and attempts to reach others. Everything that it does goes
- * through a `PeerPort`, so real and simulated nodes run the same code.
+ * Runs one node in one mesh: the membership machine with its syncs, indirect probes and pings. All I/O goes through a
+ * `PeerPort`, so real and simulated nodes run the same code.
  *
- * Owner: the driver of the node, one per topic. Ends with `stop`. Bounds: those of its parts.
+ * Owner: the node's driver, which has one per topic and calls `stop`. Bounds: each part has its own.
  */
 import type { Directory } from "../membership/directory.js";
 import { Membership } from "../membership/membership.js";
@@ -19,7 +19,7 @@ export class MeshPeer {
   readonly #sync: SyncLanes;
   readonly #probes: ProbeLanes;
   readonly #reach: Reach;
-  /** Peers that healing dials. */
+  /** The peers that are being dialled in order to heal a split. */
   readonly #dialling = new Set<string>();
   #isStopped = false;
 
@@ -62,7 +62,7 @@ export class MeshPeer {
     this.#reach.stop();
   }
 
-  /** The peer has sent something. */
+  /** Call this when anything has arrived from the peer. */
   heard(peer: string): void {
     this.#reach.heard(peer);
   }
@@ -73,7 +73,7 @@ export class MeshPeer {
     else this.#probes.onFrame(from, lane, frame.frame);
   }
 
-  /** The lane ended before its work was done, while the connection may still be there. */
+  /** Call this when a lane has ended before its work was done. The connection may still be open. */
   laneLost(peer: string, lane: number): void {
     this.#sync.laneLost(peer, lane);
     this.#probes.laneLost(peer, lane);
@@ -90,7 +90,10 @@ export class MeshPeer {
     if (this.#dialling.delete(peer)) this.tell({ kind: "dial-failed", peer });
   }
 
-  /** No connection is left, or the peer has restarted. Its syncs and questions have ended. */
+  /**
+   * Call this when no connection to the peer is left, or the peer has restarted. It ends the peer's syncs and
+   * questions.
+   */
   peerLost(peer: string): void {
     this.#sync.peerLost(peer);
     this.#probes.peerLost(peer);

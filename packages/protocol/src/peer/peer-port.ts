@@ -1,9 +1,9 @@
 /**
- * What a `MeshPeer` needs from its surroundings. `packages/node` implements it on the transport, `packages/simulator` on a simulated
- * network. Nothing else drives a peer.
+ * The I/O interface of a `MeshPeer`. It has two implementations: `packages/node` uses the real transport, and
+ * `packages/simulator` uses a simulated network.
  *
- * A **lane** is a stream of frames in both directions: one question and its answer, one notice, or one sync. Either end numbers the
- * lanes that it opens.
+ * A **lane** is a two-way stream of frames. It carries one question and its answer, one notice, or one sync. Each end
+ * numbers the lanes that it opens.
  */
 
 import type { GossipInput } from "../gossip/events.js";
@@ -15,7 +15,7 @@ import type { ProbeFrame } from "../wire/probe.js";
 
 export type LaneFrame =
   | { readonly kind: "probe"; readonly frame: ProbeFrame }
-  /** `opens`: the first frame of a sync that the sender starts. */
+  /** `opens` is true for the first frame of a sync that the sender starts. */
   | { readonly kind: "sync"; readonly opens: boolean; readonly frame: Uint8Array }
   /** The sender has finished its half of the sync, with or without an error. */
   | { readonly kind: "sync-end" };
@@ -30,18 +30,21 @@ export interface PeerTimer {
 export interface PeerPort {
   now(): number;
   timer(afterMs: number, callback: () => void): PeerTimer;
-  /** Calls `MeshPeer.tick` at this time. Replaces the last order. */
+  /** Schedules a call of `MeshPeer.tick` at this time, and cancels the previously scheduled call. */
   wakeAt(ms: number): void;
 
   isConnected(peer: string): boolean;
-  /** Connects to the peer. `connected` or `dialFailed` follows. */
+  /** Connects to the peer, and then calls `MeshPeer.connected` or `MeshPeer.dialFailed`. */
   dial(peer: string, addresses: readonly string[]): void;
   disconnect(peer: string): void;
-  /** Sends a ping if the peer gave no sign of life lately. `dial`: connects first if necessary. */
+  /** Sends a ping if the peer has shown no recent sign of life. If `dial` is true, connects first if necessary. */
   ping(peer: string, dial: boolean, asNeighbor: boolean): void;
-  /** Whether the peer gave a sign of life after this time that `heard` does not report. */
+  /**
+   * Whether the peer has shown a sign of life since this time. This includes signs that `MeshPeer.heard` is not told
+   * of.
+   */
   wasHeardSince(peer: string, ms: number): boolean;
-  /** What the peer is to this mesh, according to its hello. */
+  /** Returns the peer's relation to this mesh, according to the peer's hello. */
   contact(peer: string): { readonly shared: boolean; readonly observer: boolean };
 
   newLane(peer: string): number;
@@ -55,7 +58,7 @@ export interface PeerPort {
   gossip(input: GossipInput): void;
 }
 
-/** What the node's owner hears of. The peer itself does nothing about it. */
+/** The reports that a `MeshPeer` passes to its owner. The `MeshPeer` does not act on them itself. */
 export type PeerReport =
   | Extract<MembershipOutput, { kind: "mismatch" | "duplicate-identity" | "change" }>
   /** A sync brought `entries` new members. */
@@ -65,20 +68,23 @@ export interface MeshPeerOptions {
   readonly membership: MembershipOptions;
   readonly port: PeerPort;
   readonly report: (report: PeerReport) => void;
-  /** The serial of the mesh's charter, if it has an authority, and what to do with that of another member. */
+  /**
+   * Returns the serial of this node's charter, if the mesh has an authority. `onCharterSerial` is called with the
+   * serial that another member reports.
+   */
   readonly charterSerial: () => number | undefined;
   readonly onCharterSerial: (serial: number) => void;
-  /** The same for its links (`MeshLinks.serials`). */
+  /** Like `charterSerial` and `onCharterSerial`, but for the mesh's links (`MeshLinks.serials`). */
   readonly linkSerials: () => readonly number[] | undefined;
   readonly onLinkSerials: (serials: readonly number[], peer: string) => void;
-  /** The same for its rules and revocations. */
+  /** Like `charterSerial` and `onCharterSerial`, but for the mesh's rules and revocations. */
   readonly rulesVersion?: () => RulesVersion | undefined;
   readonly onRulesVersion?: (version: RulesVersion, peer: string) => void;
-  /** Records of a sync that are applied at once. Default: all. */
+  /** The maximum number of a sync's records that are applied without yielding. Default: all. */
   readonly maxAtOnce?: number;
   /** Replaces a record by an equal one that already exists, to save memory in simulations. */
   readonly same?: (signed: SignedRecord) => SignedRecord;
-  /** Sees every event and output first, for simulations. Returns false to suppress it. */
+  /** With these hooks, a simulation sees every event and output first. A hook returns false to suppress it. */
   readonly onEvent?: (event: MembershipEvent) => boolean;
   readonly onOutput?: (output: MembershipOutput) => boolean;
 }

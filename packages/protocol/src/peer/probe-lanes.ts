@@ -1,9 +1,9 @@
 /**
- * Questions to helpers, their answers, and obituaries that are handed over. Each has a lane of its own: one question and one answer, or
- * one notice. The membership machine decides what is asked and answered.
+ * Carries questions to helpers, their answers, and obituaries that are sent directly. Each question and each obituary
+ * uses its own lane. The membership machine decides what is asked and answered.
  *
- * Owner: MeshPeer. Bounds: 64 questions of this node and 64 unanswered ones of others. Each ends with its answer, its deadline or its peer, or
- * for a question of another peer (fair-share.ts).
+ * Owner: MeshPeer. Bounds: 64 outgoing questions, and 64 unanswered incoming questions. A question ends when it is
+ * answered, times out, or loses its peer. An incoming question can also lose its slot to another peer (fair-share.ts).
  */
 import { ANSWER_SLACK_MS } from "../detection-times.js";
 import type { MembershipEvent } from "../membership/membership-events.js";
@@ -65,7 +65,7 @@ export class ProbeLanes {
     this.#port.answer(asker.peer, asker.lane, { kind: "probe", frame: { kind: "indirect-reply", reply } });
   }
 
-  /** Hands an obituary over. It is not repeated, because gossip and sync carry it as well. */
+  /** Sends an obituary directly to a peer. There is no retry, because gossip and sync also deliver obituaries. */
   tell(peer: string, obituary: Obituary): void {
     this.#send(peer, this.#port.newLane(peer), { kind: "obituary", obituary });
   }
@@ -104,12 +104,12 @@ export class ProbeLanes {
     return true;
   }
 
-  /** The lane could not be opened, or has ended without an answer. */
+  /** Call this if a lane could not be opened, or has ended without an answer. */
   laneLost(peer: string, lane: number): void {
     this.#end(laneKey(peer, lane), undefined);
   }
 
-  /** The connection is gone, or could not be made. */
+  /** Call this if the connection to a peer has ended, or could not be made. */
   peerLost(peer: string): void {
     for (const [key, question] of [...this.#out]) if (question.peer === peer) this.#end(key, undefined);
     for (const [ask, asker] of this.#in) if (asker.peer === peer) this.#in.delete(ask);

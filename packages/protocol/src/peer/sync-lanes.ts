@@ -1,10 +1,11 @@
 /**
- * Carries sync sessions, each on a lane of its own. The membership machine decides when to sync and with which peer.
+ * Carries sync sessions, each on its own lane. The membership machine decides when to sync and with which peer.
  *
- * Received records are applied one by one. After `maxAtOnce` of them the rest waits for the next turn, so that a large sync does not
- * block the node. A session has ended well when both halves have.
+ * Received records are applied one by one. After `maxAtOnce` records, the rest waits for the next turn of the event
+ * loop, so that a large sync does not block the node. A session has succeeded when both sides have finished sending.
  *
- * Owner: MeshPeer. There are at most 32 sessions. Each ends by its own rules, after 10 s, with its peer, or for another peer (fair-share.ts).
+ * Owner: MeshPeer. Bound: 32 sessions. A session ends when it is complete, after 10 s, or when its peer is lost. It can
+ * also lose its slot to another peer (fair-share.ts).
  */
 import type { Directory } from "../membership/directory.js";
 import type { MembershipEvent, MembershipOutput } from "../membership/membership-events.js";
@@ -86,7 +87,7 @@ export class SyncLanes {
     this.#carryOut(running, running.session.handle(frame, port.now()));
   }
 
-  /** The peer has finished its half. */
+  /** Call this when the peer has finished sending on this lane. */
   onPeerEnd(from: string, lane: number): void {
     const running = this.#running.get(laneKey(from, lane));
     if (running === undefined) return;
@@ -204,7 +205,7 @@ export class SyncLanes {
     const pausedAtMs = port.now();
     running.isWaiting = true;
     port.timer(0, () => {
-      // Records get older while they wait.
+      // Add the pause to the age of the records that have waited.
       const pauseMs = port.now() - pausedAtMs;
       const rest = records.slice(maxAtOnce).map(({ signed, ageMs }) => ({ signed, ageMs: ageMs + pauseMs }));
       running.waiting.unshift({ kind: "verify", records: rest });
@@ -221,7 +222,8 @@ export class SyncLanes {
     port.endLane(peer, lane);
     this.#tellEnd(peer, ok, applied + sent);
     report({ kind: "synced", entries: applied, durationMs: port.now() - startMs });
-    // Not earlier: a new neighbour opens its session before gossip knows it as one, so a broadcast would miss it.
+    // Report the peer's versions only now, because they can trigger a broadcast. A new neighbour opens its session
+    // before gossip lists it as a neighbour, so an earlier broadcast would miss it.
     if (session.theirCharter !== undefined) onCharterSerial(session.theirCharter);
     if (session.theirLinks !== undefined) onLinkSerials(session.theirLinks, peer);
     if (session.theirRules !== undefined) onRulesVersion?.(session.theirRules, peer);

@@ -1,4 +1,6 @@
-/** An amount that a share holds of one pool. The amount can change, for example while a body arrives. */
+/**
+ * A hold is a reservation that a user's share has in one pool. Its amount can change, for example while a body arrives.
+ */
 
 /** What a hold needs from its share. */
 export interface HoldOwner {
@@ -31,14 +33,17 @@ export class Hold {
     if (!this.tryResize(amount)) throw this.#owner.refusal(amount - this.#amount);
   }
 
-  /** Counts what already exists, even beyond the user's share. The user then gets nothing further. */
+  /**
+   * Sets the amount without checking for room, for resources that are already in use. If the user is then over its
+   * share, its further reservations are refused.
+   */
   set(amount: number): void {
     const change = amount - this.#amount;
     this.#amount = amount;
     if (change !== 0) this.#owner.add(change);
   }
 
-  /** Gives everything back. A second call does nothing. */
+  /** Returns the whole amount to the pool. A second call does nothing. */
   release(): void {
     this.set(0);
   }

@@ -11,7 +11,7 @@ import type { Pool, User } from "./pool.js";
 export interface Waiter {
   readonly user: User;
   readonly amount: number;
-  /** Has to take the amount before it returns. */
+  /** Called when there is room. The callback must reserve the amount before it returns. */
   readonly begin: () => void;
 }
 

@@ -1,23 +1,24 @@
 /**
- * A pool counts one resource of a node by user, and says who may have more of it.
+ * A pool counts how much of one resource each user holds, and decides who may have more.
  *
- * 1. Nobody holds more than it leaves free, so no user takes the last unit.
- * 2. Linked meshes have fixed parts of the total, because a linked mesh gives passes to as many nodes as it likes.
+ * 1. A user may hold no more than it leaves free, so a single user cannot exhaust the pool.
+ * 2. Each linked mesh is limited to a fixed part of the total, because a linked mesh can create as many nodes as it
+ * likes.
  *
  * Owner: Shares. Bound: one entry for each user that holds something.
  */
 import { MeshError } from "../errors.js";
 import type { PoolLimits } from "./pools.js";
 
-/** Linked meshes may take these parts of a total: `one` mesh, and `all` of them together. */
+/** The fractions of a pool that one linked mesh may use, and that all linked meshes may use together. */
 export const LINKED_MESH_SHARES = { one: 1 / 4, all: 1 / 2 };
 
-/** Down to this scale, each user keeps its whole part of the reserve. */
+/** Each user keeps its full guaranteed minimum (`least`) until the pool's `scale` falls below this value. */
 const RESERVE_SCALE = 1 / 8;
 
-/** A peer, an HTTP client, an MQTT user, or an address before its login. */
+/** A user is a peer, an HTTP client, an MQTT user, or the address of a client that has not logged in yet. */
 export interface User {
-  /** Tells all users of a node apart, and names the user in refusals: `the client till`. */
+  /** A name that is unique among the node's users, such as `the client till`. It also appears in refusals. */
   readonly name: string;
   /** Set if the user is a node of a linked mesh. */
   readonly linkedMesh?: string | undefined;
@@ -28,9 +29,9 @@ export class Pool {
   taken = 0;
   /** While the node is short of memory, only this part of the total is handed out. */
   scale = 1;
-  /** The pool of which each unit also takes some bytes. */
+  /** The enclosing memory pool. Each unit of this pool also takes some bytes from it. */
   readonly outer: Pool | undefined;
-  /** Called after something was given back. */
+  /** Called after a user has released some amount. */
   onRelease: (() => void) | undefined;
   readonly #name: string;
   readonly #byUser = new Map<string, number>();
@@ -75,7 +76,7 @@ export class Pool {
     return ofMesh + amount <= one * total && this.#takenByGuests + amount <= all * total;
   }
 
-  /** Counts the amount without asking for room. A negative amount gives something back. */
+  /** Counts the amount without checking for room. A negative amount is a release. */
   add(user: User, amount: number): void {
     this.taken += amount;
     change(this.#byUser, user.name, amount);
@@ -87,7 +88,10 @@ export class Pool {
     if (amount < 0) this.onRelease?.();
   }
 
-  /** The refusal names only the user's own amount, because guests get it too. */
+  /**
+   * Returns the error for a user that has no room. It reveals only the user's own amount, because nodes of other meshes
+   * get this error too.
+   */
   refusal(user: User): MeshError {
     const taken = this.takenBy(user);
     const amount = this.limits.isBytes ? `${(taken / 2 ** 20).toFixed(1)} MiB` : taken;

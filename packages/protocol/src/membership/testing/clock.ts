@@ -3,7 +3,7 @@ export interface Machine<Event, Output> {
   handle(event: Event, nowMs: number): { readonly outputs: readonly Output[]; readonly nextAtMs: number };
 }
 
-/** A machine that is ticked this often in a row while no time passes asks for ever. */
+/** A machine that requests this many ticks in a row without any time passing is assumed to be in an endless loop. */
 const MAX_TICKS_AT_ONCE = 1_000;
 
 export class Driven<Event, Output> {
@@ -34,7 +34,7 @@ export class Driven<Event, Output> {
     return outputs;
   }
 
-  /** Ticks until `untilMs`, each tick when due; `before` runs before each. */
+  /** Runs every tick that is due up to `untilMs`, and calls `before` ahead of each tick. */
   runTo(untilMs: number, before: () => void = () => {}): void {
     for (let ticksAtOnce = 0; this.nextAtMs <= untilMs; ticksAtOnce++) {
       if (this.nextAtMs > this.nowMs) ticksAtOnce = 0;

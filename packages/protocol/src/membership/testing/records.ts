@@ -1,10 +1,10 @@
-/** Records for tests: small ones, by number, with signatures that mean nothing. The membership machines never look at those. */
+/** Small, numbered records for tests. Their signatures are dummies, for code that does not verify them. */
 import { bytesToHex } from "../../ids.js";
 import type { SignedRecord } from "../../wire/envelope.js";
 import { signRecord } from "../../wire/envelope.js";
 import type { NodeRecord } from "../../wire/record.js";
 
-/** 64 hex digits that differ in their first six, spread over all buckets. */
+/** Returns a node id for a number. The ids differ in their first six digits, and spread over all digest buckets. */
 export function testId(number: number): string {
   const bytes = new Uint8Array(32);
   let state = (number + 1) * 0x9e3779b1;
@@ -46,7 +46,7 @@ export function fakeSign(message: Uint8Array): Uint8Array {
   return new Uint8Array(64).fill(message.length & 0xff);
 }
 
-/** 32 bytes by FNV-1a with a finaliser per lane: spreads well, resists nobody. */
+/** A 32-byte hash made of eight FNV-1a hashes with a final mixing step. It spreads well, but is not cryptographic. */
 export function testHash(bytes: Uint8Array): Uint8Array {
   const digest = new Uint8Array(32);
   for (let lane = 0; lane < 8; lane++) {

@@ -1,4 +1,7 @@
-/** Signatures for tests that know who signed what, without cryptography: 32 bytes of hash over key and message, twice. */
+/**
+ * Fake signatures for tests, which show who signed what without cryptography. A signature is the 32-byte hash of the
+ * key and the message, repeated twice.
+ */
 import { hexInto } from "../../ids.js";
 import type { SignedRecord } from "../../wire/envelope.js";
 import { signRecord } from "../../wire/envelope.js";
@@ -12,7 +15,7 @@ import {
 import type { NodeRecord } from "../../wire/record.js";
 import { testHash, testRecord } from "./records.js";
 
-/** Signs as this id. */
+/** Returns a function that signs on behalf of this id. */
 export function testSigner(id: string): (message: Uint8Array) => Uint8Array {
   return (message) => {
     const input = new Uint8Array(32 + message.length);
@@ -39,7 +42,7 @@ export function testObituary(accusation: Accusation, issuer: string, witness?: s
   return signObituary(accusation, issuer, testSigner(issuer), second);
 }
 
-/** Signed by the id in it, so that `testVerify` accepts it. */
+/** Returns a record that is signed by its own id, so that `testVerify` accepts it. */
 export function testSignedBy(overrides: Partial<NodeRecord> & { readonly id: string }): SignedRecord {
   return signRecord(testRecord(overrides), testSigner(overrides.id));
 }

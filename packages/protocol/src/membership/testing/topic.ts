@@ -1,6 +1,6 @@
 /**
- * The membership of one topic in virtual time, with real codecs. The test is its driver. `answer` is called for each output, so that a few
- * lines can play the rest of the network.
+ * Runs the membership of one topic in virtual time, with real codecs. The test acts as the driver. `answer` is called
+ * for each output, so that the test can simulate the rest of the network.
  */
 import { Random } from "../../testing/random.js";
 import { type Broadcast, decodeBroadcast } from "../../wire/broadcast.js";
@@ -27,7 +27,7 @@ export interface Topic extends Driven<MembershipEvent, MembershipOutput> {
   readonly machine: Membership;
   /** When each peer last gave a sign of life over a connection. */
   readonly heardAtMs: Map<string, number>;
-  /** Signatures verified so far. */
+  /** The number of signatures verified so far. */
   readonly verified: { count: number };
   receive(content: Uint8Array, deliveredBy?: string): readonly MembershipOutput[];
   /** What the node has broadcast, decoded. */
@@ -92,7 +92,9 @@ export function makeTopic(setup: TopicSetup = {}): Topic {
   return topic;
 }
 
-/** No ping is answered. Every helper that is asked signs that it failed as well. */
+/**
+ * Simulates a network in which no ping is answered, and every helper signs that it could not reach the suspect either.
+ */
 export function nobodyReaches(output: MembershipOutput, topic: Topic): void {
   if (output.kind === "try") topic.hand({ kind: "tried", ask: output.ask });
   if (output.kind !== "ask") return;
@@ -103,7 +105,7 @@ export function nobodyReaches(output: MembershipOutput, topic: Topic): void {
   topic.hand({ kind: "answered", helper, accusation, reply });
 }
 
-/** Every ping is answered at once. */
+/** Simulates a network in which every ping is answered at once. */
 export function everybodyAnswers(output: MembershipOutput, topic: Topic): void {
   if (output.kind === "ping") topic.heardAtMs.set(output.peer, topic.nowMs);
   if (output.kind === "try") topic.hand({ kind: "tried", ask: output.ask, heardAgoMs: 0 });
@@ -113,7 +115,7 @@ export function of<Kind extends MembershipOutput["kind"]>(outputs: readonly Memb
   return outputs.filter((output): output is Extract<MembershipOutput, { kind: Kind }> => output.kind === kind);
 }
 
-/** The same content with another last byte, which belongs to the signature. */
+/** Returns a copy with an invalid signature, made by changing the last byte. */
 export function forged(content: Uint8Array): Uint8Array {
   return content.with(-1, content.at(-1)! ^ 1);
 }
