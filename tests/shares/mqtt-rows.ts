@@ -126,17 +126,18 @@ export const MQTT_ROWS: readonly Row[] = [
     inputs: (client, { ports }) => {
       const properties = { willDelayInterval: 3_600, userProperties: pairsOf(7, 8_000) };
       const will = { topic: "greedy/will", payload: Buffer.alloc(65_000), qos: 1 as const, retain: true, properties };
-      const homeAssistant = bytesOf(subscribeOf(times(10_000, (n) => `greedy/sensor/${n}/state`)));
+      const oneSession = (clientId: string, filterOf: (n: number) => string) => {
+        const login = bytesOf(connectOf(client, clientId, { properties: LASTING }));
+        const subscribe = bytesOf(subscribeOf(times(10_000, filterOf)));
+        return (n: number) => Buffer.concat([login, n === 0 ? subscribe : bytesOf({ type: "pingreq" })]);
+      };
       const matching = bytesOf(subscribeOf(MATCHING, 0));
       const message = publishOf(0, "a/a/a/a/a/a/a/a/a/a", 0);
       const takeover = bytesOf(connectOf(client, "taken"), ...times(2_000, () => message));
       const shortWill = { ...will, topic: message.topic, payload: message.payload, qos: 0 as const, properties: {} };
       const logins: Record<string, (n: number) => Uint8Array> = {
-        "one session with 10,000 subscriptions": (n) =>
-          Buffer.concat([
-            bytesOf(connectOf(client, "same", { properties: LASTING })),
-            n === 0 ? homeAssistant : bytesOf({ type: "pingreq" }),
-          ]),
+        "one session with 10,000 subscriptions": oneSession("same", (n) => `greedy/sensor/${n}/state`),
+        "one session with 10,000 subscriptions with wildcards": oneSession("wild", (n) => `greedy/${n}/+/state`),
         "sessions with the largest will": (n) => bytesOf(connectOf(client, `w${n}`, { will, properties: LASTING })),
         // Each login ends the connection before it, whose messages then cannot wait for their time.
         "takeovers behind many messages": (n) =>

@@ -169,6 +169,8 @@ export class Dispatcher {
 
   #offer(message: Message, origin: Origin): void {
     this.subscriptions.match(message, origin, (session, delivery) => {
+      // The subscriptions of a closed session can be waiting for a takeover. Its mailbox gets the message.
+      if (session.isClosed) return;
       session.offer(delivery, origin.event);
       if (session.behind === undefined) return;
       if (message.retain && message.qos === 0) this.#noteReplacement(session, message.topic);

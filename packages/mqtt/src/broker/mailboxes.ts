@@ -84,7 +84,7 @@ export class Mailboxes {
   }
 
   sizes(): Record<string, number> {
-    const mqttMailboxSubscriptions = this.subscriptions.size;
+    const mqttMailboxSubscriptions = this.#subscriptions.size + (this.#unindexed?.subscriptions.length ?? 0);
     return { mqttMailboxes: this.#boxes.size, mqttMailboxSubscriptions, mqttMailboxBytes: this.#bytes };
   }
 

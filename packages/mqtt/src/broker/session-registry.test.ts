@@ -29,6 +29,26 @@ test("a lasting session keeps 10,000 subscriptions across a restart, and one mor
 });
 
 test.each([
+  ["resumes the session", false, ["door/state offline", "door/state open", "end now"]],
+  ["starts clean", true, ["end now"]],
+])("a takeover that %s reads no stored subscription, and leaves none behind", async (_, cleanStart, expected) => {
+  const hub = await hubs.start();
+  const { store, dispatcher } = hub.broker;
+  const first = await hub.connect({ clientId: "server", will: willOf("door/state", { retain: false }) });
+  await first.subscribe([...filtersOf(100), "door/+"]);
+  const pagesOf = vi.spyOn(store, "pagesOf");
+  const second = await hub.connect({ clientId: "server", cleanStart });
+  await second.subscribe("end");
+  expect(pagesOf).not.toHaveBeenCalled();
+  expect(dispatcher.subscriptions.size).toBe(cleanStart ? 1 : 102);
+  await second.publishAndWait("door/state", "open");
+  await second.publishAndWait("end", "now");
+  await expect.poll(() => second.got).toEqual(expected);
+  await second.disconnect();
+  await expect.poll(() => dispatcher.subscriptions.size).toBe(0);
+});
+
+test.each([
   ["fit into its mailbox", 3, 0],
   ["overflow its mailbox", 2_000, 1],
 ])("a sleeping client gets its commands once and in order if they %s", async (_, count, readers) => {

@@ -18,6 +18,7 @@ import { fromStored, type SessionRecord, sentBefore } from "../sessions/session-
 import type { SessionStore } from "../sessions/session-store.js";
 import { memoryOfFilter, type Subscribed, subscribedOf } from "../sessions/subscription-set.js";
 import type { Dispatcher } from "./dispatcher.js";
+import { Handover } from "./handover.js";
 import { letsMessagesWait } from "./mailboxes.js";
 import type { SharedSubscriptions } from "./shared-subscriptions.js";
 import { delayMsOf, type LastWill, Wills } from "./wills.js";
@@ -50,6 +51,7 @@ export class SessionRegistry {
   readonly connected = new Set<Session>();
   readonly wills: Wills;
   readonly #options: SessionRegistryOptions;
+  readonly #handover: Handover;
   #timer: NodeJS.Timeout | undefined;
   #checkpoints = 0;
   /** Describes the progress that the last checkpoint has stored. */
@@ -57,6 +59,7 @@ export class SessionRegistry {
 
   constructor(options: SessionRegistryOptions) {
     this.#options = options;
+    this.#handover = new Handover(options.dispatcher.subscriptions);
     this.wills = new Wills(options.shares, (last) => this.#publishWill(last));
   }
 
@@ -95,20 +98,27 @@ export class SessionRegistry {
     const { store, dispatcher, limits } = this.#options;
     const { clientId } = options;
     const known = cleanStart ? undefined : store.get(clientId);
-    const pages = known !== undefined && store.isResumable(known) ? store.pagesOf(known) : undefined;
+    const pages = known !== undefined && store.isResumable(known) ? this.#pagesOf(known) : undefined;
     const record = pages && known;
-    const bytes = pages?.flat().reduce((sum, { filter }) => sum + memoryOfFilter(filter), 0) ?? 0;
+    let bytes = 0;
+    for (const page of pages ?? []) for (const { filter } of page) bytes += memoryOfFilter(filter);
     if (bytes > 0 && !options.share.hasRoom("overhead", bytes)) throw noRoom(options.share, "overhead", bytes);
     this.wills.returned(clientId, record !== undefined);
     const session = new Session({ ...options, limits, record, feed: dispatcher.feed });
     this.connected.add(session);
+    this.#handover.accept(pages);
     for (const [page, subscriptions] of pages?.entries() ?? [])
-      for (const stored of subscriptions) this.#restore(session, subscribedOf(stored), page, maySubscribe);
+      for (const subscription of subscriptions) this.#restore(session, subscription, page, maySubscribe);
     if (record !== undefined) this.#resume(session, record, maySubscribe);
     dispatcher.mailboxes.remove(clientId);
     if (session.isLasting || session.will !== undefined) this.#save(session);
     else store.forget(clientId);
     return { session, isPresent: record !== undefined };
+  }
+
+  #pagesOf(record: SessionRecord): readonly (readonly Subscribed[])[] | undefined {
+    const { store } = this.#options;
+    return this.#handover.pagesFor(record.clientId) ?? store.pagesOf(record)?.map((page) => page.map(subscribedOf));
   }
 
   #restore(session: Session, subscription: Subscribed, page: number, maySubscribe: Opening["maySubscribe"]): void {
@@ -191,19 +201,15 @@ export class SessionRegistry {
   unsubscribe(session: Session, filter: string): boolean {
     const subscription = session.subscriptions.get(filter);
     if (subscription === undefined) return false;
-    this.#detach(session, subscription);
+    this.#options.dispatcher.subscriptions.remove(subscription);
+    this.#options.shared.remove(session, filter);
     session.subscriptions.delete(filter);
     session.outbox.queue.cancelRun(filter);
     return true;
   }
 
-  #detach(session: Session, subscription: Subscribed): void {
-    this.#options.dispatcher.subscriptions.remove(subscription);
-    this.#options.shared.remove(session, subscription.filter);
-  }
-
   close(session: Session, hasWill: boolean): void {
-    const { store, dispatcher, onError } = this.#options;
+    const { store, dispatcher, shared, onError } = this.#options;
     const { will, clientId, isLasting, expirySeconds, client, pinned } = session;
     if (!this.connected.delete(session)) return;
     const subscriptions = [...session.subscriptions.values()];
@@ -226,7 +232,8 @@ export class SessionRegistry {
       store.forget(clientId);
       settle();
     }
-    for (const subscription of subscriptions) this.#detach(session, subscription);
+    this.#handover.offer(session);
+    if (session.subscriptions.hasShared) for (const { filter } of subscriptions) shared.remove(session, filter);
     session.close();
     if (last !== undefined) this.wills.send(last, delayMs);
   }

@@ -10,7 +10,7 @@ import type { Subscribed } from "../sessions/subscription-set.js";
 import type { Message } from "../topics/message.js";
 
 interface Target<Subscriber> {
-  readonly subscriber: Subscriber;
+  subscriber: Subscriber;
   readonly subscription: Subscribed;
 }
 
@@ -30,7 +30,13 @@ export class Subscriptions<Subscriber extends { readonly clientId: string }> {
     return this.#tree.size;
   }
 
+  /** A subscription that is already listed moves to this subscriber. */
   add(subscriber: Subscriber, subscription: Subscribed): void {
+    const known = this.#targets.get(subscription);
+    if (known !== undefined) {
+      known.subscriber = subscriber;
+      return;
+    }
     const target = { subscriber, subscription };
     this.#targets.set(subscription, target);
     this.#tree.add(subscription.filter, target);

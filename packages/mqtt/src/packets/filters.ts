@@ -52,6 +52,8 @@ interface Node<T> {
  */
 export class FilterTree<T> {
   readonly #root: Node<T> = {};
+  /** A filter without wildcards is a single child of this node, because building its levels would only take time. */
+  readonly #exact: Node<T> = {};
   #size = 0;
 
   /** The number of values, counted once for each of their filters. */
@@ -61,8 +63,8 @@ export class FilterTree<T> {
 
   /** Does nothing if the filter already has this value. */
   add(filter: string, value: T): void {
-    let node = this.#root;
-    for (const level of filter.split("/")) {
+    let { node, levels } = this.#pathTo(filter);
+    for (const level of levels) {
       node.children ??= new Map();
       const known = node.children.get(level);
       const child = known ?? { children: undefined, values: undefined };
@@ -76,8 +78,8 @@ export class FilterTree<T> {
   }
 
   remove(filter: string, value: T): void {
-    const levels = filter.split("/");
-    const path = [this.#root];
+    const { node, levels } = this.#pathTo(filter);
+    const path = [node];
     for (const level of levels) {
       const child = path.at(-1)!.children?.get(level);
       if (!child) return;
@@ -90,6 +92,11 @@ export class FilterTree<T> {
       if (children?.size || values?.size) return;
       path[depth - 1]!.children!.delete(levels[depth - 1]!);
     }
+  }
+
+  #pathTo(filter: string): { readonly node: Node<T>; readonly levels: readonly string[] } {
+    const hasWildcard = filter.includes("+") || filter.endsWith("#");
+    return hasWildcard ? { node: this.#root, levels: filter.split("/") } : { node: this.#exact, levels: [filter] };
   }
 
   /** Returns how often `match` would call back, without visiting the values. */
@@ -120,6 +127,7 @@ export class FilterTree<T> {
   /** Returns the number of visited nodes. */
   #visit(topic: string, take: (values: ReadonlySet<T>) => void): number {
     const found = (node: Node<T> | undefined) => node?.values && take(node.values);
+    found(this.#exact.children?.get(topic));
     // Level by level instead of recursively: a topic can have 65,535 levels.
     let nodes = [this.#root];
     let visited = 0;

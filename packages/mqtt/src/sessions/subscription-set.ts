@@ -143,6 +143,11 @@ export class SubscriptionSet {
     if (parseShared(filter) !== undefined) this.#sharedCount += change;
   }
 
+  /** Returns the subscriptions of all pages, in the form that `restore` takes. */
+  pages(): Subscribed[][] {
+    return this.#pages.map((page) => Array.from(page, (filter) => this.#all.get(filter)!));
+  }
+
   page(index: number): StoredSubscription[] {
     return [...this.#pages[index]!].map((filter) => storedOf(this.#all.get(filter)!));
   }

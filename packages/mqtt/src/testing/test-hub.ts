@@ -162,7 +162,10 @@ export class TestClient {
       broker,
       stranger: addressUser("127.0.0.1"),
       login: () => ({ ...EVERYTHING, ...access }),
-      onConnected: () => {},
+      onConnected: (id) => {
+        for (const { clientId, client } of broker.sessions.connected)
+          if (clientId === id) (client as Connection).end(Reason.sessionTakenOver);
+      },
       onFault: (fault) => faults.push(String(fault)),
       onEnd: () => {},
       newClientId: () => "new",

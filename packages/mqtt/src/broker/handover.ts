@@ -1,0 +1,42 @@
+/**
+ * Passes the subscriptions of a lasting session from one connection to the connection that takes over its client id.
+ * The subscriptions stay in the dispatcher's index meanwhile. Removing thousands of them, reading them from the store
+ * and adding them again would hold up all other clients.
+ *
+ * Owner: the session registry. Bound: the subscriptions of one session, until the running callback ends.
+ */
+import type { Session } from "../sessions/session.js";
+import type { Subscribed } from "../sessions/subscription-set.js";
+import type { Subscriptions } from "./subscriptions.js";
+
+type Pages = readonly (readonly Subscribed[])[];
+
+export class Handover {
+  readonly #index: Subscriptions<Session>;
+  #offered: { readonly clientId: string; readonly pages: Pages } | undefined;
+
+  constructor(index: Subscriptions<Session>) {
+    this.#index = index;
+  }
+
+  /** Call this when a session closes. Its subscriptions leave the index unless a new session accepts them at once. */
+  offer({ clientId, subscriptions }: Session): void {
+    this.#withdraw();
+    this.#offered = { clientId, pages: subscriptions.pages() };
+    queueMicrotask(() => this.#withdraw());
+  }
+
+  pagesFor(clientId: string): Pages | undefined {
+    return this.#offered?.clientId === clientId ? this.#offered.pages : undefined;
+  }
+
+  /** Makes the caller responsible for these subscriptions in the index, if they came from `pagesFor`. */
+  accept(pages: Pages | undefined): void {
+    if (pages === this.#offered?.pages) this.#offered = undefined;
+  }
+
+  #withdraw(): void {
+    for (const page of this.#offered?.pages ?? []) for (const subscription of page) this.#index.remove(subscription);
+    this.#offered = undefined;
+  }
+}
