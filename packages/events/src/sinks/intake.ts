@@ -11,7 +11,8 @@ import type { ReadEvent } from "../topics/reading/read-event.js";
 import type { Topic } from "../topics/topic.js";
 import { positionAfter } from "../values/arguments.js";
 
-export const BATCH_EVENTS = 5_000;
+/** The database idles between two transactions, so smaller batches would make catching up slower. */
+export const BATCH_EVENTS = 20_000;
 /** A batch ends with the event that reaches this size. */
 export const BATCH_BYTES = 4 * 1024 * 1024;
 

@@ -35,7 +35,7 @@ const readersAt = async (office: VirtualNode) =>
 test("a sink copies the history in bounded batches, shows its progress, and leaves nothing behind", () =>
   inShop(async (mesh, office, target) => {
     await office.append("sales", "expired", { expiresMs: 1 });
-    await office.appendAll("sales", numbers(11_969));
+    await office.appendAll("sales", numbers(41_969));
     for (const _ of numbers(30)) await office.append("sales", Buffer.alloc(500_000));
     target.storeMs = 3_000;
     const most = { events: 0, bytes: 0 };
@@ -48,8 +48,8 @@ test("a sink copies the history in bounded batches, shows its progress, and leav
     };
     const { node, reports, kinds, stop } = startSink(mesh, target);
     await mesh.until(() => kinds().includes("caught-up"));
-    expect(reports).toContainEqual({ kind: "progress", events: 10_000, left: 2_000 });
-    expect(reports.at(-1)).toEqual({ kind: "caught-up", events: 12_000 });
+    expect(reports).toContainEqual({ kind: "progress", events: 40_000, left: 2_000 });
+    expect(reports.at(-1)).toEqual({ kind: "caught-up", events: 42_000 });
     expect(most.events).toBe(BATCH_EVENTS);
     expect(most.bytes).toBeLessThan(BATCH_BYTES + 500_000);
     await stop();
