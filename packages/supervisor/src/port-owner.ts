@@ -9,7 +9,7 @@ import { readdirSync, readFileSync, readlinkSync } from "node:fs";
 import { readProcess } from "@meshwork/telemetry/process";
 import { attempt } from "./attempt.js";
 
-/** Undefined if nothing listens on the port or the process cannot be found. */
+/** Returns the process that listens on the port, or undefined if there is none or it cannot be found. */
 export function findPortOwner(port: number) {
   const pid = process.platform === "linux" ? (fromProc(port) ?? fromLsof(port)) : fromLsof(port);
   if (pid === undefined) return undefined;

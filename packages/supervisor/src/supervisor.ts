@@ -38,7 +38,10 @@ import { Watchdog } from "./watchdog.js";
 const DEFAULT_MAX_NODES = 64;
 const DEFAULT_BOOT_TIMEOUT_MS = 15_000;
 const DEFAULT_STOP_GRACE_MS = 4_000;
-/** The launcher has to end within 5 s. This leaves half a second to notice a dead ancestor, and time to clean up. */
+/**
+ * The longest time that nodes get to stop during `close()`. The launcher has to end within 5 s, and also needs half a
+ * second to notice a dead ancestor, and time to clean up.
+ */
 const MAX_CLOSE_GRACE_MS = 3_500;
 /** After this time, `close()` no longer waits for a process that survived SIGKILL. The watchdog keeps trying. */
 const DEFAULT_CLOSE_LIMIT_MS = 4_700;

@@ -80,8 +80,8 @@ export interface NodeSpec {
 }
 
 /**
- * A `queued` node waits for its turn to boot. An `exited` node ended by itself or was killed, a `stopped` one was stopped. Both keep their directory,
- * until they are restarted or deleted.
+ * A `queued` node waits for its turn to boot. An `exited` node ended by itself or was killed, and a `stopped` node was
+ * stopped on request. Exited and stopped nodes keep their directory until they are restarted or deleted.
  */
 export type NodeState = "queued" | "booting" | "ready" | "frozen" | "stopping" | "exited" | "stopped";
 
@@ -92,7 +92,7 @@ export interface ReadyInfo {
   readonly mesh: string;
   readonly type: string;
   readonly addresses: readonly string[];
-  /** `<id>@<ip:port>` */
+  /** The node's seed, in the form `<id>@<ip:port>`. */
   readonly seed: string;
   readonly bootMs: number;
   /** The id of the boot trace, as 32 hex digits. */

@@ -8,7 +8,10 @@ import { lstatSync } from "node:fs";
 import { markOf } from "@meshwork/telemetry/process";
 import { type CleanupLine, CleanupList } from "./cleanup-list.js";
 
-/** A watchdog that lived for a shorter time is restarted only after a pause, so that a broken one does not restart in a tight loop. */
+/**
+ * A watchdog that dies sooner than this is restarted only after a pause, so that a broken watchdog does not restart in
+ * a tight loop.
+ */
 const HEALTHY_AFTER_MS = 5_000;
 const RESTART_DELAY_MS = 500;
 const GOODBYE_WAIT_MS = 500;

@@ -28,9 +28,11 @@ import type { ExportReport, SinkLimits, TelemetrySink } from "./types.js";
  * the answer to a request.
  */
 const GROUP_SPANS = 8;
-/** A request with 512 spans has about 130 kB. */
+/** The most spans in one export request. A request with 512 spans has about 130 kB. */
 export const REQUEST_SPANS = 512;
-/** The first pause is about the time that a new node needs to learn of the other members. */
+/**
+ * The pauses between retries. The first pause is about the time that a new node needs to learn of the other members.
+ */
 const PAUSES_MS = [500, 1_000, 2_000, 4_000, 8_000, 15_000] as const;
 /** Pauses vary by this share, so that nodes that lost the same collector do not all retry at the same moment. */
 const JITTER = 0.25;

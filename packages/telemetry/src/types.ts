@@ -18,7 +18,10 @@ export interface TelemetryOptions {
   readonly samplesByParent?: boolean;
   /** Further attributes of the resource. They can replace the service's name and version, but not what identifies the node. */
   readonly resourceAttributes?: Readonly<Record<string, string>>;
-  /** 0 disables the export of metrics. Default 60,000, as in OpenTelemetry. An interval of 10,000 cost an idle node 0.002 of a core. */
+  /**
+   * The interval between exports of metrics; 0 disables them. Default 60,000, as in OpenTelemetry. An interval of
+   * 10,000 costs an idle node 0.002 of a core.
+   */
   readonly metricsIntervalMs?: number;
   /** The application's own OpenTelemetry SDK, which gets all spans instead of the sinks. */
   readonly tracerProvider?: { getTracer(name: string, version?: string): object } | undefined;
@@ -107,7 +110,7 @@ export interface IntakeSpan {
   readonly spanId: string;
   readonly parentSpanId: string | undefined;
   readonly name: string;
-  /** As in OTLP: 0 unspecified, 1 internal, 2 server, 3 client, 4 producer, 5 consumer. */
+  /** The span's kind as in OTLP: 0 unspecified, 1 internal, 2 server, 3 client, 4 producer, 5 consumer. */
   readonly kind: number;
   readonly startMs: number;
   readonly endMs: number;

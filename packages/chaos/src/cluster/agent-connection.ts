@@ -26,7 +26,10 @@ export class AgentConnection {
   #calls = 0;
   #ended = false;
 
-  /** Retries for a while, because a node is reported as ready shortly before its agent listens. Throws MESH_E_AGENT. */
+  /**
+   * Connects to an agent. It retries for a while, because a node is reported as ready shortly before its agent listens.
+   * Throws MESH_E_AGENT.
+   */
   static async open(path: string, onTold: (told: Told) => void): Promise<AgentConnection> {
     const deadlineMs = performance.now() + CONNECT_TIMEOUT_MS;
     for (;;) {

@@ -69,7 +69,7 @@ export interface AgentCalls {
   burn: [input: { readonly on: boolean }, output: Nothing];
   /** Allocates memory and keeps it. */
   hoard: [input: { readonly bytes: number }, output: Nothing];
-  /** A blind agent reports the state from before it was blinded, and refuses requests. */
+  /** Turns blind mode on or off. A blind agent keeps reporting its earlier state, and refuses requests. */
   blind: [input: { readonly shut: boolean }, output: Nothing];
   failure: [input: Nothing, output: { readonly code: string } | null];
   /** Measures the resource usage of the process, for soak tests. Processes without a node answer this call too. */

@@ -36,12 +36,12 @@ export class ClusterNode {
   readonly mesh: string;
   readonly type: string;
   readonly observes: readonly string[];
-  /** Undefined if the node runs in the machine's own network. */
+  /** The node's host in the lab, or undefined if the node runs in the machine's own network. */
   readonly host: LabHost | undefined;
   /** This field and the following fields are empty until the node first starts. */
   id = "";
   name = "";
-  /** `<id>@<ip:port>` */
+  /** The node's seed, in the form `<id>@<ip:port>`. */
   seed = "";
   pid = 0;
   dataDir = "";
@@ -68,7 +68,10 @@ export class ClusterNode {
   readonly #directory: string;
   #run: NodeProcess | undefined;
   #agent: AgentConnection | undefined;
-  /** This run has stopped the process or is restarting it, so its state may differ from what we expect. */
+  /**
+   * True if the chaos run has stopped the process or is restarting it. A change of its state then does not count as
+   * outside interference.
+   */
   #isStoppedByRun = false;
   #frozen = false;
 

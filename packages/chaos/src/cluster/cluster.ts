@@ -31,7 +31,10 @@ export const DEFAULT_SHAPE = {
   types: { gateway: 2, broker: 3, compute: 2, registry: 2 },
 } as const;
 
-/** On two cores, four nodes at a time start about as fast as one after the other, and no start takes long. */
+/**
+ * How many nodes boot in parallel. On two cores, four at a time take about as long in total as one at a time, and no
+ * single boot takes long.
+ */
 const BOOTS_AT_ONCE = 4;
 const WHOLE_WITHIN_MS = 180_000;
 const MAX_CHANGING = 1_000;
@@ -39,7 +42,7 @@ const SETTLE_POLL_MS = 150;
 const ASK_TIMEOUT_MS = 5_000;
 
 export interface ClusterOptions {
-  /** Undefined if the cluster runs on loopback, where only process faults are possible. */
+  /** The lab in which the nodes run. Without a lab, they run on loopback, where only process faults are possible. */
   readonly lab: Lab | undefined;
   /** The environment of a run without a lab. Its ledger lets other processes find and end the run. */
   readonly loopback?: Loopback | undefined;

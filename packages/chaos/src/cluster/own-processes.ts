@@ -31,7 +31,7 @@ import {
 import { DIRECTORY_VARIABLE } from "./places.js";
 
 const SEEDS = 2;
-/** Even on a busy machine, only a start that hangs takes so long. */
+/** The timeout for a node's start. Even on a busy machine, only a start that hangs takes this long. */
 const START_WITHIN_MS = 120_000;
 const STOP_WITHIN_MS = 15_000;
 /**

@@ -42,7 +42,7 @@ export interface RunningProcess {
   readonly pid: number | undefined;
   readonly id: string | undefined;
   readonly name: string | undefined;
-  /** `<id>@<ip:port>` */
+  /** The node's seed, in the form `<id>@<ip:port>`. */
   readonly seed?: string | undefined;
   readonly dataDir?: string;
   readonly bootMs?: number | undefined;
@@ -90,7 +90,7 @@ export type Contacts = Readonly<Record<string, readonly string[]>>;
 export interface ChaosEnvironment {
   /** Reasons why faults are not possible although the machine could do them, by fault name. */
   readonly obstacles: Readonly<Record<string, string>>;
-  /** Undefined if the cluster runs in the machine's own network. */
+  /** The cluster's lab, or undefined if the cluster runs in the machine's own network. */
   readonly lab: LabEnvironment | undefined;
   setCollector(state: CollectorState): Promise<void>;
   /** Starts a new node. Resolves with its slot when it is ready. Only the owner of a temporary cluster lets the caller choose the host. */

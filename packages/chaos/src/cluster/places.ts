@@ -15,7 +15,10 @@ const OWNER_FILE = "owner.json";
  * because one process may run several clusters.
  */
 export const DIRECTORY_VARIABLE = "CHAOS_DIRECTORY";
-/** macOS allows 104 bytes including the final zero, Linux 108. Node.js cuts a longer path without an error. */
+/**
+ * The longest safe path of a Unix socket. macOS allows 104 bytes including the final zero, and Linux allows 108.
+ * Node.js truncates a longer path without an error.
+ */
 const MAX_SOCKET_PATH_BYTES = 103;
 const LONGEST_NAME = `/${PREFIX}4194304/4194304.sock`;
 

@@ -32,9 +32,10 @@ export function readProcessFigures(collect: boolean): ProcessFigures {
 }
 
 /**
- * V8's statistics omit literals, dependency lists and feedback. Heap snapshots show that compiled code takes 1.3 to 1.7 times the counted bytes (Node
- * 20): 1.6 in a node of a soak with churn, 1.3 and 1.5 in the TypeScript compiler, 1.4 to 1.7 for generated functions. The error stops growing when
- * the code does.
+ * The correction factor for V8's code statistics, which omit literals, dependency lists and feedback. Heap snapshots
+ * show that compiled code takes 1.3 to 1.7 times the counted bytes (Node 20): 1.6 in a node of a soak with churn, 1.3
+ * and 1.5 in the TypeScript compiler, 1.4 to 1.7 for generated functions. The remaining error stops growing when the
+ * code stops growing.
  */
 const CODE_BYTES_PER_COUNTED = 1.5;
 

@@ -54,7 +54,7 @@ export class ChaosController {
   readonly #options: ChaosControllerOptions;
   readonly #listeners = new Set<(event: ChaosEvent) => void>();
   readonly #undone: string[];
-  /** The newest run is last. */
+  /** The stored runs, with the newest run last. */
   #runs: ChaosRun[] = [];
   #nextId = 1;
   #changes = 0;

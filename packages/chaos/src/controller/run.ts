@@ -29,7 +29,7 @@ export class ChaosRun {
   readonly order: RunOrder;
   readonly verdicts: Verdict[] = [];
   readonly stopping = new AbortController();
-  /** Aborting reverts the active fault at once. */
+  /** Aborting this controller reverts the active fault at once. */
   hurry = new AbortController();
   readonly #startedAtMs = monotonicMs();
   #endedAtMs: number | null = null;

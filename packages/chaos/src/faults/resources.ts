@@ -29,7 +29,8 @@ export const diskFull = labFault({
         await injector.fillDisk(host);
         const fullAtMs = monotonicMs();
         const lost = await Promise.all(witnesses.map((witness) => gone(witness, fullAtMs, fullAtMs + CRASH_KNOWN_MS)));
-        // In a soak, another fault may separate some witnesses from the node.
+        // Fail only if most witnesses drop the node, because in a soak, another fault may cut some witnesses off from
+        // it.
         if (lost.filter((lostAtMs) => lostAtMs !== undefined).length > witnesses.length / 2)
           throw new Error("most witnesses dropped the node while it should have kept running on the full disk");
         return target.crash();

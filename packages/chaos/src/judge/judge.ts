@@ -47,7 +47,9 @@ export interface JudgeOptions {
    */
   readonly blind?: boolean;
   readonly signal?: AbortSignal;
-  /** Aborting reverts the fault at once. Witnesses that have not detected it by then count as failed. */
+  /**
+   * Aborting this signal reverts the fault at once. Witnesses that have not detected the fault by then count as failed.
+   */
   readonly hurry?: AbortSignal;
   readonly log?: (line: string) => void;
   /** Called just before the judge discards what it recorded before the fault. */

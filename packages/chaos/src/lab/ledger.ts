@@ -33,7 +33,9 @@ export interface LedgerState extends LedgerEntries {
 }
 
 const ID = /^[0-9a-f]{4}$/;
-/** A lab of 200 hosts with one restart each makes 400 entries. */
+/**
+ * The most processes that a ledger lists. For comparison, a lab of 200 hosts with one restart each makes 400 entries.
+ */
 const MAX_PROCESSES = 20_000;
 
 function ledgersDir(): string {

@@ -1,6 +1,6 @@
 /** The lab's MTU. It leaves room for a tunnel's headers on a full packet, so that delayed links can carry packets of the same size. */
 export const MTU = 1_600;
-/** RFC 791: every host must accept packets of this size. */
+/** The smallest MTU that a link may have. RFC 791 requires every host to accept packets of this size. */
 const SMALLEST_MTU = 68;
 
 /** How a link behaves in one direction. An absent property does not restrict the link. */

@@ -1,7 +1,10 @@
 /** Decides what the user-space switch does with a packet. The switch is used on kernels without netem, and only for delayed links. */
 import type { LinkShape } from "./shape.js";
 
-/** One second of traffic at 100 Mbit/s in packets of 1,200 bytes. The switch drops packets beyond that, like a router with a full queue. */
+/**
+ * The most packets that the switch holds, which is one second of traffic at 100 Mbit/s in packets of 1,200 bytes. The
+ * switch drops further packets, like a router with a full queue.
+ */
 export const MAX_QUEUED = 10_000;
 const IPV4_HEADER_BYTES = 20;
 

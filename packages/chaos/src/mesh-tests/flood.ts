@@ -21,7 +21,7 @@ const BODY = Buffer.alloc(1_024, 7);
 const LEAST_ROUND_TRIPS = 2_000;
 const HELD_TAG = TEST_TAG + 1;
 const FRAME_BYTES = 65_536;
-/** 16 MiB, which is more than all flow-control windows and queues can hold. */
+/** These frames add up to 16 MiB, which is more than all flow-control windows and queues can hold. */
 const FRAMES = 256;
 /** The writer counts as blocked if it has sent no frame for this long. */
 const STILL_MS = 500;

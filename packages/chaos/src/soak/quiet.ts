@@ -5,7 +5,10 @@ import { readProc } from "./proc.js";
 import type { SampledSoak } from "./sampler.js";
 import type { BaselineReturn } from "./state.js";
 
-/** Idle connections close after 30 s (`idleMs` of the transport), and gossip forgets delivered messages after 90 s. */
+/**
+ * The wait before the baseline is read. Idle connections close after 30 s (`idleMs` of the transport), and gossip
+ * forgets delivered messages after 90 s.
+ */
 const SETTLE_MS = 45_000;
 const WINDOW_MS = 30_000;
 const READ_MS = 2_000;

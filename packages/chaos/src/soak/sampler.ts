@@ -9,7 +9,7 @@ import { type ProcFigures, readProc } from "./proc.js";
 import type { Consumer, SeriesState, SoakState } from "./state.js";
 
 export interface SampledProcess {
-  /** `node 4`, `console` or `launcher`. */
+  /** Identifies the process, such as `node 4`, `console` or `launcher`. */
   readonly key: string;
   readonly label: string;
   readonly kind: SeriesState["kind"];

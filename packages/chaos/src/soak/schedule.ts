@@ -21,7 +21,7 @@ export interface Place {
   readonly index: number;
   readonly mesh: string;
   readonly type: string;
-  /** Faults may end the process in this place. */
+  /** Whether faults may end the process that occupies this `Place`. */
   readonly mortal: boolean;
 }
 
@@ -39,7 +39,7 @@ export interface SoakPlan {
 
 export interface PlannedFault {
   readonly name: string;
-  /** The fault ends its target's process, so it needs a mortal place. */
+  /** True if the fault ends its target's process, and so may hit only a `Place` that is `mortal`. */
   readonly endsProcess: boolean;
   /** Number of targets, all in one mesh. Default 1. */
   readonly strikes?: number;

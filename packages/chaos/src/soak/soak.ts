@@ -1,8 +1,10 @@
 /**
- * Runs a soak: warm-up, baseline, then faults, churn and traffic by the plan, then a quiet time in which all counts should return to the baseline.
+ * Runs a soak. After a warm-up, it reads a baseline of all counts. It then runs the planned faults, churn and traffic.
+ * A quiet time follows, in which all counts should return to the baseline.
  *
- * Its faults run one after the other and are judged like those of `mesh chaos` (../judge/judge.ts), which also makes the requests and counts them. Churn goes on
- * beside them. The soak only records what happened. The report (report.ts) judges it.
+ * The faults run one after the other. The judge of `mesh chaos` (../judge/judge.ts) checks them, and also sends and
+ * counts the test requests. Churn continues during the faults. The soak only records what happened, and the report
+ * (report.ts) decides whether it passed.
  */
 import { join } from "node:path";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -299,7 +301,7 @@ class Soak implements SampledSoak {
     this.#respawns.add(done);
   }
 
-  /** Ends a node and starts a new one in its place. Records how long the others took to notice. */
+  /** Ends a node and starts a replacement. Records how long the other nodes took to notice. */
   async #respawn({ atMs, how, place }: SoakEvent & { kind: "churn" }): Promise<void> {
     const { nodes } = this.#cluster;
     const target = this.#nodes.get(place);

@@ -7,7 +7,10 @@ import { isSeenByAll, type SeenSoFar, seenSoFar } from "./outcome.js";
 /** Polling ends after this time. Detecting the death of a whole neighbourhood takes longest, but less than this. */
 const PATIENCE_MS = 30_000;
 const PAUSE_MS = 400;
-/** The console answers a restart only after the new process has booted. */
+/**
+ * The timeout for the console's answer. It is long because the console answers a restart only after the new process has
+ * booted.
+ */
 const ANSWER_MS = 40_000;
 
 interface ActionAnswer {

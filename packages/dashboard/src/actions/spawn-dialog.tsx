@@ -12,7 +12,7 @@ import { NodeName } from "../parts/texts.js";
 import type { ApiClient } from "../state/api-client.js";
 import { ActionForm } from "./action-form.js";
 
-/** The console answers once the nodes have booted, or after its own timeout. */
+/** The timeout for the console's answer. The console answers once the nodes have booted, or after its own timeout. */
 const ANSWER_MS = 65_000;
 const LISTED_MS = 10_000;
 const PAUSE_MS = 250;

@@ -67,7 +67,7 @@ export function ChaosTab({ data }: TabProps) {
 
 interface FaultTableProps {
   readonly faults: readonly ChaosFault[];
-  /** A run is in progress, so no other can start. */
+  /** True while a run is in progress, during which no other run can start. */
   readonly busy: boolean;
   readonly onRun: (faults: readonly ChaosFault[]) => void;
 }

@@ -109,7 +109,7 @@ export function targetsOf(nodes: readonly NodeView[]) {
   };
 }
 
-/** Node names contain dots, types do not. */
+/** Describes the target of a fault. A target that contains a dot is a node name, and any other target is a type. */
 export function targetText(target: string): string {
   if (target === RANDOM_TARGET) return "a random node";
   return target.includes(".") ? target : `any ${target}`;

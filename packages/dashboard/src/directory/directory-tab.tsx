@@ -124,9 +124,9 @@ function useDirectory(data: LiveData, as: string | null | undefined): ApiResult<
 const OWN = "-";
 
 interface DirectoryChoice {
-  /** Null means the console's own directory. */
+  /** The node whose directory is shown. Null means the console's own node. */
   readonly as: string | null;
-  /** Null means no comparison. */
+  /** The node to compare with, or null for no comparison. */
   readonly with: string | null;
 }
 

@@ -47,7 +47,10 @@ function subscribeToHash(listener: () => void): () => void {
   return () => window.removeEventListener("hashchange", listener);
 }
 
-/** The current route, from the URL's fragment. The page opens with the map if a launcher runs the mesh, and else with Sites. */
+/**
+ * Returns the current route from the URL's fragment. The default view is the map if a launcher runs the mesh, and
+ * otherwise the Sites view.
+ */
 export function useRoute(): Route {
   const { live } = useSession();
   const hasJoined = useSyncExternalStore(live.subscribe, () => live.view().data?.cluster.value.launcher === false);

@@ -35,9 +35,9 @@ const MOST_ROW_GAP = 40;
 const LANE_GAP = 22;
 const HEADER = 44;
 const EDGE = 12;
-/** Narrower lanes are stacked instead of placed side by side. */
+/** Lanes that would be narrower than this are stacked instead of placed side by side. */
 const MIN_LANE_WIDTH = 420;
-/** A narrower card would cut off its text. */
+/** A card narrower than this would cut off its text. */
 const MIN_CARD_WIDTH = 136;
 const MAX_CARD_WIDTH = 210;
 /**

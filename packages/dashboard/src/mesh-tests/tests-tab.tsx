@@ -79,7 +79,7 @@ export function TestsTab({ data }: TabProps) {
 interface TestTableProps {
   readonly tests: readonly TestCard[];
   readonly runs: readonly TestRun[];
-  /** A run is in progress, so no other can start. */
+  /** True while a run is in progress, during which no other run can start. */
   readonly busy: boolean;
   readonly onRun: (names: readonly string[]) => void;
 }

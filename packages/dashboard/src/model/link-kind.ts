@@ -4,9 +4,15 @@ import { groupsOf } from "../format/groups.js";
 import { ageNow } from "../format/texts.js";
 import type { Received } from "../state/live-state.js";
 
-/** `member`: both ends are members of the link's mesh. `observer`: at least one end only observes that mesh. */
+/**
+ * A link is a `member` link if both ends are members of its mesh, and an `observer` link if at least one end only
+ * observes that mesh.
+ */
 export type LinkKind = "member" | "observer";
-/** `both`: each end has the other in its active view. `one`: only one end does. `unheard`: the other end has not reported its active view. */
+/**
+ * Which ends report a link. With `both`, each end has the other in its active view. With `one`, only one end does. With
+ * `unheard`, one end has not reported its active view at all.
+ */
 export type LinkReport = "both" | "one" | "unheard";
 
 export function linkKind(link: LinkView, meshOf: (id: string) => string | undefined): LinkKind {

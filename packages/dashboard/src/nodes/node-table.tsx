@@ -19,7 +19,7 @@ import type { ShownNodes } from "./shown-nodes.js";
 export interface NodeTableProps {
   readonly shown: ShownNodes;
   readonly chosen: string | null;
-  /** Null means the default order: mesh, type, name. */
+  /** The sort order. Null means the default order by mesh, type and name. */
   readonly order: Sorting | null;
   readonly onOrder: (order: Sorting) => void;
 }

@@ -7,6 +7,9 @@ export interface ShownNodes {
   readonly rows: readonly Received<NodeView>[];
   readonly links: ReadonlyMap<string, readonly LinkView[]>;
   readonly consumers: Consumers;
-  /** Empty if no mesh has an authority. The table then has no column for passes. */
+  /**
+   * The admission rules of the meshes. The list is empty if no mesh has an authority, and the table then has no column
+   * for passes.
+   */
   readonly admission: readonly MeshRules[];
 }

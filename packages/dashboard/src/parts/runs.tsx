@@ -37,7 +37,10 @@ export function RunHead({ run, receivedAtMs, children }: RunHeadProps) {
   );
 }
 
-/** Stopping may have to wait until a killed node is ready again, or until the processes of a test have ended. */
+/**
+ * The timeout for stopping a run. The console may have to wait until a killed node is ready again, or until the
+ * processes of a test have ended.
+ */
 const STOP_MS = 60_000;
 
 interface StopRunProps {

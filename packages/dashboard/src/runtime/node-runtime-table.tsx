@@ -22,7 +22,7 @@ const HEADS = [
   { by: "leaks", ...num("Leaks?", "Collections that only grow") },
   { by: "age", ...num("Metrics age", "Age of the node's metrics") },
 ];
-/** A longer event-loop delay is highlighted. */
+/** An event-loop delay above this value is highlighted. */
 const LATE_MS = 50;
 /** Metrics count as outdated once they are older than both this age and three report intervals. */
 const OLD_MS = 6_000;

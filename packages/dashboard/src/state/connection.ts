@@ -1,6 +1,9 @@
 /** Derives the state of the connection from the stream's phase and the age of the data. Pure. */
 
-/** The console pings after 2 s without news. A longer silence means that the connection is broken. */
+/**
+ * Data counts as stale after this time without a message. The console pings after 2 s without news, so such a silence
+ * means that the connection is broken.
+ */
 export const STALE_AFTER_MS = 5_000;
 
 export type StreamPhase =

@@ -40,7 +40,7 @@ export interface LiveData {
   readonly events: readonly Received<EventView>[];
   readonly services: Received<ServiceGraph>;
   readonly alerts: ReadonlyMap<string, Received<AlertView>>;
-  /** Timeline marks since the snapshot, newest first. `GET /api/history` returns earlier ones. */
+  /** Timeline marks since the snapshot, newest first. `GET /api/history` returns earlier marks. */
   readonly marks: readonly Received<HistoryMark>[];
 }
 

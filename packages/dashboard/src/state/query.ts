@@ -9,7 +9,8 @@ export const NODE_FILTER = ["q", "mesh", "type", "state"] as const;
 export const SITE_FILTER = ["site", "show"] as const;
 export const MESSAGE_FILTER = ["text", "outcome", "between"] as const;
 /**
- * `min`: the shortest duration in milliseconds. `errors=only`: traces with an error. `meshes=across`: traces with spans from several meshes.
+ * The URL parameters of the trace filter. `min` is the shortest duration in milliseconds. `errors=only` selects traces
+ * with an error, and `meshes=across` selects traces with spans from several meshes.
  */
 export const TRACE_FILTER = ["operation", "kind", "service", "min", "errors", "meshes"] as const;
 

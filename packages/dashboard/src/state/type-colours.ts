@@ -11,7 +11,7 @@ import { browserStorage, type TokenStorage } from "./token.js";
 
 export const COLOURS = 12;
 const KEY = "meshwork.types";
-/** Further types are grey. */
+/** At most this many types get a colour. Further types are grey. */
 const MAX_TYPES = 200;
 /** The demo's types have the colours of the pictures in the documentation. */
 const PREFERRED = ["gateway", "broker", "compute", "registry", "console"];

@@ -18,7 +18,10 @@ import { useHistory } from "./use-history.js";
 import "../styles/timeline.css";
 import { momentText, parseMoment } from "../state/query.js";
 
-/** The console records an event up to 100 ms before the state that it led to. */
+/**
+ * Choosing an event shows the map this much later, because the console records an event up to 100 ms before the
+ * resulting state.
+ */
 const STATE_FOLLOWS_MS = 150;
 
 export function TimelineTab({ data, item }: TabProps) {

@@ -29,7 +29,7 @@ export interface FieldLook {
 /** Names appear when a cell is at least `NAMED_PX` wide on the screen. Frame rates also appear from `DETAILED_PX`. */
 const NAMED_PX = 42;
 const DETAILED_PX = 100;
-/** A longer label would be squeezed until nobody can read it. */
+/** Labels are cut to this length, because a longer label would be squeezed until it is unreadable. */
 const MAX_LABEL_CHARS = 16;
 const MONO = "ui-monospace, 'DejaVu Sans Mono', Menlo, Consolas, monospace";
 const SANS = "system-ui, 'DejaVu Sans', 'Liberation Sans', sans-serif";

@@ -7,7 +7,7 @@ import type { Point, Size } from "../layout/geometry.js";
 import type { FieldMap, FieldNode } from "./field-layout.js";
 import { type FieldLook, paintField } from "./field-painter.js";
 
-/** A shorter drag counts as a click. */
+/** A drag shorter than this counts as a click. */
 const CLICK_PX = 4;
 const WHEEL_FACTOR = 1.0016;
 

@@ -12,7 +12,7 @@ export interface MapView {
   readonly chosen: string | null;
   /** Ids of the nodes that match the filter. Null without a filter. */
   readonly matching: ReadonlySet<string> | null;
-  /** Older metrics are shown as outdated. */
+  /** Metrics older than this are shown as outdated. */
   readonly oldAfterMs: number;
   readonly onHover: Dispatch<SetStateAction<string | null>>;
   /** Called when the user wants to kill a node. Null if the page cannot act on processes. */

@@ -34,7 +34,7 @@ export const LABEL: Size = { width: 58, height: 16 };
  */
 const PHONE_PX = 560;
 const DENSE_LABELS = 16;
-/** Faster calls need no label on a dense map. */
+/** On a dense map, calls faster than this get no label. */
 const SLOW_MS = 10;
 const TITLE = 26;
 /**

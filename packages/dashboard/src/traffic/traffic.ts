@@ -6,14 +6,14 @@ import { compareText } from "../format/texts.js";
 export type Level = "services" | "nodes";
 
 export interface TrafficEnd {
-  /** `<mesh>.<type>`, or a node's name. */
+  /** A service as `<mesh>.<type>`, or a node's name. */
   readonly key: string;
   readonly mesh: string;
   readonly type: string;
 }
 
 export interface TrafficLine {
-  /** `<from>><to>`, with the keys of both ends. */
+  /** The keys of both ends, joined by `>`. */
   readonly key: string;
   readonly from: string;
   readonly to: string;

@@ -9,7 +9,7 @@ import { NodeName } from "../parts/texts.js";
 import type { TabProps } from "../state/live-state.js";
 import { leaveWall } from "./wall-mode.js";
 
-/** More names would not fit on a screen. */
+/** The most node names that the view shows. More names would not fit on a screen. */
 const MAX_NAMES = 6;
 
 export function WallView({ data }: TabProps) {

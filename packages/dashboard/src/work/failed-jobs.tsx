@@ -26,7 +26,7 @@ interface Settlement {
 
 interface FailedJobsProps {
   readonly group: GroupRef;
-  /** Undefined if no keeper has reported the group. */
+  /** The group's figures, or undefined if no keeper has reported the group. */
   readonly row: GroupRow | undefined;
   readonly onChange: () => void;
 }

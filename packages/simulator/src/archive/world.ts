@@ -3,7 +3,7 @@ import { type MachineOptions, type VirtualMachine, VirtualMesh, type VirtualNode
 
 export const TOPIC = "sales";
 export const BUCKET_FOLDER = `shop/${TOPIC}`;
-/** A file and an object hold about two events, and a keeper's disk one or two files. */
+/** With these sizes, a file or an object holds about two events, and a keeper's disk holds one or two files. */
 const EVENT_BYTES = 400;
 const FILE_BYTES = 1_024;
 /** The interval between a keeper's uploads. A real keeper uses one hour. */

@@ -130,8 +130,8 @@ export class HostTimer implements Task {
 
 /**
  * An event on its way to a host: a frame, a connection that becomes ready or ends, or a failed dial. It runs as soon as
- * the host has time for it. It is dropped if the host is down by then, or has restarted and the event was for
- * its former life.
+ * the host has time for it. It is dropped if the host is down by then, or if the event was meant for a process that has
+ * since been restarted.
  */
 export class Delivery implements Task {
   readonly #host: Host;

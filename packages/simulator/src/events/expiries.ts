@@ -22,7 +22,7 @@ const PAUSE_MS = 4_000;
 interface Written {
   readonly machine: VirtualMachine;
   readonly atMs: number;
-  /** Undefined unless the writer was told that the event is stored. */
+  /** The event's name. It is set only if the writer was told that the event is stored. */
   name?: EventName;
 }
 

@@ -20,7 +20,7 @@ export interface Offered {
   readonly writer: VirtualNode;
   readonly atMs: number;
   storedAtMs?: number;
-  /** What the writer was told. After a crash or a timeout, it stays "unknown". */
+  /** What the writer was told about the event. After a crash or a timeout, the outcome stays "unknown". */
   outcome: "unknown" | "stored" | "refused";
   /** The event belongs to a stream, and was not on its node's disk after `STREAM_MS`. */
   wasLate?: boolean;

@@ -13,7 +13,7 @@ export function untilWhole(cluster: Cluster, limitMs: number): number | undefine
   return stepUntil(cluster.world, () => isWhole(cluster), { limitMs });
 }
 
-/** The number of directories that do not list exactly the running members in their current lives. */
+/** Counts the directories that do not list exactly the running members with their current generations. */
 export function countDivergentDirectories(cluster: Cluster): number {
   const lister = { mesh: cluster.topic };
   const members = cluster.members().map(({ id }) => ({ id, ...lister }));

@@ -29,7 +29,7 @@ export class Lane {
 
 interface ConnectionEnd {
   readonly host: Host;
-  /** The life of the host in which the connection was made. */
+  /** The value of `Host.life` when the connection was made. It changes when the host restarts. */
   readonly life: number;
   /** Since when the end has received nothing. Undefined if it has not noticed a silence. */
   silentSinceMs: number | undefined;

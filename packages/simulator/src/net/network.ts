@@ -345,7 +345,8 @@ export class Network {
       if (host === connection.a.host) this.#dialFailed(host, host.life, peer);
       return;
     }
-    // If both hosts dialled at once, the peer may already have another connection between the same two lives. That connection stays.
+    // If both hosts dialled at once, the peer may already have another connection between the same two processes. That
+    // connection stays.
     const theirs = other.connections.get(host.index);
     const chosen = theirs !== undefined && sameLives(theirs, connection) ? theirs : connection;
     end.dials.delete(peer);
@@ -353,7 +354,7 @@ export class Network {
     this.world.trace.fold(this.world.nowMs, host.index, FOLD.ready);
     if (known !== chosen) {
       end.connections.set(peer, chosen);
-      // The program is only told about a new peer or a new life of it, not about a replaced connection.
+      // The program is told only about a new or restarted peer, not about a replaced connection.
       if (known === undefined || !sameLives(known, chosen)) end.program!.onConnected(peer, chosen.at(other.host).life);
     }
     const current = end.connections.get(peer);
@@ -416,7 +417,9 @@ export class Network {
     this.#loseLater(atMs, from, to, connection, "reset");
   }
 
-  /** Schedules an event for the life of the host that has the connection. */
+  /**
+   * Schedules an event for the process that owns the connection. The event is dropped if the host has restarted since.
+   */
   #deliver(atMs: number, connection: Connection, to: number, kind: WorkKind | "quic", work: () => void): void {
     const { host } = this.#end(to);
     this.world.schedule(atMs, new Delivery(host, kind, work, connection.at(host).life));

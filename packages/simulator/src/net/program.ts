@@ -2,8 +2,8 @@
 import type { Gate } from "./hello-exchange.js";
 
 /**
- * `closed`: the other end closed the connection. `reset`: the other end had already lost it. `timeout`: the peer was
- * silent for the idle timeout.
+ * Why a connection was lost. With `closed`, the other end closed it. With `reset`, the other end had already lost it.
+ * With `timeout`, the peer was silent for the idle timeout.
  */
 export type LossReason = "closed" | "reset" | "timeout";
 

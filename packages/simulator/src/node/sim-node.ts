@@ -147,7 +147,7 @@ export class SimNode implements Program, NodeContext {
     }
   }
 
-  /** The life of the peer to which this node is connected. */
+  /** Returns the `Host.life` of the peer's process to which this node is connected. */
   lifeOf(peer: number): number | undefined {
     return this.#lives.get(peer);
   }

@@ -17,7 +17,7 @@ export interface RoundsOptions {
   readonly seed: number;
   readonly nodes: number;
   readonly rounds: number;
-  /** One sender for all rounds, a random one for each round, or all nodes in every round. */
+  /** Who broadcasts: the same node in all rounds, a random node in each round, or all nodes in every round. */
   readonly senders: "single" | "random" | "all";
   readonly latencyMaxMs: number;
   /** Breaks gossip on purpose, to test that the checks notice it. */

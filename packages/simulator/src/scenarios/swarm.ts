@@ -67,7 +67,7 @@ class Swarm {
   /** Since when each one-sided link has existed. */
   #oneSidedSinceMs = new Map<string, number>();
   readonly #oldOneSided = new Set<string>();
-  /** The newest version for each observer's life and id, for invariant 3. */
+  /** The newest version that each observing process has seen of each id, for invariant 3. */
   readonly #seen = new Map<string, { generation: number; sequence: number }>();
   /**
    * The processes whose own record was from a former generation at the last check. A new record replaces such a record

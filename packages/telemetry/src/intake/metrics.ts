@@ -16,7 +16,7 @@ export interface IntakePoint {
   readonly name: string;
   readonly unit: string;
   readonly kind: "gauge" | "sum" | "histogram";
-  /** As in OTLP: 0 unspecified (gauges), 1 delta, 2 cumulative. */
+  /** The aggregation temporality as in OTLP: 0 unspecified (gauges), 1 delta, 2 cumulative. */
   readonly temporality: number;
   readonly monotonic: boolean;
   readonly startMs: number;

@@ -33,7 +33,10 @@ export interface ProcessMark {
 const onLinux = process.platform === "linux";
 let bootId: string | undefined;
 
-/** Undefined if there is no such process. Takes about 30 µs on Linux, and a few ms elsewhere. */
+/**
+ * Returns information about a process, or undefined if there is no such process. A call takes about 30 µs on Linux, and
+ * a few ms elsewhere.
+ */
 export function readProcess(pid: number): ProcessInfo | undefined {
   return onLinux ? readFromProc(pid) : readFromPs(pid);
 }

@@ -24,7 +24,7 @@ export interface SlopeInterval {
   readonly points: number;
 }
 
-/** Fewer points give no useful interval. */
+/** The minimum number of points in a series. Fewer points give no useful confidence interval. */
 export const MIN_POINTS = 8;
 
 /** `confidence` is between 0 and 1, for example 0.95. Returns undefined if no part has enough points. */

@@ -1,8 +1,10 @@
 /**
- * A soak in virtual time. For days, a simulated mesh gets one of the simulator's faults after another, and must recover from each. Then it rests until even
- * the records of departed nodes have expired. The sizes of all collections are read before, during and after.
+ * A soak in virtual time. For days, a simulated mesh gets one of the simulator's faults after another, and must recover
+ * from each. Then it rests until even the records of departed nodes have expired. The sizes of all collections are read
+ * before, during and after the faults.
  *
- * Faults may end the processes of every second node. The others run from start to end, and their collections are compared.
+ * Faults may end the processes of every second node. The other nodes run from start to end, and the sizes of their
+ * collections are compared.
  */
 import { setImmediate as turn } from "node:timers/promises";
 import {
