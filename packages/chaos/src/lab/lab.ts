@@ -136,7 +136,7 @@ export class Lab {
     writeFileSync(join(directory, "resolv.conf"), `nameserver ${HUB_ADDRESS}\n`);
   }
 
-  /** Resolves with what could not be removed; empty if everything is gone. Idempotent. */
+  /** Resolves with what could not be removed; empty if everything is gone. Calling it again is harmless. */
   down(): Promise<string[]> {
     this.#down ??= removeLab(this.ledger.state);
     return this.#down;

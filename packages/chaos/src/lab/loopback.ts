@@ -27,7 +27,7 @@ export class Loopback {
     mkdirSync(this.directory, { recursive: true, mode: 0o700 });
   }
 
-  /** Resolves with what could not be removed. Idempotent. */
+  /** Resolves with what could not be removed. Calling it again is harmless. */
   down(): Promise<string[]> {
     return removeLab(this.ledger.state);
   }

@@ -1,4 +1,7 @@
-/** Removes a lab by its ledger alone. The owner, `mesh lab down` or the next lab after a crash may do so. Idempotent. */
+/**
+ * Removes a lab by its ledger alone. The owner, `mesh lab down` or the next lab after a crash may do so. Calling it
+ * again is harmless.
+ */
 import { existsSync, readFileSync, rmdirSync, rmSync } from "node:fs";
 import { setTimeout as sleep } from "node:timers/promises";
 import { isSameProcess, signalExactly } from "@meshwork/telemetry/process";

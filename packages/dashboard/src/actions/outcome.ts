@@ -1,6 +1,6 @@
 /**
- * Summarizes how the other nodes see a node after an action: how many report the expected state, and how long that took. Reads `GET
- * /api/nodes/{name}/seen`. Pure.
+ * Summarizes how the other nodes see a node after an action: how many report the expected state, and how long that
+ * took. Reads `GET /api/nodes/{name}/seen`. The code has no side effects.
  */
 
 import type { SeenView } from "@meshwork/console/api-types";

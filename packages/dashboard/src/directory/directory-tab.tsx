@@ -130,7 +130,7 @@ interface DirectoryChoice {
   readonly with: string | null;
 }
 
-/** Reads and writes the compared nodes in the page's address: `#/directory/<name>/<name>`. `-` stands for the console. */
+/** Reads and writes the compared nodes in the page's URL: `#/directory/<name>/<name>`. `-` stands for the console. */
 export function directoryChoice(item: string | null, own: string): DirectoryChoice {
   const [as = "", other = ""] = (item ?? "").split("/");
   const named = (part: string) => (part === "" || part === OWN || part === own ? null : part);

@@ -1,4 +1,7 @@
-/** The query parameters of the page's address: filter, order, search. All components share one set of listeners, so they always agree. */
+/**
+ * The query parameters of the page's URL: filter, order, search. All components share one set of listeners, so they
+ * always agree.
+ */
 import { useCallback, useMemo, useSyncExternalStore } from "react";
 import { valuesIn, withValues } from "../state/query.js";
 import { parseRoute, type Route } from "../state/route.js";

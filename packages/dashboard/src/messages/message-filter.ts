@@ -1,4 +1,4 @@
-/** The filter for messages, stored in the page's address (`?text=produce&outcome=failed&between=meshes`). */
+/** The filter for messages, stored in the page's URL (`?text=produce&outcome=failed&between=meshes`). */
 import type { MessageView } from "@meshwork/console/api-types";
 
 export interface MessageFilter {

@@ -1,4 +1,4 @@
-/** The filter for nodes. It is in the page's address (`?q=broker&mesh=mesh1`), so that a link shows the same nodes. */
+/** The filter for nodes. It is in the page's URL (`?q=broker&mesh=mesh1`), so that a link shows the same nodes. */
 import type { NodeView } from "@meshwork/console/api-types";
 import { ringOf } from "./member-state.js";
 

@@ -1,4 +1,4 @@
-/** Sort orders of nodes, and their form in the page's address: `-cpu` sorts by CPU, highest first. */
+/** Sort orders of nodes, and their form in the page's URL: `-cpu` sorts by CPU, highest first. */
 import type { LinkView, NodeView } from "@meshwork/console/api-types";
 import { displayName } from "../format/texts.js";
 import { steadyCpuCores } from "../model/consumers.js";

@@ -1,4 +1,7 @@
-/** Merges folded stacks into a tree and lays it out as boxes. The page offers the same folded stacks for download. Pure. */
+/**
+ * Merges folded stacks into a tree and lays it out as boxes. The page offers the same folded stacks for download. The
+ * code has no side effects.
+ */
 export interface FlameNode {
   readonly name: string;
   /** The time spent in this function and the functions that it called, in µs. */

@@ -1,4 +1,4 @@
-/** Finds growing collections, and sums up each collection over all nodes. Pure. */
+/** Finds growing collections, and sums up each collection over all nodes. The code has no side effects. */
 
 import { groupsOf } from "../format/groups.js";
 import { bytesText, countText } from "../format/texts.js";

@@ -1,8 +1,8 @@
-/** Chooses the sites that the page shows. Pure. */
+/** Chooses the sites that the page shows. The code has no side effects. */
 import type { SiteView } from "@meshwork/console/api-types";
 
 export interface SiteGroup {
-  /** The group's name in the page's address. */
+  /** The group's name in the page's URL. */
   readonly show: string;
   readonly text: string;
   readonly includes: (site: SiteView) => boolean;

@@ -1,4 +1,6 @@
-/** Derives the state of the connection from the stream's phase and the age of the data. Pure. */
+/**
+ * Derives the state of the connection from the stream's phase and the age of the data. The code has no side effects.
+ */
 
 /**
  * Data counts as stale after this time without a message. The console pings after 2 s without news, so such a silence

@@ -122,8 +122,8 @@ const SHARE = 16;
 const MAX_WAIT_MS = 500;
 
 /**
- * Limits how often the page renders, according to how long rendering takes. Fast rendering is never delayed. Slow rendering gets a small share of the
- * time. Pure: the caller passes the times.
+ * Limits how often the page renders, according to how long rendering takes. Fast rendering is never delayed. Slow
+ * rendering gets a small share of the time. The class reads no clock, because the caller passes the times.
  */
 export class Pace {
   #costMs = 0;

@@ -10,7 +10,7 @@ export interface GroupRef extends TopicRef {
   readonly group: string;
 }
 
-/** Names a topic in the page's address. */
+/** Names a topic in the page's URL. */
 export const topicKey = ({ mesh, topic }: TopicRef): string => `${mesh}/${topic}`;
 
 /**

@@ -1,6 +1,6 @@
 /**
- * How a size has developed since it was first seen. Pure.
- * It keeps at most `MAX_SAMPLES` samples. When they are full, every second sample is dropped and the spacing doubles, so the samples always cover the
+ * How a size has developed since it was first seen. The code has no side effects. It keeps at most `MAX_SAMPLES`
+ * samples. When they are full, every second sample is dropped and the spacing doubles, so the samples always cover the
  * whole time.
  */
 const MAX_SAMPLES = 32;

@@ -1,4 +1,7 @@
-/** Combines timeline marks into bins, one per lane and column, so that the number of drawn shapes stays limited. Pure. */
+/**
+ * Combines timeline marks into bins, one per lane and column, so that the number of drawn shapes stays limited. The
+ * code has no side effects.
+ */
 import type { HistoryMark } from "@meshwork/console/api-types";
 import type { CSSProperties } from "react";
 import { clockText } from "../format/texts.js";

@@ -60,7 +60,7 @@ export function MarkFilters({ filter, meshes, marks, onChange, children }: MarkF
 
 const KEYS = ["lanes", "markmesh", "marknode"] as const;
 
-/** The timeline's filter in the page's address. It is separate from the filter of the map below. */
+/** The timeline's filter in the page's URL. It is separate from the filter of the map below. */
 export function useMarkFilter(): readonly [MarkFilter, (filter: MarkFilter) => void] {
   const { lanes, markmesh: mesh, marknode: node } = useParams(KEYS);
   const filter = useMemo(

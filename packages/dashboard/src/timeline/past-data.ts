@@ -1,6 +1,7 @@
 /**
- * Converts a past state of the history into the page's current data format, so that the map can show it. Pure.
- * All metrics are unknown. Messages and their flows are left out. Data that the map does not use, such as traces, stays current.
+ * Converts a past state of the history into the page's current data format, so that the map can show it. The code has
+ * no side effects. All metrics are unknown. Messages and their flows are left out. Data that the map does not use, such
+ * as traces, stays current.
  */
 import type { HistoryState, LinkView, NodeView } from "@meshwork/console/api-types";
 import type { LiveData, Received } from "../state/live-state.js";

@@ -144,7 +144,10 @@ function EventBytes({ bytes }: { readonly bytes: Uint8Array }) {
   );
 }
 
-/** How the page shows the bytes of an event: as JSON with indents, as text, or as hexadecimal digits. Pure. */
+/**
+ * How the page shows the bytes of an event: as JSON with indents, as text, or as hexadecimal digits. The code has no
+ * side effects.
+ */
 const FORMATS = ["JSON", "text", "hex"] as const;
 type EventFormat = (typeof FORMATS)[number];
 

@@ -1,6 +1,6 @@
 /**
- * The traffic map as boxes, paths and labels, for the available width. Positions depend only on who calls whom, so that changing figures move no box.
- * Pure.
+ * The traffic map as boxes, paths and labels, for the available width. Positions depend only on who calls whom, so that
+ * changing figures move no box. The code has no side effects.
  */
 import type { Point, Size } from "../layout/geometry.js";
 import { columnsOf, curveBetween, placesOf, type Spot, singleColumns } from "./places.js";

@@ -1,4 +1,7 @@
-/** What the traffic map shows: services or nodes, and one line for all calls from one to another. Pure. */
+/**
+ * What the traffic map shows: services or nodes, and one line for all calls from one to another. The code has no side
+ * effects.
+ */
 import type { NodeView, ServiceEdge, ServiceGraph } from "@meshwork/console/api-types";
 import { groupsOf } from "../format/groups.js";
 import { compareText } from "../format/texts.js";

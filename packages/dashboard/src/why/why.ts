@@ -1,6 +1,6 @@
 /**
- * Explains why node A does not see node B, from both directories, their links, their processes and the latest events. Pure.
- * Each finding names its source. A node that did not answer is a finding, too.
+ * Explains why node A does not see node B, from both directories, their links, their processes and the latest events.
+ * The code has no side effects. Each finding names its source. A node that did not answer is a finding, too.
  */
 import type { DirectoryLine, DirectoryView, EventView, LinkView, NodeView } from "@meshwork/console/api-types";
 import { ageText } from "../format/texts.js";

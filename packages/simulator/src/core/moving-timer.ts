@@ -3,7 +3,7 @@
  * it stays in the queue. When it fires too early, it arms the next one. A machine that moves its deadline with each
  * input therefore does not add an event each time.
  *
- * Owner: the driver of a machine. Ends with the life of its host.
+ * Owner: the driver of a machine. It ends when its host stops.
  */
 import type { Host, HostTimer } from "./host.js";
 

@@ -2,9 +2,9 @@
  * Compares the directories of a cluster with the truth. It records who was killed and when each node learned of it, how
  * many obituaries were broadcast, and which deaths were false.
  *
- * A false death: a node marks a member as dead although, for the whole 4 s before, the member was running and
- * reachable from this node, directly or through a live member. A freeze of the node itself does not excuse it. A dead
- * mark for a former life of a node is never false.
+ * A false death: a node marks a member as dead although, for the whole 4 s before, the member was running and reachable
+ * from this node, directly or through a live member. A freeze of the node itself does not excuse it. A dead mark for a
+ * node's previous process is never false.
  *
  * Owner: the scenario; one per cluster. It replaces the cluster's `watch`.
  */

@@ -2,8 +2,8 @@
  * A simulated node. It drives the gossip router of `protocol` like `packages/node` does. If enabled, it also runs
  * membership or only the failure detector. All decisions are those of the real node's code.
  *
- * Owner: Cluster; one per life of a host.
- * Bounds: up to 64 peers wait for a connection to be pinged. The other state of a peer ends with its connection.
+ * Owner: Cluster; one for each start of a host. Bounds: up to 64 peers wait for a connection to be pinged. The other
+ * state of a peer ends with its connection.
  */
 import {
   encodeTopicMessage,

@@ -1,7 +1,8 @@
 /**
- * The port of a `MeshPeer` on the simulated network, with hooks for scenarios. The peer itself is the code of real nodes.
+ * The port of a `MeshPeer` on the simulated network, with hooks for scenarios. The peer itself is the code of real
+ * nodes.
  *
- * Owner: SimNode. Ends with the life of its host. Bounds: those of the peer.
+ * Owner: SimNode. It ends when its host stops. Bounds: those of the peer.
  */
 import {
   type DirectoryChange,

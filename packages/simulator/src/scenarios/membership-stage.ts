@@ -26,7 +26,7 @@ export interface StageOptions {
   readonly longUp?: boolean;
   /** How long the cases `ordinary-network` and `bad-network` last; an hour by default. */
   readonly networkMs?: number;
-  /** Breaks a rule on purpose. Only for tests, because a function cannot be sent to a worker. */
+  /** Breaks a rule on purpose. Only tests can use this option, because a function cannot be sent to a worker. */
   readonly spoil?: SimMembershipOptions["spoil"];
 }
 

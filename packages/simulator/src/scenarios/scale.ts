@@ -25,7 +25,7 @@ export interface ScaleOptions {
   /** How many of the nodes have directories. */
   readonly directories: number;
   readonly joinSpacingMs: number;
-  /** Breaks a rule on purpose. Only for tests, because a function cannot be sent to a worker. */
+  /** Breaks a rule on purpose. Only tests can use this option, because a function cannot be sent to a worker. */
   readonly spoil?: SimMembershipOptions["spoil"];
 }
 

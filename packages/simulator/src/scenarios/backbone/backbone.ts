@@ -39,7 +39,10 @@ const TRIED_MESHES = 100;
 export interface BackboneOptions {
   readonly seed: number;
   readonly meshes: number;
-  /** Breaks a node's check of guests on purpose. Only for tests, because a function cannot be sent to a worker. */
+  /**
+   * Breaks a node's check of guests on purpose. Only tests can use this option, because a function cannot be sent to a
+   * worker.
+   */
   readonly spoil?: (gate: GuestGate) => void;
 }
 
