@@ -1,24 +1,24 @@
 /** The part of docs/measurements.md about meshes between networks, from the report of `npm run bench -- networks`. */
-import { filledIn } from "./measurements.mjs";
+import { filledIn, twoDigits } from "./measurements.mjs";
 
 /** Text, limit, and the figures that replace `%` and `%2`. */
 const ROWS = [
-  ["a node on a site without UDP joins by the relay: % ms", "", "withoutUdp.joinedMs"],
+  ["time to join through the relay from a site that blocks UDP: % ms", "", "withoutUdp.joinedMs"],
   [
-    "cloud, homelab and a site without UDP: all %2 nodes call each other (% calls)",
+    "calls between all nodes of a cloud, a home network and a site that blocks UDP: #1 calls among #2 nodes",
     "",
     "threeSites.calls",
     "threeSites.nodes",
   ],
-  ["1 MB arrives at the site without UDP: % ms", "", "threeSites.largeMs"],
-  ["two nodes on one LAN find each other without seeds, by mDNS: % ms", "3 s", "sameLan.memberMs"],
-  ["silence when a node moves to another network: % ms", "5 s", "moves.silentMs"],
-  ["silence when the direct path dies: % ms", "20 s", "directPathCut.silentMs"],
-  ["silence when the relay of two relayed nodes dies: % ms", "", "relayOfRelayedDies.silentMs"],
-  ["silence of a direct pair when a relay dies: % ms", "1 s", "relayOfDirectDies.silentMs"],
-  ["silence of a site without UDP when one of two gateways dies: % ms", "5 s", "gatewayDies.silentMs"],
+  ["time to send 1 MB to the site that blocks UDP: % ms", "", "threeSites.largeMs"],
+  ["time until two nodes on one LAN find each other by mDNS, without seeds: % ms", "3 s", "sameLan.memberMs"],
+  ["outage when a node moves to another network: % ms", "5 s", "moves.silentMs"],
+  ["outage when the direct path dies: % ms", "20 s", "directPathCut.silentMs"],
+  ["outage when the relay of two relayed nodes dies: % ms", "", "relayOfRelayedDies.silentMs"],
+  ["outage of two directly connected nodes when a relay dies: % ms", "1 s", "relayOfDirectDies.silentMs"],
+  ["outage of a site that blocks UDP when one of two gateways dies: % ms", "5 s", "gatewayDies.silentMs"],
   [
-    "12 nodes with fixed addresses start at once: % calls between them, %2 without an answer",
+    "calls between 12 nodes with fixed addresses that start at once: #1 calls, #2 without an answer",
     "",
     "fleetStartsTogether.calls",
     "fleetStartsTogether.lostCalls",
@@ -42,13 +42,12 @@ export function networksSection({ figures }) {
   const slowest = Math.max(...pairs.map(([, { connectedMs }]) => connectedMs));
   const direct = pairs.filter(([, { finalPath }]) => finalPath === "direct").map(([, { directMs }]) => directMs);
   const relayed = pairs.filter(([, { finalPath }]) => finalPath !== "direct").map(([kinds]) => kinds);
-  const shown = (ms) => ms.toLocaleString("en");
   return [
     "## Meshes between networks",
-    "`networks` builds each network in the [lab](lab.md): a closed mesh, a gateway in the open that serves a relay, and the others behind routers.",
-    "During faults, two nodes call each other all the time, and for two minutes after. Silence is the longest time without an answer.",
+    "`npm run bench -- networks` builds each network in the [lab](lab.md). The mesh is closed. A gateway with a public address serves a relay, and the other nodes are behind routers.",
+    "Two nodes call each other continuously during each fault, and for two minutes after it. An outage is the longest time without an answer.",
     "",
-    `Two nodes behind [NATs](lab.md) get the first answer after ${shown(slowest)} ms at most (limit 1 s), and a direct path after ${shown(Math.min(...direct))} to ${shown(Math.max(...direct))} ms (limit 2 s). Pairs that stay relayed: ${relayed.join(", ")}.`,
+    `Two nodes behind [NATs](lab.md) get the first answer after ${twoDigits(slowest)} ms at most (limit 1 s), and a direct path after ${twoDigits(Math.min(...direct))} to ${twoDigits(Math.max(...direct))} ms (limit 2 s). These pairs of NATs get no direct path and keep using the relay: ${relayed.join("; ")}.`,
     "",
     ...ROWS.map(([text, limit, ...paths]) => {
       return `- ${filledIn(text, paths, figures)}${limit && ` (limit ${limit})`}`;
