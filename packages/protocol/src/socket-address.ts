@@ -6,7 +6,7 @@
 export interface SocketAddressParts {
   readonly ip: string;
   readonly family: 4 | 6;
-  /** 1 to 65,535, and also 0 for an address to listen on. */
+  /** A port from 1 to 65,535. An address to listen on may also have the port 0. */
   readonly port: number;
 }
 
@@ -40,7 +40,7 @@ export function parseSocketAddressParts(text: string): SocketAddressParts | Sock
   return typeof port === "number" ? { ip, family: bracketed ? 6 : 4, port } : port;
 }
 
-/** An address to listen on may be `localhost`, which is 127.0.0.1. `text` may also list several with commas between. */
+/** Replaces `localhost` with 127.0.0.1 in an address to listen on, or in a comma-separated list of such addresses. */
 export function withLoopback(text: string): string {
   return text.replace(/(?<=^|,)\s*localhost(?=:|\s*$)/gi, "127.0.0.1");
 }
@@ -52,7 +52,7 @@ export function parseListenAddress(text: string): SocketAddressParts | SocketAdd
   return "why" in parsed || !address.endsWith(":0") ? parsed : { ...parsed, port: 0 };
 }
 
-/** The same, for services that are on loopback if only a port is given. */
+/** Like `parseListenAddress`, but a bare port number means that port on 127.0.0.1. */
 export function parseServiceAddress(text: string): SocketAddressParts | SocketAddressFault {
   return parseListenAddress(text.trim().replace(/^\d+$/, "127.0.0.1:$&"));
 }
@@ -85,7 +85,10 @@ export function parseHostAddress(text: string): HostAddress | SocketAddressFault
   return { ...parsed, why: `"${host}" is neither an IP address nor a host name` };
 }
 
-/** RFC 1123 §2.1, and the underscores that container tools allow. The last label is not a number, so `300.1.1.1` is no name. */
+/**
+ * Checks a host name by RFC 1123 §2.1, but also allows underscores, as container tools do. The last label must not be a
+ * number, so `300.1.1.1` is not a host name.
+ */
 export function isHostName(text: string): boolean {
   if (text.length > 253) return false;
   const labels = text.replace(/\.$/, "").split(".");
@@ -105,8 +108,8 @@ export function octetsOfIpv4(text: string): number[] | undefined {
 }
 
 /**
- * The text forms of RFC 4291 §2.2: eight groups, at most one `::`, and optionally the last 32 bits in dotted form.
- * Zones are not allowed.
+ * Parses the text forms of RFC 4291 §2.2: eight groups, at most one `::`, and optionally the last 32 bits in dotted
+ * form. Zones are not allowed.
  */
 export function octetsOfIpv6(text: string): number[] | undefined {
   const halves = text.split("::", 3);

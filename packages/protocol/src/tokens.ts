@@ -1,7 +1,10 @@
-/** Tokens travel in HTTP headers, which cannot hold all characters (RFC 9110). */
+/** Validates access tokens. They are sent in HTTP headers, which allow only certain characters (RFC 9110). */
 import { MeshError } from "./errors.js";
 
-/** The token without outer spaces. `source` is the option or variable that an error names. Throws MESH_E_BAD_OPTION, which does not repeat the token. */
+/**
+ * Returns the trimmed token. For an invalid token, throws MESH_E_BAD_OPTION without quoting the token. `source` is the
+ * option or variable that the error names.
+ */
 export function checkedToken(source: string, text: string): string {
   const token = text.trim();
   const wrong = /[^\t -~\x80-\xff]/u.exec(token);

@@ -1,4 +1,4 @@
-/** All that the users of a node can hold there. The table of limits in docs/security.md is generated from this one. */
+/** Lists every resource that users can hold at a node. The limits in docs/security.md are generated from this table. */
 
 const KIB = 2 ** 10;
 const MIB = 2 ** 20;
@@ -9,21 +9,23 @@ export interface PoolLimits {
   readonly what: string;
   readonly isBytes?: boolean;
   readonly total: number;
-  /** On a small machine, the total is only this part of the node's memory. */
+  /** Caps the total at this fraction of the node's memory, which matters on a small machine. */
   readonly partOfMemory?: number;
   /** One user holds at most this much, even if more is free. */
   readonly perUser?: number;
-  /** A user has to leave this much free for each unit that it holds. Default: 1. */
+  /** For each unit that a user holds, this many units of the pool must remain free. Default: 1. */
   readonly leaves?: number;
-  /** A user gets this much even if others have taken the total, from a reserve of another half of the total. */
+  /**
+   * The minimum that each user gets even if the pool is exhausted. It comes from an extra reserve of half the total.
+   */
   readonly least?: number;
-  /** Without room in this pool, work is only slower. That does not count as a refusal. */
+  /** If true, a lack of room in this pool only slows work down, and is not counted as a refusal. */
   readonly isOptional?: boolean;
   /** Each unit also takes `bytes` of another pool. */
   readonly within?: { readonly pool: "memory" | "overhead" | "stored"; readonly bytes: number };
 }
 
-/** The test of all entrances fails if an object takes much more than these bytes. */
+/** Charges each unit's estimated memory to the pool `overhead`. A test fails if a unit really takes much more. */
 const each = (bytes: number) => ({ within: { pool: "overhead", bytes } }) as const;
 const IN_MEMORY = { isBytes: true, within: { pool: "memory", bytes: 1 } } as const;
 const STORED = { isBytes: true, within: { pool: "stored", bytes: 1 } } as const;
@@ -69,7 +71,7 @@ const TABLE = {
   httpStreams: { what: "HTTP streams of events", total: 4_096, ...each(16 * KIB) },
   // A connection to a keeper has 1,024 streams, and the node needs some of them for itself.
   keeperStreams: { what: "HTTP streams of topics that this node does not keep", total: 1_000, leaves: 1 / 4, ...each(28 * KIB) },
-  // Another node runs 1,024 requests of this node, and the node's own programs need some of them.
+  // A peer runs at most 1,024 requests of this node at a time, and this node's own programs need some of these slots.
   httpCalls: { what: "running calls of HTTP clients", total: 1_000, leaves: 1 / 4, ...each(8 * KIB) },
   httpReaders: { what: "named readers of HTTP clients", perUser: 100, total: 2_000 },
   httpConfirmations: { what: "confirmations that are being added to the positions of readers (further ones wait)", perUser: 2, total: 64 },

@@ -22,21 +22,26 @@ export interface SharedParts {
   readonly pools: Readonly<Record<PoolName, Pool>>;
   readonly queueOf: (pool: PoolName) => PoolQueue;
   readonly time: TimeSlices;
-  /** Holds the shares that can give way, by the names of their users. */
+  /** The shares that may be closed in order to free memory, by user name. */
   readonly yielding: Map<string, Set<Share>>;
-  /** Holds, for each object that several shares can refer to, what each user holds of it. */
+  /**
+   * For each object that was passed to `countOnce`: each user's hold, and how many of the user's shares refer to the
+   * object.
+   */
   readonly common: WeakMap<object, Map<string, { shares: number; readonly hold: Hold }>>;
   readonly onRefused: (pool: Pool) => void;
 }
 
-/** What a wait needs of an `AbortSignal`. */
+/** The part of `AbortSignal` that a wait uses. */
 interface WaitSignal {
   readonly aborted: boolean;
   addEventListener(event: "abort", listener: () => void): void;
   removeEventListener(event: "abort", listener: () => void): void;
 }
 
-/** Hundreds of connections can end in one turn, and a new error for each would take most of its time. */
+/**
+ * All closed shares throw this one error, because creating errors is slow, and hundreds of connections can end at once.
+ */
 const CLOSED = new MeshError("MESH_E_CANCELLED", "the connection has ended");
 
 const STALLED_WEIGHT = 16;
@@ -49,11 +54,11 @@ export class Share {
   readonly user: User;
   readonly #parts: SharedParts;
   readonly #holdings = new Map<PoolName, Holding>();
-  /** Each of these functions ends or shortens a wait. */
+  /** One function for each pending wait. `close` calls them to end or shorten the waits. */
   #waits: Set<() => void> | undefined;
   #giveWay: ((why: Error) => void) | undefined;
   #isStalled: (() => boolean) | undefined;
-  /** Holds the size of each object of `countOnce`. */
+  /** The size of each object that was passed to `countOnce`. */
   #objects: Map<object, number> | undefined;
   #objectBytes = 0;
   #account: Share | undefined;
@@ -64,7 +69,7 @@ export class Share {
     this.user = user;
   }
 
-  /** A share of the same user that never closes. Each of its holds has to be released. */
+  /** A second share of the same user, which never closes. Each of its holds must therefore be released explicitly. */
   get account(): Share {
     this.#account ??= new Share(this.#parts, this.user);
     return this.#account;
@@ -74,7 +79,9 @@ export class Share {
     return this.#isClosed;
   }
 
-  /** Throws if the share has closed. Call this before work that is of no use then, because nothing would count it. */
+  /**
+   * Throws if the share has closed. Call this before further work, because a closed share no longer counts resources.
+   */
   checkOpen(): void {
     if (this.#isClosed) throw CLOSED;
   }
@@ -88,7 +95,7 @@ export class Share {
     return this.#parts.pools[pool].lacking(this.user, amount) === undefined;
   }
 
-  /** Whether the user holds more than half of what it may. It should then keep nothing that it can do without. */
+  /** Whether the user holds more than half of its allowance. The caller should then release whatever is optional. */
   isTight(pool: PoolName): boolean {
     const { pools } = this.#parts;
     const { perUser = Number.POSITIVE_INFINITY } = pools[pool].limits;
@@ -96,7 +103,7 @@ export class Share {
     return 2 * taken > perUser || !pools[pool].fits(this.user, taken);
   }
 
-  /** Throws MESH_E_OVERLOADED, which names the user and the pool. */
+  /** Reserves an amount. If the user has no room, throws MESH_E_OVERLOADED, which names the user and the pool. */
   hold(pool: PoolName, amount = 1): Hold {
     const hold = new Hold(this.#holdingOf(pool));
     hold.resize(amount);
@@ -109,7 +116,7 @@ export class Share {
     return hold.tryResize(amount) ? hold : undefined;
   }
 
-  /** Counts what already exists, even beyond the user's share. */
+  /** Counts an amount that is already in use, even if it exceeds the user's allowance. */
   count(pool: PoolName, amount = 0): Hold {
     const hold = new Hold(this.#holdingOf(pool));
     hold.set(amount);
@@ -128,7 +135,7 @@ export class Share {
     this.#objectBytes += bytes;
   }
 
-  /** This share refers to none of the objects of `countOnce` any more, but for those that `isKept` names. */
+  /** Releases the objects that were passed to `countOnce`, except those for which `isKept` returns true. */
   forgetObjects(isKept: (object: object) => boolean = () => false): void {
     for (const [object, bytes] of this.#objects ?? []) {
       if (isKept(object)) continue;
@@ -142,12 +149,15 @@ export class Share {
     }
   }
 
-  /** The memory that this share holds, alone or with others. */
+  /** The memory that this share holds, including objects that other shares also refer to. */
   get memoryBytes(): number {
     return (this.#holdings.get("memory")?.amount ?? 0) + this.#objectBytes;
   }
 
-  /** Returns a promise if the user has to wait for room. The wait also ends with the share, or with the signal. */
+  /**
+   * Reserves an amount, and returns a promise if the user has to wait for room. The wait also ends when the share
+   * closes or the signal aborts.
+   */
   queue(pool: PoolName, amount: number, signal?: WaitSignal): Hold | Promise<Hold> {
     const queue = this.#parts.queueOf(pool);
     if (this.#isClosed || signal?.aborted || queue.isFree(this.user, amount)) return this.count(pool, amount);
@@ -178,7 +188,7 @@ export class Share {
     });
   }
 
-  /** Explains why the user gets no further amount of the pool. */
+  /** Returns the error that explains why the user cannot have this amount. */
   refusal(pool: PoolName, amount = 1): MeshError {
     const wanted = this.#parts.pools[pool];
     return (wanted.lacking(this.user, amount) ?? wanted).refusal(this.user);
@@ -197,12 +207,15 @@ export class Share {
     return this.#parts.time.turn(this.user.name, this.#onWait);
   }
 
-  /** Charges time that Node itself has spent for the user. */
+  /** Charges the user for time that Node.js has spent internally on the user's behalf. */
   spend(ms: number): void {
     this.#parts.time.spend(this.user.name, ms);
   }
 
-  /** What waits for time after its share has closed counts nowhere, so it should end soon. */
+  /**
+   * Moves work that waits for a time slice to the front when its share closes. The memory of such work is no longer
+   * counted, so the work should end soon.
+   */
   readonly #onWait = (waiter: () => void, waiting: Promise<void>): void => {
     const hasten = () => this.#parts.time.hasten(this.user.name, waiter);
     if (this.#isClosed) return void hasten();
@@ -211,7 +224,10 @@ export class Share {
     void waiting.then(() => waits.delete(hasten));
   };
 
-  /** Lets this share give way. `end` has to free its memory. A share is stalled if its other end takes nothing. */
+  /**
+   * Allows `makeRoom` to close this share. `end` must free the share's memory. `isStalled` returns true if the remote
+   * end has stopped reading.
+   */
   mayGiveWay(end: (why: Error) => void, isStalled?: () => boolean): void {
     if (this.#isClosed) return;
     const { yielding } = this.#parts;
@@ -220,10 +236,13 @@ export class Share {
     yielding.set(this.user.name, (yielding.get(this.user.name) ?? new Set()).add(this));
   }
 
-  /** Ends the user's largest shares until it has room for this much memory. Returns false if that has not helped. */
+  /**
+   * Closes the user's largest shares until the user has room for this much memory. Returns false if that is not
+   * possible.
+   */
   makeRoom(bytes = 0): boolean {
     if (this.#isClosed) return false;
-    // A share can leave memory behind, so the loop goes on after this share itself has given way.
+    // The loop continues even after this share itself was closed, because closing a share may not free all its memory.
     while (!this.hasRoom("memory", this.#isClosed ? 0 : bytes)) {
       let largest: Share | undefined;
       let most = (this.#isClosed ? 0 : this.memoryBytes + bytes) || 1;
@@ -264,7 +283,7 @@ export class Share {
     return holding;
   }
 
-  /** Later holds of this share count nothing. */
+  /** Releases everything that this share holds. Holds that are made afterwards are not counted. */
   close(): void {
     if (this.#isClosed) return;
     const { pools, yielding } = this.#parts;

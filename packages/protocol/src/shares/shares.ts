@@ -15,16 +15,18 @@ export const clientUser = (name: string): User => ({ name: name === "" ? "the lo
 export const addressUser = (address: string): User => ({ name: `the address ${address}` });
 
 export interface SharesOptions {
-  /** Default: work takes no time. */
+  /** Measures the time that users consume. Default: work takes no time. */
   readonly clock?: ShareClock;
-  /** Default: the machine is large enough for all totals. */
+  /** The memory of the machine. Default: enough for the full total of every pool. */
   readonly memoryBytes?: number;
 }
 
 export class Shares {
-  /** The node's own programs hold through this share. */
+  /** The share of the node's own programs. */
   readonly own: Share;
-  /** This share holds what was on the disk at the start, because nobody knows any more who has brought it. */
+  /**
+   * The share for data that was already on the disk when the node started, because the users who stored it are unknown.
+   */
   readonly inherited: Share;
   readonly #parts: SharedParts;
   readonly #queues = new Map<PoolName, PoolQueue>();
@@ -60,7 +62,9 @@ export class Shares {
     return this.open(user);
   }
 
-  /** Only code that counts by itself, such as a store of values, needs the pool. All other code holds through a share. */
+  /**
+   * Returns a pool for code that does its own accounting, such as a store of values. All other code should use a share.
+   */
   pool(name: PoolName): Pool {
     return this.#parts.pools[name];
   }
@@ -70,7 +74,7 @@ export class Shares {
     this.pool(name).limits = { ...this.pool(name).limits, ...limits };
   }
 
-  /** Hands out only this part of each pool that is a part of the memory. Users keep what they hold. */
+  /** Shrinks each pool that has `partOfMemory` to this fraction of its total. Users keep what they already hold. */
   scale(scale: number): void {
     for (const pool of Object.values(this.#parts.pools)) {
       if (pool.limits.partOfMemory === undefined) continue;

@@ -15,7 +15,7 @@ class Loop {
     },
   });
 
-  /** Works for a user in pieces of 1 ms. The returned object counts them. */
+  /** Does work for a user in pieces of 1 ms. The returned object counts the finished pieces. */
   work(name: string, pieces: number, share = this.shares.open(clientUser(name))) {
     const progress = { done: 0 };
     void (async () => {
@@ -27,7 +27,7 @@ class Loop {
     return progress;
   }
 
-  /** Runs one turn, and resolves with its length. */
+  /** Runs one turn of the event loop, and resolves with its duration. */
   async turn(): Promise<number> {
     for (const run of this.#ends.splice(0)) run();
     await undefined;

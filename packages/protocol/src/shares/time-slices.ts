@@ -19,9 +19,9 @@ export interface ShareClock {
   readonly nowMs: () => number;
   /** Calls back in the next turn of the event loop, after sockets and timers had their turn. */
   readonly nextTurn: (run: () => void) => void;
-  /** Calls back when the running callback has ended, and all promises that it has resolved. */
+  /** Calls back after the running callback, and after all promise callbacks that it has triggered. */
   readonly afterWork: (run: () => void) => void;
-  /** Called after work for a user, at a time that is charged to nobody. */
+  /** Called after work for a user. The time spent in this callback is not charged to any user. */
   readonly onWorkDone?: (nowMs: number) => void;
 }
 
@@ -29,24 +29,35 @@ export interface ShareClock {
 export const NO_TIME: ShareClock = { nowMs: () => 0, nextTurn: () => {}, afterWork: () => {} };
 
 export const SLICE_MS = 10;
-/** An ordinary request takes less than this. */
+/** The size of each user's token bucket of time. An ordinary request takes less than this. */
 const BURST_MS = 2;
-/** Buckets refill at this part of the time, so that fifty busy users together still leave the slices some time. */
+/**
+ * A bucket refills by this fraction of the elapsed time, so even fifty busy users leave half of the time for slices.
+ */
 const REFILL = 1 / 100;
-/** A user that stops is out of debt within five seconds. */
+/** The limit of a user's debt. A user that stops working is out of debt within five seconds. */
 const MAX_DEBT_MS = 50;
-/** Used time counts half after a pause of this length. Debts could not tell users apart, because all busy users have the largest debt. */
+/**
+ * A user's recently used time is halved by a pause of this length. Waiting users are ranked by that time and not by
+ * debt, because all busy users have the maximum debt.
+ */
 const HALF_LIFE_MS = 5_000;
-/** More such turns would empty the system's queue of connections sooner, but would delay all work that waits. */
+/**
+ * While new connections arrive, up to this many turns in a row skip their slice. A higher number would empty the
+ * operating system's accept queue sooner, but would delay all waiting work.
+ */
 export const HURRIED_TURNS = 16;
-/** While this much work of closed connections waits, every turn has a slice. Otherwise that work would grow for ever. */
+/**
+ * No slice is skipped while this many pieces of work of closed connections wait. Otherwise they could pile up without
+ * limit.
+ */
 const MANY_URGENT = 1_000;
 const SWEEP_FROM = 4_096;
 
 interface Account {
   /** The time in the bucket at `atMs`. It is negative for a user in debt. */
   leftMs: number;
-  /** The time that the user has used lately, as it counts at `atMs`. */
+  /** The time that the user has used recently, decayed up to `atMs`. */
   recentMs: number;
   atMs: number;
   readonly waiting: Set<() => void>;
@@ -62,7 +73,7 @@ export class TimeSlices {
   readonly #accounts = new Map<string, Account>();
   /** These accounts have work that waits. */
   readonly #queued = new Set<Account>();
-  /** Holds the work that goes first, with the account in which it also waits. */
+  /** The waiting work that `hasten` has moved to the front, with the account to which each piece belongs. */
   readonly #urgent = new Map<() => void, Account>();
   #lastTurn = Promise.resolve();
   #running: Account | undefined;
@@ -73,7 +84,7 @@ export class TimeSlices {
   #isTurnAwaited = false;
   #isEndAwaited = false;
   #hasNewConnection = false;
-  /** This many turns in a row have had no slice. */
+  /** The number of consecutive turns that have skipped their slice. */
   #hurriedTurns = 0;
 
   constructor(clock: ShareClock) {
@@ -89,7 +100,10 @@ export class TimeSlices {
     return [...this.#queued].reduce((sum, { waiting }) => sum + waiting.size, 0);
   }
 
-  /** Returns a promise if the user has to wait for its slice. `onWait` gets what `hasten` needs. */
+  /**
+   * Returns a promise if the user has to wait for its slice. `onWait` then gets the waiter, which can be passed to
+   * `hasten`.
+   */
   step(user: string, onWait?: OnWait): Promise<void> | undefined {
     const nowMs = this.#clock.nowMs();
     this.#charge(nowMs);
@@ -122,7 +136,7 @@ export class TimeSlices {
     });
   }
 
-  /** Charges work that no step could cover, because Node has done it between its callbacks. */
+  /** Charges time that `step` cannot measure, because Node.js has spent it between callbacks. */
   spend(user: string, spentMs: number): void {
     const nowMs = this.#clock.nowMs();
     this.#debit(this.#accounts.get(user) ?? this.#open(user, nowMs), spentMs, nowMs);
@@ -134,7 +148,7 @@ export class TimeSlices {
     if (account?.waiting.has(waiter)) this.#urgent.set(waiter, account);
   }
 
-  /** Call this for each accepted connection, because further ones may wait behind it. */
+  /** Call this for each accepted connection. It keeps the next turn short, because more connections may be waiting. */
   hurry(): void {
     this.#hasNewConnection = true;
   }

@@ -6,7 +6,7 @@
  * does not change what the other parts draw.
  */
 const WARM_UP_ROUNDS = 16;
-/** Named streams keep one round fewer, so that recorded soak seeds still produce the same plans. */
+/** Named streams warm up for one round fewer. Changing this would change the plans that recorded soak seeds produce. */
 const NAMED_WARM_UP_ROUNDS = 15;
 
 export class Random {
@@ -23,7 +23,7 @@ export class Random {
     for (let round = isNamed ? NAMED_WARM_UP_ROUNDS : WARM_UP_ROUNDS; round > 0; round--) this.next();
   }
 
-  /** Uniform in [0, 1), in steps of 2^-32. */
+  /** Returns a uniformly distributed number in [0, 1), in steps of 2^-32. */
   readonly next = (): number => {
     const sum = (((this.#a + this.#b) | 0) + this.#counter) | 0;
     this.#counter = (this.#counter + 1) | 0;
@@ -47,7 +47,10 @@ export class Random {
     return min + this.next() * (max - min);
   }
 
-  /** Draws no number if the outcome is certain. A simulation without loss is then the same whether or not it models loss. */
+  /**
+   * Returns true with this probability. A probability of 0 or 1 consumes no random number, so a disabled fault does not
+   * change the rest of a simulation.
+   */
   chance(probability: number): boolean {
     if (probability <= 0) return false;
     return probability >= 1 || this.next() < probability;
@@ -58,7 +61,7 @@ export class Random {
     return values[this.int(values.length)] as T;
   }
 
-  /** A random key, in proportion to its weight. */
+  /** Returns a random key. The chance of each key is proportional to its weight. */
   weighted<K extends string>(weights: Readonly<Record<K, number>>): K {
     const entries = Object.entries(weights) as [K, number][];
     let at = this.next() * entries.reduce((sum, [, weight]) => sum + weight, 0);
@@ -94,7 +97,7 @@ export class Random {
     return bytes;
   }
 
-  /** An independent stream, seeded from this one. */
+  /** Returns an independent generator that is seeded from this generator. */
   fork(): Random {
     return new Random(this.int(0x1_0000_0000) + this.int(0x10_0000) * 0x1_0000_0000, this.int(0x1_0000_0000));
   }

@@ -24,8 +24,8 @@ function partsOf(id: string): [writer: string, n: number] {
 }
 
 /**
- * Returns the time for a change that must win against one of `latestMs`, whatever the clock says. Returns undefined if
- * no valid time is later.
+ * Returns a time at which a new change wins against a change made at `latestMs`, even if this node's clock is behind.
+ * Returns undefined if no valid time is late enough.
  */
 export function nextChangeTime(nowMs: number, latestMs: number): number | undefined {
   const timeMs = Math.max(nowMs, latestMs + 1);

@@ -1,19 +1,20 @@
 /**
- * Topics that belong to another one. Whoever keeps `sales` keeps these, too:
+ * A companion is a topic that belongs to another topic, its owner. Every keeper of `sales` also keeps these companions:
  *
  * | topic | holds |
  * |---|---|
- * | `mesh.groups.sales` | how far the groups and named readers of `sales` are |
- * | `sales.fraud.failed` | the events that the group `fraud` has set aside |
+ * | `mesh.groups.sales` | the cursors of the groups and named readers of `sales` |
+ * | `sales.fraud.failed` | the events that the group `fraud` has dead-lettered |
  *
- * If MQTT hubs use a topic, two further topics share its rights. Only hubs keep them:
+ * A topic that MQTT hubs use has two more companions, which share its access rights. Only hubs keep them:
  *
  * | topic | holds |
  * |---|---|
  * | `devices.retained` | the retained messages |
  * | `devices.sessions` | the sessions of the hubs' clients |
  *
- * All of this works with keys, too: `shop/mesh.groups.sales`. Topics of linked meshes have none.
+ * The functions here also accept topic keys, such as `shop/mesh.groups.sales`. Topics of linked meshes have no
+ * companions.
  */
 import { isOperationName, patternOf } from "../names.js";
 
@@ -24,10 +25,10 @@ const OF_MQTT = /^(.+)\.(retained|sessions)$/;
 export const DEFAULT_MQTT_TOPIC = "devices";
 const GROUP = /^[a-z0-9][a-z0-9_-]{0,31}$/;
 
-/** Names of groups and readers have no dot, so that a topic of failed events names its group. */
+/** Names of groups and readers must not contain a dot, so that `<topic>.<group>.failed` can be parsed unambiguously. */
 export const isGroupName = (text: string): boolean => GROUP.test(text);
 
-/** With the mesh before it if `topic` is a key. */
+/** Splits a topic key such as `shop/sales` into `shop/` and `sales`. For a plain name, the first part is empty. */
 const split = (topic: string): [mesh: string, name: string] => {
   const at = topic.lastIndexOf("/") + 1;
   return [topic.slice(0, at), topic.slice(at)];
@@ -50,22 +51,22 @@ export const recordKey = (kind: RecordKind, name: string): string => `${kind}/${
 export const groupOfFailed = (topic: string): string | undefined =>
   isGroupsTopic(topic) ? undefined : OF_GROUP.exec(topic)?.[2];
 
-/** Headers of an event that was set aside. */
+/** The headers of a dead-lettered event. */
 export const FAILED_HEADER = {
   id: "failed-event",
   time: "failed-event-time",
   expires: "failed-event-expires",
   error: "failed-error",
   attempts: "failed-attempts",
-  /** The event was too large for these headers, so its content stayed in its topic. */
+  /** Set if the event would be too large with these headers. Its content is then only in the original topic. */
   isEmpty: "failed-without-content",
-  /** The event had the label `isOfProgram`, which a retry must not lose. */
+  /** Set if the original event had the label `isOfProgram`, so that a retry can restore the label. */
   isOfProgram: "failed-of-program",
 } as const;
 
 /**
- * Returns the topic to which this one belongs, or undefined. `isMqtt` says whether hubs use a topic. Checks of rights
- * and limits have to pass it.
+ * Returns the owner of a companion topic, or undefined if the topic is not a companion. `isMqtt` says whether hubs use
+ * a topic. Callers that check rights or limits must pass `isMqtt`.
  */
 export function ownerOfTopic(topic: string, isMqtt: (topic: string) => boolean = () => false): string | undefined {
   if (topic.includes("@")) return undefined;
@@ -75,7 +76,7 @@ export function ownerOfTopic(topic: string, isMqtt: (topic: string) => boolean =
   return ofHubs !== undefined && isMqtt(ofHubs) ? ofHubs : OF_GROUP.exec(topic)?.[1];
 }
 
-/** Whether the names of both topics are short enough. */
+/** Whether the names of the two companion topics that a group needs would be short enough. */
 export const hasRoomForGroup = (topic: string, group: string): boolean =>
   isOperationName(failedTopicOf(topic, group)) && isOperationName(groupsTopicOf(topic));
 

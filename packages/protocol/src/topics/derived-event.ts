@@ -1,24 +1,31 @@
 /**
- * What events of derived topics say about their source. `derive` finds out from it which events of the source already have a result, on whatever disk the
- * results are.
+ * Each event of a derived topic says which source events it settles, that is, marks as processed. From these labels,
+ * `derive` can tell on any node which source events already have a result.
  *
- * From time to time, an event without a body settles everything so far. It has expired from the start, so only `derive` sees it.
+ * From time to time, `derive` appends a checkpoint: an event without a body that settles everything so far. A
+ * checkpoint is written as already expired, so only `derive` sees it.
  */
 import { bytes, type Field, list, Message, mapped, nested, optional, text } from "../wire/fields.js";
 
-/** How many topics an event names on whose way it came. */
+/** The maximum number of topics in `earlier`. */
 export const MAX_EARLIER = 32;
-/** "<mesh>/@<mesh>/<topic>" is the longest form. */
+/** The maximum size of a source's topic key. Its longest form is "<mesh>/@<mesh>/<topic>". */
 export const MAX_SOURCE_BYTES = 256;
 
 export interface EventSource {
-  /** "<mesh>/<topic>" */
+  /** The key of the source topic: "<mesh>/<topic>". */
   readonly topic: string;
-  /** A position: events of the source that have their result now, this event's own one and those without a result before it. */
+  /**
+   * An encoded position of the source events that this event settles. These are its own source event, and the preceding
+   * source events that produced no result.
+   */
   readonly settles: Uint8Array;
-  /** The topics from which the source's event came. */
+  /** The topics from which the source event was itself derived. */
   readonly earlier?: readonly string[] | undefined;
-  /** A position in the derived topic. This event settles whatever the events up to there settle. */
+  /**
+   * An encoded position in the derived topic. This event also settles everything that the events in that position
+   * settle.
+   */
   readonly covers?: Uint8Array | undefined;
 }
 
@@ -36,10 +43,10 @@ export const sourceField = (number: number, maxBytes: number): Field<EventSource
     ({ covers, earlier = [], ...source }) => ({ ...source, earlier, ...(covers && { covers }) }),
   );
 
-/** Programs cannot use keys that begin so. */
+/** Programs cannot use keys with this prefix. */
 const RESERVED = "$meshwork/";
 
 export const isReservedKey = (key: string): boolean => key.startsWith(RESERVED);
 
-/** The key of events that settle everything so far. `source`: the key of the topic. */
+/** Returns the event key of the checkpoints that settle everything so far. `source` is the key of the source topic. */
 export const settlingKeyOf = (source: string): string => `${RESERVED}derived/${source}`;

@@ -9,18 +9,22 @@ export interface EventLabels {
   readonly headers?: Readonly<Record<string, string>> | undefined;
   /** From this Unix time on, readers leave the event out. */
   readonly expiresAtMs?: number | undefined;
-  /** In a table: the change with the latest time wins. */
+  /** The time of a change in a table. The change with the latest time wins. */
   readonly changedAtMs?: number | undefined;
-  /** In a derived topic. */
+  /** In a derived topic, this label says from which source events the event was made. */
   readonly source?: EventSource | undefined;
   /**
-   * A program, a client or a device has chosen the topic or the headers of this event, so the product reads no meaning
-   * into them. It is set only where the event could otherwise pass for one of the product's own.
+   * True if a program, a client or a device has chosen the topic or the headers of this event, so that meshwork must
+   * not interpret them. The label is set only if the event could otherwise be mistaken for one of meshwork's internal
+   * events.
    */
   readonly isOfProgram?: boolean | undefined;
-  /** The id of the node for which a keeper has appended this event in its own name. */
+  /** Set if a keeper has appended this event on behalf of another node. The value is that node's id. */
   readonly appendedFor?: string | undefined;
-  /** Only with `isOfProgram`: the node itself has set the header `idempotency-key`, for a request of an HTTP client. */
+  /**
+   * True if the node itself has set the header `idempotency-key` for an HTTP client's request. This label is used only
+   * together with `isOfProgram`.
+   */
   readonly hasOwnRequestName?: boolean | undefined;
 }
 

@@ -1,11 +1,14 @@
-/** What keepers say about the groups of a topic: which of them knows most, and which group stands still. Pure. */
+/**
+ * Pure functions that evaluate the keepers' reports on a topic's groups: which report is newest, and which group has
+ * stalled.
+ */
 import type { GroupFigures } from "./topic-streams.js";
 
 type Progress = Pick<GroupFigures, "done" | "running" | "waiting">;
 
 /**
- * Whether one keeper knows a group better than another. What is done only grows, so the one that knows of more is newer. Clocks of machines differ, and do not
- * count.
+ * Whether one keeper's report on a group is newer than another keeper's report. The number of done events only grows,
+ * so the report with more of them is newer. Times are not compared, because the clocks of machines differ.
  */
 export function knowsMore(one: Progress, other: Progress): boolean {
   const all = ({ done, running, waiting }: Progress) => done + running + waiting;
@@ -13,7 +16,7 @@ export function knowsMore(one: Progress, other: Progress): boolean {
   return all(one) === all(other) ? one.running > other.running : all(one) > all(other);
 }
 
-/** Several keepers tell of the same groups. Returns each group once, as the keeper says that knows it best. */
+/** Merges the reports of several keepers, and returns the newest report on each group. */
 export function newestGroups(told: readonly (readonly GroupFigures[])[]): GroupFigures[] {
   const newest = new Map<string, GroupFigures>();
   for (const group of told.flat()) {
@@ -24,7 +27,10 @@ export function newestGroups(told: readonly (readonly GroupFigures[])[]): GroupF
   return [...newest.values()];
 }
 
-/** How long events have waited while the group has done none. 0 for readers: a script that runs each night rests all day. */
+/**
+ * Returns how long events have waited without the group finishing any. Returns 0 for a named reader, because it may be
+ * idle on purpose, like a nightly script.
+ */
 export function standstillMs({ kind, waiting, idleMs, oldestMs = 0 }: GroupFigures): number {
   return kind === "group" && waiting > 0 ? Math.min(idleMs, oldestMs) : 0;
 }

@@ -23,43 +23,49 @@ import { isKey, MAX_KEY_BYTES } from "./keys.js";
 import { EVENT_LIMITS } from "./labelled-event.js";
 
 export const WORK_LIMITS = {
-  /** Events that one program runs at the same time. */
+  /** The maximum number of events that one program processes at the same time. */
   parallel: 1_000,
-  /** The last events that it has finished. Another keeper may not know of them yet. */
+  /**
+   * The maximum number of recently finished events that a joining program reports, in case the keeper does not know of
+   * them.
+   */
   finished: 2_000,
-  /** A program can ask for at most this much time of grace. */
+  /** The longest grace period that a program can ask for. */
   graceMs: 86_400_000,
-  /** What a message may hold: one event has up to 1 MiB. */
+  /** The maximum size of a message. For comparison, one event has up to 1 MiB. */
   messageBytes: 4 * 1024 * 1024,
 } as const;
 const MAX_ID_BYTES = 128;
 const MAX_ERROR_BYTES = 4_096;
 const LENGTH_BYTES = 4;
 
-/** A program joins a group. */
+/** The message with which a program joins a group. */
 export interface JoinGroup {
   readonly topic: string;
   readonly group: string;
-  /** Names the program for as long as it runs, so that it can come back. */
+  /** Identifies the program for as long as it runs, so that the keeper recognizes it when it reconnects. */
   readonly member: string;
   readonly parallel: number;
   readonly retries: number;
-  /** A new group begins with the next event, not with the first one. */
+  /** If true, a new group begins with the next event instead of the topic's first event. */
   readonly fromNow?: boolean | undefined;
-  /** A new group begins with the events from this Unix time on. This field wins against `fromNow`. */
+  /** A new group begins with the events from this Unix time on. This field takes precedence over `fromNow`. */
   readonly fromMs?: number | undefined;
-  /** The program keeps its events for this long, even if the mesh takes its node for dead. */
+  /** The program keeps its assigned events for this long, even if the mesh declares its node dead. */
   readonly graceMs?: number | undefined;
-  /** One member at a time has the group for itself, and gets no events. */
+  /** If true, the group acts as a lock: one member at a time holds it, and no events are delivered. */
   readonly isAlone?: boolean | undefined;
-  /** Events with the same key may run at the same time. The member that starts a leader decides this. */
+  /**
+   * If true, events with the same key may run at the same time. The value that counts is that of the member whose join
+   * starts the group's leader.
+   */
   readonly isUnordered?: boolean | undefined;
-  /** Ids of events. */
+  /** The ids of the events that the program is still processing, and of those that it has recently finished. */
   readonly running: readonly string[];
   readonly finished: readonly string[];
 }
 
-/** An event that a program should run. */
+/** An event that is assigned to a program for processing. */
 export interface GroupJob {
   readonly id: string;
   readonly timeMs: number;
@@ -67,18 +73,18 @@ export interface GroupJob {
   readonly body: Uint8Array;
   readonly key?: string;
   readonly headers: readonly (readonly [string, string])[];
-  /** The event deletes its key from a table. */
+  /** True if the event deletes its key from a table. */
   readonly isDeletion?: boolean;
-  /** A program has chosen headers that could pass for those of the product (`product-headers.ts`). */
+  /** True if a program has chosen headers that could be mistaken for meshwork's own headers (`product-headers.ts`). */
   readonly isOfProgram?: boolean;
 }
 
-/** What has become of it. */
+/** A program's report on the outcome of one job. */
 export interface GroupResult {
   readonly id: string;
-  /** The handler has failed. */
+  /** The error message, if the handler has failed. */
   readonly error?: string;
-  /** The program gives it back, and has not tried it. */
+  /** True if the program returns the job without having tried it. */
   readonly isBack?: boolean;
 }
 
@@ -137,14 +143,14 @@ export const encodeJoinGroup = (join: JoinGroup): Uint8Array =>
     isUnordered: join.isUnordered || undefined,
   });
 
-/** Throws only `DecodeError`, as do the others. */
+/** Throws only `DecodeError`, like the other decoders in this file. */
 export const decodeJoinGroup = (content: Uint8Array): JoinGroup => JOIN.decode(content, MAX_BODY_BYTES, "member");
 
 export const encodeJobs = (jobs: readonly GroupJob[]): Uint8Array => framed(JOBS.encode({ jobs }));
 export const decodeJobs = (content: Uint8Array): readonly GroupJob[] =>
   JOBS.decode(content, WORK_LIMITS.messageBytes, "events of a group").jobs;
 
-/** `isLeaving`: the program takes no further events. */
+/** `isLeaving` tells the keeper that the program accepts no further events. */
 export const encodeResults = (results: readonly GroupResult[], isLeaving = false): Uint8Array =>
   framed(RESULTS.encode({ results, isLeaving: isLeaving || undefined }));
 export const decodeResults = (content: Uint8Array) =>
@@ -157,7 +163,7 @@ function framed(content: Uint8Array): Uint8Array {
   return frame;
 }
 
-/** Takes whole messages out of the chunks of a stream. Holds at most one that is not complete. */
+/** Splits the chunks of a stream into whole messages. Buffers at most one incomplete message. */
 export class FrameSplitter {
   /** Holds the beginning of the next message. The parts are joined only once, when the message is complete. */
   #parts: Uint8Array[] = [];
@@ -169,7 +175,9 @@ export class FrameSplitter {
     return this.#size;
   }
 
-  /** Throws only `DecodeError`. The messages refer to the chunk. */
+  /**
+   * Returns the messages that this chunk completes. They may share memory with the chunk. Throws only `DecodeError`.
+   */
   push(chunk: Uint8Array): readonly Uint8Array[] {
     this.#parts.push(chunk);
     this.#size += chunk.length;
@@ -193,7 +201,9 @@ export class FrameSplitter {
     return frames;
   }
 
-  /** Call this when the stream has ended. Its error can refer to the splitter for much longer. */
+  /**
+   * Frees the buffered bytes. Call this when the stream has ended, because its error can keep the splitter in memory.
+   */
   discard(): void {
     this.#parts = [];
     this.#size = 0;

@@ -1,20 +1,20 @@
 /**
- * Keys of events, in levels such as `berlin/till-1`, and filters for them as in MQTT: `+` stands for one level, `#` at the end for all that follow, and for
- * none.
+ * Event keys and key filters. A key consists of levels, as in `berlin/till-1`. Filters work as in MQTT: `+` matches
+ * exactly one level, and a final `#` matches any number of levels, including none.
  */
 export const MAX_KEY_BYTES = 1_024;
 const encoder = new TextEncoder();
 
-/** ASCII alone, which nearly all keys are, has no surrogates. To look for them takes much longer. */
+/** Fast path: nearly all keys are ASCII, and need no check for lone surrogates, which is much slower. */
 const IS_ASCII = /^[\x20-\x7e]+$/;
 const isText = (text: string) => text !== "" && isShort(text) && (IS_ASCII.test(text) || !/\p{Surrogate}/u.test(text));
-/** A character has at most three bytes, and two of them in UTF-16 at most four. */
+/** One UTF-16 code unit takes at most three bytes in UTF-8, so a short string need not be encoded to check its size. */
 const isShort = (text: string) =>
   text.length <= MAX_KEY_BYTES / 3 || (text.length <= MAX_KEY_BYTES && encoder.encode(text).length <= MAX_KEY_BYTES);
 const isWild = (level: string) => level === "+" || level === "#";
 const HAS_WILD_LEVEL = /(^|\/)[+#](\/|$)/;
 
-/** A level of a key must not be a wildcard, or no filter could name it. */
+/** Whether the string is a valid key. No level may be `+` or `#`, because no filter could select just that key. */
 export function isKey(text: string): boolean {
   return isText(text) && !HAS_WILD_LEVEL.test(text);
 }
@@ -23,7 +23,7 @@ export function isKeyFilter(text: string): boolean {
   return isText(text) && !text.split("/").slice(0, -1).includes("#");
 }
 
-/** `filter` is valid. Events without a key match no filter. */
+/** Returns a function that tests keys against a filter, which must be valid. Events without a key match no filter. */
 export function keyMatcher(filter: string): (key: string | undefined) => boolean {
   const levels = filter.split("/");
   if (!levels.some(isWild)) return (key) => key === filter;

@@ -1,6 +1,7 @@
 /**
- * Events of kept topics that have a key, headers or an expiry. Logs and keepers store every event as bytes. These begin with a marker, and the message
- * LabelledEvent follows (docs/protocol/topics.proto). So all versions store them and pass them on, and plain events stay as they are.
+ * Encodes events that have labels, such as a key, headers or an expiry. A labelled event consists of a marker, followed
+ * by the message LabelledEvent (docs/protocol/topics.proto). An event without labels is stored as its plain body. Logs
+ * and keepers treat every event as opaque bytes, so all versions can store and forward labelled events.
  */
 import {
   bytes as bytesField,
@@ -23,7 +24,7 @@ import { quickDecode, quickEncode, quickKey } from "./quick-event.js";
 
 export const EVENT_LIMITS = { headers: 64, headerNameBytes: 256, headerBytes: 8_192 } as const;
 const MAX_MESSAGE_BYTES = 2 * 1024 * 1024;
-/** 31 December 9999. A later time is no date, and nothing could win against it. */
+/** The end of 31 December 9999. Later times are invalid, because no change with a real date could win against them. */
 export const MAX_TIME_MS = 253_402_300_799_999;
 
 const MARKER = Uint8Array.of(0xe3, 0x91, 0x5c, 0x0f, 0x7a, 0xd8, 0x26, 0xb4);
@@ -50,7 +51,7 @@ const EVENT = new Message({
   hasOwnRequestName: optional(flag(9)),
 });
 
-/** The bytes that a log stores. A plain event stays as it is, unless it happens to begin with the marker. */
+/** Returns the bytes that a log stores. A plain event stays as it is, unless it happens to begin with the marker. */
 export function encodeEvent(event: LabelledEvent): Uint8Array {
   const { body, key, headers, expiresAtMs, changedAtMs, source, isOfProgram, appendedFor } = event;
   if ((isOfProgram ?? appendedFor) !== undefined) return encodeByTable(event);
@@ -59,18 +60,21 @@ export function encodeEvent(event: LabelledEvent): Uint8Array {
   return quickEncode(MARKER, event) ?? encodeByTable(event);
 }
 
-/** For tests, too. */
+/** The general encoder, which handles every event. It is exported so that tests can compare it with the fast path. */
 export function encodeByTable(event: LabelledEvent): Uint8Array {
   return EVENT.encode({ ...event, headers: Object.entries(event.headers ?? {}) }, [...MARKER]);
 }
 
-/** Bytes that are no valid message after the marker are a plain event: nothing that somebody has appended is hidden. The result refers to `bytes`. */
+/**
+ * Decodes an event. If the marker is not followed by a valid message, all bytes count as a plain event, so that nothing
+ * appended is ever hidden. The result shares memory with `bytes`.
+ */
 export function decodeEvent(bytes: Uint8Array): LabelledEvent {
   if (!isLabelled(bytes)) return { body: bytes };
   return quickDecode(bytes, MARKER.length) ?? decodeByTable(bytes);
 }
 
-/** For tests, too. */
+/** The general decoder, which handles every event. It is exported so that tests can compare it with the fast path. */
 export function decodeByTable(bytes: Uint8Array): LabelledEvent {
   try {
     const { headers, ...event } = EVENT.decode(bytes.subarray(MARKER.length), MAX_MESSAGE_BYTES, "event");
@@ -92,10 +96,13 @@ export const isEventId = (text: string): boolean => /^[\w-]{1,64}\/[\w-]{1,40}\/
 /** The node that has written the event with this id. */
 export const writerOfId = (id: string): string => id.slice(0, id.indexOf("/"));
 
-/** The same as `keyOf`, but without a look at the whole event. Only for those who group valid events: a damaged one can have a key here. */
+/**
+ * A faster `keyOf` that does not validate the rest of the event. Use it only to group events, because it can return a
+ * key for a malformed event.
+ */
 export const likelyKeyOf = (bytes: Uint8Array): string | undefined =>
   isLabelled(bytes) ? (quickKey(bytes, MARKER.length) ?? decodeEvent(bytes).key) : undefined;
 
-/** Undefined for events without a key. */
+/** Returns the key of an encoded event, or undefined if the event has no key. */
 export const keyOf = (bytes: Uint8Array): string | undefined =>
   isLabelled(bytes) ? decodeEvent(bytes).key : undefined;

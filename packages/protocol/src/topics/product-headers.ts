@@ -1,14 +1,14 @@
 /**
- * The headers that the product itself interprets in ordinary topics. Programs may use the same names, and readers get
- * such headers as they were given. The event then has the label `isOfProgram`, and the product reads no meaning into them.
+ * The headers that meshwork itself interprets in ordinary topics. Programs may use the same header names, and readers
+ * get such headers unchanged. The event then has the label `isOfProgram`, and meshwork does not interpret its headers.
  *
- * Every entrance for programs asks `labelsForHeaders`. The product reads these headers only through `requestNameOf` and
- * `headersForHub`.
+ * All code that accepts events from programs calls `labelsForHeaders`. meshwork reads these headers only through
+ * `requestNameOf` and `headersForHub`.
  */
 import type { EventLabels } from "./event-labels.js";
 
 export const PRODUCT_HEADER = {
-  /** An HTTP client and its name for the request. */
+  /** Identifies an HTTP client, and the idempotency key of its request. */
   requestName: "idempotency-key",
   /** What a hub knows of an MQTT message: its sender, its QoS, and whether it is retained. */
   mqtt: "mqtt",
@@ -35,14 +35,14 @@ export function labelsForHeaders(headers: Headers | undefined, hasOwnRequestName
   return imitatesHub || headers[PRODUCT_HEADER.requestName] !== undefined ? { isOfProgram: true } : undefined;
 }
 
-/** Whether somebody else than the product has chosen the headers. */
+/** Whether the headers were chosen by a program or another node, and not by meshwork itself. */
 export const hasForeignHeaders = ({ isOfProgram, appendedFor }: EventLabels): boolean =>
   isOfProgram === true || appendedFor !== undefined;
 
 /** Returns the name of the HTTP request that has stored the event, or undefined if no named request has. */
 export function requestNameOf(labels: EventLabels): string | undefined {
   const { headers = NO_HEADERS, hasOwnRequestName, appendedFor } = labels;
-  // In an event of a hub, the header is a user property of a device.
+  // If an MQTT hub has appended the event, this header is only a user property that a device has set.
   const isOwn = hasForeignHeaders(labels)
     ? hasOwnRequestName === true && appendedFor === undefined
     : headers[PRODUCT_HEADER.mqtt] === undefined;

@@ -1,6 +1,7 @@
 /**
- * The same bytes as the table in labelled-event.ts, for the events that devices and tills append by the million: with a key, short headers and times, all in
- * ASCII. Anything else is left to the table, which takes five times as long.
+ * A fast codec for the most common labelled events: those with a key, short headers and times, all in ASCII. It
+ * produces the same bytes as the general codec in labelled-event.ts. All other events are left to the general codec,
+ * which takes five times as long.
  */
 import type { LabelledEvent } from "./event-labels.js";
 import { isKey } from "./keys.js";
@@ -15,19 +16,21 @@ const TAG = {
   name: 0x0a,
   value: 0x12,
 } as const;
-/** Longer texts are rare, and the table checks the limits. */
+/** Longer strings are rare, and are left to the general codec, which also checks the limits. */
 const MAX_TEXT = 250;
 const MAX_HEADERS = 8;
 const CHUNK = 0x80;
 const UTF8 = new TextDecoder("utf-8", { fatal: false, ignoreBOM: true });
-/** As large as Node's pool for small buffers. A kept event keeps no more than this in memory. */
+/**
+ * The same size as Node's pool for small buffers. An event that stays referenced keeps at most this much memory alive.
+ */
 const POOL_BYTES = 8_192;
 const MAX_POOLED_BYTES = 1_024;
 
 let pool = new Uint8Array(0);
 let pooled = 0;
 
-/** To get memory of its own takes longer than to write a short event. */
+/** Takes small buffers from a pool, because a separate allocation takes longer than encoding a short event. */
 function allocate(size: number): Uint8Array {
   if (size > MAX_POOLED_BYTES) return new Uint8Array(size);
   if (pooled + size > pool.length) {
@@ -67,7 +70,7 @@ function writeText(to: Uint8Array, at: number, tag: number, text: string): numbe
   return end;
 }
 
-/** Undefined if the table has to write it. */
+/** Returns undefined if the event needs the general encoder. */
 export function quickEncode(marker: Uint8Array, event: LabelledEvent): Uint8Array | undefined {
   const { body, key, headers = {}, expiresAtMs, changedAtMs, source } = event;
   if (source !== undefined || (key !== undefined && !isShortAscii(key))) return undefined;
@@ -134,7 +137,7 @@ function asciiOf(bytes: Uint8Array, from: number, end: number): string | undefin
   return text;
 }
 
-/** Reads one message. `isBroken`: the table has to look. Owner: one call. */
+/** Reads one message. It sets `isBroken` if the message needs the general decoder. Owner: one call. */
 class Reader {
   readonly #bytes: Uint8Array;
   at: number;
@@ -157,7 +160,9 @@ class Reader {
     return 0;
   }
 
-  /** The end of a field with a length, which begins at `at` then. */
+  /**
+   * Reads the length of a field, and returns the offset of the field's end. `at` then points to the field's content.
+   */
   end(): number {
     const length = this.varint();
     if (this.at + length > this.#bytes.length) this.isBroken = true;
@@ -177,7 +182,10 @@ class Reader {
   }
 }
 
-/** The key alone, without a look at what follows it. Undefined if there is none, or the table has to read it. */
+/**
+ * Reads only the key, and ignores the fields after it. Returns undefined if the event has no key, or needs the general
+ * decoder.
+ */
 export function quickKey(bytes: Uint8Array, from: number): string | undefined {
   const reader = new Reader(bytes, from);
   if (bytes[from] === TAG.body) {
@@ -188,13 +196,13 @@ export function quickKey(bytes: Uint8Array, from: number): string | undefined {
   const keyAt = reader.at;
   const key = reader.text();
   if (!reader.isBroken) return key;
-  // The index of a log needs the key of each event, also if the key is long or not in ASCII.
+  // Decode long and non-ASCII keys here too, because the index of a log needs the key of every event.
   const again = new Reader(bytes, keyAt);
   const end = again.end();
   return again.isBroken ? undefined : UTF8.decode(bytes.subarray(again.at, end));
 }
 
-/** Undefined if the table has to read it. The body refers to `bytes`. */
+/** Returns undefined if the event needs the general decoder. The body shares memory with `bytes`. */
 export function quickDecode(bytes: Uint8Array, from: number): LabelledEvent | undefined {
   const reader = new Reader(bytes, from);
   let body: Uint8Array | undefined;

@@ -1,13 +1,19 @@
-/** Finds the rule that gives the rights for a topic. Nodes and `mesh rules` use the same functions, with plain names. */
+/**
+ * Finds the rule that defines the access rights of a topic. Nodes and `mesh rules` use the same functions, which take
+ * topic names without a mesh prefix.
+ */
 
 import { type Rule, ruleFor } from "../admission/rules.js";
 import { DEFAULT_MQTT_TOPIC, groupOfFailed, isGroupsTopic, ownerOfTopic } from "./companions.js";
 import { SITES_TOPIC } from "./sites.js";
 
-/** An empty list would allow every type, so a list that allows none has this name. */
+/** A placeholder type for a list that allows no type at all, because an empty list would allow every type. */
 const NOBODY = "nobody";
 
-/** Returns the topic to which this one belongs, or undefined. `mqttTopic` is the topic of the node's own hub. */
+/**
+ * Returns the owner of a companion topic under these rules, or undefined if the topic is not a companion. `mqttTopic`
+ * is the topic of this node's own hub.
+ */
 export function ownerUnder(rules: readonly Rule[], topic: string, mqttTopic?: string): string | undefined {
   const isMqtt = (name: string) =>
     name === DEFAULT_MQTT_TOPIC || name === mqttTopic || ruleFor(rules, name)?.isMqtt === true;
@@ -19,8 +25,9 @@ export function ownerUnder(rules: readonly Rule[], topic: string, mqttTopic?: st
 }
 
 /**
- * A companion has the rights of its owner. If its own name also matches a longer rule, such as `orders.*`, it needs the
- * permission of both. So no new rule for the owner opens it.
+ * Returns the rule that defines a topic's rights. A companion topic has the rights of its owner. If the companion's
+ * name also matches a more specific rule, such as `orders.*`, both rules must permit an access. So a new rule for the
+ * owner can never widen access to that companion.
  */
 export function rightsRuleFor(rules: readonly Rule[], topic: string, mqttTopic?: string): Rule | undefined {
   const [owner, own] = [ownerUnder(rules, topic, mqttTopic), ruleFor(rules, topic)];
@@ -30,7 +37,10 @@ export function rightsRuleFor(rules: readonly Rule[], topic: string, mqttTopic?:
   return ofOwner === undefined ? own : narrowed(ofOwner, own);
 }
 
-/** A rule for many topics is meant for the events of programs. Under it, only the keepers write the roster. */
+/**
+ * Adapts a wildcard rule to the roster, so that only keepers may write it. The rule's `writers` are meant for the
+ * topics of programs.
+ */
 const ofRoster = ({ topic, keepers, formerKeepers }: Rule): Rule => ({
   ...{ topic, keepers, formerKeepers },
   ...{ writers: keepers, formerWriters: formerKeepers },
@@ -46,9 +56,10 @@ function narrowed(ofOwner: Rule, own: Rule): Rule {
     ...ofOwner,
     writers: inBoth("writers"),
     readers: inBoth("readers"),
-    // The keepers of the owner write the failed events, and the other keepers may hold a topic of programs.
+    // Allow the keepers of both rules. The owner's keepers write the failed events, and the other rule's keepers may
+    // hold an ordinary topic of this name.
     keepers: inAny(ofOwner.keepers, own.keepers),
-    // The events that only the longer rule allowed stay readable.
+    // Events from writers that only the more specific rule allows stay readable.
     formerWriters: inAny(ofOwner.formerWriters, own.formerWriters, own.writers),
     formerKeepers: inAny(ofOwner.formerKeepers, own.formerKeepers),
   };

@@ -3,21 +3,21 @@
 /** The compacted topic that holds the roster. */
 export const SITES_TOPIC = "mesh.sites";
 
-/** Takes the name or the key of a topic. */
+/** Whether a topic name or a topic key refers to the roster. */
 export const isSitesTopic = (topic: string): boolean =>
   !topic.includes("@") && topic.slice(topic.indexOf("/") + 1) === SITES_TOPIC;
 
 export const SITE_TAG = {
   /** The label that a node suggests for itself. */
   label: "label",
-  /** A command has started the node for a moment, so the roster leaves it out. */
+  /** Marks a short-lived node that a command has started. The roster leaves such nodes out. */
   temporary: "temporary-command",
 } as const;
 
 export const SITE_LIMITS = {
-  /** The roster takes no new site while it has this many that are not retired. */
+  /** The roster accepts no new site while it has this many sites that are not retired. */
   sites: 20_000,
-  /** The memory that all records may take at a keeper, also those of retired sites. */
+  /** The memory that the roster's records may take at a keeper, including the records of retired sites. */
   bytes: 64 * 1024 * 1024,
   /** A label has to fit into a tag. */
   labelBytes: 64,

@@ -1,4 +1,6 @@
-/** What a node reports of a topic. Its metrics and the console's alerts both use this form, so they always agree. */
+/**
+ * A node's report on one topic. The node's metrics and the console's alerts both use this report, so they always agree.
+ */
 import { standstillMs } from "./group-progress.js";
 import { readerName, type TopicFigures } from "./topic-streams.js";
 
@@ -39,7 +41,8 @@ export interface GroupReport {
 export function reportOfFigures(figures: TopicFigures): TopicReport {
   const { keeps, events, bytes, maxBytes = bytes, waiting, waitingMs = 0, damagedFiles } = figures;
   if (!keeps) {
-    // Events that a keeper has can be deleted at any time.
+    // If no event waits for a keeper, the used space does not matter, because the writer can delete its events at any
+    // time.
     const ownShare = waiting === 0 || maxBytes === 0 ? 0 : bytes / maxBytes;
     return { bytes, damagedFiles, waiting, waitingSeconds: waitingMs / 1_000, ownShare };
   }

@@ -1,6 +1,7 @@
 /**
- * How nodes copy the events of kept topics (docs/protocol/topics.proto). Writers, keepers and readers open byte streams to keepers. The first message
- * says what they want. The keeper answers with what it has, and events follow as batches, as logs store them. Positions and batches are opaque here.
+ * The messages with which nodes copy the events of kept topics (docs/protocol/topics.proto). Writers, keepers and
+ * readers open byte streams to keepers. The first message says what the caller wants. The keeper answers with its
+ * position, and events follow in the batch format of the logs. This file treats positions and batches as opaque bytes.
  */
 import { MAX_CHARTER_BYTES } from "../admission/charter.js";
 import { DecodeError } from "../errors.js";
@@ -12,56 +13,65 @@ import { MAX_SOURCE_BYTES } from "./derived-event.js";
 import { isKeyFilter, MAX_KEY_BYTES } from "./keys.js";
 
 export const TOPIC_OPERATIONS = {
-  /** A writer gives its own events. */
+  /** A writer pushes its own events to a keeper. */
   give: "mesh.topic.give",
   /** A reader or another keeper reads the events of all writers. */
   read: "mesh.topic.read",
   /** Two keepers compare what they have. */
   compare: "mesh.topic.compare",
-  /** A keeper asks another one about the starts of a writer. */
+  /** A keeper asks another keeper for the incarnations of a writer. */
   starts: "mesh.topic.starts",
-  /** Append this event (`starts` of a `TopicGive`) as one of yours: its program has no disk of its own. */
+  /**
+   * A program without a disk asks a keeper to append an event for it. The event is in the field `starts` of a
+   * `TopicGive`.
+   */
   append: "mesh.topic.append",
-  /** In a closed mesh: which pass did this writer have? */
+  /** Asks for the pass that a writer had. Only closed meshes use this. */
   pass: "mesh.topic.pass",
-  /** What does this node have of the topic? The answer is a `TopicStatus` as JSON. */
+  /** Asks what a node has of one topic. The answer is a `TopicStatus` as JSON. */
   status: "mesh.topic.status",
-  /** What does this node have of all topics? The answer is a list of `TopicFigures` as JSON. */
+  /** Asks for a node's figures of all topics. The answer is a list of `TopicFigures` as JSON. */
   figures: "mesh.topic.figures",
-  /** What happened with this topic? The answer is a `TopicActivity` as JSON. */
+  /** Asks for the recent history of a topic. The answer is a `TopicActivity` as JSON. */
   activity: "mesh.topic.activity",
   /** A program takes part in a group, whose events this keeper hands out (`group-work.ts`). */
   work: "mesh.topic.work",
-  /** Under a rule, an operator asks a keeper to change a group or a named reader. */
+  /** An operator asks a keeper to change a group or a named reader of a topic that has a rule. */
   change: "mesh.topic.change",
-  /** Which types have written the topics that a new rule would cover? The rule keeps their events readable. */
+  /**
+   * Asks which node types have written to the topics that a new rule would cover, so that the rule can keep their
+   * events readable.
+   */
   writers: "mesh.topic.writers",
-  /** Asks a keeper of the roster for its sites, for a change, or whether a topic is complete. */
+  /** Asks a keeper of the roster to list its sites, to change the roster, or to say whether a topic is complete. */
   sites: "mesh.topic.sites",
 } as const;
 
-/** A keeper agrees to offered frames if the other node is far away, and to wanted frames at any distance. */
+/**
+ * How a caller asks for compressed frames. With `offered`, the keeper agrees only if the caller is far away. With
+ * `wanted`, it agrees at any distance.
+ */
 export const FRAMES = { offered: 1, wanted: 2 } as const;
 
 const LENGTH_BYTES = 4;
 const MAX_CLIENT_BYTES = 128;
-/** That of 10,000 writers with 100 starts each. */
+/** This size is enough for the position of 10,000 writers with 100 incarnations each. */
 const MAX_SEEN_BYTES = 16 * 1024 * 1024;
 
-/** For `mesh topics NAME`. */
+/** The state of one topic at one node, as `mesh topics NAME` shows it. */
 export interface TopicStatus {
   /** Whether the node keeps the events of all writers. */
   readonly keeps: boolean;
   readonly bytes: number;
-  /** Own events that no keeper has confirmed. */
+  /** The number of this node's own events that no keeper has confirmed. */
   readonly waiting: number;
-  /** Everything that the node has, as text. */
+  /** The position of all events that the node has, encoded as a string. */
   readonly position: string;
-  /** Earlier versions do not tell. */
+  /** The keepers with which the last exchange failed. Earlier versions omit this field. */
   readonly troubles?: readonly KeeperTrouble[];
   /** The sizes of all compressed streams since the topic has opened. Absent if there were none. */
   readonly compression?: { readonly plainBytes: number; readonly framedBytes: number };
-  /** Of keepers. */
+  /** The topic's groups and named readers. Only keepers report them. */
   readonly groups?: readonly GroupFigures[];
   /** Undefined if the node does not archive the topic. */
   readonly archive?: ArchiveFigures;
@@ -87,65 +97,73 @@ export interface ArchiveFigures {
   readonly failingMs?: number;
 }
 
-/** How far a group or a named reader of a topic is. */
+/** The progress of a group or a named reader of a topic. */
 export interface GroupFigures {
   readonly name: string;
-  /** Readers confirm all events up to one. Groups run each by itself. */
+  /** A named reader confirms all events up to a position at once. A group confirms each event separately. */
   readonly kind: "group" | "reader";
   readonly done: number;
   readonly running: number;
   readonly waiting: number;
-  /** Events that were set aside. */
+  /** The number of dead-lettered events. */
   readonly failed: number;
-  /** Programs that take part. */
+  /** The number of programs in the group. */
   readonly members: number;
-  /** How long ago something was done last, or a program came or went. */
+  /** The time since an event was last finished, or a program last joined or left. */
   readonly idleMs: number;
-  /** How long the oldest event has waited that is not done. */
+  /** How long the oldest unfinished event has waited. */
   readonly oldestMs?: number;
-  /** The keeper will soon delete it, because of its limits. */
+  /** True if the keeper's limits will soon delete the oldest unfinished event. */
   readonly isLate?: boolean;
-  /** Events that the keeper deleted before they were done. */
+  /** The number of events that the keeper deleted before they were done. */
   readonly lost?: number;
 }
 
-/** A keeper with which a node could not exchange events the last time. */
+/** A keeper with which a node's last exchange of events has failed. */
 export interface KeeperTrouble {
   readonly keeper: string;
-  /** Events that the node would give it. Undefined if it has not answered yet. */
+  /**
+   * The number of events that the node still has to push to the keeper. Undefined if the keeper has not answered yet.
+   */
   readonly lacks?: number;
-  /** Undefined if it has left out events. */
+  /** The error of the last exchange. Undefined if there was no error, but the keeper has left out events. */
   readonly error?: string;
-  /** The node tries again in so many milliseconds. */
+  /** The time until the node tries again. */
   readonly retryMs: number;
 }
 
 /** A node reports at most this many topics, and this many groups and named readers of each topic. */
 export const MAX_FIGURES = { topics: 200, groups: 50 } as const;
 
-/** For the console. */
+/** The figures of one topic at one node, as the console shows them. */
 export interface TopicFigures extends Pick<TopicStatus, "keeps" | "bytes" | "waiting" | "archive"> {
   readonly topic: string;
-  /** The size at which the node deletes old events, or takes no further ones because no keeper has them. Undefined: no limit. */
+  /**
+   * The size at which the node deletes old events, or refuses new events if no keeper has the old ones yet. Undefined
+   * if there is no limit.
+   */
   readonly maxBytes?: number;
-  /** The node keeps only the newest value of each key. Earlier versions do not tell. */
+  /** True if the node keeps only the newest value of each key. Earlier versions omit this field. */
   readonly compacts?: boolean;
   /** How long the oldest of the `waiting` events has waited. */
   readonly waitingMs?: number;
-  /** All events that the node has or had. */
+  /** The number of events that the node has or once had. */
   readonly events: number;
-  /** Within the last five minutes. Only keepers know it, and only after a minute. */
+  /** The average rate of the last five minutes. Only keepers report it, once they have run for a minute. */
   readonly eventsPerMinute?: number;
   readonly writers: number;
   /** Ids of writers whose events have branches, because an old backup was restored or a disk was copied. */
   readonly forks: readonly string[];
-  /** Damaged files since the node started, whose events no other node has given again. */
+  /** The number of files found damaged since the node started, whose events no other node has supplied again. */
   readonly damagedFiles: number;
-  /** The topic may need an alert. Earlier versions do not tell, and do not list troubled topics and groups first. */
+  /**
+   * True if the topic may need an alert. Earlier versions omit this field, and do not list troubled topics and groups
+   * first.
+   */
   readonly isTroubled?: boolean;
-  /** Those that have read within the last week, with most events to read first. */
+  /** The readers of the last week, beginning with the reader that is furthest behind. */
   readonly readers: readonly TopicReaderFigures[];
-  /** Programs beside the node that have appended since it started. */
+  /** The client programs that have appended through this node since it started. */
   readonly clients?: readonly TopicClientFigures[];
   readonly groups?: readonly GroupFigures[];
   /** Undefined if the node serves no MQTT clients on the topic. */
@@ -155,93 +173,108 @@ export interface TopicFigures extends Pick<TopicStatus, "keeps" | "bytes" | "wai
 /** The MQTT clients of a node. */
 export interface MqttFigures {
   readonly connected: number;
-  /** Lasting sessions whose client is not connected. */
+  /** The number of persistent sessions whose client is not connected. */
   readonly away: number;
-  /** Some of both, those with most to tell first. If there is room, also some that have published something and left without a session. */
+  /**
+   * A selection of the connected and absent clients, the most noteworthy first. If there is room, the list also has
+   * clients that published something and then left without a persistent session.
+   */
   readonly clients: readonly MqttClientFigures[];
 }
 
-/** Long texts are cut. */
+/** The figures of one MQTT client. Long strings are truncated. */
 export interface MqttClientFigures {
   readonly id: string;
-  /** Undefined for a program of the node's machine that has not logged in. */
+  /** The user name. Undefined for a local program that has not logged in. */
   readonly user?: string | undefined;
   readonly address?: string;
-  /** How long it has been connected. */
+  /** How long the client has been connected. Undefined if it is not connected. */
   readonly connectedMs?: number;
-  /** Otherwise: how long its lasting session has waited for it. */
+  /** How long the client has been disconnected, if it has a persistent session. */
   readonly awayMs?: number;
-  /** Or how long ago it left without one. */
+  /** How long the client has been disconnected, if it has no persistent session. */
   readonly leftMs?: number;
   readonly subscriptions: number;
-  /** Messages since it connected. */
+  /** The number of messages that the client has published since it connected. */
   readonly published: number;
-  /** Where the newest of them went, and how long ago. */
+  /** The MQTT topic of the client's last published message. `idleMs` is the age of that message. */
   readonly topic?: string | undefined;
   readonly idleMs?: number;
-  /** Messages that it was sent and has not confirmed. */
+  /** The number of messages that were sent to the client and that it has not acknowledged. */
   readonly unconfirmed: number;
-  /** Events of the topic that it has still to go through. Not all of them are for it. */
+  /** The number of the topic's events that the client is behind. Some of them may not match its subscriptions. */
   readonly behind: number;
-  /** Messages with QoS 0 that were lost since it connected, because it was too slow. */
+  /** The number of QoS 0 messages that were dropped during this connection, because the client was too slow. */
   readonly lost: number;
 }
 
 export interface TopicClientFigures {
   readonly name: string;
   readonly events: number;
-  /** How long ago the newest of them came. */
+  /** The time since the client's last event. */
   readonly idleMs: number;
 }
 
 export interface TopicReaderFigures {
   readonly id: string;
-  /** Undefined: the keeper does not know it. So do earlier versions leave out what follows. */
+  /**
+   * The name of the reader's node, if the keeper knows it. Earlier versions omit this field and the optional fields
+   * below.
+   */
   readonly name?: string | undefined;
-  /** The program beside this node that reads. The `id` is then its own, and not that of a node. */
+  /**
+   * The name of the client program, if a client reads through the node. `id` then identifies the client instead of a
+   * node.
+   */
   readonly client?: string | undefined;
-  /** Events that its program has not taken yet. */
+  /** The number of events that the reading program has not consumed yet. */
   readonly behind: number;
-  /** Soon, retention deletes events that it has not read. */
+  /** True if retention will soon delete events that the reader has not read. */
   readonly isLate: boolean;
-  /** How long the oldest of these events has been here. */
+  /** How long the oldest unread event has been at this keeper. */
   readonly behindMs?: number;
-  /** Since when it has been gone. Undefined: it is connected. */
+  /** How long the reader has been disconnected. Undefined while it is connected. */
   readonly awayMs?: number | undefined;
-  /** It is connected, or was for a while. Others, such as a script that runs at night, may well be behind. */
+  /**
+   * True if the reader is connected, or has been connected for a longer time. For other readers, such as a nightly
+   * script, it is normal to be behind.
+   */
   readonly isConstant?: boolean;
 }
 
-/** How people read of it: a node's name, or `delivery at shop.desk.a1b2c3`. */
+/** Returns a reader's display name: the name of its node, or `delivery at shop.desk.a1b2c3` for a client program. */
 export const readerName = ({ id, name = id, client }: Pick<TopicReaderFigures, "id" | "name" | "client">): string =>
   client === undefined ? name : `${client} at ${name}`;
 
-/** What happened with a topic within the last week, for the console. */
+/** The history of a topic over the last week, as the console shows it. */
 export interface TopicActivity {
-  /** How many events there were at which time. */
+  /** The total number of events over time. */
   readonly events: readonly CountAt[];
-  /** How many of them each reader had taken. */
+  /** The number of events that each reader had consumed, over time. */
   readonly readers: readonly {
     readonly id: string;
     readonly name?: string | undefined;
     readonly taken: readonly CountAt[];
   }[];
-  /** Writers, the newest first, and when the last event of each arrived. Undefined: before this keeper began to watch. */
+  /**
+   * The writers, the most recently active first. `atMs` is the arrival time of a writer's last event, and is undefined
+   * if that event arrived before this keeper began recording.
+   */
   readonly writers: readonly { readonly id: string; readonly events: number; readonly atMs?: number | undefined }[];
 }
 
-/** The time by the keeper's clock. */
+/** A count at one point in time, by the keeper's clock. */
 export type CountAt = readonly [atMs: number, count: number];
 
 export interface TopicGive {
   readonly topic: string;
-  /** The writer's position, for the starts that it names. */
+  /** The writer's encoded position, from which the keeper learns the writer's incarnations. */
   readonly starts: Uint8Array;
-  /** The stream carries the results that the writer derives from this topic. Earlier versions ignore the field. */
+  /** Set if the stream carries results of `derive`, and names their source topic. Earlier versions ignore the field. */
   readonly source?: string | undefined;
-  /** One of `FRAMES`. Without it, the stream is not compressed. */
+  /** Asks for compression with a value of `FRAMES`. If this is not set, the stream is not compressed. */
   readonly frames?: number | undefined;
-  /** The keeper does not tell a leaf when a live reader comes. */
+  /** True if the writer is a leaf. The keeper then does not notify the writer when a live reader arrives. */
   readonly isLeaf?: boolean | undefined;
 }
 
@@ -250,44 +283,56 @@ export interface TopicRead {
   readonly after: Uint8Array;
   /** Whether events that arrive later are wanted, too. */
   readonly live: boolean;
-  /** The caller keeps the topic itself. */
+  /** True if the caller keeps the topic itself. */
   readonly isKeeper: boolean;
-  /** Begin with so many of the last events. */
+  /** The read begins with this number of most recent events. */
   readonly last?: number | undefined;
-  /** Leave out earlier events. Unix time in ms. */
+  /** The read skips the events before this Unix time in ms. */
   readonly sinceMs?: number | undefined;
-  /** With one of these two: how long ago the program asked. It gets all that has arrived since. */
+  /** How long ago the program asked to read. `last` and `sinceMs` never skip events that have arrived since then. */
   readonly askedMsAgo?: number | undefined;
-  /** Somebody only looks: the keeper does not count him among the topic's readers. */
+  /** True if the caller only inspects the topic. The keeper then does not list it among the topic's readers. */
   readonly looks?: boolean | undefined;
-  /** Only events whose keys match (`keys.ts`). Earlier versions send all. */
+  /** A key filter (`keys.ts`). Earlier versions ignore it and send all events. */
   readonly key?: string | undefined;
-  /** The program beside the node that reads, such as `delivery`. Earlier versions take the node itself for the reader. */
+  /**
+   * The name of the client program for which the node reads, such as `delivery`. Earlier versions list the node itself
+   * as the reader.
+   */
   readonly client?: string | undefined;
-  /** The keeper need not check the hashes of the batches, because the reader asks again without this flag if one is wrong. */
+  /**
+   * If true, the keeper need not check the hashes of the batches. The reader checks them, and asks again without this
+   * flag if a hash is wrong.
+   */
   readonly unchecked?: boolean | undefined;
-  /** One of `FRAMES`. Without it, the stream is not compressed. */
+  /** Asks for compression with a value of `FRAMES`. If this is not set, the stream is not compressed. */
   readonly frames?: number | undefined;
-  /** Before the keeper answers a leaf's read that is not live, it pulls from all other keepers. */
+  /**
+   * True if the reader is a leaf. If the read is not live, the keeper then pulls from all other keepers before it
+   * answers.
+   */
   readonly isLeaf?: boolean | undefined;
 }
 
 export interface TopicCompare {
   readonly topic: string;
-  /** Equal for keepers that have the same events. */
+  /** A digest of the caller's position. Keepers with the same events have the same digest. */
   readonly digest: Uint8Array;
 }
 
 /** Proves that the authority of a closed mesh has admitted a writer. */
 export interface WriterPass {
   readonly pass: Uint8Array;
-  /** A charter that names the issuer of the pass. It may have been removed since. */
+  /** A charter that names the issuer of the pass, in case the current charter no longer does. */
   readonly charter?: Uint8Array | undefined;
 }
 
 /** The limits by which a keeper deletes events. */
 export interface TopicLimits {
-  /** A full disk can make this keeper delete at any size. It tells other keepers a `maxBytes` of 1 instead. */
+  /**
+   * True if a full disk makes this keeper delete events, which can happen at any size. Other keepers are told this as a
+   * `maxBytes` of 1.
+   */
   readonly deletesWhenFull?: boolean;
   /** If the keeper compacts, this is how long it keeps the old values of keys. */
   readonly maxAgeMs?: number | undefined;
@@ -298,17 +343,23 @@ export interface TopicLimits {
 /** What a keeper has on disk. */
 export interface TopicSeen {
   readonly position: Uint8Array;
-  /** What `last` and `sinceMs` leave out. The reader counts it as read. */
+  /** The events that `last` and `sinceMs` skip. The reader counts them as read. */
   readonly skipped?: Uint8Array;
-  /** The events of the position that the keeper has deleted. Earlier versions do not tell. */
+  /** The events of the position that the keeper has deleted. Earlier versions omit this field. */
   readonly deleted?: Uint8Array;
-  /** How long a writer may gather events while nobody waits for them. Earlier versions do not tell: 0. */
+  /**
+   * How long a writer may gather events while nobody waits for them. Earlier versions omit this field, which means 0.
+   */
   readonly mayWaitMs?: number;
-  /** How often a live reader should tell how many of these events its program has taken (`encodeTaken`). Earlier versions do not listen. */
+  /**
+   * How often a live reader should report how many events its program has consumed (`encodeTaken`). Earlier versions do
+   * not read such reports.
+   */
   readonly takenEveryMs?: number;
   /**
-   * How many events that the reader lacks a limit of bytes or days has deleted. Only a reader that is not live and asks
-   * for the last 0 events is told. Keepers that compact, have no such limit, or are of earlier versions do not tell.
+   * The number of events that the reader lacks and that a limit of bytes or days has deleted. It is sent only for a
+   * read that is not live and asks for the last 0 events. A keeper omits it if the keeper compacts, has no such limit,
+   * or runs an earlier version.
    */
   readonly dropped?: number;
   /** Tells a writer that the keeper is still pulling from other keepers. Earlier versions count as complete. */
@@ -395,27 +446,29 @@ function decodeRequest(content: Uint8Array) {
   return REQUEST.decode(content, MAX_BODY_BYTES, "request for a topic");
 }
 
-/** Empty without a pass. */
+/** Returns no bytes if there is no pass. */
 export function encodeWriterPass(proof: WriterPass | undefined): Uint8Array {
   return proof === undefined ? new Uint8Array(0) : PASS.encode(proof);
 }
 
-/** Throws only `DecodeError`. The result refers to `bytes`. */
+/** Throws only `DecodeError`. The result shares memory with `content`. */
 export function decodeWriterPass(content: Uint8Array): WriterPass | undefined {
   return content.length === 0 ? undefined : PASS.decode(content, MAX_BODY_BYTES, "pass of a writer");
 }
 
-/** With its length in front, because further messages or batches follow. */
+/** Encodes the message with a length prefix, because further messages or batches follow on the stream. */
 export function encodeTopicSeen(seen: TopicSeen): Uint8Array {
   const bytes = SEEN.encode(seen, [0, 0, 0, 0]);
-  // A DataView would move the few bytes out of the heap, which takes longer than to encode them.
+  // Write the length by hand. A DataView would make V8 move the small array off the heap, which takes longer than the
+  // encoding.
   const length = bytes.length - LENGTH_BYTES;
   for (let at = 0; at < LENGTH_BYTES; at++) bytes[at] = length >>> (24 - 8 * at);
   return bytes;
 }
 
 /**
- * Takes the first message from the beginning of a stream. Undefined if it is not complete yet. Throws only `DecodeError`. The result refers to `bytes`.
+ * Decodes the first message of a stream. Returns undefined if the message is still incomplete. Throws only
+ * `DecodeError`. The result shares memory with `bytes`.
  */
 export function takeTopicSeen(bytes: Uint8Array): { readonly seen: TopicSeen; readonly rest: Uint8Array } | undefined {
   if (bytes.length < LENGTH_BYTES) return undefined;
@@ -429,19 +482,22 @@ export function takeTopicSeen(bytes: Uint8Array): { readonly seen: TopicSeen; re
 
 const TAKEN_BYTES = 8;
 
-/** A live reader: so many events that this stream brought are done. Nothing else travels in this direction. */
+/**
+ * Encodes a live reader's report of how many events of this stream it has consumed. The reader sends nothing else on
+ * the stream.
+ */
 export function encodeTaken(events: number): Uint8Array {
   const bytes = new Uint8Array(TAKEN_BYTES);
   new DataView(bytes.buffer).setBigUint64(0, BigInt(events));
   return bytes;
 }
 
-/** Reads such messages from the chunks of a stream. */
+/** Decodes the reports of `encodeTaken` from the chunks of a stream. */
 export class TakenReader {
   readonly #word = new DataView(new ArrayBuffer(TAKEN_BYTES));
   #filled = 0;
 
-  /** The newest number in the chunk. Undefined if it completes none. */
+  /** Returns the last number that this chunk completes, or undefined if it completes none. */
   push(chunk: Uint8Array): number | undefined {
     let events: number | undefined;
     for (const byte of chunk) {

@@ -1,9 +1,14 @@
-/** Decides which topics and groups may need an alert. A node lists them first, because its lists have limits. Pure. */
+/**
+ * Pure functions that decide which topics and groups may need an alert. A node lists those first, so that they are not
+ * cut off when a list reaches its limit.
+ */
 import { standstillMs } from "./group-progress.js";
 import { reportOfFigures } from "./topic-report.js";
 import { type GroupFigures, MAX_FIGURES, type TopicFigures } from "./topic-streams.js";
 
-/** No alert rule of the console has a lower limit for a delay, or for the space that waiting events fill. */
+/**
+ * The thresholds for a delay, and for the space that waiting events fill. No alert rule of the console has lower ones.
+ */
 const DELAY_MS = 300_000;
 const OWN_SHARE = 0.8;
 
@@ -23,7 +28,10 @@ export function isTopicTroubled(figures: TopicFigures): boolean {
   );
 }
 
-/** A full list may hide trouble if its last entry is troubled, or if an earlier version has sent it in another order. */
+/**
+ * Whether a list that has reached its limit may have left out troubled entries. That is possible if its last entry is
+ * troubled, or if it comes from an earlier version, which does not list troubled entries first.
+ */
 export function mayHideTrouble(topics: readonly TopicFigures[]): boolean {
   if (topics.length >= MAX_FIGURES.topics && topics.at(-1)!.isTroubled !== false) return true;
   return topics.some(

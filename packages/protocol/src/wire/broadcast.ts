@@ -1,10 +1,9 @@
 /**
- * Decodes the broadcasts of a mesh's topic: node records, obituaries and merged digests. Charters (kind 0x03) read as unknown here,
- * because `Admission` takes them before the membership does.
+ * Decodes the broadcasts of a mesh's topic: node records, obituaries and merged digests. Charters (kind 0x03) are
+ * decoded as `unknown`, because `Admission` handles them before they reach the membership.
  *
- * A record has no leading byte, because records existed first. It starts with a protobuf tag, which is at least 0x08.
- * The other kinds start with a byte from 0x00 to 0x07, which is never a valid tag. A node that only knows records
- * therefore rejects them.
+ * A record has no kind byte. It starts with a protobuf tag, which is at least 0x08. The other kinds start with a byte
+ * from 0x00 to 0x07, which is never a valid tag. A node that knows only records therefore rejects the other kinds.
  */
 import { DecodeError } from "../errors.js";
 import type { SignedRecord } from "./envelope.js";
@@ -31,7 +30,7 @@ export function decodeBroadcast(content: Uint8Array): Broadcast {
   return { kind: "unknown", lead };
 }
 
-/** What the bytes mean. Undefined if they are malformed. */
+/** Returns the decoded value, or undefined if the bytes are malformed. */
 export function readable<T>(content: Uint8Array, decode: (content: Uint8Array) => T): T | undefined {
   try {
     return decode(content);

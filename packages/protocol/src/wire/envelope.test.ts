@@ -52,7 +52,7 @@ test("a typical record takes less than 600 bytes, the largest less than 4,000", 
     framesSent: 123_456_789,
     framesReceived: 123_456_789,
   });
-  // It fits into one datagram-sized packet, including the gossip framing.
+  // An ordinary record must fit into one packet, including the gossip framing.
   expect(signRecord(ordinary, fakeSign).bytes.length).toBeLessThanOrEqual(600);
   const longest = `[${Array<string>(8).fill("ffff").join(":")}]:65535`;
   const largest = testRecord({

@@ -23,7 +23,7 @@ export interface SignedRecord extends SignedBytes {
   readonly record: NodeRecord;
 }
 
-/** The hard limit. iroh-gossip's frames end at 4,096 bytes. */
+/** The maximum size of an envelope. It has to fit into an iroh-gossip frame of 4,096 bytes. */
 export const MAX_ENVELOPE_BYTES = 4_000;
 
 const KIND: SignedKind = {

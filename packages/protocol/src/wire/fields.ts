@@ -1,6 +1,7 @@
 /**
- * Our protobuf messages, each as a table of its fields. The table writes and reads the message. Fields are written in its order, and undefined ones are
- * left out. Unknown fields are skipped, and the last value of a repeated scalar wins.
+ * Defines protobuf messages as tables of fields, from which `Message` encodes and decodes them. Fields are written in
+ * the table's order, and undefined fields are left out. When reading, unknown fields are skipped, and the last value of
+ * a repeated scalar wins.
  */
 import { BinaryWriter } from "@bufbuild/protobuf/wire";
 import { DecodeError } from "../errors.js";
@@ -19,11 +20,11 @@ import {
 
 export interface Field<T> {
   readonly tag: number;
-  /** `before`: what earlier fields with the same tag gave. Lists add to it. */
+  /** `before` is the value from earlier occurrences of the same field. A list appends to that value. */
   read(reader: ProtoReader, before?: T): T;
   write(writer: BinaryWriter, value: T): void;
 }
-/** What the message has without this field. */
+/** A field with a default value, which `absent` returns if a message lacks the field. */
 export interface DefaultField<T> extends Field<T> {
   absent(): T;
 }
@@ -47,7 +48,7 @@ export class Message<F extends Table> {
   readonly tags: Readonly<Record<keyof F, number>>;
   readonly #fields: readonly (readonly [string, Field<unknown>])[];
   readonly #byTag: ReadonlyMap<number, { readonly name: string; readonly field: Field<unknown> }>;
-  /** Those that every message has, or gets. */
+  /** The fields that are required or have a default value. */
   readonly #expected: readonly (readonly [string, Field<unknown> & { absent?(): unknown }])[];
 
   constructor(table: F) {
@@ -57,7 +58,7 @@ export class Message<F extends Table> {
     this.#expected = this.#fields.filter(([, field]) => !("isOptional" in field));
   }
 
-  /** `lead`: bytes before the fields. */
+  /** Encodes a message. The bytes in `lead` are written before its fields. */
   encode(values: Written<F>, lead: readonly number[] = []): Uint8Array {
     const writer = new BinaryWriter().raw(Uint8Array.from(lead));
     this.write(writer, values);
@@ -91,7 +92,7 @@ export class Message<F extends Table> {
   }
 }
 
-/** The .proto files call `budgetMs` `budget_ms`. */
+/** Converts a field's name to its spelling in the .proto files, such as `budgetMs` to `budget_ms`. */
 function documentedName(name: string): string {
   return name.replace(/[A-Z]/g, (capital) => `_${capital.toLowerCase()}`);
 }
@@ -108,7 +109,7 @@ export const optional = <T>(of: Field<T>): OptionalField<T> => ({ ...of, isOptio
 
 export const orElse = <T>(of: Field<T>, value: T): DefaultField<T> => ({ ...of, absent: () => value });
 
-/** `what` is a plural. */
+/** A repeated field. `what` is the plural noun by which error messages refer to its items. */
 export function list<T>(max: number, what: string, item: Field<T>): DefaultField<readonly T[]> {
   return {
     tag: item.tag,
@@ -124,7 +125,7 @@ export function list<T>(max: number, what: string, item: Field<T>): DefaultField
   };
 }
 
-/** The program has another form of the value than the message. */
+/** A field whose value is converted between its form on the wire and its form in the program. */
 export function mapped<T, Form>(of: Field<Form>, read: (form: Form) => T, write: (value: T) => Form): Field<T> {
   return {
     tag: of.tag,
@@ -155,7 +156,7 @@ export const uint32 = (number: number) =>
     (writer, value) => writer.uint32(value),
   );
 
-/** Of a measured time, which may have fractions. */
+/** A field for a measured duration. Fractions of a millisecond are rounded up. */
 export const duration = (number: number) =>
   mapped(
     uint(number),
@@ -170,7 +171,7 @@ export const flag = (number: number) =>
     (writer, value) => writer.bool(value),
   );
 
-/** `unknown`: how values of later versions read. */
+/** An enum field. Values that only later versions know are decoded as `unknown`. */
 export const choice = <const T>(number: number, values: readonly T[], unknown: T) =>
   mapped(
     uint(number),
@@ -206,7 +207,7 @@ export const meshName = (number: number) => text(number, 63, "mesh", isMeshName)
 
 export const nodeType = (number: number) => text(number, 63, "type", isNodeType, "type is not a valid node type");
 
-/** What is read is a view of the input, as that of `exactBytes`. */
+/** A field of bytes. As with `exactBytes`, the decoded value is a view of the input. */
 export const bytes = (number: number, maxBytes = Number.POSITIVE_INFINITY, what = "") =>
   field(
     bytesTag(number),
@@ -221,7 +222,7 @@ export const exactBytes = (number: number, length: number, what: string) =>
     (writer, value) => writer.bytes(value),
   );
 
-/** What is kept must not keep the network's buffer in memory. */
+/** Copies the decoded bytes, so that a stored value does not keep the whole network buffer in memory. */
 export const copied = (of: Field<Uint8Array>): Field<Uint8Array> =>
   mapped(
     of,
@@ -229,12 +230,12 @@ export const copied = (of: Field<Uint8Array>): Field<Uint8Array> =>
     (value) => value,
   );
 
-/** Bytes that the program has as hex digits. */
+/** A field of bytes that is decoded to a hex string. */
 export const hex = (number: number, length: number, what: string) =>
   mapped(exactBytes(number, length, what), bytesToHex, hexToBytes);
 
 export const nodeId = (number: number, what: string) =>
   mapped(exactBytes(number, 32, what), nodeIdFromBytes, nodeIdToBytes);
 
-/** 64 bits as 16 hex digits. */
+/** A 64-bit field that is decoded to 16 hex digits. */
 export const hex64 = (number: number) => field(fixed64Tag(number), (reader) => reader.hex64(), writeHex64);

@@ -12,7 +12,9 @@ import { DecodeError } from "../errors.js";
 
 const HEADER_BYTES = 4;
 const FIRST_BUFFER_BYTES = 1024;
-/** The control frames of byte streams are shorter, and stay whole. */
+/**
+ * `inPieces` applies to frames from this size on. The control frames of byte streams are shorter, and so stay whole.
+ */
 const PIECES_FROM_BYTES = 4096;
 
 /** The peer announced a frame above the limit. Nothing further can be read from this stream. */
@@ -38,13 +40,16 @@ export function encodeFrame(payload: Uint8Array): Uint8Array {
 
 export class FrameDecoder {
   readonly maxFrameBytes: number;
-  /** Returns long frames in the pieces in which they arrive, without collecting them. For streams on which only the order of bytes matters. */
+  /**
+   * If true, long frames are returned in the pieces in which they arrive. Use this for streams on which only the order
+   * of the bytes matters.
+   */
   inPieces = false;
-  /** Frames that have arrived completely. */
+  /** The number of frames that have arrived completely. */
   completed = 0;
   readonly #header = new DataView(new ArrayBuffer(HEADER_BYTES));
   #headerFilled = 0;
-  /** The announced length of the current frame. -1 until the header is complete. */
+  /** The announced length of the current frame, or -1 until the header is complete. */
   #frameBytes = -1;
   #body: Uint8Array | undefined;
   #bodyFilled = 0;

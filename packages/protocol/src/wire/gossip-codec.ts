@@ -32,7 +32,10 @@ export type TopicMessage =
  * (iroh-gossip's default).
  */
 export const MAX_MESSAGE_SIZE = 4096;
-/** The largest broadcast that every node can forward: 4,095 bytes minus 38 bytes of framing, and one byte for rounds from 128. */
+/**
+ * The largest broadcast that every node can forward. It is 4,095 bytes, minus 38 bytes of framing, minus the extra byte
+ * that a round number of 128 or more needs.
+ */
 export const BROADCAST_MAX_BYTES = 4056;
 /** The most ids that fit into one IHave frame: floor((4096 - 33 - 3) / 35). */
 export const IHAVE_MAX_PER_FRAME = 116;

@@ -31,29 +31,34 @@ export interface Hello {
   readonly protocolVersion: number;
   readonly bootNonce: string;
   readonly mesh: string;
-  /** 64 hex digits each; at most 64. */
+  /** The ids of up to 64 gossip topics, each as 64 hex digits. */
   readonly topics: readonly string[];
   readonly role: "member" | "observer";
-  /** Full name, so that logs can name the peer before its record is known. */
+  /** The sender's full name, so that logs can name the peer before its record is known. */
   readonly name: string;
-  /** For each mesh with an authority that the node follows; at most 8. */
+  /** One entry for each mesh whose authority the node trusts, up to 8 entries. */
   readonly credentials?: readonly HelloCredential[];
 }
 
 export interface HelloCredential {
   readonly mesh: string;
   readonly pass?: Uint8Array;
-  /** The serial of the sender's charter, or 0 if it has none. The charters follow the hello as further frames, in this order. */
+  /**
+   * The serial of the sender's charter, or 0 if it has none. The charters follow the hello as further frames, in the
+   * order of the credentials.
+   */
   readonly charterSerial: number;
-  /** Earlier versions show none. */
+  /** The version of the sender's rules. Earlier versions omit this field. */
   readonly rules?: RulesVersion;
 }
 
-/** What a node has of a mesh's rules and revocations. A node that sees another digest than its own asks `mesh.rules`. */
+/**
+ * Summarizes the rules and revocations that a node has. If a peer's digest differs, the node calls `mesh.rules` there.
+ */
 export interface RulesVersion {
   /** The serial of the rules, or 0 if the node has none. */
   readonly serial: number;
-  /** Covers the rules and all pages of revocations, also those of linked meshes (`digestOfDocuments`). */
+  /** A digest of the rules and of all pages of revocations, including those of linked meshes (`digestOfDocuments`). */
   readonly digest: number;
 }
 

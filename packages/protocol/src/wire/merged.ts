@@ -23,13 +23,13 @@ export const BURIED_BYTES = 128;
 
 export interface MergedDigest {
   readonly mesh: string;
-  /** The node that dialled the other part. */
+  /** The node that dialled the other part of the split mesh. */
   readonly issuer: string;
-  /** The node that it found there. */
+  /** The node that the issuer found in the other part. */
   readonly contact: string;
   /** A counter of the issuer, which makes each digest unique. */
   readonly nonce: number;
-  /** 1,024 bits. `buriedBit` gives the bit of an id that was held for dead. */
+  /** A bitmap of 1,024 bits for the members that were considered dead. `buriedBit` returns the bit of an id. */
   readonly buried: Uint8Array;
 }
 

@@ -27,7 +27,10 @@ export const MESSAGE_LIMITS = {
   errorCodeBytes: 64,
 } as const;
 
-/** How a request ended, according to the node that answers it, and the error that the caller gets. In the order of their numbers on the wire. */
+/**
+ * Maps each outcome that the answering node can report to the error that the caller gets. The order of the entries
+ * defines their numbers on the wire.
+ */
 export const OUTCOME_ERRORS = {
   ok: undefined,
   no_such_operation: "MESH_E_NO_SUCH_OPERATION",
@@ -43,7 +46,7 @@ export type ReplyOutcomeKind = keyof typeof OUTCOME_ERRORS;
 const OUTCOMES = Object.keys(OUTCOME_ERRORS) as ReplyOutcomeKind[];
 
 export interface RequestFrame extends OneWayFrame {
-  /** 1 to 2^53 - 1. Unique on its stream while the request runs. */
+  /** A number from 1 to 2^53 - 1, which is unique on its stream while the request runs. */
   readonly requestId: number;
   /** The time left when the frame was made. */
   readonly deadlineMs: number;
@@ -55,7 +58,7 @@ export interface ReplyFrame {
   readonly message?: string;
   /** The `code` of the error that the handler threw. */
   readonly errorCode?: string;
-  /** The handler was not called, so another node can safely get the request. */
+  /** True if the handler was not called, so the request can safely be retried at another node. */
   readonly notStarted?: boolean;
   readonly body: Uint8Array;
 }
@@ -88,7 +91,7 @@ const TAG = {
 const EMPTY = new Uint8Array(0);
 const encoder = new TextEncoder();
 
-/** A frame that is still in use keeps this much memory. */
+/** The size of the buffer that frames share. A single frame that is still in use keeps the whole buffer in memory. */
 const POOL_BYTES = 16_384;
 
 /**
@@ -98,9 +101,9 @@ const POOL_BYTES = 16_384;
 class FrameWriter {
   readonly #maxHeaderBytes: number;
   #pool = new Uint8Array(0);
-  /** Where the frame begins. */
+  /** The offset in `#pool` at which the current frame begins. */
   #start = 0;
-  /** Where its next byte goes. */
+  /** The offset in `#pool` of the next byte to write. */
   #at = 0;
 
   /** The fields before the body must fit into `maxHeaderBytes`, at most 16 KiB. */
@@ -108,7 +111,7 @@ class FrameWriter {
     this.#maxHeaderBytes = maxHeaderBytes;
   }
 
-  /** Begins a frame with its first byte. Drops what a frame has left that could not be encoded. */
+  /** Begins a frame with its first byte. Discards any bytes left by a previous frame whose encoding failed. */
   start(kind: number): this {
     if (this.#pool.length - this.#start < this.#maxHeaderBytes) {
       this.#pool = new Uint8Array(POOL_BYTES);
@@ -160,7 +163,7 @@ class FrameWriter {
 
   #varint(value: number): this {
     let rest = value;
-    // Bitwise operators take 32 bits.
+    // Large values need division, because bitwise operators work on only 32 bits.
     for (; rest > 0x7fff_ffff; rest = Math.floor(rest / 128)) this.#pool[this.#at++] = (rest % 128) | 0x80;
     for (; rest > 0x7f; rest >>>= 7) this.#pool[this.#at++] = (rest & 0x7f) | 0x80;
     this.#pool[this.#at++] = rest;
@@ -168,7 +171,7 @@ class FrameWriter {
   }
 }
 
-/** For all frames, one after the other. The limits above keep every header below 4 KiB. */
+/** This one writer encodes all frames. The limits above keep every header below 4 KiB. */
 const writer = new FrameWriter(4_096);
 
 /** Throws MESH_E_BAD_OPERATION or MESH_E_BODY_TOO_LARGE. */
@@ -196,7 +199,7 @@ export function encodeReply(frame: Omit<ReplyFrame, "body"> & { readonly body?: 
   return finishFrame(frame.body ?? EMPTY);
 }
 
-/** Tells the answering node that the caller no longer waits. It answers `cancelled` or not at all. */
+/** Tells the answering node that the caller no longer waits. That node then answers `cancelled`, or not at all. */
 export function encodeCancel(requestId: number): Uint8Array {
   return writer.start(KIND.cancel).uint(TAG.requestId, requestId).finish();
 }
@@ -244,7 +247,7 @@ type Writable<T> = { -readonly [K in keyof T]: T[K] };
 /** Any field of any frame. */
 interface Fields extends Partial<RequestFrame>, Partial<ReplyFrame> {}
 
-/** Without a table like that of the other messages (fields.ts), which would take a twentieth of the time of a request. */
+/** Decodes the fields by hand. A field table (fields.ts) would cost a twentieth of the total time of a request. */
 function readFields(reader: ProtoReader): Fields {
   const fields: Writable<Fields> = {};
   while (!reader.done) {

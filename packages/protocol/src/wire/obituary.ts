@@ -19,7 +19,7 @@ export const OBITUARY_LEAD = 0x01;
 /** With the longest mesh name an obituary has 318 bytes. The rest is for future fields. */
 export const MAX_OBITUARY_BYTES = 512;
 
-/** The node that is said to be dead, and which of its versions. */
+/** Names the node that is accused of being dead, and the version of its record. */
 export interface Accusation extends RecordVersion {
   readonly mesh: string;
   readonly accused: string;
@@ -27,7 +27,7 @@ export interface Accusation extends RecordVersion {
 
 export interface ObituarySigner {
   readonly id: string;
-  /** 64 bytes. */
+  /** An Ed25519 signature of 64 bytes. */
   readonly signature: Uint8Array;
 }
 
@@ -99,7 +99,7 @@ export function decodeObituary(content: Uint8Array): Obituary {
   return { ...obituary, witness: { id: witness, signature: witnessSignature } };
 }
 
-/** True if all its signatures are valid. Each verification takes 67 µs. */
+/** True if all signatures of the obituary are valid. Each verification takes 67 µs. */
 export function verifyObituary(obituary: Obituary, verify: Verify): boolean {
   const { issuer, witness } = obituary;
   if (!verify(issuer.id, obituarySignatureInput(obituary, "issuer"), issuer.signature)) return false;

@@ -15,14 +15,14 @@ import {
 import { PostcardReader, PostcardWriter } from "./postcard.js";
 
 export interface AddrInfo {
-  /** In the normal form of Rust's `url` crate, with the trailing slash. */
+  /** The relay's URL in the normal form of Rust's `url` crate, which has a trailing slash. */
   readonly relayUrl: string | undefined;
-  /** `<ip>:<port>`, IPv6 in brackets. */
+  /** The addresses as `<ip>:<port>`, with IPv6 addresses in brackets. */
   readonly directAddresses: readonly string[];
 }
 
 const RELAY_URL_MAX_BYTES = 2048;
-/** The variant, 4 octets and a port of 1 byte. */
+/** The shortest encoded address has 1 byte for its family, 4 octets, and 1 byte for its port. */
 const ADDRESS_MIN_BYTES = 6;
 
 /**

@@ -50,7 +50,7 @@ export class PostcardReader {
     return this.#varint(5, U32_MAX);
   }
 
-  /** Also the tag of an option: true if a value follows. */
+  /** Reads a boolean, or the tag of an option, which is true if a value follows. */
   bool(): boolean {
     const byte = this.u8();
     if (byte > 1) throw this.error(`a bool or option must be 0 or 1, got ${byte}`, this.#offset - 1);
@@ -69,18 +69,18 @@ export class PostcardReader {
     return length;
   }
 
-  /** Length-prefixed bytes, copied. */
+  /** Reads length-prefixed bytes, and returns a copy. */
   bytes(limit?: number): Uint8Array {
     return this.#take(this.length(1, limit));
   }
 
-  /** `lengthBytes` raw bytes, copied. */
+  /** Reads `lengthBytes` raw bytes, and returns a copy. */
   fixed(lengthBytes: number): Uint8Array {
     if (this.remaining < lengthBytes) throw this.error("unexpected end of input");
     return this.#take(lengthBytes);
   }
 
-  /** A 32-byte id as 64 hex digits. Does not check whether a public key is a valid curve point. */
+  /** Reads a 32-byte id as 64 hex digits. Does not check whether a public key is a valid curve point. */
   id(): string {
     if (this.remaining < NODE_ID_BYTES) throw this.error("unexpected end of input");
     const start = this.#offset;
@@ -146,7 +146,7 @@ export class PostcardWriter {
     return this.#varint(value, U16_MAX);
   }
 
-  /** Also the tag of an option: true if a value follows. */
+  /** Writes a boolean, or the tag of an option, which is true if a value follows. */
   bool(value: boolean): this {
     return this.u8(value ? 1 : 0);
   }

@@ -16,19 +16,19 @@ import { required } from "./protobuf.js";
 import { SIGNATURE_BYTES } from "./signed.js";
 
 export const MAX_PROBE_FRAME_BYTES = 2 + MAX_OBITUARY_BYTES;
-/** The first byte of every frame and datagram on this tag. */
+/** The first byte of every probe frame and probe datagram. */
 export const PROBE_LEAD = 0x02;
 
 export type ProbeFrame =
   | {
       readonly kind: "indirect-request";
-      /** The target, and the version of it that the answer is about. */
+      /** The node to probe, and the version of its record that the answer refers to. */
       readonly accusation: Accusation;
       /** How long the requester waits for the answer. */
       readonly budgetMs: number;
     }
   | { readonly kind: "indirect-reply"; readonly reply: IndirectReply }
-  /** Receivers treat it like a broadcast obituary. */
+  /** An obituary that is sent directly. The receiver treats it like a broadcast obituary. */
   | { readonly kind: "obituary"; readonly obituary: Obituary };
 
 export type IndirectReply =
@@ -41,7 +41,7 @@ export type IndirectReply =
       readonly sequence: number;
       readonly signature: Uint8Array;
     }
-  /** The helper cannot answer: it is unwell itself, does not know the target, or gets too many requests. */
+  /** The helper cannot answer, because it has stalled, does not know the target, or gets too many requests. */
   | { readonly outcome: "declined" };
 
 const KIND = { request: 2, reply: 3, obituary: 4 } as const;

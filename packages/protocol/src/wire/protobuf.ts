@@ -33,7 +33,10 @@ export class ProtoReader extends BinaryReader {
     this.skip(tag & 7, field);
   }
 
-  /** An unsigned integer up to 2^53 - 1. Reads up to four bytes without a bigint, because most numbers are small. */
+  /**
+   * Reads an unsigned integer up to 2^53 - 1. Up to four bytes are read without a bigint, because most numbers are
+   * small.
+   */
   uint53(): number {
     const source = this.#source;
     let value = 0;
@@ -74,7 +77,7 @@ export class ProtoReader extends BinaryReader {
     return bytes;
   }
 
-  /** Valid UTF-8 of at most `maxBytes` bytes. */
+  /** Reads a string, which must be valid UTF-8 of at most `maxBytes` bytes. */
   text(maxBytes: number, what: string): string {
     const start = this.pos;
     const length = this.checkedUint32();
@@ -83,7 +86,7 @@ export class ProtoReader extends BinaryReader {
     return this.string(true);
   }
 
-  /** 64 bits as 16 hex digits, the text form of a boot nonce. */
+  /** Reads 64 bits as 16 hex digits, which is the text form of a boot nonce. */
   hex64(): string {
     return BigInt(this.fixed64()).toString(16).padStart(16, "0");
   }
@@ -122,7 +125,9 @@ export function required<T>(value: T | undefined, field: string): T {
   return value;
 }
 
-/** Only printable ASCII, because terminals and logs show text from strangers. */
+/**
+ * Matches printable ASCII. Strings from untrusted peers are limited to it, because they appear in terminals and logs.
+ */
 export const PRINTABLE = /^[ -~]*$/;
 
 export function printable(text: string, field: string): string {

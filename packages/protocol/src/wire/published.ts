@@ -1,8 +1,9 @@
 /**
  * A message that a node publishes to a topic, as gossip carries it (docs/protocol/published.proto).
  *
- * It starts with four fixed bytes. Other implementations on the same topic send any bytes without them. The publisher signs the message,
- * because any subscriber passes it on. Each message has a random number, so that gossip does not take two equal ones for copies.
+ * The message starts with four fixed bytes, which distinguish it from the raw messages of other implementations on the
+ * same topic. The publisher signs the message, because it reaches subscribers through other subscribers. Each message
+ * has a random nonce, so that gossip does not drop a repeated body as a duplicate.
  */
 import { MeshError } from "../errors.js";
 import { bytes, hex64, Message, nodeId, optional, orElse, printableText } from "./fields.js";
@@ -19,7 +20,7 @@ import {
   type Verify,
 } from "./signed.js";
 
-/** What is left of a broadcast beside the publisher, its signature and a trace context. */
+/** The space that remains in a broadcast after the publisher's id, its signature and a trace context. */
 export const PUBLISHED_MAX_BODY_BYTES = 3_840;
 
 const KIND: SignedKind = {
@@ -40,7 +41,7 @@ const TRACEPARENT_BYTES = 55;
 export interface Published {
   /** The id of the node that published the message. */
   readonly publisher: string;
-  /** Random, 16 hex digits. */
+  /** A random number, as 16 hex digits. */
   readonly nonce: string;
   readonly traceparent?: string;
   readonly body: Uint8Array;
@@ -49,8 +50,8 @@ export interface Published {
 export interface SignedPublished extends Published, SignedPayload {}
 
 /**
- * Returns the content of the broadcast. `topic` is the id of the gossip topic, 32 bytes: a signature counts for one topic only. Throws
- * MESH_E_BROADCAST_TOO_LARGE.
+ * Returns the content of the broadcast. The signature covers `topic`, the 32-byte id of the gossip topic, and so is
+ * valid for only that topic. Throws MESH_E_BROADCAST_TOO_LARGE.
  */
 export function encodePublished(message: Published, topic: Uint8Array, sign: Sign): Uint8Array {
   const { publisher, nonce, traceparent, body } = message;
@@ -65,7 +66,7 @@ export function encodePublished(message: Published, topic: Uint8Array, sign: Sig
   return signPayload(KIND, payload, sign, topic).bytes;
 }
 
-/** Undefined: another implementation sent the content, which is the message itself. Throws only `DecodeError`. */
+/** Returns undefined if the content is a raw message from another implementation. Throws only `DecodeError`. */
 export function decodePublished(content: Uint8Array): SignedPublished | undefined {
   if (KIND.lead.some((byte, at) => content[at] !== byte)) return undefined;
   const { payload, signature } = openSigned(KIND, content);

@@ -14,7 +14,7 @@ export interface Labels {
   readonly tags?: Readonly<Record<string, string>>;
   readonly topics?: readonly string[];
   readonly keeps?: readonly string[];
-  /** The node can hand out the work of groups, and keep what belongs to its topics (companions.ts). */
+  /** True if the node can assign events to groups, and keeps the companions of its topics (companions.ts). */
   readonly servesGroups?: boolean;
 }
 
@@ -61,7 +61,7 @@ export const tagField = (number: number): Field<readonly [string, string]> =>
     ([key, value]) => ({ key, value }),
   );
 
-/** The order does not matter. */
+/** Whether two records have the same labels, in any order. */
 export function sameLabels(a: Labels, b: Labels): boolean {
   if (a.servesGroups !== b.servesGroups) return false;
   return sameTags(a.tags, b.tags) && sameNames(a.topics, b.topics) && sameNames(a.keeps, b.keeps);
@@ -72,7 +72,7 @@ function sameTags(a: Labels["tags"] = {}, b: Labels["tags"] = {}): boolean {
   return pairs.length === Object.keys(b).length && pairs.every(([key, value]) => b[key] === value);
 }
 
-/** A refreshed record mostly has the same order, too. */
+/** Compares without sorting first, because a refreshed record usually lists its names in the same order. */
 function sameNames(a: readonly string[] = [], b: readonly string[] = []): boolean {
   const isSame = (one: readonly string[], other: readonly string[]) =>
     one.every((name, index) => name === other[index]);

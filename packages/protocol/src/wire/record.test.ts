@@ -17,7 +17,7 @@ const address = fc.oneof(
   fc.tuple(fc.ipV6(), fc.integer({ min: 1, max: 65_535 })).map(([ip, port]) => `[${ip}]:${port}`),
 );
 
-/** Any valid record. */
+/** Generates arbitrary valid records. */
 export const anyRecord: fc.Arbitrary<NodeRecord> = fc.record(
   {
     id: hex(32),
