@@ -43,7 +43,7 @@ function capsOf(topic: Topic, maxMembers: number): Record<string, number> {
     auditEntries: 64,
     witnessTries: 64,
     healingEntries: 1_024 + 64 + 64,
-    // Planned and running syncs, and the last one with each neighbour.
+    // This size counts planned syncs, running syncs, and the last sync with each neighbour.
     syncPlanned: 64 + 2 + MAX_NEIGHBORS,
     broadcastsRejected: Number.POSITIVE_INFINITY,
   };
@@ -57,7 +57,7 @@ export function expectWithinCaps(topic: Topic, maxMembers = MAX_MEMBERS): void {
   }
 }
 
-/** A question to a helper (`ask`), or an attempt for another member (`try`), without a result yet. */
+/** An `ask` or a `try` output whose result the test has not reported yet. */
 type Open = Extract<MembershipOutput, { kind: "ask" | "try" }>;
 type Step =
   | { readonly kind: "event"; readonly event: MembershipEvent }

@@ -1,4 +1,7 @@
-/** Asks one keeper which events it has, outside the lanes. A node does so before it gives up events because of their age. */
+/**
+ * Asks one keeper directly, without using a lane, which events it has. A node asks this before it deletes events
+ * because of their age.
+ */
 import { encodePosition, Incarnations, Position } from "@meshwork/log";
 import { encodeTopicGive, encodeTopicRead, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { readHas } from "./channel.js";

@@ -17,11 +17,17 @@ import { deletedForAll, type KeeperAnswer } from "./limits.js";
 import { ReturningEvents } from "./returning-events.js";
 import type { Keeper } from "./topic-core.js";
 
-/** After this time, an unreachable keeper is no longer a member of the mesh. */
+/**
+ * A keeper counts as complete once its pulls have brought nothing for this long. By then, the mesh has removed any
+ * unreachable keeper.
+ */
 const STALLED_MS = 20_000;
-/** A new keeper lets a writer wait this long for its first answer. A healthy keeper answers far sooner. */
+/**
+ * While a new keeper waits for the other keepers, it delays its first answer to a writer by up to this long. Healthy
+ * keepers answer far sooner.
+ */
 const ADOPTION_MS = 5_000;
-/** Nothing reports when the directory is complete, so the keeper checks at this interval while writers wait. */
+/** No event signals that the directory is complete, so the keeper polls at this interval while writers wait. */
 const CHECK_MS = 250;
 
 export interface CatchUpOptions {
@@ -42,7 +48,10 @@ export class CatchUp {
   readonly #returning: ReturningEvents;
   /** Holds each listed keeper, and whether a pull from it has ended without an error. */
   #isPulled = new Map<string, boolean>();
-  /** The answer of a keeper stays if that keeper leaves, because its deletions still count. */
+  /**
+   * The last answer of each other keeper. An answer is kept after its keeper has left, because its deletions still
+   * count.
+   */
   readonly #answers = new Map<string, KeeperAnswer>();
   /** Whether there are answers whose deleted events the log has not adopted yet. */
   #mustAdopt = false;
@@ -122,8 +131,8 @@ export class CatchUp {
   }
 
   /**
-   * Returns a promise while a new keeper with limits does not know yet which events it does not want. A push has to
-   * wait for it, because writers of earlier versions hold nothing back.
+   * Returns a promise while a new keeper with limits is still learning which events the other keepers have deleted. A
+   * push has to wait for the promise, because writers of earlier versions would send these events at once.
    */
   beforePush(): Promise<void> | undefined {
     const { limits, clock } = this.#options;
@@ -133,7 +142,10 @@ export class CatchUp {
     return new Promise((resolve) => this.#when(() => knows() || clock.nowMs() >= untilMs, resolve));
   }
 
-  /** Returns those of the batches that this keeper wants. Pulled events have not expired at the other keeper. */
+  /**
+   * Returns the batches that this keeper wants. The age limit is not applied to pulled batches, because they have not
+   * expired at the other keeper.
+   */
   wantedOf(
     batches: readonly Batch[],
     way: "pushed" | "pulled" = "pushed",
@@ -184,7 +196,8 @@ export class CatchUp {
   #adopt(): void {
     const { log, limits, onAdopted, omit } = this.#options;
     const own = omit === "adopt-deleted" ? undefined : limits?.();
-    // A silent keeper may still hold the events. A compacting keeper also needs the newer values of their keys first.
+    // Wait for all keepers, because a keeper that has not answered may still hold the events. A compacting keeper must
+    // also finish its pulls, so that it has the newer values of the deleted events' keys.
     if (!(own?.compacts ? this.#hasPulledAll : this.#haveAllAnswered)) return;
     this.#mustAdopt = false;
     const hasNewerValues = ({ held }: KeeperAnswer) => !own?.compacts || log.seen.contains(held);

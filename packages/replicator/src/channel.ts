@@ -47,9 +47,9 @@ export interface Network {
   open(to: string, operation: string, body: Uint8Array): Promise<Channel>;
   /** Without `timeoutMs`, the answer has to come within five seconds. */
   request(to: string, operation: string, body: Uint8Array, timeoutMs?: number): Promise<Uint8Array>;
-  /** With "auto", events travel compressed if the other node is far away or wants that. Default "off". */
+  /** With "auto", events are compressed if the other node is far away or asks for compression. Default "off". */
   readonly compression?: "auto" | "on" | "off" | undefined;
-  /** Whether a connected node is so far away that compression pays. */
+  /** Whether a connected node is far enough away to make compression worthwhile. */
   isFar?(peer: string): boolean;
 }
 
@@ -69,10 +69,10 @@ export function encodeWithLineages(position: Position, receiverHas?: Position): 
 
 /**
  * Encodes which events this log has, of one writer or of all writers. A writer can get this message after each of its
- * events, so its deleted events are rounded up to one range instead of hundreds. That is safe, because a writer queries
- * the exact state of all writers before it deletes anything.
+ * events, so the message has to be short. The writer's deleted events are therefore rounded up to a single range. That
+ * is safe, because a writer queries the exact state before it deletes anything.
  *
- * Without `receiverHas`, the receiver already knows the lineages.
+ * Omit `receiverHas` if the receiver already knows the lineages.
  */
 export function encodeHas(log: Log, writer?: string, receiverHas?: Position): TopicSeen {
   const seen = writer === undefined ? log.seen : log.seen.onlyWriter(writer);
@@ -91,7 +91,10 @@ function upToLast(position: Position, writer: string): Position {
   return new Position(position.incarnations, new Map(ends.length > 0 ? [[writer, ends]] : []));
 }
 
-/** Encodes the events that a reader skips, with the incarnations back to the first event that it gets of each writer. */
+/**
+ * Encodes the events that a reader skips. For each writer, it lists the incarnations back to the first event that the
+ * reader gets.
+ */
 export function encodeSkipped(skipped: Position, seen: Position): Uint8Array {
   const wanted = seen.without(skipped);
   const endsBefore = (writer: string) =>
@@ -131,7 +134,7 @@ export interface AnswerSink {
   readonly leftOut?: (events: Position) => void;
   /** Receives the size of the incomplete batch after each chunk. */
   readonly unfinished?: (bytes: number) => void;
-  /** Set this if the request has offered frames. */
+  /** Set this if the request has offered compressed frames. */
   readonly frames?: ExpansionOptions;
 }
 
@@ -187,8 +190,8 @@ export function readHas(channel: Channel, incarnations: Incarnations): Promise<K
 }
 
 /**
- * Adopts what another node knows about the incarnations of writers. Only writers with events in this log count, so that
- * mere names cannot fill this node's memory.
+ * Adopts what another node knows about the incarnations of writers. Writers without events in this log are ignored, so
+ * that invented writers cannot fill this node's memory.
  */
 export function adoptIncarnations(log: Log, theirs: Position, mayLearn?: () => boolean): void {
   for (const writer of theirs.writers) {
@@ -299,9 +302,9 @@ export class Outbox {
 /** Up to this many bytes of further batches can arrive while the program works. */
 const WINDOW_BYTES = 2 * 2 ** 20;
 /**
- * If this many bytes have arrived, a long history is on its way. One signature proves all of a writer's batches in a
- * chunk, and checking it takes as long as 300 events do. So the program waits until `GATHERED_BYTES` have arrived, but
- * for at most `GATHER_MS`.
+ * If this many bytes are waiting, the stream is probably delivering a long history. The program then waits until
+ * `GATHERED_BYTES` have arrived, but for at most `GATHER_MS`. Larger chunks save time, because a chunk needs only one
+ * signature check per writer, and each check takes as long as processing 300 events.
  */
 const HISTORY_BYTES = 64 * 1024;
 const GATHERED_BYTES = 2 ** 20;
@@ -320,11 +323,11 @@ export class Chunks {
   #changed = () => {};
   #taken = () => {};
   readonly #share: Share | undefined;
-  /** Counts the batches that wait, and those that the program has taken last. */
+  /** Accounts for the memory of the waiting batches, and of the batches that the program has taken most recently. */
   readonly #memory: Hold | undefined;
   #takenBytes = 0;
 
-  /** With a share, the batches count against its user, whose largest read may then have to give way. */
+  /** If `share` is set, the batches are charged to its user. The user's largest read may be ended to free memory. */
   constructor(clock: Clock, share?: Share) {
     this.#clock = clock;
     this.#share = share;
@@ -339,9 +342,10 @@ export class Chunks {
       this.#bytes += batch.bytes.length;
     }
     this.#memory?.set(this.#takenBytes + this.#bytes);
-    // A read delivers its first batches in any case, or many reads could keep ending each other.
+    // Free memory only once this read has delivered something. Otherwise many reads could keep ending each other
+    // without any progress.
     if (this.#takenBytes > 0) this.#share?.makeRoom();
-    // A stream goes on for a moment after its reader has gone, and nobody would take or count these batches.
+    // Drop batches that arrive after the reader has gone, because nobody would consume them or account for them.
     if (this.#share?.isClosed) {
       this.#batches = undefined;
       return void this.fail(new MeshError("MESH_E_CANCELLED", "the reader has gone"));

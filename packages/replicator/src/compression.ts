@@ -1,6 +1,6 @@
 /**
  * Decides which streams carry compressed frames. The node that opens a stream may not be connected yet, and then does
- * not know the round trip. So that node only offers frames, and the keeper decides.
+ * not know the round-trip time. So that node only offers compression, and the keeper decides.
  */
 import { FRAMES, type Share } from "@meshwork/protocol";
 import type { Channel, Network } from "./channel.js";
@@ -17,7 +17,7 @@ export function agreesToFrames(network: Network, peer: string, offer: number | u
   return compression === "on" || offer === FRAMES.wanted || network.isFar?.(peer) === true;
 }
 
-/** Wraps the keeper's end of a framed push stream, so that `read` yields the expanded bytes. */
+/** Wraps the keeper's end of a compressed push stream, so that `read` yields the decompressed bytes. */
 export function expandedPush(channel: Channel, options: ExpansionOptions & { readonly share: Share }): Channel {
   options.share.hold("overhead", DICTIONARY_BYTES);
   const held = options.share.count("pushedBatches");

@@ -1,8 +1,8 @@
 /**
- * Expands received frames a portion at a time. A frame can grow a thousandfold, so a whole chunk could fill the memory
- * and block the process.
+ * Decompresses received frames a portion at a time. A frame can grow a thousandfold, so decompressing a whole chunk at
+ * once could fill the memory and block the process.
  *
- * Owner: the reader of a stream. Bound: one portion, and what its `FrameDecoder` holds.
+ * Owner: the reader of a stream. Bound: one portion, plus what the `FrameDecoder` holds.
  */
 import type { Clock } from "@meshwork/log";
 import type { Share } from "@meshwork/protocol";
@@ -15,7 +15,7 @@ const PORTION_FRAMES = 64;
 export interface ExpansionOptions {
   readonly counts: FrameCounts;
   readonly clock: Clock;
-  /** The time counts against this share. Without a share, other work runs between any two portions. */
+  /** The share to which the decompression time is charged. Without a share, the code yields after every portion. */
   readonly share?: Share | undefined;
   /** Receives the size of the frames that wait in memory. */
   readonly onHeld?: (bytes: number) => void;
@@ -34,7 +34,7 @@ export class Expansion {
     this.#take = take;
   }
 
-  /** Resolves when all complete frames of the chunk are taken. The next chunk has to wait for that. */
+  /** Resolves when `take` has consumed all complete frames of the chunk. Do not push the next chunk before then. */
   async push(chunk: Uint8Array): Promise<void> {
     const { decoder } = this;
     const { clock, share, onHeld } = this.#options;

@@ -1,8 +1,8 @@
 /**
  * Turns a stream into compressed frames, and back (docs/protocol/topics.proto).
  *
- * Each frame is deflated by a call of its own, with the end of the stream so far as its dictionary. A zlib stream would
- * hold about 256 KiB between frames, and a keeper has thousands of streams.
+ * Each frame is deflated separately, with the preceding bytes of the stream as its dictionary. A zlib stream is not
+ * used, because it would hold about 256 KiB between frames, and a keeper has thousands of streams.
  */
 import { deflateRawSync, inflateRawSync } from "node:zlib";
 import { QUESTION } from "@meshwork/log";
@@ -15,7 +15,7 @@ const DEFLATED = 2 ** 31;
 const LEVEL = 3;
 const NOTHING: Buffer = Buffer.alloc(0);
 
-/** zlib would otherwise allocate 16 KiB for the output of each small frame. */
+/** Fits zlib's output buffer to the frame. By default, zlib allocates 16 KiB even for a small frame. */
 const chunkSizeFor = (bytes: number): number => Math.min(Math.max(bytes, 1_024), FRAME_BYTES);
 
 /** Holds a copy of the last bytes of a stream, so that no chunk stays in memory. */
@@ -36,7 +36,7 @@ class Dictionary {
   }
 }
 
-/** All framed streams of a topic add to these counts. */
+/** The total bytes before and after compression, over all compressed streams of a topic. */
 export interface FrameCounts {
   plainBytes: number;
   framedBytes: number;
@@ -50,7 +50,10 @@ export class FrameEncoder {
     this.#counts = counts;
   }
 
-  /** A question at the end stays as it is, in a frame of its own, because the keeper wakes for its four bytes. */
+  /**
+   * Compresses bytes into frames. A trailing `QUESTION` gets its own uncompressed frame, because the keeper wakes up
+   * only when it sees these four bytes.
+   */
   encode(bytes: Uint8Array): Buffer {
     const asks = QUESTION.equals(bytes.subarray(-QUESTION.length));
     const events = asks ? bytes.subarray(0, -QUESTION.length) : bytes;
@@ -101,7 +104,7 @@ export class FrameDecoder {
     return this.#partial.length;
   }
 
-  /** The decoder must be drained. */
+  /** Supplies the next chunk. Call this only when `isDrained` is true. */
   push(chunk: Uint8Array): void {
     this.#chunk = chunk;
   }

@@ -12,7 +12,7 @@ export const GROWTH = {
   branchesOfStream: 4,
   branchesAtOnce: 100,
   branchesPerHour: 60,
-  /** A writer that has restarted this often can fill a new keeper without waiting. */
+  /** A writer with up to this many restarts can push its whole history to a new keeper without being throttled. */
   incarnationsAtOnce: 20_000,
   incarnationsPerHour: 3_600,
 } as const;

@@ -18,7 +18,10 @@ import type { Position } from "@meshwork/log";
 
 /** A writer that has just started or reconnected has the answers of all reachable keepers after this time. */
 const ANSWERS_MS = 5_000;
-/** Most keepers are complete within this time, and then a waiting program costs no upload. */
+/**
+ * A writer stops holding events back when a program has waited this long. Most keepers catch up sooner, so the writer
+ * rarely has to upload its history.
+ */
 const AWAITED_MS = 3_000;
 
 /** What a writer knows of one of the other keepers. */
@@ -39,11 +42,14 @@ export interface Need {
 }
 
 export class HoldBack {
-  /** Whether the writer pushes nothing to the keeper now. */
+  /** Whether the writer is currently holding back its events from this keeper. */
   isHolding = false;
   /** The time of the keeper's first answer on the open push lane. Undefined unless the keeper is incomplete. */
   #sinceMs: number | undefined;
-  /** Once the writer pushes for good, it goes on even if another keeper confirms an event sooner. */
+  /**
+   * True once the writer has stopped holding back for good. It then keeps pushing, even if another keeper gets ahead
+   * again.
+   */
   #isReleased = false;
 
   get isIncomplete(): boolean {
@@ -61,18 +67,18 @@ export class HoldBack {
     this.#isReleased = !isCatchingUp || (this.#isReleased && !hasLost);
   }
 
-  /** Call this when the push lane has ended. The first answer on the next lane decides anew. */
+  /** Call this when the push lane has ended. The keeper's first answer on the next lane triggers a new decision. */
   ended(): void {
     this.#sinceMs = undefined;
     this.isHolding = false;
   }
 
-  /** Sets `isHolding`. `seen` is what the keeper has. Returns the time at which the result may change by itself. */
+  /** Sets `isHolding`. `seen` holds the keeper's events. Returns the time at which `decide` has to be called again. */
   decide(seen: Position, others: readonly OtherKeeper[], needs: readonly Need[], nowMs: number): number {
     const ahead = others.filter(({ confirmed }) => confirmed === undefined || !seen.contains(confirmed));
     const overdue = needs.filter((need) => nowMs >= dueAtMs(need));
     const complete = others.filter(({ isComplete }) => isComplete).length;
-    // A wait that the other keepers can meet releases the events only while it lasts.
+    // If the other keepers could still satisfy an overdue wait, the writer pushes only while that wait lasts.
     this.#isReleased ||= (others.length > 0 && ahead.length === 0) || overdue.some(({ keepers }) => keepers > complete);
     const untilMs =
       this.#sinceMs === undefined || this.#isReleased || overdue.length > 0
@@ -85,7 +91,10 @@ export class HoldBack {
     return needs.reduce((earliest, need) => Math.min(earliest, dueAtMs(need)), untilMs);
   }
 
-  /** Like `decide`, for a leaf. Waits count from the keeper's answer, so the leaf has time to turn to another keeper. */
+  /**
+   * Like `decide`, for a leaf. A program's waiting time counts from the keeper's answer at the earliest, so that the
+   * leaf has time to switch to another keeper.
+   */
   decideForLeaf(needs: readonly Need[], isClosing: boolean, nowMs: number): number {
     const dueOf = (need: Need) => (isClosing ? dueAtMs(need) : Math.max(need.sinceMs, this.#sinceMs ?? 0) + AWAITED_MS);
     const untilMs = needs.reduce((earliest, need) => Math.min(earliest, dueOf(need)), Number.POSITIVE_INFINITY);
@@ -95,5 +104,5 @@ export class HoldBack {
   }
 }
 
-/** The push gets at least half of the time that the program waits. */
+/** Returns when a wait forces the writer to push. At least half of the program's timeout is left for the push. */
 const dueAtMs = ({ sinceMs, untilMs }: Need): number => sinceMs + Math.min(AWAITED_MS, (untilMs - sinceMs) / 2);

@@ -1,6 +1,6 @@
 /**
  * Names the rules of docs/topic-logs.md, in the order of their numbers. The simulator switches off one rule at a time,
- * to prove that its schedules notice.
+ * to prove that some schedule then fails.
  */
 export const INVARIANTS = [
   "trust-only-answers",

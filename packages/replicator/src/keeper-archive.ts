@@ -1,17 +1,28 @@
-/** What the lanes need from the archive of a keeper. Other keepers send only their disks, and the archive has the rest. */
+/**
+ * The part of a keeper's archive that the lanes use. Other keepers send only the events on their disks, so older events
+ * have to come from the archive.
+ */
 import type { Batch } from "@meshwork/log";
 import { MESH_ERRORS, MeshError } from "@meshwork/protocol";
 
 export interface KeeperArchive {
-  /** Returns a short wait while a new keeper learns what its archive has, so that nobody sends those events again. */
+  /**
+   * Returns a promise while a new keeper is learning what its archive has. Lanes wait briefly for it, so that nobody
+   * sends the archived events again.
+   */
   whileBehind(): Promise<void> | undefined;
-  /** Returns a wait if the archive may have events that come before these. Only the wait of a pull can fail. */
+  /**
+   * Returns a promise to wait for if the archive may have events that precede these batches. The promise can reject
+   * only for pulled batches.
+   */
   beforeStore(batches: readonly Batch[], way: "pushed" | "pulled"): Promise<void> | undefined;
   /** Resolves when the log has seen all that the archive has now. */
   catchUp(): Promise<void>;
 }
 
-/** Returns the error for a program if a keeper's archive has failed its read, and undefined for any other error. */
+/**
+ * If a read has failed because of a keeper's archive, returns the error for the program. Otherwise returns undefined.
+ */
 export function archiveErrorIn(error: unknown, keeper = "a keeper"): MeshError | undefined {
   const { handlerCode, detail = "" } = (error ?? {}) as Partial<MeshError>;
   if (handlerCode !== "MESH_E_ARCHIVE" && handlerCode !== "MESH_E_OVERTAKEN") return undefined;

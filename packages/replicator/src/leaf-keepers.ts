@@ -12,7 +12,10 @@ import type { Clock } from "@meshwork/log";
 import { type MeshError, setNewest } from "@meshwork/protocol";
 import type { Keeper } from "./topic-core.js";
 
-/** A new connection costs about as much as a reading every ten seconds does in this time. */
+/**
+ * A leaf keeps using extra keepers for this long after a program has last asked for more copies. Reconnecting would
+ * cost about as many bytes as sending one event every ten seconds for this time.
+ */
 const LINGER_MS = 300_000;
 const FIRST_AVOID_MS = 30_000;
 const MAX_AVOID_MS = 3_600_000;
@@ -28,12 +31,15 @@ interface Trouble {
 
 export interface LeafKeepersOptions {
   readonly clock: Clock;
-  /** Returns the most copies for which a program waits now. */
+  /** Returns the highest number of copies for which any program is waiting. */
   readonly awaitedCopies: () => number;
   readonly onChosen: (keepers: readonly Keeper[]) => void;
 }
 
-/** Such an error says nothing about a keeper's topic. The leaf's host stops listing a keeper that it cannot reach. */
+/**
+ * Whether the connection has failed, as opposed to the keeper's topic. Such errors are not counted here, because the
+ * leaf removes an unreachable keeper from its list anyway.
+ */
 export const isLostConnection = (error: unknown): boolean =>
   ["MESH_E_PEER_LOST", "MESH_E_UNREACHABLE"].includes((error as MeshError | undefined)?.code ?? "");
 
@@ -64,7 +70,7 @@ export class LeafKeepers {
     this.#choose();
   }
 
-  /** A leaf's push lane ends only if something is wrong. */
+  /** Counts a failed push. A leaf's push lane stays open unless something is wrong. */
   pushEnded(id: string, error: unknown): void {
     const trouble = isLostConnection(error) ? undefined : this.#troubleOf(id);
     if (trouble !== undefined && ++trouble.failedPushes >= PUSH_ATTEMPTS) this.avoid(id);

@@ -1,13 +1,15 @@
 /**
- * A leaf's read that ends asks only one keeper, so that keeper first pulls from all other keepers. Thousands of leaves
- * can ask at once, so all reads that arrive during one round of pulls share the next round.
+ * A leaf sends a non-live read to only one keeper, so that keeper first pulls from all other keepers. Thousands of
+ * leaves can ask at once, so all reads that arrive during one round of pulls share the next round.
  *
  * Owner: a TopicServer. Bound: one running round and one waiting round, which end when the replicator stops.
  */
 import { MeshError } from "@meshwork/protocol";
 import type { Replicator } from "./replicator.js";
 
-/** The mesh notices a dead keeper within this time, and the leaf has time left to ask elsewhere. */
+/**
+ * The timeout of a round. It is long enough to detect a dead keeper, and leaves the leaf time to ask another keeper.
+ */
 const ROUND_MS = 10_000;
 /** A keeper that has just started checks at this interval whether it knows the members. */
 const CHECK_MS = 250;

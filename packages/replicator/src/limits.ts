@@ -1,4 +1,6 @@
-/** Compares the limits of keepers, to find the deleted events that a keeper would not keep either. */
+/**
+ * Compares the limits of keepers, to find the events that another keeper has deleted and this keeper would delete too.
+ */
 import { Position } from "@meshwork/log";
 import type { TopicLimits, TopicSeen } from "@meshwork/protocol";
 import type { KeeperHas } from "./topic-core.js";
@@ -9,10 +11,10 @@ export interface KeeperAnswer extends KeeperHas {
   readonly limits: TopicLimits | undefined;
 }
 
-/** A keeper that deletes for a full disk tells this as its `maxBytes`, which no fixed limit is as tight as. */
+/** A keeper that deletes events when its disk is full reports this `maxBytes`, which is lower than any real limit. */
 const ANY_SIZE = 1;
 
-/** Returns the fields of a `TopicSeen` that tell these limits. */
+/** Encodes the limits as fields of a `TopicSeen`. */
 export function encodeLimits(limits: TopicLimits | undefined): Partial<TopicSeen> {
   const { maxAgeMs, compacts, deletesWhenFull } = limits ?? {};
   const maxBytes = deletesWhenFull ? ANY_SIZE : limits?.maxBytes;
@@ -28,8 +30,8 @@ export function decodeLimits({ maxAgeMs, maxBytes, compacts = false }: TopicSeen
 }
 
 /**
- * Whether a keeper with the limits `own` deletes everything that a keeper with the limits `theirs` deletes. Each of
- * their limits may be the one that has deleted an event, so each needs an own limit that is at least as tight.
+ * Whether a keeper with the limits `own` deletes everything that a keeper with the limits `theirs` deletes. It is
+ * unknown which limit caused a deletion, so every limit in `own` must be at least as tight as in `theirs`.
  */
 function deletesAsMuch(own: TopicLimits | undefined, theirs: TopicLimits | undefined): boolean {
   if (own === undefined || theirs === undefined || own.compacts !== theirs.compacts) return false;
@@ -39,7 +41,7 @@ function deletesAsMuch(own: TopicLimits | undefined, theirs: TopicLimits | undef
   return isAsTight("maxAgeMs") && (bothYield || isAsTight("maxBytes"));
 }
 
-/** Returns the events that none of the keepers holds, and that one of them has deleted as `own` would. */
+/** Returns the events that no keeper holds any more, and that a keeper with the limits `own` would have deleted too. */
 export function deletedForAll(own: TopicLimits | undefined, answers: readonly KeeperAnswer[]): Position {
   const deleted = new Position();
   for (const { seen, limits } of answers) if (deletesAsMuch(own, limits)) deleted.merge(seen);

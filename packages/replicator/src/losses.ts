@@ -13,7 +13,7 @@ export interface KeeperLoss {
   readonly keeper: string;
   /** The events that the keeper has or had. */
   readonly seen: Position;
-  /** As in `TopicSeen`. */
+  /** The number of events that the reader lacks and that a limit has deleted (`TopicSeen.dropped`). */
   readonly dropped: number | undefined;
 }
 

@@ -1,7 +1,10 @@
 /** Ties a channel to a signal, so that neither a wait for the channel nor the channel itself outlives the signal. */
 import type { Channel } from "./channel.js";
 
-/** Connecting to a silent keeper takes seconds, and an aborted caller must not wait for that. */
+/**
+ * Resolves with the channel, or rejects as soon as the signal aborts. Connecting to a silent keeper takes seconds, and
+ * an aborted caller must not wait for that.
+ */
 export function openedUnlessAborted(opening: Promise<Channel>, signal: AbortSignal): Promise<Channel> {
   return new Promise((resolve, reject) => {
     const onAbort = () => reject(signal.reason);

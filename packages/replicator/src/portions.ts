@@ -2,7 +2,7 @@
 import type { Batch, Pacing } from "@meshwork/log";
 
 const PORTION_BYTES = 384 * 1024;
-/** A user's read turns this many events into objects without asking for room. */
+/** A user's read may decode up to this many events without waiting for memory. */
 export const FEW_EVENTS = 64;
 /** A portion of a user's read ends with the batch that reaches this number of events. */
 const PORTION_EVENTS = 2_000;
@@ -31,7 +31,7 @@ export function portionsOf(batches: readonly Batch[]): readonly (readonly Batch[
   return portions;
 }
 
-/** Yields portions that end with the batch that reaches `most` events. A batch can have a quarter of a million. */
+/** Yields portions of about `most()` events. It splits large batches, because one batch can have 250,000 events. */
 function* inParts(batches: readonly Batch[], most: () => number): Generator<readonly Batch[]> {
   let [portion, events]: [Batch[], number] = [[], 0];
   for (const batch of batches) {
@@ -49,13 +49,16 @@ function* inParts(batches: readonly Batch[], most: () => number): Generator<read
   yield portion;
 }
 
-/** Yields the events of a user's read. Each portion waits until the user has room and time for its objects. */
+/**
+ * Yields the events of a user's read. Each portion waits until the user's share has the memory and the time to decode
+ * it.
+ */
 export async function* inPortions<T>(
   whole: readonly Batch[],
   { share, pool, signal }: Pacing,
   eventsOf: (batches: readonly Batch[]) => readonly T[],
 ): AsyncGenerator<readonly T[]> {
-  // A group never waits for room, so it takes less at once if its user has many groups.
+  // A group never waits for memory. Instead, it gets smaller portions when its user is short of memory.
   let most = PORTION_EVENTS;
   const measure = () => {
     most = pool === "groupJobs" && share?.isTight(pool) ? FEW_EVENTS : PORTION_EVENTS;
@@ -64,7 +67,7 @@ export async function* inPortions<T>(
   for (const portion of inParts(whole, () => most)) {
     const events = countEvents(portion);
     const bytes = EVENT_OBJECT_BYTES * events;
-    // A group keeps its portion for as long as its jobs take, so other reads must not wait for it.
+    // A group's portion is charged to a separate pool, because it stays until its jobs end and would block other reads.
     const mayWait = events > FEW_EVENTS && pool !== "groupJobs";
     const hold = mayWait ? await share?.queue("readEvents", bytes, signal) : share?.count(pool ?? "readEvents", bytes);
     try {
@@ -74,7 +77,7 @@ export async function* inPortions<T>(
     } finally {
       hold?.release();
     }
-    // Otherwise the loops would hold on to this portion while the next one waits for room.
+    // The empty list makes the consuming loops release this portion while the next portion waits for memory.
     if (mayWait) yield [];
     measure();
   }

@@ -1,8 +1,11 @@
-/** These timers end a push lane. Neither is set anew for each batch, because that would slow a fast writer. */
+/**
+ * The timers that end an idle or stuck push lane. They are not reset for each batch, because that would slow a fast
+ * writer.
+ */
 import type { Clock, Position } from "@meshwork/log";
 
 const IDLE_MS = 30_000;
-/** A leaf asks for a confirmation within 80 s. The rest of this time is for a slow uplink. */
+/** How long a leaf's events may stay unconfirmed. A leaf asks within 80 s, and the rest allows for a slow uplink. */
 export const UNCONFIRMED_MS = 300_000;
 
 /** Calls `end` when the lane has had no events for `IDLE_MS`. Returns a function that cancels the call. */
@@ -24,8 +27,8 @@ interface LeafLane {
 }
 
 /**
- * Like `whenIdle`, for a leaf, whose lanes stay open while they are idle. It calls `end` when events stay unconfirmed.
- * The keeper has then left them out, and only a new lane sends them again.
+ * Like `whenIdle`, but for a leaf, whose lanes stay open while they are idle. It calls `end` when events stay
+ * unconfirmed. That means that the keeper has not accepted them, and only a new lane sends them again.
  */
 export function whenUnconfirmed(
   clock: Clock,

@@ -72,10 +72,13 @@ import {
 } from "./topic-core.js";
 import { Unproven, type UnprovenOptions } from "./unproven.js";
 
-/** A leaf turns from an incomplete keeper to the next keeper after this time, or after `HELD_CHECK_MS` if a program waits. */
+/**
+ * A leaf switches from an incomplete keeper to the next keeper after this time, or after `HELD_CHECK_MS` if a program
+ * waits.
+ */
 const HELD_MS = 30_000;
 const HELD_CHECK_MS = 1_000;
-/** How long a node that has no events of its own waits for a keeper that may have some of them. */
+/** Before its first append, a node waits up to this long to learn whether a keeper has earlier events of this node. */
 const RESUME_WAIT_MS = 1_000;
 const MAX_REQUEST_BYTES = 256 * 1024;
 /** A node lists this many incarnations of each branch to a keeper that has not answered yet. */
@@ -108,7 +111,7 @@ export interface ReplicatorOptions {
   readonly keeps: boolean;
   /** Returns the limits by which this keeper deletes events now, or undefined if it has none. */
   readonly limits?: (() => TopicLimits | undefined) | undefined;
-  /** The keepers are in a linked mesh. */
+  /** True if the keepers are in a linked mesh. */
   readonly isRemote: boolean;
   /** Set if this node is a leaf, which gathers its events for `sendEveryMs`. */
   readonly leaf?: { readonly sendEveryMs: number } | undefined;
@@ -186,7 +189,10 @@ export class Replicator {
   readonly leafKeepers: LeafKeepers | undefined;
   /** Set if this keeper archives the topic. */
   archive: KeeperArchive | undefined;
-  /** In their last pull, these keepers have offered events that they did not send, because only their archive has them. */
+  /**
+   * The keepers that reported events in the last pull but did not send them, because the events are only in their
+   * archives.
+   */
   readonly #withholding = new Set<string>();
   /** Called when a leaf has chosen its keepers anew. */
   onChosen = () => {};
@@ -250,7 +256,10 @@ export class Replicator {
     return this.#keepers;
   }
 
-  /** A read that ends has to ask these keepers. The first keeper of a leaf answers for all other keepers. */
+  /**
+   * The keepers that a non-live read has to ask. A leaf asks only its first keeper, if that keeper can answer for the
+   * rest.
+   */
   get keepersToRead(): readonly Keeper[] {
     if (this.leafKeepers === undefined) return this.#keepers;
     return this.#keepers[0]?.takesLeaves ? this.#keepers.slice(0, 1) : this.leafKeepers.listed;
@@ -369,7 +378,8 @@ export class Replicator {
     const pushesAll = has !== undefined;
     const offered = pushesAll ? log.seen : log.seen.onlyWriter(this.#writer);
     const told = this.#core.toldBy(keeper);
-    // A keeper learns the incarnations of all events that it gets, and usually lacks only the last few.
+    // List only as many incarnations as needed. A keeper learns them from the events, and usually lacks only the last
+    // few.
     const incarnations = told ? encodeForRequest(offered, told) : encodeForRequest(offered, undefined, FIRST_NAMED);
     const request = { topic, starts: incarnations, frames: offerOf(network), isLeaf: leaf && true };
     const channel = await open(TOPIC_OPERATIONS.give, encodeTopicGive(request));
@@ -418,7 +428,8 @@ export class Replicator {
     const position = (has ?? log.seen)
       .rebasedOn(new Incarnations(log.seen.incarnations))
       .withWriter(this.#writer, own!);
-    // The stream stays open while events are held back, because the keeper says on it when it is complete.
+    // The stream stays open while events are held back, because the keeper reports on this stream when it has caught
+    // up.
     if (this.#core.holdsBack(keeper)) return this.#whileHeld(keeper, ended);
     const ownEvents = () => log.heldOf(this.#writer);
     if (leaf !== undefined) {
@@ -429,13 +440,13 @@ export class Replicator {
       lane.sendNow();
     }
     let usedAtMs = clock.nowMs();
-    // A backlog may take hours.
+    // Expect no confirmation while a backlog is being sent, because sending it may take hours.
     const expected = () => (backlog === undefined ? ownEvents() : new Position());
     const stopWatching =
       leaf === undefined
         ? whenIdle(clock, () => usedAtMs, stop)
         : whenUnconfirmed(clock, { ...leaf, offered: expected, confirmed: () => own! }, stop);
-    // The keeper confirms only this node's events on this lane.
+    // A probe works only with this node's own events, because the keeper confirms no other events on this lane.
     let mustProbe = needsProbe === true && backlog !== undefined && !pushesAll;
     /** Sends one batch with a question. Resolves when the keeper has confirmed the batch, or when the lane ends. */
     const probe = (batch: Batch) => {
@@ -455,7 +466,7 @@ export class Replicator {
         if (this.#core.holdsBack(keeper)) break;
         const offers = pushesAll ? batches : batches.filter((batch) => batch.id === id);
         if (offers.length === 0) continue;
-        // If the keeper left out events, this disk may have damaged a signature unnoticed. So they are signed again.
+        // If the keeper refused events last time, this disk may have damaged a signature. So sign the batches again.
         const toPush = wasRefused ? offers.map((batch) => log.signedAgain(batch)) : offers;
         if (mustProbe) {
           mustProbe = false;
@@ -478,7 +489,10 @@ export class Replicator {
     await ended;
   }
 
-  /** Settles like `ended`. Meanwhile a leaf may turn to another keeper, because its new events reach nobody. */
+  /**
+   * Settles like `ended`. Meanwhile a leaf may switch to another keeper, because its events reach no keeper while they
+   * are held back.
+   */
   #whileHeld(keeper: string, ended: Promise<void>): Promise<void> {
     const { leafKeepers } = this;
     if (leafKeepers === undefined) return ended;
@@ -502,7 +516,8 @@ export class Replicator {
     };
     const own = log.seen.onlyWriter(this.#writer);
     const askForOwn = () => ask(TOPIC_OPERATIONS.give, encodeTopicGive({ topic, starts: encodeForRequest(own) }));
-    // The answer to a read would list thousands of other leaves, and their events would follow it.
+    // A leaf asks only about its own events. The answer to a read would list thousands of other leaves, followed by
+    // their events.
     if (leaf !== undefined && own.writerCount === log.seen.writerCount) return askForOwn();
     return ask(TOPIC_OPERATIONS.read, encodeTopicRead(request)).catch((error) => {
       if (refusalIn(error) === undefined) throw error;
@@ -573,7 +588,7 @@ export class Replicator {
     steps.onEnd();
   }
 
-  /** Whether another keeper can give readers events that this keeper cannot pull. */
+  /** Whether another keeper has archived events that readers can get there, but that this keeper cannot pull. */
   get lacksArchived(): boolean {
     return this.#withholding.size > 0;
   }
@@ -626,7 +641,7 @@ export class Replicator {
   }
 
   #hurryLeaf(keepers: LeafKeepers, wait: Wait): void {
-    // The event for whose copies a program waits is written next, and takes the gathered events along.
+    // A wait for copies needs no flush. Its event is written next, and the gathered events are sent together with it.
     if (wait.kind === "copies") keepers.wantCopies(wait.count);
     else if (wait.kind === "handed-over" || this.#waits.has(wait))
       for (const { outbox } of this.#lanes.values()) void outbox?.flush()?.catch(() => {});
@@ -777,7 +792,10 @@ export class Replicator {
     cancel();
   }
 
-  /** Asks the keepers whether they still refuse. This node cannot see when new rules have reached them. */
+  /**
+   * Asks the keepers whether they still refuse this node's events, because nothing tells this node when their rules
+   * change.
+   */
   async #askAgain(): Promise<void> {
     const end = new AbortController();
     const cancel = this.deadlines.after(RESUME_WAIT_MS, () => end.abort());
@@ -908,7 +926,7 @@ export class Replicator {
   }
 }
 
-/** After this time, an unreachable node is no longer a member of the mesh. */
+/** `clarify` gives up after this time, by which the mesh has removed any unreachable keeper. */
 const CLARIFY_MS = 20_000;
 const CLARIFY_AGAIN_MS = 500;
 /** These error codes mean that a node did not answer. */

@@ -1,10 +1,10 @@
 /**
- * Stops writers from bringing back events that are too old for this keeper. The keeper cannot adopt the deletions of a
- * keeper that has tighter limits or is of an earlier version, so writers push those events again. Each batch then
- * shows its age.
+ * Stops writers from bringing back events that are too old for this keeper. A keeper cannot adopt the deletions of
+ * another keeper that has tighter limits or runs an earlier version, so writers push those events again. This class
+ * checks the time of each such batch, and leaves out the expired batches.
  *
- * The limit `bytes` deletes the files that have arrived first. So at that limit, old events that another keeper has
- * deleted are left out too, because they would push out newer events.
+ * The limit `bytes` deletes events in the order of their arrival, so returning old events would push out newer events.
+ * A keeper near that limit therefore also leaves out old events that another keeper has deleted.
  *
  * Only an event that some keeper once had is left out. An event that arrives for the first time is stored however old
  * it is, because its writer may have been offline or may have a wrong clock.

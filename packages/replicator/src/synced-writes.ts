@@ -1,6 +1,7 @@
 /**
- * Syncs a leaf's log before each write to a keeper. If a power cut took an event from the card that a keeper has, the
- * leaf's next events would begin a branch, which stays in the topic's position for ever.
+ * Syncs a leaf's log before each write to a keeper. Otherwise a power cut could remove an event from the leaf's disk
+ * that a keeper already has. The leaf's next events would then begin a new branch, which stays in the topic's position
+ * for ever.
  *
  * Owner: a push lane. Bound: the lane waits for the write of a full outbox before it reads further events.
  */
@@ -19,7 +20,8 @@ export class SyncedWrites {
   }
 
   readonly write = (bytes: Uint8Array): Promise<void> => {
-    // The disk reports a failed sync. The events still travel, because the keeper may then have their only copy.
+    // A failed sync is reported elsewhere. The events are sent anyway, because the keeper's copy may be the only one to
+    // survive.
     this.written = this.written.then(() => this.#log.sync().catch(() => {})).then(() => this.#write(bytes));
     return this.written;
   };

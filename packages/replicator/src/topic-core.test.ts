@@ -1,4 +1,7 @@
-/** What the rules mean for one node. The simulator runs them on many (packages/simulator/src/topics). */
+/**
+ * Tests the replication rules for a single node. The simulator tests them with many nodes
+ * (packages/simulator/src/topics).
+ */
 import { Position } from "@meshwork/log";
 import { expect, test } from "vitest";
 import { type CoreEvent, type Decision, type Keeper, TopicCore, type Wait } from "./topic-core.js";

@@ -48,7 +48,7 @@ export interface Keeper {
    * does not have that mesh's directory.
    */
   readonly boot?: string | undefined;
-  /** The name that messages to people show. */
+  /** The keeper's name, for use in messages to people. */
   readonly name?: string | undefined;
   /** False for earlier versions, which do not pull before they answer a leaf's read. */
   readonly takesLeaves?: boolean | undefined;
@@ -59,7 +59,7 @@ export interface KeeperHas {
   readonly seen: Position;
   /** The events that are on the keeper's disk now. */
   readonly held: Position;
-  /** Whether the keeper is still pulling from other keepers. It tells that only on a push lane. */
+  /** Whether the keeper is still pulling from other keepers. The keeper reports this only on a push lane. */
   readonly isCatchingUp?: boolean | undefined;
 }
 
@@ -152,7 +152,9 @@ export interface TopicCoreOptions {
   readonly keeps: boolean;
   /** The keepers are in a linked mesh, so this node has to search for them. */
   readonly isRemote: boolean;
-  /** A leaf spares its uplink. Its core hears only of the keepers that `LeafKeepers` has chosen. */
+  /**
+   * True for a leaf, which minimizes its traffic. A leaf's core knows only the keepers that `LeafKeepers` has chosen.
+   */
   readonly isLeaf?: boolean;
   /** Returns a random number from 0 to 1. */
   readonly random: () => number;
@@ -191,7 +193,7 @@ interface View {
   /** Whether the keeper has been asked to confirm since the last event was sent to it. */
   isAsked: boolean;
   askedAtMs: number;
-  /** A leaf asks at this time, unless it has asked since it last sent events. */
+  /** The time at which a leaf asks for a confirmation, unless it has already asked since it last sent events. */
   askAtMs: number;
   queriedAtMs: number;
   readonly lanes: Readonly<Record<LaneKind, Lane>>;
@@ -211,17 +213,20 @@ export interface KeeperState {
 const NEVER = Number.POSITIVE_INFINITY;
 const FIRST_PAUSE_MS = 500;
 const MAX_PAUSE_MS = 30_000;
-/** Each attempt of a leaf can upload a batch in vain. */
+/** A leaf backs off for longer than other nodes, because each failed attempt can waste the upload of a batch. */
 const MAX_LEAF_PAUSE_MS = 300_000;
-/** When a program begins to wait, a leaf repeats a failed push as soon as its last question is this old. */
+/**
+ * When a program begins to wait, a leaf shortens its back-off. It retries a failed push this long after it last asked
+ * for a confirmation.
+ */
 const AWAITED_PAUSE_MS = 3_000;
 /** The delay between a change and the next comparison with other keepers. */
 const COMPARE_MS = 10_000;
 /** While no program waits, a push lane asks the keeper to confirm new events at most this often. */
 const ASK_MS = 10_000;
-/** A leaf asks together with the first events that it sends this long after its last question. */
+/** A leaf adds a confirmation request to the events that it sends, if its last such request is at least this old. */
 const LEAF_ASK_MS = 55_000;
-/** If no further events follow, a leaf sends the question alone after this time. */
+/** If no further events follow, a leaf sends the confirmation request on its own after this time. */
 const LONE_ASK_MS = 80_000;
 /**
  * If a trim frees too little space, the node queries the keepers again, because they may have more events by then. It
@@ -270,7 +275,7 @@ export class TopicCore {
     for (const wait of this.#waits.keys())
       if (mayEnd(event, wait) || nowMs >= wait.untilMs) this.#answer(wait, nowMs);
       else this.#isDue(wait.untilMs, nowMs);
-    // Only the waits that remain can release events.
+    // This comes after the waits are answered, because only a wait that is still open may release held-back events.
     for (const view of this.#views.values()) if (view.holdBack.isActive) this.#holdBack(view, nowMs);
     if (this.#isDue(this.#searchAtMs, nowMs)) this.#search(nowMs);
     const decisions = this.#decisions;
@@ -283,7 +288,9 @@ export class TopicCore {
     return this.#waits.size > 0;
   }
 
-  /** Whether the open push lane to this keeper has to send nothing. The core replaces the lane when that changes. */
+  /**
+   * Whether the open push lane to this keeper must hold its events back. The core replaces the lane when that changes.
+   */
   holdsBack(keeper: string): boolean {
     return this.#views.get(keeper)?.holdBack.isHolding === true;
   }
@@ -375,7 +382,7 @@ export class TopicCore {
     // new process, whose first answer can arrive before the news of the restart.
     for (const lane of LANES) view.lanes[lane].isOpen = known.lanes[lane].isOpen;
     view.isAsked = false;
-    // A lane that holds events back sends nothing more, so it cannot stay.
+    // Cancel a lane that is holding events back, because such a lane never resumes sending.
     if (known.holdBack.isHolding) this.#cancelPush(view);
     if (this.#omits("trust-only-answers")) Object.assign(view, { has: known.has, knowsAll: known.knowsAll });
     this.#views.set(keeper.id, this.#omits("isolate-failures") ? { ...view, lanes: known.lanes } : view);
@@ -416,7 +423,7 @@ export class TopicCore {
 
   #reported(view: View, lane: LaneKind, has: KeeperHas, nowMs: number): void {
     const { self, keeps } = this.#options;
-    // Keepers hold nothing back from each other, because the incomplete one would pull the same events.
+    // Keepers hold nothing back from each other, because an incomplete keeper would pull the same events anyway.
     if (lane === "push" && !keeps && !view.pushesAll && !this.#omits("hold-back-confirmed")) {
       const { isCatchingUp = false, seen } = has;
       const before = isCatchingUp ? view.lastReported?.onlyWriter(self) : undefined;

@@ -42,7 +42,9 @@ import { Unproven, unprovenIn } from "./unproven.js";
 const PAUSE_MS = 500;
 /** While keepers keep failing a leaf's read, the pause doubles up to this time. */
 const MAX_LEAF_PAUSE_MS = 300_000;
-/** A node's directory fills within this time, so a reader waits this long before it assumes that there is no keeper. */
+/**
+ * A reader waits this long before it assumes that there is no keeper. A new node learns all members within this time.
+ */
 const NO_KEEPER_MS = 5_000;
 /**
  * The time that a read request is assumed to take to the keeper. Events that reach the keeper in that time count as
@@ -111,7 +113,10 @@ export class TopicReader<T> {
   readonly #log: Log;
   /** Holds the open streams, each with the id of its keeper. */
   readonly #streams = new Map<Channel, string>();
-  /** Checking hashes is two fifths of a keeper's work for a read. So only this node checks them, until one is wrong. */
+  /**
+   * True once a keeper has sent a batch with a wrong hash. Until then, reads let the keeper skip its own hash checks,
+   * which are two fifths of its work for a read.
+   */
   #hasSeenDamage = false;
   /** Each function ends the pause of one read, and removes itself. */
   readonly #pauses = new Set<() => void>();
@@ -134,7 +139,10 @@ export class TopicReader<T> {
     for (const end of this.#pauses) end();
   }
 
-  /** Ends the streams from nodes that are no longer keepers, because those get no new events. The reads go on elsewhere. */
+  /**
+   * Ends the streams from nodes that are no longer keepers, because those nodes get no new events. The reads continue
+   * at other keepers.
+   */
   leaveFormerKeepers(): void {
     for (const [channel, keeper] of this.#streams)
       if (!this.#replicator.keepers.some(({ id }) => id === keeper)) channel.destroy();
@@ -300,7 +308,7 @@ export class TopicReader<T> {
         }
       } catch (error) {
         if (signal.aborted) return;
-        // After one keeper has refused the read, another keeper may refuse the whole connection. That counts, too.
+        // Once one keeper has refused the read, a connection that another keeper refuses also counts as a refused read.
         const isClosed = refusing.size > 0 && (error as MeshError).code === "MESH_E_NOT_ADMITTED";
         const refusal = isClosed ? (error as MeshError) : readerRefusalIn(error);
         if (refusal !== undefined) refusing.add(keeper);
@@ -314,7 +322,10 @@ export class TopicReader<T> {
     }
   }
 
-  /** A leaf turns from a keeper that has failed its read to the next keeper. Returns whether the error is of that kind. */
+  /**
+   * On a leaf, switches to the next keeper after a failed read. Returns false, and does nothing, if this node is not a
+   * leaf or only the connection was lost.
+   */
   #avoidOnLeaf(keeper: string, error: unknown): boolean {
     const { leafKeepers } = this.#replicator;
     if (leafKeepers === undefined || isLostConnection(error)) return false;
@@ -329,7 +340,7 @@ export class TopicReader<T> {
     yield* this.#askEach(reading, (keeper, signal) => this.#readFrom(keeper, { ...reading, signal }));
     const { seen, readable, archive } = this.#log;
     const hasAll = reading.position.rebasedOn(new Incarnations(seen.incarnations)).contains(readable);
-    // Only the archive knows whether it has lost events.
+    // With an archive, always read locally too, because only that read reports events that the archive has lost.
     if (!hasAll || archive !== undefined) yield* this.readDisk(reading);
   }
 
@@ -353,8 +364,9 @@ export class TopicReader<T> {
   }
 
   /**
-   * Returns the newest events that match the key filter. A keeper knows only which events have arrived last, and a
-   * writer that was offline brings old events late. But no wanted event is older than the oldest of that many matches.
+   * Yields the `last` newest events that match the key filter. This takes two reads, because a keeper orders events by
+   * arrival, and a writer that was offline delivers old events late. The first read gets the matches that arrived last.
+   * No wanted event can be older than the oldest of these matches, so the second read begins at that time.
    */
   async *#readLastOfKey(
     reading: Reading,
@@ -403,7 +415,7 @@ export class TopicReader<T> {
     const asked = new Set<string>();
     const failed = new Map<string, unknown>();
     let leafPauses = 0;
-    // The last attempt usually ends by the timeout, which would hide why the earlier ones have failed.
+    // Remember archive errors, because the last attempt usually just times out, which would hide the real cause.
     const archiveErrors = new Map<string | undefined, MeshError>();
     const unanswered = () => archiveErrors.get([...failed.keys()][0]) ?? this.#unanswered(timeoutMs, failed);
     for (let progress = 0; ; ) {
@@ -443,7 +455,7 @@ export class TopicReader<T> {
         if (refusal !== undefined) throw refusal;
         failed.set(keeper, error);
         const ofArchive = archiveErrorIn(error, this.#replicator.nameOf(keeper));
-        // A second attempt would end normally, because it would know nothing of the expired events.
+        // Do not retry. A second attempt would not know that events have expired, and would end without an error.
         if (ofArchive?.code === "MESH_E_OVERTAKEN") throw ofArchive;
         if (ofArchive !== undefined) archiveErrors.set(keeper, ofArchive);
         if (!limit.signal.aborted) this.#avoidOnLeaf(keeper, error);
@@ -463,7 +475,7 @@ export class TopicReader<T> {
       const why = `a keeper may have events of ${topic} that others lack, but does not give them: ${(error as Error)?.message ?? error}`;
       return new MeshError("MESH_E_TIMEOUT", `${why}; ${hint}`);
     }
-    // A leaf does not list a keeper during the pause after a failed dial.
+    // A leaf's list may also be empty because the leaf omits a keeper for a while after a failed dial.
     const orPaused = this.#replicator.leafKeepers === undefined ? "" : ", or this leaf cannot reach its keepers";
     if (isKnown) return new MeshError("MESH_E_NO_CANDIDATE", `no node keeps the topic ${topic}${orPaused}; ${hint}`);
     const why = `no other node has answered for ${timeoutMs} ms, so nobody knows all events of ${topic}`;
@@ -489,7 +501,7 @@ export class TopicReader<T> {
       client,
       frames: offerOf(network),
     };
-    // A second attempt would count the last events anew.
+    // A read with `last` lets the keeper check hashes, because a retry could select different last events.
     const unchecked = !this.#hasSeenDamage && reading.beginning?.last === undefined;
     const body = encodeTopicRead({
       ...request,
@@ -504,7 +516,7 @@ export class TopicReader<T> {
     if (signal.aborted) stop();
     if (live) this.#streams.set(channel, keeper);
     try {
-      // A rule may have arrived while the stream has opened.
+      // While the stream was opening, a new rule may have removed this node from the topic's keepers.
       if (live && !this.#replicator.keepers.some(({ id }) => id === keeper)) return;
       if (!live) channel.end();
       const { last } = reading.beginning ?? {};
@@ -709,7 +721,7 @@ async function answerOf(channel: Channel, { position, key, share }: Reading, { o
     },
     take: (batches) => chunks.put(batches),
     frames: { counts: frameCounts, clock, share, onHeld: (bytes) => framed?.set(bytes) },
-    // The parts keep their whole chunks in memory, and are copied when the batch is complete.
+    // Count the bytes twice, because the parts of a batch stay in memory while they are copied into the whole batch.
     unfinished: (bytes) => unfinished?.set(2 * bytes),
     leftOut: (events) => {
       // Without a key filter the message is ignored, because a malicious keeper could use it to hide everything.

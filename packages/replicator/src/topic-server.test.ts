@@ -10,7 +10,7 @@ import { TopicServer } from "./topic-server.js";
 
 const KEYS = 1_000;
 
-/** A keeper gets one event of each of these writers, in chunks of their own. */
+/** Pushes one event of each of these writers to a keeper, each event in a separate chunk. */
 async function given(ids: readonly string[], store: Replicator["store"]) {
   const log = await openLog(new SimulatedDisk());
   const server = new TopicServer({

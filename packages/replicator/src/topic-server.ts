@@ -62,9 +62,7 @@ const SLICE_BATCHES = 200;
  * writer. With more frequent messages, the names of many writers would be most of what the reader receives.
  */
 const LEFT_OUT_BYTES_OF_WRITER = 16 * 1024;
-/**
- * The keeper tells the reader after this many bytes at the latest, so that the reader knows that the search goes on.
- */
+/** The keeper reports left-out events after this many bytes at the latest, so that the reader sees progress. */
 const LEFT_OUT_BYTES = 4 * 1024 * 1024;
 /** A live reader reports at this interval how many events its program has taken, if that number has changed. */
 const TAKEN_EVERY_MS = 2_000;
@@ -75,7 +73,10 @@ const LEAF_TAKEN_EVERY_MS = 60_000;
  */
 export const OWN_PLACES = 1_000;
 
-/** Without a reason, each abort would build an error, and hundreds of readers can leave at once. */
+/**
+ * A shared abort reason. Without it, each abort would create an error, which is slow if hundreds of readers leave at
+ * once.
+ */
 const READER_LEFT = new MeshError("MESH_E_CANCELLED", "the reader has left");
 
 /** These hooks report what a reader is sent, so that its progress can be shown. */
@@ -94,9 +95,9 @@ export interface TopicServerOptions {
 }
 
 interface PushOptions {
-  /** The keeper agrees to frames. The channel has to expand them (`expandedPush`). */
+  /** True if the keeper agrees to compressed frames. The channel must then decompress them (`expandedPush`). */
   readonly isFramed?: boolean;
-  /** A leaf is not told when a live reader comes, because each message costs it bytes. */
+  /** True if the writer is a leaf. A leaf is not notified of new live readers, because its uplink is metered. */
   readonly isLeaf?: boolean | undefined;
 }
 
@@ -151,9 +152,9 @@ export class TopicServer {
   }
 
   /**
-   * Confirms what each writer has sent, and ends its stream. Resolves when all writers have received that. On later
-   * streams, the keeper confirms each event without a question. A keeper calls this before it leaves. Returns undefined
-   * if no writer is connected.
+   * A keeper calls this before it leaves. It confirms what each writer has sent, and ends the writer's stream. On
+   * streams that open later, the keeper confirms each event without being asked. Resolves when all writers have
+   * received their confirmations. Returns undefined if no writer is connected.
    */
   confirmAll(): Promise<unknown> | undefined {
     this.#isClosing = true;
@@ -161,7 +162,10 @@ export class TopicServer {
     return Promise.all([...this.#writers].map(({ finish }) => finish()));
   }
 
-  /** Fails all streams, and refuses new ones. Otherwise a reader would take the closed log for the topic's end. */
+  /**
+   * Fails all streams, and refuses new streams. Otherwise a reader would mistake the closing of the log for the end of
+   * the topic.
+   */
   end(reason: MeshError): void {
     this.#endedBy = reason;
     for (const channel of this.#channels) channel.reset(reason);
@@ -191,11 +195,11 @@ export class TopicServer {
       if (hasFinished) return undefined;
       const before = mayWaitMs;
       mayWaitMs = this.#liveReaders > 0 || this.#isClosing ? 0 : MAY_WAIT_MS;
-      // If events may wait at their writer, they need not wake this node either. Only a question does.
+      // While writers may delay events, arriving events need not wake this node at once either. Only a `QUESTION` does.
       if (mayWaitMs !== before) channel.wakeOnlyFor?.(mayWaitMs === 0 ? undefined : QUESTION.readUInt32BE());
       const { position, deleted } = encodeHas(log, writer, writerHas);
       const seen = deleted === undefined ? { position, mayWaitMs } : { position, deleted, mayWaitMs };
-      // Only the first answer gets `writerHas`.
+      // Announce compression only in the first answer, which is the only call with `writerHas`.
       if (isFramed && writerHas !== undefined) Object.assign(seen, { isFramed });
       return sendSeen(channel, isCatchingUp ? { ...seen, isCatchingUp } : seen);
     };
@@ -230,7 +234,9 @@ export class TopicServer {
     try {
       await confirm(theirs);
       let refusal: unknown;
-      /** These two count the chunks that contain batches. Such chunks are stored one after the other. */
+      /**
+       * These two counters include only the chunks that contain batches. Such chunks are stored one after the other.
+       */
       let accepted = 0;
       let stored = 0;
       const answer = (chunks: number) => {
@@ -290,7 +296,7 @@ export class TopicServer {
     return seen.writerCount < MAX_WRITERS - OWN_PLACES || seen.endsOf(writer).length > 0;
   }
 
-  /** The read takes its memory and its time from `share`. With `isFramed`, it sends compressed frames. */
+  /** Serves a read, and charges its memory and time to `share`. With `isFramed`, it sends compressed frames. */
   async read(
     channel: Channel,
     body: Uint8Array,
@@ -381,10 +387,11 @@ export class TopicServer {
       }
     };
     const onSkipped = (events: readonly Span[], bytes: number) => leftOut.add(events, bytes);
-    // The keeper has to look into the batches for a reader of some keys.
+    // With a key filter, the keeper parses the batches itself, and so has to check their hashes.
     const unchecked = isUnchecked === true && key === undefined;
     const options = { live, signal, clarify, onFile, share, key, onSkipped, unchecked, beginning };
-    // Keepers get only the disk. Writers ask as keepers do, and each of their queries would download an object.
+    // Requests with `isKeeper` do not read the archive. Writers set that flag in their queries too, and each query
+    // would otherwise download an archived object.
     for await (const found of isKeeper ? log.read(position, options) : log.readHistory(position, options)) {
       if (isWanted !== undefined) await sendWanted(found, isWanted);
       else if (found.length > 0) {
@@ -393,7 +400,7 @@ export class TopicServer {
       }
     }
     if (leftOut.bytes > 0) await send([leftOut.take()]);
-    // A leaf asks only this keeper, so it would never hear of the events that this keeper has refused.
+    // Fail a leaf's read if pulls have left out unproven events. The leaf asks no other keeper, so it would not notice.
     if (request.isLeaf && !live && last !== 0) this.#replicator.checkPulls(position);
   }
 
@@ -413,7 +420,10 @@ export class TopicServer {
   }
 }
 
-/** Says how often a reader should report its progress. A leaf does so rarely, and only if the progress is shown. */
+/**
+ * Returns how often a reader should report its progress. A leaf reports rarely, and not at all if it only inspects the
+ * topic.
+ */
 function reportsWantedOf({ live, isKeeper, isLeaf, looks }: TopicRead): { takenEveryMs?: number } {
   if (!live || isKeeper || (isLeaf && looks)) return {};
   return { takenEveryMs: isLeaf ? LEAF_TAKEN_EVERY_MS : TAKEN_EVERY_MS };
@@ -435,7 +445,7 @@ function wantedBy(key: string | undefined): ((event: Uint8Array) => boolean) | u
  */
 class LeftOut {
   bytes = 0;
-  /** The events with which the reader has begun, and those that it was told of. */
+  /** The reader's initial position, plus the left-out events that were already reported to the reader. */
   readonly #told: Position;
   #events: Position;
 

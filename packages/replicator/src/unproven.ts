@@ -1,9 +1,10 @@
 /**
- * Remembers the events that one read or one pull has left out because their keeper could not prove them. A read that
- * ends fails if it still lacks such events, because its program would otherwise believe that it has the whole topic.
+ * Remembers the events that one read or one pull has left out because their keeper could not prove them authentic. A
+ * non-live read fails if it still lacks such events at its end, because its program would otherwise believe that it has
+ * the whole topic.
  *
- * Only the last such batch of each incarnation is remembered. If another keeper proves that batch, the reader sees any
- * earlier gap as `missed`.
+ * Only the last unproven batch of each incarnation is remembered. If another keeper proves that batch, any earlier
+ * events that are still missing appear in the reader's `missed` count.
  *
  * Owner: the read, or the replicator until its next pull from the keeper. Bound: `MAX_WRITERS` batches without their
  * bytes.
@@ -28,7 +29,7 @@ interface Entry extends Pick<Batch, "id" | "writer" | "incarnation" | "first" | 
 export class Unproven {
   readonly #options: UnprovenOptions;
   readonly #entries = new Map<string, Entry>();
-  /** A batch for which there was no room. It fails the read in any case. */
+  /** An unproven batch that did not fit into `#entries`. If this is set, the read always fails. */
   #overflow: Entry | undefined;
 
   constructor(options: UnprovenOptions) {
@@ -44,7 +45,7 @@ export class Unproven {
     return [...this.#entries.values()].flatMap(({ id, lacks }) => (lacks === "pass" ? id : []));
   }
 
-  /** Records those of the batches from the keeper of this name that are not among the proven ones. */
+  /** Records the batches that are not in `proven`. `keeper` is the name of the keeper that has sent them. */
   add(keeper: string, batches: readonly Batch[], proven: readonly Batch[]): void {
     const isProven = new Set(proven);
     for (const batch of batches) {

@@ -1,4 +1,4 @@
-/** Loops that read from a link, tested with a closed link. It returns null to every call, immediately. */
+/** Tests that the accept loops do not spin on a closed link, which answers every call with null at once. */
 
 import { encodeFrame, encodeHello } from "@meshwork/protocol";
 import { idOf } from "@meshwork/protocol/testing";

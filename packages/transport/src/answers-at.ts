@@ -13,7 +13,7 @@ import { ALPN_GOSSIP, ALPN_MESHWORK, CloseCode } from "./types.js";
 
 const CHECK_TIMEOUT_MS = 3_000;
 
-/** `bind` is that of the node, so that the check leaves the machine the same way. */
+/** Pass the node's own `bind` setting, so that the check uses the same network interface as the node. */
 export async function answersAt(peerId: string, address: string, bind: string | undefined): Promise<boolean> {
   const secretKey = globalThis.crypto.getRandomValues(new Uint8Array(32));
   const endpoint = await bindIrohEndpoint({ secretKey, alpns: [], bind: bind && onFreePorts(bind) });

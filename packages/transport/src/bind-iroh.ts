@@ -23,7 +23,7 @@ export async function bindIrohEndpoint(options: IrohEndpointOptions): Promise<Li
   }
   const plan = planBind(options.bind, localFamilies());
   const again = planAgain(plan, options.lastSockets ?? []);
-  // Another program may have the ports now.
+  // Try the ports of the last run first, and fall back in case another program now uses them.
   if (again !== undefined) return bindPlan(options, again).catch(() => bindPlan(options, plan));
   return bindPlan(options, plan);
 }

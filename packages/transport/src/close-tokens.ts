@@ -13,7 +13,10 @@ export function closeToken(code: number): CloseToken | "peer" {
   return TOKEN_BY_CODE.get(code) ?? "peer";
 }
 
-/** Maps any reason to a bounded set: our own tokens, `timeout`, `lost`, and `peer` for whatever another implementation sends. */
+/**
+ * Maps a close reason to one of a fixed set of tokens: our own tokens, `timeout`, `lost`, or `peer` for anything that
+ * another implementation sends.
+ */
 export function reasonToken(reason: LinkCloseReason): string {
   if (reason.by === "timeout" || reason.by === "lost") return reason.by;
   const token = closeToken(reason.code);

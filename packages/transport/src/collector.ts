@@ -6,7 +6,10 @@ export type Collect = (options?: { readonly type: "minor" | "major"; readonly ex
 
 let found: Collect | undefined;
 
-/** Node has this function only with the flag `--expose-gc`, which applies to contexts that are created afterwards. The program may have set it. */
+/**
+ * Returns V8's `gc` function. It exists only in contexts that are created while the flag `--expose-gc` is set. If the
+ * program has not set that flag, this code sets it.
+ */
 export function findCollector(): Collect {
   found ??= (runInNewContext("globalThis.gc") as Collect | undefined) ?? exposeCollector();
   return found;

@@ -31,23 +31,23 @@ import { excessOf, isTagKey, isTagValue, isTopicName, LABEL_LIMITS, tagField } f
 
 export type LoadClass = "idle" | "normal" | "high" | "full";
 
-/** What a node says of itself. Ids are 64 lower-case hex digits everywhere outside the wire. */
+/** What a node publishes about itself. Ids are 64 lower-case hex digits everywhere except on the wire. */
 export interface NodeRecord {
   readonly id: string;
-  /** Random 64-bit number of this process start, 16 hex digits. Tells a restart from a reconnect. */
+  /** A random 64-bit number that each process draws, as 16 hex digits. It distinguishes a restart from a reconnect. */
   readonly bootNonce: string;
   readonly mesh: string;
   readonly type: string;
-  /** Counter kept beside the identity file; grows with each start. */
+  /** A counter that grows each time the node starts. It is stored beside the identity file. */
   readonly generation: number;
   /** Grows with each publication within a generation. */
   readonly sequence: number;
   readonly addresses: readonly string[];
   readonly relayUrl?: string;
   readonly version: string;
-  /** The node's own clock; for display only. */
+  /** The time at which the node started, by its own clock. It is meant for display. */
   readonly startedAtMs: number;
-  /** Ids of the active view when the record was made. */
+  /** The ids of the node's gossip neighbours at the time when the record was made. */
   readonly neighbors: readonly string[];
   readonly loadClass: LoadClass;
   readonly cpuUsedCores?: number;
@@ -58,23 +58,31 @@ export interface NodeRecord {
   readonly framesReceived: number;
   readonly refreshIntervalMs: number;
   readonly status: "alive" | "leaving";
-  /** Membership credential of a mesh that demands one; opaque here, at most 1,024 bytes. */
+  /** The node's pass, if its mesh requires one. This file treats it as up to 1,024 opaque bytes. */
   readonly credential?: Uint8Array;
-  /** At most 16 short pairs that the node's program chose. */
+  /** Up to 16 short key-value pairs that the node's program has chosen. */
   readonly tags?: Readonly<Record<string, string>>;
   /** The topics that the node subscribes to. */
   readonly topics?: readonly string[];
   /** The topics whose events the node keeps. */
   readonly keeps?: readonly string[];
-  /** The node also keeps what belongs to these topics (companions.ts), and can hand out the work of groups. Earlier versions do not. */
+  /**
+   * True if the node also keeps the companions of its topics (companions.ts), and can assign events to groups. Earlier
+   * versions can do neither.
+   */
   readonly servesGroups?: boolean;
-  /** The node reads the increments of groups and named readers. Earlier versions read only whole records. */
+  /**
+   * True if the node understands incremental cursor records of groups and named readers. Earlier versions understand
+   * only complete records.
+   */
   readonly readsIncrements?: true;
-  /** The node can be the home of leaves. Each keeper of a closed mesh can, except in earlier versions. */
+  /**
+   * True if the node can be the home of leaves. Every keeper of a closed mesh can, unless it runs an earlier version.
+   */
   readonly takesLeaves?: true;
-  /** The node lets in guests of linked meshes. Earlier versions of closed meshes do not. */
+  /** True if the node admits guests from linked meshes. In a closed mesh, earlier versions admit no guests. */
   readonly admitsGuests?: true;
-  /** The relay in `relayUrl` is the node's own. */
+  /** True if the node itself runs the relay in `relayUrl`. */
   readonly servesRelay?: true;
 }
 
@@ -158,7 +166,7 @@ const RECORD = new Message({
 export function encodeRecord(record: NodeRecord): Uint8Array {
   checkLimits(record);
   const keepsAll = record.keeps?.includes(ALL_TOPICS) || undefined;
-  // Earlier versions refuse records with this name.
+  // `*` is sent as the flag `keepsAll`, because earlier versions refuse a record that lists `*` as a topic.
   const keeps = record.keeps?.filter((name) => name !== ALL_TOPICS);
   const servesGroups = record.servesGroups || undefined;
   return RECORD.encode({ ...record, keeps, keepsAll, servesGroups, tags: record.tags && Object.entries(record.tags) });
@@ -169,7 +177,7 @@ export function decodeRecord(payload: Uint8Array): NodeRecord {
   return slim(RECORD.decode(payload, RECORD_LIMITS.payloadBytes, "node record"));
 }
 
-/** Names each field, because a copy with `...` takes three times as long. */
+/** Copies the decoded fields into a compact record. It names each field, because `...` takes three times as long. */
 function slim(fields: ReturnType<typeof RECORD.read>): NodeRecord {
   const { relayUrl, cpuUsedCores, ramUsedBytes, credential, tags, topics, admitsGuests, servesRelay } = fields;
   const keeps = fields.keepsAll ? [ALL_TOPICS, ...(fields.keeps ?? [])] : fields.keeps;
@@ -180,7 +188,8 @@ function slim(fields: ReturnType<typeof RECORD.read>): NodeRecord {
     type: fields.type,
     generation: fields.generation,
     sequence: fields.sequence,
-    // `slice` returns arrays of the exact size. An array that grew by `push` reserves 17 places, and nodes keep thousands of records.
+    // `slice` returns arrays of the exact size. An array that grew by `push` reserves 17 slots, and nodes keep
+    // thousands of records.
     addresses: fields.addresses.slice(),
     ...(relayUrl === undefined ? {} : { relayUrl }),
     version: fields.version,
@@ -222,7 +231,7 @@ function checkLimits(record: NodeRecord): void {
   const excess = excessOf(record);
   if (excess !== undefined) throw tooLarge(excess);
   for (const text of [...addresses, record.relayUrl ?? "", record.version]) {
-    // These texts are ASCII, so one character is one byte.
+    // These strings are ASCII, so one character is one byte.
     if (text.length > RECORD_LIMITS.stringBytes) throw tooLarge(`a text of ${text.length} characters, at most 128`);
     printable(text, "a text of the record");
   }

@@ -1,7 +1,7 @@
 /**
  * Compares our codec with iroh-gossip 0.101.0. `testing/iroh-gossip-vectors.jsonl` holds messages that the crate's own
- * types encoded. `testing/iroh-gossip-captured.jsonl` holds what a live peer sent on its streams. `interop/` makes both
- * files, and `npm run test:interop` compares the first one with the crate again.
+ * types encoded. `testing/iroh-gossip-captured.jsonl` holds what a live peer sent on its streams. The code in
+ * `interop/` generates both files, and `npm run test:interop` checks that the crate still produces the first file.
  */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";

@@ -17,7 +17,7 @@ export interface SignedPayload {
 export const SIGNATURE_BYTES = 64;
 const SIGNED = new Message({ payload: bytes(1), signature: exactBytes(2, SIGNATURE_BYTES, "signature") });
 
-/** For signatures that count everywhere. */
+/** The default context, for signatures that cover only the domain and the payload. */
 const NO_CONTEXT: Uint8Array = new Uint8Array(0);
 
 function signatureInput(domain: string, context: Uint8Array, payload: Uint8Array): Uint8Array {
@@ -28,13 +28,16 @@ function signatureInput(domain: string, context: Uint8Array, payload: Uint8Array
   return input;
 }
 
-/** A kind of signed messages. */
+/** Describes one kind of signed message. */
 export interface SignedKind {
-  /** For errors. */
+  /** What error messages call this kind of message. */
   readonly what: string;
-  /** Part of what is signed. */
+  /** A prefix of the signed bytes, which makes the signature invalid for any other kind of message. */
   readonly domain: string;
-  /** What stands before the payload. The first byte is from 0x00 to 0x07: a protobuf tag cannot start with it, because it would have field number 0. */
+  /**
+   * The bytes that precede the payload. The first byte is from 0x00 to 0x07, so it cannot be mistaken for a protobuf
+   * tag, whose field number is never 0.
+   */
   readonly lead: readonly number[];
   readonly maxBytes: number;
 }
@@ -50,7 +53,10 @@ export function signPayload(kind: SignedKind, payload: Uint8Array, sign: Sign, c
   return { payload, signature, bytes: SIGNED.encode({ payload, signature }, kind.lead) };
 }
 
-/** Does not verify the signature. Throws only `DecodeError`. The result is a copy: a view would keep the whole network buffer in memory. */
+/**
+ * Splits a message into its payload and its signature, without verifying it. Throws only `DecodeError`. The result is a
+ * copy, because a view would keep the whole network buffer in memory.
+ */
 export function openSigned({ what, lead, maxBytes }: SignedKind, content: Uint8Array): SignedBytes {
   if (lead.some((byte, at) => content[at] !== byte)) throw new DecodeError(`not a ${what}`, 0);
   if (content.length > maxBytes) throw new DecodeError(`${what} has ${content.length} bytes, at most ${maxBytes}`);

@@ -26,12 +26,12 @@ import type { RecordVersion } from "./version-order.js";
 export const MAX_SYNC_FRAME_BYTES = 65_536;
 /** The most entries per frame, so that no frame exceeds 64 KiB. A version takes up to 50 bytes plus its field headers, an id takes 34. */
 export const MAX_IDS_PER_FRAME = 1_024;
-/** One for the links, and one for each of up to 16 linked meshes. */
+/** One serial for the links, one for each of up to 16 linked meshes, and one digest of a backbone's meshes. */
 const MAX_LINK_SERIALS = 18;
 
 /** The length of one digest of a directory (membership/directory-digest.ts). */
 export const DIGEST_BYTES = 8;
-/** 0: one digest of everything; 4: 16 buckets; 8: 256. */
+/** The number of id bits that select a bucket. The values 0, 4 and 8 result in 1, 16 and 256 buckets. */
 export type DigestBits = 0 | 4 | 8;
 
 export interface SyncVersion extends RecordVersion {
@@ -44,11 +44,11 @@ export interface SyncItem {
   readonly ageMs: number;
 }
 
-/** The first frame of each side. */
+/** The fields that each side adds to its first frame. */
 interface ShowsLinks {
-  /** What the sender has of the mesh's links (`MeshLinks.serials`). Earlier versions do not know links. */
+  /** The serials of the sender's links (`MeshLinks.serials`). Earlier versions omit this field. */
   readonly linkSerials?: readonly number[] | undefined;
-  /** What the sender has of the mesh's rules and revocations. Earlier versions know neither. */
+  /** The version of the sender's rules and revocations. Earlier versions omit this field. */
   readonly rules?: RulesVersion | undefined;
 }
 
@@ -70,7 +70,7 @@ export type SyncFrame =
       readonly bits: DigestBits;
       readonly digests: Uint8Array;
     } & ShowsLinks)
-  /** The versions that the sender holds in the buckets that differ. `last`: no more frames of this kind follow. */
+  /** The versions that the sender holds in the buckets that differ. `last` marks the final frame of this kind. */
   | {
       readonly kind: "ids";
       readonly bits: DigestBits;

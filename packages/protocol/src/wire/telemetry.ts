@@ -13,7 +13,10 @@ import { DecodeError } from "../errors.js";
 
 /** A batch of 512 spans is about 130 kB. */
 export const MAX_TELEMETRY_BATCH_BYTES = 768 * 1_024;
-/** A batch is forwarded at most once, by a node that knows the intake for a node that does not. */
+/**
+ * A batch is forwarded at most once. A node that knows no telemetry intake can send its batch through a node that knows
+ * one.
+ */
 export const MAX_TELEMETRY_HOPS = 1;
 const HEADER_BYTES = 2;
 

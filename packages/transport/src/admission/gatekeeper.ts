@@ -5,25 +5,28 @@
 import type { Hello, HelloCredential, Refusal } from "@meshwork/protocol";
 
 export interface Judgement {
-  /** Set if the peer may not connect at all. */
+  /** The reason for the refusal, if the peer may not connect at all. */
   readonly refused?: Refusal | undefined;
-  /** Topics of this node in which the peer may not take part. 64 hex digits each. */
+  /** This node's gossip topics in which the peer may not take part, each as 64 hex digits. */
   readonly deniedTopics: ReadonlySet<string>;
   /** The peer's type, if a pass for this node's own mesh proves it. */
   readonly provenType?: string | undefined;
-  /** The peer belongs to no mesh of this node, but proves to belong to a linked one. */
+  /** Set if the peer belongs to none of this node's meshes, but has proven that it belongs to a linked mesh. */
   readonly linked?: LinkedPeer | undefined;
-  /** Whether the link lets the peer call this node. When that ends, its streams may be open, and it has to connect again. */
+  /**
+   * Whether the link lets the peer call this node. If this permission is withdrawn, the connection is closed, because
+   * the peer may still have open streams.
+   */
   readonly isOffered?: boolean;
 }
 
-/** A node of a linked mesh, as that mesh's authority vouches for it. */
+/** A node of a linked mesh, as described by its pass from that mesh's authority. */
 export interface LinkedPeer {
-  /** What this node's mesh calls the other one. */
+  /** The local name of the peer's mesh. */
   readonly mesh: string;
-  /** Undefined if its pass admits any type. */
+  /** The peer's type. Undefined if the peer's pass allows any type. */
   readonly type: string | undefined;
-  /** The backbone that vouches for its mesh. Undefined if that mesh has a link of its own. */
+  /** The backbone that vouches for the peer's mesh. Undefined if that mesh is linked directly. */
   readonly via?: string;
 }
 
@@ -32,13 +35,13 @@ export interface Gatekeeper {
   judge(peerId: string, hello: Hello | undefined): Judgement;
   /** Whether this node should never dial the peer. */
   isRevoked(peerId: string): boolean;
-  /** Whether the peer is in a directory. When too many peers connect at once, strangers give way. */
+  /** Whether the peer is in a directory. When too many peers connect at once, unknown peers are dropped first. */
   isKnown(peerId: string): boolean;
   /** True if the peer's charter may be newer than that of this node. */
   mayBeNewer(credential: HelloCredential): boolean;
-  /** A charter that a peer sent after its hello. It is not verified yet. */
+  /** Receives a charter that a peer has sent after its hello. The charter has not been verified yet. */
   learnCharter(content: Uint8Array): void;
-  /** The charters to send after the own hello, in the order of its credentials. */
+  /** Returns the charters to send after this node's hello, in the order of the hello's credentials. */
   charters(): readonly Uint8Array[];
 }
 

@@ -1,4 +1,4 @@
-/** Guests on an in-process network, with a clock that the test moves. */
+/** Tests guests on an in-process network with a manual clock. */
 import { encodeFrame } from "@meshwork/protocol";
 import { idOf } from "@meshwork/protocol/testing";
 import { expect, test } from "vitest";

@@ -1,9 +1,9 @@
 /**
- * Guests: nodes without a pass, which redeem an invitation. A guest connects with a protocol of its own, sends one request
- * and gets one answer. It never exchanges hellos and never becomes a peer.
+ * Serves guests, which here are nodes without a pass that redeem an invitation. A guest connects with a separate
+ * protocol, sends one request and gets one answer. It never exchanges hellos and never becomes a peer.
  *
- * Owner: the transport. At most `maxGuests` are served at a time, and each for `guestMs`. A newer guest replaces the one that
- * has been silent longest.
+ * Owner: the transport. At most `maxGuests` are served at a time, each for at most `guestMs`. At the limit, a new guest
+ * replaces the guest that has been silent longest.
  */
 import { encodeFrame, MeshError } from "@meshwork/protocol";
 import { type Clock, withTimeout } from "../clock.js";
@@ -13,14 +13,17 @@ import type { LinkConnection, LinkEndpoint } from "../link/link.js";
 import { StreamReader } from "../streams/stream-reader.js";
 import { ALPN_ADMISSION, CloseCode, type GuestHandler } from "../types.js";
 
-/** Enough for the longest answer to `redeem`. */
+/** This size is enough for the longest answer to `redeem`. */
 const MAX_FRAME_BYTES = 12_288;
 
 export class Guests {
   readonly #clock: Clock;
   readonly #limits: TransportLimits;
   readonly #handler: () => GuestHandler | undefined;
-  /** Those that have not sent their request yet, or have been answered. The one that has been silent longest comes first. */
+  /**
+   * The guests that have not sent their request yet, or already have their answer. The guest that has been silent
+   * longest comes first.
+   */
   readonly #silent = new Set<LinkConnection>();
   #served = 0;
 
@@ -75,7 +78,7 @@ export class Guests {
   }
 }
 
-/** This node has no place for the connection. */
+/** Closes a connection for which this node has no free slot. */
 export function refuse(link: LinkConnection): void {
   link.close(CloseCode.overCapacity, closeToken(CloseCode.overCapacity));
 }

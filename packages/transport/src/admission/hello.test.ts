@@ -1,4 +1,4 @@
-/** Refusals that arrive while this end still sends its hello. */
+/** Tests refusals that arrive while this end is still sending its hello. */
 import { idOf } from "@meshwork/protocol/testing";
 import { expect, test } from "vitest";
 import { type LinkCloseReason, type LinkConnection, LinkError } from "../link/link.js";
@@ -7,7 +7,7 @@ import { ManualClock, settle } from "../testing/manual-clock.js";
 import { CloseCode } from "../types.js";
 import { exchangeHello } from "./hello.js";
 
-/** A connection that fails with `error` before it says how it ended. */
+/** Returns a connection whose operations fail with `error` before its close reason is known. */
 function failingLink(error: LinkError) {
   let end!: (reason: LinkCloseReason) => void;
   const closed = new Promise<LinkCloseReason>((resolve) => {

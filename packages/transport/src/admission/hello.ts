@@ -1,12 +1,13 @@
 /**
- * The hello exchange that opens a `/meshwork/1` connection. The dialler opens the first bidirectional stream and sends its hello
- * as the only frame. The acceptor answers with its own hello on the same stream.
+ * The hello exchange that opens a `/meshwork/1` connection. The dialler opens the first bidirectional stream and sends
+ * its hello. The acceptor answers with its own hello on the same stream.
  *
- * If a node follows the authority of a mesh, the mesh's charter follows its hello on the same stream. The reader takes it only if
- * it may be newer than its own. Each end then judges the other by the newest charter. The acceptor judges before it answers, so a
- * refused peer learns nothing.
+ * If a node's mesh has an authority, the node sends the mesh's charter after its hello. The receiver reads that charter
+ * only if it may be newer than the receiver's own charter. Each end then judges the other end by the newest charter.
+ * The acceptor judges before it answers, so a refused peer learns nothing.
  *
- * A connection whose hello is malformed is closed with `protocolViolation`. If no hello arrives in time, it is closed with `helloTimeout`.
+ * A connection whose hello is malformed is closed with `protocolViolation`. If no hello arrives in time, the connection
+ * is closed with `helloTimeout`.
  */
 import { DecodeError, decodeHello, encodeFrame, encodeHello, type Hello, MeshError } from "@meshwork/protocol";
 import { type Clock, withTimeout } from "../clock.js";
@@ -21,7 +22,9 @@ import { refusalOf, refusedBy, refusedPeer } from "./refusals.js";
 
 export interface HelloExchange {
   readonly link: LinkConnection;
-  /** Read when it is sent, because a charter of the peer may have changed it. */
+  /**
+   * Returns this node's hello. It is called right before sending, because a charter from the peer can change the hello.
+   */
   readonly own: () => Hello;
   readonly gate: Gatekeeper;
   /** Decides whether the peer may connect. */
@@ -52,7 +55,8 @@ export async function exchangeHello(exchange: HelloExchange): Promise<Greeting> 
       link.close(CloseCode.protocolViolation, closeToken(CloseCode.protocolViolation));
       throw new MeshError("MESH_E_PROTOCOL", `invalid hello from ${link.remoteId}: ${error.message}`, { cause: error });
     }
-    // The peer may have ended the connection before this end has heard why. Closing it here, too, would hide the reason.
+    // If the peer has closed the connection, its reason may not have arrived yet. Closing at this end too would hide
+    // that reason.
     const hasEnded = error instanceof LinkError && error.code === "closed";
     if (!hasEnded) link.close(CloseCode.helloTimeout, closeToken(CloseCode.helloTimeout));
     const refusal = refusalOf(await link.closed);
@@ -76,7 +80,7 @@ async function answer(exchange: HelloExchange): Promise<Greeting> {
   return greeting;
 }
 
-/** Older nodes stop reading after the hello, so the charters go out in the same write. */
+/** Sends the hello and the charters in one write, because earlier versions stop reading after the hello. */
 async function send(stream: LinkBiStream, { own, gate, counters }: HelloExchange): Promise<void> {
   const bytes = Buffer.concat([encodeHello(own()), ...gate.charters()].map(encodeFrame));
   await stream.send.write(bytes);

@@ -21,7 +21,7 @@ test("one peer may have two, and a place is free again after its hello", () => {
   expect([first, link(1), link(1)].map((each) => pending.add(each))).toEqual([true, true, false]);
   expect([refused, pending.size]).toEqual([[3], 2]);
   pending.delete(first);
-  // It was removed already.
+  // Deleting the same connection again must not free a second slot.
   pending.delete(first);
   expect([pending.add(link(1)), pending.add(link(1)), pending.size]).toEqual([true, false, 2]);
 });

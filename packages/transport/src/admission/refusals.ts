@@ -1,4 +1,4 @@
-/** Why a peer was refused: as the reason of the closed connection, and as an error. */
+/** Converts refusals between the close reason of a connection and the error that callers get. */
 import { isRefusalCode, MeshError, REFUSAL_CODE, type Refusal } from "@meshwork/protocol";
 import type { LinkCloseReason } from "../link/link.js";
 import { CloseCode } from "../types.js";
@@ -9,12 +9,12 @@ export function refusalOf({ by, code, reason }: LinkCloseReason): Refusal | unde
   return reason in REFUSAL_CODE ? (reason as Refusal) : "no-pass";
 }
 
-/** The peer refused this node. */
+/** Returns the error for a peer that has refused this node. */
 export function refusedBy(peerId: string, why: Refusal): MeshError {
   return new MeshError(REFUSAL_CODE[why], `${peerId} refused this node (${why})`);
 }
 
-/** This node refused the peer. */
+/** Returns the error for a peer that this node has refused. */
 export function refusedPeer(peerId: string, why: Refusal): MeshError {
   if (why === "other-authority") return new MeshError("MESH_E_OTHER_AUTHORITY", `${peerId} follows it`);
   return new MeshError("MESH_E_REFUSED", `${peerId} does not belong to a mesh of this node (${why})`);

@@ -29,7 +29,7 @@ export class AddressBook {
     if (valid.length === 0) return;
     const all = [...new Set([...valid, ...this.known(peerId)])];
     const merged = all.slice(0, this.#maxAddresses);
-    // A peer behind a router may have no other way in than its relay.
+    // Always keep one relay URL, because a peer behind a NAT may be reachable only through its relay.
     const relay = all.find(isRelayUrl);
     if (relay !== undefined && !merged.includes(relay)) merged[merged.length - 1] = relay;
     setNewest(this.#addresses, peerId, merged, this.#maxPeers);

@@ -14,10 +14,10 @@ import type { PeerConnection } from "./peer-connection.js";
 
 /** Options that differ between probe streams and all others. */
 export interface StreamOptions {
-  /** The counter of the connection that includes the stream. */
+  /** Which of the connection's stream counters includes this stream. */
   readonly count: "other" | "probe-in" | "probe-out";
   readonly maxFrameBytes: number;
-  /** Frames per direction; unlimited if absent. */
+  /** The maximum number of frames in each direction. By default, there is no limit. */
   readonly maxFrames?: number;
   /** Whether frames on the stream keep the connection from being idle. */
   readonly countsAsUse: boolean;
@@ -80,7 +80,8 @@ export class Channels {
     });
     const ended = this.#track(connection, 1, this.#defaults);
     const send = this.#writer(connection, stream, tag, Uint8Array.of(tag), this.#defaults, ended);
-    // Its owner then opens another one, on the new connection. If that was there before the stream, the owner has yet to write its first frame.
+    // Finish the stream when its connection is retired, so that its owner opens a new stream on the new connection. If
+    // the connection is already retired, let the owner write its first frame before that.
     const finish = () => void send.finish().catch(() => {});
     if (connection.retired) setImmediate(finish);
     else ended.whenEnded(connection.onRetired(finish));
@@ -129,7 +130,7 @@ export class Channels {
   ): StreamWriter {
     const kind = kindOfTag(tag);
     return new StreamWriter(stream, {
-      // Own streams have a prefix. They take 1,024 requests of 16 KiB at once.
+      // Only the streams that this node opens have a prefix. They allow a burst of 1,024 requests of 16 KiB.
       maxQueuedBytes: this.#limits.streamQueueBytes,
       maxBurstBytes: (prefix === undefined ? 1 : 16) * this.#limits.streamQueueBytes,
       prefix,

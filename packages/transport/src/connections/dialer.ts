@@ -1,24 +1,27 @@
 /**
- * Dials peers, one dial per peer at a time. The dialer repeats an attempt only if the peer refuses because it is busy, and for up to
- * a second. Strangers who keep a node busy can therefore delay its members, but cannot keep them out.
+ * Dials peers, one dial per peer at a time. If a peer refuses because it is busy, the dialer retries for up to a
+ * second. Strangers who keep a node busy can therefore delay its members, but cannot keep them out.
  *
- * The dialer tries `/meshwork/1` first, and `/iroh-gossip/1` if the peer refuses that protocol. A timeout is not a refusal. For
- * ids known to be foreign the order is reversed. The timeout adapts to how fast peers answer (`DialTimeout`).
+ * The dialer tries `/meshwork/1` first, and `/iroh-gossip/1` if the peer refuses that protocol. A timeout is not a
+ * refusal. The order is reversed for a peer that is known to be foreign, that is, to run another implementation. The
+ * timeout adapts to how fast peers answer (`DialTimeout`).
  *
- * A node that is just starting may refuse the first protocol and accept the second a moment later. It registers both at once, so
- * the dialer then asks for `/meshwork/1` again. Only a peer that refuses it twice is foreign.
+ * A node that is just starting may refuse the first protocol and accept the second a moment later. A node registers
+ * both protocols at once, so the dialer then tries `/meshwork/1` again. A peer counts as foreign only if it refuses
+ * that protocol twice.
  *
- * After a refusal, dials to the peer fail at once until a pause is over (`#refused`).
+ * If either side does not admit the other, further dials to the peer fail at once until a pause is over (`#refused`).
  *
- * If the peer does not answer, the dialer looks it up once (option `lookUp`) and tries again if that finds further addresses.
+ * If the peer does not answer, the dialer looks it up once (option `lookUp`) and tries again if that finds further
+ * addresses.
  *
- * A peer that restarts may have a new address. If new addresses become known during a dial, the next call starts a second dial.
- * The first connection to the peer, whichever side opened it, then resolves all waiting calls.
+ * A peer that restarts may have a new address. If new addresses become known during a dial, the next call starts a
+ * second dial. The first connection to the peer, whichever side opened it, then resolves all waiting calls.
  *
- * A dial for calls does not serve gossip, so a caller that needs gossip starts another one.
+ * A connection that was dialled with `forCalls` carries no gossip, so a caller that needs gossip starts another dial.
  *
- * Owner: the transport. A dial leaves the map when it settles, when a dial to newer addresses replaces it, or at the latest
- * after twice `dialTimeoutMaxMs` plus the look-up and the hello's limit.
+ * Owner: the transport. A dial is removed when it settles, or when a dial to newer addresses replaces it. It lasts at
+ * most twice `dialTimeoutMaxMs`, plus the timeouts of the look-up and the hello.
  */
 import { DialTimes, MeshError, setNewest } from "@meshwork/protocol";
 import { isRefusal } from "../admission/refusals.js";
@@ -32,7 +35,10 @@ import type { PeerConnection } from "./peer-connection.js";
 const BUSY_RETRY_MS = 40;
 const BUSY_LIMIT_MS = 1_000;
 
-/** A refused node may be admitted later. The pause grows no further, because whoever has just admitted the node waits for it. */
+/**
+ * The back-off after a refusal. The maximum is short, because an operator who has just admitted a node is waiting for
+ * it to connect.
+ */
 const FIRST_PAUSE_MS = 500;
 const MAX_PAUSE_MS = 15_000;
 
@@ -44,7 +50,10 @@ export interface DialerOptions {
   readonly limits: TransportLimits;
   readonly addressesOf: (peerId: string) => readonly string[];
   readonly lookUp: LookUpPeer;
-  /** A leaf asks for a quiet connection, and takes an ordinary one from an earlier version. */
+  /**
+   * True for a leaf. A leaf asks for a quiet (low-traffic) connection, and falls back to an ordinary connection if the
+   * peer runs an earlier version.
+   */
   readonly isLeaf?: boolean;
   /** Exchanges hellos and registers the connection. Rejects if that fails. */
   readonly establish: (link: LinkConnection, forCalls: boolean) => Promise<PeerConnection>;
@@ -78,9 +87,14 @@ interface Dial {
 
 export class Dialer {
   readonly #options: DialerOptions;
-  /** Ids that refused `/meshwork/1`, and until when `/iroh-gossip/1` is tried first for them. When full, the oldest leaves. */
+  /**
+   * Maps each peer that refused `/meshwork/1` to the time until which `/iroh-gossip/1` is tried first. If the map is
+   * full, the oldest entry is removed.
+   */
   readonly #foreignUntilMs = new Map<string, number>();
-  /** A peer leaves when it connects. When full, the oldest refusal leaves. */
+  /**
+   * The last refusal of each peer. An entry is removed when the peer connects, or if it is the oldest in a full map.
+   */
   readonly #refusals = new Map<string, Refusal>();
   readonly #timeout: DialTimeout;
   readonly #times = new DialTimes();
@@ -124,7 +138,7 @@ export class Dialer {
     return reached.promise;
   }
 
-  /** The peer has a connection: resolves the callers that wait for a dial. */
+  /** Call this when a peer has a new connection. It resolves the callers that wait for a dial to that peer. */
   connected(connection: PeerConnection): void {
     this.#refusals.delete(connection.peerId);
     const dial = this.#dials.get(connection.peerId);
@@ -162,7 +176,10 @@ export class Dialer {
     return this.#options.clock.now() < (this.#foreignUntilMs.get(peerId) ?? 0);
   }
 
-  /** Returns `gossip` if the peer speaks nothing else, otherwise a connection on `/meshwork/1`. */
+  /**
+   * Tries `/meshwork/1` once more, and returns that connection. Returns `gossip` if the peer refuses the protocol
+   * again.
+   */
   async #confirmForeign(target: Target, gossip: LinkConnection): Promise<LinkConnection> {
     let isForeign = false;
     try {
@@ -233,7 +250,10 @@ export class Dialer {
     });
   }
 
-  /** Each pause is twice as long as the last one, except for dials for calls, which begin only with a call. */
+  /**
+   * Pauses dials to a peer after a refusal. The pause doubles each time. It does not grow with `forCalls`, because such
+   * dials happen only when a program makes a call.
+   */
   #refused(peerId: string, error: MeshError, forCalls: boolean): void {
     const before = forCalls ? undefined : this.#refusals.get(peerId);
     const pauseMs = before === undefined ? FIRST_PAUSE_MS : Math.min(2 * before.pauseMs, MAX_PAUSE_MS);
@@ -261,7 +281,10 @@ function asMeshError(peerId: string, error: unknown): MeshError {
  */
 const DURATION_FACTOR = 3;
 const TIMEOUT_GROWTH = 1.5;
-/** How long a dial influences the timeout. A node that was frozen during a dial must not wait long for dead peers ever after. */
+/**
+ * How long a dial influences the timeout. Without this limit, one dial during which the node was frozen could lengthen
+ * the timeout for good.
+ */
 const REMEMBERED_MS = 60_000;
 
 export class DialTimeout {
@@ -286,7 +309,10 @@ export class DialTimeout {
     this.#last = { tookMs, atMs: nowMs };
   }
 
-  /** If the last dial was quick, this peer is probably dead, which says nothing about the others. The timeout then stays as it is. */
+  /**
+   * Lengthens the timeout after a dial has timed out. If the last successful dial was quick, the timeout stays as it
+   * is, because this peer is probably just dead.
+   */
   timedOut(nowMs: number): void {
     const wasQuick = this.#last !== undefined && DURATION_FACTOR * this.#last.tookMs <= this.#minMs;
     if (!wasQuick && !this.#isOutdated(nowMs)) this.#set(this.#timeoutMs * TIMEOUT_GROWTH);

@@ -1,4 +1,4 @@
-/** The registry's rules for several connections to one peer, tested with real transports on the memory network. */
+/** Tests the registry's rules for several connections to one peer, with real transports on the memory network. */
 import type { Hello } from "@meshwork/protocol";
 import { idOf, Random } from "@meshwork/protocol/testing";
 import { expect, test } from "vitest";
@@ -44,7 +44,10 @@ function pairOnClock() {
   return { clock, network, ...pairOn(network) };
 }
 
-/** Opens a second connection with the smaller id and the same boot nonce, as if that process had lost its end of the first one unnoticed. */
+/**
+ * Opens a second connection with the smaller id and the same boot nonce, as if that process had silently lost its first
+ * connection.
+ */
 function dialAgain(network: MemoryNetwork, target: Transport) {
   const twin = network.bind({ id: SMALL, alpns: [ALPN_MESHWORK] });
   return settled(dialRaw(twin, target, helloOf(1)));
@@ -140,7 +143,8 @@ test("a channel on the connection that gives way reports that it is retired", as
   expect([channel.retired, told]).toEqual([true, 1]);
   expect(b.peer(a.id)?.direction).toBe("inbound");
   await channel.send.write(Uint8Array.of(1));
-  // The channel may still finish: only the smaller id closes, and this end is the larger.
+  // The channel may still finish. Only the node with the smaller id closes a duplicate, and this node has the larger
+  // id.
   expect(b.counters.connectionsClosed.duplicate).toBe(0);
 });
 
@@ -351,7 +355,7 @@ test("nodes of a linked mesh take a quarter of the connections, so members find 
     outcomes.push(await dial(mesh));
   const members = ["mesh1", "mesh1", "mesh1", "mesh1"];
   expect(outcomes).toEqual(["acme", "acme", "overCapacity", "lima", "lima", "overCapacity", ...members]);
-  // A guest takes the place of an idle one of its own mesh.
+  // A new guest takes the slot of an idle guest from the same mesh.
   await clock.advance(6_000);
   expect([await dial("acme"), a.peer(idOf(1_001)), a.sizes().connections]).toEqual(["acme", undefined, 8]);
   const closed = a.close();

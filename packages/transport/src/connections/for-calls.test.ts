@@ -1,4 +1,4 @@
-/** Connections to nodes of other meshes, which are only called: they carry no gossip, and ask for no pass. */
+/** Tests connections that are opened only to call nodes of other meshes. They carry no gossip, and require no pass. */
 import { idOf } from "@meshwork/protocol/testing";
 import { expect, test } from "vitest";
 import { type Gatekeeper, OPEN_GATE } from "../admission/gatekeeper.js";

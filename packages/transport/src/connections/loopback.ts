@@ -1,11 +1,12 @@
 /**
- * The connection of a node to itself. Requests and messages to the node's own id take the same path as to any peer: streams, frames and
- * limits are the same, so nobody has to treat the own node differently.
+ * The connection of a node to itself. Requests and messages to the node's own id use the same streams, frames and
+ * limits as those to any peer, so callers need no special case.
  *
- * It is a pair of connections in memory, which the registry does not know. The node is therefore not its own peer: it emits no events
- * about itself and sends itself no gossip.
+ * The loopback is a pair of in-memory connections, which the registry does not know. The node is therefore not its own
+ * peer: it emits no events about itself and sends itself no gossip.
  *
- * Owner: the transport. The pair starts with the first stream and ends with `close`, or after a violation. The next stream starts a new one.
+ * Owner: the transport. The pair is created for the first stream, and ends with `close` or after a protocol violation.
+ * The next stream then creates a new pair.
  */
 import type { Clock } from "../clock.js";
 import type { TransportLimits } from "../limits.js";

@@ -21,14 +21,14 @@ const anyEdit: fc.Arbitrary<Edit> = fc.oneof(
     const from = at % (bytes.length + 1);
     return Uint8Array.from([...bytes.subarray(0, from), ...extra, ...bytes.subarray(from)]);
   }),
-  // A part of it once more, at its end: fields that come twice.
+  // Appends a copy of a part of the message, so that some fields occur twice.
   fc.tuple(place, place).map<Edit>(([at, count]) => (bytes) => {
     const from = at % (bytes.length + 1);
     return Uint8Array.from([...bytes, ...bytes.subarray(from, from + count)]);
   }),
 );
 
-/** Valid bytes after one to four edits, or two of them spliced, or noise. */
+/** Generates a valid message with one to four edits, a splice of two valid messages, or random bytes. */
 export function damaged(valid: readonly Uint8Array[]): fc.Arbitrary<Uint8Array> {
   const one = fc.constantFrom(...valid);
   const edited = fc
@@ -44,7 +44,10 @@ export function damaged(valid: readonly Uint8Array[]): fc.Arbitrary<Uint8Array> 
   );
 }
 
-/** Checks that `read` returns a value or throws a `DecodeError` for each damaged input. Both must occur. */
+/**
+ * Checks that `read` returns a value or throws a `DecodeError` for each damaged input. Each of the two outcomes must
+ * occur at least once.
+ */
 export function decodes(valid: readonly Uint8Array[], read: (bytes: Uint8Array) => void): void {
   const seen = { read: 0, refused: 0 };
   fc.assert(
