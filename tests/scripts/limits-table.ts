@@ -23,7 +23,7 @@ type Row = readonly [resource: string, forEachUser: string | number, inTotal: st
 const number = (value: number) => value.toLocaleString("en");
 const size = (bytes: number) => (bytes >= 2 ** 20 ? `${number(bytes / 2 ** 20)} MiB` : `${bytes / 2 ** 10} KiB`);
 const newest = (count: number) => `the newest ${number(count)}`;
-const FAIR = "all, until another needs some";
+const FAIR = "all, until another user needs a slot";
 
 function rowOf([name, limits]: [string, PoolLimits]): Row {
   const format = limits.isBytes ? size : number;
@@ -43,7 +43,7 @@ const OTHERS: readonly Row[] = [
   ["HTTP connections that have not shown a token", FAIR, MAX_STRANGERS],
   ["connections of nodes", TRANSPORT.maxConnectionsPerPeer, TRANSPORT.maxConnections],
   ["connections of leaves", TRANSPORT.maxConnectionsPerPeer, TRANSPORT.maxLeafConnections],
-  ["connections of nodes before the greeting", MAX_PER_PEER, TRANSPORT.maxPendingHellos],
+  ["connections of nodes that have not finished the handshake", MAX_PER_PEER, TRANSPORT.maxPendingHellos],
   ["connections that redeem a ticket", "", newest(TRANSPORT.maxGuests)],
   ["connections to `--health`", "", newest(MAX_PROBES)],
   ["connections to the console without its token", FAIR, MAX_CONNECTIONS],
@@ -55,12 +55,16 @@ const OTHERS: readonly Row[] = [
   ],
   ["connections to a relay without a proven id", FAIR, RELAY.maxUnproven],
   ["streams of one connection, in each direction", MAX_CONCURRENT_STREAMS, ""],
-  ["unfinished frames", size(TRANSPORT.peerBufferBytes), size(2 * TRANSPORT.totalBufferBytes)],
-  ["new members", `${NEWCOMERS_PER_SECOND} a second, ${number(NEWCOMER_BURST)} at once`, ""],
-  ["syncs of a mesh", FAIR, MAX_SESSIONS],
-  ["questions about a suspected member", FAIR, MAX_INBOUND],
-  ["examinations because of an obituary", "", MAX_EXAMINATIONS],
-  ["writers of one topic", "", `${number(MAX_WRITERS)}, of which others bring ${number(MAX_WRITERS - OWN_PLACES)}`],
+  ["frames that have arrived only in part", size(TRANSPORT.peerBufferBytes), size(2 * TRANSPORT.totalBufferBytes)],
+  ["new members that a peer announces", `${NEWCOMERS_PER_SECOND} a second, ${number(NEWCOMER_BURST)} at once`, ""],
+  ["running directory syncs in one mesh", FAIR, MAX_SESSIONS],
+  ["requests to check a suspected member", FAIR, MAX_INBOUND],
+  ["running checks of members that were reported dead", "", MAX_EXAMINATIONS],
+  [
+    "writers of one topic",
+    "",
+    `${number(MAX_WRITERS)}, of which ${number(OWN_PLACES)} are reserved for nodes that push their own events`,
+  ],
   ["new branches of writers in one topic", `${GROWTH.branchesPerHour} an hour, ${GROWTH.branchesAtOnce} at once`, ""],
   [
     "restarts of writers in one topic",
@@ -74,7 +78,7 @@ const OTHERS: readonly Row[] = [
     "",
     size(GROUP_BYTES.perGroup),
   ],
-  ["files in an inbox", `${INBOX_FILES.perPeer} times the largest`, `${INBOX_FILES.total} times the largest`],
+  ["bytes in an inbox", `${INBOX_FILES.perPeer} times the limit for one file`, `${INBOX_FILES.total} times that limit`],
 ];
 
 export function limitsTable(): string {

@@ -183,7 +183,7 @@ export const TESTS_OF_PROMISES: Readonly<Record<string, readonly (readonly [path
   "Tokens for one purpose": [
     ["packages/console/src/security.test.ts", "a token for telemetry sends telemetry, one for reading reads"],
   ],
-  "Odd answers": [
+  "Malformed answers": [
     ["packages/console/src/topics/topics-api.test.ts", "one odd answer takes the topics of the others from nobody"],
     ["packages/console/src/live/odd-answers.test.ts", "figures of another form are no figures"],
   ],
