@@ -64,7 +64,7 @@ export const SECTIONS = {
       setup: "In the rows about confirmations, a linked mesh appends an event and waits for the keeper. A second linked mesh causes the flood.",
       rows: [
         ["CPU time for each event, at 1,000 events a second", "% µs", "busy.microsecondsPerEvent"],
-        ["CPU time for one signature check", "% µs", "busy.microsecondsPerSignature"],
+        ["CPU time for one signature check with `node:crypto`, for comparison", "% µs", "busy.microsecondsPerSignature"],
         ["confirmation without a flood", "% ms p50, %2 ms p99", "tenants.alone.p50Ms", "tenants.alone.p99Ms"],
         ["confirmation while this keeper is flooded", "% ms p50, %2 ms p99", "tenants.flooded.p50Ms", "tenants.flooded.p99Ms"],
         ["confirmation while another keeper on the same disk is flooded", "% ms p50, %2 ms p99", "tenants.floodElsewhere.p50Ms", "tenants.floodElsewhere.p99Ms"],
