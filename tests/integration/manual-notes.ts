@@ -228,11 +228,13 @@ export const NOTES: Readonly<Record<string, Notes>> = {
         "npm run sim -- all",
         "npm run sim -- topics --first 201 --seeds 1000",
         "npm run sim -- events --first 21 --seeds 1000",
+        "npm run sim -- archive",
       ],
       [
         "fails on purpose",
         "npm run sim -- topics --seeds 50 --omit ask-before-deleting",
         "npm run sim -- events --seeds 20 --omit store-before-confirming",
+        "npm run sim -- archive --seeds 200 --omit read-overtaken",
       ],
     ],
   },
