@@ -516,7 +516,7 @@ export class TopicReader<T> {
     if (signal.aborted) stop();
     if (live) this.#streams.set(channel, keeper);
     try {
-      // While the stream was opening, a new rule may have removed this node from the topic's keepers.
+      // While the stream was opening, a new rule may have removed the peer from the topic's keepers.
       if (live && !this.#replicator.keepers.some(({ id }) => id === keeper)) return;
       if (!live) channel.end();
       const { last } = reading.beginning ?? {};
