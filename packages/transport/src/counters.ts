@@ -22,12 +22,18 @@ export class TransportCounters {
   readonly sent = perKind();
   readonly received = perKind();
   readonly connectionsOpened = { inbound: 0, outbound: 0 };
-  /** By reason. The set is bounded: the names of `CloseCode`, `timeout`, `lost` and `peer`. */
+  /**
+   * The number of closed connections by reason. The only reasons are the names of `CloseCode`, `timeout`, `lost` and
+   * `peer`.
+   */
   readonly connectionsClosed: Record<string, number> = Object.fromEntries(
     [...Object.keys(CloseCode), "timeout", "lost", "peer"].map((token) => [token, 0]),
   );
   dialsFailed = 0;
-  /** Pings that had no answer when the next one was sent. Probes do not count here: each reports its own failure. */
+  /**
+   * The number of pings that were still unanswered when the next ping was sent. Calls of `probe` are not counted,
+   * because they report their own failures.
+   */
   pingsUnanswered = 0;
   unknownTags = 0;
   /** Streams refused because the peer had too many open on one connection (probes, gossip topics). */

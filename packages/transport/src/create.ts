@@ -8,10 +8,13 @@ import { ALPN_GOSSIP, ALPN_MESHWORK } from "./types.js";
 export interface IrohTransportOptions extends Pick<TransportOptions, "hello" | "clock" | "limits" | "accepting"> {
   /** Ed25519 seed, 32 bytes. The node id derives from it. */
   readonly secretKey: Uint8Array;
-  /** `ip:port`, or one of each family, separated by a comma. Default: loopback of both families, with free ports. */
+  /**
+   * The address to bind as `ip:port`, or an IPv4 and an IPv6 address separated by a comma. Default: loopback of both
+   * families, with free ports.
+   */
   readonly bind?: string | undefined;
   readonly binding?: BindingName | undefined;
-  /** Default: `/meshwork/1` and `/iroh-gossip/1`. */
+  /** The protocols to accept. Default: `/meshwork/1` and `/iroh-gossip/1`. */
   readonly alpns?: readonly string[];
 }
 
@@ -23,7 +26,7 @@ export async function createIrohTransport(options: IrohTransportOptions): Promis
 }
 
 export interface MemoryTransportOptions extends Pick<TransportOptions, "hello" | "gate" | "limits" | "accepting"> {
-  /** 64 lower-case hex digits. */
+  /** The node id, as 64 lower-case hex digits. */
   readonly id: string;
   readonly alpns?: readonly string[];
 }

@@ -1,4 +1,7 @@
-/** Peers that break the protocol, on every tag and both ALPNs. Nothing may crash, memory must stay bounded, and violations must be counted. */
+/**
+ * Tests peers that break the protocol, on every tag and both ALPNs. Nothing may crash, memory must stay bounded, and
+ * violations must be counted.
+ */
 
 import { encodeFrame, encodeHello } from "@meshwork/protocol";
 import { idOf } from "@meshwork/protocol/testing";
@@ -282,7 +285,7 @@ test("unfinished frames are buffered only up to the peer's limit", async () => {
   const victim = victimOn(network, limits);
   const seen = collectingHandlers(victim);
   const link = await attackerOn(network, victim);
-  // 100 streams, each with 1 MB of a frame that announces 4 MB.
+  // The peer opens 100 streams. On each, it announces a frame of 4 MB and sends only 1 MB.
   const part = new Uint8Array(1 << 20);
   part.set([StreamTag.sync, 0, 0x40, 0, 0]);
   for (let i = 0; i < 100; i++) {

@@ -108,7 +108,8 @@ export class Inbound {
       return;
     }
     const stream = this.#options.channels.accepted(connection, recv, send, tag, rest);
-    // A stream that its peer has reset can still wait for its time, so QUIC's limit of streams does not bound them.
+    // Charge each stream's memory. QUIC's stream limit is not enough, because a stream that the peer has reset can
+    // still be waiting here for a time slice.
     if (stream.share.tryHold("overhead", STREAM_BYTES) === undefined) {
       stream.recv.stop(CloseCode.overCapacity);
       stream.send?.reset(CloseCode.overCapacity);

@@ -4,12 +4,15 @@ export const DEFAULT_LIMITS = {
   dialTimeoutMs: 5_000,
   /** The timeout grows up to this value while peers answer slowly (`DialTimeout`). */
   dialTimeoutMaxMs: 20_000,
-  /** Limit for both hellos together. Each end needs several turns of its event loop, and may be busy. */
+  /** The timeout for the exchange of both hellos. Each end needs several turns of its event loop, and may be busy. */
   helloTimeoutMs: 15_000,
   helloMaxBytes: 4_096,
-  /** Accepted connections whose hello is in progress. Above this, a stranger gives way (admission/pending-hellos.ts). */
+  /**
+   * The maximum number of accepted connections whose hello is in progress. At the limit, an unknown peer's connection
+   * is closed (`PendingHellos`).
+   */
   maxPendingHellos: 256,
-  /** Guests served at the same time, and how long each may take. */
+  /** The maximum number of guests that are served at the same time, and how long each guest may take. */
   maxGuests: 64,
   guestMs: 10_000,
   /** Two connections dialled from opposite ends within this time count as one simultaneous dial. */
@@ -22,7 +25,7 @@ export const DEFAULT_LIMITS = {
   maxLeafConnections: 4_096,
   /** A connection without holds is closed after this time without frames. */
   idleMs: 30_000,
-  /** The same, if a stream other than gossip and probes is open on the connection. */
+  /** Like `idleMs`, for a connection with an open stream other than gossip and probes. */
   idleWithStreamsMs: 300_000,
   /** A connection is closed if one write makes no progress for this time. */
   stallMs: 5_000,
@@ -34,16 +37,19 @@ export const DEFAULT_LIMITS = {
   maxGossipFrameBytes: 4_096,
   /** Bytes of unfinished frames that we buffer for one peer, over all its streams. */
   peerBufferBytes: 16 << 20,
-  /** The same for all peers together. */
+  /** Like `peerBufferBytes`, for all peers together. */
   totalBufferBytes: 64 << 20,
-  /** While others wait, a request with a long body may take this long to arrive. */
+  /** While other long frames wait for buffer space, a long frame may take at most this long to arrive. */
   longFrameMs: 60_000,
   /** Gossip frames and bytes that may wait for one dial. */
   dialQueueFrames: 256,
   dialQueueBytes: 256 << 10,
   /** Open gossip streams per connection, in each direction. */
   maxGossipTopics: 256,
-  /** Probe streams that a peer may have open towards us on one connection. A node needs half of it for all its peers together. */
+  /**
+   * The number of probe streams that a peer may have open on one connection. An honest node opens at most half as many
+   * to all its peers together.
+   */
   maxProbeStreams: 128,
   /** Frames per probe stream and direction. The protocol uses one; the rest is reserved for future kinds. */
   maxProbeFrames: 16,

@@ -1,4 +1,4 @@
-/** The public interface of the transport, tested on both implementations. */
+/** Tests the public interface of the transport on every implementation. */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { afterEach, describe, expect, test } from "vitest";
 import type { TransportLimits } from "./limits.js";

@@ -1,6 +1,6 @@
 /**
- * The transport: peers on top of a link. It connects the parts that accept, dial, exchange hellos, route streams and gossip
- * frames, and answer probes. The registry decides which connections stay.
+ * The transport manages peers on top of a link. It combines the parts that accept, dial, exchange hellos, route streams
+ * and gossip frames, and answer probes. The registry decides which connections stay.
  *
  * Owner: the node. `close()` takes at most 2 s and leaves no timer or handle behind.
  */
@@ -48,13 +48,13 @@ export interface TransportOptions {
   readonly gate?: Gatekeeper;
   readonly clock?: Clock;
   readonly limits?: Partial<TransportLimits>;
-  /** The streams of peers draw on these pools. Default: pools of the transport's own. */
+  /** The pools to which the streams of peers are charged. Default: the transport creates its own pools. */
   readonly shares?: Shares;
-  /** Whether a peer that is in no directory may connect from this socket address. Default: from all. */
+  /** Whether a peer that is in no directory may connect from this socket address. Default: every address is allowed. */
   readonly mayStrangerCall?: (address: string) => boolean;
   /** Finds further addresses of a peer that does not answer at the `known` ones. Never rejects. */
   readonly lookUp?: LookUpPeer;
-  /** False: inbound connections wait in the endpoint until `start()`. Default true. */
+  /** If false, inbound connections wait in the endpoint until `start()`. Default true. */
   readonly accepting?: boolean;
   /** Whether this node is a leaf, which dials quiet connections. */
   readonly isLeaf?: boolean;
@@ -64,12 +64,12 @@ export interface TransportOptions {
 const FLUSH_SETTLE_MS = 30;
 const FLUSH_LIMIT_MS = 500;
 
-/** Of `totalBufferBytes`. The rest is for frames that need no turn. */
+/** The fraction of `totalBufferBytes` that long frames may use. The rest is for frames that need no turn. */
 const LONG_FRAMES_SHARE = 3 / 4;
 
 export class Transport {
   readonly id: string;
-  /** The library that carries the connections. Undefined in memory. */
+  /** The library that carries the connections. Undefined for an in-memory transport. */
   readonly binding: LinkEndpoint["binding"];
   readonly counters = new TransportCounters();
   readonly #endpoint: LinkEndpoint;
@@ -88,7 +88,10 @@ export class Transport {
   readonly #loopback: Loopback;
   readonly #prober: Prober;
   readonly #probes: ProbeStreams;
-  /** A program calls this in the context of one of its users. The connection that this call opens also serves everybody else. */
+  /**
+   * Runs a function in the transport's own async context. A connection serves all callers, so it must not inherit the
+   * context of the call that happens to open it.
+   */
   readonly #inOwnContext = AsyncLocalStorage.snapshot();
   readonly shares: Shares;
   readonly #listeners = new Set<(event: TransportEvent) => void>();
@@ -195,7 +198,7 @@ export class Transport {
     return this.#addresses.peers();
   }
 
-  /** For peers that nobody will dial again. Other entries leave only when the address book is full. */
+  /** Forgets a peer that will not be dialled again. Other entries are removed only when the address book is full. */
   forgetAddresses(peerId: string): void {
     this.#addresses.forget(peerId);
   }
@@ -289,7 +292,10 @@ export class Transport {
     return new ConnectedPeer(connection, this.#registry.connections(connection.peerId), this.network);
   }
 
-  /** How long `connect` will probably take, judging by recent dials. 0 if the peer is connected or too few dials are known. */
+  /**
+   * Estimates from recent dials how long `connect` will take. Returns 0 if the peer is connected or too few dials are
+   * known.
+   */
   connectMs(peerId: string): number {
     return this.isConnected(peerId) ? 0 : this.#dialer.recentMs;
   }
@@ -335,7 +341,8 @@ export class Transport {
   /** Closes all connections to this peer. */
   disconnect(peerId: string, code: number): void {
     for (const connection of this.#registry.connections(peerId)) {
-      // A goodbye first delivers what is queued, such as the Disconnect frame. Every other reason closes immediately.
+      // A graceful disconnect first delivers what is queued, such as the Disconnect frame. Every other code closes
+      // immediately.
       if (code === CloseCode.disconnect) connection.drain(code, () => true);
       else connection.close(code);
     }
@@ -369,7 +376,7 @@ export class Transport {
 
   async #open<T>(peerId: string, tag: number, open: (connection: PeerConnection) => Promise<T>): Promise<T> {
     const isSelf = peerId === this.id && this.#closing === undefined;
-    // What this node wants of a peer that is in no directory can only be a call.
+    // A peer that is in no directory is not a member, so a connection to it needs to carry only calls.
     const forCalls = tag >= StreamTag.request && !this.#gate.isKnown(peerId);
     const connection = isSelf
       ? this.#inOwnContext(() => this.#loopback.connection())
@@ -455,12 +462,18 @@ export class Transport {
     return () => this.#listeners.delete(own);
   }
 
-  /** Whether a peer may take part in this topic (64 hex digits). True for the own id, false without a connection. */
+  /**
+   * Whether a peer may take part in this topic (64 hex digits). Returns true for this node's id, and false for a peer
+   * without a connection.
+   */
   mayUse(peerId: string, topic: string): boolean {
     return peerId === this.id || this.#registry.connections(peerId).some((connection) => connection.mayUse(topic));
   }
 
-  /** Judges all peers again, because a charter has changed. Closes the connections of those that lost a topic. */
+  /**
+   * Judges all peers again after a charter has changed. Closes the connections of peers that have lost access to a
+   * topic.
+   */
   judgeAgain(): void {
     for (const peerId of [...this.#registry.peerIds()]) {
       for (const connection of this.#registry.connections(peerId))
@@ -478,7 +491,7 @@ export class Transport {
     this.#endpoint.setAlpns(alpns);
   }
 
-  /** The hello for new connections. */
+  /** Sets the hello that new connections send. */
   setHello(hello: Hello): void {
     this.#hello = hello;
   }

@@ -6,12 +6,15 @@ import type { Hello, Refusal, Share } from "@meshwork/protocol";
 import type { LinkedPeer } from "./admission/gatekeeper.js";
 
 export const ALPN_MESHWORK = "/meshwork/1";
-/** Leaves speak `/meshwork/1` under this name. It makes the connection quiet: only the leaf keeps it alive, and rarely. */
+/**
+ * Leaves speak `/meshwork/1` under this name, which marks a connection as quiet. On a quiet connection, only the leaf
+ * sends keep-alives, and it sends them rarely.
+ */
 export const ALPN_LEAF = "/meshwork-leaf/1";
 /** Returns the protocol that a connection speaks. */
 export const protocolOf = ({ alpn }: { readonly alpn: string }): string => (alpn === ALPN_LEAF ? ALPN_MESHWORK : alpn);
 export const ALPN_GOSSIP = "/iroh-gossip/1";
-/** For guests: nodes without a pass that redeem an invitation (admission/guests.ts). */
+/** The protocol with which nodes without a pass redeem an invitation (admission/guests.ts). */
 export const ALPN_ADMISSION = "/meshwork-admission/1";
 
 /** First byte of every stream and datagram on `/meshwork/1`. Tags from 0x80 are free for extensions. */
@@ -40,7 +43,7 @@ export const CloseCode = {
   unknownTag: 9,
   disconnect: 10,
   stalled: 11,
-  /** The reason is a `Refusal` instead of this name. */
+  /** With this code, the close reason is a `Refusal` instead of the code's name. */
   notAdmitted: 12,
 } as const;
 
@@ -52,10 +55,10 @@ export interface PeerInfo {
   readonly hello: Hello | undefined;
   /** The peer's type, if a pass for this node's own mesh proves it. */
   readonly provenType?: string | undefined;
-  /** Set if the peer belongs to no mesh of this node, but to a linked one. */
+  /** Set if the peer belongs to a linked mesh, and to none of this node's own meshes. */
   readonly linked?: LinkedPeer | undefined;
   readonly alpn: string;
-  /** Whether one end of the connection is a leaf. Nothing may be sent on such a connection without need. */
+  /** Whether one end of the connection is a leaf. Such a connection must carry no unnecessary traffic. */
   readonly isQuiet?: boolean;
   readonly direction: "inbound" | "outbound";
   readonly path: { readonly address: string; readonly kind: "direct" | "relay" } | undefined;
@@ -82,8 +85,8 @@ export type TransportEvent =
   | { readonly kind: "pong"; readonly peerId: string; readonly rttMs: number }
   | { readonly kind: "dial-failed"; readonly peerId: string; readonly code: string }
   /**
-   * A node of a linked mesh has dialled this one and proven its mesh. It is refused if the link offers it nothing. `address`: where its connection came
-   * from. Undefined without a direct path.
+   * A node of a linked mesh has dialled this node and proven its mesh. That node is still refused if the link offers it
+   * nothing. `address` is the source of its connection, and is undefined without a direct path.
    */
   | {
       readonly kind: "guest-called";
@@ -116,7 +119,7 @@ export interface Guest {
 /** Returns the answer to a guest's request. */
 export type GuestHandler = (guest: Guest, request: Uint8Array) => Promise<Uint8Array> | Uint8Array;
 
-/** The next frame waits for the promise, if there is one. */
+/** Handles one frame. If it returns a promise, the next frame waits for that promise. */
 export type OnFrame = (frame: Uint8Array) => Promise<void> | undefined;
 
 /** Length-prefixed frames from a receive stream. */
@@ -136,7 +139,10 @@ export interface FramedReader {
 export interface FramedWriter {
   /** Resolves once QUIC has taken the frame, so awaiting it applies back-pressure. Rejects with `MESH_E_OVERLOADED` if the queue is full. */
   write(frame: Uint8Array): Promise<void>;
-  /** Like `write`, but never waits. Returns false if the queue is full. `onLost` learns why the frame does not go out, now or later. */
+  /**
+   * Like `write`, but never waits. Returns false if the queue is full. If the frame is refused now or lost later,
+   * `onLost` is called with the reason.
+   */
   tryWrite(frame: Uint8Array, onLost?: (error: Error) => void): boolean;
   /** Resolves when no frame waits any more, or when the stream has ended. */
   drained(): Promise<void>;
@@ -151,8 +157,8 @@ export interface BiChannel {
   readonly send: FramedWriter;
   readonly recv: FramedReader;
   /**
-   * True once another connection replaces the one below this channel, or once that connection has ended.
-   * Open a new channel for new work. Work in progress may finish here: the old connection closes when its streams have ended.
+   * True once this channel's connection has been replaced or has ended. Open a new channel for new work. Work in
+   * progress may finish on this channel, because a replaced connection closes only when its streams have ended.
    */
   readonly retired: boolean;
   /** Calls `listener` once when `retired` becomes true, or immediately if it already is. */

@@ -1,6 +1,6 @@
 /**
- * One connection to one peer: its open streams, when it was last used, and whether it is draining. It only keeps this
- * state; the registry decides which connection stays.
+ * The state of one connection to one peer: its open streams, when it was last used, and whether it is draining. The
+ * registry, and not this class, decides which connections stay.
  *
  * Owner: the registry, from `add` until the link's `closed` resolves.
  */
@@ -16,7 +16,7 @@ import { ALPN_LEAF, ALPN_MESHWORK, CloseCode, type PeerInfo, protocolOf } from "
 
 /** How long a draining connection without streams stays open, in addition to two round trips. */
 const EMPTY_MS = 100;
-/** How long a request may take while nothing moves on its stream. */
+/** How long a request may run without any data on its stream. */
 export const LONGEST_REQUEST_MS = 3_600_000;
 
 export class PeerConnection {
@@ -29,10 +29,10 @@ export class PeerConnection {
   readonly setUpAtMs: number;
   readonly budget: BufferBudget;
   readonly turns: Turns;
-  /** Time of the last frame in either direction. Of the probe frames, questions and notices of a node count, but pings do not. */
+  /** The time of the last frame in either direction. Probe questions and notices count, but pings do not. */
   lastUsedMs: number;
   violations = 0;
-  /** Open streams by kind. `other` ones keep the connection in use. */
+  /** The number of open streams of each kind. Only streams of the kind `other` mark the connection as in use. */
   readonly streams = { "gossip-in": 0, "gossip-out": 0, "probe-in": 0, "probe-out": 0, other: 0 };
   readonly #clock: Clock;
   readonly #limits: TransportLimits;
@@ -78,7 +78,7 @@ export class PeerConnection {
     return this.#hello;
   }
 
-  /** One side only calls the other. Gossip needs a connection of its own. */
+  /** Whether the connection was opened only for calls. Gossip then needs a separate connection. */
   get isForCalls(): boolean {
     return this.sentHello?.topics.length === 0;
   }
@@ -96,7 +96,10 @@ export class PeerConnection {
     return this.#judgement.linked;
   }
 
-  /** Applies a new judgement. A peer that lost a topic or an offer has to connect again, because streams may be open that it may no longer use. */
+  /**
+   * Applies a new judgement. If the peer has lost access to a topic or an offer, the connection is closed, because the
+   * peer may have open streams that it may no longer use.
+   */
   judgeAgain(judgement: Judgement): void {
     const { refused, deniedTopics, isOffered = false } = judgement;
     const isCut = this.#judgement.isOffered === true && !isOffered;
@@ -134,12 +137,15 @@ export class PeerConnection {
     return this.#drain !== undefined;
   }
 
-  /** When the peer's own code last sent something. */
+  /** The time at which the peer's application code last sent something. */
   get lastHeardMs(): number {
     return this.#signs.heardMs;
   }
 
-  /** When the peer last gave a sign of life. Also requests the next QUIC acknowledgement if one is due. For `leads` see `LifeSigns.look`. */
+  /**
+   * Returns the time of the peer's last sign of life. Also requests the next QUIC acknowledgement if one is due.
+   * `LifeSigns` explains `leads`.
+   */
   lifeMs(leads: boolean): number {
     const nowMs = this.#clock.now();
     const isDue = this.#signs.look(this.link.stats().receivedPackets, leads, nowMs);
@@ -148,8 +154,8 @@ export class PeerConnection {
   }
 
   /**
-   * Waits for the end of the current task, because a ping often follows a look. QUIC acknowledges that ping too, so a request
-   * beside it would only add two packets.
+   * Requests a QUIC acknowledgement at the end of the current task, unless a ping was sent by then. QUIC acknowledges
+   * the ping too, so a separate request would only add two packets.
    */
   #requestAck(): void {
     this.#wantsAck = true;
@@ -163,7 +169,7 @@ export class PeerConnection {
   }
 
   pinged(by: "datagram" | "stream"): void {
-    // A ping on a stream does not replace the request, because flow control can hold it back.
+    // A ping on a stream does not replace the acknowledgement request, because flow control can hold that ping back.
     if (by === "datagram") this.#wantsAck = false;
     this.#signs.pinged(this.#clock.now());
   }
@@ -205,15 +211,16 @@ export class PeerConnection {
     this.#retireListeners.clear();
   }
 
-  /** Uses the connection again, because the one that replaced it has ended. */
+  /** Puts a retired connection back into use, because its replacement has ended. */
   revive(): void {
     this.#stopDrain();
     this.#retired = false;
   }
 
   /**
-   * Retires the connection and closes it with `code` once its streams have ended. After `drainMs`, streams on which nothing moves do not count.
-   * Before closing it asks `mayClose`, which returns false if the replacement has ended meanwhile. The connection is then revived.
+   * Retires the connection, and closes it with `code` once its streams have ended. After `drainMs`, it no longer waits
+   * for idle streams. Before closing, it calls `mayClose`, which returns false if the replacement has ended meanwhile.
+   * The connection is then put back into use.
    */
   drain(code: number, mayClose: () => boolean): void {
     if (this.#drain !== undefined || this.closing) return;
@@ -223,7 +230,10 @@ export class PeerConnection {
     this.#streamsChanged();
   }
 
-  /** Without open streams, closes after a short delay: the peer may just have opened one, and the last bytes may not be acknowledged yet. */
+  /**
+   * Closes a draining connection shortly after its last stream has ended. The delay is needed because the peer may just
+   * have opened a stream, and the last bytes may not be acknowledged yet.
+   */
   #streamsChanged(): void {
     if (this.#drain === undefined || this.#closed) return;
     if (Object.values(this.streams).every((open) => open === 0)) {
@@ -270,7 +280,10 @@ function withoutTopics(hello: Hello, denied: ReadonlySet<string>): Hello {
   return { ...hello, topics: hello.topics.filter((topic) => !denied.has(topic)) };
 }
 
-/** What the transport tells its users about a connected peer. A class, because creating an object literal with getters takes forty times as long, and each request needs this object. */
+/**
+ * What the transport tells its users about a connected peer. This is a class because each request needs such an object,
+ * and an object literal with getters takes forty times as long to create.
+ */
 export class ConnectedPeer implements PeerInfo {
   readonly id: string;
   readonly hello: PeerInfo["hello"];
@@ -297,7 +310,7 @@ export class ConnectedPeer implements PeerInfo {
     this.#network = network;
   }
 
-  /** The call into the binding takes 12 µs, and most callers do not need it. */
+  /** This is a getter, because the call into the binding takes 12 µs, and most callers do not need the path. */
   get path(): PeerInfo["path"] {
     const path = this.#connection.link.path();
     if (path?.kind !== "relay" || this.#network === undefined) return path;

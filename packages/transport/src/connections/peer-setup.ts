@@ -34,19 +34,21 @@ export interface PeerSetupOptions {
   readonly guests: Guests;
   /** Whether a peer that is in no directory may connect from this socket address. */
   readonly mayStrangerCall: (address: string) => boolean;
-  /** All connections of a leaf are only for calls. */
+  /** Whether this node is a leaf. A leaf's connections carry only calls, and no gossip. */
   readonly isLeaf: boolean;
   readonly isClosing: () => boolean;
-  /** The connection is registered. `isNews`: the peer had no connection, or it has restarted. */
+  /**
+   * Called when a connection is registered. `isNews` is true if the peer had no connection before, or has restarted.
+   */
   readonly onAdmitted: (connection: PeerConnection, isNews: boolean) => void;
   readonly onEnded: (connection: PeerConnection, reason: string) => void;
   readonly emit: (event: TransportEvent) => void;
-  /** A peer broke the protocol during its hello, so it was never registered. */
+  /** Called if a peer breaks the protocol during its hello, before it is registered. */
   readonly onViolation: (peerId: string, what: string) => void;
 }
 
 export class PeerSetup {
-  /** A leaf counts the bytes of its connections that have ended. */
+  /** The total bytes of the connections that have ended. Only a leaf counts them. */
   closedTraffic: Traffic = { sentBytes: 0, receivedBytes: 0 };
   readonly #options: PeerSetupOptions;
   readonly #inbound: PendingHellos;
@@ -65,7 +67,7 @@ export class PeerSetup {
     return this.#inbound.size + this.#outbound;
   }
 
-  /** Must stop at the first null: a closed endpoint returns null immediately, so asking again would spin. */
+  /** The loop must stop at the first null. A closed endpoint returns null immediately, so asking again would spin. */
   async acceptLoop(): Promise<void> {
     const { endpoint, guests, isClosing } = this.#options;
     for (;;) {
@@ -84,7 +86,9 @@ export class PeerSetup {
     return path?.kind === "direct" && !mayStrangerCall(path.address) && !gate.isKnown(link.remoteId);
   }
 
-  /** A dial succeeded after its timeout. Keeps the connection only if the peer has no other. */
+  /**
+   * Handles a dial that has succeeded after its timeout. Keeps the connection only if the peer has no other connection.
+   */
   admitLate(link: LinkConnection): void {
     if (this.#options.isClosing() || this.#options.registry.current(link.remoteId) !== undefined) {
       link.close(CloseCode.duplicate, closeToken(CloseCode.duplicate));
@@ -105,7 +109,8 @@ export class PeerSetup {
       counters.countClosed(token);
       if (isLeaf) this.closedTraffic = withTrafficOf(this.closedTraffic, link);
       const refusal = refusalOf(reason);
-      // A refused call fails, and says nothing about the meshes of this node. A leaf calls only its own mesh.
+      // Report only refusals that concern this node's own membership. A refused call to another mesh simply fails. A
+      // leaf calls only its own mesh, so all of its refusals are reported.
       if (refusal !== undefined && (isLeaf || !forCalls))
         this.#options.emit({ kind: "refused", peerId: link.remoteId, why: refusal });
       if (registered !== undefined) this.#options.onEnded(registered, token);
@@ -172,7 +177,7 @@ export class PeerSetup {
 
 const withoutTopics = (hello: Hello): Hello => ({ ...hello, topics: [] });
 
-/** One that is being replaced, and its successor. */
+/** A peer may have two pending hellos: for a connection that is being replaced, and for its successor. */
 export const MAX_PER_PEER = 2;
 
 interface PendingHellosOptions {
@@ -182,14 +187,14 @@ interface PendingHellosOptions {
 }
 
 /**
- * The accepted connections whose hello has not arrived yet. When all places are taken, the connection that has been silent
- * longest gives way, unless its peer is in a directory. A flood of strangers therefore keeps nobody out.
+ * The accepted connections whose hello has not arrived yet. When all slots are taken, the oldest connection whose peer
+ * is in no directory is closed. A flood of strangers therefore keeps nobody out.
  *
- * Owner: PeerSetup. An entry leaves with its hello, with its timeout, or for a newer connection.
+ * Owner: PeerSetup. An entry is removed when its hello arrives or times out, or to make room for a newer connection.
  */
 export class PendingHellos {
   readonly #options: PendingHellosOptions;
-  /** In the order of arrival. */
+  /** The waiting connections, in the order of their arrival. */
   readonly #links = new Set<LinkConnection>();
 
   constructor(options: PendingHellosOptions) {

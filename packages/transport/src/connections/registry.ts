@@ -29,10 +29,13 @@ interface PeerEntry {
   current: PeerConnection;
 }
 
-/** `news`: the peer had no connection, or it has restarted (new boot nonce). */
+/** `news` means that the peer had no connection before, or has restarted (new boot nonce). */
 export type AddOutcome = "news" | "further" | "refused";
 
-/** Whether a hold of its peer applies to the connection. A peer that runs iroh-gossip may send on any of its connections, so all of them stay. */
+/**
+ * Whether a hold on the peer protects this connection. Normally it protects only the current connection. A peer that
+ * runs iroh-gossip may send on any of its connections, so all of them are protected.
+ */
 function isInUse(connection: PeerConnection, current: PeerConnection): boolean {
   return connection === current || current.alpn !== ALPN_MESHWORK;
 }
@@ -45,7 +48,7 @@ export class Registry {
   /** Holds outlive connections: if a held peer is dialled again, the hold still applies. Each is removed by its release function. */
   readonly #holds = new Set<{ readonly peerId: string }>();
   #count = 0;
-  /** This many of the connections are from leaves, which have a limit of their own. */
+  /** The number of connections from leaves, which have a separate limit. */
   #leafCount = 0;
   #sweep: TimerHandle | undefined;
 
@@ -60,7 +63,7 @@ export class Registry {
     return {
       peers: this.#entries.size,
       connections: this.#count,
-      /** Those that others have replaced, and that stay open for their last streams. */
+      /** Counts the connections that were replaced, but stay open until their last streams end. */
       replacedConnections: connections.filter(({ retired, streams }) => retired && streams.other > 0).length,
       leafConnections: this.#leafCount,
       holds: this.#holds.size,
@@ -77,7 +80,10 @@ export class Registry {
     return [...(this.#entries.get(peerId)?.connections ?? [])];
   }
 
-  /** The latest sign of life on the peer's open connections. Called several times a second per neighbour, so one connection has a fast path. */
+  /**
+   * Returns the time of the latest sign of life on the peer's open connections. It is called several times a second per
+   * neighbour, so the case of a single connection has a fast path.
+   */
   lastHeardMs(peerId: string): number | undefined {
     const entry = this.#entries.get(peerId);
     if (entry === undefined) return undefined;
@@ -145,7 +151,8 @@ export class Registry {
         this.#retire(drop, keep, entry, CloseCode.duplicate, this.#isSmaller(other.peerId));
         continue;
       }
-      // Close to the 2 s limit the other end may judge differently, so only the smaller id closes.
+      // Near the 2 s limit, the two ends may disagree on whether the dials were simultaneous. In that case, only the
+      // end with the smaller id closes a connection.
       const decided =
         other.direction === added.direction ||
         added.setUpAtMs - other.setUpAtMs > 2 * this.#limits.simultaneousMs ||
@@ -224,7 +231,7 @@ export class Registry {
 
   #idleLimitMs(connection: PeerConnection): number {
     if (connection.streams.other === 0) return this.#limits.idleMs;
-    // The holds of its peer are for the connection that replaced it.
+    // Holds do not protect a retired connection, so it needs a limit that lets long requests finish.
     return connection.retired ? LONGEST_REQUEST_MS : this.#limits.idleWithStreamsMs;
   }
 
@@ -237,7 +244,10 @@ export class Registry {
     }, this.#nextSweepInMs());
   }
 
-  /** Time until the first connection can be idle. Held connections count with the whole limit. */
+  /**
+   * Returns the time until the first connection can reach its idle limit, but at most `idleMs`. Held connections are
+   * skipped.
+   */
   #nextSweepInMs(): number {
     const { idleMs } = this.#limits;
     let inMs = idleMs;
@@ -262,7 +272,10 @@ export class Registry {
     }
   }
 
-  /** Undefined if there is a place for the new connection. Otherwise says which ones have taken it. */
+  /**
+   * Returns undefined if there is a slot for the new connection. Otherwise returns a test for the connections that
+   * compete for the same slots.
+   */
   #crowdOf(added: PeerConnection): ((other: PeerConnection) => boolean) | undefined {
     const { maxConnections, maxLeafConnections } = this.#limits;
     const mesh = guestMeshOf(added);
@@ -279,7 +292,10 @@ export class Registry {
     return isFull ? (other) => isFromLeaf(other) === isLeaf : undefined;
   }
 
-  /** Makes room for a new connection: closes the one of the crowd that is unused for longest, if it has no holds and no open streams. */
+  /**
+   * Makes room for a new connection. It closes the least recently used competing connection that has no holds and no
+   * open streams.
+   */
   #evictIdle(isOfCrowd: (connection: PeerConnection) => boolean): boolean {
     const held = this.#heldPeers;
     let victim: PeerConnection | undefined;
@@ -307,7 +323,7 @@ export class Registry {
 
 const isFromLeaf = ({ isQuiet, direction }: PeerConnection): boolean => isQuiet && direction === "inbound";
 
-/** The linked mesh of a node that has called this one. */
+/** Returns the peer's linked mesh, if the connection is an inbound connection from such a mesh. */
 function guestMeshOf({ direction, linked }: PeerConnection): string | undefined {
   return direction === "inbound" ? linked?.mesh : undefined;
 }

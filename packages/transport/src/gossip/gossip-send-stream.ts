@@ -26,7 +26,7 @@ export class GossipSendStream {
   readonly #stallMs: number;
   readonly #hooks: GossipSendStreamHooks;
   readonly #writer: StreamWriter;
-  /** Runs only during a write, so that an idle node does not wake up for it. */
+  /** The stall timer. It runs only during a write, so that it does not wake an idle node. */
   #deadline: TimerHandle | undefined;
 
   constructor(
@@ -62,12 +62,12 @@ export class GossipSendStream {
     this.#watch();
   }
 
-  /** A write, or the opening of the stream, has begun. Closes the connection if it makes no progress. */
+  /** Starts the stall timer for a write, or for the opening of the stream. The timer closes the connection. */
   #watch(): void {
     this.#clock.clearTimer(this.#deadline);
     const dueMs = this.#clock.now() + this.#stallMs;
     this.#deadline = this.#clock.setTimer(() => {
-      // If this node stood still, only its next turns report the writes that have finished meanwhile.
+      // A late timer means that this node has stalled. Wait again, because a finished write may not be reported yet.
       if (this.#clock.now() - dueMs >= this.#stallMs / 5) this.#watch();
       else this.connection.close(CloseCode.stalled);
     }, this.#stallMs);
@@ -77,7 +77,7 @@ export class GossipSendStream {
     return this.#writer.isWriting;
   }
 
-  /** False also while the stream is being finished. */
+  /** Whether the stream has nothing to send. A stream that is being finished does not count as idle. */
   get idle(): boolean {
     return !this.#writer.isWriting && this.#writer.queuedBytes === 0 && !this.#writer.ended;
   }
@@ -92,7 +92,7 @@ export class GossipSendStream {
     this.#writer.finish().catch(() => {});
   }
 
-  /** The connection has ended. */
+  /** Call this when the connection has ended. */
   abandon(): void {
     this.#writer.reset(CloseCode.shutdown);
   }

@@ -1,4 +1,4 @@
-/** Gossip frames between transports, and between a transport and a peer that the test controls. */
+/** Tests gossip frames between transports, and between a transport and a peer that the test controls. */
 import { idOf } from "@meshwork/protocol/testing";
 import { expect, test } from "vitest";
 import { createMemoryTransport } from "../create.js";
@@ -186,7 +186,7 @@ test("no timer runs without a write, and a node that stood still drops nobody", 
   a.sendGossip(idOf(3), TOPIC, new Uint8Array(3_000), false);
   await settle();
   expect([a.sizes().watchedQueues, clock.pendingTimers]).toEqual([1, idleTimers + 1]);
-  // The node comes to its timer long after it was due.
+  // The node stalls, so its timer fires long after it was due.
   clock.skip(10_000);
   await clock.advance(1);
   expect(a.peer(idOf(3))).toBeDefined();

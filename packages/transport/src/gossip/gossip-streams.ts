@@ -30,9 +30,11 @@ interface Waiting {
 
 export class GossipStreams {
   readonly #options: GossipStreamsOptions;
-  /** Those that take further frames, by topic. */
+  /** The send streams that still accept frames, by connection and topic. */
   readonly #sendStreams = new Map<PeerConnection, Map<string, GossipSendStream>>();
-  /** All, also finished ones that still send their queue. They remove themselves. */
+  /**
+   * All send streams, including finished streams that are still sending their queue. A stream is removed when it ends.
+   */
   readonly #unended = new Set<GossipSendStream>();
   readonly #waiting = new Map<string, { frames: Waiting[]; bytes: number }>();
   readonly #hooks: GossipSendStreamHooks;
@@ -67,7 +69,7 @@ export class GossipStreams {
   send(peerId: string, topicBytes: Uint8Array, frame: Uint8Array, final: boolean): void {
     if (topicBytes.length !== 32) throw new LinkError("invalid-argument", "a topic must have 32 bytes");
     if (frame.length >= this.#options.limits.maxGossipFrameBytes) {
-      // The peer would reset the whole stream because of this frame.
+      // Drop an oversized frame, because the peer would reset the whole stream.
       this.#options.counters.droppedFrames += 1;
       return;
     }
@@ -107,7 +109,7 @@ export class GossipStreams {
     return stream;
   }
 
-  /** A later frame for the topic opens a new stream. */
+  /** Stops using a stream. A later frame for its topic opens a new stream. */
   #retire(stream: GossipSendStream): void {
     const streams = this.#sendStreams.get(stream.connection);
     if (streams?.get(stream.topic) === stream) streams.delete(stream.topic);
@@ -139,7 +141,9 @@ export class GossipStreams {
     );
   }
 
-  /** The dial has settled. Sends the waiting frames, or drops and counts them if there is no connection. */
+  /**
+   * Call this when a dial has settled. It sends the waiting frames, or drops and counts them if there is no connection.
+   */
   flush(peerId: string): void {
     const queue = this.#waiting.get(peerId);
     if (queue === undefined) return;
@@ -178,7 +182,7 @@ export class GossipStreams {
       budget: connection.budget,
       onBytes: () => connection.heard(),
       initial,
-      // Gossip has its own account of time, so that news of members does not wait behind a busy peer's events.
+      // Gossip is charged to a separate user, so that membership updates do not wait behind a busy peer's events.
       share: this.#options.shares.open({ name: `the gossip of ${connection.peerId}` }),
     });
     try {

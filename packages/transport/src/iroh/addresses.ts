@@ -10,7 +10,7 @@ import { MeshError, parseListenAddress, type SocketAddressParts } from "@meshwor
 
 export type SocketAddress = SocketAddressParts;
 
-/** Undefined for anything but an address to listen on. */
+/** Returns undefined unless the string is a valid address to listen on. */
 export function parseSocketAddress(text: string): SocketAddress | undefined {
   const parsed = parseListenAddress(text);
   return "why" in parsed ? undefined : parsed;
@@ -26,7 +26,10 @@ export type Families = ReadonlySet<4 | 6>;
 
 const BOTH: Families = new Set([4, 6] as const);
 
-/** The families of which this machine has an address. Both if it has none at all, so that binding fails and opens no wildcard socket. */
+/**
+ * Returns the IP families in which this machine has an address. If it has no address at all, returns both families, so
+ * that binding fails instead of opening a wildcard socket.
+ */
 export function localFamilies(interfaces = networkInterfaces()): Families {
   const families = Object.values(interfaces).flatMap((entries) =>
     (entries ?? []).map(({ family }) => (family === "IPv4" ? 4 : 6)),
@@ -35,8 +38,8 @@ export function localFamilies(interfaces = networkInterfaces()): Families {
 }
 
 /**
- * The sockets for `bind`: `ip:port`, or one of each family separated by a comma. Without it: loopback of both families, with free ports.
- * Throws MESH_E_BAD_ADDRESS.
+ * Plans the sockets for `bind`, which is `ip:port`, or an IPv4 and an IPv6 address separated by a comma. The default is
+ * loopback of both families, with free ports. Throws MESH_E_BAD_ADDRESS.
  */
 export function planBind(bind: string | undefined, families: Families = BOTH): BindPlan {
   if (bind === undefined) return loopback(families);
@@ -44,7 +47,7 @@ export function planBind(bind: string | undefined, families: Families = BOTH): B
   const [first, second, ...rest] = given;
   const isPair = second !== undefined && second.family !== first?.family && rest.length === 0;
   if (first === undefined || (given.length > 1 && !isPair)) throw new MeshError("MESH_E_BAD_ADDRESS", `"${bind}"`);
-  // Of a pair, a family that the machine lacks is left out. A single address was wanted as it is.
+  // If two addresses were given, skip a family that the machine lacks. A single address is always used as given.
   const of = (family: 4 | 6) =>
     given.find((socket) => socket?.family === family && (!isPair || families.has(socket.family)));
   return { v4: of(4), v6: of(6) };
@@ -58,8 +61,9 @@ function loopback(families: Families): BindPlan {
 }
 
 /**
- * The sockets for a binding that always opens one of each family, and on every interface if it is given none. A family that is not in the plan
- * gets its loopback address, which is neither published nor dialled. If the machine has no address of a family, nothing can reach its socket.
+ * Adds a loopback address for each family that the plan lacks. This is for a binding that always opens one socket of
+ * each family, and would otherwise listen on every interface. The added address is neither published nor dialled. A
+ * family in which the machine has no address needs no such address, because nothing can reach its socket.
  */
 export function completed(sockets: readonly string[], families: Families): string[] {
   const { v4, v6 } = loopback(families);
@@ -68,7 +72,7 @@ export function completed(sockets: readonly string[], families: Families): strin
   return [...sockets, ...missing.filter((socket) => socket !== undefined).map(formatSocketAddress)];
 }
 
-/** The plan with the ports of the last run instead of free ones. Undefined if that changes nothing. */
+/** Returns the plan with each port 0 replaced by the port of the last run, or undefined if that changes nothing. */
 export function planAgain(plan: BindPlan, lastSockets: readonly string[]): BindPlan | undefined {
   const last = lastSockets.map(parseSocketAddress);
   const again = (socket: SocketAddress | undefined) => {
@@ -125,7 +129,7 @@ export function ownSockets(bound: readonly string[], interfaces = networkInterfa
   return own;
 }
 
-/** The same addresses with any free port, for an endpoint beside the one that listens there. */
+/** Replaces each port with 0, so that a second endpoint can bind the same IP addresses. */
 export function onFreePorts(bind: string): string {
   return bind.replace(/:\d+(?=\s*(,|$))/g, ":0");
 }

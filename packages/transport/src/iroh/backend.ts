@@ -1,6 +1,6 @@
 /**
- * What an implementation on iroh provides. There are two: the native library of `packages/iroh-native` (`native/`), and the npm package
- * `@number0/iroh` (this folder). Both speak the same protocol, so their nodes form one mesh.
+ * The interface of an iroh backend. There are two backends: the native library of `packages/iroh-native` (`native/`),
+ * and the npm package `@number0/iroh` (this folder). Both speak the same protocol, so their nodes can form one mesh.
  */
 import type { Clock } from "../clock.js";
 import type { LinkEndpoint } from "../link/link.js";
@@ -11,20 +11,26 @@ export interface IrohEndpointOptions {
   /** Ed25519 seed, 32 bytes. Never run two endpoints with the same key: peers pool addresses per key. */
   readonly secretKey: Uint8Array;
   readonly alpns: readonly string[];
-  /** `ip:port`, or one of each family, separated by a comma. Default: loopback of both families, with free ports. */
+  /**
+   * The address to bind as `ip:port`, or an IPv4 and an IPv6 address separated by a comma. Default: loopback of both
+   * families, with free ports.
+   */
   readonly bind?: string | undefined;
-  /** The sockets of the node's last run. Where any free port will do, the endpoint takes the same one again if it can. */
+  /** The sockets of the node's last run. If `bind` allows any free port, the endpoint tries the previous port first. */
   readonly lastSockets?: readonly string[];
   /** Whether relays can be set later. Default false: no packet of this endpoint ever goes to a relay. */
   readonly relays?: boolean;
-  /** Certificates in PEM of authorities to trust for relays, besides the public ones. Needs the native library. */
+  /** Additional CA certificates to trust for relays, in PEM format. This option needs the native library. */
   readonly relayCertificates?: readonly string[];
   /** A connection ends after this time without a packet. Default 30 s. The npm package always uses 30 s. */
   readonly idleTimeoutMs?: number;
-  /** A leaf keeps its connections alive at this interval, and they end after three missed ones. Needs the native library. */
+  /**
+   * A leaf sends keep-alives at this interval, and a connection ends after three missed keep-alives. This option needs
+   * the native library.
+   */
   readonly leafKeepAliveMs?: number | undefined;
   readonly clock?: Clock | undefined;
-  /** Default: MESH_IROH_BINDING, then `native` if it can be loaded, then `npm`. */
+  /** The backend to use. Default: MESH_IROH_BINDING, then `native` if it can be loaded, then `npm`. */
   readonly binding?: BindingName | undefined;
 }
 
@@ -33,11 +39,11 @@ export interface OpenSockets {
   readonly id: string;
   readonly sockets: readonly string[];
   close(): Promise<void>;
-  /** `bound`: the sockets that the endpoint reports. */
+  /** Starts the endpoint. `bound` lists the sockets that the endpoint will report as its addresses. */
   start(bound: readonly string[]): LinkEndpoint;
 }
 
 export interface Backend {
-  /** `sockets`: `ip:port`, at most one of each family. */
+  /** Binds the sockets, which are given as `ip:port`, with at most one socket of each IP family. */
   open(options: IrohEndpointOptions, sockets: readonly string[]): Promise<OpenSockets>;
 }

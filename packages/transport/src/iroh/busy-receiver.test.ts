@@ -1,4 +1,6 @@
-/** What arrives while JavaScript is busy or reads slowly is neither lost nor the end of the process. */
+/**
+ * Tests that data which arrives while JavaScript is busy or reads slowly is not lost, and does not crash the process.
+ */
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, describe, expect, test } from "vitest";
 import { bindIrohEndpoint } from "../bind-iroh.js";
@@ -30,7 +32,7 @@ describe.each(testedBindings())("%s", (binding) => {
     return bytes;
   }
 
-  // The last ones fill the buffer of the native library up to its end, so that the next event has no room.
+  // The larger sizes fill the native library's buffer completely, so that the next event does not fit.
   test.each([262_000, 262_096, 262_104, 262_112])(
     "a stream of %i bytes arrives during a long computation",
     async (size) => {
@@ -51,7 +53,7 @@ describe.each(testedBindings())("%s", (binding) => {
     for (let at = 0; at < size; at += 64 * KIB) await send.write(new Uint8Array(64 * KIB));
     await send.finish();
     const recv = (await far.acceptUni()) as LinkRecvStream;
-    // Everything has arrived when there are no more packets.
+    // Wait until packets stop arriving, which means that all data has arrived.
     for (let before = 0, now = 1; now < size || now > before + 4 * KIB; now = far.stats().receivedBytes) {
       before = now;
       await sleep(100);

@@ -107,7 +107,7 @@ export class IrohConnection implements LinkConnection {
     try {
       const limit = this.#native.maxDatagramSize();
       if (limit === null || bytes.length > limit) return false;
-      // With a full buffer, the binding would silently drop older datagrams. Refuse this one instead.
+      // With a full buffer, the binding would silently drop older datagrams. Refuse the new datagram instead.
       if (this.#native.datagramSendBufferSpace() < bytes.length) return false;
       this.#native.sendDatagram(toNative(bytes));
       return true;
@@ -132,7 +132,7 @@ export class IrohConnection implements LinkConnection {
   }
 
   rttMs(): number | undefined {
-    // In whole milliseconds, so 0 on loopback.
+    // The binding reports whole milliseconds, so the result is 0 on loopback.
     return this.#isClosed ? undefined : (this.#native.rtt() ?? undefined);
   }
 

@@ -33,8 +33,9 @@ const MAX_PENDING_INBOUND = 256;
 const ACCEPTING_AT_ONCE = 8;
 const CLOSE_LIMIT_MS = 1_500;
 /**
- * How often to dial a peer whose relay is dead. iroh goes on sending to that relay, up to 12 datagrams for each dial. When 64 of them wait, iroh also
- * sends nothing to the other relays any more. The native library has a repair for this (scripts/lib/patched-iroh.mjs).
+ * The minimum time between dials to a peer whose relay is dead. iroh keeps sending to that relay, up to 12 datagrams
+ * for each dial. Once 64 such datagrams are queued, iroh stops sending to all other relays too. The native library has
+ * a fix for this (scripts/lib/patched-iroh.mjs).
  */
 const DEAD_RELAY_DIAL_MS = 30_000;
 const MAX_DEAD_RELAY_DIALS = 256;
@@ -79,12 +80,12 @@ class IrohEndpoint implements LinkEndpoint {
   readonly #library: Binding;
   readonly #objects = new NativeObjects();
   readonly #bound: readonly string[];
-  /** Nobody knows the port of an endpoint that accepts nothing. */
+  /** Whether other nodes may know this endpoint's port. False for an endpoint that accepts no protocol. */
   #isKnown: boolean;
   readonly #clock: Clock;
   readonly #inbound = new AsyncQueue<LinkConnection>(MAX_PENDING_INBOUND);
   readonly #connections = new Set<IrohConnection>();
-  /** When the peers with a dead relay were dialled. The oldest leaves when it is full. */
+  /** The time of the last dial to each peer with a dead relay. If the map is full, the oldest entry is removed. */
   readonly #deadRelayDials = new Map<string, number>();
   #handshakes = 0;
   #closing: Promise<void> | undefined;
@@ -152,7 +153,7 @@ class IrohEndpoint implements LinkEndpoint {
       const connection = this.#adopt(new IrohConnection(await accepting.connect(), "inbound", this.#objects));
       if (this.#closing !== undefined || !this.#inbound.push(connection)) connection.close(0, "shutdown");
     } catch {
-      // An unknown peer's handshake failed (wrong ALPN, wrong key, or it gave up). Nobody waits for it.
+      // An unknown peer's handshake failed (wrong ALPN, wrong key, or the peer gave up). No caller needs this error.
     } finally {
       this.#handshakes -= 1;
     }
@@ -216,11 +217,14 @@ class IrohEndpoint implements LinkEndpoint {
     liveIds.delete(this.id);
   }
 
-  /** A function of its own, because a function that waits keeps the last native objects that it has used. */
+  /**
+   * This is a separate function, because a suspended async function keeps the native objects that it has used from
+   * being garbage-collected.
+   */
   async #closeNative(): Promise<void> {
     const isClosed = this.#native.close();
     await withTimeout(this.#clock, isClosed, CLOSE_LIMIT_MS, () => new Error("slow close")).catch(() => {});
-    // Afterwards a worker thread can be terminated.
+    // In a worker thread, let the pending native calls end, so that the thread can be terminated safely.
     if (!isMainThread) await new Promise((resolve) => setTimeout(resolve, PENDING_CALLS_MS));
     retained.endpoints.delete(this.#native);
   }
@@ -243,7 +247,7 @@ function loadBinding(): Promise<Binding> {
 }
 
 const EXIT_LIMIT_MS = 1_000;
-/** The pending calls end just after the endpoint is closed. */
+/** The pending native calls end within this time after the endpoint is closed. */
 const PENDING_CALLS_MS = 50;
 
 let isWatching = false;

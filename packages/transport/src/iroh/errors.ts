@@ -13,7 +13,7 @@ function textOf(error: unknown): string {
   return stack < 0 ? text : text.slice(0, stack);
 }
 
-/** How QUIC's CONNECTION_REFUSED reads. */
+/** Matches the error text of QUIC's CONNECTION_REFUSED. */
 export const BUSY = /refused to accept a new connection/;
 
 const CONNECT_FRAGMENTS: readonly (readonly [RegExp, LinkErrorCode])[] = [
@@ -46,7 +46,7 @@ export function streamError(error: unknown): LinkError {
   return new LinkError("closed", lastLine(text), { cause: error });
 }
 
-/** The innermost cause is on the last non-empty line. Removes source locations. */
+/** Returns the last non-empty line, which holds the innermost cause, without its source locations. */
 function lastLine(text: string): string {
   const lines = text.split("\n").filter((line) => line.trim() !== "");
   return (lines.at(-1) ?? "unknown failure").replace(/\s*\(\/[^)]*:\d+:\d+\)/g, "").trim();

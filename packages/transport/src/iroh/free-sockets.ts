@@ -8,7 +8,7 @@ const LIMIT_MS = 1_000;
 const PAUSE_MS = 10;
 const ROUNDS_PER_COLLECTION = 10;
 
-/** `sockets`: `ip:port`. Resolves when they can be bound again, or after a second. */
+/** Resolves when the sockets, given as `ip:port`, can be bound again, or after a second at the latest. */
 export async function untilFree(sockets: readonly string[], beforeRound = async (_round: number) => {}): Promise<void> {
   const deadlineMs = performance.now() + LIMIT_MS;
   for (let round = 0; performance.now() < deadlineMs; round++) {
@@ -19,12 +19,12 @@ export async function untilFree(sockets: readonly string[], beforeRound = async 
 }
 
 /**
- * The same for an endpoint of the npm package. Its sockets stay open until its native objects have been garbage-collected, which may take minutes.
- * So this starts a collection.
+ * Like `untilFree`, for an endpoint of the npm package. Its sockets stay open until its native objects have been
+ * garbage-collected, which may take minutes. So this function triggers a collection.
  */
 export function collectUntilFree(sockets: readonly string[]): Promise<void> {
   return untilFree(sockets, async (round) => {
-    // Objects that the last turn still referred to are left to the next collection.
+    // Repeat the collection now and then, because some objects may still have been referenced the last time.
     if (round % ROUNDS_PER_COLLECTION !== 0) return;
     await collectSoon();
     await sleep(PAUSE_MS);
@@ -37,13 +37,14 @@ let collection: Promise<void> | undefined;
 function collectSoon(): Promise<void> {
   collection ??= sleep(0).then(() => {
     collection = undefined;
-    // A collection within this call would take objects for live ones that are on the stack or have survived an earlier one.
+    // Collect asynchronously. A synchronous collection would keep objects that are on the stack, or that have survived
+    // an earlier collection.
     return findCollector()({ type: "major", execution: "async" });
   });
   return collection;
 }
 
-/** Binds the socket for a moment. */
+/** Checks whether a socket address is free by binding it for a moment. */
 function isFree(text: string): Promise<boolean> {
   const socket = parseSocketAddress(text);
   if (socket === undefined) return Promise.resolve(true);

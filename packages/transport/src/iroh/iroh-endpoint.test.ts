@@ -123,7 +123,8 @@ test("a family of which the machine has no address is neither planned nor report
   expect(plannedSockets(plan)).toEqual(["127.0.0.1:0"]);
   expect(usableSockets(plan, ["127.0.0.1:7", "[::]:8"])).toEqual(["127.0.0.1:7"]);
   expect(plannedSockets(planBind("[::1]:5", localFamilies({ lo: [loopback] })))).toEqual(["[::1]:5"]);
-  // No address at all: nothing is left out, because interfaces that come up later would make a wildcard socket reachable.
+  // Without any address, both families stay in the plan. Otherwise an interface that comes up later would expose a
+  // wildcard socket.
   expect(plannedSockets(planBind(undefined, localFamilies({})))).toEqual(["127.0.0.1:0", "[::1]:0"]);
 });
 
@@ -186,7 +187,7 @@ test("an endpoint, a connection and an unfinished stream are not garbage-collect
   const b = await bind();
   const accepted = b.accept();
   await (async () => {
-    // In a separate scope, so that no variable refers to `a`, its connection or its stream afterwards.
+    // This runs in a separate scope, so that no variable refers to `a`, its connection or its stream afterwards.
     const a = await bindIrohEndpoint({ secretKey: key(), alpns: [ALPN] });
     const out = await a.connect(b.id, b.boundAddresses(), ALPN, { timeoutMs: HANG_LIMIT_MS });
     const stream = await out.openUni();
@@ -252,7 +253,7 @@ test("every accepted datagram of a burst is sent", async () => {
   let taken = 0;
   for (let i = 0; i < 3_000; i++) if (out.sendDatagram(new Uint8Array(1_000))) taken += 1;
   expect(taken).toBeGreaterThan(100);
-  // One packet can carry several of them.
+  // Count bytes instead of packets, because one packet can carry several datagrams.
   await eventually(() => out.stats().sentBytes >= taken * 1_000);
 });
 

@@ -1,4 +1,4 @@
-/** Peers over real QUIC: simultaneous dials, and a peer in a separate process that is killed and restarted. */
+/** Tests peers over real QUIC: simultaneous dials, and a peer in a separate process that is killed and restarted. */
 import { type ChildProcessByStdio, spawn } from "node:child_process";
 import type { Readable } from "node:stream";
 import { afterEach, expect, test } from "vitest";
@@ -23,7 +23,8 @@ async function create(n: number): Promise<Transport> {
 }
 
 test("simultaneous dials over QUIC leave one connection at both ends and lose no frame", async () => {
-  // One round at a time: the replaced connection has two seconds to finish its streams, which concurrent rounds on a busy machine would exceed.
+  // The rounds run one at a time. A replaced connection has two seconds to finish its streams, and concurrent rounds on
+  // a busy machine would take longer.
   const rounds: number[] = [];
   for (let round = 0; round < 10; round++) {
     const [a, b] = [await create(2 * round + 1), await create(2 * round + 2)];

@@ -1,4 +1,4 @@
-/** Many calls at once to one peer, over real connections, which interleave their frames. */
+/** Tests many concurrent calls to one peer over real connections, on which the frames of the calls interleave. */
 import { expect, test } from "vitest";
 import { implementations } from "../testing/implementations.js";
 import { StreamTag } from "../types.js";

@@ -1,7 +1,7 @@
 /**
- * The native objects of one endpoint, by the objects that wrap them. The npm package closes the sockets of an endpoint only when all its native
- * objects have been garbage-collected, and a program may keep a stream for longer than its node. Nothing else therefore refers to a native object
- * for longer than a call, and `clear` lets go of all of them.
+ * Maps the wrappers of one endpoint to their native objects. The npm package closes an endpoint's sockets only when all
+ * its native objects have been garbage-collected, but a program may keep a stream after its node has closed. So only
+ * this map holds the native objects between calls, and `clear` releases all of them.
  *
  * Owner: the endpoint.
  */

@@ -25,7 +25,7 @@ export class IrohNetwork implements LinkNetwork {
   #aliases: ReadonlyMap<string, string> = new Map();
   #avoided: ReadonlySet<string> = new Set();
 
-  /** A leaf has no relay of its own, and still dials through the relays of others. */
+  /** A leaf has no relay of its own, but may still dial through the relays of other nodes. */
   constructor(native: NetworkCalls, isLeaf = false) {
     this.#isLeaf = isLeaf;
     this.#native = native;
@@ -46,7 +46,10 @@ export class IrohNetwork implements LinkNetwork {
     return this.#avoided.has(url);
   }
 
-  /** The URL to dial a peer's relay. Undefined while this endpoint uses no relays: it then ignores those of others, too. */
+  /**
+   * Returns the URL through which to dial a peer's relay. Returns undefined if this endpoint uses no relays, because it
+   * then ignores the relays of peers too.
+   */
   dialUrl(url: string | undefined): string | undefined {
     const usesRelays = this.#isLeaf || this.#relays.size > 0;
     return url === undefined || !usesRelays || this.isAvoided(url) ? undefined : this.localUrl(url);
@@ -58,7 +61,7 @@ export class IrohNetwork implements LinkNetwork {
   }
 
   homeRelay(): string | undefined {
-    // iroh goes on naming the last relay after its removal.
+    // Do not ask iroh if no relay is left, because it keeps reporting the last relay after its removal.
     if (this.#relays.size === 0) return undefined;
     const url = this.#native.homeRelay();
     return url === null ? undefined : this.publishedUrl(url);

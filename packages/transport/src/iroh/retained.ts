@@ -1,11 +1,12 @@
 /**
- * Strong references to all native objects in use. The npm package destroys a QUIC object when its JavaScript wrapper is garbage-collected:
- * - An endpoint takes its connections with it, and peers notice only after 35 s.
- * - A connection closes.
- * - A send stream looks like a clean end to its reader.
+ * Strong references to all native objects in use. The npm package destroys a QUIC object when its JavaScript wrapper is
+ * garbage-collected, with these effects:
+ * - A collected endpoint drops its connections, and peers notice only after 35 s.
+ * - A collected connection closes.
+ * - A collected send stream looks like a clean end to its reader.
  *
- * Owner: this module. An endpoint leaves when it is closed, and a connection when `closed()` resolves. A stream leaves when it is
- * finished, reset, stopped or read to its end, or with its connection.
+ * Owner: this module. An endpoint is removed when it is closed, and a connection when `closed()` resolves. A stream is
+ * removed when it is finished, reset, stopped or read to its end, or when its connection ends.
  */
 const endpoints = new Set<object>();
 const nativeEndpoints = new Set<object>();

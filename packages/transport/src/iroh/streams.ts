@@ -15,7 +15,10 @@ import { streamError } from "./errors.js";
 import type { NativeObjects } from "./native-objects.js";
 import { retained } from "./retained.js";
 
-/** The streams of one connection, retained until they end. When the connection has ended, none is retained any more: the binding may still hand out one. */
+/**
+ * Retains the streams of one connection until they end. The binding can still deliver a stream after the connection has
+ * ended; such a stream is not retained.
+ */
 export class HeldStreams {
   readonly #held = new Set<object>();
   #hasEnded = false;
@@ -42,7 +45,7 @@ class NativeHalf<Native extends SendStream | RecvStream> {
   readonly #objects: NativeObjects;
   readonly #held: HeldStreams;
   isBusy = false;
-  /** Why there is nothing more to read or write. `null`: the peer has finished the stream. */
+  /** The reason why nothing more can be read or written. `null` means that the peer has finished the stream. */
   ended: LinkError | null | undefined;
   #abort: (error: LinkError) => void = () => {};
 
@@ -71,7 +74,9 @@ class NativeHalf<Native extends SendStream | RecvStream> {
     }
   }
 
-  /** Makes the last call. If another one is under way, ends that and does not wait. */
+  /**
+   * Closes this half with the native call `last`. If another call is pending, it aborts that call and does not wait.
+   */
   async close(why: string, last: (native: Native) => Promise<unknown>): Promise<void> {
     if (this.ended !== undefined) return;
     const native = this.#objects.of<Native>(this);

@@ -35,11 +35,12 @@ export function checkClose(code: number, reason: string): void {
     throw new LinkError("invalid-argument", "the close reason must be ASCII with at most 64 characters");
 }
 
-/** How a method of a stream answers a mistake of its caller. */
+/** Returns the rejection with which a stream's method reports an invalid call. */
 export const refuse = (message: string): Promise<never> => Promise.reject(new LinkError("invalid-argument", message));
 
 /**
- * What has arrived on a stream, for its only reader. The bytes that arrived before the end can still be read after it.
+ * Buffers the bytes that have arrived on a stream for its single reader. Buffered bytes can still be read after the
+ * stream has ended.
  *
  * Owner: the receiving half of a stream.
  */
@@ -47,7 +48,7 @@ export class ArrivedBytes {
   readonly #onTaken: (bytes: number) => void;
   readonly #onRead: () => void;
   #chunks: Uint8Array[] = [];
-  /** What follows the chunks. `null`: the clean end. */
+  /** How the stream ends after the buffered chunks: with an error, or cleanly (`null`). */
   #end: LinkError | null | undefined;
   #reader: { readonly bytes: Deferred<Uint8Array | null>; readonly maxBytes: number } | undefined;
 
@@ -61,7 +62,7 @@ export class ArrivedBytes {
     return this.#end !== undefined;
   }
 
-  /** Not `async`, because each promise takes a part of the time of a request. */
+  /** This method is not `async`, because each extra promise makes requests measurably slower. */
   read(maxBytes: number): Promise<Uint8Array | null> {
     if (this.#reader !== undefined) return refuse("overlapping reads on one stream");
     if (!Number.isInteger(maxBytes) || maxBytes < 1 || maxBytes > 1 << 20)
@@ -85,14 +86,14 @@ export class ArrivedBytes {
     this.#serve();
   }
 
-  /** Nobody wants the bytes that are left. */
+  /** Discards the bytes that have not been read. */
   drop(): void {
     const hadChunks = this.#chunks.length > 0;
     this.#chunks = [];
     if (hadChunks && this.#end !== undefined) this.#onRead();
   }
 
-  /** Drops the bytes that are left. The reader gets the error, also if the stream has had a clean end. */
+  /** Discards the unread bytes. The reader gets the error, even if the stream had already ended cleanly. */
   fail(error: LinkError): void {
     this.drop();
     this.end(error);
@@ -112,7 +113,7 @@ export class ArrivedBytes {
     const isWhole = first.length <= reader.maxBytes;
     if (isWhole) this.#chunks.shift();
     else this.#chunks[0] = first.subarray(reader.maxBytes);
-    // A view would keep the whole chunk in memory, also after its rest was dropped.
+    // Copy a partial read. A view would keep the whole chunk in memory, even after the rest was discarded.
     const taken = isWhole ? first : new Uint8Array(first.subarray(0, reader.maxBytes));
     this.#onTaken(taken.length);
     if (this.#chunks.length === 0 && this.#end !== undefined) this.#onRead();

@@ -1,20 +1,25 @@
 /**
- * Link: the lowest layer of the transport. It has one endpoint, its connections, and their streams and datagrams.
+ * The link is the lowest layer of the transport. It consists of one endpoint, its connections, and their streams and
+ * datagrams.
  *
- * There are three implementations: `native/` (QUIC through our own library), `iroh/` (QUIC through the npm package) and `memory/` (pairs
- * inside one process, for tests). All pass `runLinkAcceptance` (`testing/acceptance.ts`), and the same code runs above both.
+ * There are three implementations: `native/` (QUIC through our own library), `iroh/` (QUIC through the npm package) and
+ * `memory/` (pairs inside one process, for tests). All pass `runLinkAcceptance` (`testing/acceptance.ts`), and the same
+ * code runs on top of each.
  *
  * Every implementation guarantees the following, so that callers need not know the quirks of the native binding:
  * - Bytes are `Uint8Array`.
  * - Calls after a close reject with `LinkError`. They never abort the process.
- * - Writes on one stream keep their order. Each must be awaited before the next, and a stream has one reader.
+ * - Writes on one stream keep their order. Each write must be awaited before the next, and a stream has one reader.
  * - Connections and streams stay alive until they are closed, even if nothing refers to them.
  */
 import type { Share } from "@meshwork/protocol";
 
 /** How and why a connection ended, as seen from the local end. */
 export interface LinkCloseReason {
-  /** `local`: we closed it. `peer`: the other end closed it with `code` and `reason`. `timeout`: it timed out. `lost`: anything else. */
+  /**
+   * `local` means that this end closed the connection, and `peer` that the other end closed it with `code` and
+   * `reason`. `timeout` means that the connection timed out, and `lost` covers every other cause.
+   */
   readonly by: "local" | "peer" | "timeout" | "lost";
   readonly code: number;
   readonly reason: string;
@@ -24,11 +29,15 @@ export interface LinkCloseReason {
 export interface LinkSendStream {
   /** True if `write` has copied the bytes when it returns, so that the caller can use its buffer again. */
   readonly copiesBytes?: boolean;
-  /** True if the stream takes another write in this turn, although the last one returned undefined. This pays only for a large one. */
+  /**
+   * True if the stream accepts another write in this turn, although the last write returned undefined. That is
+   * worthwhile only for a large write.
+   */
   readonly isReady?: boolean;
   /**
-   * Resolves when the transport has accepted the bytes (flow control applies). Splits chunks above 64 KiB. Undefined if it has accepted them already,
-   * and the next write should wait for the end of this turn of the event loop, to carry more.
+   * Resolves when the transport has accepted the bytes (flow control applies). Splits chunks above 64 KiB. Returns
+   * undefined if the bytes were accepted at once. The caller should then delay its next write until the end of this
+   * turn of the event loop, so that the write carries more data.
    */
   write(bytes: Uint8Array): Promise<void> | undefined;
   /** Clean end: the reader gets `null` after the last byte. */
@@ -39,13 +48,15 @@ export interface LinkSendStream {
 
 /** Reading half of a stream. Only one read at a time. */
 export interface LinkRecvStream {
-  /** How much to ask for at once. Absent if it makes no difference. */
+  /** The preferred size of a read. Absent if the size makes no difference. */
   readonly readBytes?: number;
   /** Up to `maxBytes` bytes, or `null` at the clean end. Rejects with `LinkError` if the stream is reset or lost. */
   read(maxBytes: number): Promise<Uint8Array | null>;
   /**
-   * Short data may wait up to 25 ms for that of other streams, unless it contains these four bytes (big-endian). To wake up for it costs more than to handle
-   * it. Undefined ends that. Absent if the link cannot gather data.
+   * Lets the link delay small amounts of data by up to 25 ms, and deliver them together with the data of other streams.
+   * That helps because a wake-up costs more than handling the data. Data that contains the four bytes of `mark`
+   * (big-endian) is delivered at once. Passing undefined turns the delay off. The method is absent if the link cannot
+   * delay data.
    */
   wakeOnlyFor?(mark: number | undefined): void;
   /** Tells the writer that nobody reads any more. Does not wait for a pending read. */
@@ -67,7 +78,10 @@ export interface LinkConnection {
   /** The next stream that the peer opened; `null` once the connection is closed. A stream becomes visible with its first byte. */
   acceptUni(): Promise<LinkRecvStream | null>;
   acceptBi(): Promise<LinkBiStream | null>;
-  /** Counts what the link reads ahead against this share, and closes it at the end. Absent if nothing is read ahead. */
+  /**
+   * Charges the bytes that the link reads ahead to this share, and closes the share when the connection ends. The
+   * method is absent if the link does not read ahead.
+   */
   countAgainst?(share: Share): void;
   /** Never blocks, and the datagram may be lost. Returns false if it is too large or the connection is closed. */
   sendDatagram(bytes: Uint8Array): boolean;
@@ -88,10 +102,10 @@ export interface LinkConnection {
     readonly receivedBytes: number;
     readonly sentPackets: number;
     readonly receivedPackets: number;
-    /** Counts how often the peer has checked a new address of this end. Only the native library tells that. */
+    /** Counts how often the peer has validated a new address of this end. Only the native library reports this. */
     readonly pathChallenges?: number | undefined;
   };
-  /** Idempotent. `reason` is a fixed ASCII token of at most 64 bytes. */
+  /** Closes the connection. Further calls do nothing. `reason` is a fixed ASCII token of at most 64 bytes. */
   close(code: number, reason: string): void;
   /** Resolves when the connection has ended for any reason. Never rejects. */
   readonly closed: Promise<LinkCloseReason>;
@@ -99,9 +113,12 @@ export interface LinkConnection {
 
 /** Relays and public addresses of an endpoint. Without them, it reaches only peers to which there is a direct path. */
 export interface LinkNetwork {
-  /** Uses these relays from now on. `aliases`: URLs that lead to this machine, and how the endpoint itself reaches them. */
+  /**
+   * Uses these relays from now on. `aliases` maps the public URL of a relay on this machine to the URL by which this
+   * endpoint reaches it.
+   */
   setRelays(urls: readonly string[], aliases?: ReadonlyMap<string, string>): Promise<void>;
-  /** These relays do not answer. Until the next call, peers are not dialled through them. */
+  /** Marks relays that do not answer. Until the next call, peers are not dialled through them. */
   avoidRelays(urls: ReadonlySet<string>): void;
   /** The relay through which peers reach this endpoint. Undefined while there is none. */
   homeRelay(): string | undefined;
@@ -118,7 +135,7 @@ export interface DialOptions {
 }
 
 export interface LinkEndpoint {
-  /** The library below it. Undefined in memory. */
+  /** The library that implements the endpoint. Undefined for an in-memory endpoint. */
   readonly binding?: "native" | "npm";
   /** Undefined if the endpoint uses neither relays nor public addresses. */
   readonly network?: LinkNetwork | undefined;
@@ -142,7 +159,7 @@ export interface LinkEndpoint {
 
 export type LinkErrorCode =
   | "refused-alpn"
-  /** The peer has as many handshakes under way as it takes. */
+  /** The peer has reached its limit of concurrent handshakes. */
   | "busy"
   | "timeout"
   | "unreachable"

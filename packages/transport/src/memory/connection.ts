@@ -38,7 +38,7 @@ export class MemoryConnection implements LinkConnection {
   /** As in QUIC, opening a stream beyond the limit waits until another one of its kind has ended. */
   readonly #uniTurns: Turns;
   readonly #biTurns: Turns;
-  // Unbounded, because the stream limit already bounds how many streams can wait.
+  // These queues need no limit, because the stream limit already bounds how many streams can wait.
   readonly #uni = new AsyncQueue<LinkRecvStream>(Number.MAX_SAFE_INTEGER);
   readonly #bi = new AsyncQueue<LinkBiStream>(Number.MAX_SAFE_INTEGER);
   readonly #datagrams = new AsyncQueue<Uint8Array>(MAX_WAITING_DATAGRAMS);
@@ -186,7 +186,7 @@ export class MemoryConnection implements LinkConnection {
     this.#carry(() => this.#other.endWith({ by: "peer", code, reason }));
   }
 
-  /** Ends only this end: the peer closed the connection, or was silent for the idle timeout. */
+  /** Closes only this end, because the peer has closed the connection or was silent for the idle timeout. */
   endWith(reason: LinkCloseReason): void {
     if (this.#end !== undefined) return;
     this.#end = reason;

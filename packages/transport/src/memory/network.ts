@@ -24,7 +24,7 @@ export interface MemoryNetworkOptions {
 }
 
 export interface MemoryEndpointOptions {
-  /** 64 lower-case hex digits. */
+  /** The node id, as 64 lower-case hex digits. */
   readonly id: string;
   readonly alpns: readonly string[];
 }

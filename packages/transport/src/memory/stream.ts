@@ -92,7 +92,9 @@ export class MemoryPipe {
     });
   }
 
-  /** Also when the connection has ended at the writer's end. */
+  /**
+   * Fails the pending write and all later writes. It is also called when the connection has ended at the writer's end.
+   */
   failWriter(error: LinkError): void {
     this.#writeEnd ??= error;
     const writing = this.#writing;

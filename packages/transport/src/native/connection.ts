@@ -21,7 +21,7 @@ import { NativeStream } from "./streams.js";
 import { UnreadBytes } from "./unread-bytes.js";
 
 const ID_BYTES = 32;
-/** Beyond this, datagrams that nobody reads are lost. */
+/** If this many datagrams are unread, further datagrams are dropped. */
 const MAX_WAITING_DATAGRAMS = 1024;
 const ENDED_BY = ["local", "peer", "timeout", "lost"] as const;
 
@@ -41,7 +41,7 @@ export class NativeConnection implements LinkConnection, Receiver {
   #local: { code: number; reason: string } | undefined;
   #final: NativeStats | null | undefined;
 
-  /** `peer`: the peer's id and the protocol. */
+  /** `peer` holds the 32 bytes of the peer's id, followed by the name of the protocol. */
   constructor(events: NativeEvents, handle: number, peer: Uint8Array, direction: "inbound" | "outbound") {
     this.#events = events;
     this.#handle = handle;
@@ -74,7 +74,7 @@ export class NativeConnection implements LinkConnection, Receiver {
     this.#events.receivers.delete(this.#handle);
     retained.connections.delete(this);
     for (const stream of [...this.#streams]) stream.onLost();
-    // The peer may have opened and finished them just before it closed the connection.
+    // Keep the streams that wait to be accepted. The peer may have finished them just before it closed the connection.
     for (const queue of [this.#bi, this.#uni]) queue.end();
     this.#datagrams.end(true);
     this.#ending.resolve(this.#closeReason(ENDED_BY[by] ?? "lost", payload));
@@ -142,7 +142,7 @@ export class NativeConnection implements LinkConnection, Receiver {
     return { sentBytes, receivedBytes, sentPackets, receivedPackets, pathChallenges };
   }
 
-  /** After the end, the last figures. */
+  /** Returns the current statistics, or the final statistics once the connection has ended. */
   #stats(): NativeStats | null {
     return this.#final === undefined ? this.#events.native.stats(this.#handle) : this.#final;
   }

@@ -23,7 +23,7 @@ export function interpreterOf(path: string): string {
   });
 }
 
-/** A file is whole if it contains its table of sections, which stands at the end. */
+/** Whether an ELF file is complete. That is the case if it contains its section table, which comes last. */
 export function isWholeElf(path: string): boolean {
   return withFile(path, (file) => {
     const { header, at, word } = headerOf(file);

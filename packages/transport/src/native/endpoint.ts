@@ -31,22 +31,30 @@ const CLOSE_LIMIT_MS = 1_500;
 const LATE_LIMIT_MS = 60_000;
 const IDLE_TIMEOUT_MS = 30_000;
 const KEEP_ALIVE_MS = 5_000;
-/** The other end of a leaf's connection sends no keep-alives. QUIC uses the shorter timeout, which is that of the leaf. */
+/**
+ * The keep-alive interval towards a leaf. It is so long that in practice only the leaf sends keep-alives. QUIC uses the
+ * shorter of the two idle timeouts, which is the leaf's.
+ */
 const HOME_KEEP_ALIVE_MS = 3_600_000;
-/** QUIC reserves memory for each stream that a peer may open, and a home has thousands of connections. */
+/**
+ * Leaves get a lower stream limit, because QUIC reserves memory for each allowed stream, and a home has thousands of
+ * connections.
+ */
 const LEAF_STREAMS = 256;
 const FOREVER_MS = 0x7fff_ffff;
-/** iroh's own value is 15 s. A connection whose direct path dies is silent for this long before it goes on through a relay. */
+/**
+ * If a direct path dies, the connection is silent for this long before it switches to a relay. iroh's default is 15 s.
+ */
 const PATH_IDLE_TIMEOUT_MS = 8_000;
 const CONNECT_FAILURES: readonly LinkErrorCode[] = ["unreachable", "timeout", "refused-alpn", "wrong-id", "closed"];
 const WINDOW_BYTES = 8 * 2 ** 20;
 
 let events: NativeEvents | undefined;
 
-/** Lets QUIC hold only this part of the usual bytes for each connection. Without the library, it does nothing. */
+/** Scales the QUIC receive window of every connection by this factor. Does nothing without the native library. */
 export const scaleNativeWindows = (scale: number): void => events?.native.setWindow?.(scale * WINDOW_BYTES);
 
-/** Gives freed memory back to the system. Without the library, it does nothing. */
+/** Returns freed memory to the operating system. Does nothing without the native library. */
 export const trimNativeMemory = (): void => events?.module.trimMemory?.();
 
 export function nativeBackend(module: NativeModule): Backend {
@@ -57,7 +65,7 @@ export function nativeBackend(module: NativeModule): Backend {
       const from = events;
       const { native } = from;
       const handle = native.bind(options.secretKey, bindOptions);
-      // The library's own thread does not keep the process running.
+      // This timer keeps the process running, which the library's own thread does not do.
       const keepAlive = setInterval(() => {}, FOREVER_MS);
       const { kind, payload } = await from.next(handle);
       if (kind !== Kind.bound) {
@@ -89,7 +97,7 @@ function bindOptionsOf(options: IrohEndpointOptions, sockets: readonly string[])
     bind: sockets,
     relays: options.relays === true,
     relayCertificates: (options.relayCertificates ?? []).flatMap(certificatesIn),
-    // Two of three may be lost.
+    // Send at least three keep-alives per idle timeout, so that two of them may be lost.
     keepAliveMs: Math.min(KEEP_ALIVE_MS, idleTimeoutMs / 3),
     idleTimeoutMs,
     pathIdleTimeoutMs: PATH_IDLE_TIMEOUT_MS,
@@ -103,7 +111,7 @@ function certificatesIn(pem: string): Uint8Array[] {
   try {
     if (texts.length > 0) return texts.map((text) => new X509Certificate(text).raw);
   } catch {
-    // Reported below.
+    // The error is thrown below.
   }
   throw new MeshError("MESH_E_BAD_OPTION", "the relay's certificate is not in PEM format");
 }
@@ -119,7 +127,7 @@ class NativeEndpoint implements LinkEndpoint, Receiver {
   readonly #closeSockets: () => Promise<void>;
   readonly #inbound = new AsyncQueue<NativeConnection>(MAX_PENDING_INBOUND);
   readonly #connections = new Set<NativeConnection>();
-  /** Rejects the dials in progress. */
+  /** For each dial in progress, the function that rejects it. */
   readonly #dials = new Map<number, (error: LinkError) => void>();
   #closing: Promise<void> | undefined;
 

@@ -13,13 +13,16 @@ import { throwLater } from "../streams/stream-handler.js";
 import { Kind, type Native, type NativeModule } from "./interface.js";
 
 const BUFFER_BYTES = 256 * 1024;
-/** If at least this much room is left in the buffer, no further event waits. */
+/** If a drain leaves at least this much of the buffer unused, the library has no further events waiting. */
 const SPARE_BYTES = 64 * 1024;
 /** After eight full buffers, other work gets its turn. */
 const ROUNDS = 8;
 /** Node delivers up to 1,000 wake-ups in a row. If the loop has not slept for this long, timers and sockets get their turn before the next one. */
 const TURN_MS = 10;
-/** The real one. If the fake timers of a program's test lost a call, no node of this thread would get events again. */
+/**
+ * Keeps the real `setImmediate`. If a program's test installed fake timers that dropped a callback, no node of this
+ * thread would ever get events again.
+ */
 const { setImmediate } = timers;
 
 /** The payload of an event is valid only during the call. */
@@ -35,18 +38,18 @@ export class NativeEvents {
   readonly #buffer = new Uint8Array(BUFFER_BYTES);
   readonly #numbers = new Uint32Array(this.#buffer.buffer);
 
-  /** How long the loop had slept in all, and when that changed or the loop had its last turn. */
+  /** The event loop's total idle time at the last check. `#turnAtMs` is when the loop last slept or had a turn. */
   #idleMs = -1;
   #turnAtMs = 0;
   #isPostponed = false;
 
-  /** `sharesLoop`: this thread may run the network itself. */
+  /** If `sharesLoop` is true, the library may do its network I/O on this thread's event loop. */
   constructor(module: NativeModule, sharesLoop = false) {
     const wake = () => this.#onWake();
     this.module = module;
     this.native = new module.Native(wake, this.#buffer);
     if (sharesLoop) this.native.shareEventLoop?.(wake);
-    // Otherwise the peers of a process that calls `process.exit()` notice only its silence.
+    // Close the connections on `process.exit()`. Otherwise peers would notice the exit only by a timeout.
     process.once("exit", () => this.native.sayFarewell());
   }
 
@@ -84,7 +87,7 @@ export class NativeEvents {
 
   #drain(): void {
     for (let round = 0; round < ROUNDS; round++) {
-      // Before anything that may throw: the library wakes this thread again only after this call.
+      // Drain before anything that may throw, because the library wakes this thread again only after this call.
       const end = this.native.drain();
       if (round === 0) this.#collectGarbage();
       this.garbage.add(end);
@@ -125,7 +128,7 @@ export class NativeEvents {
   }
 }
 
-/** Texts of the library, such as errors and addresses. */
+/** Decodes a string from the library, such as an error or an address. */
 export function textOf(payload: Uint8Array): string {
   return Buffer.from(payload.buffer, payload.byteOffset, payload.length).toString("utf8");
 }
@@ -134,16 +137,20 @@ export function numberOf(payload: Uint8Array): number {
   return new DataView(payload.buffer, payload.byteOffset).getFloat64(0, true);
 }
 
-/** Well below the steps of V8, because each received byte is copied up to twice. */
+/**
+ * The minimum traffic between two collections. It is well below V8's own threshold of 8 MB, because each received byte
+ * is copied up to twice.
+ */
 const LEAST_STEP_BYTES = 2 * 2 ** 20;
 const HEAP_PER_STEP = 32;
-/** If a step takes longer, other work triggers enough collections. */
+/** A collection is forced only if a step's bytes pass within this time. At lower rates, V8 collects often enough. */
 const FAST_MS = 1_000;
 
 /**
- * Frees the buffers of data that has passed through the node. V8 counts their memory as if it belonged to old objects, so it marks the whole heap
- * after every 8 MB, or after about a tenth of a larger heap. During a fast transfer, that takes a third of the processor time. Nearly all of these
- * buffers are young, and a collection of young objects takes a twentieth of the time.
+ * Triggers minor garbage collections to free the buffers of data that has passed through the node. V8 counts the memory
+ * of buffers as if it belonged to old objects, so it marks the whole heap after every 8 MB, or after about a tenth of a
+ * larger heap. During a fast transfer, that takes a third of the processor time. Nearly all of these buffers are young,
+ * and a minor collection takes only a twentieth as long.
  *
  * Owner: NativeEvents, one per JavaScript thread.
  */
@@ -162,7 +169,7 @@ export class YoungGarbage {
     this.#bytes += bytes;
   }
 
-  /** To be called when the buffers are no longer in use. */
+  /** Call this when the counted buffers are no longer in use. */
   collect(): void {
     if (this.#bytes < this.#stepBytes) return;
     const nowMs = performance.now();

@@ -7,13 +7,13 @@ export const INTERFACE_VERSION = 2;
 export interface NativeModule extends Partial<NativeKeys> {
   readonly INTERFACE_VERSION: number;
   readonly Native: new (wake: () => void, buffer: Uint8Array) => Native;
-  /** Gives freed memory back to the system. Earlier builds lack it. */
+  /** Returns freed memory to the operating system. Earlier builds lack this function. */
   readonly trimMemory?: () => void;
 }
 
-/** Ed25519. Earlier builds have none of it. */
+/** The library's Ed25519 keys. Earlier builds lack these classes. */
 export interface NativeKeys {
-  /** `signature` has room for 64 bytes. */
+  /** `sign` writes its result into `signature`, which must have 64 bytes. */
   readonly SigningKey: new (
     secret: Uint8Array,
   ) => { sign(message: Uint8Array, signature: Uint8Array): void };
@@ -27,7 +27,7 @@ export interface BindOptions {
   readonly alpns: readonly string[];
   readonly bind: readonly string[];
   readonly relays: boolean;
-  /** In DER. */
+  /** The additional CA certificates for relays, in DER format. */
   readonly relayCertificates: readonly Uint8Array[];
   readonly keepAliveMs: number;
   readonly idleTimeoutMs: number;
@@ -45,9 +45,12 @@ export interface NativeStats extends ReturnType<LinkConnection["stats"]> {
 
 export interface Native {
   drain(): number;
-  /** Lets this thread run the network while short messages follow each other quickly. It has an effect only on Linux. Earlier builds lack it. */
+  /**
+   * Lets this thread do the network I/O while short messages follow each other quickly. It has an effect only on Linux.
+   * Earlier builds lack this method.
+   */
   shareEventLoop?(wake: () => void): void;
-  /** How often it has done so, and how often its loop has polled for an answer. */
+  /** Returns how often this thread has done the network I/O, and how often its event loop has polled for an answer. */
   borrowing?(): { readonly turns: number; readonly polls: number };
   /** Closes all connections before the process exits. */
   sayFarewell(): void;
@@ -68,19 +71,25 @@ export interface Native {
   setWindow?(bytes: number): void;
   stats(connection: number): NativeStats | null;
   write(stream: number, data: Uint8Array): number;
-  /** `finished` or `writeFailed` follows. */
+  /** Finishes a stream. The library answers with the event `finished` or `writeFailed`. */
   finish(stream: number): void;
   reset(stream: number, code: number): void;
   stop(stream: number, code: number): void;
   consumed(stream: number, count: number): void;
-  /** Nobody reads what has arrived, so the library may hold back only this stream. Undone by `consumed`. */
+  /**
+   * Reports that nobody reads this stream now, so that the library keeps it from blocking the other streams. `consumed`
+   * undoes this.
+   */
   unread(stream: number): void;
-  /** Earlier builds lack it. */
+  /** Implements `LinkRecvStream.wakeOnlyFor`. Earlier builds lack this method. */
   wakeOnlyFor?(stream: number, mark: number | undefined): void;
   release(stream: number): void;
 }
 
-/** Answers of `write`. Any other is the code with which the peer stopped the stream, or -1 if the stream is lost. */
+/**
+ * The results of `write`. Any other result is the code with which the peer stopped the stream, or -1 if the stream is
+ * lost.
+ */
 export const WriteAnswer = { written: -2, blocked: -3 } as const;
 
 export const Kind = {

@@ -1,7 +1,10 @@
 import type { NativeKeys } from "./interface.js";
 import { bindingSetting, findNativeModule } from "./load.js";
 
-/** Keys of the native library, which sign and verify in less than half of the time of Node's own. Undefined without it. */
+/**
+ * Returns the native library's key classes, which sign and verify more than twice as fast as Node's. Returns undefined
+ * if the library is not in use.
+ */
 export function findNativeKeys(): NativeKeys | undefined {
   if (bindingSetting()?.name === "npm") return undefined;
   const found = findNativeModule();

@@ -1,6 +1,7 @@
 /**
- * Finds the native library: the file in MESH_IROH_BINDING, the one that comes with meshwork, otherwise the package for this platform. A file that
- * does not fit, for example one of another version, causes one line on standard error and is left out.
+ * Finds the native library. It uses the file named in MESH_IROH_BINDING, or else the library that comes with meshwork,
+ * or else the package for this platform. An unusable file, such as a library of another version, is skipped with one
+ * line on standard error.
  */
 import { existsSync } from "node:fs";
 import { dirname, join, resolve } from "node:path";
@@ -8,17 +9,20 @@ import { interpreterOf, isWholeElf } from "./elf.js";
 import { INTERFACE_VERSION, type NativeModule } from "./interface.js";
 
 const LIBRARIES = join("packages", "iroh-native", "dist");
-/** Beside this file, or beside the program's bundle. */
+/** The directory of this file, or of the program's bundle if the code is bundled. */
 const HERE = import.meta.dirname ?? __dirname;
 
-/** No such package or file, or a package without the library. */
+/** These error codes mean that the package or file does not exist, or that the package lacks the library. */
 const MISSING = new Set<unknown>(["MODULE_NOT_FOUND", "ERR_PACKAGE_PATH_NOT_EXPORTED"]);
 
 export type Found = { readonly module: NativeModule } | { readonly failure: string | undefined };
 
 let found: Found | undefined;
 
-/** The answer is the same for the whole life of the process. `failure`: why a file that exists cannot be used. */
+/**
+ * Loads the library, and caches the result for the life of the process. `failure` says why an existing file is
+ * unusable.
+ */
 export function findNativeModule(): Found {
   found ??= firstUsable(candidates(), loadLibrary);
   return found;
@@ -39,21 +43,21 @@ function candidates(): string[] {
   for (let directory = HERE; directory !== dirname(directory); directory = dirname(directory)) {
     if (isReadable(join(directory, library))) return [join(directory, library), `meshwork-iroh-${platform}`];
   }
-  // A bundle of a program is outside of the package.
+  // Fall back to package names, because a program's bundle lies outside the meshwork package.
   return [`meshwork/native/${platform}`, `meshwork-iroh-${platform}`];
 }
 
-/** The C library that a Linux executable needs: the interpreter that starts it belongs to that library. */
+/** Returns the C library that a Linux executable uses, judging by the name of its ELF interpreter. */
 export function libcOf(executable: string): "gnu" | "musl" {
   try {
     return interpreterOf(executable).includes("/ld-musl-") ? "musl" : "gnu";
   } catch {
-    // Node's permission model can forbid it.
+    // Node's permission model can forbid reading the executable.
     return "gnu";
   }
 }
 
-/** Node's permission model can forbid a look outside the program's own directory, and `existsSync` then throws. */
+/** Like `existsSync`, but returns false instead of throwing if Node's permission model forbids access to the path. */
 function isReadable(path: string): boolean {
   try {
     return existsSync(path);
@@ -64,10 +68,10 @@ function isReadable(path: string): boolean {
 
 /** Throws an error with a code in `MISSING` if there is no such file or package. */
 export function loadLibrary(name: string): unknown {
-  // webpack replaces an imported `createRequire` by nothing.
+  // Get `createRequire` at run time, because webpack removes an imported `createRequire`.
   const require = process.getBuiltinModule("node:module").createRequire(join(HERE, "any.js"));
   const file = require.resolve(name);
-  // The system's loader kills the process if the end of a library is missing.
+  // Check the file first, because the system's loader kills the process if a library is truncated.
   if (process.platform === "linux" && !isWholeElf(file)) throw new Error("the file is incomplete");
   return require(file);
 }

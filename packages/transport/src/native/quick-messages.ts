@@ -1,4 +1,4 @@
-/** Whether JavaScript's thread may run the network itself (docs/how-to/install.md). */
+/** Whether the native library may do its network I/O on JavaScript's thread (docs/how-to/install.md). */
 import { MeshError, readSwitch } from "@meshwork/protocol";
 
 export function sharesEventLoop(): boolean {
@@ -6,6 +6,6 @@ export function sharesEventLoop(): boolean {
   const isOn = readSwitch(setting);
   if (isOn === undefined)
     throw new MeshError("MESH_E_BAD_OPTION", `MESH_QUICK_MESSAGES is ${JSON.stringify(setting)}; it must be on or off`);
-  // These only imitate libuv.
+  // The feature needs the real libuv, which Bun and Deno only imitate.
   return isOn && process.versions.bun === undefined && process.versions.deno === undefined;
 }

@@ -1,8 +1,9 @@
 /**
- * Streams of the native library. It takes bytes without copying them into arrays, and usually at once, without waiting.
+ * Streams of the native library. The library accepts bytes without converting them to arrays, and usually without
+ * waiting.
  *
- * A stream is released when both halves have ended: the sending one is finished, reset or stopped, the receiving one is read to its end or
- * stopped. The end of the connection releases all its streams.
+ * A stream is released when both halves have ended. The sending half ends when it is finished, reset or stopped. The
+ * receiving half ends when it is read to its end or stopped. The end of the connection releases all its streams.
  */
 import type { Hold } from "@meshwork/protocol";
 import { Deferred } from "../clock.js";
@@ -14,12 +15,12 @@ import { type NativeEvents, numberOf, type Receiver } from "./events.js";
 import { Kind, WriteAnswer } from "./interface.js";
 import type { UnreadBytes, UnreadStream } from "./unread-bytes.js";
 
-/** The library reads 256 KiB of a stream ahead. It learns in steps of this size what has been taken. */
+/** The library reads 256 KiB of a stream ahead. Consumed bytes are reported to the library in steps of this size. */
 const CONSUMED_STEP_BYTES = 64 * 1024;
 const READ_AHEAD_BYTES = 256 * 1024;
 /**
- * Each write into QUIC wakes the library's thread, which takes the main thread up to 0.1 ms on a busy machine. After a smaller write, the caller
- * therefore collects what follows in the same turn.
+ * After a write below this size, the caller combines its further writes of the same turn. Each write wakes the
+ * library's thread, which costs the main thread up to 0.1 ms on a busy machine.
  */
 const JOINED_BELOW_BYTES = 16 * 1024;
 const DONE = Promise.resolve();
@@ -28,14 +29,17 @@ const LOST = -1;
 export class NativeStream implements Receiver {
   readonly send: NativeSendStream;
   readonly recv: NativeRecvStream;
-  /** Resolves once the peer allows the stream. Rejects if the connection ends before. */
+  /** Resolves once the peer's stream limit allows this stream. Rejects if the connection ends first. */
   readonly opened: Promise<void>;
   readonly #events: NativeEvents;
   readonly #handle: number;
   readonly #streams: Set<NativeStream>;
   readonly #opening: Deferred | undefined;
 
-  /** `halves`: those that the stream has. `isOpen`: whether the peer allows it already. `unread` is given for a stream that the peer has opened. */
+  /**
+   * `halves` says which directions the stream has. `isOpen` is false if the stream still waits for the peer's stream
+   * limit. `unread` is set for a stream that the peer has opened.
+   */
   constructor(
     events: NativeEvents,
     handle: number,
@@ -71,7 +75,7 @@ export class NativeStream implements Receiver {
     else if (kind === Kind.opened) this.#opening?.resolve();
   }
 
-  /** The connection has ended. What has arrived before can still be read. */
+  /** Call this when the connection has ended. The bytes that have already arrived can still be read. */
   onLost(): void {
     this.#forget();
     this.#opening?.reject(writeError(LOST));
@@ -138,7 +142,7 @@ class NativeSendStream implements LinkSendStream {
     return Promise.reject(failure);
   }
 
-  /** Resolves once QUIC has all bytes. If the connection were closed before, the peer would miss them. */
+  /** Resolves once QUIC has all bytes. If the connection were closed earlier, the peer would miss some of them. */
   async finish(): Promise<void> {
     if (this.#ended !== undefined) return;
     if (this.#blocked !== undefined) throw new LinkError("invalid-argument", "cannot finish during a write");
@@ -148,7 +152,7 @@ class NativeSendStream implements LinkSendStream {
       this.#blocked = new Deferred();
       await this.#blocked.promise;
     } catch (error) {
-      // The peer needs no more.
+      // It is not an error if the peer has stopped the stream, because the peer wants no more data.
       if ((error as LinkError).code !== "stopped") throw error;
     }
   }
@@ -171,7 +175,7 @@ class NativeSendStream implements LinkSendStream {
     this.#onEnded();
   }
 
-  /** Ends this half: later writes fail with `failure`, and so does a blocked one or an unfinished end. */
+  /** Ends this half. Later writes fail with `failure`, and so does a pending `write` or `finish`. */
   onFailure(failure: LinkError): void {
     if (this.#ended !== undefined && this.#blocked === undefined) return;
     this.#ended ??= failure;
@@ -187,7 +191,10 @@ class NativeRecvStream implements LinkRecvStream, UnreadStream {
   readonly #events: NativeEvents;
   readonly #handle: number;
   readonly #arrived: ArrivedBytes;
-  /** Bytes that the library counts as read ahead, and those of them that have been taken since it last heard of it. */
+  /**
+   * `#ahead` is the number of bytes that the library counts as read ahead. `#taken` is how many of these bytes were
+   * consumed but not yet reported to the library.
+   */
   #ahead = 0;
   #taken = 0;
   unreadBytes = 0;
@@ -236,7 +243,7 @@ class NativeRecvStream implements LinkRecvStream, UnreadStream {
   onData(chunk: Uint8Array): void {
     if (this.#arrived.hasEnded) return;
     this.#ahead += chunk.length;
-    // The reader has its turn first.
+    // Let the reader run first, before the bytes are reported as unread.
     if (this.#ahead >= READ_AHEAD_BYTES) setImmediate(() => this.#reportUnread());
     this.#count(chunk.length);
     this.#arrived.push(chunk);

@@ -1,15 +1,16 @@
 /**
- * Counts what has arrived on the streams that a peer has opened, and what nobody has read yet. The library reads each
- * stream ahead without asking, and a peer can open two thousand of them.
+ * Counts the unread bytes on the streams that a peer has opened. They need a limit, because the library reads each
+ * stream ahead automatically, and a peer can open two thousand streams.
  *
- * Owner: a connection. Bounds: the pool `unread`, beyond which the peer's newest streams are given up, and the pool
- * `unreadWindows`, beyond which a further unread stream holds the connection's other streams back.
+ * Owner: a connection. Bounds: the pools `unread` and `unreadWindows`. If `unread` is exhausted, the peer's newest
+ * streams are aborted. If `unreadWindows` is exhausted, a further unread stream holds back the connection's other
+ * streams.
  */
 import type { Hold, Share } from "@meshwork/protocol";
 
-/** The pool is asked in steps of this size, so that a short request costs no further work. */
+/** Bytes are charged to the pool in steps of this size, so that a short request needs no accounting. */
 const STEP_BYTES = 256 * 1024;
-/** A peer that has not yet said who it is may have this much. */
+/** The limit of unread bytes for a peer that has not completed its hello. */
 const STRANGER_BYTES = 8 * 2 ** 20;
 /** QUIC holds up to this much of a stream for which the connection's window was widened. */
 const WINDOW_BYTES = 2 ** 20;
@@ -21,7 +22,7 @@ export interface UnreadStream {
 }
 
 export class UnreadBytes {
-  /** These streams have unread bytes. The one that has had them for the longest time comes first. */
+  /** The streams that have unread bytes, beginning with the stream that has waited longest. */
   readonly #streams = new Set<UnreadStream>();
   #share: Share | undefined;
   #hold: Hold | undefined;
@@ -40,7 +41,7 @@ export class UnreadBytes {
     else this.#streams.delete(stream);
     if (this.#fits() || this.#isCheckDue) return;
     this.#isCheckDue = true;
-    // The readers have their turn first.
+    // Let the readers run first, before any stream is aborted.
     setImmediate(this.#check);
   }
 
@@ -57,7 +58,7 @@ export class UnreadBytes {
   readonly #check = (): void => {
     for (const stream of [...this.#streams].reverse()) {
       if (this.#fits()) break;
-      // Gossip and probes have little, and must go on.
+      // Spare the streams with few unread bytes, because gossip and probes must keep working.
       if (stream.unreadBytes >= STEP_BYTES / 32) stream.giveUp();
     }
     this.#isCheckDue = false;

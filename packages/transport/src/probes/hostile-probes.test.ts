@@ -1,4 +1,7 @@
-/** Peers that abuse probe streams. Their use of memory must stay bounded, violations must be counted, and other peers must be served. */
+/**
+ * Tests peers that abuse probe streams. Their use of memory must stay bounded, violations must be counted, and other
+ * peers must be served.
+ */
 
 import { encodeFrame, MAX_PROBE_FRAME_BYTES } from "@meshwork/protocol";
 import { idOf } from "@meshwork/protocol/testing";

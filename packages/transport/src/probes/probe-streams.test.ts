@@ -1,4 +1,4 @@
-/** Probe streams, and the functions that the failure detector uses, tested on both implementations. */
+/** Tests probe streams, and the functions that the failure detector uses, on every implementation of the transport. */
 import { MAX_PROBE_FRAME_BYTES } from "@meshwork/protocol";
 import { afterEach, beforeEach, describe, expect, test } from "vitest";
 import type { TransportLimits } from "../limits.js";
@@ -39,7 +39,7 @@ async function create(
   return transport;
 }
 
-/** Two transports. `a` knows the address of `b`. */
+/** Returns two transports, of which `a` knows the address of `b`. */
 async function pair(
   implementation: Implementation,
   limits?: Partial<TransportLimits>,
@@ -158,7 +158,7 @@ describe.each(implementations())("probe streams on $name", (implementation) => {
   });
 
   test("of a thousand concurrent questions from one peer, 128 are held, and other peers are served", async () => {
-    // Time limits would end some of the streams on a slow machine.
+    // Raise the time limits, because they would end some of the streams on a slow machine.
     const patient = { headerTimeoutMs: HANG_LIMIT_MS, openTimeoutMs: HANG_LIMIT_MS, probeStreamMs: HANG_LIMIT_MS };
     const { a: greedy, b } = await pair(implementation, patient);
     const guest = await create(implementation, 3);
@@ -283,7 +283,8 @@ describe.each(implementations(clock))("probe streams and time on $name", (implem
     expect(a.lastHeardMs(b.id)).toBe(clock.now());
     await clock.advance(2_000);
     expect(b.lastHeardMs(a.id)).toBe(clock.now() - 2_000);
-    // This is the time of the peer's own code. The call above also requests a QUIC acknowledgement.
+    // `PeerInfo.lastHeardMs` counts only data from the peer's code. The call above also requests a QUIC
+    // acknowledgement.
     expect(b.peer(a.id)?.lastHeardMs).toBe(clock.now() - 2_000);
     // Half a frame is a sign of life, too.
     a.sendGossip(b.id, new Uint8Array(32), Uint8Array.of(1), false);

@@ -42,16 +42,19 @@ interface Probe {
   readonly reject: (error: unknown) => void;
 }
 
-/** A counter suffices as nonce, because a pong only counts from the pinged peer, over its authenticated connection. */
+/**
+ * Matches pongs to pings. A counter suffices as the nonce, because a pong counts only if it comes from the pinged peer,
+ * over its authenticated connection.
+ */
 export class Prober {
   readonly #clock: Clock;
   readonly #limit: number;
   readonly #onPong: (peerId: string, rttMs: number) => void;
-  /** By nonce. */
+  /** The pending probes, by nonce. */
   readonly #probes = new Map<number, Probe>();
   /**
-   * The last ping to each peer, if it is unanswered and nobody awaits its pong. The failure detector only asks when a peer was last heard, so such a ping
-   * needs neither a promise nor a timer. (Timers for answered pings caused half of an idle node's wake-ups.)
+   * The last unanswered `ping()` to each peer. The failure detector asks only when a peer was last heard, so such a
+   * ping needs neither a promise nor a timer. Timers for pings would double the wake-ups of an idle node.
    */
   readonly #pings = new Map<string, { readonly nonce: number; readonly sentAtMs: number }>();
   #lastNonce = 0;
@@ -71,7 +74,7 @@ export class Prober {
 
   /** Creates a ping for the caller to send. Its pong arrives through `onPong`. */
   ping(peerId: string, asNeighbor: boolean): Uint8Array {
-    // The sign is the first bit of the nonce.
+    // A neighbour's nonce is negative, because the sign bit is the first bit on the wire.
     const nonce = asNeighbor ? -this.#nextNonce() : this.#nextNonce();
     if (this.#pings.has(peerId)) this.unanswered++;
     this.#pings.set(peerId, { nonce, sentAtMs: this.#clock.now() });

@@ -1,4 +1,4 @@
-/** Many peers send long requests at once. Before they shared the room, most of their streams failed. */
+/** Tests that no stream fails when many peers send long requests at once. */
 import { idOf } from "@meshwork/protocol/testing";
 import { expect, test } from "vitest";
 import { createMemoryTransport } from "../create.js";

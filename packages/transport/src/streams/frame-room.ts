@@ -1,12 +1,13 @@
 /**
- * Room for the long frames that all peers together are sending. A frame gets room for its whole length before it is read, so every frame that has
- * begun can also end. The others wait, and QUIC's flow control holds them back.
+ * Shares buffer space among the long frames that all peers are sending. A frame reserves space for its whole length
+ * before it is read, so every frame that has begun can also be completed. Frames without space wait, and QUIC's flow
+ * control holds them back.
  *
- * 1. Room goes to the peer that has the least of it. A linked mesh counts as one peer.
- * 2. Linked meshes together have half of the room, because they may have many slow nodes.
- * 3. A frame that takes longer than `frameMs` while others wait gives up its room, and its stream ends.
+ * 1. Free space goes to the peer that holds the least. A linked mesh counts as one peer.
+ * 2. All linked meshes together get at most half of the space, because they may have many slow nodes.
+ * 3. If a frame takes longer than `frameMs` while other frames wait, it loses its space, and its stream is ended.
  *
- * Owner: the transport. A frame leaves when it is complete, or with its stream or connection.
+ * Owner: the transport. A frame is removed when it is complete, or when its stream or connection ends.
  */
 
 import { LINKED_MESH_SHARES } from "@meshwork/protocol";
@@ -40,7 +41,7 @@ export class FrameRoom {
     this.#frameMs = frameMs;
   }
 
-  /** Resolves when the frame may be read, with the function that gives its room back. */
+  /** Resolves when the frame may be read. The result is a function that releases the frame's space. */
   async enter(owner: FrameOwner, frameBytes: number, giveUp: () => void): Promise<() => void> {
     const begun = new Deferred();
     const bytes = Math.min(frameBytes, this.#totalBytes);
@@ -53,7 +54,7 @@ export class FrameRoom {
     };
   }
 
-  /** The connection has ended. Its streams must not wait, so that they notice it. */
+  /** Call this when a connection has ended. It wakes the connection's waiting streams, so that they notice the end. */
   leave(owner: FrameOwner): void {
     for (const frame of this.#waiting) {
       if (frame.owner !== owner) continue;
@@ -76,7 +77,7 @@ export class FrameRoom {
       let next: Frame | undefined;
       for (const frame of this.#waiting) {
         const isGuest = frame.owner.linkedMesh !== undefined;
-        // One frame may always begin, however long it is.
+        // Linked meshes may always have one frame in progress, however long that frame is.
         if (isGuest && guestBytes > 0 && guestBytes + frame.bytes > this.#totalBytes * LINKED_MESH_SHARES.all) continue;
         if (next === undefined || heldFor(frame) < heldFor(next)) next = frame;
       }
@@ -89,7 +90,7 @@ export class FrameRoom {
     this.#watch();
   }
 
-  /** Frames begin in the order of the set, so the first one is the oldest. */
+  /** Sets a timer for the oldest frame in progress, which is the first in `#begun`, if other frames are waiting. */
   #watch(): void {
     const [oldest] = this.#begun;
     if (this.#timer !== undefined || this.#waiting.size === 0 || oldest === undefined) return;

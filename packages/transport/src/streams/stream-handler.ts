@@ -17,7 +17,7 @@ export async function runHandler(handler: StreamHandler, stream: InboundStream):
   }
 }
 
-/** The error still reaches the process as an uncaught exception, but does not end the work that is under way. */
+/** Throws the error later as an uncaught exception, so that it does not interrupt the current work. */
 export function throwLater(error: unknown): void {
   queueMicrotask(() => {
     throw error;

@@ -15,25 +15,28 @@ import type { Turns } from "./turns.js";
 const READ_BYTES = 65_536;
 /** A stream reads this much at once if its peer has no room for a larger chunk. */
 const SMALL_READ_BYTES = 16 * 1024;
-/** What a stream holds of frames is counted from this size on, so that a short request costs no further work. */
+/** Buffered frames are charged to the share only from this size on, so that a short request needs no accounting. */
 const COUNTED_FROM_BYTES = 4 * 1024;
-/** Longer frames wait for their turn. Requests that share a stream are shorter, and must not wait behind an upload. */
+/**
+ * Frames above this size wait for their turn. Requests that share a stream are shorter, so they never wait behind an
+ * upload.
+ */
 const LONG_FRAME_BYTES = 20 * 1024;
 
 export interface StreamReaderOptions {
   readonly maxFrameBytes: number;
-  /** More frames than this are a violation. Unlimited if absent. */
+  /** A stream with more frames than this violates the protocol. By default, there is no limit. */
   readonly maxFrames?: number | undefined;
   readonly budget?: BufferBudget;
   /** The time for each frame is charged to this share. While its user has to wait, the stream is not read. */
   readonly share?: Share | undefined;
-  /** Without it, unfinished frames beyond the budget are a violation. */
+  /** Makes long frames wait for buffer space. Without `turns`, unfinished frames beyond the budget are a violation. */
   readonly turns?: Turns | undefined;
   /** Bytes of the stream that were already read, after the tag. */
   readonly initial?: Uint8Array | undefined;
-  /** Bytes arrived, whether or not they complete a frame. */
+  /** Called when bytes arrive, whether or not they complete a frame. */
   readonly onBytes?: () => void;
-  /** Frames were decoded. `bytes` includes the length prefixes. */
+  /** Called when frames were decoded. `bytes` includes the length prefixes. */
   readonly onReceived?: (frames: number, bytes: number) => void;
   /** Called once, when nothing more will be read. `error` is undefined after a clean end and after `stop`. */
   readonly onEnd?: (error: Error | undefined) => void;
@@ -46,9 +49,12 @@ export class StreamReader implements FramedReader {
   #frames: Uint8Array[] = [];
   #at = 0;
   #initial: Uint8Array | undefined;
-  /** Counts the last chunk, while it or its frames wait. */
+  /** Accounts for the memory of the last chunk, until its frames are consumed. */
   #chunk: Hold | undefined;
-  /** Counts an unfinished frame, a long frame until the next one is wanted, and a small chunk that waits. */
+  /**
+   * Accounts for the memory of an unfinished frame, of a small waiting chunk, and of a long frame until the next frame
+   * is requested.
+   */
   #unread: Hold | undefined;
   #bufferedBytes = 0;
   #framesLeft: number;
@@ -88,7 +94,7 @@ export class StreamReader implements FramedReader {
     this.#at = 0;
   }
 
-  /** A frame that has already arrived. */
+  /** Returns the next frame that has already arrived, if there is one. */
   #take(): Uint8Array | undefined {
     const frame = this.#frames[this.#at];
     if (frame === undefined) return undefined;
@@ -110,7 +116,8 @@ export class StreamReader implements FramedReader {
       let chunk: Uint8Array | null = null;
       while (!this.#stopped) {
         for (let frame = this.#take(); frame !== undefined; frame = this.#take()) {
-          // A frame that has just been completed counts nowhere, so it must not wait. Its chunk has waited already.
+          // The first frame of a new chunk does not wait for a time slice. Its chunk has already waited, and the
+          // frame's memory would not be accounted for during the wait.
           const turn = chunk === null ? this.#options.share?.step() : undefined;
           chunk = null;
           if (turn !== undefined) await turn;
@@ -168,14 +175,15 @@ export class StreamReader implements FramedReader {
   get #readBytes(): number {
     const bytes = this.#recv.readBytes ?? READ_BYTES;
     const { share } = this.#options;
-    // The first chunk may have to wait for its turn, and a peer can open a thousand streams at once.
+    // Keep the first chunk small, because it may have to wait in memory, and a peer can open a thousand streams.
     const isFirst = this.#decoder.completed === 0 && this.#bufferedBytes === 0;
     return share !== undefined && (isFirst || !share.hasRoom("readBuffers", bytes)) ? SMALL_READ_BYTES : bytes;
   }
 
-  /** The length of the frame with which the chunk begins, if it is a long one that the chunk does not complete. Otherwise 0. */
+  /** If the chunk begins a long frame without completing it, returns the length of that frame. Otherwise returns 0. */
   #startOfLongFrame(chunk: Uint8Array): number {
-    // A stream with more than one frame is shared by small requests, whose replies may be long.
+    // Only a stream's first frame waits for a turn. Later frames belong to small requests that share the stream,
+    // although their replies may be long.
     if (this.#decoder.completed > 0 || this.#bufferedBytes > 0 || chunk.length < 4) return 0;
     const frameBytes = new DataView(chunk.buffer, chunk.byteOffset).getUint32(0);
     return frameBytes > LONG_FRAME_BYTES && chunk.length < 4 + frameBytes ? frameBytes : 0;
@@ -234,21 +242,23 @@ export class StreamReader implements FramedReader {
 }
 
 /**
- * Limits the bytes of unfinished frames that we buffer for one peer, over all its streams. Without it, a peer could announce many
- * large frames and never complete them.
+ * Limits the bytes of unfinished frames that we buffer for one peer, over all its streams. Without this limit, a peer
+ * could announce many large frames and never complete them.
  *
- * `shared` is the common budget of all peers. When it is used up, only peers with more than an equal part of it are refused. All peers together
- * therefore hold twice the budget at most, and a few of them cannot take it from the others.
+ * `shared` is the common budget of all peers. When it is used up, only peers that hold more than an equal part of it
+ * are refused. So all peers together hold at most twice the budget, and a few peers cannot starve the rest.
  *
- * Nodes of linked meshes have a budget of their own, which counts as one peer of the shared one. A linked mesh may have many nodes.
+ * A linked mesh may have many nodes. All nodes of linked meshes therefore use one sub-budget, which counts as a single
+ * peer in the shared budget.
  *
- * Owner: the peer's connection; the transport owns the shared budget. Readers return their bytes when their stream ends.
+ * Owner: the peer's connection; the transport owns the shared budget. Readers return their bytes when their stream
+ * ends.
  */
 export class BufferBudget {
   readonly limitBytes: number;
   #shared: BufferBudget | undefined;
   #usedBytes = 0;
-  /** Of a shared budget: the peers that use it now. */
+  /** If this is a shared budget, the number of peers that currently use it. */
   #users = 0;
 
   constructor(limitBytes: number, shared?: BufferBudget) {
@@ -272,7 +282,7 @@ export class BufferBudget {
     return isWithin && this.#usedBytes * shared.#users <= shared.limitBytes;
   }
 
-  /** The peer's connection has ended: returns the bytes of its readers to the shared budget. */
+  /** Returns the peer's bytes to the shared budget. Call this when the peer's connection has ended. */
   close(): void {
     if (this.#shared !== undefined && this.#usedBytes > 0) this.#shared.#users -= 1;
     this.#shared?.add(-this.#usedBytes);
@@ -280,7 +290,7 @@ export class BufferBudget {
   }
 }
 
-/** What all peers share. */
+/** The buffer budgets that all peers share. */
 export class SharedBuffers extends BufferBudget {
   readonly room: FrameRoom;
   readonly ofGuests: BufferBudget;

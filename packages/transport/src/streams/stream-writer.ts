@@ -1,11 +1,13 @@
 /**
  * Writes frames to a send stream through a queue that is bounded in bytes. If no write is running, a frame is written
- * immediately. Frames that arrive during a write go out together in the next one. On a busy stream, all frames of a turn of the event loop do.
+ * immediately. Frames that arrive during a write are combined into the next write. On a busy stream, all frames from
+ * one turn of the event loop are combined.
  *
- * A write takes at most 64 KiB, because it blocks the main thread for 35–65 ns per byte. Writes never
- * overlap, because the binding would reorder them.
+ * A write takes at most 64 KiB, because it blocks the main thread for 35–65 ns per byte. Writes never overlap, because
+ * the binding would reorder them.
  *
- * Owner: the code that opened or accepted the stream. The writer ends by `finish`, `reset`, a failed write, or with its connection.
+ * Owner: the code that opened or accepted the stream. The writer ends by `finish`, `reset`, a failed write, or with its
+ * connection.
  */
 import { type Hold, isThenable, MeshError } from "@meshwork/protocol";
 import { Deferred } from "../clock.js";
@@ -14,18 +16,18 @@ import { LinkError, type LinkSendStream } from "../link/link.js";
 import { CloseCode, type FramedWriter } from "../types.js";
 
 const LENGTH_BYTES = 4;
-/** This much goes out at once, although more may follow in the same turn. The peer can start to work on it. */
+/** Once this many bytes are queued, they are sent before the end of the turn, so that the peer can start to work. */
 const EAGER_BYTES = 8_192;
 /** After a write of five frames or more, the stream counts as busy until a write carries fewer. */
 const BUSY_FRAMES = 5;
-/** How long the queue may exceed its limit. If it stayed long, every frame would arrive too late. */
+/** How long the queue may exceed its limit. A permanently long queue would delay every frame. */
 const BURST_MS = 1_000;
-/** For all streams that copy the bytes, so that no buffer has to be collected after each write. */
+/** All streams whose link copies the bytes reuse this one buffer, so that writes leave no garbage. */
 const SHARED_BATCH = new Uint8Array(MAX_WRITE_BYTES);
 
 /** A frame in the queue takes about this much memory besides its bytes. */
 const FRAME_OBJECT_BYTES = 250;
-/** The queue is counted in steps of this size, so that a short reply costs no further work. */
+/** The queue's memory is charged in steps of this size, so that a short reply needs no accounting. */
 const COUNTED_STEP_BYTES = 4 * 1024;
 
 export interface StreamWriterOptions {
@@ -40,7 +42,7 @@ export interface StreamWriterOptions {
   readonly prefix?: Uint8Array | undefined;
   /** Called when the link has taken frames. `bytes` includes the length prefixes. */
   readonly onSent?: (frames: number, bytes: number) => void;
-  /** A write has started. For the stall watch. */
+  /** Called when a write starts, so that the owner can detect a stalled write. */
   readonly onBusy?: (writer: StreamWriter) => void;
   /** Called once, when nothing more will be written. */
   readonly onEnd?: () => void;
@@ -60,15 +62,15 @@ export class StreamWriter implements FramedWriter {
   #headSent = 0;
   #queuedBytes = 0;
   #burstAtMs = 0;
-  /** Those of the queued bytes that are being written. */
+  /** The number of queued bytes that are being written now. */
   #writingBytes = 0;
   #unsentFrames = 0;
   #prefix: Uint8Array | undefined;
-  /** Also until the stream is open. */
+  /** True during a write, and also while the stream is still opening. */
   #writing = false;
   #isBusy = false;
   #failure: Error | undefined;
-  /** Called when the queue is empty, or by the end. */
+  /** These callbacks run when the queue is empty, or when the stream ends. */
   #onDrained: (() => void)[] = [];
   #finishing: Deferred | undefined;
   #ended = false;
@@ -233,7 +235,7 @@ export class StreamWriter implements FramedWriter {
     if (this.#queuedBytes === 0) this.#wakeDrained();
   }
 
-  /** Writes what waits, and then ends the stream if it is to end. */
+  /** Writes the queued frames. If none are left and `finish` was called, finishes the stream. */
   #goOn(): void {
     if (this.#queue.length > 0 || this.#prefix !== undefined) this.#pump();
     else if (this.#finishing !== undefined) this.#finishStream();

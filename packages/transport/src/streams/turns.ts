@@ -1,8 +1,9 @@
 /**
- * Lets only a few pieces of work run at a time. Each connection has turns for the long frames of its peer: QUIC's flow control holds the others back, so
- * that honest peers stay below `peerBufferBytes`. `room` is what all peers share.
+ * Lets only a few pieces of work run at a time. Each connection uses turns to limit how many long frames it reads at
+ * once. QUIC's flow control holds the remaining frames back, so that honest peers stay below `peerBufferBytes`. `room`
+ * is the buffer space that all peers share.
  *
- * Owner: the peer's connection, or whoever has the work. A turn ends with its frame, stream or work.
+ * Owner: the peer's connection, or the code that runs the work. A turn ends when its frame, stream or work ends.
  */
 import { Semaphore } from "@meshwork/protocol";
 import type { FrameRoom } from "./frame-room.js";
@@ -40,7 +41,7 @@ export class Turns {
     this.#semaphore.release();
   }
 
-  /** The connection has ended. Its streams must not wait, so that they notice it. */
+  /** Call this when the connection has ended. It wakes all waiting streams, so that they notice the end. */
   close(): void {
     this.#semaphore.lift();
     this.#room?.leave(this);

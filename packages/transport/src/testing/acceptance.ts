@@ -198,7 +198,7 @@ export function runLinkAcceptance(name: string, setup: () => LinkHarness): void 
     test("a reader that does not read blocks the writer of its own stream only", async () => {
       const { out, in: inbound, send, recv } = await uni();
       const chunk = filled(65_536, 1);
-      // The native library takes 1.5 MiB without a reader: its window, and what it reads and writes ahead.
+      // Write well over 1.5 MiB, which is what the native library's window and buffers accept without a reader.
       const chunks = 64;
       let written = 0;
       const writing = (async () => {

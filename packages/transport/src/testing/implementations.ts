@@ -1,4 +1,7 @@
-/** The implementations of the transport, for tests that every one must pass. Transports from one call can reach each other. Ids are random. */
+/**
+ * Lists the implementations of the transport, for tests that all of them must pass. Transports that are created from
+ * the same entry can reach each other. Their ids are random.
+ */
 import { idOf } from "@meshwork/protocol/testing";
 import type { Clock } from "../clock.js";
 import { createIrohTransport, createMemoryTransport } from "../create.js";

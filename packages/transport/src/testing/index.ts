@@ -1,4 +1,7 @@
-/** For tests only, because it imports vitest: the acceptance suite of the link, test clocks and helpers. */
+/**
+ * The acceptance suite of the link, test clocks and helpers. Only tests may import this module, because it imports
+ * vitest.
+ */
 export * from "./acceptance.js";
 export * from "./kit.js";
 export * from "./manual-clock.js";

@@ -63,7 +63,7 @@ export async function dialRaw(endpoint: LinkEndpoint, target: Transport, hello: 
   return link;
 }
 
-/** Polls until `holds` returns true. For states that no event announces. */
+/** Polls until `holds` returns true. Use this for states that no event announces. */
 export async function eventually(holds: () => boolean): Promise<void> {
   const deadline = performance.now() + HANG_LIMIT_MS;
   while (!holds()) {

@@ -42,7 +42,7 @@ export class ManualClock implements Clock {
     this.#timers.delete(handle as Timer);
   }
 
-  /** The process stands still for `ms`. Timers that were due meanwhile fire late. */
+  /** Simulates a stall of `ms`. Timers that were due meanwhile fire late. */
   skip(ms: number): void {
     this.#nowMs += ms;
   }

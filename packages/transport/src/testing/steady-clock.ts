@@ -1,6 +1,6 @@
 /**
- * The system's time without its stalls. If the machine suspends the process, this clock advances by only 25 ms. Time limits in
- * the tested code therefore still work, but do not expire just because the machine is busy.
+ * A real-time clock that skips stalls. If the machine suspends the process, this clock advances by only 25 ms. Time
+ * limits in the tested code therefore still work, but do not expire just because the machine is busy.
  */
 import type { Clock, TimerHandle } from "../clock.js";
 
