@@ -1,12 +1,14 @@
 /**
- * Chooses which of a topic's keepers a leaf uses. Each further keeper costs a connection, and each event once more.
+ * Chooses which of a topic's keepers a leaf uses. Each further keeper costs another connection, and another upload of
+ * every event.
  *
  * 1. The leaf uses the first listed keeper, which is its home if the home keeps the topic.
- * 2. A wait for several copies adds the next keepers, until no program has wanted them for `LINGER_MS`.
- * 3. The leaf avoids a keeper that does not serve it, if another keeper is free to take its place. The time doubles
- *    with each repetition. A restart of the keeper ends it. An avoided keeper still gets copies if too few are free.
+ * 2. A wait for several copies adds the next keepers, until no program has wanted that many copies for `LINGER_MS`.
+ * 3. The leaf avoids a failing keeper for a while, if another keeper can replace it. That period doubles with each
+ *    repetition, and ends when the keeper restarts. An avoided keeper still gets copies if too few other keepers
+ *    remain.
  *
- * Owner: a replicator, which ends it with `stop`. Bounds: one timer, and the troubles of `MAX_TROUBLES` keepers.
+ * Owner: a replicator, which calls `stop`. Bounds: one timer, and the failure counts of `MAX_TROUBLES` keepers.
  */
 import type { Clock } from "@meshwork/log";
 import { type MeshError, setNewest } from "@meshwork/protocol";

@@ -1,15 +1,15 @@
 /**
- * The active view: the neighbours of one topic. The node keeps a connection to each of them (HyParView §4.1).
+ * The active view holds the neighbours of one topic. The node keeps a connection to each of them (HyParView §4.1).
  *
  * The view is symmetric: except while a Neighbor or Disconnect is on its way, each neighbour has this node in its own
  * active view. Owner: HyParView.
  *
- * 1. Observers of the mesh have two places of their own beside the `capacity`. They take no places from members, and a
- *    node that has only observers still looks for members. If both places are taken, a further observer is refused.
- * 2. Two places are reserved for members if peers of other implementations would take them all. Only members have a
- *    directory to sync.
+ * 1. Observers of the mesh have two slots in addition to the `capacity`. So they take no slots from members, and a node
+ *    that has only observers still looks for members. If both slots are taken, a further observer is refused.
+ * 2. Two slots are reserved for members, so that peers of other implementations cannot fill the view. Only members have
+ *    a directory to sync.
  *
- * docs/gossip.md has the reasons.
+ * docs/gossip.md explains the reasons.
  */
 import { PeerSet } from "./peer-set.js";
 

@@ -1,9 +1,9 @@
 /**
  * HyParView chooses the neighbours of a topic (Leitão et al., DSN 2007; docs/gossip.md). This is a port of iroh-gossip
- * 0.101.0's `proto/hyparview.rs`. Comments on "the Rust version" explain where it differs.
+ * 0.101.0's `proto/hyparview.rs`. The comments below say where it differs from iroh-gossip.
  *
  * All inputs go through `handle`, which asserts these invariants at its end:
- *   1. The own id is in neither view.
+ *   1. This node's id is in neither view.
  *   2. The views are disjoint.
  *   3. Neither view exceeds its capacity, and the active view has at most two observers on top.
  *   4. Pending requests, keep marks and peer data are within their bounds.

@@ -1,10 +1,10 @@
 /**
  * Plumtree broadcasts messages along a spanning tree of neighbours, which repairs itself (Leitão et al., SRDS 2007;
- * docs/gossip.md). This is a port of iroh-gossip 0.101.0's `proto/plumtree.rs`. Comments on "the Rust version" explain
- * where it differs.
+ * docs/gossip.md). This is a port of iroh-gossip 0.101.0's `proto/plumtree.rs`. The comments below say where it
+ * differs from iroh-gossip.
  *
  * All inputs go through `handle`, which asserts these invariants at its end:
- *   1. The own id is neither eager nor lazy.
+ *   1. This node's id is neither eager nor lazy.
  *   2. No peer is both eager and lazy.
  *   3. The cache, the received ids and the missing messages are within their bounds.
  *

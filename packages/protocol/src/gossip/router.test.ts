@@ -94,7 +94,7 @@ describe("closing a connection", () => {
     feed(A, { ...JOIN, options: { activeViewCapacity: 1 } });
     from(A, 1, NEIGHBOR);
     from(A, 1, { kind: "shuffle-reply", nodes: [{ id: peer(2), data: undefined }] });
-    from(A, 2, EMPTY_REPLY); // peer 2 is no neighbour, so it is disconnected
+    from(A, 2, EMPTY_REPLY); // peer 2 is not a neighbour, so it is disconnected
     router.peerLost(peer(2), 0);
     expect(router.passiveView(A)).toEqual([peer(2)]);
     router.peerLost(peer(2), 0); // e.g. a failed dial
@@ -129,7 +129,7 @@ test("quit disconnects neighbours and other peers and drops the state, and a lat
   const { router, feed, from } = makeRouter();
   feed(A, JOIN);
   from(A, 1, NEIGHBOR);
-  from(A, 2, { kind: "disconnect", alive: true }); // peer 2 is no neighbour
+  from(A, 2, { kind: "disconnect", alive: true }); // peer 2 is not a neighbour
   const outputs = feed(A, { kind: "quit" });
   expect(outputs.filter(({ output }) => output.kind === "disconnect-peer").map(({ output }) => output)).toEqual([
     { kind: "disconnect-peer", peer: peer(1) },

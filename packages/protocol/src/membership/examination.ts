@@ -1,21 +1,21 @@
 /**
- * Finds out whether one member is alive.
+ * Finds out whether one member, the suspect, is alive.
  *
  *   listening → asking → alive | dead
  *
  * | tick | what happens |
  * | --- | --- |
- * | 0 | The node pings the suspect, and connects first if necessary. It repeats that at every tick. |
- * | 3 | The member counts as suspected. The node asks three other members to reach it. |
- * | 7 | It asks again: others, and those that have reached the suspect. |
- * | 11 | If there was no sign of life on any path, and another member has signed that it failed as well, the suspect is dead. |
+ * | 0 | The node pings the suspect, and connects first if necessary. It repeats the ping at every tick. |
+ * | 3 | The member counts as suspected. The node asks three other members (helpers) to reach it. |
+ * | 7 | The node asks new helpers, and any helpers that have reached the suspect. |
+ * | 11 | The suspect is dead if nobody had a sign of life, and a helper has signed that it failed to reach it. |
  *
- * Time is counted in ticks that this node has made. A node that stands still makes none, so its own delay never counts as the silence of
- * another.
+ * Time is counted in this node's ticks. A stalled node does not tick, so its own stall never counts as silence of the
+ * suspect.
  *
- * If another member reached the suspect meanwhile, the node asks once more at tick 11, before it decides.
+ * If a helper has reached the suspect meanwhile, the node asks once more at tick 11 before it decides.
  *
- * Pure. Owner: Examinations, one per suspect.
+ * The class does no I/O. Owner: Examinations, one per suspect.
  */
 import { ASK_AT_TICKS, DEAD_AFTER_TICKS, LIFE_SIGN_MS, TICK_MS } from "../detection-times.js";
 import type { Obituary, ObituarySigner } from "../wire/obituary.js";

@@ -1,21 +1,26 @@
 /**
- * Examines members that may be dead, each by a state machine of its own (examination.ts). An examination begins for one of these reasons:
+ * Examines members that may be dead. Each suspect has its own state machine (examination.ts). An examination begins for
+ * one of these reasons:
  *
- * - A neighbour is silent (link-watch.ts), or gossip let it go.
- * - A regular check: every two minutes, each node examines a member that has lost at least half of its declared neighbours. The others
- *   may have dropped their links since, so perhaps nobody watches it. Without such a member, the node sometimes examines a random one.
- * - In the minute after a death, such members are examined every ten seconds, by three nodes on average. Perhaps the network has split, and most of the mesh
- *   is on the other side. Those that are here have chosen new neighbours by then, and published them. A node that the member's record names as a
- *   neighbour always takes part, because the other nodes rely on it to watch that member.
- * - This node has lost all neighbours. Perhaps everybody has left, and it missed their goodbyes. It examines the others, eight each second.
- * - A suspect answers for which there was no witness for 5 s. This node was cut off, or the whole mesh has restarted. It examines the others, because it may
- *   have missed their goodbyes.
- * - An obituary came that is old, or whose signers this node does not know as members. Dead elsewhere means suspected here.
+ * - A neighbour, or a peer that gossip has just dropped as a neighbour, is silent (link-watch.ts).
+ * - A regular check is due. Every two minutes, each node examines a member that may be unwatched, because at least half
+ *   of the neighbours in its record are gone. If there is no such member, the node sometimes examines a random member.
+ * - A member has died within the last minute, so the network may have split. Each unwatched member is then examined
+ *   every ten seconds, by three nodes on average. Members on this side of a split soon publish new neighbours, and then
+ *   no longer count as unwatched. A node that the member's record lists as a neighbour always takes part, because the
+ *   other nodes rely on it to watch that member.
+ * - This node has lost all neighbours. It examines eight members each second, because they may all have left without
+ *   this node getting their leaves.
+ * - A suspect answers after this node has found no witness for 5 s. That means that this node was cut off, or that the
+ *   whole mesh has restarted. The node examines the other members, because it may have missed their leaves.
+ * - An obituary has arrived that is old, or whose signers this node does not know as members. The node verifies such an
+ *   obituary by examining the accused.
  *
- * An observer signs nothing. It gives up silent neighbours, examines obituaries like a member, and forgets silent members if it is alone.
+ * An observer signs no obituaries. It drops silent neighbours, and verifies obituaries like a member. If it has no
+ * neighbours, it removes silent members from its directory.
  *
- * Owner: Membership. Bounds: 64 examinations that this node began by itself, and 64 because of obituaries, of which a member can send any number. Further
- * reasons are ignored, and the next check or sync brings them up again.
+ * Owner: Membership. Bounds: 64 examinations that this node began by itself, and 64 more for obituaries, because a
+ * member can send any number of obituaries. Further suspects are ignored until the next check or sync finds them again.
  */
 import { HELPER_BUDGET_MS, STALL_MS, TICK_MS } from "../detection-times.js";
 import { invariant } from "../errors.js";

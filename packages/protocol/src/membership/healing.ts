@@ -1,15 +1,17 @@
 /**
  * Brings the parts of a split mesh together again.
  *
- * 1. A node dials members that it lost as dead or expired, and its seeds: every 5 s without neighbours, otherwise so that all nodes together
- *    dial three in 5 s. Every second dial goes to a member that was lost with the latest ones, because after many deaths a part that
- *    was cut off is only a few of all the lost. Without neighbours, it also dials members that have left: if all did, they may be back.
- *    A node without neighbours takes its targets in turn, because a random choice could miss the only live target for minutes.
- * 2. A lost member that answers becomes a protected neighbour, and the two sync.
- * 3. If that brought news of more than the member itself, the node broadcasts a merged digest. Every node that hears it syncs with a neighbour
- *    within 3 s. Those that the digest lists as dead publish their records again.
+ * 1. A node dials its seeds, and the members that it has lost as dead or expired. All nodes together dial about three
+ *    targets in 5 s. Half of the dials go to the most recently lost members, because a part that was just cut off may
+ *    be only a small share of all lost members.
+ * 2. A node without neighbours dials every 5 s. It also dials members that have left, because the whole mesh may have
+ *    restarted. It tries its targets in turn, because a random choice could miss the only live target for minutes.
+ * 3. A lost member that answers becomes a neighbour that is protected from eviction, and the two nodes sync.
+ * 4. If that sync transfers more than one new record, the node broadcasts a merged digest. Every node that receives the
+ *    digest syncs with a neighbour within 3 s. Nodes that the digest lists as dead publish their records again.
  *
- * Pure. Owner: Membership. Bounds: 1,024 lost members, each for 24 hours; 64 that left; 64 seeds.
+ * The class does no I/O. Owner: Membership. Bounds: 1,024 lost members, each for 24 hours; 64 members that have left;
+ * 64 seeds.
  */
 import { dropOldest, setNewest } from "../drop-oldest.js";
 import { BoundedSet } from "../gossip/bounded-set.js";

@@ -1,12 +1,16 @@
 /**
- * Watches the links to gossip's neighbours: whether the neighbours are alive, and whether both ends consider the link one.
+ * Watches the links to gossip neighbours. It checks that each neighbour is alive, and that both ends of a link consider
+ * each other neighbours.
  *
- * 1. The node looks at each link once a second. It reports a neighbour that gave no sign of life since the last look.
- * 2. The end with the smaller id pings the other one. If such pings are missing for 9 s, or come from a peer that is no neighbour,
- *    only one end holds the link. Gossip then repairs it. If that does not help for 9 s more, it ends the link.
- * 3. A neighbour that gossip lets go may have died just before. The node watches it until it has heard from it once more.
+ * 1. The node checks each link once a second. It reports a neighbour that has shown no sign of life since the last
+ *    check.
+ * 2. The end with the smaller id pings the other end. If these pings are missing for 9 s, or come from a peer that is
+ *    not a neighbour, the link is one-sided. Gossip is then asked to repair the link. If the link is still one-sided 9
+ *    s later, the node drops it.
+ * 3. A neighbour that gossip drops may have died just before. So the node keeps watching that peer until it hears from
+ *    the peer once more.
  *
- * Owner: Membership. Bound: 64 links, the neighbours and peers that consider this node one.
+ * Owner: Membership. Bound: 64 links, to neighbours and to peers that consider this node their neighbour.
  */
 import { LOOK_MS, ONE_SIDED_AFTER_MS, PING_EVERY_MS, STALL_MS } from "../detection-times.js";
 import type { MembershipOutput } from "./membership-events.js";

@@ -1,12 +1,12 @@
 /**
  * The record that this node publishes about itself, and its version.
  *
- * 1. No version is used twice. The sequence grows with each record, the generation with each start.
- * 2. A node that is held for dead publishes a version above the one that the obituary names.
- * 3. A node that meets its own id in another process takes the next generation. After three such conflicts within a minute, the process that
- *    started later stops.
+ * 1. No version is used twice. The sequence grows with each record, and the generation grows with each restart.
+ * 2. A node that is declared dead publishes a higher version than the obituary names.
+ * 3. If another process uses this node's id, the node moves to the next generation. After three such conflicts within a
+ *    minute, the process that started later stops.
  *
- * Owner: Membership, for members only.
+ * Owner: Membership. Observers have no record.
  */
 import { invariant } from "../errors.js";
 import { sameBytes } from "../same-bytes.js";

@@ -1,16 +1,18 @@
 /**
- * Decides when to compare directories, and with which neighbour.
+ * Decides when to compare (sync) directories, and with which neighbour.
  *
- * 1. With each new neighbour. The smaller id begins at once, the larger one a second later if nothing has come by then.
- * 2. With a random neighbour every 40 s. A node that has just joined adds two more after 3 and 10 s, because broadcasts may have crossed
- *    its joining.
- * 3. With all other neighbours within two seconds, if a sync brought news that broadcasts have missed. News thus crosses the mesh link by
- *    link.
+ * 1. A node syncs with each new neighbour. The node with the smaller id begins at once. The other node begins a second
+ *    later, if no sync has happened by then.
+ * 2. A node syncs with a random neighbour every 40 s. A node that has just joined also syncs after 3 and 10 s, because
+ *    it may have missed broadcasts while it was joining.
+ * 3. If a sync delivers news whose broadcast this node has missed, the node syncs with all other neighbours within two
+ *    seconds. The news thus crosses the mesh link by link.
  *
- * A failed sync is repeated after 0.5, 1, 2 and 4 s. The node opens one sync at a time, and a second one beside a slow one: each makes
- * most of those that wait shorter or unnecessary.
+ * A failed sync is repeated after 0.5, 1, 2 and 4 s. The node opens one sync at a time, because each sync makes most of
+ * the waiting syncs shorter or unnecessary. It opens a second sync only if the first is slow.
  *
- * Pure. Owner: Membership. Bound: 64 planned syncs; entries of a peer go with it.
+ * The class does no I/O. Owner: Membership. Bound: 64 planned syncs. A neighbour's entries are removed when it stops
+ * being a neighbour.
  */
 import { jittered } from "./jitter.js";
 

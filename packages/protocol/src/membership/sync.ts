@@ -9,10 +9,10 @@
  *                               ←     records that are newer here, leaves and obituaries; want: ids that are newer there
  *   records asked for           →     the sync ends
  *
- * The caller verifies and applies what comes out. Records keep their age on the way, so a sync never renews them.
+ * The caller verifies and applies the received records. Each record is sent with its age, so a sync never renews it.
  *
- * Pure. Owner: SyncLanes, which sets a deadline. Bounds: 64 KiB per frame, 65,536 ids and 64 MiB received, 4,096 records each way. The next
- * sync brings the rest.
+ * The class does no I/O. Owner: SyncLanes, which sets a deadline. Bounds: 64 KiB per frame, 65,536 ids and 64 MiB
+ * received, and 4,096 records each way. Any further records are left to the next sync.
  */
 
 import { DecodeError } from "../errors.js";

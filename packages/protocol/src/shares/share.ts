@@ -1,14 +1,15 @@
 /**
- * What one connection, stream or request holds of a node. All shares of a user draw on the same account.
+ * A share tracks the resources that one connection, stream or request holds at a node. All shares of a user count
+ * against that user's limits together.
  *
- * 1. Whatever is kept for a user is held through a share. Take it before the first `await` of the work, or everything
- *    that arrives meanwhile finds the same room.
- * 2. `close` gives back all that the share holds, whatever its handler does. What outlives the connection is held
- *    through `account`.
- * 3. If a user's memory is used up, its largest share that can give way is ended. So one slow connection does not
- *    stop the user's other connections. A stalled share counts as `STALLED_WEIGHT` times as large.
+ * 1. Everything that the node keeps for a user is reserved through a share. Reserve before the first `await`, or
+ *    concurrent work would all pass the check for the same free room.
+ * 2. `close` releases everything that the share holds, whatever its handler does. Resources that outlive the connection
+ *    are reserved through `account`.
+ * 3. If a user's memory is used up, the user's largest share that allows it (`mayGiveWay`) is closed. So one slow
+ *    connection does not stop the user's other connections. A stalled share counts as `STALLED_WEIGHT` times as large.
  *
- * Owner: the connection, stream or request, which ends it with `close`.
+ * Owner: the connection, stream or request, which calls `close`.
  */
 import { MeshError } from "../errors.js";
 import { Hold, type HoldOwner } from "./hold.js";

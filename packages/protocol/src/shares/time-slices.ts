@@ -6,13 +6,13 @@
  * 2. All time beyond the buckets comes from one slice in each turn of the event loop. A user that is alone gets every
  *    slice.
  * 3. The waiting user that has used the least time lately gets the next slice.
- * 4. What a slice overruns is taken from the next slice, because one turn can hold the end of a slice and the next one.
+ * 4. If a slice runs too long, the next slice is shorter, because both slices can fall into the same turn.
  * 5. Node accepts only one connection in each turn. So after each slice, new connections get up to `HURRIED_TURNS`
  *    turns without a slice.
  * 6. The work of a closed connection goes first in each slice. It only has to notice the end, and until then it holds
  *    memory that no pool counts.
  *
- * Owner: Shares. Bound: an account goes when its bucket is full and nothing waits, once there are `SWEEP_FROM` accounts.
+ * Owner: Shares. Bound: from `SWEEP_FROM` accounts on, each account with a full bucket and no waiting work is removed.
  */
 
 export interface ShareClock {

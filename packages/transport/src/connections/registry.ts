@@ -1,21 +1,25 @@
 /**
- * The registry owns all connections. It decides which connection to a peer is used, closes replaced and idle ones,
- * and limits their number per peer and in total.
+ * The registry owns all connections. It decides which connection to a peer is used, closes replaced and idle
+ * connections, and limits their number per peer and in total.
  *
  * Invariants:
  * 1. An entry exists exactly while its peer has a connection that has not ended.
- * 2. A connection is in one entry, that of its own peer.
- * 3. `current` is the connection used for sending. It has not ended, and it is retired only if the peer has no other connection.
+ * 2. A connection is only in the entry of its own peer.
+ * 3. `current` is the connection used for sending. It has not ended, and it is retired only if the peer has no other
+ *    connection.
  *
  * If a peer has two connections on `/meshwork/1`, the first rule that applies decides:
- * - Different boot nonces: the peer has restarted. The older connection is closed immediately as `superseded`.
- * - One of them is only for calls: the other one stays, because it can also carry gossip.
- * - Dialled from opposite ends within 2 s: a simultaneous dial. The connection dialled by the smaller id stays. Only the smaller
- *   id closes the other one, as `duplicate`, after draining it.
- * - Otherwise the newer connection stays, and the older one is drained and closed as `superseded`.
+ * - If the boot nonces differ, the peer has restarted. The older connection is closed immediately as `superseded`.
+ * - If one connection is only for calls, the other connection stays, because it can also carry gossip.
+ * - If the connections were dialled from opposite ends within 2 s, the connection dialled by the node with the smaller
+ *   id stays. That node drains the other connection, and closes it as `duplicate`.
+ * - Otherwise the newer connection stays, and the older connection is drained and closed as `superseded`.
  *
- * The two ends may measure the 2 s differently. For connections dialled from opposite ends within 4 s, only the smaller id therefore closes.
- * On `/iroh-gossip/1` we send on the newest connection and read all of them until they are idle. A hold keeps them all.
+ * The two ends may measure the 2 s differently. So if the connections were dialled from opposite ends within 4 s, only
+ * the node with the smaller id closes one of them.
+ *
+ * On `/iroh-gossip/1`, this node sends on the newest connection, and reads all connections until they are idle. A hold
+ * on the peer keeps all of them open.
  */
 
 import { LINKED_MESH_SHARES } from "@meshwork/protocol";
