@@ -49,7 +49,7 @@ export function longerName(mesh: string, type: string, id: string, digits: numbe
 export interface ParsedName {
   readonly mesh: string;
   readonly type: string;
-  /** 1 to 64 lower-case hex digits. */
+  /** The beginning of the node's id, as 1 to 64 lower-case hex digits. */
   readonly idPrefix: string;
 }
 

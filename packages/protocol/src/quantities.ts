@@ -7,7 +7,7 @@
 export type Quantity = "number" | "whole" | "time" | "ms" | "bytes";
 
 export interface Misread {
-  /** What the value must be, for the end of an error message. */
+  /** Describes the valid values, in words that can end an error message. */
   readonly wanted: string;
 }
 

@@ -10,7 +10,7 @@ export interface SocketAddressParts {
   readonly port: number;
 }
 
-/** What is wrong with the text, and at which character. */
+/** Says why an address could not be parsed, and at which character. */
 export interface SocketAddressFault {
   readonly part: "address" | "port";
   readonly why: string;

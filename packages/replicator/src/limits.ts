@@ -7,7 +7,7 @@ import type { KeeperHas } from "./topic-core.js";
 
 /** What another keeper has answered to a pull. */
 export interface KeeperAnswer extends KeeperHas {
-  /** Undefined if the keeper has no limit, or is of an earlier version. */
+  /** The keeper's limits. Undefined if the keeper has no limit, or runs an earlier version. */
   readonly limits: TopicLimits | undefined;
 }
 

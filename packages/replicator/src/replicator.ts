@@ -185,7 +185,7 @@ export class Replicator {
   readonly frameCounts: FrameCounts = { plainBytes: 0, framedBytes: 0 };
   readonly deadlines: Deadlines;
   readonly catchUp: CatchUp;
-  /** Undefined unless this node is a leaf. */
+  /** Chooses the keepers that a leaf uses. Undefined unless this node is a leaf. */
   readonly leafKeepers: LeafKeepers | undefined;
   /** Set if this keeper archives the topic. */
   archive: KeeperArchive | undefined;

@@ -172,7 +172,7 @@ export class Transport {
     if (options.accepting !== false) this.start();
   }
 
-  /** Starts accepting connections if the transport was created with `accepting: false`. Idempotent. */
+  /** Starts accepting connections if the transport was created with `accepting: false`. Further calls do nothing. */
   start(): void {
     if (this.#accepting) return;
     this.#accepting = true;
@@ -260,7 +260,7 @@ export class Transport {
     return forCalls || current?.isForCalls !== true ? current : undefined;
   }
 
-  /** Dials if there is no connection. */
+  /** Resolves with the connection to a peer, and dials the peer if there is no connection. */
   #reach(peerId: string, forCalls = false): Promise<PeerConnection> {
     if (this.#closing !== undefined) return Promise.reject(new MeshError("MESH_E_CLOSED", ""));
     const current = this.#current(peerId, forCalls);
@@ -361,8 +361,8 @@ export class Transport {
   }
 
   /**
-   * With the probe tag, the stream carries one question or notice of the node (see `handleStreams`).
-   * A transport can open streams to its own id. They reach its own handlers, with the same limits.
+   * Opens a bidirectional stream. A stream with the probe tag carries one question or notice (see `handleStreams`). A
+   * transport can also open streams to its own id, which reach its own handlers with the same limits.
    */
   openBi(peerId: string, tag: number): Promise<BiChannel> {
     return this.#open(peerId, tag, (connection): Promise<BiChannel> => {

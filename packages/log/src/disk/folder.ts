@@ -35,7 +35,7 @@ export interface Folder extends Disk {
   space(): Promise<DiskSpace | undefined>;
   readText(name: string): Promise<string>;
   readTextSync(name: string): string;
-  /** Also creates the folder if it is missing. */
+  /** Replaces the content of a text file, and creates the folder if it is missing. */
   replaceText(name: string, text: Text): Promise<void>;
   /** With `isDurable`, the process blocks until the text would survive a power failure. Use that only for rare changes. */
   replaceTextSync(name: string, text: string, options?: { readonly isDurable: boolean }): void;

@@ -69,7 +69,7 @@ export class OpenLogFile {
   readonly #disk: LogDisk;
   readonly #name: string;
   readonly #file: DiskFile;
-  /** Undefined if the head is damaged, or was not read. */
+  /** The file's head. Undefined if the head is damaged, or was not read. */
   readonly head: FileHead | undefined;
   /** The offset of the first batch. */
   readonly firstBatchAt: number;
@@ -216,7 +216,7 @@ export async function completeSums(disk: Disk & LogDisk, name: string): Promise<
 
 const MARKER = Buffer.from([0xb7, 0x6d, 0x6c, 0x66]);
 const FIXED_BYTES = 24;
-/** For comparison, the head for 10,000 writers with 100 incarnations each takes 9 MB. */
+/** The maximum size of a file's head. The head for 10,000 writers with 100 incarnations each takes only 9 MB. */
 const MAX_HEAD_BYTES = 256 * 1024 * 1024;
 
 interface FileHead {

@@ -17,7 +17,7 @@ import { AuthorList, SpanList } from "./spans.js";
 const BYTES_PER_HASH = 16;
 const LEAST_HASHES = 64;
 
-/** What the index needs of a file's head. */
+/** The parts of a file's head that the index stores. */
 export interface IndexHead {
   readonly firstBatchAt: number;
   readonly before: Buffer;

@@ -30,7 +30,7 @@ export interface Lineage {
 
 /** The part of a chain that belongs to a lineage. It consists of the entries `start` to `end`. */
 interface Chain {
-  /** Undefined if the origin of `oldest` is unknown. */
+  /** The table that holds the chain's entries. Undefined if the origin of `oldest` is unknown. */
   readonly table: OriginTable | undefined;
   readonly start: number;
   readonly end: number;

@@ -25,7 +25,7 @@ export const MAX_NUMBER = 2 ** 48 - 1;
 const NAMED_INCARNATIONS = 3;
 const COMPARED_BRANCHES = 32;
 const VERSION = 1;
-/** For comparison, a position of 10,000 writers takes 0.5 MB. */
+/** The maximum length of a position as a string. A position of 10,000 writers takes only 0.5 MB. */
 const MAX_TEXT_LENGTH = 16 * 1024 * 1024;
 /** These limits apply to positions that do not come from this node's own disk. */
 export const POSITION_LIMITS = {

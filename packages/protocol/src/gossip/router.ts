@@ -51,11 +51,11 @@ export class GossipRouter {
   /** The first join of a topic adds it; quit removes it. */
   readonly #topics = new Map<string, TopicState>();
   /**
-   * The topics on which each peer has sent messages. A connection serves all of them, so it is closed only when no topic
-   * is left. The Rust version closes it as soon as one topic is done with the peer.
+   * The topics on which each peer has sent messages. One connection serves all of a peer's topics, so it is closed only
+   * when no topic is left. iroh-gossip closes the connection as soon as one topic is done with the peer.
    *
-   * Topics leave the set when they disconnect the peer or quit. The end of the connection removes the peer. At the bound
-   * the oldest peer is removed.
+   * A topic is removed from the set when it disconnects the peer or quits. A peer is removed when its connection ends.
+   * If the map is full, the oldest peer is removed.
    */
   readonly #peerTopics = new Map<string, Set<string>>();
   /**

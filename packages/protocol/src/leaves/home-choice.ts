@@ -26,7 +26,7 @@ const SHORT_STAY_MS = 10_000;
 
 interface Candidate {
   readonly id: string;
-  /** Undefined for a seed that was never listed as a keeper. */
+  /** The keeper's record. Undefined for a seed that was never listed as a keeper. */
   record: NodeRecord | undefined;
   isListed: boolean;
   isSeed: boolean;

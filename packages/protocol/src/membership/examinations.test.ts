@@ -23,7 +23,7 @@ type Of<Kind, Output = ExaminationOutput> = Output extends { readonly kind: infe
 interface Setup {
   readonly role?: "member" | "observer";
   readonly members?: readonly string[];
-  /** What helpers answer. */
+  /** The reply that every helper sends. */
   readonly reply?: IndirectReply;
   readonly neighbors?: readonly string[];
 }

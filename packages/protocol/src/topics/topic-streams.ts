@@ -73,7 +73,7 @@ export interface TopicStatus {
   readonly compression?: { readonly plainBytes: number; readonly framedBytes: number };
   /** The topic's groups and named readers. Only keepers report them. */
   readonly groups?: readonly GroupFigures[];
-  /** Undefined if the node does not archive the topic. */
+  /** The figures of the topic's archive. Undefined if the node does not archive the topic. */
   readonly archive?: ArchiveFigures;
 }
 
@@ -166,7 +166,7 @@ export interface TopicFigures extends Pick<TopicStatus, "keeps" | "bytes" | "wai
   /** The client programs that have appended through this node since it started. */
   readonly clients?: readonly TopicClientFigures[];
   readonly groups?: readonly GroupFigures[];
-  /** Undefined if the node serves no MQTT clients on the topic. */
+  /** The figures of the MQTT clients. Undefined if the node serves no MQTT clients on the topic. */
   readonly mqtt?: MqttFigures;
 }
 

@@ -75,7 +75,7 @@ export function encodeTopicMessage(message: TopicMessage): Uint8Array {
     case "neighbor":
       return writeData(open(SWARM, 4).u8(message.priority === "high" ? 0 : 1), message.data).finish();
     case "disconnect":
-      // The Rust version no longer uses the second flag (`_respond`). We send false and ignore it when reading.
+      // iroh-gossip does not use the second flag (`_respond`). We send false, and ignore the flag when reading.
       return open(SWARM, 5, 4).bool(message.alive).bool(false).finish();
     case "gossip": {
       const writer = open(GOSSIP, 0, 48 + message.content.length)

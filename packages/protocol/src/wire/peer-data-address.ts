@@ -6,12 +6,12 @@
 import { octetsOfIpv4, octetsOfIpv6 } from "../socket-address.js";
 
 export interface SocketAddress {
-  /** 4 (IPv4) or 16 (IPv6) octets. */
+  /** The IP address, as 4 octets for IPv4 or 16 octets for IPv6. */
   readonly octets: Uint8Array;
   readonly port: number;
 }
 
-/** Undefined if `text` is not `<ip>:<port>`. */
+/** Parses `<ip>:<port>`. Returns undefined for any other string. */
 export function parseSocketAddress(text: string): SocketAddress | undefined {
   const [, v6, v4 = "", port] = /^(?:\[([^\]%]*)(?:%[^\]]*)?\]|([^:]*)):(\d{1,5})$/.exec(text) ?? [];
   const octets = v6 === undefined ? octetsOfIpv4(v4) : octetsOfIpv6(v6);

@@ -220,7 +220,7 @@ export class GossipStreams {
     }
   }
 
-  /** Undefined if the peer may not take part in the topic. */
+  /** Returns the topic that a stream's header names, or undefined if the peer may not take part in that topic. */
   #topicOf(connection: PeerConnection, header: Uint8Array): Uint8Array | undefined {
     try {
       const topic = decodeTopicHeader(header);

@@ -156,7 +156,7 @@ export class AsyncQueue<T> {
     return new Promise((resolve) => this.#waiters.push(resolve));
   }
 
-  /** With `discard`, removes and returns the items that were still waiting. */
+  /** Ends the queue. If `discard` is true, it removes and returns the items that were still waiting. */
   end(discard = false): T[] {
     this.#ended = true;
     for (const waiter of this.#waiters.splice(0)) waiter(null);

@@ -122,7 +122,7 @@ export interface LinkNetwork {
   avoidRelays(urls: ReadonlySet<string>): void;
   /** The relay through which peers reach this endpoint. Undefined while there is none. */
   homeRelay(): string | undefined;
-  /** The URL under which others know a relay that this endpoint uses. */
+  /** Returns the URL by which other nodes know a relay that this endpoint uses. */
   publishedUrl(url: string): string;
   /** Addresses at which peers see this endpoint, for example those of its router. The endpoint offers them to peers for a direct path. */
   setExternalAddresses(addresses: readonly string[]): Promise<void>;
@@ -137,7 +137,7 @@ export interface DialOptions {
 export interface LinkEndpoint {
   /** The library that implements the endpoint. Undefined for an in-memory endpoint. */
   readonly binding?: "native" | "npm";
-  /** Undefined if the endpoint uses neither relays nor public addresses. */
+  /** Manages the endpoint's relays and public addresses. Undefined if the endpoint uses neither. */
   readonly network?: LinkNetwork | undefined;
   /** Our own id: 64 lower-case hex digits. */
   readonly id: string;
@@ -153,7 +153,10 @@ export interface LinkEndpoint {
   connect(remoteId: string, addresses: readonly string[], alpn: string, options: DialOptions): Promise<LinkConnection>;
   /** The next inbound connection after its handshake; `null` once the endpoint is closed. The owner must keep calling it. */
   accept(): Promise<LinkConnection | null>;
-  /** Closes every connection with this code and reason, then the sockets. Idempotent, and takes a bounded time. */
+  /**
+   * Closes every connection with this code and reason, and then the sockets. The call is idempotent, and takes a
+   * bounded time.
+   */
   close(code: number, reason: string): Promise<void>;
 }
 

@@ -20,7 +20,7 @@ import { runHandler, type StreamHandler } from "../streams/stream-handler.js";
 import { type BiChannel, CloseCode, StreamTag, type TransportEvent } from "../types.js";
 import { isHandlerFrame, isNeighborPing, type Prober, pongOf } from "./probe.js";
 
-/** What all parts of a transport share. */
+/** The dependencies that all parts of a transport share. */
 export interface TransportParts {
   readonly clock: Clock;
   readonly limits: TransportLimits;
