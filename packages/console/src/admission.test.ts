@@ -97,7 +97,7 @@ test("a removed node is signed out by the authority's file, and the new charter 
   expect(revoked).toEqual([["mesh1", broker.id, "1"]]);
   expect(harness.node.published).toEqual([Uint8Array.of(2)]);
   expect((await harness.get<NodeDetail>(`/api/nodes/${broker.name}`)).revoked).toBe(true);
-  // A lost machine may have been away for longer than the console remembers.
+  // An unknown id can be revoked too, because the console may have forgotten a machine that was lost long ago.
   const unknown = "e".repeat(64);
   const second = await harness.post("/api/revocations", { node: unknown });
   expect(await second.json()).toEqual({ id: unknown, name: null, meshes: ["mesh1"], sameTicket: [] });

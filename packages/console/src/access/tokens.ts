@@ -1,17 +1,17 @@
 /**
- * What a client of the console may do. Each token allows one kind of request, and that of the console's owner all of them. Tokens are compared in
- * constant time.
+ * The tokens that decide what a client of the console may do. The owner's token allows all requests, and each other
+ * token allows one kind. Tokens are compared in constant time.
  */
 import { createHash, timingSafeEqual } from "node:crypto";
 import type { IncomingMessage } from "node:http";
 import { ConsoleError } from "../schemas/errors.js";
 
 export interface ConsoleTokens {
-  /** Allows everything. At least 16 characters without spaces, like the others. */
+  /** This token allows everything. Every token must have at least 16 characters and no spaces. */
   readonly token: string;
-  /** Reads, but changes nothing. */
+  /** This token allows only reading. */
   readonly readToken?: string | undefined;
-  /** Sends telemetry, and reads nothing. Nodes get this one. */
+  /** This token allows only sending telemetry. It is the token that nodes get. */
   readonly telemetryToken?: string | undefined;
 }
 
@@ -26,7 +26,7 @@ export function mayOnlyRead(request: IncomingMessage | undefined): boolean {
   return request !== undefined && readers.has(request);
 }
 
-/** The check throws MESH_E_UNAUTHORIZED or MESH_E_FORBIDDEN. */
+/** Returns a function that checks a request's token, and throws MESH_E_UNAUTHORIZED or MESH_E_FORBIDDEN. */
 export function tokenCheck({ token, readToken, telemetryToken }: ConsoleTokens) {
   const tokens = [
     { access: "act", token },

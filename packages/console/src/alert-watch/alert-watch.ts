@@ -88,7 +88,7 @@ export class AlertWatch {
     const ofSites = rosterFactsOf(rosters.copies, clock.nowMs()).flatMap((roster) => judgeRoster(roster, alerted));
     const judged = judge(this.#facts.collect(loopDelayMs));
     alerts.apply([...ofSites, ...judged, ...lastingVerdicts(this.#model, judged)]);
-    // Nobody misses a site that is retired.
+    // Dismiss the death alerts of retired sites, which are not expected to return.
     for (const { id } of alerts.deaths()) if (rosters.isRetired(id)) alerts.dismissDeath(id);
     this.#endWaits();
   }

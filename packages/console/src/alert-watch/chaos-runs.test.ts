@@ -1,4 +1,4 @@
-/** What a chaos run causes is known. After it, only what is still wrong counts. */
+/** Faults during a chaos run count as expected. After the run, only faults that persist affect the health status. */
 import { expect, test } from "vitest";
 import { FakeChaos, runOf } from "../../test/fake-chaos.js";
 import { entryOf, FakeNode } from "../../test/fake-node.js";

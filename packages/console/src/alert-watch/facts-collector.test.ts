@@ -138,7 +138,7 @@ test("a late event loop is known from stats, and without a client from reports",
   nowMs += 1_000;
   sendStats({ eventLoopDelayP99Ms: 20 });
   expect(ofBroker().loopDelayMs).toEqual({ value: 20, ageMs: 0 });
-  // The report is from before that, perhaps even from before a restart.
+  // The report is not used, because it is older than the stats and may even predate a restart.
   nowMs += 60_000;
   expect(ofBroker().loopDelayMs).toBeUndefined();
 });
@@ -156,7 +156,7 @@ test("a lasting one-sided link counts for one of its ends, and is unknown withou
   node.join({ ...third, receivedAtMs: nowMs, firstSeenAtMs: nowMs });
   const ofNodes = () => facts.collect(0).nodes.map(({ name, oneSidedLinks }) => [name, oneSidedLinks?.value]);
   for (const endMs = nowMs + LASTING_MS; nowMs <= endMs; nowMs += 10_000) {
-    // As observers, these two have a link in another mesh. It does not count.
+    // These two nodes also share a link as observers of another mesh. That link does not count.
     for (const [entry, mesh1] of [
       [broker, [other.id, third.id]],
       [other, []],

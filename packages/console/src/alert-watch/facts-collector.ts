@@ -16,19 +16,19 @@ import type { ConsoleModel } from "../model/model.js";
 import { KeptTopics } from "./kept-topics.js";
 import { TopicReports } from "./topic-reports.js";
 
-/** Stats arrive at least every 10 s, reports once a minute. */
+/** How long stats and reports count as current. Stats arrive at least every 10 s, and reports once a minute. */
 const STATS_FRESH_MS = 30_000;
 const REPORT_FRESH_MS = 150_000;
-/** Multiple of the record's own refresh interval. */
+/** A record counts as current for this multiple of its refresh interval. */
 const RECORD_FRESH = 2.5;
 const OPENED_WINDOW_MS = 60_000;
 const MIN_RATE_MS = 20_000;
 const DROPPED_WINDOW_MS = 300_000;
-/** A node that is shutting down still sends a last report. */
+/** The grace period for the last report that a node sends while it shuts down. */
 const LAST_REPORT_MS = 10_000;
 /** Other nodes may hear of a new member this much later than the console. */
 const SPREAD_MS = 5_000;
-/** A node makes its first record before it has found neighbours. */
+/** The grace period for a node's first record, which the node publishes before it has found neighbours. */
 const FIRST_RECORD_MS = 45_000;
 
 const newWindows = () => ({
@@ -110,7 +110,7 @@ export class FactsCollector {
       figureOf(report, ({ directory }) => directory.find((line) => line.mesh === mesh)?.entries),
     );
     const watchedDelay = figureOf(stats, ({ eventLoopDelayP99Ms }) => eventLoopDelayP99Ms);
-    // What a report said of a delay is over once newer stats have come, also if these are old by now.
+    // Ignore the delay in a report once newer stats have arrived, even if those stats have since become stale.
     const isOver = aged !== undefined && row.statsAtMs > aged.atMs;
     const reportedDelay = figureOf(isOver ? undefined : report, ({ loopDelaySeconds }) => {
       return loopDelaySeconds && 1_000 * loopDelaySeconds;
@@ -227,7 +227,10 @@ function newest(...figures: readonly (Figure | undefined)[]): Figure | undefined
   return best;
 }
 
-/** Connections that only finish their last streams are no surplus. Older nodes do not count them. */
+/**
+ * Counts the connections beyond one per peer. Replaced connections that only finish their last streams are excluded,
+ * except at older nodes, which do not report them.
+ */
 function surplus(said: {
   readonly connections?: number;
   readonly replacedConnections?: number;
@@ -239,7 +242,10 @@ function surplus(said: {
     : Math.max(0, connections - replacedConnections - peers);
 }
 
-/** What each node says in its stats or its record. The mesh does not need its links to observers, such as this console, and does not repair them. */
+/**
+ * Returns the neighbours that each node reports in its stats or its record. Observers, such as this console, are left
+ * out, because the mesh neither needs nor repairs links to them.
+ */
 function neighborsOf(rows: readonly NodeRow[], nowMs: number): Map<string, Neighbors | undefined> {
   const meshOf = new Map(rows.map(({ id, mesh }) => [id, mesh]));
   const saidBy = ({ mesh, stats, statsAtMs, entry }: NodeRow): Neighbors | undefined => {

@@ -1,8 +1,8 @@
 /**
- * Remembers which topics have had a keeper, so that a topic is missed when its last keeper leaves, dies, or starts
- * again without it. It reads only the directory, and asks no node.
+ * Remembers which topics have had a keeper, so that the console notices when a topic's last keeper leaves, dies, or
+ * restarts without the topic. It reads only the directory, and queries no node.
  *
- * Owner: FactsCollector. Bound: `MAX_TOPICS`; a topic without a keeper gives way to a new topic.
+ * Owner: FactsCollector. Bound: `MAX_TOPICS`; a topic without a keeper is evicted to make room for a new topic.
  */
 import type { MeshNode } from "@meshwork/node";
 import { isSitesTopic, patternOf } from "@meshwork/protocol";
@@ -11,7 +11,7 @@ import { CONSOLE_TYPE, type NodeRow } from "../live/node-row.js";
 
 const MAX_TOPICS = 1_000;
 
-/** The roster is not a topic of users. The health sentence has words of its own for a roster without a keeper. */
+/** Filters out the roster's topic, because the health sentence reports a roster without a keeper separately. */
 const userTopics = (keeps: readonly string[] = []): string[] => keeps.filter((topic) => !isSitesTopic(topic));
 
 interface Known {

@@ -26,7 +26,7 @@ function stillWaiting({ live, topicChecks, rosters }: ConsoleModel, last: Verdic
   const sites = rosters.copies.find(({ mesh }) => mesh === last.mesh)?.sites ?? [];
   if (sites.some(({ name, state }) => name === last.node && state === "retired")) return [];
   const id = [...live.rows()].find((row) => row.name === last.node && isWell(row))?.id;
-  // A node that answers without the topic no longer has it.
+  // The node has answered without listing the topic, so it no longer stores the topic.
   if (id && topicChecks.answerOf(id) !== undefined) return [];
   return [{ ...last, judgement: "unknown", value: null, figureAgeMs: null }];
 }

@@ -15,14 +15,14 @@ test("a keeper is behind if it lacks events that another one had a minute before
   const lacks = (nowMs: number) => topics.collect(rows, reports, nowMs).map((facts) => facts.lacks);
   report("a", 0, 100);
   report("b", 20_000, 40);
-  // The topic may just have grown.
+  // No keeper counts as behind yet, because the topic may have grown between the two reports.
   expect(lacks(20_000)).toEqual([0, 0]);
   report("a", 60_000, 200);
   report("b", 80_000, 110);
   expect(lacks(80_000)).toEqual([0, 0]);
   report("b", 140_000, 150);
   expect(lacks(140_000)).toEqual([0, 50]);
-  // A keeper that does not report any more says nothing.
+  // A keeper that has stopped reporting is left out.
   expect(lacks(400_000)).toEqual([]);
 });
 

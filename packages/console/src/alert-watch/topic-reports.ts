@@ -11,9 +11,9 @@ import type { NodeRow } from "../live/node-row.js";
 import type { TopicAnswer } from "../live/topic-checks.js";
 import type { AgedReport } from "../metrics/node-reports.js";
 
-/** Keepers compare what they have every 10 s after a change. */
+/** The time that an event gets to reach all keepers. After a change, keepers compare their events every 10 s. */
 const SETTLED_MS = 30_000;
-/** Two reports of the same node. */
+/** How long a report counts as current. A node sends two more reports within this time. */
 const FRESH_MS = 150_000;
 /** This many counts reach back to `SETTLED_MS` before the oldest fresh report of another keeper. */
 const MAX_COUNTS = FRESH_MS / SETTLED_MS + 2;
@@ -58,8 +58,8 @@ export class TopicReports {
   }
 
   /**
-   * An answer lists more topics than a pushed report, so it comes first. Writers are asked rarely, so a newer report
-   * updates the topics that the node does not keep.
+   * Merges a node's answer with its pushed report. The answer takes precedence, because it lists more topics. Writers
+   * are queried rarely, so a newer report updates the topics that the node does not keep.
    */
   #entriesOf(row: NodeRow, pushed: AgedReport | undefined, nowMs: number): Entry[] {
     const { topics = [], atMs = Number.NEGATIVE_INFINITY } = this.#answerOf(row.id!) ?? {};
@@ -128,7 +128,10 @@ function archiveOf({ said, archiveUrl }: Entry, keepers: readonly Entry[]): Arch
   };
 }
 
-/** A reader can use one keeper after the other. Earlier ones have not seen since what it takes. */
+/**
+ * Returns the readers that are least behind at this keeper. A reader can switch keepers, and its earlier keepers do not
+ * see its later progress.
+ */
 function readersOf({ row, said }: Entry, keepers: readonly Entry[]): ReaderFacts[] {
   return [...(said.readers ?? [])].flatMap(([name, { behind = 0, delaySeconds = 0 }]) => {
     const isKnownBetter = keepers.some((other) => {
@@ -139,7 +142,10 @@ function readersOf({ row, said }: Entry, keepers: readonly Entry[]): ReaderFacts
   });
 }
 
-/** All keepers tell of the same groups. */
+/**
+ * Returns the groups for which this keeper has the most recent figures. All keepers report the same groups, and each
+ * group must be judged only once.
+ */
 function groupsOf({ row, said }: Entry, keepers: readonly Entry[]): GroupFacts[] {
   return [...(said.groups ?? [])].flatMap(([name, report]) => {
     const own = { ...NOTHING_DONE, ...report };

@@ -21,19 +21,20 @@ import type { Verdict } from "./verdict.js";
 
 const MAX_OPEN = 256;
 /**
- * Calls and topics have names that any member can invent in its telemetry. Each of these alerts gets so many places, so that the others keep theirs.
+ * The limit of open alerts for each rule in `INVENTED`. Any member can invent names of calls and topics in its
+ * telemetry, and alerts about these names must not crowd out other alerts.
  */
 const MAX_INVENTED = 32;
 const INVENTED: ReadonlySet<string> = new Set(
   "M013 M014 M019 M020 M021 M022 M024 M025 M026 M028 M030 M031 M032".split(" "),
 );
-/** If their figure rises after somebody has dismissed the alert, that is news. */
+/** The rules whose dismissed alerts are raised again if their figure rises. */
 const COUNTING: ReadonlySet<AlertCode> = new Set<AlertCode>(["M026", "M027"]);
 const MAX_RESOLVED = 128;
 const RESOLVED_SHOWN_MS = 3_600_000;
 const MAX_PAST = 500;
 const PAST_KEPT_MS = 7 * 86_400_000;
-/** An open page hears of an alert at least this often, because it shows the age of the figure. */
+/** An open page receives an update of each alert at least this often, because the page shows the age of the figure. */
 const TOLD_MS = 10_000;
 
 export class AlertTracker {
@@ -53,9 +54,9 @@ export class AlertTracker {
   #coverage = new Map<AlertCode, { judged: number; unknown: number }>();
   #leftOut = 0;
   #nextId = 1;
-  /** Gets each alert that was raised, acknowledged or resolved, for the journal. */
+  /** Called with each alert that was raised, acknowledged or resolved, so that the journal can store it. */
   onChanged: (alert: PastAlert) => void = () => {};
-  /** Gets each alert when it is raised and when it is resolved, and what its event says. */
+  /** Called when an alert is raised and when it is resolved. `text` is the message of the corresponding event. */
   onNotice: (text: string, alert: AlertView) => void = () => {};
   readonly removals: Removals;
 
@@ -66,7 +67,10 @@ export class AlertTracker {
     this.removals = new Removals(versions);
   }
 
-  /** Takes the alerts of the last run, each with the time since it was written. A later entry replaces an earlier one of the same alert. */
+  /**
+   * Restores the alerts of the console's previous run. `agoMs` is the time since an entry was written. A later entry
+   * replaces an earlier entry of the same alert.
+   */
   restore(past: readonly { readonly alert: PastAlert; readonly agoMs: number }[]): void {
     const nowMs = this.#clock.nowMs();
     const newest = new Map(past.map((entry) => [entry.alert.id, entry]));
@@ -89,7 +93,7 @@ export class AlertTracker {
     return this.#pending.size;
   }
 
-  /** Takes all verdicts of one moment. A subject without a verdict is gone. */
+  /** Updates the alerts from a complete set of verdicts. A subject without a verdict counts as gone. */
   apply(verdicts: readonly Verdict[]): void {
     const nowMs = this.#clock.nowMs();
     const pending = new Map<string, number>();
@@ -159,7 +163,7 @@ export class AlertTracker {
     }
     const before = alert.verdict;
     const isDue = Math.floor(nowMs / TOLD_MS) > Math.floor(alert.judgedMs / TOLD_MS);
-    // Good and unknown verdicts have no cause. The alert keeps that of the last bad one, and everything that the cause refers to.
+    // Good and unknown verdicts have no cause, so the alert keeps the cause and the details of the last bad verdict.
     alert.verdict = judgement === "bad" ? verdict : { ...before, judgement, value, limit, figureAgeMs };
     alert.judgedMs = nowMs;
     if (
@@ -216,12 +220,12 @@ export class AlertTracker {
     return new Set(verdicts.filter((verdict) => verdict.code === code).map(({ subject }) => subject));
   }
 
-  /** Somebody has dismissed the death of this node, and it is not back yet. */
+  /** Whether a user has dismissed the death alert of this node, and the node has not returned yet. */
   hasDismissedDeath(nodeId: string): boolean {
     return this.#dismissed.has(`M012|${nodeId}`);
   }
 
-  /** The cluster is being stopped on purpose, so nobody misses its dead nodes and its keepers. */
+  /** Resolves all alerts about dead nodes and lost keepers. Called when the cluster is stopped on purpose. */
   endDeaths(): void {
     for (const [key, alert] of this.#active)
       if (alert.verdict.code === "M012" || alert.verdict.code === "M028")
@@ -264,7 +268,9 @@ export class AlertTracker {
     return viewOf(alert, nowMs);
   }
 
-  /** Somebody has stopped or deleted the dead node, so nobody misses it. */
+  /**
+   * Dismisses the death alert of a node that is not expected to return, e.g. because a user has stopped or deleted it.
+   */
   dismissDeath(nodeId: string): void {
     const alert = this.#active.get(`M012|${nodeId}`);
     if (alert !== undefined) this.dismiss(alert.id);

@@ -2,13 +2,16 @@
 import type { AlertCode } from "./catalogue.js";
 import type { Verdict } from "./verdict.js";
 
-/** Why an alert was resolved, as its event says it. */
+/** The wording with which an event explains why an alert was resolved. */
 export const REASONS = { cleared: "back to normal", gone: "the node or mesh is gone", dismissed: "dismissed" } as const;
 export type Resolution = keyof typeof REASONS;
 
-/** How long the console's directory remembers a death or a departed keeper. After a restart it has forgotten it, so the alert remembers it as well. */
+/**
+ * How long a restored alert about a death or a departed keeper stays open. The console's directory remembers departures
+ * equally long, but loses them in a restart.
+ */
 const DEATH_KEPT_MS = 86_400_000;
-/** After a restart, the console needs some time to find the nodes again. */
+/** How long other restored alerts stay open without a verdict, while the restarted console finds the nodes again. */
 const FOUND_AGAIN_MS = 60_000;
 
 export interface Alert {
@@ -18,17 +21,20 @@ export interface Alert {
   judgedMs: number;
   readonly badSinceMs: number;
   readonly raisedMs: number;
-  /** Until then, an alert whose subject is not judged stays open. */
+  /** Until this time, the alert stays open even if its subject gets no verdict. */
   readonly keptUntilMs: number;
   goodSinceMs: number | undefined;
   acknowledgedMs: number | undefined;
   resolved: { readonly atMs: number; readonly why: Resolution } | undefined;
-  /** The condition of a dismissed alert has ended, so it can raise the next one. */
+  /** True once the condition of a dismissed alert has ended. The condition can then raise a new alert. */
   isOver?: boolean;
   version: number;
 }
 
-/** Times are ages, because the clock of the next run begins at another value. */
+/**
+ * An alert as the journal stores it. Times are stored as ages, because the clock of the next run begins at another
+ * value.
+ */
 export interface PastAlert {
   readonly id: number;
   readonly verdict: Verdict;
@@ -73,7 +79,7 @@ export function pastOf(
   };
 }
 
-/** `agoMs`: how long ago `past` was written. */
+/** Rebuilds an alert from its journal entry `past`, which was written `agoMs` ago. */
 export function restoredAlert(past: PastAlert, agoMs: number, nowMs: number, version: number): Alert {
   const { id, verdict, badForMs, raisedAgeMs, acknowledgedAgeMs, resolved } = past;
   const writtenMs = nowMs - agoMs;

@@ -1,9 +1,15 @@
-/** The rules for a topic's archive. Alerts reach chats, so they quote neither a keeper's error nor its address. */
+/**
+ * The alert rules for a topic's archive. Alerts are forwarded to chat channels, so they quote neither a keeper's error
+ * nor the archive's address.
+ */
 import type { AlertCode } from "./catalogue.js";
 import type { TopicFacts } from "./facts.js";
 import { above, listOf, type Verdict, verdict } from "./verdict.js";
 
-/** Single requests to a bucket fail now and then, and the keeper retries them. */
+/**
+ * How long archiving may fail without an alert. Single requests to a bucket fail now and then, and the keeper retries
+ * them.
+ */
 const FAILING_MS = 60_000;
 
 export function judgeArchive({ node: name, mesh, topic, ageMs, archive }: TopicFacts): Verdict[] {

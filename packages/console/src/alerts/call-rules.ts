@@ -1,8 +1,8 @@
 /**
- * Judges the newest calls of an operation. Pure.
+ * Pure functions that judge the newest calls of an operation.
  *
- * A fault is over as soon as so many good calls followed the last bad one that this would hardly happen otherwise. If all calls failed, one good call is
- * enough. If every tenth one failed, it takes about thirty.
+ * A fault counts as over when the run of good calls since the last bad call would be unlikely at the earlier failure
+ * rate. If all calls failed, one good call is enough. If every tenth call failed, about thirty good calls are needed.
  */
 import type { RecentCall } from "../store/recent-calls.js";
 import type { CallFacts } from "../store/service-graph.js";
@@ -13,17 +13,20 @@ const LIMITS = {
   failedShare: 0.1,
   slowShare: 0.05,
   slowCallMs: 1_000,
-  /** Some operations may take long. If they are called less often, nobody waits for them. */
+  /**
+   * An operation that is called less often than this is not reported as slow, because some rare operations take long by
+   * design.
+   */
   callsPerMinute: 10,
 } as const;
-/** Fewer say nothing. */
+/** The minimum number of bad calls for an alert. */
 const LEAST_BAD = 3;
 const LIKELY = 0.05;
-/** A sudden outage shows in these first: half of them are enough. */
+/** To detect a sudden outage early, an operation also counts as bad if half of its last ten calls are bad. */
 const LAST_CALLS = 10;
 const LAST_SHARE = 0.5;
 
-/** `calls`: oldest first. `badShare`: from which share on they are too many. */
+/** Judges `calls`, which are sorted oldest first. `badShare` is the share of bad calls at which the result is "bad". */
 function judgeNewest(calls: readonly RecentCall[], isBad: (call: RecentCall) => boolean, badShare: number): Judgement {
   const first = calls.findIndex(isBad);
   if (first < 0) return "good";
@@ -50,7 +53,8 @@ export function judgeCalls({ mesh, service, operation, perMinute, newest }: Call
   ): Verdict => {
     const bad = newest.filter(isBad);
     const [nodes, call] = [nodesOf(bad), bad.at(-1)?.key];
-    // An alert that changed its node would be another one to Prometheus.
+    // Name a node only if all bad calls ran there, because Prometheus treats an alert whose node changes as a new
+    // alert.
     const at = { name: nodes.length === 1 ? nodes[0]! : null, mesh };
     const cause = nodes.length === 0 ? texts.cause : `${texts.cause} at ${listOf(nodes)}`;
     const judged = verdict(code, called, at, { value, ageMs: 0 }, limit, judgeNewest(newest, isBad, share), cause);
@@ -73,7 +77,7 @@ export function judgeCalls({ mesh, service, operation, perMinute, newest }: Call
   ];
 }
 
-/** Where these calls ran, the node with the most of them first. */
+/** Returns the nodes that handled these calls, starting with the node that handled the most. */
 function nodesOf(calls: readonly RecentCall[]): string[] {
   const counts = new Map<string, number>();
   for (const { node } of calls) if (node !== null) counts.set(node, (counts.get(node) ?? 0) + 1);

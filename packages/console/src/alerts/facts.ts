@@ -29,22 +29,25 @@ export interface NodeFacts {
   readonly telemetryDropped: Figure | undefined;
   /** Messages that met a full queue within the last five minutes. */
   readonly overflows: Figure | undefined;
-  /** The disk of the node's data directory. */
+  /** The free space on the disk that holds the node's data directory. */
   readonly diskFreeBytes: Figure | undefined;
   readonly diskSizeBytes: number | undefined;
   /** The address of the node's host, as far as its record names one. */
   readonly host: string | undefined;
-  /** Members of the node's own mesh in its own directory. */
+  /** How many members of its own mesh the node lists in its directory. */
   readonly ownMeshListed: Figure | undefined;
-  /** Members of that mesh that are newer than the figure. */
+  /** How many members joined the node's mesh too recently to be counted in `ownMeshListed`. */
   readonly ownMeshNewer: number;
-  /** 99th percentile. */
+  /** The 99th percentile of the event loop's delay. */
   readonly loopDelayMs: Figure | undefined;
   /** Why the event loop was late (`LateBecause` of the node), as far as the node knows. */
   readonly lateBecause: string | undefined;
   /** Lasting one-sided links of which this node is the likely cause. */
   readonly oneSidedLinks: Figure | undefined;
-  /** Names of the other ends of these links: those that only this node has as neighbours, and those that only have this node. */
+  /**
+   * The names of the nodes at the other ends of the one-sided links. This node lists the nodes in `holds` as
+   * neighbours, and the nodes in `heldBy` list this node.
+   */
   readonly oneSidedTo: { readonly holds: readonly string[]; readonly heldBy: readonly string[] };
 }
 
@@ -57,17 +60,17 @@ export interface TopicFacts {
   /** Events of the node that no keeper has, and how long the oldest one has waited. */
   readonly waiting: number;
   readonly waitingMs: number;
-  /** Share of the space for such events. */
+  /** The share that the waiting events fill of the space allowed for them. */
   readonly ownShare: number;
-  /** Events that another keeper had a minute before, and this one still lacks. */
+  /** How many events this keeper still lacks that another keeper had a minute earlier. */
   readonly lacks: number;
   readonly lateReaders: number;
   readonly damagedFiles: number;
   /** Undefined if no keeper archives the topic, or if this node is not a keeper. */
   readonly archive?: ArchiveFacts | undefined;
-  /** Readers that this keeper knows best. */
+  /** The readers for which this keeper has the most recent figures. */
   readonly readers: readonly ReaderFacts[];
-  /** Groups that this keeper knows best. */
+  /** The groups for which this keeper has the most recent figures. */
   readonly groups: readonly GroupFacts[];
 }
 
@@ -96,14 +99,14 @@ export interface GroupFacts {
   readonly waiting: number;
   readonly failed: number;
   readonly programs: number;
-  /** How long events have waited while the group has done none. */
+  /** How long events have been waiting without the group finishing any. */
   readonly standstillMs: number;
 }
 
 /** A node that reads a topic, or did until it went away. */
 export interface ReaderFacts {
   readonly name: string;
-  /** Events that it has not taken yet, and how long the oldest one has been there. */
+  /** How many events the reader has not read yet, and how long the oldest of them has waited. */
   readonly behind: number;
   readonly delayMs: number;
 }
@@ -112,7 +115,10 @@ export interface MeshFacts {
   readonly mesh: string;
   /** Live members in the console's directory. */
   readonly live: number;
-  /** Names of live members that at least two other nodes suspect or consider dead. These observers are not doubted themselves. */
+  /**
+   * Names of live members that at least two other nodes suspect or consider dead. Only nodes that are not doubted
+   * themselves count towards the two.
+   */
   readonly doubted: readonly string[];
   /** Names of nodes that the console's directory considers gone. They still report to the console over HTTP, and have peers. */
   readonly cutOff: readonly string[];
@@ -122,7 +128,7 @@ export interface ConsoleFacts {
   readonly name: string;
   readonly loopDelayMs: number;
   readonly rejectedSpans: number;
-  /** Absent if the console has none. */
+  /** Absent if the console has no webhook. */
   readonly webhook?: { readonly undelivered: number; readonly why: string };
 }
 

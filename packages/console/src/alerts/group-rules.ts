@@ -1,4 +1,7 @@
-/** The rules for groups that share the work of a topic. Named readers have none: a script that runs each night rests all day. */
+/**
+ * The alert rules for groups that share the work of a topic. Named readers have no such rules, because they may be idle
+ * on purpose, like a script that runs once a night.
+ */
 import type { GroupFacts, TopicFacts } from "./facts.js";
 import { above, type Verdict, verdict } from "./verdict.js";
 
@@ -6,7 +9,10 @@ const LIMITS = {
   /** How long events may wait while nothing is done. */
   standstillMs: 300_000,
   clearedMs: 60_000,
-  /** The same while programs of the group run events. A handler may take ten minutes; one that takes longer than this may hang. */
+  /**
+   * Replaces `standstillMs` while the group's handlers are running. A handler may need ten minutes, but one that
+   * exceeds this limit may be hanging.
+   */
   busyMs: 1_800_000,
 } as const;
 

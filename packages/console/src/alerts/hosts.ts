@@ -1,31 +1,31 @@
 /**
- * The fullest disk of each host, because the nodes of a host often share one, which needs one alert. A node reports the size of its disk but not its
- * name, so nodes of one host whose disks have the same size count as sharing it.
+ * Finds the fullest disk of each host. The nodes of a host often share a disk, which should raise only one alert. A
+ * node reports the size of its disk but not its name, so disks of the same size on one host count as the same disk.
  */
 import type { Figure, NodeFacts } from "./facts.js";
 
 export interface Disk {
   /** The address of the host, or the id of a node that publishes none. */
   readonly host: string;
-  /** The nodes that use the disk, in order. All nodes of the host if nothing is known of its disks. */
+  /** The sorted names of the nodes that use the disk, or of all nodes of the host if its disks are unknown. */
   readonly names: readonly string[];
   readonly free: Figure | undefined;
   readonly sizeBytes: number;
 }
 
-/** A disk with less is nearly full. */
+/** Returns the free space below which a disk of this size counts as nearly full. */
 export const leastFreeBytes = (sizeBytes: number): number => Math.min(2 * 2 ** 30, 0.2 * sizeBytes);
 
 export function fullestDisks(nodes: readonly NodeFacts[]): Disk[] {
   return [...byHost(nodes)].map(([host, all]) => {
     const known = all.filter(({ diskFreeBytes, diskSizeBytes }) => diskFreeBytes && diskSizeBytes);
-    // A small disk needs less.
+    // Compare free space relative to each disk's limit, because a small disk has a lower limit.
     const room = (node: NodeFacts) => node.diskFreeBytes!.value / leastFreeBytes(node.diskSizeBytes!);
     const fullest = known.reduce<NodeFacts | undefined>(
       (least, node) => (least === undefined || room(node) < room(least) ? node : least),
       undefined,
     );
-    // A disk that takes nothing more may only have a quota for one of its nodes.
+    // Group nodes without any free space separately, because a quota may affect only one node of a shared disk.
     const isRefused = (node: NodeFacts) => node.diskFreeBytes?.value === 0;
     const shares = (node: NodeFacts) =>
       node.diskSizeBytes === fullest?.diskSizeBytes && isRefused(node) === isRefused(fullest!);
@@ -35,7 +35,7 @@ export function fullestDisks(nodes: readonly NodeFacts[]): Disk[] {
   });
 }
 
-/** By the address of the host, or the id of a node that publishes none. */
+/** Groups nodes by the address of their host. A node that publishes no address is listed under its id. */
 function byHost(nodes: readonly NodeFacts[]): ReadonlyMap<string, readonly NodeFacts[]> {
   const hosts = new Map<string, NodeFacts[]>();
   for (const node of nodes) {
@@ -47,17 +47,17 @@ function byHost(nodes: readonly NodeFacts[]): ReadonlyMap<string, readonly NodeF
 
 export interface Machine {
   readonly host: string;
-  /** One of its nodes, always the same. */
+  /** The alphabetically first node of the machine, so that alerts always name the same node. */
   readonly node: string;
-  /** Nodes whose event loops are late because of it. */
+  /** The nodes whose event loops are late because the machine is overloaded. */
   readonly names: readonly string[];
   /** The longest delay. 0 if no event loop was late because of the machine, undefined if none is known. */
   readonly delay: Figure | undefined;
 }
 
 /**
- * Why event loops are late: a program computed, its process stood still, or the machine had no processor for it. Only the last reason concerns all
- * nodes of a host together.
+ * Whether the node's event loop was late because the machine had no free processor. Unlike a busy program or a stopped
+ * process, this cause affects all nodes of a host.
  */
 export const waitsForMachine = ({ lateBecause }: NodeFacts): boolean => lateBecause === "no-processor";
 

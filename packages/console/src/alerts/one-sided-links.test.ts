@@ -7,7 +7,7 @@ beforeEach(() => {
   links = new OneSidedLinks();
 });
 
-/** `a b`: a has b as its neighbour. `atMs`: when both ends said so, or each. */
+/** In `said`, "a b" means that a lists b as its neighbour. `atMs` is the time of both reports, or one time per node. */
 function follow(said: string, atMs: number | { a?: number; b?: number }) {
   const times = typeof atMs === "number" ? { a: atMs, b: atMs } : atMs;
   const of = (id: "a" | "b") => {

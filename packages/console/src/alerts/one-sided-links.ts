@@ -28,7 +28,10 @@ interface Entry extends OneSidedLink {
 export class OneSidedLinks {
   readonly #entries = new Map<string, Entry>();
 
-  /** Takes all live members of a mesh, undefined if one has not said anything lately. Returns the lasting links. */
+  /**
+   * Updates the links and returns those that have stayed one-sided. `members` has the neighbours of every live member,
+   * or undefined for a member without a recent report.
+   */
   follow(members: ReadonlyMap<string, Neighbors | undefined>): OneSidedLink[] {
     for (const [key, { holder, other }] of this.#entries) {
       const [said, theirs] = [members.get(holder), members.get(other)];

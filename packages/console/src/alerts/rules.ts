@@ -22,30 +22,30 @@ import { judgeKeptTopic } from "./keeper-rules.js";
 import { above, type Judgement, listOf, type Place, type Verdict, verdict } from "./verdict.js";
 
 const LIMITS = {
-  /** Above its whole budget a node is bad. Up to this share of the budget it is good again. */
+  /** A budget alert is raised above the whole budget, and clears at this share of the budget. */
   budgetCleared: 0.9,
-  /** CPU cores of a node without peers. An idle node uses less than 0.01. */
+  /** The CPU limits for a node without peers, in cores. An idle node uses less than 0.01. */
   isolatedCpuBad: 0.1,
   isolatedCpuGood: 0.05,
-  /** A settled node opens connections only for shuffles and regular checks, less than one a minute. */
+  /** The limits for new connections. A settled node opens fewer than one a minute, for shuffles and regular checks. */
   openedPerMinuteBad: 30,
   openedPerMinuteGood: 10,
-  /** Multiples of the refresh interval. */
+  /** The limits for a record's age, in multiples of its refresh interval. */
   refreshBad: 2,
   refreshGood: 1.25,
   loopDelayBadMs: 200,
   loopDelayGoodMs: 50,
-  /** An alert ends when this many times the limit is free. */
+  /** A disk alert clears when the free space reaches this multiple of the limit. */
   diskCleared: 1.25,
   /** How long events may wait for a keeper, and how much of their space they may fill. */
   waitingMs: 600_000,
   ownShare: 0.8,
-  /** How old the oldest event may be that a reader has not taken. */
+  /** The limits for the age of a reader's oldest unread event. */
   readerDelayBadMs: 300_000,
   readerDelayGoodMs: 60_000,
-  /** How many nodes must differ. A single node may just be behind. */
+  /** How many nodes must show signs of a split for an alert. A single node may just be behind. */
   splitNodes: 2,
-  /** Share of a mesh. If a directory is smaller than the console's by more than this, its node belongs to another group. */
+  /** A node counts as split off if its directory is smaller than the console's by more than this share of the mesh. */
   splitShare: 0.1,
 } as const;
 
@@ -151,7 +151,7 @@ function judgeNode(node: NodeFacts, meshLive: number): Verdict[] {
   ];
 }
 
-/** A single long delay counts from its beginning. */
+/** Judges the delay of a node's event loop. The condition counts as bad from the moment at which the delay began. */
 function loopLate(node: NodeFacts): Verdict {
   const { id, name, mesh, loopDelayMs } = node;
   const { loopDelayBadMs, loopDelayGoodMs } = LIMITS;

@@ -40,7 +40,7 @@ export function judgeRoster(roster: RosterFacts, alerted: ReadonlySet<string>): 
   ];
 }
 
-/** The text also goes to chats and logs, whose readers may be in any time zone. */
+/** Describes the silent sites. Times are in UTC, because the text also goes to chats and logs in any time zone. */
 function causeOf(sites: readonly OverdueSite[]): string {
   const names = listOf(sites.map(({ label, name }) => label ?? name));
   const time = new Date(sites[0]!.lastContactMs).toJSON()?.slice(0, 16).replace("T", " ");

@@ -2,7 +2,10 @@
 import type { AlertCode } from "./catalogue.js";
 import type { Figure } from "./facts.js";
 
-/** `between`: between the two limits, where an alert keeps its state. `unknown`: the figure is missing or too old to judge. */
+/**
+ * `between` means that the figure lies between the two limits, where an alert keeps its state. `unknown` means that the
+ * figure is missing or too old to judge.
+ */
 export type Judgement = "bad" | "between" | "good" | "unknown";
 
 export interface Verdict {
@@ -17,11 +20,11 @@ export interface Verdict {
   readonly limit: number;
   readonly figureAgeMs: number | null;
   readonly cause: string;
-  /** Says more than the rule's title. */
+  /** A headline that is more specific than the rule's title. */
   readonly headline?: string;
   /** The last failed or slow call, as `<trace id>/<span id>`. */
   readonly call?: string;
-  /** The topic, and perhaps the group, on whose page the cause is. */
+  /** The topic, and optionally the group, whose page shows the cause. */
   readonly about?: { readonly mesh: string; readonly topic: string; readonly group?: string };
   /** Names of the nodes that report the condition, or at which calls failed or were slow. Absent if the console found it itself. */
   readonly by?: readonly string[];
@@ -62,7 +65,7 @@ export function verdict(
   };
 }
 
-/** In one text. */
+/** The maximum number of names that one message lists. */
 export const MAX_NAMED = 5;
 
 export function listOf(names: readonly string[]): string {

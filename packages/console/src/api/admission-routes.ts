@@ -38,7 +38,7 @@ export function admissionRoutes(routes: OpenAPIHono, { model }: ApiContext): voi
       const known = node.admission.charterOf(mesh)?.bytes ?? new Uint8Array(0);
       for (const document of authorities.revoke(mesh, id, known)) node.admission.publish(document);
     }
-    // A node that is gone already has no other change that would reach the page.
+    // Mark the row as changed, because nothing else would make the page update a node that has already departed.
     if (row !== undefined) row.version = model.versions.next();
     const name = row?.name ?? null;
     const sameTicket = node.admission

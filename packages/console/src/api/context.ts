@@ -33,7 +33,10 @@ export function rowOf(model: ConsoleModel, ref: string): NodeRow {
   throw new ConsoleError("MESH_E_UNKNOWN_NAME", unknown(model, ref));
 }
 
-/** The console knows only the nodes of its own meshes, although it can call others. */
+/**
+ * Describes an unknown name for an error message. Adds a hint if the name belongs to a mesh that the console does not
+ * observe.
+ */
 export function unknown({ node: { mesh, observes } }: ConsoleModel, ref: string): string {
   const other = parseName(ref)?.mesh;
   if (other === undefined || other === mesh || observes.includes(other)) return ref;

@@ -254,7 +254,7 @@ test("the document contains every route, including those that bypass the router"
   const app = createApi(context as unknown as Parameters<typeof createApi>[0], () => {});
   const described = new Set(contract.operations.map(({ method, path }) => `${method} ${path}`));
   const routes = app.routes
-    // Middleware.
+    // Leave out middleware.
     .filter(({ method }) => method !== "ALL")
     .map(({ method, path }) => `${method} ${path.replace(/:(\w+)/g, "{$1}")}`);
   expect(routes.length).toBeGreaterThan(15);

@@ -1,4 +1,7 @@
-/** Endpoints that change something: processes through the supervisor, messages through the console's node, and demo traffic. Also profiles. */
+/**
+ * Endpoints that control processes through the supervisor, send messages through the console's node, switch demo
+ * traffic, and take profiles.
+ */
 import { z } from "@hono/zod-openapi";
 import {
   ANY_CONFLICT,

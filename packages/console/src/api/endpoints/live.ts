@@ -31,7 +31,7 @@ export const nodes = get("/api/nodes", NodeList, "All nodes, including those tha
     query: z.strictObject({
       mesh: label.optional(),
       type: label.optional(),
-      /** `live`: alive or suspected. */
+      /** `live` selects nodes that are alive or suspected. */
       state: z.union([NodeState, z.literal("live")]).optional(),
     }),
   },
@@ -71,7 +71,10 @@ export const events = get("/api/events", EventList, "The last events, newest fir
       limit: limit(MAX_EVENTS),
       mesh: label.optional(),
       node: NodeRef.optional(),
-      /** Leaves out older events, and includes those from before the last restart of the console. Their `id` is 0. */
+      /**
+       * The maximum age of the events. If it is set, events from before the console's last restart are included, with
+       * an `id` of 0.
+       */
       maxAgeMs: z.coerce.number().int().min(0).max(Number.MAX_SAFE_INTEGER).optional(),
     }),
   },

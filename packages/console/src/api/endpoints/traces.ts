@@ -7,13 +7,16 @@ export const traces = get("/api/traces", TraceList, "Trace summaries, newest fir
   request: {
     query: z.strictObject({
       limit: z.coerce.number().int().min(1).max(500).optional(),
-      /** By the root span: messages, boots, calls of this API, or all others. */
+      /** Selects traces by their root span: messages, boots, calls of this API, or everything else. */
       kind: z.enum(["message", "boot", "console", "other"]).optional(),
       /** Name of a node that has a span in the trace, or the start of its name. */
       node: NodeRef.optional(),
       /** Type of a node that has a span in the trace (`service.name`). */
       service: z.string().max(64).optional(),
-      /** Part of the operation of any message in the trace, or of the root span's name if the root is no message. Ignores case. */
+      /**
+       * Part of the operation of any message in the trace, or of the root span's name if the root is not a message. The
+       * match ignores case.
+       */
       operation: z.string().max(64).optional(),
       minDurationMs: z.coerce.number().min(0).max(86_400_000).optional(),
       /** Whether the trace has spans of several meshes. */
