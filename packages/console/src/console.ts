@@ -25,18 +25,21 @@ export interface ConsoleOptions extends ConsoleTokens, Omit<ModelOptions, "clock
   readonly port: number;
   /** Build directory of the dashboard. If it is absent or empty, the page says that the dashboard is not built. */
   readonly staticDir?: string;
-  /** Default 127.0.0.1. Other addresses than loopback need `allowRemote`. */
+  /** The address to listen on. Default 127.0.0.1. Any address other than loopback needs `allowRemote`. */
   readonly host?: string;
   /**
-   * `hosts`: the names and addresses that clients use in URLs, without a port. For a proxy in front of the console, give its whole origin
-   * (`https://mesh.example.org`).
+   * Allows remote clients. `hosts` lists the names and addresses that clients use in URLs, without a port. For a proxy
+   * in front of the console, list its whole origin (`https://mesh.example.org`).
    */
   readonly allowRemote?: { readonly hosts: readonly string[] };
   /** Default: the decoders of `@meshwork/telemetry/intake`. */
   readonly decoders?: IntakeDecoders;
   /** Records one span `mesh.console.request` per API call. */
   readonly telemetry?: Pick<Telemetry, "withSpan">;
-  /** Where the console keeps traces, alerts and the timeline, so that they survive a restart. Absent: only in memory. `maxBytes` 0: the same. */
+  /**
+   * Where the console stores traces, alerts and the timeline, so that they survive a restart. If this option is absent
+   * or `maxBytes` is 0, they are kept only in memory.
+   */
   readonly journal?: { readonly directory: string; readonly maxBytes?: number };
   /** Finds the process that holds a taken port, e.g. the supervisor's `findPortOwner`. */
   readonly portOwner?: (port: number) => { readonly pid: number; readonly command: string } | undefined;

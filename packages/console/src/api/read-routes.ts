@@ -106,7 +106,7 @@ function isOnlyCalled(node: MeshNode, name: string): boolean {
   return node.meshes().some(({ mesh, as }) => as !== "member" && as !== "observer" && name.startsWith(`${mesh}.`));
 }
 
-/** What the console's own node would answer. */
+/** Returns the directory of the console's own node, in the form in which other nodes send their directories. */
 function ownEntries({ node: { directory }, clock }: ConsoleModel): RemoteDirectoryEntry[] {
   const live = directory.entries().map((entry) => {
     const { suspectedSinceMs, firstSeenAtMs } = entry;
@@ -144,7 +144,10 @@ function lineOf(entry: RemoteDirectoryEntry, nameOf: (id: string) => string | nu
   };
 }
 
-/** Each answer is a whole directory, so only some members of a large mesh are asked. The response says how many there are. */
+/**
+ * The maximum number of members that are asked, because each answers with its whole directory. The response also states
+ * the total number of members.
+ */
 const MAX_ASKED = 24;
 const CONCURRENCY = 8;
 const TIMEOUT_MS = 1_500;
@@ -187,7 +190,7 @@ function membersBeside({ live, node }: ConsoleModel, row: NodeRow): Member[] {
   return members.sort((a, b) => a.id.localeCompare(b.id));
 }
 
-/** Undefined if the member does not answer. */
+/** Asks a member how it sees the node `id`. Returns undefined if the member does not answer. */
 async function ask(
   { node, live }: ConsoleModel,
   member: Member,

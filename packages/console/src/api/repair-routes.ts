@@ -10,14 +10,16 @@ import { keepersOf } from "../topics/topic-questions.js";
 import type { ApiContext } from "./context.js";
 
 const RETAINED_PAGE = 50;
-/** A client waits longer than this. */
+/** How long a change to a table waits for a keeper's copy. It is shorter than the API client's timeout. */
 const COPY_MS = 5_000;
 
 const resultOf = (isDone: boolean) => ({ result: isDone ? ("done" as const) : ("already" as const) });
 
 export function repairRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
   const { node } = model;
-  /** With a topic, it also throws if no live node keeps that topic. */
+  /**
+   * Returns the repair functions, or throws if the console has none. Also throws if no live node keeps the topic `ref`.
+   */
   const repairsOf = (ref?: TopicRef): Repairs => {
     if (model.options.repairs === undefined) throw new ConsoleError("MESH_E_NO_REPAIRS");
     if (ref !== undefined) keepersOf(node, ref.mesh, ref.topic);
@@ -33,7 +35,7 @@ export function repairRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
     const page = new FailedJobsPage(query);
     await repairsOf(query)
       .forEachFailed(query, (event) => {
-        // A group can have very many failed events.
+        // Stop when the client disconnects, because a group can have very many failed events.
         if (c.req.raw.signal.aborted) throw new MeshError("MESH_E_CANCELLED", "the client has left");
         page.add(event);
       })
@@ -66,7 +68,9 @@ export function repairRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
     return c.json(resultOf(true), 200);
   });
 
-  /** Resolves with false if there was nothing to delete. */
+  /**
+   * Sets a table's key, or deletes the key if `text` is undefined. Resolves with false if there was nothing to delete.
+   */
   const changeKey = (ref: TopicRef, key: string, text?: string, replaces?: string | null): Promise<boolean> => {
     const repairs = repairsOf(ref);
     const isKeeper = keepersOf(node, ref.mesh, ref.topic).some(({ id }) => id === node.id);
@@ -126,7 +130,10 @@ export function repairRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
   });
 }
 
-/** The mesh words its refusals for programs and commands. This error says what to do about a console. */
+/**
+ * Rethrows a refusal by the mesh with advice for console users. The original message is written for programs and
+ * commands.
+ */
 function explain(error: unknown): never {
   const { code, message } = error as Partial<MeshError>;
   if (code !== "MESH_E_NOT_ADMITTED") throw error;

@@ -1,4 +1,4 @@
-/** Routes for runs of chaos and of tests. All of them refuse if these are disabled or the console is read-only. */
+/** Routes for chaos runs and test runs. They refuse requests if such runs are disabled or the console is read-only. */
 import type { OpenAPIHono, z } from "@hono/zod-openapi";
 import type { ChaosRequest, ReportedRun } from "../ports/run-controllers.js";
 import type { ChaosSpec } from "../schemas/chaos-schemas.js";
@@ -57,7 +57,7 @@ function orderOf({
   };
 }
 
-/** The API has null for an unknown field. */
+/** The defaults for a verdict's missing fields. The API represents an unknown value as null. */
 const UNKNOWN = {
   withinMs: null,
   witnesses: [],

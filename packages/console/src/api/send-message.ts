@@ -33,7 +33,10 @@ export async function sendMessage(
   };
 }
 
-/** A node of a mesh that the console's node only calls is in no directory. */
+/**
+ * Resolves a target to its full name. Falls back to `target`, because the directory does not list meshes that the
+ * console only calls.
+ */
 function nameOf({ directory }: MeshNode, target: string): string {
   try {
     return directory.resolve(target).name;

@@ -1,4 +1,7 @@
-/** Routes of sites. Reads come from the console's copies. A change goes to a keeper, and is logged as an event. */
+/**
+ * The routes for sites. Reads are served from the console's copies of the rosters. A change goes to a keeper, and is
+ * logged as an event.
+ */
 import type { OpenAPIHono } from "@hono/zod-openapi";
 import type { Site } from "@meshwork/node";
 import { MeshError } from "@meshwork/protocol";
@@ -23,7 +26,7 @@ export function siteRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
     const sites = copies.flatMap((copy) =>
       copy.sites.map((site) => siteViewOf(site, copy, copy.contactAgeMs(site, nowMs), waitingAt(site))),
     );
-    // A slow site must not hold up the list, so the answers count for the next request.
+    // Do not wait for the answers, so that a slow site cannot hold up the list. The next request uses them.
     if (sites.length > 0) model.topicChecks.askDue({ isWatched: true });
     const views = copies.map((copy) => rosterViewOf(copy, nowMs));
     return c.json({ atMs: clock.wallMs(), rosters: views, sites: sites.sort(byUrgency) }, 200);

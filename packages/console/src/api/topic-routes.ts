@@ -1,4 +1,7 @@
-/** `GET /api/topics` and what is in them. The console reads topics like any other node, but it only looks, so keepers do not list it as a reader. */
+/**
+ * The routes that list topics and show their contents. The console reads topics with the option `looks`, so that
+ * keepers do not list it as a reader.
+ */
 import type { OpenAPIHono } from "@hono/zod-openapi";
 import type { MeshNode, ReadTopicOptions, TopicEvent } from "@meshwork/node";
 import { FAILED_HEADER, MAX_FIGURES, MeshError } from "@meshwork/protocol";
@@ -14,9 +17,9 @@ import type { ApiContext } from "./context.js";
 
 const MAX_TEXT = 2_000;
 const MAX_ROWS = 500;
-/** Less than a client waits. */
+/** The time limit for reading events in one request. It is shorter than the API client's timeout. */
 const SEARCH_MS = 5_000;
-/** A position grows with each writer, and has to fit into an address. */
+/** The maximum length of a position in a response. A position grows with each writer, and has to fit into a URL. */
 const MAX_POSITION = 8_000;
 
 export function topicRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
@@ -49,10 +52,10 @@ export function topicRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
       ...(after !== undefined && { after }),
     });
     const found = new FoundEvents();
-    // The last matching events, otherwise the first ones.
+    // If `isOpen`, read to the end and keep the last matching events. Otherwise stop as soon as the page is full.
     const isFull = () => !isOpen && found.events.length === MAX_EVENTS;
     await found.collect(events, contains, isFull).catch((error: unknown) => {
-      // The next call goes on from here.
+      // After a timeout, return the events found so far. The next call continues after the last event that was read.
       if (!signal.aborted || found.last === undefined) throw error;
     });
     const position = isFull() || signal.aborted ? found.last?.position : undefined;
@@ -99,7 +102,10 @@ export function topicRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
   });
 }
 
-/** A console without repairs gets only parsed values, in which large numbers are rounded. */
+/**
+ * Serialises a table's parsed values, in which large numbers are rounded. This is the fallback for a console without
+ * `repairs`.
+ */
 function roundedTextsOf(table: Table): Pick<TableTexts, "get" | "entries"> {
   return {
     get: (key) => JSON.stringify(table.get(key)),
@@ -107,7 +113,10 @@ function roundedTextsOf(table: Table): Pick<TableTexts, "get" | "entries"> {
   };
 }
 
-/** A node reads nothing before a keeper has what the node itself appended. With full disks, that can take long. */
+/**
+ * Reads a topic, and explains a timeout. A read first waits until a keeper has this node's own appended events, which
+ * can take long if disks are full.
+ */
 async function* read(node: MeshNode, mesh: string, topic: string, options: ReadTopicOptions) {
   keepersOf(node, mesh, topic);
   try {

@@ -56,7 +56,7 @@ export function traceRoutes(routes: OpenAPIHono, { model }: ApiContext): void {
     const { name } = c.req.valid("param");
     live.sync();
     const { row } = live.find(name);
-    // The row's copy has the age of the moment at which it was made.
+    // Prefer a fresh view of the boot trace, because the age in the row's copy is out of date.
     const found = model.bootOf(row?.name ?? name) ?? row?.boot;
     if (found === undefined) throw new ConsoleError("MESH_E_NO_BOOT_TRACE", unknown(model, name));
     return c.json(found, 200);

@@ -31,7 +31,7 @@ type CallOf<E> = E extends { method: infer M extends string; path: infer P exten
   ? `${Uppercase<M>} ${P}`
   : never;
 
-/** e.g. `GET /api/nodes/{name}` */
+/** The method and path of an endpoint, e.g. `GET /api/nodes/{name}`. */
 export type Call = CallOf<Endpoint>;
 export type GetCall = Extract<Call, `GET ${string}`>;
 

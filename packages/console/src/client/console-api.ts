@@ -12,9 +12,12 @@ export interface ConsoleApiOptions {
   readonly url: string;
   readonly token: string;
   readonly fetch?: typeof fetch;
-  /** Default 10,000. This is longer than the console's own deadlines for reads, so that its own error arrives first. */
+  /**
+   * The timeout of a call. Default 10,000, which exceeds the console's own deadlines for reads, so that the console's
+   * error arrives first.
+   */
   readonly timeoutMs?: number;
-  /** Called if the console has synthetic members, with their number. */
+  /** Called with the number of synthetic members, if the console has any. */
   readonly onSynthetic?: (nodes: string) => void;
 }
 
@@ -171,7 +174,7 @@ export class ApiFailure extends Error {
   /** HTTP status of the answer, or 0 if there was none. */
   readonly status: number;
   readonly code: string;
-  /** What to do about it. */
+  /** What the user can do about the failure. */
   readonly hint: string;
 
   constructor(status: number, code: string, message: string, hint: string, options?: { readonly cause?: unknown }) {
@@ -188,18 +191,18 @@ export class ApiFailure extends Error {
  * empty line. The console sends a ping every 2 s, so a stream that is silent for longer counts as broken.
  */
 
-/** A snapshot of 200 nodes has about 0.6 MB. */
+/** The maximum length of one event of the stream. For comparison, a snapshot of 200 nodes is about 0.6 MB. */
 const MAX_EVENT_CHARS = 32 * 1024 * 1024;
 
 export interface StreamEvent {
   /** `api.stream` resumes after the event with this id. */
   readonly id: string;
   readonly event: string;
-  /** JSON. */
+  /** The event's payload, as JSON. */
   readonly data: string;
 }
 
-/** Ends with the stream. Throws if the stream breaks, is silent for `silentMs`, or has another format. */
+/** Yields events until the stream ends. Throws if the stream breaks, is silent for `silentMs`, or is malformed. */
 export async function* streamEvents(
   body: ReadableStream<Uint8Array>,
   silentMs: number,

@@ -1,12 +1,18 @@
 import type { SlowReason, SpanView, TraceView } from "../schemas/api-types.js";
 
-/** The first span of the trace with a reason: a slow call as its first caller saw it. */
+/**
+ * Returns the first span that has a reason for being slow. This span shows the slow call as its outermost caller saw
+ * it.
+ */
 export function slowestOf({ spans }: TraceView): SpanView | undefined {
-  // Consoles of older versions send none.
+  // Consoles of older versions do not send the field `slow`.
   return spans.find(({ slow }) => slow != null);
 }
 
-/** The reasons why a span was slow, from the span down to the last one. That one can name a span of another trace. */
+/**
+ * Returns the chain of reasons why a span was slow, starting with the span's own reason. The last reason can name a
+ * span of another trace.
+ */
 export function slowReasonsOf(span: SpanView, { spans }: TraceView): readonly SlowReason[] {
   const reasons: SlowReason[] = [];
   for (let at: SpanView | undefined = span; at?.slow != null && reasons.length < spans.length; ) {

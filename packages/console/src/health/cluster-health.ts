@@ -16,18 +16,18 @@ import { siteFindings } from "./site-findings.js";
 export interface HealthFacts {
   /** Names of the live nodes, without consoles. */
   readonly live: ReadonlySet<string>;
-  /** The node that answers is a member that reaches no other node. */
+  /** True if the node that reports the health is a member that reaches no other node. */
   readonly isAlone?: boolean;
   readonly suspected: readonly Affected[];
-  /** These keepers have not said how their topics are. */
+  /** The keepers that have not reported the state of their topics. */
   readonly unchecked?: readonly Affected[];
   readonly rosters?: readonly RosterFacts[];
   /** The labels of sites, by the names of their nodes. */
   readonly labels?: ReadonlyMap<string, string>;
-  /** Without dismissed ones. */
+  /** The dead nodes, except those whose alerts were dismissed. */
   readonly deaths: readonly Pick<DeathFacts, "name" | "forMs" | "process">[];
   readonly alerts: readonly AlertView[];
-  /** How long ago a chaos run began that goes on or has just ended. Otherwise 0. */
+  /** The time since the start of a chaos run that is in progress or has just ended. It is 0 if there is no such run. */
   readonly chaosMs: number;
 }
 
@@ -56,10 +56,10 @@ const SUSPECTED_ADVICE = "Other nodes are checking. The mesh decides within seco
 const UNCHECKED_ADVICE =
   "Look whether the keeper is overloaded, is cut off from the console, or has more topics or groups than it can report.";
 const ALONE_ADVICE = "This node reaches no other node, so check its own connection first.";
-/** A node that is cut off raises these alerts, because it misses the keepers. */
+/** The alerts that a node also raises when it is cut off, because it then cannot reach the keepers. */
 const OF_LOST_KEEPERS: ReadonlySet<string> = new Set<AlertCode>(["M019", "M028"]);
 const CHAOS_ADVICE = "A chaos run causes this.";
-/** Events and messages that are lost, refused or in danger. */
+/** The alerts about events and messages that are lost, refused or at risk. */
 const ABOUT_DATA: ReadonlySet<string> = new Set<AlertCode>([
   "M016",
   "M017",
@@ -70,7 +70,7 @@ const ABOUT_DATA: ReadonlySet<string> = new Set<AlertCode>([
   "M030",
   "M031",
 ]);
-/** What faults cause besides deaths and suspicions. */
+/** The alerts that the faults of a chaos run can cause, besides deaths and suspicions. */
 const OF_CHAOS: ReadonlySet<string> = new Set<AlertCode>([
   "M003",
   "M006",
@@ -118,7 +118,7 @@ export function healthOf(facts: HealthFacts): ClusterHealth {
     forMs,
     state: isAcknowledged ? "known" : state,
     further: findings.length - 1,
-    // The rest stands in the Alerts tab.
+    // Use only the first sentence of the advice. The Alerts tab shows the rest.
     advice: mayBeCutOff ? ALONE_ADVICE : worst.advice.split(/(?<=\.) /)[0]!,
     ...(call !== undefined && { call }),
     ...(about !== undefined && { about }),
@@ -127,7 +127,10 @@ export function healthOf(facts: HealthFacts): ClusterHealth {
   };
 }
 
-/** A console that has just started knows some deaths only from their alerts. The alert of a node that is back may end a little later. */
+/**
+ * Returns the findings about dead nodes. Alerts count too, because a console that has just started knows some deaths
+ * only from them. The alert of a node that is live again is ignored.
+ */
 function deathsIn({ live, deaths }: HealthFacts, unresolved: readonly AlertView[]): Finding[] {
   const dead = new Map<string, Affected>(deaths.map((death) => [death.name, death]));
   for (const { code, node, state, badForMs: forMs } of unresolved) {
@@ -147,7 +150,7 @@ function uncheckedIn(keepers: readonly Affected[]): Finding[] {
   return nodesThat("", "warn", keepers, 0, UNCHECKED_ADVICE).map((finding) => ({ ...finding, text }));
 }
 
-/** Nothing if there are none. */
+/** Returns one finding about all `nodes`, or an empty list if `nodes` is empty. */
 function nodesThat(
   what: string,
   state: Finding["state"],
@@ -190,7 +193,7 @@ const isOfChaos = ({ code, forMs }: Finding, chaosMs: number): boolean =>
 function byUrgency(a: Finding, b: Finding): number {
   const order = ({ isAcknowledged, state, code = "" }: Finding) =>
     4 * Number(isAcknowledged) + 2 * Number(state === "warn") + Number(!ABOUT_DATA.has(code));
-  // A fault that is known says more than sites that are not checked, which it may have caused.
+  // Rank a known fault before unchecked sites, because the fault may be why the sites are unchecked.
   const isVague = ({ view, code }: Finding) => Number(view === "sites" && code === undefined);
   return order(a) - order(b) || isVague(a) - isVague(b) || b.forMs - a.forMs;
 }

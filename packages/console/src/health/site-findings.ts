@@ -1,14 +1,15 @@
 /**
- * What the health sentence says about sites. Pure.
+ * Pure functions that decide what the health sentence says about sites.
  *
- * 1. All silent sites are one finding. Acknowledging or dismissing their alerts only takes its colour away.
+ * 1. All silent sites together are one finding. If their alerts are acknowledged or dismissed, the finding stays, but
+ * no longer colours the sentence.
  * 2. A roster that no keeper answers for is a finding. So is a site that a new keeper cannot judge yet.
  */
 import { ALERT_RULES } from "../alerts/catalogue.js";
 import type { AlertView } from "../schemas/api-types.js";
 import type { OverdueSite, RosterFacts } from "../sites/roster-facts.js";
 
-/** The page Sites lists all of them. */
+/** The maximum number of sites that a finding names. The Sites page lists all sites. */
 const MAX_NAMES = 3;
 const UNKNOWN_ADVICE = "Start a node that keeps the roster, or look why it does not answer.";
 const UNCHECKED_ADVICE = "The roster's keeper has just started, and gives each site 15 minutes to find it.";
@@ -24,7 +25,7 @@ export interface SiteFinding {
   readonly view: "sites";
 }
 
-/** `alerts` are the unresolved alerts M027. They stay while no keeper can tell whether their sites are back. */
+/** `alerts` are the unresolved M027 alerts. They stay open while no keeper can tell whether their sites are back. */
 export function siteFindings(rosters: readonly RosterFacts[], alerts: readonly AlertView[]): SiteFinding[] {
   const common = { view: "sites", isAcknowledged: false } as const;
   const findings: SiteFinding[] = [];

@@ -1,6 +1,7 @@
 /**
- * The latest events, for the page and `GET /api/events`. Those of earlier runs are listed only if a caller asks for a period, because their numbers
- * belong to another run. Owner: ConsoleModel. Bounded; the oldest event leaves first.
+ * The latest events, for the page and `GET /api/events`. Events of earlier runs of the console have no valid ids, so
+ * they are listed only if a caller asks for a period. Owner: ConsoleModel. When the log is full, the oldest events are
+ * dropped.
  */
 
 import { dropOldest } from "@meshwork/protocol";
@@ -28,13 +29,13 @@ interface Row extends Omit<EventInput, "by"> {
 
 export interface EventFilter {
   readonly mesh?: string | undefined;
-  /** Name of a node. Includes events that it reported about other nodes. */
+  /** Selects the events about the node with this name, and the events that it reported about other nodes. */
   readonly node?: string | undefined;
   readonly maxAgeMs?: number | undefined;
 }
 
 export const MAX_EVENTS = 5_000;
-/** The log has room for this many events of each node whose last events are kept. */
+/** The log's capacity divided by this number is how many nodes have their last events kept separately. */
 const EVENTS_PER_NODE = 5;
 
 export class EventLog {
@@ -65,7 +66,7 @@ export class EventLog {
     return this.#rows.length;
   }
 
-  /** How many events are kept for single nodes. The newest of them are in the log too. */
+  /** The number of events in the per-node lists. The newest of these events are in the log too. */
   get nodeEvents(): number {
     return this.#ofNodes.size;
   }
@@ -83,7 +84,7 @@ export class EventLog {
     if (this.#rows.length > this.#max * 1.25) this.#rows = this.#rows.slice(-this.#max);
   }
 
-  /** Takes events of earlier runs, oldest first. `atMs`: wall clock. */
+  /** Restores events of earlier runs, which must be sorted oldest first. `atMs` is wall-clock time. */
   restore(events: readonly (EventInput & { readonly atMs: number })[]): void {
     const version = this.#versions.next();
     const originMs = this.#clock.wallMs() - this.#clock.nowMs();
@@ -106,7 +107,9 @@ export class EventLog {
     return views;
   }
 
-  /** The only node with events whose name begins like this. Finds nodes that departed before this run, too. */
+  /**
+   * Completes a unique prefix to the name of a node that has events. Also finds nodes that departed before this run.
+   */
   nameOf(prefix: string): string | undefined {
     const names = new Set([...this.#past, ...this.#rows].map(({ node }) => node));
     if (names.has(prefix)) return prefix;
@@ -138,7 +141,7 @@ const PER_NODE = 10;
 
 export class NodeEvents<Event> {
   readonly #maxNodes: number;
-  /** By name, in the order of their last event. The events of a node are oldest first. */
+  /** Each node's events, oldest first, by node name. The map is ordered by the time of each node's last event. */
   readonly #byNode = new Map<string, readonly Event[]>();
 
   constructor(maxNodes: number) {

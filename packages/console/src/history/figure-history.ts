@@ -9,14 +9,14 @@ import type { PastEntry } from "./history.js";
 
 const MAX_POINTS = 1_440;
 const MAX_NODES = 256;
-/** A node that reported nothing for this long was not running, or could not reach the console. */
+/** A longer pause between reports is shown as a gap: the node was not running, or could not reach the console. */
 const GAP_MS = 180_000;
-/** Two reports of one minute become one point. */
+/** The minimum time between two points. A report that arrives sooner is skipped. */
 const LEAST_APART_MS = 45_000;
 
-/** Totals since the start of the node, and its use at the moment. */
+/** A node's totals since it started, and its current use of CPU and memory. */
 export interface Figures {
-  /** Requests that have ended, and their durations together. */
+  /** The number of finished requests, and the sum of their durations. */
   readonly requests: { readonly count: number; readonly sumMs: number };
   readonly cpuUsedCores: number | undefined;
   readonly ramUsedBytes: number | undefined;
@@ -33,14 +33,14 @@ interface Series {
 
 export class FigureHistory {
   readonly #byId = new Map<string, Series>();
-  /** Gets each point, for the journal. */
+  /** Called with each new point, so that the journal can store it. */
   onAdded: (id: string, point: FigurePoint) => void = () => {};
 
   get size(): number {
     return this.#byId.size;
   }
 
-  /** `atMs`: wall clock. */
+  /** Adds a point for a node's report. `atMs` is wall-clock time. */
   report(id: string, figures: Figures, atMs: number): void {
     const series = this.#seriesOf(id);
     const before = series.points.at(-1);
@@ -86,13 +86,13 @@ export class FigureHistory {
     return series;
   }
 
-  /** Oldest first. */
+  /** Returns a node's points, oldest first. */
   of(id: string): readonly FigurePoint[] {
     return this.#byId.get(id)?.points ?? [];
   }
 }
 
-/** Null if it is unknown, as after a restart or without requests. */
+/** Returns null if the ratio is unknown, e.g. after a restart or when there were no requests. */
 function ratioOf(amount: number, per: number): number | null {
   const ratio = amount / per;
   return Number.isFinite(ratio) ? ratio : null;
@@ -113,9 +113,9 @@ const DAY_MS = 86_400_000;
 const MARKED = /^(node\.(dead|restarted|suspected)|chaos\.injected)$/;
 
 /**
- * What befell each node in the last day: deaths, restarts, suspicions and faults, to explain the charts of its figures.
+ * The deaths, restarts, suspicions and injected faults of each node in the last day. They annotate the node's charts.
  *
- * Owner: ConsoleModel. Bound: 1,024 marks; the oldest leaves first.
+ * Owner: ConsoleModel. Bound: 1,024 marks; the oldest is dropped first.
  */
 export class NodeMarks {
   #marks: Omit<HistoryMark, "ageMs">[] = [];
@@ -125,14 +125,14 @@ export class NodeMarks {
     return this.#marks.length;
   }
 
-  /** `atMs`: wall clock. */
+  /** `atMs` is wall-clock time. */
   add({ mark }: PastEntry, atMs: number): void {
     if (mark === undefined || !MARKED.test(mark.kind)) return;
     this.#marks.push({ ...mark, id: ++this.#lastId, atMs });
     if (this.#marks.length > MAX_MARKS) this.#marks.shift();
   }
 
-  /** Oldest first. */
+  /** Returns a node's marks of the last day, oldest first. */
   of(name: string | null, nowMs: number): HistoryMark[] {
     return this.#marks
       .filter(({ node, atMs }) => node === name && nowMs - atMs < DAY_MS)

@@ -16,13 +16,19 @@ import type { EventInput } from "./event-log.js";
 import { type Change, type Link, type Member, PastState } from "./past-state.js";
 
 export const WINDOW_MS = 86_400_000;
-/** A member that does not change is recorded again after this time, so that a journal that reaches back further than the window always has it. */
+/**
+ * An unchanged member is recorded again after this time, so that every window of 24 hours in the journal contains the
+ * member.
+ */
 export const RECORDED_AGAIN_MS = 12 * 3_600_000;
 export const HISTORY_LIMITS: HistoryLimits = { maxEntries: 20_000, maxBytes: 8 * 1024 * 1024 };
-/** Heap size as measured with Node 20. Names and keys do not count, because other tables hold the same strings. */
+/**
+ * The heap size of an entry, as measured with Node 20. Names and keys do not count, because other tables hold the same
+ * strings.
+ */
 const ENTRY_BYTES = 440;
 const MARK_BYTES = 200;
-/** For each neighbour's id, because every record brings new strings. */
+/** The heap size of a neighbour's id. Ids count, because every record brings new strings. */
 const ID_BYTES = 88;
 
 type Mark = Omit<HistoryMark, "ageMs" | "atMs">;
@@ -65,7 +71,7 @@ export class History {
   #evicted = 0;
   #nextMarkId = 1;
   #reachesMs: number;
-  /** Gets each entry, for the journal. */
+  /** Called with each new entry, so that the journal can store it. */
   onAdded: (entry: PastEntry) => void = () => {};
 
   constructor(versions: VersionClock, clock: ConsoleClock, limits: HistoryLimits = HISTORY_LIMITS) {
@@ -131,18 +137,18 @@ export class History {
     if (held !== undefined) this.#add(linkMark("down", held, nameOf), { kind: "link-gone", key });
   }
 
-  /** Whether nodes report their links, which they do while a client watches. */
+  /** Records whether nodes report their links, which they do while a client watches. */
   watched(on: boolean): void {
     if (on !== this.#now.watched) this.#add(undefined, { kind: "watched", on });
   }
 
-  /** Takes an entry of an earlier run. They come oldest first, before anything new. */
+  /** Restores an entry of an earlier run. Entries must be restored oldest first, and before any new entry is added. */
   restore({ mark, change }: PastEntry, atMs: number): void {
     this.#reachesMs = Math.min(this.#reachesMs, atMs);
     this.#push(mark, change, atMs);
   }
 
-  /** All entries of the earlier run are back. Nobody has reported its links since. */
+  /** Finishes the restore. Removes the links of the earlier run, because no node has reported them since. */
   restored(): void {
     for (const key of [...this.#now.links.keys()]) this.#add(undefined, { kind: "link-gone", key });
     this.watched(false);
@@ -189,7 +195,7 @@ export class History {
     return { entries: this.size, bytes: this.#bytes, maxEntries, maxBytes, evictedEntries: this.#evicted };
   }
 
-  /** Marks after `sinceVersion`, oldest first. If there are more than `limit`, only the newest. */
+  /** Returns the newest `limit` marks after `sinceVersion`, oldest first. */
   marks(limit: number, sinceVersion = 0): HistoryMark[] {
     const nowMs = this.#nowMs();
     const marks: HistoryMark[] = [];

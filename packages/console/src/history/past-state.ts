@@ -1,6 +1,6 @@
 /**
- * Members and links at one moment, and the changes that can be applied to them. Owner: History. As large as the tables of the live state were at that
- * moment.
+ * Members and links at one moment, and the changes that can be applied to them. Owner: History. A state is as large as
+ * the live tables were at that moment.
  */
 import type { HistoryState, LinkView, NodeView } from "../schemas/api-types.js";
 import { isDeparted } from "../schemas/node-states.js";
@@ -22,7 +22,7 @@ export type Change =
 
 export class PastState {
   readonly members = new Map<string, Member>();
-  /** Neighbours in the member's own mesh, as its record named them. By the member's key. */
+  /** Maps a member's key to the neighbours that its record named in its own mesh. */
   readonly neighbors = new Map<string, readonly string[]>();
   readonly links = new Map<string, Link>();
   watched = false;

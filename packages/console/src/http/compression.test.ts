@@ -46,7 +46,7 @@ test("a compressed stream delivers each event at once", async () => {
   await response.body?.cancel();
   const stream = await openStream(harness);
   expect((await stream.next())?.event).toBe("snapshot");
-  // Nothing follows this event that could push it out of a buffer.
+  // The event must arrive although no further data follows to flush the compressor.
   await harness.sendSpans([]);
   expect((await stream.next())?.event).toMatch(/delta|ping/);
   stream.close();

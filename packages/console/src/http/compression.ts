@@ -1,8 +1,8 @@
 /**
- * Compresses a live stream, without threads, so that a message leaves in the turn in which it is written. `zlib.createGzip()` sends it several turns of
- * the event loop later, which on a busy console are hundreds of milliseconds.
+ * Compresses a live stream synchronously, so that a message is sent in the event-loop turn in which it is written.
+ * `zlib.createGzip()` needs several turns, which can take hundreds of milliseconds on a busy console.
  *
- * Each message becomes deflate blocks of its own (RFC 1951), which refer to the last 32 KiB of earlier ones.
+ * Each message becomes separate deflate blocks (RFC 1951), which may refer to the last 32 KiB of earlier messages.
  */
 
 import type { IncomingMessage, ServerResponse } from "node:http";
@@ -10,9 +10,9 @@ import { Transform, type TransformCallback, type Writable } from "node:stream";
 import { constants, crc32, deflateRawSync } from "node:zlib";
 
 const WINDOW_BYTES = 32 * 1024;
-/** Higher levels take twice as long, and save a tenth of the bytes. */
+/** The compression level. Higher levels take twice as long, and save only a tenth of the bytes. */
 const LEVEL = 3;
-/** RFC 1952: deflate, no name, no time, unknown system. */
+/** The gzip header (RFC 1952): deflate, no name, no time, unknown system. */
 const HEAD = Uint8Array.of(0x1f, 0x8b, 8, 0, 0, 0, 0, 0, 0, 255);
 
 export class LiveGzip extends Transform {
@@ -45,7 +45,7 @@ export class LiveGzip extends Transform {
   }
 }
 
-/** What clients accept, and a compressed live stream. Hono's middleware compresses the API's answers (api/app.ts). */
+/** Whether the client accepts this content encoding. Hono's middleware compresses ordinary API answers (api/app.ts). */
 export function accepts({ headers }: Pick<IncomingMessage, "headers">, encoding: string): boolean {
   return String(headers["accept-encoding"] ?? "")
     .split(",")
@@ -56,8 +56,9 @@ export function accepts({ headers }: Pick<IncomingMessage, "headers">, encoding:
 }
 
 /**
- * Where to write a live answer. Call it before the headers are sent. Each write reaches the client at once. The compressor keeps its dictionary
- * between writes, so repeated field names cost little. If the client reads too slowly, `write` returns false, as for the response itself.
+ * Returns the stream to which a live answer is written. Call this function before the headers are sent. Each write
+ * reaches the client at once. The compressor keeps its dictionary between writes, so repeated field names cost little.
+ * If the client reads too slowly, `write` returns false.
  */
 export function liveOutput(request: IncomingMessage, response: ServerResponse): Writable {
   if (!accepts(request, "gzip")) return response;

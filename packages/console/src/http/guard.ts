@@ -25,7 +25,7 @@ export function allowedUrlOf(name: string, port: number): URL {
   return url;
 }
 
-/** `hosts`: allowed names besides those of the loopback address. */
+/** `hosts` lists the host names that are allowed besides the loopback names. */
 export function createGuard(options: ConsoleTokens & { port: number; hosts?: readonly string[] }) {
   const hosts = new Set<string>();
   const origins = new Set<string>();
@@ -34,7 +34,10 @@ export function createGuard(options: ConsoleTokens & { port: number; hosts?: rea
     origins.add(url.origin);
     for (const host of hostsOf(url)) hosts.add(host);
   }
-  /** Another program on the browser's machine has another port, and so another origin. */
+  /**
+   * Accept the console's own page through a forwarded local port. Pages of other local programs fail this check,
+   * because their origin has another port.
+   */
   const isForwarded = (origin: string, host = "") => isLoopbackHost(host) && origin === `http://${host}`;
   return {
     /** Throws MESH_E_BAD_HOST. */

@@ -12,7 +12,7 @@ import { ConsoleError } from "../schemas/errors.js";
 import type { TraceStore } from "../store/trace-store.js";
 import { contentTypeOf, readBody } from "./body.js";
 
-/** They throw on malformed bytes. */
+/** The decoders of OTLP requests. They throw on malformed bytes. */
 export type IntakeDecoders = Pick<
   typeof import("@meshwork/telemetry/intake"),
   "decodeTraceRequest" | "decodeTraceRequestJson" | "decodeMetricsRequest"
@@ -21,7 +21,7 @@ export type IntakeDecoders = Pick<
 export interface IntakeOptions {
   readonly decoders: IntakeDecoders;
   readonly store: TraceStore;
-  /** Takes points of metrics in protobuf, and returns how many it rejected. */
+  /** Receives the metric points of a protobuf request, and returns how many it rejected. */
   readonly onPoints: (points: readonly IntakePoint[]) => number;
   /** Limit of a body, both compressed and decompressed. */
   readonly maxBytes: number;
@@ -143,7 +143,7 @@ function textOf(bytes: Buffer): string {
   return bytes.length === 0 ? "{}" : bytes.toString("utf8");
 }
 
-/** How OTLP/JSON names the number. */
+/** The OTLP/JSON field that holds the number of rejected items. */
 const FIELD = { traces: "rejectedSpans", metrics: "rejectedDataPoints" } as const;
 
 /**
@@ -152,7 +152,7 @@ const FIELD = { traces: "rejectedSpans", metrics: "rejectedDataPoints" } as cons
  */
 class PartialSuccess {
   rejected = 0;
-  /** The first reason. */
+  /** The reason for the first rejection. */
   #reason = "";
 
   reject(count: number, reason: string): void {
@@ -170,7 +170,10 @@ class PartialSuccess {
   }
 }
 
-/** Nodes send protobuf, so the console only counts the points of a request in OTLP/JSON. Throws if the text is none. */
+/**
+ * Counts the points of an OTLP/JSON request. The console does not store them, because nodes send protobuf. Throws if
+ * `text` is not such a request.
+ */
 function countPointsJson(text: string): number {
   let points = 0;
   const request: unknown = JSON.parse(text, (name, value) => {

@@ -15,7 +15,10 @@ export type RequestKind = "page" | "read" | "act" | "intake" | "refused";
 
 export const REQUESTS_PER_SECOND = 200;
 const MAX_CLIENTS = 1_024;
-/** Shares of the rate of read requests. All exporters on a machine share one address, so the intake gets more. */
+/**
+ * The rate of each kind of request, relative to reads. All exporters on a machine share one address, so the intake has
+ * a higher rate.
+ */
 export const SHARE: Readonly<Record<RequestKind, number>> = { page: 1, read: 1, act: 1, intake: 2.5, refused: 0.25 };
 /** Size of a burst, in seconds of the rate. It is enough for twenty browsers that load the page, or a script that sends a thousand messages. */
 export const BURST_SECONDS = 10;
@@ -24,12 +27,12 @@ export class RateLimit {
   readonly #perSecond: number;
   readonly #byKind = new Map<RequestKind, TokenBuckets>();
 
-  /** `perSecond`: read requests. 0 disables the limit. */
+  /** `perSecond` is the allowed rate of read requests. 0 disables the limit. */
   constructor(perSecond: number = REQUESTS_PER_SECOND) {
     this.#perSecond = perSecond;
   }
 
-  /** The clients with a bucket for the kind that most of them use. */
+  /** The number of tracked clients, for the kind of request that has the most. */
   get size(): number {
     return Math.max(0, ...[...this.#byKind.values()].map((buckets) => buckets.size));
   }

@@ -22,13 +22,16 @@ import type { StaticFiles } from "./static-files.js";
 import type { StreamHub } from "./stream-hub.js";
 
 export interface HttpLimits {
-  /** From the first byte to the end of the headers. Default 10,000. */
+  /** The time limit from a request's first byte to the end of its headers. Default 10,000. */
   readonly headerTimeoutMs?: number;
-  /** From the headers to the end of the body. Default 10,000. */
+  /** The time limit from the end of the headers to the end of the body. Default 10,000. */
   readonly bodyTimeoutMs?: number;
   /** The server closes a connection if the client reads nothing of its answer for this long. Noticing it can take twice that time. Default 60,000. */
   readonly sendTimeoutMs?: number;
-  /** Default 256. Beyond it, connections that have shown no token are closed first, and then new ones. */
+  /**
+   * Default 256. Above this limit, the server first closes connections that have presented no token, and then new
+   * connections.
+   */
   readonly maxConnections?: number;
   /** Read requests per second of one client; rate-limit.ts has the shares of the other kinds. Default 200. 0 disables the limit. */
   readonly requestsPerSecond?: number;
@@ -44,10 +47,13 @@ export interface HttpServerOptions {
   readonly metrics: ConsoleMetrics;
   readonly readOnly: boolean;
   readonly synthetic: (() => SyntheticView) | undefined;
-  /** The guard needs the port, which is known only after the start. */
+  /**
+   * Returns the guard. This is a function because the guard needs the port, which is known only once the server
+   * listens.
+   */
   readonly guard: () => Guard;
   readonly telemetry: Pick<Telemetry, "withSpan"> | undefined;
-  /** For the rate limit. */
+  /** The clock of the rate limit. */
   readonly nowMs: () => number;
   readonly onInternal: (error: unknown) => void;
 }
@@ -64,7 +70,10 @@ const SECURITY_HEADERS: Readonly<Record<string, string>> = {
 const SERVER_KIND = 1;
 export const MAX_CONNECTIONS = 256;
 const MAX_API_BODY_BYTES = 64 * 1024;
-/** A table's value of 60 KiB travels as JSON text inside a JSON string, where escapes can double its size. */
+/**
+ * The body limit for changing a table. A value of 60 KiB travels inside a JSON string, where escapes can double its
+ * size.
+ */
 const MAX_TABLE_BODY_BYTES = 128 * 1024;
 
 export function createHttpServer(options: HttpServerOptions): Server {
@@ -148,10 +157,10 @@ export function createHttpServer(options: HttpServerOptions): Server {
   const server = createServer(
     {
       headersTimeout,
-      // For routes that read no body. `readBody` has its own, shorter timeout.
+      // This timeout covers routes that read no body. `readBody` has its own, shorter timeout.
       requestTimeout: headersTimeout + bodyTimeoutMs,
       connectionsCheckingInterval: Math.min(1_000, Math.ceil(headersTimeout / 4)),
-      // Longer than the exporters' interval of 10 s, so that they keep their connection.
+      // This timeout exceeds the exporters' interval of 10 s, so that they can reuse their connections.
       keepAliveTimeout: 30_000,
       maxHeaderSize: 16 * 1024,
     },
@@ -168,7 +177,7 @@ export function createHttpServer(options: HttpServerOptions): Server {
     },
   );
   server.timeout = limits.sendTimeoutMs ?? 60_000;
-  // Before the server's own listener, which would already read from the socket.
+  // Run before the server's own listener, which would start to read from the socket.
   server.prependListener("connection", (socket: Socket) => {
     if (!connections.add(socket)) options.metrics.http.countRefusedConnection();
   });
@@ -195,8 +204,8 @@ function countWhenDone(http: ConsoleMetrics["http"], request: IncomingMessage, r
 type RawHandler = (request: IncomingMessage, response: ServerResponse) => void | Promise<void>;
 
 /**
- * Endpoints that need the raw request or socket and therefore bypass the router: intake, stream and metrics. api/document.ts describes them. By
- * path.
+ * Returns the endpoints that bypass the router because they need the raw request or socket, by path: intake, stream and
+ * metrics. api/document.ts describes them.
  */
 export function rawRoutes({ hub, intake, metrics }: HttpServerOptions) {
   return new Map<string, readonly ["GET" | "POST", RawHandler]>([

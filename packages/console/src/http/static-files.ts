@@ -28,10 +28,13 @@ const MAX_TOTAL_BYTES = 64 * 1024 * 1024;
 
 interface StaticFile {
   readonly bytes: Buffer;
-  /** By content encoding, the smallest first. Empty for formats that are already compressed. */
+  /**
+   * The compressed versions by content encoding, smallest first. The map is empty for formats that are already
+   * compressed.
+   */
   readonly packed: ReadonlyMap<string, Buffer>;
   readonly type: string;
-  /** Vite puts a hash of the content into these names. */
+  /** Whether browsers may cache the file for ever, because Vite has put a hash of the content into its name. */
   readonly immutable: boolean;
 }
 
@@ -99,7 +102,10 @@ async function load(dir: string | undefined): Promise<Map<string, StaticFile>> {
   return files;
 }
 
-/** Browsers accept Brotli over HTTPS and from loopback addresses. Its highest quality would delay the first page by more than a second. */
+/**
+ * Compresses a file with gzip and with Brotli, which browsers accept over HTTPS and from loopback addresses. Brotli's
+ * highest quality would delay the first page by more than a second.
+ */
 async function pack(bytes: Buffer): Promise<ReadonlyMap<string, Buffer>> {
   const params = { [constants.BROTLI_PARAM_QUALITY]: 9 };
   const [br, gz] = await Promise.all([promisify(brotliCompress)(bytes, { params }), promisify(gzip)(bytes)]);

@@ -151,7 +151,7 @@ test("an event is sent at once, but many events do not cause more deltas than th
   vi.advanceTimersByTime(240);
   expect(response.events).toHaveLength(2);
   for (let i = 0; i < 1_000; i += 1) event(10);
-  // In ten seconds: four deltas a second, and seven more that were saved up.
+  // The ten seconds allow four deltas a second, plus a burst of seven.
   expect(response.events.length - 2).toBeLessThanOrEqual(10 * 4 + 7 + 1);
   expect(response.events.length - 2).toBeGreaterThanOrEqual(10 * 4 - 1);
 });
