@@ -1,6 +1,7 @@
 /**
- * What HTTP clients of a node get instead of an answer: a stable code, the HTTP status, what happened and what to do. Errors of the node keep their code, and
- * `STATUS_OF_NODE_CODE` has their status. docs/errors.md lists them all.
+ * The errors that a node sends to HTTP clients. Each has a stable code, an HTTP status, a description and a hint.
+ * Errors of the node itself keep their code, and `STATUS_OF_NODE_CODE` has their status. docs/errors.md lists all
+ * errors.
  */
 import { MeshError } from "@meshwork/protocol";
 
@@ -89,7 +90,7 @@ export type ClientErrorCode = keyof typeof CLIENT_ERRORS;
 export class ClientError extends Error {
   readonly code: ClientErrorCode;
   readonly hint: string;
-  /** For the answer. */
+  /** Additional headers of the HTTP response. */
   readonly headers: Readonly<Record<string, string>>;
   constructor(code: ClientErrorCode, detail = "", headers: Readonly<Record<string, string>> = {}) {
     const { what, hint } = CLIENT_ERRORS[code];
@@ -101,7 +102,10 @@ export class ClientError extends Error {
   }
 }
 
-/** All others mean a conflict with the current state (409). Clients repeat a request after 503 by themselves, and after 504 many do, too. */
+/**
+ * Maps the node's error codes to HTTP statuses. Any other code becomes 409 (conflict). Note that clients retry a
+ * request automatically after 503, and many also after 504.
+ */
 const STATUS_OF_NODE_CODE: Readonly<Record<string, number>> = {
   MESH_E_BAD_ARGUMENT: 400,
   MESH_E_BAD_MESH: 400,
@@ -137,7 +141,7 @@ export interface ErrorAnswer {
 /** Whether the node itself is to blame. */
 export const isInternal = (error: unknown): boolean => !(error instanceof ClientError || error instanceof MeshError);
 
-/** Never contains the text of an error without a code. */
+/** Turns an error into an HTTP response. The response never reveals the message of an unexpected error. */
 export function answerOf(error: unknown): ErrorAnswer {
   const known = isInternal(error) ? new ClientError("MESH_E_INTERNAL") : (error as ClientError | MeshError);
   const { code, message, hint } = known;
@@ -153,5 +157,5 @@ export function answerOf(error: unknown): ErrorAnswer {
   };
 }
 
-/** Without a reason, each abort would build an error, and hundreds of clients can leave at once. */
+/** A shared abort reason. Without it, each abort would build an error, and hundreds of clients can leave at once. */
 export const CLIENT_LEFT = new MeshError("MESH_E_CANCELLED", "the client has left");

@@ -1,6 +1,6 @@
 /**
- * Programs that are no nodes: any program beside a node can use topics, tables and calls over HTTP (docs/how-to/clients.md). Loaded only if a node has `http` or
- * `serve`.
+ * Lets programs that are not nodes use a node's topics, tables and calls over HTTP (docs/how-to/clients.md). This
+ * package is loaded only if a node has the option `http` or `serve`.
  *
  * @module @meshwork/clients
  */
@@ -60,7 +60,7 @@ export async function serveClients(node: MeshNode, options: ClientOptions): Prom
   const address = httpAddress(options);
   const { shares } = eventsOf(node);
   const programs = new LocalPrograms(node, localPrograms(options), shares);
-  // Its calls may still run while the node closes.
+  // Close `programs` only after the node, because calls may still run while the node closes.
   void node.closed.then(() => programs.close());
   if (address === undefined) return undefined;
   const warn = (error: unknown) =>

@@ -28,7 +28,7 @@ export function openapiRoute(routes: readonly Route[]): Route {
   return route;
 }
 
-/** Schemas with a title. Generators then make one class of each. */
+/** Returns the schemas that have a title. Code generators make one class for each of them. */
 function namedSchemas(routes: readonly Route[]): Record<string, object> {
   const schemas = routes.flatMap(({ answers }) => Object.values(answers).map(([, , schema]) => schema));
   return Object.fromEntries(

@@ -5,7 +5,7 @@ import type { TlsFiles } from "./http/certificate.js";
 export interface HttpAddress {
   readonly ip: string;
   readonly port: number;
-  /** Host names and origins of proxies at which clients reach it, besides loopback. */
+  /** The host names and proxy origins at which clients reach the node, besides loopback. */
   readonly hosts: readonly string[];
   readonly tls: TlsFiles | undefined;
 }
@@ -22,7 +22,7 @@ const HOST = /^(https?:\/\/)?([a-z0-9]([a-z0-9.-]*[a-z0-9])?|\[[0-9a-f:.]+\])(:\
 
 const bad = (detail: string): MeshError => new MeshError("MESH_E_BAD_OPTION", detail);
 
-/** A port alone is on loopback. Throws MESH_E_BAD_OPTION. */
+/** Parses an address to listen on. A bare port means loopback. Throws MESH_E_BAD_OPTION. */
 export function listenAddress(option: "http" | "mqtt", text: string): { readonly ip: string; readonly port: number } {
   const address = parseServiceAddress(text);
   if (!("why" in address)) return address;
@@ -36,7 +36,7 @@ export function tlsFiles(option: "http" | "mqtt", certificate?: string, key?: st
   throw bad(`--${option}-certificate and --${option}-key belong together`);
 }
 
-/** An address to listen on, or that of the other end. */
+/** Whether a local or remote IP address is a loopback address. */
 export const isLoopback = (ip: string): boolean => /^(::1$|(::ffff:)?127\.)/i.test(ip);
 
 /** Throws MESH_E_BAD_OPTION. */

@@ -5,11 +5,11 @@ import { ClientError } from "./errors.js";
 const bad = (name: string, value: string, wanted: string): ClientError =>
   new ClientError("MESH_E_INVALID_INPUT", `${name} is ${JSON.stringify(value.slice(0, 200))}; it must be ${wanted}`);
 
-/** Undefined if it is absent or empty, as forms send it. */
+/** Returns a query parameter, or undefined if it is absent or empty. HTML forms send unused fields as empty. */
 export const textIn = (query: URLSearchParams, name: string): string | undefined =>
   query.get(name)?.trim() || undefined;
 
-/** A number, also with a unit. Throws MESH_E_INVALID_INPUT. */
+/** Parses a query parameter as a number with an optional unit. Throws MESH_E_INVALID_INPUT. */
 export function quantityIn(
   query: URLSearchParams,
   name: string,
@@ -34,11 +34,11 @@ export function switchIn(query: URLSearchParams, name: string): boolean | undefi
 
 const UNIX_SECONDS = /^\d{9,10}(\.\d+)?$/;
 const UNIX_MS = /^\d{12,13}$/;
-/** The plus of a time zone arrives as a space if nobody has encoded it. */
+/** Matches an ISO date or time. The zone may begin with a space, because an unencoded plus arrives as a space. */
 const ISO_TIME = /^(\d{4}-\d\d-\d\d)(?:[T ](\d\d:\d\d(?::\d\d(?:\.\d+)?)?)(Z|[-+ ]\d\d:?\d\d))?$/i;
 const HTTP_DATE = /^\w{3}, \d\d? \w{3} \d{4} \d\d:\d\d:\d\d GMT$/;
 
-/** Returns Unix time in ms. It takes only forms that cannot mean another time. */
+/** Parses a query parameter as a Unix time in ms. Only unambiguous formats are accepted. */
 export function timeIn(query: URLSearchParams, name: string, nowMs: number): number | undefined {
   const text = textIn(query, name);
   if (text === undefined) return undefined;
@@ -56,7 +56,7 @@ function timeOf(text: string, nowMs: number): number {
   if (UNIX_MS.test(text) || text === "0") return Number(text);
   if (HTTP_DATE.test(text)) return Date.parse(text);
   const [, day, time = "00:00", zone = "Z"] = ISO_TIME.exec(text) ?? [];
-  // `Date.parse` takes 31 February for 3 March.
+  // Check that the day exists, because `Date.parse` turns 31 February into 3 March.
   if (day !== undefined && new Date(day).toJSON()?.startsWith(day))
     return Date.parse(`${day}T${time}${zone.replace(" ", "+").toUpperCase()}`);
   const spanMs = /[a-z]$/i.test(text) ? readQuantity("time", text) : undefined;
@@ -67,8 +67,8 @@ function timeOf(text: string, nowMs: number): number {
 const MEANT_PLUS = /(?<=^|\/)\+(?=$|[/\d])/g;
 
 /**
- * Libraries write a space as a plus, and people write a plus as it is. In a key, a plus between other characters is a
- * space. Throws MESH_E_INVALID_INPUT for a plus that could be either.
+ * Parses a query string. Libraries encode a space as a plus, but people who type a plus mean a plus. In a key, a plus
+ * between other characters is read as a space. Throws MESH_E_INVALID_INPUT for an ambiguous plus.
  */
 export function parseQuery(text: string): URLSearchParams {
   if (!text.includes("+")) return new URLSearchParams(text);

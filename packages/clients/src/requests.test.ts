@@ -1,4 +1,4 @@
-/** What clients get, from a real node. */
+/** Tests the HTTP responses of a real node. */
 
 import { subscribe, unsubscribe } from "node:diagnostics_channel";
 import { mkdtempSync, readdirSync, rmSync, statSync } from "node:fs";
@@ -119,7 +119,7 @@ test("a named reader goes on after what it has confirmed, and a newer stream end
   expect(third).toHaveProperty("position");
   await ask("PUT", "/topics/read/readers/billing", JSON.stringify(second));
   expect((await read()).map(({ text }) => text)).toEqual(["3"]);
-  // An older event takes nothing back.
+  // Confirming an older event does not move the cursor back.
   expect((await ask("PUT", "/topics/read/readers/billing", JSON.stringify(first))).status).toBe(204);
   await node.close();
   await start();
@@ -167,7 +167,7 @@ test("server-sent events go on after the last one that a browser has seen", asyn
   const all = await (await ask("GET", "/topics/sse?live=0", undefined, accept)).text();
   const [, id = ""] = [...all.matchAll(/^id: (.+)$/gm)].at(-1)!;
   await ask("POST", "/topics/sse", "3");
-  // The address still says where the page wanted to begin.
+  // Last-Event-ID must win over the `last=0` that is still in the URL.
   const again = { ...accept, "last-event-id": id };
   const rest = await (await ask("GET", "/topics/sse?live=0&last=0", undefined, again)).text();
   expect([...rest.matchAll(/"text":"(.)"/g)].map(([, text]) => text)).toEqual(["3"]);
@@ -243,7 +243,7 @@ test("a client does only what it may, and nothing once it is removed", async () 
   ];
   for (const [method, path] of refused)
     expect([path, (await ask(method, path, undefined, as)).status]).toEqual([path, 403]);
-  // It may call the type, and so its nodes.
+  // The right to call a type includes calls to its nodes by name or id.
   for (const target of [node.name, node.id])
     expect((await ask("POST", `/call/${target}/price`, "x", as)).status).toBe(404);
   expect(statSync(join(dataDir, "clients.json")).mode & 0o777).toBe(0o600);

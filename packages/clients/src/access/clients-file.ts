@@ -1,12 +1,14 @@
 /**
- * The clients of a node, in `clients.json` of its data directory. The file holds only digests of their tokens. `mesh client` changes it, and the node reads it again
- * when it has changed, so that a removed client is out within a second.
+ * Stores the clients of a node in `clients.json` of its data directory. The file holds only digests of their tokens.
+ * `mesh client` changes the file, and the node reloads it, so a removed client loses access within a second.
  *
- * Format: `{ "version": 1, "clients": [{ "name", "token": <SHA-256 as hex>, "append": [], "read": [], "work": [], "call": [], "mqtt": [], "origins": [] }] }`
- * A client may also have `password`, `mqttPublish`, `mqttSubscribe` and `mqttIds`.
+ * Format: `{ "version": 1, "clients": [{ "name", "token": <SHA-256 as hex>, "append": [], "read": [], "work": [],
+ * "call": [], "mqtt": [], "origins": [] }] }` A client may also have `password`, `mqttPublish`, `mqttSubscribe` and
+ * `mqttIds`.
  *
- * If a client expires, its `token` and `password` begin with `until:<Unix time in ms>:`. Earlier versions would ignore a
- * field of its own, and let the client in for ever. They refuse such a client, and keep both strings as they are.
+ * If a client expires, its `token` and `password` begin with `until:<Unix time in ms>:`. Earlier versions would ignore
+ * a separate expiry field, and admit the client for ever. With the prefix, those versions refuse the client, and leave
+ * both strings unchanged.
  */
 import { hash, randomBytes } from "node:crypto";
 import { statSync } from "node:fs";
@@ -23,14 +25,17 @@ export interface Client {
   readonly password?: string;
   /** From this Unix time on, the token and the password are refused. Undefined if they do not expire. */
   readonly expiresAtMs?: number;
-  /** Topics, or `orders.*` for all that begin so, or `*`. Those of another mesh as `lima/orders`. */
+  /**
+   * The topics that the client may append to: a name, a pattern such as `orders.*`, or `*`. A topic of another mesh is
+   * written as `lima/orders`.
+   */
   readonly append: readonly string[];
   readonly read: readonly string[];
-  /** Topics whose events it may share with others, in any group. It gets them also without `read`. */
+  /** The topics in whose groups the client may work. A worker gets events even without the right `read`. */
   readonly work: readonly string[];
-  /** `broker/price`: an operation of a type of nodes, or `broker` for all of them. */
+  /** What the client may call: `broker/price` is one operation of a node type, and `broker` is all its operations. */
   readonly call: readonly string[];
-  /** Filters of MQTT such as `home/lamp/#`, below which it may publish and subscribe. */
+  /** MQTT topic filters, such as `home/lamp/#`, within which the client may publish and subscribe. */
   readonly mqtt: readonly string[];
   /** Like `mqtt`, but the client may only publish there. */
   readonly mqttPublish: readonly string[];
@@ -70,13 +75,15 @@ const UNTIL = /^until:(\d{1,15}):/;
 /** The node warns if a client that is in use expires within this time. */
 const WARNING_MS = 7 * 86_400_000;
 
-/** A client may send its token in the wrong place, such as the user name or the path. It must not reach a log. */
+/**
+ * Masks tokens in a string before it is logged. A client may send its token by mistake in the user name or the path.
+ */
 export const withoutTokens = (text: string): string => text.replace(TOKENS, `${PREFIX}…`);
 
 export const hasExpired = ({ expiresAtMs }: Pick<Client, "expiresAtMs">): boolean =>
   expiresAtMs !== undefined && expiresAtMs <= Date.now();
 
-/** Only for a client that expires. */
+/** Formats a client's expiry as an ISO time. Call this only for a client that expires. */
 export const expiryOf = ({ expiresAtMs = 0 }: Pick<Client, "expiresAtMs">): string =>
   `${new Date(expiresAtMs).toISOString().slice(0, 19)}Z`;
 
@@ -153,7 +160,7 @@ export function addClient(
   return token;
 }
 
-/** Lets a client do more. Returns whether there is one of this name. */
+/** Adds rights to a client. Returns whether a client of this name exists. */
 export function allowClient(dataDir: string, name: string, given: Partial<Permissions>): boolean {
   const clients = readClients(dataDir);
   const known = clients.find((client) => client.name === name);
@@ -168,7 +175,7 @@ function bothOf(one: Partial<Permissions> = {}, other: Partial<Permissions>): Pe
   return permissionsOf((right) => [...new Set([...(one[right] ?? []), ...(other[right] ?? [])])]);
 }
 
-/** Returns whether there was one. */
+/** Returns whether the client existed. */
 export function removeClient(dataDir: string, name: string): boolean {
   const clients = readClients(dataDir);
   const others = clients.filter((client) => client.name !== name);
@@ -184,7 +191,7 @@ function write(dataDir: string, clients: readonly Client[]): void {
   }
 }
 
-/** The clients as the node sees them. */
+/** The running node's cache of `clients.json`. */
 export class KnownClients {
   readonly #dataDir: string;
   readonly #onBroken: (error: unknown) => void;
@@ -195,7 +202,9 @@ export class KnownClients {
   #stamp = "";
   #lookedAtMs = Number.NEGATIVE_INFINITY;
 
-  /** `onBroken`: the file cannot be read. Then the clients stay as they were. `tell` warns of an expiry. */
+  /**
+   * `onBroken` is called if the file cannot be read, in which case the cached clients stay. `tell` warns of an expiry.
+   */
   constructor(dataDir: string, onBroken: (error: unknown) => void, tell: (text: string) => void = () => {}) {
     this.#tell = tell;
     this.#dataDir = dataDir;
@@ -216,15 +225,15 @@ export class KnownClients {
   }
 
   /**
-   * Also returns a client that has expired, so that the refusal can say so. A digest is looked up, not the token, so
-   * the time that it takes tells nothing about tokens.
+   * Returns the client with this token, even if it has expired, so that the refusal can name the expiry. The lookup
+   * uses the token's digest, so its timing reveals nothing about tokens.
    */
   withToken(token: string): Client | undefined {
     this.#look();
     return this.#byToken.get(digestOf(token));
   }
 
-  /** The same client as it is now; undefined if it was removed, has another token or has expired. */
+  /** Returns the client's current entry, or undefined if the client was removed, has a new token or has expired. */
   now({ token }: Client): Client | undefined {
     this.#look();
     const client = this.#byToken.get(token);
@@ -248,7 +257,7 @@ export class KnownClients {
     );
   }
 
-  /** Web pages that may use some client. */
+  /** The web origins that at least one client allows. */
   get origins(): readonly string[] {
     this.#look();
     return [...this.#byToken.values()].flatMap(({ origins }) => origins);

@@ -6,7 +6,7 @@
 import type { Client } from "./clients-file.js";
 
 const MAX_BYTES = 65_535;
-/** A wildcard fills its level, and `#` is the last one. */
+/** Matches invalid filters. In a valid filter, a wildcard fills a whole level, and `#` is the last level. */
 const NOT_A_FILTER = /[^/][+#]|\+[^/]|#.|\0/s;
 const SHARED = /^\$share\/[^/+#]+\/(?=.)/;
 
@@ -42,7 +42,7 @@ function fits([first = "", ...parts]: readonly string[], text: string): boolean 
   return at >= 0 && text.length - last.length >= at && text.endsWith(last);
 }
 
-/** A client id that would add levels or wildcards gets no right from `%c`. */
+/** Replaces `%c` with the client id. Returns undefined if the id would add levels or wildcards to the filter. */
 function filterOf(right: string, clientId: string): string | undefined {
   if (!right.includes("%c")) return right;
   return /^[^/+#]+$/.test(clientId) ? right.replaceAll("%c", () => clientId) : undefined;
@@ -56,7 +56,7 @@ function covers(allowed: string | undefined, wanted: string): boolean {
   if (allowed.endsWith("/#") && !allowed.includes("+") && wanted.startsWith(allowed.slice(0, -1))) return true;
   const levels = wanted.split("/");
   const rights = allowed.split("/");
-  // Otherwise a wildcard at the beginning does not stand for such topics as `$SYS/clients`.
+  // In any other right, a leading wildcard does not match system topics such as `$SYS/clients`.
   if (wanted.startsWith("$") && /^[+#]/.test(allowed)) return false;
   for (const [at, right] of rights.entries()) {
     if (right === "#") return true;

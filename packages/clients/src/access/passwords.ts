@@ -8,13 +8,13 @@ import { type Share, setNewest } from "@meshwork/protocol";
 
 const SALT_BYTES = 16;
 const HASH_BYTES = 32;
-/** A node has at most 1,000 clients. */
+/** The maximum number of cached password digests. It is ample, because a node has at most 1,000 clients. */
 const MAX_KNOWN = 2_000;
 
 /** `password` is the stored hash. */
 type WithPassword = { readonly password?: string };
 
-/** Takes about 50 ms. */
+/** Returns a salted scrypt hash. The call blocks for about 50 ms. */
 export function hashPassword(password: string): string {
   const salt = randomBytes(SALT_BYTES).toString("hex");
   return `scrypt:${salt}:${scryptSync(password, salt, HASH_BYTES).toString("hex")}`;
@@ -49,7 +49,7 @@ export class PasswordChecks {
     if (this.#waiting.has(key)) return this.#waiting.get(key);
     const slot = share.account.hold("passwordChecks");
     const address = share.user.name;
-    // The check can outlast its connection, and a view would keep the whole packet in memory.
+    // Copy the password: the check can outlast its connection, and a view would keep the whole packet in memory.
     const copy = new Uint8Array(password);
     const inTurn = () => {
       this.#last = this.#last.then(() => this.#verify(stored, copy));
@@ -72,7 +72,10 @@ export class PasswordChecks {
     if (found.toString("hex") === hash) setNewest(this.#right, stored, this.#digestOf(password), MAX_KNOWN);
   }
 
-  /** Call `check` first. Digests with a secret are compared, so the time that this takes tells nothing. */
+  /**
+   * Whether the password is correct. Call `check` first. This method compares keyed digests, so its timing reveals
+   * nothing.
+   */
   isRight({ password: stored }: WithPassword, password: Uint8Array): boolean {
     return stored !== undefined && this.#right.get(stored) === this.#digestOf(password);
   }

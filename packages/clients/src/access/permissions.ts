@@ -13,7 +13,7 @@ import {
 import { ClientError } from "../errors.js";
 import type { Client, KnownClients } from "./clients-file.js";
 
-/** `*` stands for the rest of a name, but not for what lies in other meshes: it takes no slash. */
+/** Whether a pattern matches the name. A trailing `*` does not match a slash, so it never reaches into other meshes. */
 const isMeant = (patterns: readonly string[], name: string): boolean =>
   patterns.some((pattern) => {
     if (!pattern.endsWith("*")) return pattern === name;
@@ -27,7 +27,10 @@ export type TopicRight = keyof typeof VERBS;
 const nameIn = (node: MeshNode, topic: string, mesh: string | undefined): string =>
   mesh === undefined || mesh === node.mesh ? topic : `${mesh}/${topic}`;
 
-/** Whether a pattern stands for a companion, such as `sales.*` for `sales.fraud.failed`, but not for its owner. */
+/**
+ * Whether the patterns match a companion topic but not the topic that owns it. For example, `sales.*` matches
+ * `sales.fraud.failed` but not `sales`.
+ */
 function lacksOwner(node: MeshNode, patterns: readonly string[], topic: string, mesh: string | undefined): boolean {
   if (ownerOfTopic(topic, () => true) === undefined || patterns.includes(nameIn(node, topic, mesh))) return false;
   const { owner } = eventsOf(node).topic(topic, mesh);
@@ -37,8 +40,10 @@ function lacksOwner(node: MeshNode, patterns: readonly string[], topic: string, 
 }
 
 /**
- * `mesh` is as the request names it. Throws MESH_E_FORBIDDEN. A pattern covers a companion only together with its
- * owner. Programs also use names such as `orders.payment.failed`, so a stream of such a topic needs `checkOfEvents`.
+ * Throws MESH_E_FORBIDDEN unless the client has this right to the topic. `mesh` is the mesh named in the request. A
+ * pattern covers a companion topic only if the client also has the right to the owning topic. Names such as
+ * `orders.payment.failed` are exempt, because they can be ordinary topics. A stream of such a topic must call
+ * `checkOfEvents`.
  */
 export function checkTopic(
   node: MeshNode,
@@ -48,7 +53,7 @@ export function checkTopic(
   mesh: string | undefined,
 ): void {
   const name = nameIn(node, topic, mesh);
-  // `mesh.groups.orders` is of no use to programs, so a client appends there only with its exact name.
+  // Topics such as `mesh.groups.orders` are internal, so a wildcard does not grant the right to append to them.
   const isNamed = right === "append" && isGroupsTopic(topic);
   if (!(isNamed ? client.append.includes(name) : isMeant(client[right], name))) throw forbidden(client, right, name);
   if (groupOfFailed(topic) === undefined && lacksOwner(node, client[right], topic, mesh))
@@ -74,7 +79,7 @@ export function checkOfEvents(
 export const forbidden = (client: Client, right: TopicRight, name: string): ClientError =>
   new ClientError("MESH_E_FORBIDDEN", `${client.name} may not ${VERBS[right]} ${name}, which needs --${right} ${name}`);
 
-/** For streams: the client can have lost its right since it was let in. */
+/** Whether the client still has the right. Streams call this, because a right can be removed while they run. */
 export function mayStill(
   node: MeshNode,
   clients: KnownClients,
@@ -103,12 +108,12 @@ export function checkCall(
   const { mesh = node.mesh, type } = typeof target === "string" ? typeOf(node, target) : target;
   const name = mesh === node.mesh ? `${type}` : `${mesh}/${type}`;
   const isAllowed = isMeant(client.call, name) || isMeant(client.call, `${name}/${operation}`);
-  // Nodes use these among themselves, and they are no calls to a program.
+  // Reserved operations are for traffic between nodes, so no client may call them.
   if (isAllowed && !isReservedOperation(operation)) return;
   throw new ClientError("MESH_E_FORBIDDEN", `${client.name} may not call ${name}/${operation}`);
 }
 
-/** Of a node, from its name such as `shop.broker.a1b2c3`, or from its id. */
+/** Returns the mesh and type of a node, given its id or its name, such as `shop.broker.a1b2c3`. */
 function typeOf({ directory }: Pick<MeshNode, "directory">, target: string): { mesh: string; type: string } {
   const name = directory.entries().find(({ id }) => id === target)?.name ?? target;
   const [mesh = "", type = ""] = name.split(".");

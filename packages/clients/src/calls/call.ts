@@ -46,7 +46,7 @@ export const callRoute = (node: MeshNode): Route => ({
   },
 });
 
-/** Names of nodes have dots, and ids 64 digits. A type has neither. */
+/** Tells a node from a type: a node's name has dots, a node's id has 64 hex digits, and anything else is a type. */
 const targetOf = (target: string, mesh: string | undefined): Target =>
   target.includes(".") || /^[0-9a-f]{64}$/.test(target)
     ? target

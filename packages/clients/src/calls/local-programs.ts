@@ -14,8 +14,8 @@ import { readBody } from "../http/body.js";
 
 const MAX_SOCKETS = 64;
 /**
- * Web servers close idle connections after as little as 2 s, without announcing it. A call that meets such a connection
- * cannot be repeated, because it may have run. So the node gives a connection up earlier.
+ * The node closes an idle connection after this time, before the web server does. Web servers close idle connections
+ * without notice after as little as 2 s. A call that fails for that reason cannot be retried, because it may have run.
  */
 const IDLE_MS = 500;
 const MAX_SHOWN_CHARS = 500;
@@ -47,7 +47,7 @@ export class LocalPrograms {
     const share = this.#shares.open(peerUser(incoming.from.id, incoming.from.guest?.mesh));
     const reply = await readBody(response, share)
       .catch((error) => {
-        // What nobody reads would keep its connection.
+        // Destroy the response, because an unread response would keep its connection busy.
         response.destroy();
         throw error;
       })
@@ -56,7 +56,7 @@ export class LocalPrograms {
     if (status >= 200 && status < 300) return reply;
     const summary = `the program for ${operation} says ${status}`;
     const why = `${summary} ${reply.toString().trim().slice(0, MAX_SHOWN_CHARS)}`.trim();
-    // The node passes the text of these two errors on to guests, but a web server's error page can name files and users.
+    // Guests get only the summary in the two errors below, because a web server's error page can name files and users.
     const told = incoming.from.guest === undefined ? why : summary;
     if (status === 429 || status === 503) throw new MeshError("MESH_E_OVERLOADED", told);
     if (status >= 400 && status < 500) throw new MeshError("MESH_E_REFUSED", told);

@@ -57,7 +57,7 @@ class Program {
     return program;
   }
 
-  /** Undefined at the end of the stream. */
+  /** Resolves with the next line, or with undefined at the end of the stream. */
   async next(): Promise<Line | undefined> {
     const { value } = await this.#lines.next();
     return value === "" ? this.next() : value && JSON.parse(value);
@@ -117,7 +117,7 @@ test("what a program has not finished goes to others when its stream ends, and s
   second.leave();
   await expect.poll(() => node.stats().sizes?.httpGroupEvents ?? 0).toBe(0);
   expect(await finish("left/groups/fraud", event)).toBe(204);
-  // The client has not seen the answer.
+  // Confirm again, as a client does that has missed the response.
   expect(await finish("left/groups/fraud", event)).toBe(204);
   await node.append("left", "milk");
   expect(await (await Program.start("left?group=fraud")).next()).toMatchObject({ text: "milk" });
@@ -133,7 +133,7 @@ test("an event that ends each program that runs it is set aside, and the next on
   const done: string[] = [];
   while (!isOver || done.length === 0) {
     const program = await Program.start("crashes?group=g&retries=1");
-    // The good event may get its turn before the bad one is set aside, or afterwards.
+    // The good event may be delivered before or after the bad event is dead-lettered.
     const event = await (done.length === 0 ? program.next() : Promise.race([program.next(), failed]));
     if (event !== undefined && "text" in event && event.text === "good") {
       done.push(event.text);
@@ -170,7 +170,7 @@ test("a program that is late gets nothing more, and its stream ends when it has 
 });
 
 test("one client cannot take all places in groups, and gets back those of programs that end", async () => {
-  // Those of the tests before.
+  // Wait until the programs of the earlier tests have left.
   await expect.poll(() => node.stats().sizes?.httpPrograms).toBe(0);
   const programs = await Promise.all(Array.from({ length: 250 }, () => Program.start("crowded?group=fraud")));
   expect((await ask("GET", "crowded?group=fraud")).status).toBe(503);
@@ -211,7 +211,7 @@ test("the notes of groups and named readers are not among the topics that * stan
     headers: { authorization: `Bearer ${token}` },
   });
   expect(table.status).toBe(403);
-  // Somebody may have a topic of this name.
+  // The exact name grants the right, because a user may have an ordinary topic of this name.
   allowClient(dataDir, "test", { append: ["mesh.groups.orders"] });
   await expect.poll(async () => (await note()).status).toBe(201);
 });

@@ -19,16 +19,16 @@ import { HeldEvents } from "./held-events.js";
 import { LateResults } from "./late-results.js";
 import { Program } from "./program.js";
 
-/** Each event can have 1 MiB. */
+/** The upper limit of `parallel`. It is low because each event can take 1 MiB. */
 const MAX_PARALLEL = 100;
 const RETRIES = 10;
 const MAX_RETRIES = 1_000;
 const MIN_LIMIT_MS = 100;
-/** Node.js has no longer timers. */
+/** The upper limit of `limit`, which is the longest delay of a Node.js timer. */
 const MAX_LIMIT_MS = 2 ** 31 - 1;
 const MAX_ERROR_CHARS = 1_000;
 
-/** Of `GET /topics/{topic}`. */
+/** The query parameters that groups add to `GET /topics/{topic}`. */
 const QUERY = {
   group: {
     about:
@@ -51,7 +51,10 @@ export class ClientGroups {
   readonly #options: ClientGroupsOptions;
   readonly #held = new HeldEvents();
   readonly #late: LateResults;
-  /** Holds the groups of each client since the node has started, because the mesh remembers a group for ever. */
+  /**
+   * The groups that each client has joined since the node started. They count against the client's limit even after it
+   * leaves, because the mesh remembers a group for ever.
+   */
   readonly #begun = new Map<string, Set<string>>();
 
   constructor(options: ClientGroupsOptions) {
@@ -96,7 +99,7 @@ export class ClientGroups {
     const parallel = quantityIn(query, "parallel", "whole", 1, MAX_PARALLEL) ?? 1;
     const retries = quantityIn(query, "retries", "whole", 0, MAX_RETRIES) ?? RETRIES;
     const limitMs = quantityIn(query, "limit", "time", MIN_LIMIT_MS, MAX_LIMIT_MS);
-    // A new group begins with the first event, or at the next one.
+    // A new group begins with the topic's first event. With `last=0`, it begins with the next event to be appended.
     const fromNow = quantityIn(query, "last", "whole", 0, 0) === 0;
     if (response.destroyed) return;
     if (!share.hasRoom("memory", MAX_BODY_BYTES)) throw share.refusal("memory", MAX_BODY_BYTES);
@@ -124,21 +127,21 @@ export class ClientGroups {
     stream.finish();
   };
 
-  /** Says what has become of an event. */
+  /** Handles the request in which a program reports the result of an event. */
   readonly #answer = async (exchange: Exchange): Promise<void> => {
     const { client, params, query, response } = exchange;
     const { name, ...group } = this.#groupIn(exchange, params.group!);
-    // An error without a text is one, too.
+    // An empty `error` parameter also reports a failure.
     const error = query.get("error")?.trim().slice(0, MAX_ERROR_CHARS);
     const isBack = switchIn(query, "back") ?? false;
     if (isBack && error !== undefined) throw invalid("an event has failed, or comes back untried, but not both");
     const { id, attempt } = await givenIn(exchange);
     const held = this.#held.get(`${name} ${id}`);
     if (!isBack && error === undefined) {
-      // It is done, also if another program has the event by now.
+      // The event counts as done, even if the group has passed it to another program by now.
       const isHeard = held?.hasLeader() === true;
       held?.end({});
-      // Without a leader, the result would wait only in memory, and the program would not know that.
+      // Without a group leader, the result would exist only in memory. So respond only when a keeper has the result.
       if (!isHeard)
         await this.#late.done(
           name,
@@ -175,7 +178,10 @@ export class ClientGroups {
 
 const invalid = (detail: string) => new ClientError("MESH_E_INVALID_INPUT", detail);
 
-/** From an event's line, or an id alone. Throws MESH_E_INVALID_INPUT. */
+/**
+ * Reads the event's id and attempt from the body, which is an event's JSON line or a bare id. Throws
+ * MESH_E_INVALID_INPUT.
+ */
 async function givenIn(exchange: Exchange): Promise<{ readonly id: string; readonly attempt: number | undefined }> {
   const given = await givenEvent(exchange);
   const { id, attempt } = typeof given === "string" ? { id: given.replaceAll('"', ""), attempt: undefined } : given;

@@ -1,18 +1,19 @@
 /**
- * The events that programs beside this node have been given by their groups, and have not answered yet.
+ * The events that groups have delivered to this node's HTTP clients, and whose results are still missing.
  *
- * Owner: ClientGroups. Bounds: the memory of each client, and of each stream `parallel` events. An event leaves with its answer.
+ * Owner: ClientGroups. Bounds: the memory of each client, and `parallel` events per stream. An event is removed when
+ * its result arrives.
  */
 import type { GroupResult } from "@meshwork/protocol";
 
 export interface HeldEvent {
-  /** Its name. */
+  /** The name of the client that holds the event. */
   readonly client: string;
   readonly bytes: number;
   readonly attempt: number;
-  /** Whether its result reaches a keeper now. */
+  /** Whether the event's result would reach a keeper now. */
   readonly hasLeader: () => boolean;
-  /** Counts once. Undefined: its program has ended without a word. */
+  /** Reports the result, or undefined if the program has ended without a result. Only the first call counts. */
   readonly end: (result: Omit<GroupResult, "id"> | undefined) => void;
 }
 
@@ -28,13 +29,13 @@ export class HeldEvents {
     return this.#bytes;
   }
 
-  /** `name`: of the group and the event. */
+  /** `name` combines the group's name and the event's id. */
   get(name: string): HeldEvent | undefined {
     return this.#events.get(name);
   }
 
   add(name: string, event: HeldEvent): void {
-    // The group has taken it from another program of this node, and its connection was too slow to say so.
+    // Another program of this node may still hold the event, if the group has reassigned it and that news is delayed.
     this.#events.get(name)?.end({ isBack: true });
     this.#events.set(name, event);
     this.#bytes += event.bytes;

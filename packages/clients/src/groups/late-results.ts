@@ -1,8 +1,9 @@
 /**
- * Events whose programs have finished them after their stream had ended. The keeper that hands out the group's work hears of them, also if this node has started
- * again since.
+ * Reports events that a program has finished after its stream ended. The results go to the keeper that leads the group,
+ * even if this node has restarted in between.
  *
- * Owner: ClientGroups. Bound: the requests that wait for it. Of a group, one message at a time is on its way, and takes all that came meanwhile.
+ * Owner: ClientGroups. Bound: the waiting HTTP requests. Each group has one message in flight, and the next message
+ * carries all results that arrived meanwhile.
  */
 import { type Events, recordKey } from "@meshwork/events";
 import { groupsTopicOf, MeshError, type Share, WORK_LIMITS } from "@meshwork/protocol";
@@ -15,7 +16,7 @@ export interface GroupName {
   readonly topic: string;
   readonly mesh: string | undefined;
   readonly group: string;
-  /** Programs of this node have worked in it. The keeper may not have stored that yet. */
+  /** Whether programs of this node have worked in the group. The keeper may not have stored the group yet. */
   readonly isKnown: boolean;
   /** The account of the client. */
   readonly share: Share;
@@ -38,7 +39,10 @@ export class LateResults {
     return this.#lines.size;
   }
 
-  /** Resolves when the keeper knows that this event is done. `name`: of the group. Throws MESH_E_INVALID_INPUT or MESH_E_TIMEOUT. */
+  /**
+   * Resolves when the keeper knows that this event is done. `name` identifies the group. Throws MESH_E_INVALID_INPUT or
+   * MESH_E_TIMEOUT.
+   */
   done(name: string, group: GroupName, id: string): Promise<void> {
     const line = this.#lines.get(name) ?? { last: Promise.resolve(), next: undefined };
     this.#lines.set(name, line);
@@ -73,7 +77,7 @@ export class LateResults {
     if (!hasHeard) throw new MeshError("MESH_E_TIMEOUT", `no keeper of ${topic} answers; repeat the request`);
   }
 
-  /** Without this check, a misspelt name would begin a new group. */
+  /** Whether the group has a stored record. Without this check, a misspelt name would create a new group. */
   async #isStored({ topic, mesh, group, share }: GroupName): Promise<boolean> {
     const records = this.#events.topic(groupsTopicOf(topic), mesh);
     for await (const events of records.read({ key: recordKey("group", group), timeoutMs: ASK_MS, share }))

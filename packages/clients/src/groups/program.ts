@@ -1,7 +1,9 @@
 /**
- * A program beside this node that works in a group. Its stream is its place there: it has each event until it answers, its time is over, or the stream ends.
+ * An HTTP client's program that works in a group. The program is a member while its stream is open. It holds each event
+ * until it reports a result, the time limit passes, or the stream ends.
  *
- * A program that is late gets no further events: it may hang. Its stream ends when it has answered the others, so that a program that was only slow comes back.
+ * A program that misses a time limit gets no further events, because it may hang. Its stream ends when it has answered
+ * its remaining events, so that a program that was only slow reconnects.
  *
  * Owner: the stream. Bound: `parallel` events.
  */
@@ -13,7 +15,7 @@ import { framed, lineOf } from "../topics/event-lines.js";
 import type { EventStream } from "../topics/event-streams.js";
 import type { HeldEvent, HeldEvents } from "./held-events.js";
 
-/** After this time, the group knows by itself that the program has gone. */
+/** The timeout for leaving a group. After this time, the group notices by itself that the program has gone. */
 const LEAVE_MS = 30_000;
 /** An event that a program has takes about this much memory besides its body. */
 const JOB_BYTES = 2 * 1024;
@@ -27,7 +29,7 @@ export interface ProgramOptions {
   /** The program's events count against this share. */
   readonly share: Share;
   readonly held: HeldEvents;
-  /** What an event is called there. */
+  /** Returns the key of an event in `held`. */
   readonly nameOf: (id: string) => string;
   /** The client's name. */
   readonly client: string;
@@ -44,7 +46,10 @@ export class Program {
   readonly joined: Promise<unknown>;
   #isLeaving = false;
   #hasLeader = false;
-  /** A line can have six times the size of its event, so it is written only when the client takes it. */
+  /**
+   * The jobs that wait to be sent. A job is encoded only when the client is ready, because its JSON line can be six
+   * times as large as its event.
+   */
   readonly #unsent: GroupJob[] = [];
   #isSending = false;
 
@@ -132,7 +137,7 @@ export class Program {
     if (this.#isLeaving && this.#own.size === 0) this.#options.stream.end();
   }
 
-  /** Events that come together travel together. */
+  /** Queues a job for the stream. Jobs that arrive together are sent in one write. */
   async #send(job: GroupJob): Promise<void> {
     const { stream, share } = this.#options;
     this.#unsent.push(job);

@@ -1,4 +1,4 @@
-/** Writes whole answers. */
+/** Writes complete HTTP responses, as opposed to streams. */
 
 import { isUtf8 } from "node:buffer";
 import { type ServerResponse, STATUS_CODES } from "node:http";
@@ -6,12 +6,12 @@ import type { Duplex } from "node:stream";
 import type { Hold, Share } from "@meshwork/protocol";
 import { answerOf, ClientError } from "../errors.js";
 
-/** No cache may keep what a token has opened, and no browser may take it for a page. */
+/** Headers of every response. They stop caches from storing protected data, and browsers from treating it as HTML. */
 export const COMMON_HEADERS = { "cache-control": "no-store", "x-content-type-options": "nosniff" } as const;
 export const JSON_TYPE = "application/json";
-/** Larger bodies are not looked at. */
+/** `mediaTypeOf` does not try to parse a larger body as JSON. */
 const MAX_JSON_BYTES = 256 * 1024;
-/** The slot of a connection includes an unread answer of up to this size. */
+/** An unread response of up to this size is not counted, because the connection's fixed memory charge covers it. */
 const SHORT_ANSWER_BYTES = 1024;
 /** After a refusal, the node discards the rest of the upload for this long, or until the client is silent. */
 const UPLOAD_MS = 60_000;
@@ -24,19 +24,19 @@ export function answer(
   headers: Readonly<Record<string, string>> = { "content-type": JSON_TYPE },
 ): void {
   const length = { "content-length": String(Buffer.byteLength(body)) };
-  // A 204 must not have a length, and that of a 304 would describe the value.
+  // Omit Content-Length for 204, which forbids it, and for 304, where it would mean the length of the cached value.
   response.writeHead(status, { ...COMMON_HEADERS, ...headers, ...(status !== 204 && status !== 304 && length) });
   response.end(body);
 }
 
 /**
- * Counts what the client has not read of an answer. Call it after each write. If the client's memory is used up, its
- * connection with the most unread bytes is closed.
+ * Returns a function that counts the unread bytes of a response. Call that function after each write. If the client's
+ * memory is used up, its connection with the most unread bytes is closed.
  */
 export function unreadOf(response: ServerResponse, share: Share): () => void {
   let unread: Hold | undefined;
   const count = () => {
-    // Node holds a string and its bytes.
+    // Count the length twice, because Node holds both the string and its encoded bytes.
     const bytes = 2 * response.writableLength;
     if (bytes === 0 && unread === undefined) return;
     if (unread === undefined) {
@@ -53,7 +53,10 @@ export function unreadOf(response: ServerResponse, share: Share): () => void {
   };
 }
 
-/** If the answer has begun, its end would be taken for the end of the events, so the connection breaks. */
+/**
+ * Sends an error response. If a response has already begun, this destroys the connection, because the client would take
+ * a clean end for the end of the events.
+ */
 export function answerError(response: ServerResponse, error: unknown, onUpload: () => void): void {
   if (response.headersSent || response.destroyed || response.req.socket.destroyed) {
     response.destroy();
@@ -70,10 +73,12 @@ export function answerError(response: ServerResponse, error: unknown, onUpload: 
 }
 
 /**
- * Many libraries send their whole body before they read the answer. If the connection closed earlier, they would report
- * a broken pipe instead of the refusal, and try again for ever (RFC 9112, 9.6).
+ * Ends a refusal only after the client has finished its upload. Many libraries send their whole body before they read
+ * the response. If the connection closed earlier, they would report a broken pipe instead of the refusal, and retry for
+ * ever (RFC 9112, 9.6).
  *
- * `onUpload` is called for each chunk. It must not pause the request, which would then hold a chunk that no share counts.
+ * `onUpload` is called for each chunk. It must not pause the request, which would then hold a chunk that no share
+ * counts.
  */
 function endAfterUpload(response: ServerResponse, onUpload: () => void): void {
   const end = () => response.end();
@@ -90,12 +95,12 @@ function endAfterUpload(response: ServerResponse, onUpload: () => void): void {
   response.req.once("end", end).resume();
 }
 
-/** The parser has refused the request, for example because of an umlaut in its path that is not encoded. */
+/** Answers a request that the parser has refused, for example because of an unencoded umlaut in its path. */
 export function answerMalformed(error: NodeJS.ErrnoException, socket: Duplex): void {
   if (error.code === "ECONNRESET" || !socket.writable) return void socket.destroy();
   if (error.code === "ERR_HTTP_REQUEST_TIMEOUT") {
     answerSocket(socket, new ClientError("MESH_E_REQUEST_TOO_SLOW"));
-    // The parser would otherwise go on, and the request would run although it was refused.
+    // Pause the socket. Otherwise the parser would go on, and the request would run although it was refused.
     return void socket.pause().once("finish", () => socket.destroy());
   }
   const isLarge = error.code === "HPE_HEADER_OVERFLOW";
@@ -103,7 +108,7 @@ export function answerMalformed(error: NodeJS.ErrnoException, socket: Duplex): v
   answerSocket(socket, new ClientError("MESH_E_INVALID_INPUT", detail), isLarge ? 431 : 400);
 }
 
-/** For requests that have no response object. */
+/** Writes an error response directly to the socket, for requests that have no response object. */
 export function answerSocket(socket: Duplex, error: unknown, status?: number): void {
   const answered = answerOf(error);
   const body = `${JSON.stringify(answered.body)}\n`;
@@ -118,7 +123,7 @@ export function answerSocket(socket: Duplex, error: unknown, status?: number): v
   socket.end(`HTTP/1.1 ${code} ${STATUS_CODES[code]}\r\n${lines.join("")}\r\n${body}`);
 }
 
-/** What the body of a call is: nodes send bytes, and frameworks want to know. */
+/** Guesses the media type of a call's body. Nodes send plain bytes, but web frameworks need a Content-Type. */
 export function mediaTypeOf(body: Uint8Array): string {
   if (!isUtf8(body)) return "application/octet-stream";
   if (body.length > MAX_JSON_BYTES) return "text/plain; charset=utf-8";

@@ -11,17 +11,17 @@ import { ClientError } from "../errors.js";
 const MAX_BODY_BYTES = 8 * 1024 * 1024;
 /** A chunk takes about this much memory besides its bytes. A client can send each byte as a chunk. */
 const CHUNK_OBJECT_BYTES = 300;
-/** Such a body takes less time than the head of its request. */
+/** A body up to this size counts as short: reading it takes less time than parsing the request's headers. */
 const SHORT_BODY_BYTES = 4 * 1024;
-/** Node reads a socket until a request has 16 KiB of its body, and each read can bring 64 KiB. */
+/** The most that Node buffers of an unread body. It reads until it has 16 KiB, and the last read can add 64 KiB. */
 const BODY_AHEAD_BYTES = 80 * 1024;
-/** The state of zlib takes about this much. */
+/** The approximate memory of one zlib decompressor. */
 const GUNZIP_BYTES = 256 * 1024;
 const CONVERTED_BYTES = 256 * 1024;
-/** A request's body has this time, and further time for each byte that arrives. */
+/** The time limit for receiving a request's body. Each byte that arrives extends the limit. */
 const BODY_MS = 30_000;
 const SLOWEST_BYTES_PER_MS = 8;
-/** No request that keeps to these limits takes longer. */
+/** The longest time that a request can take within the limits above. */
 export const LONGEST_REQUEST_MS = Math.ceil(2 * BODY_MS + MAX_BODY_BYTES / SLOWEST_BYTES_PER_MS);
 
 interface ReadOptions {
@@ -114,14 +114,14 @@ export function bytesAhead({ headers }: IncomingMessage, readBytes = 0): number 
   return Math.min(BODY_AHEAD_BYTES, Math.max(0, length - readBytes));
 }
 
-/** Stops reading the stream while its user has to wait for its time. */
+/** Pauses the stream while its user waits for its next turn on the CPU. */
 function pauseFor(stream: Readable, turn: Promise<void> | undefined): void {
   if (turn === undefined) return;
   stream.pause();
   void turn.then(() => stream.resume());
 }
 
-/** The text of a body takes as much memory as the body. Throws a ClientError if the share has no room for it. */
+/** Charges the memory of a decoded body to the share. Throws a ClientError if the share has no room for it. */
 export function holdText(share: Share, text: string): void {
   if (share.tryHold("memory", text.length) === undefined) throw noRoom(share);
 }
@@ -160,11 +160,11 @@ function decoding<T>(charset: string, decode: () => T): T {
   }
 }
 
-/** In lower case, without parameters. */
+/** Returns the message's media type in lower case, without parameters. */
 export const mediaTypeIn = ({ headers }: IncomingMessage): string =>
   (headers["content-type"] ?? "").split(";")[0]!.trim().toLowerCase();
 
-/** Text in UTF-8 or UTF-16. Throws MESH_E_INVALID_INPUT for others, whose letters would be lost. */
+/** Decodes a body in UTF-8 or UTF-16. Throws MESH_E_INVALID_INPUT for other encodings, which would lose characters. */
 export function textOf(body: Buffer): string {
   const text = decodeText(body);
   if (text.includes("\ufffd") && !isUtf8(body))

@@ -17,7 +17,7 @@ export class Certificate {
   #stamp: string;
   #timer: NodeJS.Timeout | undefined;
 
-  /** `option`: what the certificate is for, such as `--http`. */
+  /** `option` is the flag that error messages name, such as `--http`. */
   constructor(files: TlsFiles, option: string) {
     this.#files = files;
     this.#option = option;
@@ -44,7 +44,7 @@ export class Certificate {
     const leaf = about(ofCertificate, () => new X509Certificate(pair.cert));
     const secret = about(ofKey, () => createPrivateKey(pair.key));
     about(`${ofCertificate} and ${ofKey}`, () => {
-      // OpenSSL notices a wrong key only if it is of the certificate's kind.
+      // Check the key explicitly, because OpenSSL notices a wrong key only if it has the certificate's algorithm.
       if (!leaf.checkPrivateKey(secret)) throw new Error("the key belongs to another certificate");
       createSecureContext(pair);
     });
@@ -59,7 +59,7 @@ export class Certificate {
         server.setSecureContext(this.read());
         this.#stamp = stamp;
       } catch (error) {
-        // Perhaps only one of the files is new yet.
+        // A renewal may have replaced only one of the two files so far.
         onFailed(error);
       }
     }, LOOK_MS).unref();

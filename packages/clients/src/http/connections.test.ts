@@ -1,4 +1,4 @@
-/** The ends of connections, at a real node. */
+/** Tests how connections end, with a real node. */
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
 import { connect } from "node:net";

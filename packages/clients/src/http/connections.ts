@@ -1,8 +1,9 @@
 /**
  * The connections of the HTTP server, each with its share. A connection runs one request at a time, and is not read
- * while its user has to wait for its time.
+ * while its user waits for CPU time.
  *
- * Owner: the server. Bound: the pool `httpConnections`. Connections without a token give way to new ones.
+ * Owner: the server. Bound: the pool `httpConnections`. Connections without a token are closed to make room for new
+ * connections.
  */
 
 import type { IncomingMessage, ServerResponse } from "node:http";
@@ -16,42 +17,53 @@ import { answerAfterHalfClose } from "./half-close.js";
 export const MAX_STRANGERS = 2_048;
 /** The objects of a request and its answer take about this much memory. */
 const REQUEST_BYTES = 7 * 1024;
-/** So much of a head is not counted. TLS also adds up to this much to the largest body. */
+/**
+ * Incomplete request headers of up to this size are not counted. The size also covers the TLS overhead of the largest
+ * body.
+ */
 const USUAL_HEAD_BYTES = 16 * 1024;
-/** A connection is not read while more of its requests wait. */
+/** A connection is paused while more than this many of its requests wait. */
 const FEW_WAITING = 16;
 /** Node reads up to this much from a socket at once. */
 const READ_BYTES = 64 * 1024;
 const MAX_JOINED = 1_024;
-/** Node parses a head before any step begins. With more headers than this, the time is estimated from the bytes. */
+/**
+ * Above this number of headers, the parsing time is estimated from the bytes. It cannot be measured, because Node
+ * parses headers before our code runs.
+ */
 const USUAL_HEADERS = 100;
 const HEAD_BYTES_PER_MS = 64 * 1024;
 
-/** A connection that has just shown its token can wait for the time of its address and of its client. */
+/**
+ * Why a connection is paused. After its first token, it can wait for the CPU time of both its address and its client.
+ */
 type PauseReason = "waiting" | `time of ${string}`;
 
 export class Connection {
-  /** With TLS, requests have another socket than this one. */
+  /** The TCP socket. With TLS, `request.socket` is a different object. */
   readonly socket: Socket;
-  /** The user is the address until a request has shown a token, and then the client of the last such request. */
+  /**
+   * The share that pays for the connection. It belongs to the remote address at first, and then to the client whose
+   * token was shown last.
+   */
   share: Share;
   /** The account of the address from which the connection comes. */
   readonly address: Share;
   /** The requests that wait for the answer to an earlier one, each with the function that lets it go on. */
   readonly waiting = new Set<() => void>();
-  /** Whether none of the waiting requests has gone on since the last look. */
+  /** Whether no waiting request has made progress since the last periodic check. */
   isStalled = false;
   /** Whether Node holds requests of this connection that did not fit into its share. */
   hasOverflowed = false;
   /** Counts the bytes that have arrived of the next request. */
   unfinished: Hold;
-  /** What the socket has read, at most, when its last request is complete. */
+  /** An upper bound of `socket.bytesRead` at the end of the latest request. */
   parsedBytes = 0;
   request: IncomingMessage | undefined;
   /** The route that runs for one of the requests. */
   route: Promise<unknown> | undefined;
   readonly #pausedFor = new Set<PauseReason>();
-  /** Set while the socket is paused. */
+  /** Resumes the socket. Undefined while the socket is not paused. */
   #unpause: (() => void) | undefined;
 
   constructor(socket: Socket, share: Share) {
@@ -61,7 +73,9 @@ export class Connection {
     this.unfinished = share.count("memory");
   }
 
-  /** Node's parser handles all that a socket has read, so the socket must not be read in the first place. */
+  /**
+   * Stops reading the socket. That is the only way to delay requests, because Node parses everything that it has read.
+   */
   pause(reason: PauseReason): void {
     const socket = this.request?.socket ?? this.socket;
     this.#pausedFor.add(reason);
@@ -78,7 +92,7 @@ export class Connection {
 export class Connections {
   readonly #shares: Shares;
   readonly #slots = new OpenConnections({ total: Number.POSITIVE_INFINITY, strangers: MAX_STRANGERS });
-  /** Holds the open connections by their other end. */
+  /** The open connections by their remote address and port. */
   readonly #byEnd = new Map<string, Connection>();
   readonly #bySocket = new WeakMap<Socket, Connection>();
   readonly #byUser = new Map<string, Set<Connection>>();
@@ -95,10 +109,10 @@ export class Connections {
 
   add(socket: Socket): void {
     const end = endOf(socket);
-    // A socket comes a second time if it has offered another protocol.
+    // The same socket is added again after the server has declined a protocol upgrade.
     if (this.#byEnd.get(end)?.socket === socket || !this.#slots.add(socket)) return;
     const connection = new Connection(socket, this.#shares.accept(addressUser(clientOfAddress(socket.remoteAddress))));
-    // A client's slot includes this memory, and a stranger has no slot.
+    // Count the connection's memory explicitly, because it gets a slot that covers this memory only with a token.
     connection.share.count("overhead", POOLS.httpConnections.within!.bytes);
     this.#byEnd.set(end, connection);
     this.#list(connection);
@@ -121,7 +135,10 @@ export class Connections {
     return connection;
   }
 
-  /** Returns a promise if work on this socket's end has to wait, because its user has ended many connections at once. */
+  /**
+   * Returns a promise if handling this socket's close has to wait, because its user has closed many connections at
+   * once.
+   */
   stepOfEnd(socket: Socket): Promise<void> | undefined {
     const connection = this.of(socket);
     return connection && endsOf(connection, this.#shares).step();
@@ -139,7 +156,7 @@ export class Connections {
     connection.share.close();
   }
 
-  /** The connection belongs to this client from now on. Throws MESH_E_OVERLOADED if the client has too many. */
+  /** Assigns the connection to this client. Throws MESH_E_OVERLOADED if the client has too many connections. */
   trust(connection: Connection, client: string): void {
     const user = clientUser(client);
     if (connection.share.user.name === user.name) return;
@@ -153,19 +170,19 @@ export class Connections {
     this.#slots.trust(connection.socket);
   }
 
-  /** Another protocol has taken the connection over, and counts it from now on. */
+  /** Stops counting a connection that another protocol has taken over. */
   handOver(connection: Connection): void {
     this.#unlist(connection);
   }
 
-  /** A connection that was handed over has logged in, so it does not give way to strangers. */
+  /** Marks a handed-over connection as logged in, so that it is not closed to make room for new connections. */
   keep({ socket }: Connection): void {
     this.#slots.trust(socket);
   }
 
   /**
-   * Call this first for each request. Returns a promise if the request has to wait for the answer to an earlier one,
-   * or for its user's time. A connection whose waiting requests do not fit into its share is closed.
+   * Call this first for each request. Returns a promise if the request has to wait for an earlier response, or for its
+   * user's CPU time. A connection whose waiting requests do not fit into its share is closed.
    */
   turnOf(connection: Connection, request: IncomingMessage, response: ServerResponse): Promise<void> | undefined {
     const { share, socket } = connection;
@@ -178,7 +195,7 @@ export class Connections {
     const isBehind = response.socket === null;
     const time = isBehind && this.#joinPause(connection) ? undefined : this.#step(connection);
     if (!isBehind && time === undefined) return undefined;
-    // A request also waits for its user's time if its connection has closed.
+    // Charge the user's account, because the request goes on waiting for CPU time even if its connection closes.
     const hold = share.account.tryHold("memory", memoryOf(request) + bytesAhead(request));
     const turn = hold && (isBehind ? behindOthers(connection, response) : time);
     if (turn === undefined) {
@@ -198,7 +215,7 @@ export class Connections {
    * chunk, and Node would keep two objects for each.
    */
   joinChunks(connection: Connection, request: IncomingMessage, response: ServerResponse): void {
-    // Node would discard a body that no route reads, and would parse its chunks without pushing them.
+    // Mark the body as being read. Otherwise Node would parse and discard an unread body without calling `push`.
     request.read(0);
     response.once("finish", () => request.resume());
     const { push } = request;
@@ -219,7 +236,7 @@ export class Connections {
       const count = chunks.push(chunk);
       if (count === 1) {
         sinceMs = performance.now();
-        // Node runs its ticks after each chunk.
+        // `nextTick` would flush too early, because Node runs its tick queue after each chunk.
         setImmediate(flush);
       } else if (count === MAX_JOINED) {
         this.#spend(connection, performance.now() - sinceMs);
@@ -230,7 +247,9 @@ export class Connections {
     };
   }
 
-  /** A new connection is read before it has shown a token, so its address pays for the first read and waits for it. */
+  /**
+   * Charges CPU time. The first read of a connection comes before its token, so that read is charged to the address.
+   */
   #spend({ socket, share, address }: Connection, ms: number): void {
     if (socket.bytesRead > READ_BYTES) return void share.spend(ms);
     address.spend(ms);
@@ -267,15 +286,15 @@ export class Connections {
     return paused !== undefined;
   }
 
-  /** Call this a few times a second. */
+  /** Counts incomplete headers, and resumes stalled connections. Call this a few times a second. */
   look(): void {
     for (const [, connections] of this.#byUser) {
       for (const connection of connections) {
         const { socket, request, unfinished } = connection;
-        // Node's parser holds the heads of requests that have not arrived completely, and tells nobody.
+        // Estimate the size of incomplete request headers, which Node's parser buffers without reporting them.
         const bytes = request?.complete === false ? 0 : Math.max(0, socket.bytesRead - connection.parsedBytes);
         if (bytes > USUAL_HEAD_BYTES && !unfinished.tryResize(bytes)) socket.destroy();
-        // Only a socket that is read tells that its client has left.
+        // Resume a stalled connection, because a paused socket does not notice that its client has left.
         if (connection.isStalled) connection.resume("waiting");
         connection.isStalled = true;
       }
@@ -291,8 +310,9 @@ const endsOf = ({ share }: Connection, shares: Shares): Share =>
   shares.open({ name: `the ends of ${share.user.name}` });
 
 /**
- * Lets the listeners of a socket's end run in turns. They abort each request and each call, and a user can close
- * hundreds of connections at once. Ends free memory, so they do not wait behind their user's other work.
+ * Spreads the `close` listeners of sockets over several turns. The listeners abort each request and each call, and a
+ * user can close hundreds of connections at once. Closing frees memory, so it does not wait behind the user's other
+ * work.
  */
 function closeInTurn(socket: Socket, connection: Connection, shares: Shares): void {
   const emit: (name: string, ...values: unknown[]) => boolean = socket.emit.bind(socket);
@@ -305,7 +325,10 @@ function closeInTurn(socket: Socket, connection: Connection, shares: Shares): vo
   };
 }
 
-/** Node keeps all requests of a closed connection in memory for as long as a route still has one of its responses. */
+/**
+ * Releases the hold when the running route ends. Until then, Node keeps all requests of the closed connection in
+ * memory.
+ */
 function dropAfterRoute({ route }: Connection, hold: Hold | undefined): void {
   const release = () => hold?.release();
   if (route === undefined) release();
@@ -315,13 +338,13 @@ function dropAfterRoute({ route }: Connection, hold: Hold | undefined): void {
 /** Resolves when all earlier requests are answered. Returns undefined if too many requests of the user wait. */
 function behindOthers(connection: Connection, response: ServerResponse): Promise<void> | undefined {
   const { waiting, share } = connection;
-  // The share of the connection is replaced when its first request has shown a token.
+  // Hold the slot on the account, because the connection's share is replaced when its first request shows a token.
   const slot = share.account.tryHold("httpWaiting");
   if (slot === undefined) return undefined;
   if (waiting.size >= FEW_WAITING) connection.pause("waiting");
   return new Promise((resolve) => {
     const goOn = () => {
-      // Otherwise Node gives each of these requests an error with a stack.
+      // Destroy the request here, or Node would build a costly error with a stack for each waiting request.
       if (connection.socket.destroyed) response.req.destroy();
       waiting.delete(goOn);
       slot.release();

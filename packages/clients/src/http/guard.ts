@@ -12,7 +12,7 @@ export class Guard {
   readonly #hosts = new Set<string>();
   readonly #origins = new Set<string>();
 
-  /** `names`: host names, with or without port, and origins of proxies. */
+  /** `names` lists host names, with or without a port, and the origins of proxies. */
   constructor(names: readonly string[]) {
     for (const name of names) {
       const url = new URL(name.includes("://") ? name : `http://${name}`);
@@ -52,7 +52,7 @@ export class Guard {
   }
 }
 
-/** Some libraries name the address that they call as their origin. No other site is involved then. */
+/** Whether the origin is this server itself. Some libraries send the address that they call as their origin. */
 function isOwnOrigin(origin: string, host = ""): boolean {
   return origin.replace(/^https?:\/\//, "") === host.toLowerCase();
 }

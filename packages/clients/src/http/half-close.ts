@@ -1,6 +1,6 @@
 /**
- * Programs such as `socat` close their sending side after the request, and then wait for the answer. TCP does not tell
- * such a client from a client that has gone, until a write fails.
+ * Handles half-closed connections. Programs such as `socat` close their sending side after the request, and then wait
+ * for the response. Until a write fails, TCP cannot distinguish such a client from a client that has gone.
  */
 import type { ServerResponse } from "node:http";
 import type { Socket } from "node:net";

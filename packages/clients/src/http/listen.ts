@@ -2,7 +2,10 @@ import { once } from "node:events";
 import type { Server } from "node:net";
 import { MeshError } from "@meshwork/protocol";
 
-/** Resolves with the port. `option` gave the address, such as `--http (MESH_HTTP)`. Throws MESH_E_PORT_TAKEN or MESH_E_BIND. */
+/**
+ * Starts listening, and resolves with the port. `option` names the address's flag in errors, such as `--http
+ * (MESH_HTTP)`. Throws MESH_E_PORT_TAKEN or MESH_E_BIND.
+ */
 export async function listenAt(
   server: Server,
   { ip, port }: { readonly ip: string; readonly port: number },

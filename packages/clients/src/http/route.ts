@@ -1,4 +1,6 @@
-/** What a path of the server does. The description for clients (openapi.ts) comes from the same table. */
+/**
+ * Defines routes, and matches requests to them. The OpenAPI document (openapi.ts) is generated from the same routes.
+ */
 
 import type { IncomingMessage, ServerResponse } from "node:http";
 import type { Share } from "@meshwork/protocol";
@@ -15,10 +17,13 @@ export interface Exchange {
   readonly untilDone: () => Share;
   /** A route that writes its answer in parts calls this after each part, so that unread bytes count. */
   readonly onWritten: () => void;
-  /** From the path. */
+  /** The values of the placeholders in the route's path. */
   readonly params: Readonly<Record<string, string>>;
   readonly query: URLSearchParams;
-  /** Check the client's rights first. The body counts against the client until the route has returned. */
+  /**
+   * Reads the request's body. Check the client's rights first. The body counts against the client until the route has
+   * returned.
+   */
   readonly body: (maxBytes?: number) => Promise<Buffer>;
 }
 
@@ -29,23 +34,23 @@ export interface Parameter {
 
 export interface Route {
   readonly method: "GET" | "POST" | "PUT" | "DELETE";
-  /** Such as `/topics/{topic}`. `{key}` at the end takes the rest, with its slashes. */
+  /** The path template, such as `/topics/{topic}`. A final `{key}` matches the rest of the path, including slashes. */
   readonly path: string;
   /** The name of the function in a generated client. */
   readonly name: string;
   readonly about: string;
   readonly query?: Readonly<Record<string, Parameter>>;
   readonly headers?: Readonly<Record<string, string>>;
-  /** What the body is. Programs that are generated from the description send JSON. */
+  /** Describes the request's body. Clients that are generated from the OpenAPI document send JSON. */
   readonly takes?: string;
-  /** By status: what it means, and the media type and schema of the answer's body. */
+  /** Maps each status to its meaning, and to the media type and schema of the response's body. */
   readonly answers: Readonly<Record<number, readonly [about: string, type?: string, schema?: object]>>;
   /** The answer with status 200 can also have these media types. */
   readonly otherTypes?: readonly string[];
   readonly run: (exchange: Exchange) => Promise<void>;
 }
 
-/** Topics, types and operations have no capital letters, but people write some. */
+/** The path parameters that keep their case. Topics, types and operations are converted to lower case. */
 const AS_WRITTEN = ["key", "reader"];
 
 interface Matcher {
@@ -85,7 +90,10 @@ export class Router {
   }
 }
 
-/** A misspelt `expires` would otherwise keep a command for ever. Throws MESH_E_INVALID_INPUT. */
+/**
+ * Throws MESH_E_INVALID_INPUT for an unknown query parameter. If a misspelt `expires` were ignored, the event would
+ * never expire.
+ */
 export function checkQuery({ query = {} }: Route, given: URLSearchParams): void {
   for (const name of given.keys()) {
     if (Object.hasOwn(query, name) || name === "access_token") continue;

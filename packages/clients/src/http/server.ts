@@ -1,5 +1,6 @@
 /**
- * The HTTP server for clients: limits, then who asks, then a route. It uses node:http directly, so that a request costs little more than the work for it.
+ * The HTTP server for clients. It applies limits, authenticates the client, and then runs a route. It uses node:http
+ * directly, to keep the overhead per request low.
  *
  * Owner: `serveClients`, which ends it with `close`.
  */
@@ -26,22 +27,28 @@ import { checkQuery, type Router } from "./route.js";
 import { handleAsPlain, isWebSocket, type WebSocketPath } from "./web-sockets.js";
 
 const REQUESTS_PER_SECOND = 5_000;
-/** Of one address that shows wrong tokens. */
+/** The rate limit for requests with a wrong token, per address. */
 const REFUSED_PER_SECOND = 20;
 const BURST_SECONDS = 10;
 const LOGGED_PER_SECOND = 10;
 const MAX_LOGGED_CHARS = 400;
-/** These errors are ordinary answers, and no refusals. */
+/** These errors are not logged, because they are ordinary answers rather than refusals. */
 const NOT_LOGGED: ReadonlySet<string> = new Set(["MESH_E_NO_SUCH_KEY", "MESH_E_CHANGED", "MESH_E_CANCELLED"]);
 const MAX_BUCKETS = 1_024;
-/** Longer than the pauses of most programs, because a request that meets a closing connection fails. */
+/**
+ * How long an idle connection stays open. The time exceeds the pauses of most programs, because a request fails if its
+ * connection is just closing.
+ */
 const KEEP_ALIVE_MS = 75_000;
 const HEADERS_MS = 30_000;
 const LOOK_MS = 100;
-/** The slot of a connection includes a request of up to this size. */
+/** The fixed memory charge of a connection covers a request of up to this size. */
 const USUAL_REQUEST_BYTES = 10 * 1024;
 const LARGE_HEAD_BYTES = 32 * 1024;
-/** A browser that connects again sends the position of its last event, which has about 40 bytes for each writer. */
+/**
+ * The size limit of a request's headers. It is high because a reconnecting browser sends the position of its last
+ * event, which has about 40 bytes per writer.
+ */
 const MAX_HEADER_BYTES = 256 * 1024;
 
 export interface ClientServerOptions {
@@ -62,7 +69,7 @@ export class ClientServer {
   readonly #connections: Connections;
   readonly #rates = new TokenBuckets(REQUESTS_PER_SECOND * BURST_SECONDS, REQUESTS_PER_SECOND, MAX_BUCKETS);
   readonly #refusals = new TokenBuckets(REFUSED_PER_SECOND * BURST_SECONDS, REFUSED_PER_SECOND, MAX_BUCKETS);
-  /** These requests may change something, so their clients need the answer. */
+  /** The running requests that may change data. `close` waits for them, because their clients need the response. */
   readonly #changing = new Map<IncomingMessage, Promise<void>>();
   #webSockets: WebSocketPath | undefined;
   #bodyBytes = 0;
@@ -95,13 +102,14 @@ export class ClientServer {
     // Without this property, Node drops the answers to a client that has half-closed its connection.
     Object.assign(this.#server, { httpAllowHalfOpen: true });
     ownServers.add(this.#server);
-    // Newer versions of Node ask this function, and serve other offers as plain requests. Older ones need `handleAsPlain`.
+    // Newer versions of Node call this function, and serve declined upgrades as plain requests. Older versions need
+    // `handleAsPlain`.
     Object.assign(this.#server, { shouldUpgradeCallback: (request: IncomingMessage) => this.#isUpgrade(request) });
     this.#server.prependListener("connection", (socket: Socket) => {
       this.#connections.add(socket);
       this.#timer ??= setInterval(() => this.#look(), LOOK_MS).unref();
     });
-    // A client that asks first is refused before it sends its body.
+    // Handle `Expect: 100-continue` here, so that a client can be refused before it sends its body.
     this.#server.on("checkContinue", handle);
     this.#server.on("clientError", (error: NodeJS.ErrnoException, socket) => {
       const isCutOff = error.code === "HPE_INVALID_EOF_STATE";
@@ -119,7 +127,7 @@ export class ClientServer {
     return port;
   }
 
-  /** To be called once. The server ends them when it closes. */
+  /** Serves WebSockets at one path. Call this only once. The server ends the WebSockets when it closes. */
   serveWebSockets(webSockets: WebSocketPath): void {
     this.#webSockets = webSockets;
     this.#server.on("upgrade", (request, socket, head) => this.#upgrade(request, socket as Socket, head));
@@ -142,7 +150,7 @@ export class ClientServer {
       this.#connections.joinChunks(connection, request, response);
     const turn = connection && this.#connections.turnOf(connection, request, response);
     if (turn !== undefined) await turn;
-    // Otherwise Node gives each request of a closed connection an error with a stack.
+    // Destroy the request of a closed connection here, or Node would build a costly error with a stack for it.
     if (connection === undefined || connection.socket.destroyed) return void request.destroy();
     let ofRoute: Share | undefined;
     let running: Promise<void> | undefined;
@@ -189,11 +197,12 @@ export class ClientServer {
       await running;
       onWritten();
     } catch (error) {
-      // A client that leaves gets no answer, and its node has no error.
+      // An error after the client has left is not reported as an internal error.
       if (isInternal(error) && !response.destroyed) this.#options.onInternal(error);
       if (!response.headersSent && !response.destroyed) this.#logRefusal(request, error);
       answerError(response, error, () => this.#connections.pace(connection));
-      // The rest of the upload is awaited only with an ordinary head, because a refused request counts nowhere.
+      // Do not wait for the rest of the upload if the headers are large, because no share counts a refused request's
+      // memory.
       if (!request.complete && memoryOf(request) > LARGE_HEAD_BYTES) response.end();
     } finally {
       if (connection.route === running) connection.route = undefined;
@@ -202,7 +211,7 @@ export class ClientServer {
     }
   }
 
-  /** Returns who asks, and lets the client's pages read the answer. Throws a ClientError. */
+  /** Authenticates the request, sets the CORS headers, and returns the client. Throws a ClientError. */
   #admit(request: IncomingMessage, response: ServerResponse, queryText: string): Client {
     const allow = (client: Pick<Client, "name" | "origins">) => {
       for (const [name, value] of Object.entries(this.#guard.checkOrigin(request, client)))
@@ -212,7 +221,7 @@ export class ClientServer {
     try {
       client = this.#clientOf(request, queryText);
     } catch (error) {
-      // Otherwise a page could not tell an old token from a node that is away.
+      // Set CORS headers on the refusal too, so that a web page can tell an invalid token from an unreachable node.
       if (this.#guard.isOpenTo(request, this.#anyClient())) allow(this.#anyClient());
       throw error;
     }
@@ -233,13 +242,13 @@ export class ClientServer {
       handleAsPlain(this.#server, event, request, socket, head);
       return;
     }
-    // Node has taken its own listener away, and an error without one would end the process.
+    // Node has removed its own error listener, and an unhandled socket error would end the process.
     socket.on("error", () => socket.destroy());
     try {
       this.#guard.checkHost(request);
       const hasToken = request.headers.authorization !== undefined;
       const client = hasToken ? this.#clientOf(request, "") : undefined;
-      // Pages send no token here. They log in later.
+      // Web pages send no token with the upgrade request. They log in later, over the WebSocket.
       this.#guard.checkOrigin(request, client ?? this.#anyClient());
       const isOpenTo = (one: Client) => this.#guard.isOpenTo(request, one);
       const connection = this.#connections.of(socket);
@@ -248,7 +257,7 @@ export class ClientServer {
       this.#connections.handOver(connection);
     } catch (error) {
       if (isInternal(error)) this.#options.onInternal(error);
-      // Browsers do not tell a page why it got no WebSocket.
+      // Log the reason, because browsers do not tell a page why its WebSocket was refused.
       this.#logRefusal(request, error);
       answerSocket(socket, error);
       // Node neither reads this socket nor limits its time any more, so nothing else would close it.
@@ -256,7 +265,7 @@ export class ClientServer {
     }
   }
 
-  /** The line leaves out the query, which can contain the token. */
+  /** Logs a refused request without its query, which can contain the token. */
   #logRefusal(request: IncomingMessage, error: unknown): void {
     const { status, body } = answerOf(error);
     if (isInternal(error) || NOT_LOGGED.has(body.code)) return;
@@ -267,14 +276,14 @@ export class ClientServer {
     this.#log.add(`HTTP client ${name} at ${socket.remoteAddress}: ${method} ${asked}: ${status} ${body.code}: ${why}`);
   }
 
-  /** Before the server knows who asks. */
+  /** Returns a stand-in with the origins of all clients, for checks before the client is known. */
   #anyClient(): Pick<Client, "name" | "origins"> {
     return { name: "this node", origins: this.#options.clients.origins };
   }
 
   /** Returns the client whose token the request has, also if that token has expired. */
   #holderOf({ headers, method }: IncomingMessage, queryText: string): Client | undefined {
-    // `EventSource` in browsers sends no headers.
+    // The token may be in the query, because a browser's `EventSource` cannot send headers.
     const inQuery = method === "GET" || method === "HEAD" ? new URLSearchParams(queryText).get("access_token") : null;
     const token = inQuery ?? /^Bearer +([!-~]{1,512})$/i.exec(headers.authorization?.trim() ?? "")?.[1];
     return token ? this.#options.clients.withToken(token) : undefined;
@@ -300,10 +309,10 @@ export class ClientServer {
     });
   }
 
-  /** Answers that have begun end before: their routes stop with the node. */
+  /** Closes the server. Running responses end first, because their routes stop with the node. */
   async close(): Promise<void> {
     this.#certificate?.stop();
-    // Also if it has never listened.
+    // The callback runs even if the server has never listened.
     const closed = new Promise<void>((resolve) => {
       this.#server.close(() => resolve());
     });
@@ -311,7 +320,7 @@ export class ClientServer {
     // An append that waits for copies is answered when the node closes its topics.
     await Promise.all([...this.#changing].flatMap(([{ complete }, handled]) => (complete ? [handled] : [])));
     this.#server.closeIdleConnections();
-    // Also WebSockets, which `closeAllConnections` leaves open.
+    // `destroyAll` also ends WebSockets, which `closeAllConnections` would leave open.
     const timer = setTimeout(() => this.#connections.destroyAll(), 1_000);
     await closed;
     clearTimeout(timer);

@@ -1,8 +1,8 @@
 /**
- * Connections that change from HTTP to a WebSocket. Another package serves them, at one path of the server.
+ * Handles upgrades from HTTP to WebSocket. Another package serves the WebSockets, at one path of the server.
  *
- * Once Node has a listener for such changes, it hands over each request that offers another protocol. Java's client offers HTTP/2 with every first request. So all others
- * go back to the server as plain requests, as if nobody listened.
+ * Once the server has an `upgrade` listener, Node passes it every request that offers any other protocol. For example,
+ * Java's client offers HTTP/2 with every first request. Such requests are fed back to the server as plain requests.
  */
 import type { IncomingMessage, Server } from "node:http";
 import type { Socket } from "node:net";
@@ -11,25 +11,27 @@ import type { Client } from "../access/clients-file.js";
 export interface Upgrade {
   readonly request: IncomingMessage;
   readonly socket: Socket;
-  /** What has arrived behind the request. */
+  /** The bytes that have already arrived after the request's headers. */
   readonly head: Buffer;
-  /** Set if the request had a token. */
+  /** The authenticated client, or undefined if the request had no token. */
   readonly client: Client | undefined;
-  /** Web pages need a client that allows their origin. */
+  /** Whether the client allows the origin of the web page that sent the request. */
   readonly isOpenTo: (client: Client) => boolean;
-  /** The other end has shown that it may use the server, so it keeps its place. */
+  /** Call this when the peer has logged in, so that its connection is not closed to make room for new connections. */
   readonly trust: () => void;
 }
 
 export interface WebSocketPath {
   readonly path: string;
-  /** What it throws is the answer. */
+  /** Takes over the connection. An error that it throws is sent as the HTTP response. */
   readonly serve: (upgrade: Upgrade) => void;
 }
 
 export const isWebSocket = ({ headers }: IncomingMessage): boolean => headers.upgrade?.toLowerCase() === "websocket";
 
-/** `event`: with which the server takes connections. */
+/**
+ * Feeds an upgrade request back to the server as a plain request. `event` is the server's event for new connections.
+ */
 export function handleAsPlain(
   server: Server,
   event: "connection" | "secureConnection",

@@ -23,7 +23,7 @@ interface OpenTable {
 
 export class OpenTables {
   readonly #events: Events;
-  /** The table that was used last comes last. */
+  /** The open tables, from the least to the most recently used. */
   readonly #open = new Map<string, OpenTable>();
   readonly #timer: NodeJS.Timeout;
 
@@ -56,12 +56,12 @@ export class OpenTables {
     let table: TopicTable;
     try {
       table = await (open.isOpening ? request.unlessClosed(open.table) : open.table);
-      // Above its limits, a table fails until it is opened again.
+      // Reading `size` throws if the table has exceeded its limits. Such a table must be opened again.
       void table.size;
     } catch (error) {
       open.users--;
       if (open.isOpening) throw error;
-      // Another attempt may find a keeper, or a smaller table.
+      // Close the failed table, because a new attempt may find a keeper, or fewer values.
       await this.#close(open);
       const isOwn = open.share.user.name === user.name;
       if ((error as MeshError).code !== "MESH_E_OVERLOADED" || (isOwn && !this.#closeOldestOf(user))) throw error;
@@ -78,12 +78,12 @@ export class OpenTables {
       open.isOpening = false;
     });
     const open: OpenTable = { key, table, share, isOpening: true, usedAtMs: 0, users: 0 };
-    // All requests may have left by the time that the table fails.
+    // Handle a failure here too, because all requests may have ended before the table fails.
     table.catch(() => this.#close(open));
     return open;
   }
 
-  /** Returns false if the user has no table that nobody uses now. */
+  /** Closes the user's least recently used idle table. Returns false if the user has no idle table. */
   #closeOldestOf({ name }: User): boolean {
     const oldest = [...this.#open.values()].find(
       ({ share, users, isOpening }) => share.user.name === name && users === 0 && !isOpening,

@@ -19,9 +19,12 @@ import { STUCK_MS } from "../topics/event-streams.js";
 import { changed, checkIfMatch, isNamed } from "./conditions.js";
 import { OpenTables } from "./open-tables.js";
 
-/** A change on its way takes about this much memory besides its value. */
+/** A pending change takes about this much memory besides its value. */
 const CHANGE_BYTES = 4 * 1024;
-/** On its way, a value is a text, its bytes, an event, a batch, the text that the table keeps, and a line of its file. */
+/**
+ * The number of copies of a value in memory while it is stored: a string, its bytes, an event, a batch, the table's
+ * string, and a line of the table's file.
+ */
 const VALUE_COPIES = 6;
 const PORTION_KEYS = 1_000;
 const PORTION_CHARS = 64 * 1024;
@@ -35,7 +38,9 @@ const STATE =
 export class ClientTables {
   readonly #node: MeshNode;
   readonly #open: OpenTables;
-  /** Conditional changes of a key wait for each other, or two of them could see the same value. */
+  /**
+   * The latest conditional change of each key. Such changes run one at a time, or two of them could see the same value.
+   */
   readonly #changing = new Map<string, Promise<unknown>>();
 
   constructor(node: MeshNode) {
@@ -155,13 +160,17 @@ export class ClientTables {
     };
     const isConditional = (headers["if-match"] ?? headers["if-none-match"]) !== undefined;
     await (isConditional ? this.#inTurn(`${topic.key} ${key}`, apply) : apply());
-    // Another client may have changed the key meanwhile. Its tag would let this client overwrite that change.
+    // Return an ETag only if the key still has this value. The ETag of another client's newer change would let this
+    // client overwrite that change.
     await share.turn();
     const tag = textsOf(table).get(key) === (text && withoutSpaces(text)) ? tagOf(table, key) : undefined;
     answer(response, hasCopies ? 204 : 202, "", tag === undefined ? {} : { etag: tag });
   }
 
-  /** The next change of the key begins when this one is stored. It does not wait for the copies of this one. */
+  /**
+   * Runs the changes of a key one at a time. Each change waits until the previous change is stored, but not for its
+   * copies.
+   */
   async #inTurn(name: string, work: (whenStored: () => void) => Promise<void>): Promise<void> {
     const before = this.#changing.get(name);
     let endTurn = () => {};
@@ -181,7 +190,7 @@ export class ClientTables {
   #checkRight({ client, params, query }: Exchange, right: "read" | "append"): void {
     const [topic, mesh] = [params.topic!, textIn(query, "mesh")];
     checkTopic(this.#node, client, right, topic, mesh);
-    // A table does not tell which of its values are failed events.
+    // Refuse a client that may not see failed events, because a table cannot filter them out.
     if (right === "read" && checkOfEvents(this.#node, client, right, topic, mesh))
       throw forbidden(client, right, topic);
   }
@@ -189,11 +198,11 @@ export class ClientTables {
   async #with(exchange: Exchange, right: "read" | "append", work: (table: TopicTable) => Promise<void>): Promise<void> {
     const { params, query, response, share } = exchange;
     this.#checkRight(exchange, right);
-    // A change is stored also after its client has left.
+    // A change is stored even if its client has left.
     const waiting = right === "read" ? share : exchange.untilDone();
     await this.#open.use(waiting, params.topic!, textIn(query, "mesh"), async (table) => {
       await share.turn();
-      // These headers also go with an error, because a key may be missing only from an old table.
+      // Error responses get these headers too, because a key may be missing only because the table is out of date.
       response.setHeader("mesh-current", String(table.isCurrent));
       response.setHeader("mesh-missed-events", String(table.hasMissedEvents));
       await work(table);
@@ -233,7 +242,9 @@ async function sendAll(table: TopicTable, { response, query, share, onWritten }:
   response.end(`${text}}\n`);
 }
 
-/** A client that takes nothing for `STUCK_MS` loses its connection. */
+/**
+ * Resolves when the response has drained or closed. A client that reads nothing for `STUCK_MS` loses its connection.
+ */
 function untilTaken(response: ServerResponse): Promise<void> {
   return new Promise((resolve) => {
     const timer = setTimeout(() => response.destroy(), STUCK_MS).unref();
@@ -247,7 +258,7 @@ function untilTaken(response: ServerResponse): Promise<void> {
   });
 }
 
-/** Undefined if the key has no value. */
+/** Returns the key's ETag, or undefined if the key has no value. */
 function tagOf(table: TopicTable, key: string): string | undefined {
   const id = table.idOf(key);
   return id && `"${id}"`;

@@ -17,10 +17,13 @@ import { linesOf } from "./body-lines.js";
 import { headerOf, NAME_HEADER, Progress, type Repeats, type RequestName, unquoted } from "./repeats.js";
 
 const LINES = /^(application|text)\/(x-)?(nd-?json|jsonl|json-?lines)$/;
-/** This many lines or bytes are appended at once. Others wait, so that the node can answer somebody else in between. */
+/** The most lines and bytes that are appended at once. Between two portions, the node can serve other clients. */
 const PORTION = 1_000;
 const PORTION_BYTES = 1024 * 1024;
-/** Each line is stored with the request's key and headers, so a small request could fill a disk. */
+/**
+ * Limits the bytes of keys and headers that one request stores. They are repeated for each line, so a small request
+ * could otherwise fill a disk.
+ */
 const MAX_STORED_BYTES = 128 * 1024 * 1024;
 /** An event that waits for the disk takes about this much memory besides its bytes. */
 const EVENT_OBJECT_BYTES = 600;
@@ -34,9 +37,9 @@ interface Wanted {
   readonly timeoutMs: number | undefined;
   readonly expiresMs: number | undefined;
   readonly headers: Readonly<Record<string, string>> | undefined;
-  /** Undefined: a repeated request appends again. */
+  /** The request's Idempotency-Key. Without it, a repeated request appends its events again. */
   readonly name: RequestName | undefined;
-  /** Events are stored also after their client has left, so this share outlives the connection. */
+  /** The client's share. It outlives the connection, because events are stored even if their client has left. */
   readonly account: Share;
   /** Counts the events that are being stored. */
   readonly memory: Hold;
@@ -59,7 +62,8 @@ export function appendRoute(node: MeshNode, repeats: Repeats, appended: Appended
       stored = event;
       onDisk();
     };
-    // The answer to a failure says what is stored, so nothing else may reach a keeper.
+    // Send events to keepers only once they are on disk, because an error response states exactly which events are
+    // stored.
     const hooks = { onStored, staysUntilStored: name !== undefined || line !== undefined };
     return new Promise<[EventName, number]>((resolve, reject) => {
       const done = (error: unknown, incarnation: string, n: number) => {
@@ -76,14 +80,14 @@ export function appendRoute(node: MeshNode, repeats: Repeats, appended: Appended
     });
   };
 
-  /** Stores what earlier requests of this name have not. */
+  /** Stores the lines that earlier requests with the same Idempotency-Key have not stored. */
   const appendRest = async (wanted: Wanted, lines: readonly Uint8Array[], progress: Progress, areLines: boolean) => {
     const { key, name, account, memory } = wanted;
     const series = { error: undefined };
     const labelBytes = areLines ? events.sizeOf("", optionsOf(wanted, lines.length)) : 0;
     if (name !== undefined) await progress.check(key, lines, account);
     if (areLines) checkSizes(labelBytes, lines, progress.lines);
-    // Lines take far more memory as events than in their body, so they are refused before the first one is stored.
+    // Reserve memory before the first line is stored, because lines take far more memory as events than in the body.
     if (areLines && !memory.tryResize(portionOf(lines, progress.lines, labelBytes + EVENT_OBJECT_BYTES).bytes))
       throw noRoom(account);
     while (progress.lines < lines.length) {
@@ -95,7 +99,7 @@ export function appendRoute(node: MeshNode, repeats: Repeats, appended: Appended
       if (areLines) await account.turn();
       let unstored = portion.length;
       const onDisk = () => --unstored === 0 && queued.release();
-      // Once the copies have come too late, the rest of the lines do not wait for them.
+      // After one wait for copies has timed out, the remaining lines do not wait for copies.
       const now = progress.copies < wanted.copies ? { ...wanted, copies: 0 } : wanted;
       const outcomes = await allSettled(
         portion.map((line, at) => append(now, line, areLines ? done + at + 1 : undefined, series, onDisk)),
@@ -111,7 +115,9 @@ export function appendRoute(node: MeshNode, repeats: Repeats, appended: Appended
     return progress;
   };
 
-  /** A line that can never be stored refuses the whole request, so that the program can mend it and send all again. */
+  /**
+   * Refuses the whole request if a line is too large, so that the program can fix that line and send everything again.
+   */
   const checkSizes = (labelBytes: number, lines: readonly Uint8Array[], stored: number) => {
     if (lines.length * labelBytes > MAX_STORED_BYTES) {
       const why = `each of ${lines.length} lines would be stored with ${labelBytes} bytes of key and headers; send fewer lines at once`;
@@ -131,11 +137,11 @@ export function appendRoute(node: MeshNode, repeats: Repeats, appended: Appended
     checkTopic(node, client, "append", wanted.topic, wanted.mesh);
     const topic = events.topic(wanted.topic, wanted.mesh);
     checkWritable(topic);
-    // The event's headers can be copies of those of the request.
+    // Count the request's memory again, because the event holds copies of the request's headers.
     if (wanted.headers !== undefined) exchange.untilDone().count("memory", memoryOf(request));
     const body = await exchange.body();
     const areLines = LINES.test(mediaTypeIn(request));
-    // An event stays for ever, so a forgotten one is not an empty one.
+    // Refuse an empty body. It is probably a mistake, and a stored event cannot be taken back.
     if (body.length === 0) throw new ClientError("MESH_E_INVALID_INPUT", "the body is empty; it is the event");
     const lines = areLines ? await linesOf(body, exchange.untilDone()) : [body];
     const claiming = topic.claim(wanted.account);
@@ -229,7 +235,10 @@ function wantedBy({ request, client, share, untilDone, params, query }: Exchange
   };
 }
 
-/** `Event-Source: till` is the header `source` of the event. A CloudEvent keeps its attributes and its content type. */
+/**
+ * Returns the event's headers: the HTTP header `Event-Source` becomes `source`. A CloudEvent keeps its attributes and
+ * its content type.
+ */
 function eventHeaders(headers: Exchange["request"]["headers"]): Readonly<Record<string, string>> | undefined {
   let found: Record<string, string> | undefined;
   for (const name in headers) {
@@ -245,7 +254,7 @@ function eventHeaders(headers: Exchange["request"]["headers"]): Readonly<Record<
   return { "content-type": isTextType(type) ? type.replace(/(charset="?)[^";\s]+/i, "$1utf-8") : type, ...found };
 }
 
-/** Node.js reads headers as Latin-1, and most programs send UTF-8. */
+/** Decodes a header again as UTF-8. Node.js reads headers as Latin-1, but most programs send UTF-8. */
 function utf8Of(text: string): string {
   if (!/[^\0-\x7f]/.test(text)) return text;
   const utf8 = Buffer.from(text, "latin1").toString("utf8");

@@ -9,7 +9,7 @@ const MAX_PAIRS = 2_000;
 
 interface Pair {
   readonly client: string;
-  /** Its key, "<mesh>/<topic>". */
+  /** The topic's key, "<mesh>/<topic>". */
   readonly topic: string;
   events: number;
   atMs: number;
@@ -30,7 +30,7 @@ export class Appended {
     setNewest(this.#pairs, name, pair, MAX_PAIRS);
   }
 
-  /** The last one to append comes first. */
+  /** Returns the clients that have appended to the topic, the most recent first. */
   to(topic: string): readonly TopicClientFigures[] {
     const nowMs = performance.now();
     return [...this.#pairs.values()]

@@ -12,17 +12,20 @@ export const MEDIA_TYPES: Readonly<Record<Format, string>> = {
 export const formatFor = ({ headers }: IncomingMessage): Format =>
   /text\/event-stream/i.test(headers.accept ?? "") ? "sse" : "lines";
 
-/** Tells both ends that the connection lives. Clients skip it. */
+/** The keep-alive message of each format. Clients skip it. */
 export const HEARTBEAT: Readonly<Record<Format, string>> = { lines: "\n", sse: ":\n\n" };
 
-/** Positions can be long, so only the last event of a group has one. `mark`: the others have the part that belongs to their writer. */
+/**
+ * Which progress field an event's line has. Positions can be long, so only the last event of a batch has a `position`.
+ * The other events can have a `mark`, which is their writer's part of the position.
+ */
 export type Place = "none" | "mark" | "position";
 
 type Shown = "topic" | "key" | "headers" | "from" | "n" | "id" | "time" | "missed" | "body" | "text";
 
 /**
- * Built from pieces: `JSON.stringify` of the whole took half the time of reading. Text in an event that is no UTF-8 would lose bytes, so that has `base64`,
- * too.
+ * Encodes an event as JSON. It joins strings, because `JSON.stringify` of the whole event would take half the time of a
+ * read. A body that is not UTF-8 also gets the field `base64`, because `text` would lose bytes.
  */
 export function lineOf(
   event: Pick<TopicEvent, Shown> & Partial<Pick<TopicEvent, "position" | "mark">>,
@@ -43,11 +46,11 @@ export function lineOf(
   return `${line}}`;
 }
 
-/** JSON allows these characters in a string, but Python and Java take them for the end of a line. */
+/** Characters that must be escaped. JSON allows them in a string, but Python and Java treat them as line ends. */
 const LINE_BREAKS = { "\u0085": "\\u0085", "\u2028": "\\u2028", "\u2029": "\\u2029" };
 const ESCAPES = Object.entries(LINE_BREAKS);
 
-/** As it travels. A browser that connects again sends the last `id` by itself. */
+/** Frames an event's JSON as a line or as a server-sent event. A reconnecting browser sends the last `id` by itself. */
 export function framed(json: string, format: Format, position: string | undefined): string {
   let line = json;
   for (const [char, escaped] of ESCAPES) if (line.includes(char)) line = line.replaceAll(char, escaped);

@@ -3,7 +3,7 @@ import { Writable } from "node:stream";
 import { expect, test } from "vitest";
 import { EventStream } from "./event-streams.js";
 
-/** An answer whose client takes nothing. */
+/** A response whose client reads nothing. */
 class StuckResponse extends Writable {
   headersSent = false;
   constructor() {

@@ -1,8 +1,9 @@
 /**
- * The streams of events that clients read now. One timer tells all of them that they live, and ends those whose client reads nothing any more or may no longer
- * read.
+ * The open event streams of HTTP clients. One timer sends heartbeats on all streams, and ends a stream whose client has
+ * stopped reading or has lost its right to read.
  *
- * Owner: the routes of topics. Bound: the pool `httpStreams`, and of each no more than the connection takes plus one portion.
+ * Owner: the routes of topics. Bound: the pool `httpStreams`. Each stream holds at most its connection's buffer plus
+ * one portion of events.
  */
 
 import { once } from "node:events";
@@ -15,16 +16,16 @@ import type { Exchange } from "../http/route.js";
 import { type Format, HEARTBEAT, MEDIA_TYPES } from "./event-lines.js";
 
 const HEARTBEAT_MS = 15_000;
-/** A client that reads nothing for so long has gone, or hangs. */
+/** A client that reads nothing for this long is disconnected, because it has gone or hangs. */
 export const STUCK_MS = 120_000;
-/** After this time, the node keeps nothing ready for a slow client. */
+/** When a client has read nothing for this long, the node drops the events that it has read ahead for that client. */
 const PATIENCE_MS = 2_000;
 
 export interface StreamInfo {
-  /** An export ends with the newest event, and the stream of a group's program when the program has left. */
+  /** An "export" stream ends at the newest event. A "group" stream ends when its program has left the group. */
   readonly kind: "live" | "export" | "group";
   readonly topic: string;
-  /** `<client>/<name>` of the reader that goes on after a restart. */
+  /** The stream's named reader, as `<client>/<name>`. */
   readonly reader: string | undefined;
   readonly mayGoOn: () => boolean;
 }
@@ -37,7 +38,7 @@ export class EventStream {
   readonly #onWritten: () => void;
   readonly format: Format;
   readonly #stop = new AbortController();
-  /** Since when the client has not taken what it was sent. */
+  /** The time since which the response has been waiting to drain. */
   #stuckSinceMs: number | undefined;
   #isQuiet = true;
   events = 0;
@@ -61,17 +62,19 @@ export class EventStream {
 
   begin(): void {
     if (this.#response.headersSent) return;
-    // A proxy that gathers the answer would hold back live events.
+    // Turn off buffering in proxies, which would delay live events.
     const headers = { ...COMMON_HEADERS, "content-type": MEDIA_TYPES[this.format], "x-accel-buffering": "no" };
     this.#response.writeHead(200, headers);
     this.#response.flushHeaders();
   }
 
-  /** Resolves with whether the client takes more soon. Otherwise wait for `taken`. */
+  /**
+   * Writes to the stream. Resolves with false if the client is slow, in which case the caller must wait for `taken`.
+   */
   async write(text: string): Promise<boolean> {
     this.begin();
     this.#isQuiet = false;
-    // Node would go through a string twice: to count its bytes, and to encode it.
+    // Write a Buffer, because Node would scan a string twice: to count its bytes, and to encode it.
     const hasRoom = this.#response.write(Buffer.from(text));
     this.#onWritten();
     if (hasRoom) return true;
@@ -89,21 +92,24 @@ export class EventStream {
     return Promise.race([this.taken.then(() => true), late]).finally(() => clearTimeout(timer));
   }
 
-  /** Another program reads for the client, or the node closes. */
+  /** Stops the stream, because another program has taken over its named reader or the node is closing. */
   end(): void {
     this.#stop.abort(new MeshError("MESH_E_CLOSED", "the node is closing, or another program reads with this name"));
   }
 
-  /** An export that was stopped breaks its connection, because a proper end would make it look complete. */
+  /**
+   * Ends the response. For an aborted export it throws instead, because a clean end would make the export look
+   * complete.
+   */
   finish(): void {
     if (this.info.kind === "export") this.signal.throwIfAborted();
     this.begin();
     this.#response.end();
   }
 
-  /** To be called each `HEARTBEAT_MS`. */
+  /** Sends a heartbeat, or disconnects a client that is stuck or has lost its right. Call this every `HEARTBEAT_MS`. */
   beat(nowMs: number): void {
-    // Another program has taken over, or the last event is on its way.
+    // A response that has ended but is not yet delivered can get stuck too.
     if (this.#response.writableEnded) this.#stuckSinceMs ??= nowMs;
     const isStuck = this.#stuckSinceMs !== undefined && nowMs - this.#stuckSinceMs > STUCK_MS;
     if (isStuck || !this.info.mayGoOn()) this.#response.destroy();
@@ -126,12 +132,14 @@ export class EventStreams {
   /** Throws MESH_E_OVERLOADED or MESH_E_CLOSED. */
   open(info: StreamInfo, exchange: StreamExchange, format: Format): EventStream {
     const { response, share } = exchange;
-    // A browser gives up after an error, but connects again after a stream that has ended.
+    // While the node closes, a browser gets an empty stream: it reconnects after a clean end, but gives up after an
+    // error.
     if (this.#isDraining && !(format === "sse" && info.kind === "live"))
       throw new MeshError("MESH_E_CLOSED", "the node is closing");
     if (info.kind !== "export") cancelAtHalfClose(response);
     share.hold("httpStreams");
-    // Otherwise a program that has lost its connection unnoticed would share its events with its successor.
+    // End the reader's earlier stream. Its connection may be dead unnoticed, and it would share events with the new
+    // stream.
     if (info.reader !== undefined)
       for (const stream of this.#streams)
         if (stream.info.reader === info.reader && stream.info.topic === info.topic) stream.end();

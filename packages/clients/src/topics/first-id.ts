@@ -1,6 +1,7 @@
 /**
- * A browser whose stream breaks connects again with its first address, and with the last `id` that it has got. With
- * `?last=0` or `?since=1m`, that address means a later point by then. So such a stream begins with an `id`.
+ * Computes the first `id` of a stream of server-sent events. A browser reconnects with its original URL and the last
+ * `id` that it has received. A URL with `?last=0` or `?since=1m` means a later point by then, so the browser would miss
+ * events. Such a stream therefore begins with an `id` that fixes its starting point.
  */
 
 import { positionToText } from "@meshwork/log";
@@ -19,7 +20,10 @@ export function beginningOf(id: string): Beginning {
   return sinceMs === undefined ? { after: id } : { since: Number(sinceMs) };
 }
 
-/** Resolves with undefined if the stream begins with events at once, or if its address always means the same. */
+/**
+ * Resolves with undefined if no first id is needed: the stream begins with events at once, or its starting point is
+ * fixed.
+ */
 export async function firstIdOf(
   node: MeshNode,
   topic: string,

@@ -28,7 +28,9 @@ export async function givenEvent(exchange: Exchange): Promise<Readonly<Record<st
   throw new ClientError("MESH_E_INVALID_INPUT", `the event belongs to the topic ${JSON.stringify(event.topic)}`);
 }
 
-/** Parsing a body with millions of values would stop the node for a second. */
+/**
+ * Whether the JSON has too much structure to be an event. Parsing millions of values would block the node for a second.
+ */
 function isTooNested(text: string): boolean {
   let outside = 0;
   for (let at = 0; at < text.length && outside <= MAX_STRUCTURE_CHARS; at++) {

@@ -53,7 +53,7 @@ export interface ReadRoutesOptions {
   readonly clients: KnownClients;
   readonly streams: EventStreams;
   readonly readers: Readers;
-  /** For programs that share the events. */
+  /** The query parameters and the handler for requests with `?group=`. */
   readonly groups: { readonly query: Readonly<Record<string, Parameter>>; readonly work: Route["run"] };
 }
 
@@ -69,7 +69,10 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
     return { client: client.name, topic: topics.topic(params.topic!, textIn(query, "mesh")).key, name };
   };
 
-  /** Where a named reader goes on. A new one begins with the first event, or with `last=0` at the next one. */
+  /**
+   * Returns the position at which a named reader resumes. A new reader begins with the first event, or with the next
+   * event if `last=0`.
+   */
   const begin = async ({ params, query, share }: Exchange, reader: ReaderName) => {
     const known = await readers.positionOf(reader);
     if (known !== undefined || textIn(query, "last") === undefined) return known ?? new Position();
@@ -78,20 +81,20 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
         "MESH_E_INVALID_INPUT",
         "a named reader begins with the first event, or with last=0 at the next one",
       );
-    // A program that is killed before its first event must not miss what comes meanwhile.
+    // Store the starting position now, so that a program that is killed before its first event misses nothing.
     const now = await keptSoFar(node, textIn(query, "mesh") ?? node.mesh, params.topic!, share);
     await readers.confirm(reader, now, KEEPERS_WORD);
     return now;
   };
 
-  /** `goesOn`: a browser connects again, and its address still says where it wanted to begin. */
+  /** `goesOn` is true if a browser reconnects, in which case the starting point in its URL is out of date. */
   const read = async (exchange: Exchange, after: string | undefined, goesOn = false): Promise<void> => {
     const { request, response, client, params, query, share } = exchange;
     const topic = params.topic!;
     const mesh = textIn(query, "mesh");
     checkTopic(node, client, "read", topic, mesh);
     const handle = topics.topic(topic, mesh);
-    // A live stream sends its status before it reads.
+    // Check now, because a live stream sends its HTTP status before it reads.
     handle.checkReadable();
     const name = textIn(query, "reader");
     const reader = name === undefined ? undefined : readerOf(exchange, name);
@@ -108,7 +111,7 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
     const needsId = format === "sse" && live && reader === undefined && after === undefined;
     const firstId = needsId ? await firstIdOf(node, topic, { ...given, mesh, key }, share) : undefined;
     const { after: text, ...since } = beginningOf(firstId ?? after ?? "");
-    // The first id is this node's own word.
+    // Only a position from the client needs checking. This node has computed `firstId` itself.
     const gate = firstId === undefined && text && reader === undefined ? await handle.gate(share) : KEEPERS_WORD;
     const position =
       reader === undefined
@@ -134,7 +137,8 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
     };
     const options = { mesh, live, looks: !live, key, timeoutMs };
     const beginning = { ...(firstId === undefined && given), ...since };
-    // Programs wait for the headers. Where the events end, an error can still have a status of its own.
+    // A live stream sends its headers at once, because programs wait for them. An export delays them, so that an error
+    // can still set the status.
     if (live) stream.begin();
     if (firstId !== undefined) await stream.write(`id: ${firstId}\n\n`);
     await sendEvents(stream, {
@@ -152,7 +156,7 @@ export function readRoutes({ node, clients, streams, readers, groups }: ReadRout
     stream.finish();
   };
 
-  /** A HEAD request must neither join a group nor end the stream of a reader. */
+  /** Answers a HEAD request, which must neither join a group nor end the stream of a reader. */
   const describe = async ({ request, response, client, params, query }: Exchange): Promise<void> => {
     checkTopic(node, client, query.has("group") ? "work" : "read", params.topic!, textIn(query, "mesh"));
     response.writeHead(200, { ...COMMON_HEADERS, "content-type": MEDIA_TYPES[formatFor(request)] }).end();
@@ -262,8 +266,8 @@ const badAfter = (text: string) =>
   );
 
 /**
- * `memory` counts the position. It has to last as long as the route, which can wait for its turn after its client has
- * left. Throws MESH_E_OVERLOADED, or what `invalid` returns.
+ * Decodes and checks a client's position, and charges it to `memory`. That hold has to last as long as the route, which
+ * can wait for its turn after its client has left. Throws MESH_E_OVERLOADED, or what `invalid` returns.
  */
 async function admitted(
   text: string,
@@ -284,7 +288,7 @@ async function admitted(
   }
 }
 
-/** The position in an event's line, or a position alone. Throws MESH_E_INVALID_INPUT. */
+/** Reads the position from the body, which is an event's JSON line or a bare position. Throws MESH_E_INVALID_INPUT. */
 async function positionIn(exchange: Exchange): Promise<string> {
   const event = await givenEvent(exchange);
   if (typeof event === "string") return event.replaceAll('"', "");

@@ -8,7 +8,7 @@ const DIGEST_CHARS = 12;
 const STEM_CHARS = 19;
 /** A confirmation waits this long for a keeper, so that the program can go on at another node at once. */
 const COPY_MS = 1_000;
-/** If no keeper has answered, confirmations do not wait for this long. */
+/** After a wait for a keeper has timed out, confirmations skip that wait during this period. */
 const WITHOUT_COPIES_MS = 30_000;
 
 /**
@@ -24,9 +24,9 @@ function meshNameOf({ client, name }: Pick<CursorName, "client" | "name">): stri
 
 export interface ReaderRecord {
   readonly store: Pick<RecordStore, "save" | "remove" | "finish">;
-  /** The next load of the reader takes this store, so that it can go on with increments. */
+  /** The underlying store. The reader's next load reuses it, so that it can go on writing incremental records. */
   readonly inner: RecordStore;
-  /** Undefined if the mesh does not know the reader. */
+  /** The events that the reader has confirmed. Undefined if the mesh does not know the reader. */
   readonly done: Position | undefined;
   readonly epoch: Epoch;
   /** False if the keepers have not answered, and only this node's disk was read. */

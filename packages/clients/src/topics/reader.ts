@@ -9,7 +9,9 @@ import { memoryOf, Position } from "@meshwork/log";
 import { type Hold, MeshError, type Share } from "@meshwork/protocol";
 import type { LoadRecord, ReaderRecord } from "./reader-records.js";
 
-/** A reader waits this long for the keepers. If this node has no position of it, it waits longer. */
+/**
+ * How long a reader waits for the keepers: `KNOWN_MS` if this node has the reader's position, and otherwise `NEW_MS`.
+ */
 const KNOWN_MS = 2_000;
 const NEW_MS = 5_000;
 /** If no keeper has answered, the reader asks again after this time. */
@@ -51,10 +53,10 @@ export class Reader {
     this.#options = options;
     this.files = files;
     this.hasPosition = position !== undefined;
-    // If the record cannot be written, a later write makes up for it.
+    // A failure to write the record is ignored, because the next write includes this position.
     const save = async (done: Position) => {
       const saveRecord = () => this.#record?.save(done).catch(() => {});
-      // Each of the two encodes the position, which can take a whole slice of time.
+      // Save the file and the record in separate turns, because encoding the position can take a whole time slice.
       const file = share.turn().then(() => files.save(done));
       if (memoryOf(done) > HEAVY_BYTES) await file;
       await Promise.all([file, share.turn().then(saveRecord)]);
@@ -67,7 +69,7 @@ export class Reader {
     return this.hasPosition && this.files.epoch === undefined;
   }
 
-  /** Takes what the program has confirmed at other nodes. */
+  /** Loads what the program has confirmed at other nodes. */
   load(): Promise<void> {
     this.#loading ??= this.#load().finally(() => {
       this.#loading = undefined;
@@ -88,7 +90,8 @@ export class Reader {
     this.#isInMesh = record.done !== undefined || !record.isCurrent;
     if (!record.isCurrent) this.#loadLater();
     if (this.isEarlier && !record.isCurrent) return;
-    // In earlier versions, readers of one name at two nodes were two readers, and each has to get all events.
+    // Earlier versions treated readers of the same name at two nodes as separate. They stay separate, so that each gets
+    // all events.
     this.#isOfThisNode = this.isEarlier && record.done !== undefined;
     if (!this.#isOfThisNode) return this.#take(record);
     warn(`the reader ${name.name} of ${name.client} stays with this node, because another one has its name`);

@@ -17,7 +17,7 @@ export interface ReadersOptions extends Omit<ReaderOptions, "signal"> {
   readonly shares: Shares;
   /** Whether a client of this name still exists. */
   readonly isClient: (name: string) => boolean;
-  /** The readers of a topic go when a rule deletes that topic. */
+  /** Reports topics that a rule has deleted, so that their readers can be removed. */
   readonly removals?: Events["removals"];
 }
 
@@ -35,7 +35,7 @@ export class Readers {
     this.#stopWatching = options.removals?.addUser(() =>
       this.#load()
         .then(() => this.#removeDeleted())
-        // The topic's events have to go, even if the files of its readers cannot.
+        // Only warn, because the topic's events must be deleted even if its readers' files cannot be.
         .catch((error) => options.warn(`the readers of a deleted topic stay on this disk: ${error.message}`)),
     );
   }
@@ -53,7 +53,7 @@ export class Readers {
     return this.#readers.size;
   }
 
-  /** Gives the mesh the positions that only this node has. If that fails, each reader's next stream tries again. */
+  /** Stores in the mesh the positions that only this node has. If that fails, each reader's next stream tries again. */
   async carryOver(): Promise<void> {
     await this.#load();
     for (const reader of [...this.#readers.values()]) if (reader.hasPosition) await reader.load();
@@ -76,7 +76,7 @@ export class Readers {
   confirm(name: ReaderName, position: Position, gate: PositionGate): Promise<void> {
     return this.#with(name, async (reader) => {
       await reader.ready();
-      // The sum is a copy of the reader's position.
+      // Limit concurrent confirmations, because each of them copies the reader's position.
       const slot = await reader.share.queue("httpConfirmations", 1);
       reader.memory.resize(await memoryOfSum(reader, position, gate).finally(() => slot.release()));
       await reader.share.turn();
@@ -84,7 +84,7 @@ export class Readers {
     });
   }
 
-  /** The next stream of this reader begins like that of a new reader, at every node. */
+  /** Deletes the reader's cursor, so that it begins as a new reader at every node. */
   forget(name: ReaderName): Promise<void> {
     return this.#with(name, (reader) => reader.forget());
   }
@@ -100,7 +100,9 @@ export class Readers {
     }
   }
 
-  /** Readers without a position, and those of removed clients, give way. */
+  /**
+   * Adds a reader. If the pool is full, it first evicts idle readers that have no position or whose client was removed.
+   */
   #add(name: ReaderName): Reader {
     const share = this.#options.shares.open(clientUser(name.client));
     for (const [id, other] of share.hasRoom("httpReaders") ? [] : [...this.#readers]) {
@@ -145,7 +147,10 @@ const idOf = ({ client, topic, name }: ReaderName): string => `${client} ${topic
 
 const invalid = (detail: string) => new ClientError("MESH_E_INVALID_INPUT", detail);
 
-/** Resolves with the size of the cursor's next position. That has to fit into its file, and the gate has to admit it again later. */
+/**
+ * Resolves with the memory size of the cursor's position after adding `position`. Throws if the result would not fit
+ * into the cursor's file, or if the gate would refuse it.
+ */
 async function memoryOfSum({ cursor, share }: Reader, position: Position, gate: PositionGate): Promise<number> {
   try {
     await share.turn();

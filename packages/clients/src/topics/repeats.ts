@@ -23,13 +23,13 @@ import { ClientError } from "../errors.js";
 export const NAME_HEADER = PRODUCT_HEADER.requestName;
 const MAX_REQUESTS = 10_000;
 const MAX_TOPICS = 1_000;
-/** A client that is short of its share still keeps the names of this many topics. */
+/** A client whose share is nearly used up still keeps its request names for this many topics. */
 const LEAST_TOPICS = 64;
 /** A client whose share is used up still keeps this many names in each topic. */
 const LEAST_REQUESTS = 100;
 /** A remembered request takes about this much memory besides its name. */
 const REQUEST_BYTES = 450;
-/** After a start, the node looks at so many of its own events. */
+/** After a restart, the node searches this many of its latest own events for request names. */
 const OWN_EVENTS = 200_000;
 
 /** A client's name for a request. Two clients may choose the same one. */
@@ -38,13 +38,16 @@ export interface RequestName {
   readonly name: string;
 }
 
-/** How far a request has got. Its lines are stored in their order, and one event without lines counts as one. */
+/**
+ * How many lines of a request are stored. Lines are stored in order, and a body that is a single event counts as one
+ * line.
+ */
 export class Progress {
   lines = 0;
   last: EventName | undefined;
-  /** How many keepers have confirmed all of them, as far as this is known. */
+  /** How many keepers are known to have confirmed all stored lines. */
   copies = Number.POSITIVE_INFINITY;
-  /** Of the key and all lines so far. Undefined if nobody can repeat the request. */
+  /** The digest of the key and all lines so far. Undefined if the request has no Idempotency-Key. */
   #digest: string | undefined;
 
   constructor(isNamed: boolean) {
@@ -124,7 +127,7 @@ interface KnownTopic {
   /** Whether `requests` may lack some of the requests in the log. */
   isStale: boolean;
   readonly stopWatching: () => void;
-  /** The topic is forgotten when it is not among the last topics of any client. */
+  /** The clients that have recently used the topic. The topic is forgotten when this set is empty. */
   readonly clients: Set<string>;
 }
 
@@ -136,7 +139,7 @@ export class Repeats {
 
   readonly #stopWatching: (() => void) | undefined;
 
-  /** The names of requests go when a rule deletes their topic, because their events are not stored any more. */
+  /** When a rule deletes a topic, its request names are forgotten, because their events are not stored any more. */
   constructor(shares: Shares, removals?: Events["removals"]) {
     this.#shares = shares;
     this.#stopWatching = removals?.addUser(() => {
@@ -148,7 +151,7 @@ export class Repeats {
     return this.#known.size;
   }
 
-  /** Requests of the same name wait for each other, and each goes on where the one before has ended. */
+  /** Runs requests of the same name one at a time. Each request continues where the previous request stopped. */
   async inTurn<T>(
     topic: Topic,
     { client, name }: RequestName,
@@ -192,7 +195,10 @@ export class Repeats {
     if (clients?.delete(client) && clients.size === 0) this.#forget(oldest);
   }
 
-  /** After a restored backup, this node's later events come back from the keepers, with the names of their requests. */
+  /**
+   * Marks a topic as stale when keepers return this node's own events after a restored backup. Those events carry
+   * further request names.
+   */
   #watch(topic: Topic): KnownTopic {
     const state = { requests: undefined, isStale: false, clients: new Set<string>() };
     const stopWatching = topic.onOwnEventsRestored(() => {
@@ -217,7 +223,7 @@ export class Repeats {
     const known: TopicRequests = new Map();
     release(before);
     try {
-      // All clients wait for this read, so it must not wait for the room of the one that has begun it.
+      // Use the node's own share: all clients wait for this read, so one client's limit must not delay it.
       for await (const { name, event } of topic.ownEvents(OWN_EVENTS, this.#shares.own)) {
         const turn = share.step();
         if (turn !== undefined) await turn;
@@ -227,7 +233,7 @@ export class Repeats {
       release(known);
       throw error;
     }
-    // Those that run go on.
+    // Keep the requests that are already in memory, because they may still be running.
     for (const [client, requests] of before) {
       const own = this.#requestsOf(known, client);
       for (const [name, request] of requests.entries())
@@ -243,9 +249,9 @@ export class Repeats {
     if (client === undefined || given === undefined) return;
     const own = this.#requestsOf(known, client);
     const request = own.get(unquoted(given)) ?? newRequest();
-    // The beginning of the first request may be too long ago.
+    // Skip a request whose first lines are older than the events that were read.
     if (Number(line) !== request.progress.lines + 1) return;
-    // Nobody knows any more whether it was copied.
+    // Assume 0 copies, because the log does not record how many keepers confirmed the event.
     request.progress.add(key, body, name, 0);
     own.set(unquoted(given), request);
   }
@@ -257,10 +263,13 @@ function release(all: TopicRequests): void {
   for (const requests of all.values()) requests.release();
 }
 
-/** The standard writes the name in quotes, and most programs write it bare. Both mean the same request. */
+/** Removes the quotes from an Idempotency-Key. The standard requires quotes, but most programs omit them. */
 export const unquoted = (name: string): string => /^"(.+)"$/s.exec(name)?.[1]?.replace(/\\(["\\])/g, "$1") ?? name;
 
-/** What the event carries. `line` counts from 1; undefined without lines. */
+/**
+ * Returns the event header that names the request. `line` counts from 1, and is undefined if the body is a single
+ * event.
+ */
 export const headerOf = ({ client, name }: RequestName, line?: number): string =>
   line === undefined ? `${client}/${name}` : `${client}#${line}/${name}`;
 

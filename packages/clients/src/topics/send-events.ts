@@ -11,9 +11,12 @@ import type { EventStream } from "./event-streams.js";
 
 /** Events travel in portions of about this size. */
 const PORTION_CHARS = 64 * 1024;
-/** Each server-sent event has an id, unless the topic has so many writers that ids would take most of the bytes. */
+/**
+ * Each server-sent event has an id while ids are at most this long. Longer ids, from topics with many writers, are sent
+ * once per batch.
+ */
 const SHORT_ID_CHARS = 500;
-/** A read that had to give up its memory begins again after this time, and up to twice as much. */
+/** A read that had to give up its memory restarts after a pause of one to two times this length. */
 const PAUSE_MS = 500;
 
 /**
@@ -33,8 +36,9 @@ export interface Sending {
 }
 
 /**
- * What was read ahead for a slow client would fill the memory. So the read ends whenever the client takes nothing for
- * a while, or its user needs the memory. Another read then goes on after the last event that was sent.
+ * Sends events until the stream ends. Events that are read ahead for a slow client would fill the memory. So the read
+ * stops whenever the client reads nothing for a while, or its user needs the memory. A new read then continues after
+ * the last event that was sent.
  */
 export async function sendEvents(
   stream: EventStream,
@@ -93,7 +97,7 @@ async function sendUntilSlow(
     while (last?.more !== false && text.length < PORTION_CHARS) {
       const { done, value: event } = await iterator.next();
       if (done) break;
-      // The line of a large event can take several slices, so it must not follow other readers' lines in one turn.
+      // Wait for a new turn, because encoding a large event can take several time slices.
       if (event.body.length > PORTION_CHARS) await share.turn();
       const place = !event.more && marks !== "only" ? "position" : marks === "none" ? "none" : "mark";
       const id = hasIds && (!event.more || idChars <= SHORT_ID_CHARS) ? event.position : undefined;

@@ -1,7 +1,8 @@
 /**
- * Gives one reader the events that it lacks and that the disk has deleted (rule 7).
+ * Reads from the bucket the events that one reader lacks and that the disk has deleted (rule 7 of
+ * docs/archive-format.md).
  *
- * Owner: one read of the log. Bound: a few positions, and one walk at a time.
+ * Owner: one read of the log. Bound: a few positions, and one walk through the objects at a time.
  */
 import { addSpan, type Batch, type HistoryOptions, type OwedEvents, Position } from "@meshwork/log";
 import { MeshError } from "@meshwork/protocol";
@@ -45,9 +46,9 @@ export class ArchiveRead implements OwedEvents {
 
   async *owed(): AsyncGenerator<Batch[]> {
     const { catalog, context } = this.#source;
-    // The writers may have sent the lost events again.
+    // List the bucket again, because the writers may have resent the lost events.
     if (this.#lacksUnknown) await unlessAborted(catalog.look(), this.#options.signal ?? context.signal);
-    // A reader of the last events stops when it has enough of them, so it may never reach `checkEnd`.
+    // Check for losses now: a reader of the last events stops when it has enough, so it may never reach `checkEnd`.
     if (this.#leftOut !== undefined) {
       this.#source.checkFetched(this.#position);
       if (this.#lacksUnknown) throw catalog.lossError;
@@ -62,7 +63,7 @@ export class ArchiveRead implements OwedEvents {
     }
   }
 
-  /** Whether a read that ends may want events that are lost, and that no position tells. */
+  /** Whether a read that is not live may need lost events whose ids are unknown. */
   get #lacksUnknown(): boolean {
     const { live, beginning: { last, sinceMs = 0 } = {} } = this.#options;
     if (live || last === 0) return false;
@@ -100,7 +101,10 @@ export class ArchiveRead implements OwedEvents {
     this.#absent.merge(this.#givenUp.without(catalog.view!.readable));
   }
 
-  /** A later event of the same writer counts lost events in `missed`. Without such an event, the read has to fail. */
+  /**
+   * Throws if the read would end without reporting lost events. Normally, the writer's next event reports them in
+   * `missed`.
+   */
   checkEnd(): void {
     const { context, catalog } = this.#source;
     const position = this.#position;
@@ -108,7 +112,7 @@ export class ArchiveRead implements OwedEvents {
     this.#source.checkFetched(position);
     const { view } = catalog;
     if (view === undefined) return;
-    // A reader of some keys gets no `missed`.
+    // A read with a key filter gets no `missed` counts, so it would not notice any loss.
     const isUnnoticed = (events: Position) =>
       this.#options.key === undefined ? lacksUnnoticed(position, events) : !position.contains(events);
     if (this.#promised !== undefined && isUnnoticed(this.#promised.sharedWith(view.expired)))

@@ -1,11 +1,11 @@
 /**
  * The archive of one topic at one keeper. The bucket is one more log of the topic, to which every keeper may append.
- * docs/archive-format.md has the ten rules. This class decides when its parts run, and who has to wait for them.
+ * docs/archive-format.md has the ten rules. This class schedules uploads, downloads and expiry, and decides who has to
+ * wait for them.
  *
- * A keeper is behind while the bucket may have events that come before those on its disk, and of which its log does
- * not know. That is so for a keeper without files, after it has received events that follow a gap, and after a lost
- * object has returned. A keeper that is behind takes events from writers, but serves no reader, because the reader would
- * skip history.
+ * A keeper is "behind" while the bucket may have earlier events of which the keeper's log does not know. That happens
+ * if the keeper has no files, has received events that follow a gap, or finds that a lost object has returned. A keeper
+ * that is behind accepts events from writers, but serves no reader, because the reader would skip history.
  *
  * Owner: a Replica, which ends it with `close`. Bounds: one timer, one round and one catch-up at a time.
  */
@@ -44,7 +44,7 @@ const REVIEW_MS = 300_000;
 const CLOSING_MS = 5_000;
 /** Keepers that close together upload one after the other at this interval. */
 const CLOSING_STEP_MS = 300;
-/** Node fires a timer at once if its delay exceeds 24 days. */
+/** The longest timer delay that is used. Node would fire a timer at once if its delay exceeded 24 days. */
 const MAX_TIMER_MS = 86_400_000;
 
 export class Archive implements LogArchive, KeeperArchive, ReadSource {
@@ -57,7 +57,7 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
   readonly #rescue: Rescue;
   readonly #expiry: Expiry;
   readonly #catchUps = new FreshRun(() => this.#catchUp());
-  /** Counts the reasons for being behind that no catch-up has dealt with. */
+  /** Counts the signs since the last catch-up that the bucket may have events of which the log does not know. */
   #doubts: number;
   /** Resolves when the wanted catch-up has ended, or after `PATIENCE_MS`. */
   #catchingUp: Promise<void> | undefined;
@@ -181,7 +181,7 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
     const { lossError: error, view } = this.catalog;
     if (error === undefined) this.#reviewAtMs = NEVER;
     else if (this.#reviewAtMs === NEVER) {
-      // A damaged last object costs nothing if this disk can repeat it.
+      // A damaged last object loses no events if this keeper can upload them again from its disk.
       const { next, unknown } = view!.losses[0]!;
       const willHeal = next === undefined && unknown === undefined && !view!.uploaded.contains(log.held);
       if (!willHeal) {
@@ -192,7 +192,8 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
     // No read may end between the return of an object and the arrival of its events in the log.
     if (isRepaired) this.#fallBehind();
     this.#storeState();
-    // The uploader has to measure against each new view, because a twin may have replaced its last object.
+    // Check each new view for events to upload, because a twin (another object with the same number) may have replaced
+    // this keeper's last object.
     this.#wantsRound ||= !view!.uploaded.contains(log.held) || this.#rescue.isDue();
     if (!this.#isClosing) onSettled();
     this.schedule();
@@ -233,12 +234,13 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
         this.context.log.interruptReads();
       }
       const catchingUp = this.#catchUps.run();
-      // A full disk takes no events from the bucket until uploads have made room.
+      // Go on after a local error, because a full disk cannot store the bucket's events until uploads have made room.
       await catchingUp.catch((error: MeshError) => (error.code === "MESH_E_ARCHIVE" ? catchingUp : undefined));
       while (!this.#isClosing && catalog.view !== undefined) {
         if (this.#expiry.dueAtMs <= host.clock.nowMs()) await this.#expiry.run();
         const { view } = catalog;
-        // The events of losing twins may come before those of the disk, and the next round begins with them.
+        // Leave the loop if a rescue is due. The events of losing twins may precede those on the disk, so the next
+        // round uploads them first.
         this.#wantsRound = this.#rescue.isDue();
         if (this.#wantsRound) break;
         if (!(await this.#uploader.measure(view))) break;
@@ -282,7 +284,7 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
         const { repairs } = this.catalog;
         const stream = new ObjectStream(this.context, this.catalog.downloads, beginning);
         const wanted = await new BeginningSearch(this.catalog, stream, deleted, beginning).run().finally(stream.close);
-        // An object that has returned meanwhile was not searched, and no longer counts as lost.
+        // Search again if a lost object has returned meanwhile, because the search has skipped that object.
         if (repairs === this.catalog.repairs) return wanted;
       }
     });
@@ -341,7 +343,7 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
     const { log, host, signal } = this.context;
     await log.flush().catch(() => {});
     if ((this.catalog.view?.uploaded ?? new Position()).contains(log.held)) return;
-    // An upload that hangs becomes a twin at worst.
+    // Wait only briefly for a running upload. At worst, it later stores a second object with the same number.
     if (this.#round !== undefined) await within(host.clock, CLOSING_MS / 2, this.#round);
     await sleep(host.clock, this.#uploader.place * CLOSING_STEP_MS, signal);
     await this.catalog.look();
@@ -350,7 +352,7 @@ export class Archive implements LogArchive, KeeperArchive, ReadSource {
   }
 }
 
-/** Whether one of the batches follows an event that neither the log nor an earlier one of them has. */
+/** Whether a batch follows an event that is neither in the log nor in an earlier batch of the list. */
 function leavesGap(seen: Position, batches: readonly Batch[]): boolean {
   const coming = new Position(new Incarnations(seen.incarnations));
   return batches.some((batch) => {

@@ -1,8 +1,9 @@
 /**
  * Continues the search for `last` and `since` in the bucket, after the log has searched its disk.
  *
- * The name of an object tells its oldest and its newest time, and two heads tell the events between them. So the
- * search reads batches only where an object has both wanted and other events, or where it counts the events of a key.
+ * An object's name has the times of its oldest and newest event, and the heads of two objects show which events lie
+ * between them. So the search reads batches only if an object has both wanted and unwanted events, or to count the
+ * events of a key.
  *
  * Owner: one read. Bound: the ranges of one object's batches.
  */
@@ -23,7 +24,7 @@ export class BeginningSearch {
   /** The events with other keys since the last match. They join the next match, so that the position gets no gaps. */
   #passed: Position;
   #wanted: number;
-  /** The lowest number that the search has reached. */
+  /** The lowest object number that the search has reached. */
   #reached = Number.POSITIVE_INFINITY;
 
   constructor(catalog: Catalog, stream: ObjectStream, deleted: Position, beginning: Beginning) {
@@ -50,7 +51,7 @@ export class BeginningSearch {
     // The reader has to learn of lost events that it may have wanted.
     const { losses, uploaded } = catalog.view!;
     for (const { last, events, next } of losses) {
-      // No object tells the events of a loss at the end of the chain.
+      // If the last objects are lost, no later object records which events they had.
       const lost = next === undefined ? this.#deleted.without(uploaded) : events.sharedWith(this.#deleted);
       // The next object may have only old events that arrived late, so the time of its upload counts too.
       const mayBeNew = next === undefined || (this.#wanted > 0 && next.storedAtMs >= this.#sinceMs);
@@ -63,7 +64,7 @@ export class BeginningSearch {
     return oldestMs >= this.#sinceMs;
   }
 
-  /** Takes one object, or consecutive objects whose events are all new enough. */
+  /** Searches one object, or consecutive objects whose events are all new enough. */
   async #search(objects: readonly ArchiveObject[]): Promise<void> {
     if (this.#wanted <= 0) return;
     const first = objects[0]!;

@@ -20,7 +20,7 @@ export interface Listing {
  * cause. An upload that has failed or was aborted may still land at any later time.
  */
 export interface Bucket {
-  /** The address for messages. It contains no secret. */
+  /** The bucket's URL as shown in messages. It contains no secret. */
   readonly url: string;
   put(folder: string, name: string, body: Uint8Array, signal: AbortSignal): Promise<void>;
   /** Resolves with undefined if the object does not exist. */

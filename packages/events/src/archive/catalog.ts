@@ -1,8 +1,8 @@
 /**
  * What a keeper knows of a topic's bucket: its objects, their events, and their damage.
  *
- * Each look downloads the last object, also if this keeper has uploaded it. So no keeper builds on a damaged upload, or
- * deletes a file because of one.
+ * Each call of `look` downloads the last object, even if this keeper has uploaded it. So no keeper builds on a damaged
+ * upload, or deletes a local file whose upload is damaged.
  *
  * Owner: an Archive. Bounds: a few positions, and one more for each hole.
  */
@@ -16,19 +16,24 @@ import { type ArchiveObject, NO_PARENT, numberText } from "./names.js";
 import { batchesIn } from "./object-format.js";
 import { Repetition } from "./repetition.js";
 
-/** A keeper that starts looks for a settled object among this many, so that it need not list all objects twice. */
+/**
+ * A starting keeper searches this many of the newest objects for a settled one, so that it need not list all objects
+ * twice.
+ */
 const RECENT_OBJECTS = 100;
 
 interface Loss extends Hole {
   /** The events of the hole. They are unknown if no object follows it. */
   readonly events: Position;
-  /** Set if the hole has cost events that no position tells. They come after `before`, and none is newer than `newestMs`. */
+  /**
+   * Set if the hole has lost events whose ids are unknown. They come after `before`, and none is newer than `newestMs`.
+   */
   readonly unknown: { readonly before: Position; readonly newestMs: number } | undefined;
 }
 
-/** The result of one look. Nothing changes it, so its parts always belong together. */
+/** An immutable snapshot of the bucket, made by one call of `look`. */
 export interface View {
-  /** The objects that count and are not known to be damaged, oldest first. */
+  /** The objects of the chain that are not known to be damaged, oldest first. */
   readonly objects: readonly ArchiveObject[];
   /** The events that were ever uploaded. */
   readonly uploaded: Position;
@@ -38,7 +43,7 @@ export interface View {
   readonly expired: Position;
   /** The events up to the last settled object. */
   readonly settled: Position;
-  /** The holes that have cost events, unless the operator has accepted them. */
+  /** The holes in which events were lost, except for losses that the operator has accepted. */
   readonly losses: readonly Loss[];
   /** The id of the keeper that has uploaded the last object. */
   readonly keeper: string | undefined;
@@ -59,7 +64,7 @@ export class Catalog {
   readonly #looks = new FreshRun(() => this.#look());
   /** Caches the events of each hole by the names of its neighbours. */
   #holes = new Map<string, Position>();
-  /** Has an entry for the name of each damaged object whose events no position tells. */
+  /** Tracks, by object name, whether the unknown events of a damaged object exist elsewhere. */
   readonly #repetitions = new Map<string, Repetition>();
   /** The holes of the current view. */
   #open: readonly Hole[] = [];
@@ -79,7 +84,7 @@ export class Catalog {
     return bucketMs - this.#clockOffsetMs;
   }
 
-  /** Lists the end of the bucket. */
+  /** Lists the newest objects of the bucket, and resolves with the updated view. */
   async look(): Promise<View> {
     await this.#looks.run();
     return this.view!;
@@ -136,7 +141,7 @@ export class Catalog {
     if (this.#listsAll) await this.#list(0);
   }
 
-  /** Resolves with undefined if it has found further damage. */
+  /** Builds a view from the heads of the objects. Resolves with undefined if it finds further damage. */
   async #survey(): Promise<View | undefined> {
     const { chain, downloads } = this;
     const damagedBefore = downloads.damaged.size;

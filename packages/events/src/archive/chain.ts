@@ -1,5 +1,6 @@
 /**
- * Decides from listings alone which objects count (rule 3), and which of them are settled (rule 4).
+ * Decides from listings alone which objects belong to the chain, and which of them are settled (rules 3 and 4 of
+ * docs/archive-format.md). Twins are objects with the same number, of which only one belongs to the chain.
  *
  * Owner: a Catalog. Bound: one entry for each object that has not expired.
  */
@@ -21,7 +22,7 @@ export class Chain {
   /** These objects may have events that the position of the last object lacks. The oldest comes first. */
   strays: readonly ArchiveObject[] = [];
   #losers: readonly ArchiveObject[] = [];
-  /** The highest number that this keeper has ever seen. */
+  /** The highest object number that this keeper has ever seen. */
   highest: number;
   /** No twin can replace an object up to this number. */
   settled = 0;

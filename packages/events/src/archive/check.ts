@@ -84,7 +84,10 @@ export async function checkArchive(options: CheckOptions): Promise<ArchiveReport
   const restored = new Position();
   /** Has one entry for each damaged object since the last object that could be opened. */
   let repetitions: Repetition[] = [];
-  /** The faults of a hole without a gap end when later objects have repeated all its damaged objects. */
+  /**
+   * Holes that left no gap between positions. Their faults are dropped once later objects repeat the events of all
+   * their damaged objects.
+   */
   const bypassed: { readonly faults: readonly Fault[]; readonly repetitions: readonly Repetition[] }[] = [];
   let done = 0;
   for await (const [object, content] of contentsOf(options, chain)) {
@@ -126,7 +129,7 @@ export async function checkArchive(options: CheckOptions): Promise<ArchiveReport
     }
     onProgress(++done, chain.length);
   }
-  // After a race for the last number, a keeper has had no time yet to upload the loser's events again.
+  // Skip twins of the last object, because no keeper has had time yet to upload the losing twin's events again.
   const losers = losersOf(listed, chain).filter(({ number }) => number < opened.number);
   for await (const [{ number }, content] of contentsOf(options, losers)) {
     if (content === undefined || content instanceof DecodeError) continue;
@@ -150,7 +153,10 @@ export async function acceptLoss({ bucket, key, signal }: ArchivePlace, faults: 
   return faults.map((fault) => ({ ...fault, isAccepted: true }));
 }
 
-/** Each fault has its own markers, so that keepers and checks still find new damage below it. */
+/**
+ * Returns the markers that accept one fault. Each fault has its own markers, so that new damage in earlier objects is
+ * still found.
+ */
 const markersOf = ({ number, lastNumber }: Pick<Fault, "number" | "lastNumber">): string[] =>
   [number, lastNumber].map((end) => markerName("lost", end));
 
@@ -169,7 +175,7 @@ async function* contentsOf(
     place.signal.throwIfAborted();
     const next = chain[index + 1];
     ahead = next && load(place, next);
-    // The next round reports a failure.
+    // The next iteration awaits this promise, and throws its error.
     ahead?.catch(() => {});
     yield [object, content];
   }

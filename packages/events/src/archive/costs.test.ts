@@ -1,4 +1,4 @@
-/** A bucket bills each request and each byte. */
+/** Tests how many requests and bytes an archive uses, because bucket providers charge for both. */
 import { expect, test } from "vitest";
 import { VirtualMesh } from "../testing/virtual-mesh.js";
 

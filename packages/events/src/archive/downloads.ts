@@ -11,9 +11,12 @@ import type { ArchiveObject } from "./names.js";
 import { OBJECT_BYTES, type ObjectHead, type OpenObject, openObject } from "./object-format.js";
 
 const CACHE_BYTES = 256 * 1024;
-/** Each look needs the first, the last and the last settled head, however large they are. */
+/**
+ * The cache keeps at least this many heads of any size, because each view needs the first, the last and the last
+ * settled head.
+ */
 const LEAST_HEADS = 4;
-/** A user who holds nothing has room for this amount, even on a small machine. */
+/** The most memory that one download reserves. This amount fits into an empty share, even on a small machine. */
 export const MAX_WANTED_BYTES: number = 2.5 * OBJECT_BYTES;
 
 /** The user for whom objects are downloaded. */
@@ -49,7 +52,7 @@ export class Downloads {
     take: (open: OpenObject) => Promise<T>,
   ): Promise<T | undefined> {
     const { bucket, key, host } = this.#context;
-    // The first download may have been damaged on its way.
+    // Try twice, because the first download may have been damaged in transit.
     for (let attempt = 0; attempt < 2; attempt++) {
       const bytes = await bucket.get(key, object.name, signal);
       if (bytes === undefined) break;

@@ -1,6 +1,6 @@
 /**
- * Deletes objects from the bucket (rule 10). A marker goes first, so that no keeper takes expired objects for missing
- * ones, and so that a twin that lands late cannot bring their numbers back.
+ * Deletes expired objects from the bucket (rule 10 of docs/archive-format.md). An `expired` marker is stored first. It
+ * stops keepers from treating the objects as missing, and a late upload from reviving their numbers.
  *
  * Owner: an Archive.
  */
@@ -20,7 +20,10 @@ export class Expiry {
   readonly #context: ArchiveContext;
   readonly #catalog: Catalog;
   #ranAtMs = Number.NEGATIVE_INFINITY;
-  /** This process has deleted the objects up to this number. Whoever has stored a later marker may have died after that. */
+  /**
+   * This process has deleted the objects up to this number. A higher marker does not prove a deletion, because its
+   * keeper may have died right after storing it.
+   */
   #swept = 0;
 
   constructor(context: ArchiveContext, catalog: Catalog) {
@@ -37,7 +40,7 @@ export class Expiry {
       return this.#ranAtMs + Math.min(this.#context.everyMs, pauseMs);
     }
     if (maxAgeMs === undefined) return Number.POSITIVE_INFINITY;
-    // Each run lists all objects.
+    // Keep a pause between runs, because each run lists all objects.
     const earliestMs = this.#ranAtMs + Math.min(this.#context.everyMs, maxAgeMs / 8);
     if (chain.expired > this.#swept) return earliestMs;
     if (oldest === undefined || oldest.number >= chain.settled) return Number.POSITIVE_INFINITY;
@@ -73,7 +76,7 @@ export class Expiry {
     const { chain, downloads, own } = this.#catalog;
     const objects = chain.objects.filter(({ number }) => number <= chain.settled);
     let staying = objects.findIndex(({ storedAtMs }, at) => storedAtMs > timeMs || at === objects.length - 1);
-    // The first object that stays has to tell which events have expired.
+    // The first remaining object must be readable, because its head records which events have expired.
     while (staying > 0 && (await downloads.head(objects[staying]!, own)) === undefined) staying--;
     return staying > 0 ? objects[staying]!.number - 1 : 0;
   }

@@ -1,9 +1,10 @@
 /**
- * Brings a keeper's log up to the bucket (rule 6). The keeper stores the events that it lacks. It only counts settled
- * events as deleted instead if it is new, if they exceed its limit, or if it already has later events of their writers.
- * Its readers then get those events from the bucket, in their order.
+ * Catches a keeper's log up with the bucket (rule 6 of docs/archive-format.md). Normally, the keeper downloads and
+ * stores the events that it lacks. It marks settled events as deleted instead if the keeper is new, if they exceed its
+ * limit, or if it already has later events of their writers. Its readers then get those events from the bucket, in
+ * order.
  *
- * Owner: an Archive. Bound: one position, and one walk at a time.
+ * Owner: an Archive. Bound: one position, and one walk through the objects at a time.
  */
 import { Incarnations, Position } from "@meshwork/log";
 import { Unproven } from "@meshwork/replicator";
@@ -15,7 +16,10 @@ export class Fetcher {
   readonly unproven: Unproven;
   readonly #context: ArchiveContext;
   readonly #catalog: Catalog;
-  /** The events that a walk has passed and the log has not taken. Only a new pass makes the keeper download them again. */
+  /**
+   * The events that were downloaded but not accepted by the log. The keeper downloads them again only after it learns a
+   * new pass.
+   */
   #refused = new Position();
   /** The ids of the writers whose passes the keeper lacked when it refused their events. */
   #withoutPass: readonly string[] = [];
@@ -58,7 +62,8 @@ export class Fetcher {
     await log.forgo(skipsAll ? lacking : lacking.without(stored));
     replicator.handle({ kind: "changed" });
     if (!isTooMuch || view.losses.length > 0) return;
-    // The skipped events would have pushed the old files out. A read of the last events must not find those files.
+    // Delete the old files, as storing the skipped events would have done. A read of the last events must not find
+    // those files.
     await log.beginFile();
     await log.trimArchived(0, view.settled);
   }

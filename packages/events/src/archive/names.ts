@@ -49,15 +49,15 @@ export function markedUpTo(kind: MarkerKind, listed: readonly ListedObject[]): n
 }
 
 /**
- * Chooses among the objects with one number. The twin counts that the next object names. Without a next object, all
- * keepers choose the largest twin, which leaves the least to upload again.
+ * Chooses among twins, which are objects with the same number. The winner is the twin that the next object names as its
+ * parent. Without a next object, all keepers choose the largest twin, which leaves the least to upload again.
  */
 export function chooseTwin(twins: readonly ArchiveObject[], next: ObjectName | undefined): ArchiveObject | undefined {
   if (next !== undefined && next.parent !== NO_PARENT) return twins.find(({ hash }) => hash === next.parent);
   return twins.reduce((best, each) => (each.size >= best.size ? each : best));
 }
 
-/** Returns the objects of a listing that count, oldest first. Expired objects and losing twins do not count. */
+/** Returns the chain of objects in a listing, oldest first, without expired objects and losing twins. */
 export function chainOf(listed: readonly ListedObject[], choose = chooseTwin): ArchiveObject[] {
   const expired = markedUpTo("expired", listed);
   const objects = objectsIn(listed).filter(({ number }) => number > expired);

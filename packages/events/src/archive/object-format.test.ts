@@ -1,4 +1,6 @@
-/** Anybody with the bucket's key can store any bytes under a name that has their hash. */
+/**
+ * Tests malformed objects. Anybody with the bucket's key can store arbitrary bytes under a name with the right hash.
+ */
 import { hash, randomBytes } from "node:crypto";
 import { addSpan, encodeBatch, NO_HASH, Position, positionToText } from "@meshwork/log";
 import { DecodeError } from "@meshwork/protocol";
