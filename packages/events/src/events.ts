@@ -63,7 +63,7 @@ export class Events {
   readonly #status: Status;
   readonly #tables: Tables;
   readonly #derived: DerivedTopics;
-  /** `close` may wait this long for a keeper of the roster. */
+  /** How long `close` may wait while it announces the stop to a keeper of the roster. */
   #lastWordsMs = 0;
 
   constructor(host: EventsHost, options: EventsOptions) {
@@ -95,9 +95,9 @@ export class Events {
     };
   }
 
-  // For HTTP, MQTT and other features that build on topics
+  // The following methods serve HTTP, MQTT and other features that build on topics.
 
-  /** Throws if the name is not valid, or if this node has no way to the mesh. */
+  /** Returns a handle for a topic. Throws if the name is not valid, or if this node has no access to that mesh. */
   topic(name: string, mesh?: string): Topic {
     return this.#topics.get(name, mesh);
   }
@@ -112,7 +112,7 @@ export class Events {
     return this.#status.add(source);
   }
 
-  // For programs (docs/api.md)
+  // The following methods implement the API for programs (docs/api.md).
 
   /** Throws if an argument is not valid. Every later error goes to `done`. */
   append(
@@ -158,7 +158,7 @@ export class Events {
     return this.#rosterClient.complete(topic, options);
   }
 
-  // For the node
+  // The following methods are called by the node itself.
 
   /** Call it when the node has joined its mesh. */
   start(): Promise<void> {
@@ -167,7 +167,7 @@ export class Events {
     return starting;
   }
 
-  /** This node has admitted a site as an issuer. Never rejects. */
+  /** Adds a site to the roster after this node has issued its pass. Never rejects. */
   admitted(site: Admitted): Promise<void> {
     return this.#siteService.admit(site);
   }
@@ -201,7 +201,7 @@ export class Events {
     return leftMs - tookMs;
   }
 
-  /** Other reads go on, because the node's running handlers may still need their events. */
+  /** Ends the live reads. Other reads go on, because the node's running handlers may still need their events. */
   endLiveReads(): void {
     this.#topics.readings.endLive();
   }

@@ -1,5 +1,5 @@
 /**
- * What events need from the node on which they run. A real node passes in its clock, disk and network, and the
+ * What this package needs from the node on which it runs. A real node passes in its clock, disk and network, and the
  * simulator passes in virtual ones, so both run the same code.
  */
 import type { Clock, Folder } from "@meshwork/log";
@@ -16,7 +16,7 @@ export interface EventsHost {
   readonly random: Randomness;
   /** Returns a folder by its path below the node's data directory. The folder need not exist yet. */
   readonly diskAt: (directory: string) => Folder;
-  /** Set if the node has an archive. */
+  /** The archive's bucket. Undefined if the node has no archive. */
   readonly bucket?: Bucket | undefined;
   readonly network: Network;
   /** Compresses the objects of archives. By default, other threads do that. */
@@ -24,13 +24,19 @@ export interface EventsHost {
   /** The users of the node share its memory and its time through these pools. */
   readonly shares: Shares;
   readonly members: Members;
-  /** Set if this node is a leaf. */
+  /** The settings and hooks of a leaf. Undefined if this node is a full member. */
   readonly leaf?: LeafHost | undefined;
   readonly access: TopicAccess;
   readonly tracing: EventTracing;
-  /** A program has begun a loop over events. The host calls back if the client for which the loop reads has left. */
+  /**
+   * Called when a program begins a loop over events. The host calls back if the client for which the loop reads has
+   * left.
+   */
   readonly onClientGone: (callback: () => void) => void;
-  /** A table has copied this many bytes out of the buffers of a long read, so the host may free those buffers. */
+  /**
+   * Called when a table has copied this many bytes out of the buffers of a long read, so that the host may free those
+   * buffers.
+   */
   readonly onBytesCopied?: (bytes: number) => void;
   readonly report: (notice: Notice) => void;
 }
@@ -110,7 +116,7 @@ export interface TopicAccess {
   linksOf(mesh: string): MeshLinks | undefined;
   /** Returns the signed rules that apply in the mesh now. They are known before the first call of a program. */
   rulesOf(mesh: string): Rules | undefined;
-  /** Calls back whenever other rules apply in any mesh. Returns a function that removes the listener. */
+  /** Calls back whenever the rules of any mesh change. Returns a function that removes the listener. */
   onRulesChange(listener: () => void): () => void;
   /** Whether the authority itself has signed the pass of a connected node, as it does for its own commands. */
   isFromAuthority(mesh: string, id: string): boolean;
@@ -146,7 +152,7 @@ export interface PeerCall {
   readonly signal: AbortSignal;
 }
 
-/** The operations that the host has to route to events, by their names. */
+/** The handlers for calls from other nodes, by operation name. The host has to route those calls here. */
 export interface PeerHandlers {
   readonly requests: Readonly<Record<string, (call: PeerCall) => Promise<Uint8Array>>>;
   readonly streams: Readonly<Record<string, (channel: Channel, call: PeerCall) => Promise<void>>>;

@@ -1,6 +1,6 @@
 /**
- * Events report a notice when something happens that no caller can be told. The host chooses the words, and decides
- * how often to show them. Each `topic` is a key, such as `shop/sales`.
+ * A notice reports a problem that cannot be returned to any caller. The host words the message, and decides how often
+ * to show it. Each `topic` is a key, such as `shop/sales`.
  */
 import type { MeshError } from "@meshwork/protocol";
 
@@ -28,7 +28,7 @@ export type Notice =
   | { kind: "roster-not-written"; error: unknown }
   /** An exchange with a keeper has failed, and will be retried. */
   | { kind: "replication-failed"; topic: string; keeper: string; error: unknown }
-  /** A keeper has handed on events without this proof of their writer. They are left out. */
+  /** A keeper has sent events that lack their writer's pass, signature or right. These events are dropped. */
   | { kind: "unproven-events"; topic: string; keeper: string; writer: string; lacks: "pass" | "signature" | "right" }
   /** A member claims to keep a topic that it may not read. */
   | { kind: "false-keeper"; topic: string; keeper: string }

@@ -24,7 +24,7 @@ import { type Packer, THREAD_PACKER } from "./packer.js";
 
 /** An object ends with the batch that reaches this size. */
 export const OBJECT_BYTES: number = 8 * 2 ** 20;
-/** The positions, and also the passes, may expand to this size. */
+/** The size limit of an object's positions after decompression. The same limit applies to its passes. */
 const MAX_SECTION_BYTES = 24 * 2 ** 20;
 const MARKER = Buffer.from([0xb7, 0x6d, 0x61, 0x31]);
 const AT = {
@@ -40,7 +40,7 @@ const AT = {
 const SECTION = { positions: 0, passes: 1, batches: 2 };
 
 export interface ObjectHead {
-  /** The id of the keeper that has uploaded the object. Nothing proves it. */
+  /** The id of the keeper that has uploaded the object. No signature covers this id. */
   readonly keeper: string;
   /** The events of all earlier objects. */
   readonly before: Position;
@@ -130,7 +130,7 @@ const hashOf = async (bytes: Uint8Array, packer: Packer): Promise<string> =>
 
 /** An object whose bytes match its name. Its parts are expanded only on demand. */
 export interface OpenObject {
-  /** `known` holds incarnations that the positions may use instead of copies. */
+  /** Decodes the head. Its positions share the incarnations in `known` instead of copying them. */
   head(known?: Incarnations): Promise<ObjectHead>;
   body(): Promise<ObjectBody>;
 }

@@ -1,8 +1,8 @@
 /**
  * Turns objects into chunks of batches for one reader, and downloads the next object meanwhile.
  *
- * A reader may pause for ever. So its chunks are copies, and it loses its objects if it is slow while their memory is
- * short. It downloads its object again when it goes on.
+ * A reader may pause for ever, and must not pin whole objects in memory. So its chunks are copies, and a slow reader's
+ * objects are freed when memory is short. The stream downloads the object again when the reader continues.
  *
  * Owner: one read, which ends it with `close`. Bound: two objects and one chunk, which count in the reader's share.
  */
@@ -18,7 +18,7 @@ const GIVE_WAY_MS = 2_000;
 
 interface Content {
   readonly batches: Buffer;
-  /** Holds the lines of the passes that the node has not been shown yet, by the ids of their writers. */
+  /** The object's passes that have not been given to the node yet, as lines of `.passes`, by writer id. */
   readonly passes: Map<string, string[]>;
 }
 
@@ -57,7 +57,10 @@ export class ObjectStream implements Requester {
     if (this.#endedBy.some(({ aborted }) => aborted)) this.close();
   }
 
-  /** Ends early if the object is damaged, which `Downloads` then knows. The batches are not proven yet. */
+  /**
+   * Yields the object's batches, which are not verified yet. Ends early if the object is damaged, and records that in
+   * `Downloads`.
+   */
   async *chunksOf(object: ArchiveObject, following?: ArchiveObject): AsyncGenerator<Batch[]> {
     for (let at = 0; at < object.size; ) {
       await this.#pace.beforeChunk(object.size - at);
@@ -75,7 +78,7 @@ export class ObjectStream implements Requester {
     const content = await this.#current?.content;
     const { clock } = this.#context.host;
     this.#loadedAtMs = Math.min(this.#loadedAtMs, clock.nowMs());
-    // Without a pause, a whole object would be decoded and proven in one turn of the event loop.
+    // Yield to the event loop, or a whole object would be decoded and verified in one turn.
     await new Promise<void>(clock.soon);
     await this.#pace.turn();
     this.signal.throwIfAborted();
@@ -145,7 +148,7 @@ export class ObjectStream implements Requester {
 
 const memoryFor = ({ bytes, size }: ArchiveObject): number => bytes + size;
 
-/** A keeper stores no more passes of one writer. */
+/** The most passes that are taken per writer, which is as many as a keeper stores. */
 const MAX_PASSES = 8;
 
 function linesByWriter(text: string): Map<string, string[]> {

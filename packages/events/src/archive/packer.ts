@@ -30,7 +30,7 @@ const compressing = ({ length }: { readonly length: number }) => ({
   params: { [constants.BROTLI_PARAM_QUALITY]: QUALITY },
 });
 
-/** The result fits into one chunk, so it is not copied. */
+/** Returns Brotli options with which the result fits into one chunk, so that it need not be copied. */
 const expanding = (maxBytes: number) => ({
   chunkSize: maxBytes + constants.Z_MIN_CHUNK,
   maxOutputLength: Math.max(1, maxBytes),

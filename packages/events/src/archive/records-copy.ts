@@ -1,6 +1,6 @@
 /**
- * The object that holds a copy of the records of a topic's groups. It consists of the SHA-256 of its rest, a line of
- * JSON with the writers' lineages and passes, and unchanged batches.
+ * The format of the object that backs up the records of a topic's groups. The object has three parts: the SHA-256 of
+ * the other two, a line of JSON with the writers' lineages and passes, and the unchanged batches.
  */
 import { createHash } from "node:crypto";
 // biome-ignore lint/style/noRestrictedImports: a copy counts as the answer of a keeper, and a new log has nothing to weigh it against
@@ -9,7 +9,7 @@ import { decodeEvent, isLaterChange, MAX_TIME_MS } from "@meshwork/protocol";
 import { encodeWithLineages } from "@meshwork/replicator";
 
 const HASH_BYTES = 32;
-/** A bucket takes objects of up to 64 MiB. */
+/** The size limit of the batches in one copy. It keeps the object below a bucket's limit of 64 MiB. */
 const MAX_BATCHES_BYTES = 48 * 2 ** 20;
 
 export interface RecordsCopy {
@@ -34,7 +34,7 @@ export const isCopyName = (name: string): boolean => /^\d{12}-[0-9a-f]{32}$/.tes
 export const copyNameAfter = (last: string, hash: string): string =>
   `${String(Number.parseInt(last, 10) + 1).padStart(12, "0")}-${hash}`;
 
-/** Keepers with the same records get the same hash, in whichever order the records have arrived. */
+/** Hashes batches regardless of their order, so that keepers with the same records get the same hash. */
 export function hashOfBatches(batches: readonly Batch[]): string {
   const hashes = batches.map(({ hash }) => hash).sort();
   return sha256(hashes.join()).toString("hex", 0, 16);

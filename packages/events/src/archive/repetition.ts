@@ -1,7 +1,7 @@
 /**
- * Decides whether later batches repeat the events of an object that was damaged while it was the last one. No position
- * tells those events, but the object's name tells their size and their times. The events count as repeated when batches
- * of that size are found within these times, including one batch at each end.
+ * Decides whether later batches repeat the events of an object that was damaged while it was the last object. No stored
+ * position lists those events, but the object's name has their total size and their time range. The events count as
+ * repeated when batches of that total size are found within that range, including one batch at each end.
  *
  * Owner: a Catalog, or one check. Bound: one position, and the names of the objects whose times overlap.
  */
@@ -37,7 +37,7 @@ export class Repetition {
     this.#searched.add(name);
   }
 
-  /** Takes batches that the objects before the damaged object lack. */
+  /** Counts batches as repeats. Pass only batches that are not in the objects before the damaged object. */
   add(batches: Iterable<Batch>): void {
     const { oldestMs, newestMs } = this.damaged;
     for (const batch of batches) {

@@ -1,8 +1,9 @@
 /**
- * Appends the events that only losing twins have (rule 3), or a last object that was lost and is back.
+ * Uploads again the events that exist only in stray objects (rule 3 of docs/archive-format.md). A stray has lost
+ * against a twin with the same number, or was the last object, went missing, and has returned.
  *
- * After a race, the loser's disk still has those events. But a keeper that starts on half a copy of a bucket builds a
- * second chain, and no disk may have the events of the chain that loses.
+ * After an ordinary race, the losing keeper's disk still has those events. But a keeper that starts on an incomplete
+ * copy of a bucket builds a second chain, and the events of the losing chain may be on no disk.
  *
  * Owner: an Archive. Bound: the names of the chain's strays.
  */
@@ -15,7 +16,7 @@ export class Rescue {
   readonly #context: ArchiveContext;
   readonly #catalog: Catalog;
   readonly #uploader: Uploader;
-  /** Holds the names of the strays that need nothing more. */
+  /** The names of the stray objects that have already been checked or rescued. */
   #done = new Set<string>();
   /** The catalog's count of repairs when the last run began. A stray that was damaged may be intact after a repair. */
   #repairs = 0;
@@ -47,13 +48,16 @@ export class Rescue {
     if (needed.length > 0) this.#context.log.interruptReads();
   }
 
-  /** The position of an object includes its ancestors, so a branch that needs nothing costs one download. */
+  /**
+   * Returns the strays that must be uploaded again. An object's position includes its ancestors' events, so one
+   * download can rule out a whole branch.
+   */
   async #neededOf(strays: readonly ArchiveObject[]): Promise<ArchiveObject[]> {
     const { downloads, own, view } = this.#catalog;
     const needed: ArchiveObject[] = [];
     const [parentsOfNeeded, parentsOfSafe] = [new Set<string>(), new Set<string>()];
     for (const stray of strays.toReversed()) {
-      // The events of a parent have to go first, even if this disk has them.
+      // The events of a needed object's parent must be uploaded first, even if this disk has them.
       const goesFirst = parentsOfNeeded.has(stray.hash);
       let isNeeded = false;
       if (goesFirst || !parentsOfSafe.has(stray.hash)) {

@@ -1,7 +1,7 @@
 /**
- * A keeper that was off applies its old rules until it meets another member. Those rules may delete a topic that is in
- * use again, and the bucket has the only copy of its history. So keepers record in the bucket under which rules they
- * upload, and a keeper with older rules deletes no object.
+ * Protects an archive from keepers with outdated rules. A keeper that was offline applies its old rules until it meets
+ * another member. Those rules may delete a topic that is in use again, and whose history exists only in the bucket. So
+ * keepers record in the bucket under which rules they upload, and a keeper with older rules deletes no object.
  */
 import { parseTopicKey } from "@meshwork/protocol";
 import type { EventsHost } from "../host.js";
@@ -19,7 +19,7 @@ export function rulesMarkerOf({ access }: EventsHost, key: string): string | und
   return rules && `rules-${rules.root.slice(0, HASH_CHARS)}-${numberText(rules.serial)}`;
 }
 
-/** The serials of different authorities cannot be compared. */
+/** Returns the listed markers of the same authority, because serials of different authorities cannot be compared. */
 const markersLike = (marker: string, listed: readonly ListedObject[]): string[] =>
   listed.flatMap(({ name }) =>
     isRulesMarker(name) && MARKER.exec(name)?.[1] === MARKER.exec(marker)?.[1] ? name : [],

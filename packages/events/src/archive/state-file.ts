@@ -1,6 +1,6 @@
 /**
- * The file `archive` beside a topic's log holds the two facts that the bucket cannot tell after a restart. Without the
- * file, a keeper works as usual, but does not notice that its bucket was emptied while it was off.
+ * The file `archive` beside a topic's log stores two facts that a restarted keeper cannot learn from the bucket.
+ * Without the file, a keeper works as usual, but does not notice that its bucket was emptied while it was offline.
  */
 import type { Folder } from "@meshwork/log";
 
@@ -30,7 +30,7 @@ export class StateFile {
   store(state: ArchiveState): void {
     if (state.highest === this.state.highest && state.isBehind === this.state.isBehind) return;
     try {
-      // A keeper that forgets that it is behind would let its readers skip the history.
+      // Sync the file if `isBehind` is set. A keeper that lost this flag would let its readers skip the history.
       this.#folder.replaceTextSync(FILE, JSON.stringify(state), { isDurable: state.isBehind });
       this.state = state;
     } catch {

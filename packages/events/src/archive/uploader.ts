@@ -1,8 +1,9 @@
 /**
- * Appends the events of this disk to the bucket (rule 1), and decides when to do so (rule 2).
+ * Appends the events of this disk to the bucket, and decides when to do so (rules 1 and 2 of docs/archive-format.md).
  *
- * The keeper that has uploaded the last object leads. Another keeper waits for twice as many bytes or twice as long.
- * Then it also waits until the chain has stood still for a while, because the leader may only be slower than the writers.
+ * The keeper that has uploaded the last object is the leader. Any other keeper waits for twice as many bytes or twice
+ * as long. It then also waits until no new object has appeared for a while, because the leader may be alive and merely
+ * slow.
  *
  * Owner: an Archive. Bound: one object, which counts in the node's own share.
  */
@@ -35,16 +36,16 @@ export class Uploader {
   readonly #catalog: Catalog;
   /** The bucket has about this many of the log's `writtenBytes`. */
   #uploadedBytes = 0;
-  /** Since when the oldest event that the bucket lacks has waited. */
+  /** The time since which the oldest event has been waiting for its upload. */
   #waitingSinceMs = NEVER;
   /** The number of the next object when `measure` last ran. */
   #number = 0;
-  /** Since when this keeper has been ready to upload the object with that number. */
+  /** The time since which this keeper has been ready to upload object `#number`. */
   #readySinceMs = NEVER;
   #uploadMs = 0;
-  /** The bucket has this marker, or the marker of later rules. */
+  /** The last rules marker that this keeper has handled. The bucket has this marker or a later one. */
   #rulesMarker: string | undefined;
-  /** This keeper's place in the order in which keepers take over. The leader has place 0. */
+  /** This keeper's rank in the order in which keepers take over the uploads. The leader has rank 0. */
   place = 0;
 
   constructor(context: ArchiveContext, catalog: Catalog) {
@@ -89,7 +90,8 @@ export class Uploader {
     this.#uploadedBytes = writtenBytes - bytes;
     this.onStored();
     if (bytes === 0) return false;
-    // The wait must outlast restarts, so it counts from the oldest event. A wrong clock cannot move it before the last object.
+    // Count the wait from the oldest event's time, so that a restart does not reset it. In case of a wrong clock, the
+    // wait never begins before the last upload.
     const lastMs = this.#catalog.localMs(view.objects.at(-1)?.storedAtMs ?? 0);
     this.#waitingSinceMs = Math.min(this.#waitingSinceMs, Math.max(lastMs, nowMs - (host.clock.wallMs() - oldestMs)));
     const isEndDamaged = view.losses.some(({ next }) => next === undefined);
@@ -120,7 +122,8 @@ export class Uploader {
       const object = await (stray === undefined ? this.#pack(view) : this.#repack(view, stray));
       if (object === undefined) return false;
       if (object.withoutPass?.length && !hasSearched) {
-        // The search needs the room of this object, which is then packed again.
+        // Search earlier objects for the missing passes. The search needs this object's memory, so the object is packed
+        // again afterwards.
         const search = learnArchivedPasses(this.#context, this.#catalog, object.withoutPass);
         return search.then(() => this.upload(view, stray, true));
       }
@@ -153,7 +156,7 @@ export class Uploader {
     return before;
   }
 
-  /** The batches are copied with their passes, and readers prove them as usual. */
+  /** Packs a stray object's batches and passes into a new object. Readers verify them as usual. */
   async #repack(view: View, stray: ArchiveObject): Promise<Packed | undefined> {
     const { host, signal } = this.#context;
     const content = await this.#catalog.downloads.read(stray, signal, async (open) => {
@@ -177,7 +180,7 @@ export class Uploader {
     const batches = await packBatches(this.#nextChunks(after, ids), host.packer);
     signal.throwIfAborted();
     if (batches.size === 0) return undefined;
-    // This disk may have lost passes, and the object would lack them for ever.
+    // Ask other keepers for passes that this disk has lost, because an object cannot be changed later.
     await within(host.clock, PASSES_MS, passes.askForMissing(ids), signal);
     const body = { passes: passes.linesOf(ids), batches };
     const withoutPass = [...ids].filter((id) => passes.lacks(id));

@@ -1,4 +1,4 @@
-/** Reads the chain from a position, and proves what it finds (rule 8). */
+/** Reads the archive's objects from a position on, and verifies their batches (rule 8 of docs/archive-format.md). */
 import type { Batch, Pacing, Position } from "@meshwork/log";
 import type { Unproven } from "@meshwork/replicator";
 import { unlessAborted } from "../timers.js";
@@ -18,13 +18,13 @@ export interface Walk extends Pacing {
   readonly unproven: Unproven;
 }
 
-/** The catalog must have a view. */
+/** Yields the verified batches of the archive in order. The catalog must have a view. */
 export async function* walk(context: ArchiveContext, catalog: Catalog, options: Walk): AsyncGenerator<Batch[]> {
   const { passed, wanted, use, unproven } = options;
   const stream = new ObjectStream(context, catalog.downloads, options);
   try {
     for (let number = 0, mustSeek = true, { repairs } = catalog; ; ) {
-      // The walk may have gone past an object that is back now.
+      // Start over if a lost object has returned, because the walk may have skipped it.
       if (repairs !== catalog.repairs) [number, mustSeek, repairs] = [0, true, catalog.repairs];
       const { objects, readable } = catalog.view!;
       if (passed.contains(wanted.sharedWith(readable))) return;
@@ -49,7 +49,7 @@ export async function* walk(context: ArchiveContext, catalog: Catalog, options: 
         number = object.number;
         continue;
       }
-      // The next view lacks the object, unless it has returned since the stream tried to read it ahead.
+      // Refresh the view. The new view omits the unreadable object, unless that object has returned meanwhile.
       stream.release();
       await unlessAborted(catalog.look(), stream.signal);
     }
@@ -66,7 +66,7 @@ export async function seek(
   requester: Requester,
 ): Promise<number> {
   let [low, high] = [0, objects.length - 1];
-  // Keepers mostly lack only the last object, whose head is cached.
+  // Try the last object first. It is usually the only object that a keeper lacks, and its head is cached.
   for (let middle = high; low < high; middle = Math.ceil((low + high) / 2)) {
     const head = await downloads.head(objects[middle]!, requester);
     await requester.share.turn();

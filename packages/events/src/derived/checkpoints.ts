@@ -9,16 +9,16 @@ import { appendTo } from "../topics/topic.js";
 import type { Outbox } from "./outbox.js";
 import type { Progress } from "./progress.js";
 
-/** No sensible limit of a topic deletes results within this time. */
+/** The minimum pause between checkpoints. No sensible retention limit deletes results within this time. */
 const INTERVAL_MS = 1_000;
-/** A checkpoint is large if the source has many writers. This rate limits checkpoints to 86 MB a day. */
+/** Limits checkpoints to 86 MB a day. A checkpoint is large if the source has many writers. */
 const MAX_BYTES_PER_MS = 1;
 
 export interface CheckpointsOptions {
   readonly clock: HostClock;
   readonly progress: Progress;
   readonly outbox: Outbox;
-  /** After this signal has aborted, results may have been discarded. */
+  /** Aborts when the lease is lost. From then on, results may have been discarded. */
   readonly lease: AbortSignal;
 }
 

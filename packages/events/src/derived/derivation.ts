@@ -49,18 +49,21 @@ const MAX_PAUSE_MS = 30_000;
 /** A function that fails for every event causes only one notice in this time. */
 const REPORT_EVERY_MS = 60_000;
 /**
- * A settling event follows after this many bytes. The next owner of the lease reads all results after that event, so a
- * keeper must still have them. A keeper stores at least 8 MiB of a topic.
+ * A settling event (see progress.ts) is written after this many bytes. The next owner of the lease reads all results
+ * after that event, so this size must stay well below the 8 MiB that a keeper always retains.
  */
 const SETTLE_BYTES = 1024 * 1024;
-/** A settling event is large if the source has many writers. Such events take at most this share of the topic. */
+/** Settling events take at most this fraction of the topic. They are large if the source has many writers. */
 const SETTLE_SHARE = 0.1;
 const SETTLE_MS = 3_600_000;
 /** An event takes about this many bytes besides its body. */
 const HEAD_BYTES = 100;
-/** An attempt that has lasted this long does not lengthen the pause before the next one. */
+/** After an attempt that has lasted this long, the retry pause is reset to its minimum. */
 const STEADY_MS = 5_000;
-/** When a derivation ends, keepers have this long to confirm its last results. The next owner makes those they lack. */
+/**
+ * When a derivation ends, keepers have this long to confirm its last results. The next owner of the lease recomputes
+ * missing results.
+ */
 const CLOSE_MS = 2_000;
 
 interface Signals {
@@ -145,7 +148,7 @@ export class Derivation {
     };
     signal.addEventListener("abort", closeSoon);
     try {
-      // A failed claim does not end the load, which waits for an unreachable keeper and says why it has given up.
+      // Load even after a failed claim, because `load` waits for an unreachable keeper and explains why it gives up.
       await unlessAborted(writer.claimed(), ended);
       const progress = new Progress(topics, from, to);
       await progress.load(ended);
@@ -219,7 +222,7 @@ export class Derivation {
     const { from, to, result } = this.#options;
     const before = event.labels?.source;
     const earlier = before && [...(before.earlier ?? []), before.topic].slice(-MAX_EARLIER);
-    // Two topics that are derived from each other would grow for ever.
+    // Skip events that stem from the target topic, or two topics derived from each other would grow for ever.
     if (earlier?.includes(to.key)) return undefined;
     // An event that deletes a key of a table also deletes that key in the derived topic.
     const returned = event.isDeletion ? DELETION : result(event);
@@ -251,7 +254,8 @@ export class Derivation {
     try {
       return labels === undefined ? event : checkedLabels(topics.host.clock, labels(event));
     } catch (error) {
-      // A deletion has no value. If `labels` needs one, no retry would ever succeed.
+      // Do not retry for a deletion. It has no value, so a `labels` function that needs the value would fail every
+      // time.
       if (!event.isDeletion) throw error;
       this.#report({ kind: "deletion-not-derived", topic: to.key, source: from.key, eventId: event.id, error });
       return {};

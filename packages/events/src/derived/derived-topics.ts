@@ -64,7 +64,7 @@ export class DerivedTopics {
     if (!hasRoomForLease(to))
       throw new MeshError("MESH_E_BAD_OPTION", `the name ${options.to} is too long for a derived topic`);
     topics.rights.checkOwn(to.key, "writers");
-    // The results themselves tell how far the derivation has got.
+    // The derived topic must be readable too, because its results record the derivation's progress.
     for (const topic of [from, to]) topic.checkReadable();
     if (to.mayBeCompanion) await topics.programs.check(to.key);
     const name = `${from.key} ${to.key}`;

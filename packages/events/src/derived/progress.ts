@@ -1,15 +1,16 @@
 /**
- * Finds out how far a derived topic has got with its source. The derived topic itself holds the answer, so a node can
- * resume after a crash, without its disk, or on another machine.
+ * Finds out which source events a derived topic has already processed. The derived topic itself holds the answer, so a
+ * node can resume after a crash, without its disk, or on another machine.
  *
- * Each result settles its source event. About every MiB, a settling event settles all events so far. A node reads the
- * newest settling event and the results after it. Settling events are expired from the start, so programs never see
- * them. A keeper with `compact` keeps the results that no settling event covers yet.
+ * Each result "settles" its source event, which means that it marks that event as processed. About every MiB, a special
+ * settling event lists all source events processed so far. A resuming node reads the newest settling event and the
+ * results after it. Settling events are written as already expired, so programs never see them. A keeper with `compact`
+ * keeps the results that no settling event covers yet.
  *
- * Retention may delete all of these events. A checkpoint in the topic of groups, which has no limits, therefore repeats
- * the progress a second after each result. A checkpoint counts only if a keeper has had the result that it names.
- * Keepers remember the events that they have deleted, but not those that they have lost, so lost results are made
- * again. All results are made again if retention has deleted the named result, and all keepers are then replaced.
+ * Retention may delete both results and settling events. So a second after a result, a checkpoint repeats the progress
+ * in `mesh.groups.<topic>`, which has no retention limit. A checkpoint is valid only if a keeper has had the result
+ * that it names. Keepers remember deleted events but not lost events, so lost results are computed again. All results
+ * are computed again if retention has deleted the named result, and all keepers are then replaced.
  */
 import { type EventName, encodePosition, Incarnations, Position, type PositionGate, writerOf } from "@meshwork/log";
 import {
@@ -24,7 +25,7 @@ import type { ReadQuery } from "../topics/reading/query.js";
 import type { Topic } from "../topics/topic.js";
 import type { Topics } from "../topics/topics.js";
 
-/** The first moment of Unix time has passed on every clock. */
+/** An expiry time that has already passed on every clock. */
 const EXPIRED_MS = 1;
 
 /** Owner: a Derivation, for as long as it holds its lease. */
@@ -45,7 +46,7 @@ export class Progress {
     this.#to = to;
   }
 
-  /** Asks the keepers, because another node may have derived the topic in the meantime. */
+  /** Loads the progress. It asks the keepers, because another node may have derived the topic in the meantime. */
   async load(signal: AbortSignal): Promise<void> {
     // Any settling event will do, because the last read returns all results after it.
     const last = { last: 1, key: settlingKeyOf(this.#from.key), signal };
@@ -117,7 +118,10 @@ export class Progress {
   }
 }
 
-/** Any writer of the topic can label an event. Returns undefined if its position is too heavy, or is not a position. */
+/**
+ * Decodes a position from an event's label, which any writer can set. Returns undefined if it is too large or
+ * malformed.
+ */
 function recorded(bytes: Uint8Array, gate: PositionGate): Position | undefined {
   try {
     return gate.admit(bytes);

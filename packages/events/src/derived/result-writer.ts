@@ -50,9 +50,9 @@ export interface ResultWriterOptions {
 export class ResultWriter {
   readonly #options: ResultWriterOptions;
   readonly #host: EventsHost;
-  /** Holds the streams by `nameOf` their keepers, also those that have failed. */
+  /** The stream to each keeper, including failed streams. The key is `nameOf(keeper)`. */
   readonly #streams = new Map<string, ResultStream>();
-  /** Undefined if this node does not keep the topic. */
+  /** The claim on this node's own replica. Undefined if this node does not keep the topic. */
   readonly #claim: Claim | undefined;
   #leftOutUntilMs = Number.POSITIVE_INFINITY;
   #failure: MeshError | undefined;
@@ -142,7 +142,8 @@ export class ResultWriter {
     };
     await Promise.all(streams.map(send));
     cancel();
-    // A keeper that has crashed may have the results. If this keeper dropped them, it would make them a second time.
+    // If this node is a keeper, it stores the results even without a confirmation. A crashed keeper may have them, so
+    // computing them again would duplicate them.
     const mayStoreAlone = this.#claim !== undefined && !streams.some(({ failure }) => isReplaced(failure?.error));
     if (!isConfirmed && !mayStoreAlone) throw this.#whyNoKeeper();
   }
@@ -154,7 +155,7 @@ export class ResultWriter {
   }
 }
 
-/** A keeper that has restarted has forgotten all claims, so it counts as a new keeper. */
+/** Identifies one run of a keeper. A restarted keeper has forgotten all claims, so it counts as a new keeper. */
 const nameOf = ({ id, boot }: Keeper): string => `${id} ${boot}`;
 
 const codeOf = (error: unknown) => (error as Partial<MeshError> | undefined)?.code;

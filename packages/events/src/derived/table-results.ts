@@ -1,4 +1,4 @@
-/** What a derivation has to observe if its source is a table, so that the derived table ends with the same values. */
+/** Special cases for deriving from a table. They make the derived table end up with the same values as its source. */
 import { type ChangeStamp, isLaterChange, setNewest } from "@meshwork/protocol";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 import { eventBody } from "../values/arguments.js";
@@ -7,7 +7,10 @@ const MAX_KEYS = 10_000;
 
 const isTableChange = ({ key, labels }: ReadEvent): boolean => key !== undefined && labels?.changedAtMs !== undefined;
 
-/** An event stores a string as its text, and a table stores it as JSON. A value that passes unchanged keeps its JSON. */
+/**
+ * Encodes a result. Events store a string as plain text, but tables store it as JSON, so an unchanged table value keeps
+ * its original bytes.
+ */
 export function bodyOfResult(source: ReadEvent, value: unknown): Uint8Array {
   const isUnchanged =
     (typeof value === "string" || value === null) && isTableChange(source) && JSON.stringify(value) === source.text();

@@ -1,4 +1,4 @@
-/** One key with more waiting events than a leader holds in memory. */
+/** Tests a key that has more waiting events than a leader holds in memory. */
 import { expect, test } from "vitest";
 import { VirtualMesh, type VirtualNode } from "../testing/index.js";
 

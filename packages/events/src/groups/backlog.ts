@@ -40,7 +40,7 @@ interface KeyRead {
 export class Backlog {
   readonly #options: BacklogOptions;
   readonly #keyReads = new Map<string, KeyRead>();
-  /** Set only while the main read waits. Node reports each repeated `resolve` to a hook, which is slow. */
+  /** Wakes the main read. It is cleared after use, because resolving a promise twice is slow in Node. */
   #resumeMain: (() => void) | undefined;
 
   constructor(options: BacklogOptions) {
@@ -56,7 +56,7 @@ export class Backlog {
     this.#wakeMain();
   }
 
-  /** Call this regularly, because members come and go, and other groups free memory. */
+  /** Wakes all waiting reads. Call this regularly, because members come and go, and other groups free memory. */
   check(): void {
     this.#wakeMain();
     for (const { wake } of this.#keyReads.values()) wake();

@@ -20,7 +20,10 @@ import { Queue } from "./queue.js";
 export interface CoreJob {
   /** The id identifies the event, and is the same at every keeper. */
   readonly id: string;
-  /** A retried job has the id of its dead letter here. The attempts that have led to that letter count no more. */
+  /**
+   * For a job that is retried from a dead letter, the id of that dead letter. The job's earlier attempts no longer
+   * count.
+   */
   readonly letterId?: string;
   readonly key: string | undefined;
   readonly bytes: number;
@@ -80,7 +83,8 @@ interface Entry<J> {
   readonly key: string | undefined;
   failures: number;
   /**
-   * This counts the members that ended while they ran the job. A crash while the job is a suspect is a failure instead.
+   * Counts the members that ended while they ran the job. Once the job is suspected of causing crashes, they count in
+   * `failures`.
    */
   crashes: number;
   /** The job is waiting for a member in `#ready`, `#returned` or `#suspects`. */
@@ -105,7 +109,10 @@ const MAX_PAUSE_MS = 60_000;
 const MAX_FINISHED_IDS = 100_000;
 /** A job becomes a suspect after this many members have ended while they ran it. */
 const SUSPECT_AFTER_CRASHES = 3;
-/** The core watches at most this many jobs at a time. */
+/**
+ * The most jobs that are watched at a time. A watched job's attempt is stored before it runs, in case it crashes the
+ * leader.
+ */
 const MAX_WATCHED = 1_000;
 const CRASH_ERROR = "the program ended while it ran this event";
 
@@ -200,7 +207,7 @@ export class GroupCore<J extends CoreJob> {
     });
   }
 
-  /** A job that is read from now on has no attempts. */
+  /** Drops the attempts inherited from earlier leaders, so that jobs read from now on start at zero. */
   forgetEarlierAttempts(): void {
     this.#earlierAttempts.clear();
   }
@@ -435,7 +442,7 @@ export class GroupCore<J extends CoreJob> {
 
   #start(entry: Entry<J>, member: Member<J>): void {
     const { job, failures, crashes } = entry;
-    // The job has used up its retries by ending earlier leaders.
+    // The job has used up its retries by crashing earlier leaders.
     if (entry === member.suspect && failures > member.retries) {
       entry.isReady = false;
       return void this.#decisions.push({ kind: "dead-letter", job, error: CRASH_ERROR, attempts: failures });

@@ -37,7 +37,7 @@ export interface GroupLeaderOptions {
   readonly share: Share;
   /** Whether jobs with the same key may run at the same time. */
   readonly isUnordered?: boolean | undefined;
-  /** The leader has ended by itself. */
+  /** Called when the leader has ended because of an error. */
   readonly onFailed: (error: unknown) => void;
 }
 
@@ -47,11 +47,17 @@ const MAX_RERUN = 10_000;
 const AWAITED_MS = 10_000;
 /** A member without a connection for this long is gone. Usually the directory says so earlier. */
 const LOST_MS = 30_000;
-/** A job may have ended or blocked the previous leader. A leader that takes members over watches this many jobs. */
+/**
+ * After a takeover, the leader stores the attempts of this many jobs before sending them, because one of them may have
+ * crashed or blocked the previous leader.
+ */
 const PROBATION_JOBS = 200;
-/** Jobs that have run before are read first. One that comes later than this was requested anew, and has to run. */
+/**
+ * How long the attempts inherited from the previous leader apply. Its jobs are read first, so a job that appears later
+ * is a new request, and has to run.
+ */
 const INHERITED_MS = 30_000;
-/** The leader pauses between two writes of its state. The pause grows with the size of the state. */
+/** The minimum pause between two writes of the leader's state. The pause grows with the size of the state. */
 const SAVE_MS = 10;
 const SAVE_MS_PER_BYTE = 1 / 256;
 const TICK_MS = 500;
@@ -88,7 +94,7 @@ export class GroupLeader {
   readonly #write = new SharedWrite(() => this.#writeState().catch((error) => this.#fail(error)));
   /** Two leaders can dead-letter the same event. After one successful retry, the other copies count as done. */
   readonly #rerun = new Map<string, true>();
-  /** These dead letters end with the job of the same id that the core holds. */
+  /** Further dead letters of jobs that the core already holds, by job id. They are finished together with that job. */
   readonly #duplicates = new Map<string, LeaderJob[]>();
   /** These dead letters are on their way to the disk. */
   readonly #deadLetters = new Set<Promise<void>>();
@@ -129,7 +135,7 @@ export class GroupLeader {
     const { signal } = this.#end;
     this.#tick();
     this.#state = await source.load(signal);
-    // Each leader now begins three reads, and the records of hundreds of groups can arrive together.
+    // Wait for a turn: each leader now starts three reads, and hundreds of groups can finish loading together.
     const step = this.#options.share.step();
     if (step !== undefined) await step;
     signal.throwIfAborted();
@@ -151,7 +157,7 @@ export class GroupLeader {
     this.#listenToOthers().catch(onError);
   }
 
-  // Jobs come in
+  // The following methods take in jobs.
 
   get #hasRoom(): boolean {
     return this.#memory.hasRoomFor(this.#core);
@@ -192,7 +198,9 @@ export class GroupLeader {
     else this.#offer(job);
   }
 
-  /** During a split, the leader on the other side does a part of the work, too. */
+  /**
+   * Merges the progress of other leaders. During a network split, the other side's leader also does some of the work.
+   */
   async #listenToOthers(): Promise<void> {
     const { position, skipped, again } = this.#state;
     for await (const other of this.#options.source.others(skipped, this.#end.signal)) {
@@ -207,7 +215,7 @@ export class GroupLeader {
     return job.isIn(job.isAgain ? again : position.of(job.key));
   }
 
-  // Members come and go
+  // The following methods handle members that join and leave.
 
   /** Serves a member until it leaves. Rejects if its stream fails, or if its share has no room for a message. */
   async accept(channel: Channel, join: JoinGroup, node: string, share: Share): Promise<void> {
@@ -216,7 +224,8 @@ export class GroupLeader {
     const { signal } = this.#end;
     await this.#ready;
     await share.turn();
-    // The next leader has to know of every member that may be running jobs, and of where a new group has begun.
+    // Store the state first. The next leader must know every member that may be running jobs, and a new group's
+    // starting position.
     if (this.#members.get(member)?.graceMs !== graceMs) {
       this.#members.set(member, { member, node, graceMs });
       await this.#save();
@@ -276,7 +285,8 @@ export class GroupLeader {
       const fate = source.fateOf(member);
       if (fate !== "alive") absence.unlistedAtMs = nowMs;
       const { sinceMs, limitMs, unlistedAtMs = sinceMs } = absence;
-      // Grace is for a node that is blocked. If the node has answered for a long time, its member has left.
+      // The grace period protects only a blocked node. If the node has been alive for `LOST_MS`, its member has simply
+      // left.
       const graceMs = nowMs - unlistedAtMs < LOST_MS ? (member.graceMs ?? 0) : 0;
       const waitMs = Math.max(fate === "departed" ? 0 : limitMs, graceMs);
       if (fate === "restarted" || nowMs - sinceMs >= waitMs) this.#gone(name);
@@ -289,7 +299,7 @@ export class GroupLeader {
     void this.#save();
   }
 
-  // The core decides
+  // The following methods carry out the core's decisions.
 
   #handle(event: GroupEvent<LeaderJob>): void {
     if (this.isOver || this.#hasStalled()) return;
@@ -326,7 +336,7 @@ export class GroupLeader {
 
   #deadLetter({ job, error, attempts }: Decision<"dead-letter">): void {
     const store = async () => {
-      // The core must not be called while its decisions are carried out.
+      // Defer the work, because the core must not be called while its decisions are carried out.
       await undefined;
       const isDiscarded = job.isAgain && job.isIn(this.#state.again);
       if (!isDiscarded) await this.#options.source.deadLetter(job, error, attempts);
@@ -370,7 +380,7 @@ export class GroupLeader {
     this.#guard(() => channel.write(encodeJobs(jobs))?.catch(() => {}));
   }
 
-  // The state is stored
+  // The following methods store the group's state.
 
   /** Resolves when the state is stored, or when the leader has ended. */
   #save(): Promise<void> {
@@ -389,16 +399,19 @@ export class GroupLeader {
     this.#nextWriteAtMs = clock.nowMs() + SAVE_MS + bytes * SAVE_MS_PER_BYTE;
   }
 
-  /** `mayCrash` tells whether this may be the last state that the leader stores before a job ends it. */
+  /**
+   * Returns the state to store. With `mayCrash`, running jobs already count as crashes, in case one of them kills the
+   * leader.
+   */
   #stateNow(mayCrash: boolean): GroupState {
-    // After its last state, a leader hands out nothing. An idle member then has no job that grace would protect.
+    // In the final state, idle members lose their grace period, because they have no job and this leader sends no more.
     const members = [...this.#members.values()].map((ref) =>
       !mayCrash && this.#sessions.has(ref.member) && this.#core.isIdle(ref.member) ? { ...ref, graceMs: 0 } : ref,
     );
     return { ...this.#state, members, attempts: this.#core.attempts(mayCrash) };
   }
 
-  // Time passes, and the leader ends
+  // The following methods handle timers and shutdown.
 
   #tick(): void {
     this.#after(TICK_MS, () => {
@@ -407,7 +420,7 @@ export class GroupLeader {
       this.checkAbsent();
       this.#backlog?.check();
       this.#wakeRetries();
-      // Other keepers show the number of running jobs, too, and a handler can take an hour.
+      // Store a changed number of running jobs. Other keepers display it, and the next result can be an hour away.
       if (this.#core.running !== this.#runningStored) void this.#save();
       this.#tick();
     });
@@ -454,7 +467,7 @@ export class GroupLeader {
   async stop(): Promise<void> {
     if (this.isOver) return;
     this.#stopAll();
-    // Otherwise the next leader would run these jobs again, and store a second dead letter for each.
+    // Wait for pending dead letters, or the next leader would run their jobs again and dead-letter them twice.
     await Promise.all(this.#deadLetters);
     await this.#write.idle();
     const hasGrace = [...this.#members.values()].some(({ graceMs }) => graceMs);

@@ -32,7 +32,7 @@ interface Led {
   readonly user: string;
   /** Counts the members that are served, and those that are joining. */
   members: number;
-  /** Undefined while the group has members. */
+  /** Cancels the timer that ends an idle leader. Undefined while the group has members. */
   cancelIdleEnd: (() => void) | undefined;
 }
 
@@ -158,7 +158,10 @@ export class GroupLeaders {
     this.#endThoseOfOthers();
   }
 
-  /** A keeper that is short of space goes on leading until another keeper can. */
+  /**
+   * Ends the leaders of groups that this keeper should no longer lead. A keeper that is short of space leads until
+   * another keeper can.
+   */
   #endThoseOfOthers(): void {
     const { id } = this.#topics.host.self;
     for (const led of [...this.#led.values()])

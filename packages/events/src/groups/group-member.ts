@@ -146,7 +146,7 @@ export class GroupMember {
       this.#isFlushScheduled = true;
       this.#options.soon(() => {
         this.#isFlushScheduled = false;
-        // Finding the oldest entry of a set walks over all deleted ones, so this happens once for many results.
+        // Trim the set once for many results, because finding a set's oldest entry walks over all deleted entries.
         dropOldest(this.#finished, WORK_LIMITS.finished);
         this.#flush();
       });

@@ -1,9 +1,10 @@
 /**
- * Counts the jobs that a group's leader has read and not yet finished, against the user who has begun the group. A
- * group without a free member fills all that it is allowed.
+ * Counts the jobs that a group's leader has read and not yet finished, against the user who started the group. While
+ * all members are busy, the leader reads ahead up to its limit.
  *
- * Owner: a GroupLeader. Bound: a group reads up to `GROUP_BYTES.perGroup` while its user has plenty of room, then up to
- * `GROUP_BYTES.least`. It may always hold one job, so that no group is starved by the user's other groups.
+ * Owner: a GroupLeader. Bound: a group reads up to `GROUP_BYTES.perGroup` while its user has plenty of room, and
+ * otherwise up to `GROUP_BYTES.least`. A group may always hold one job, so that the user's other groups cannot starve
+ * it.
  */
 import type { Hold, Share } from "@meshwork/protocol";
 

@@ -1,8 +1,8 @@
 /**
- * Tells how far the groups and named readers of a topic are. Each question reads the new records in
- * `mesh.groups.<topic>`. Questions that arrive before the answer is ready share that answer.
+ * Reports the progress of a topic's groups and named readers. Each query reads the new records in
+ * `mesh.groups.<topic>`. Concurrent queries share one result.
  *
- * Owner: Groups. Bounds: the topics that this node keeps, and `RecordCache`. An answer lists `MAX_SHOWN` groups.
+ * Owner: Groups. Bounds: the topics that this node keeps, and `RecordCache`. A result lists at most `MAX_SHOWN` groups.
  */
 import { Incarnations, type Log, Position, type ReadOffset } from "@meshwork/log";
 import { failedTopicOf, type GroupFigures, groupsTopicOf, type Share } from "@meshwork/protocol";
@@ -22,7 +22,7 @@ interface Known {
   /** The records have been read up to this position and offset. */
   after: Position | undefined;
   readonly offset: ReadOffset;
-  /** The next read waits for this one. */
+  /** The latest read of the records. The next read waits for it. */
   reading: Promise<void>;
 }
 
@@ -94,7 +94,7 @@ export class GroupProgress {
     return (await this.#topics.replicas.existing(key).catch(() => undefined))?.log;
   }
 
-  /** A record can name dead members, because only a running leader removes them. */
+  /** Returns the record's live members. A record can name dead members, because only a running leader removes them. */
   #membersOf({ members: recorded }: Pick<GroupRecord, "members">): GroupRecord["members"] {
     const { members } = this.#topics.host;
     return recorded.filter((member) => fateOf(members, member) === "alive");
@@ -176,7 +176,8 @@ export class GroupProgress {
     await share.turn();
     const members = this.#membersOf(stored);
     const lost = position.rest.countDistinctLacking(log.gone);
-    // A record names only the last incarnations of a writer. The log knows which of its ends share events.
+    // Count with the log's incarnations. A record names only a writer's last incarnations, and cannot tell which events
+    // they share.
     const done = position.rest.rebasedOn(new Incarnations(log.seen.incarnations)).distinctCount;
     const running = members.length === 0 ? 0 : Math.min(stored.running, open);
     return {

@@ -129,7 +129,8 @@ export class Groups {
     const joined = new Promise<boolean>((...settlers) => {
       [settle, reject] = settlers;
     });
-    // The first leader that answers knows what "now" is. Once the program may append, only the clocks can tell.
+    // With `fromNow`, the leader normally fixes the starting point. After `joined` has resolved, the program may
+    // append, so later joins use the time of this call instead.
     const calledAtMs = clock.wallMs();
     let { fromMs } = join;
     const resolve = (hasJoined: boolean) => {

@@ -15,7 +15,7 @@ export function jobOf(event: ReadEvent): LeaderJob {
     id,
     key,
     body,
-    // This size is at least that of the message that hands the job out.
+    // This estimate is never below the size of the message that carries the job.
     bytes: pairs.reduce(
       (sum, [name, value]) => sum + 3 * (name.length + value.length) + 8,
       OBJECT_BYTES + body.length + 3 * (key?.length ?? 0),
@@ -35,11 +35,11 @@ export function jobOf(event: ReadEvent): LeaderJob {
 
 const OWN: ReadonlySet<string> = new Set(Object.values(HEADER));
 
-/** Programs can append to the topic of failed events, too. */
+/** Whether the event is a real dead letter. Programs can also append to the topic of failed events. */
 export const isFailedEvent = ({ labels, headers }: ReadEvent): boolean =>
   labels?.isOfProgram !== true && isEventId(headers[HEADER.id] ?? "");
 
-/** Takes an event of the topic of failed events. Returns undefined if a program has appended something else there. */
+/** Turns a dead letter into a job. Returns undefined for other events that a program has appended to that topic. */
 export function failedJobOf(event: ReadEvent): (LeaderJob & { readonly isEmpty: boolean }) | undefined {
   const { [HEADER.id]: id, [HEADER.time]: time, [HEADER.expires]: expires, [HEADER.isEmpty]: isEmpty } = event.headers;
   if (id === undefined || !isFailedEvent(event)) return undefined;
@@ -56,7 +56,10 @@ export function failedJobOf(event: ReadEvent): (LeaderJob & { readonly isEmpty: 
   };
 }
 
-/** A writer of an earlier version can give an event these headers. Returns undefined if the header does not hold a time. */
+/**
+ * Parses a time header, or returns undefined if it is invalid. Earlier versions let programs set these headers to
+ * anything.
+ */
 function timeIn(header = ""): number | undefined {
   return /^[1-9]\d*$/.test(header) && Number(header) <= MAX_TIME_MS ? Number(header) : undefined;
 }

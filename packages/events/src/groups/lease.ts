@@ -19,7 +19,7 @@ export interface LeaseOptions {
   readonly groups: Groups;
   readonly clock: Clock;
   readonly topic: Topic;
-  /** Any string. It tells the leases of one topic apart. */
+  /** An arbitrary string that distinguishes the leases of one topic. */
   readonly purpose: string;
   /** The node gives the lease back, or stops waiting for it, when this signal aborts. */
   readonly signal: AbortSignal;
@@ -48,7 +48,8 @@ export function acquireLease({ groups, clock, topic, purpose, signal, onBusy }: 
         cancelBusy();
         if (!held.signal.aborted) cancelBusy = clock.after(BUSY_MS, onBusy);
       },
-      // Another node may hold the lease by now, for example if this machine stood still.
+      // Give up the lease when the leader is lost. Another node may hold it by now, for example if this machine was
+      // suspended.
       onLost: () => {
         if (giveBack.length > 0) end(new MeshError("MESH_E_PEER_LOST", "the keeper is gone"));
       },

@@ -8,7 +8,7 @@ import type { Channel } from "@meshwork/replicator";
 
 export class LocalChannel implements Channel {
   #other!: LocalChannel;
-  /** An undefined entry marks the end of the stream. */
+  /** The chunks that wait to be read. An undefined entry marks the end of the stream. */
   readonly #inbox: (Buffer | undefined)[] = [];
   #error: Error | undefined;
   #wake = () => {};
@@ -39,7 +39,7 @@ export class LocalChannel implements Channel {
     this.reset(new MeshError("MESH_E_PEER_LOST", "the stream has closed"));
   }
 
-  /** The other end still reads what was written before. */
+  /** Fails both ends with the error. The other end can still read what was written before. */
   reset(error: Error): void {
     this.#inbox.length = 0;
     for (const end of [this, this.#other]) {

@@ -4,7 +4,7 @@ import { Random } from "@meshwork/protocol/testing";
 import { expect, test, vi } from "vitest";
 import { OldestEvents } from "./oldest-events.js";
 
-/** Event `n` was written at `n` ms. */
+/** Returns a log in which event `n` was written at `n` ms. */
 async function logOf(count: number): Promise<Log> {
   let now = 1;
   const log = await openLog(new SimulatedDisk(new Random(1)), { maxFileBytes: 2_000, now: () => now });

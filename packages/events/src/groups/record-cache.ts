@@ -13,11 +13,15 @@ import type { RecordContent } from "../state/record-format.js";
 import { type GroupRecord, GroupRecords, recordKeyOf } from "../state/records.js";
 import type { ReadEvent } from "../topics/reading/read-event.js";
 
-/** A deletion is remembered because an earlier record can arrive late. */
+/**
+ * The most deletions that the cache remembers. It needs them because a record from before a deletion can arrive late.
+ */
 export const MAX_DELETED = 5_000;
 /** Memory is counted in steps of this size, so a writer with a few ordinary records always has room. */
 const STEP_BYTES = 256 * 1024;
-/** A larger increment is added at once, because adding many of them together would take too long for one turn. */
+/**
+ * Increments above this size are merged at once, because merging many of them later would take too long for one turn.
+ */
 const SMALL_INCREMENT_BYTES = 1024;
 /** These sizes are estimates for a key, an empty position, and a row of a record without its strings. */
 const BYTES = { key: 600, position: 700, row: 150 } as const;
@@ -31,7 +35,10 @@ export class RecordAccounts {
     this.#shares = shares;
   }
 
-  /** Records have a time of their own. Otherwise everybody's status would wait behind the other work of a busy writer. */
+  /**
+   * Returns a separate CPU share for a writer's records, so that status queries do not wait behind that writer's other
+   * work.
+   */
   timeOf(writer: string): Share {
     return this.#shares.open({ name: `the records of ${writer}` });
   }
@@ -40,7 +47,7 @@ export class RecordAccounts {
     return this.#shares.open(peerUser(writer));
   }
 
-  /** Negative bytes give memory back. Returns false if the writer now holds too much. */
+  /** Charges bytes to the writer, or releases them if negative. Returns false if the writer now holds too much. */
   add(writer: string, bytes: number): boolean {
     const account = this.#writers.get(writer) ?? { hold: this.#shareOf(writer).count("stored"), bytes: 0 };
     const before = account.hold.amount;
@@ -139,7 +146,7 @@ function bytesOf(record: RecordContent): number {
   if (known !== undefined) return known;
   const { position, skipped, again, members, attempts } = record;
   let bytes = 0;
-  // `memoryOf` includes the copies that a read makes. A cached position has none.
+  // Halve `memoryOf`, because it includes the copies that a read makes, and a cached position has no copies.
   for (const each of [position.rest, skipped, again]) bytes += BYTES.position + Math.ceil(memoryOf(each) / 2);
   for (const [key, { done }] of position.parked)
     bytes += BYTES.position + 2 * key.length + Math.ceil(memoryOf(done) / 2);

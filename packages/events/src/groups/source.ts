@@ -32,7 +32,7 @@ export interface GroupSource {
   load(signal: AbortSignal): Promise<GroupState>;
   /** Resolves with the size of the state when it is on this disk. */
   save(state: GroupState, running: number): Promise<number>;
-  /** The leader calls this when it stops in order, after its last `save`. It never rejects. */
+  /** The leader calls this on a clean stop, after its last `save`. It never rejects. */
   finish?(): Promise<void>;
   /** Returns the events that the position lacks, and then new events as they arrive. */
   read(after: Position, signal: AbortSignal): AsyncIterable<LeaderJob>;

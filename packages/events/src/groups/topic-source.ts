@@ -16,7 +16,10 @@ import type { DoneElsewhere, GroupSource, GroupState, LeaderJob } from "./source
 
 /** A new leader waits this long for other keepers, which may know more about the group. */
 const LOAD_MS = 5_000;
-/** If a new group is ready within this time, "now" is what the keepers have then. Otherwise the clocks decide. */
+/**
+ * A `fromNow` group that is ready within this time begins after the keepers' current events. A slower group begins by
+ * timestamp.
+ */
 const PROMPT_MS = 2_000;
 
 export interface TopicSourceOptions {
@@ -65,7 +68,7 @@ export class TopicSource implements GroupSource {
     if (known !== undefined) return this.#withLineages(known);
     const [done, again] = [new Position(), new Position()];
     done.merge(await this.#beginning(signal));
-    // The failed events of a forgotten group are not those of its successor.
+    // If a group of this name was deleted, the new group must not inherit its failed events.
     if (this.#store.deletedMs > 0) again.merge(await topics.at(failedTopicOf(key, group)).position());
     return { position: new GroupPosition(done), skipped: done.copy(), again, members: [], attempts: [] };
   }
@@ -86,7 +89,8 @@ export class TopicSource implements GroupSource {
     const { topics, key, fromNow, fromMs, share } = this.#options;
     if (!fromNow && fromMs === undefined) return new Position();
     await this.#catchUp(key, signal);
-    // A member that has waited for long has already told its program that the group exists.
+    // After a long wait, the member has already told its program that the group exists, and the program may have
+    // appended events.
     const isPrompt = topics.host.clock.wallMs() - this.#askedAtMs <= PROMPT_MS;
     const isNow = fromMs === undefined && isPrompt;
     // A new keeper may not know the events of its archive yet, and `leftOut` waits for them.
@@ -149,7 +153,7 @@ export class TopicSource implements GroupSource {
   /** Returns the wanted failed events that have not run again yet. */
   async *#failedJobs(request: Position, again: Position, signal: AbortSignal): AsyncGenerator<LeaderJob> {
     const failed = failedTopicOf(this.#options.key, this.#options.group);
-    // The request can arrive before an event that an earlier leader has dead-lettered.
+    // Catch up first, because the retry request can arrive before a dead letter that an earlier leader has stored.
     await this.#catchUp(failed, signal);
     const wanted = relatedTo(await this.#options.topics.at(failed).position(), request);
     for await (const event of this.#events(failed, { after: again, from: "disk", signal })) {
@@ -161,7 +165,7 @@ export class TopicSource implements GroupSource {
     }
   }
 
-  /** Another writer may have appended the event before the group existed. */
+  /** Whether a keeper wrote the dead letter. Any writer may have appended to that topic before the group existed. */
   #isByKeeper({ from }: ReadEvent): boolean {
     const { topics, key } = this.#options;
     const keepers = topics.rights.pastKeepersOf(key);

@@ -42,7 +42,8 @@ export async function appendAll(
     if (window.error === undefined) topics.programs.append(topic, part, how, window.add(count, bytes));
   };
   const sendAlone = (event: Uint8Array) => {
-    // The log would refuse the event, too. But that would withdraw the earlier events that still wait for the disk.
+    // Check the size here. If the log refused the event, it would also drop the earlier events that still wait for the
+    // disk.
     if (event.length > MAX_EVENT_BYTES)
       throw new MeshError("MESH_E_BODY_TOO_LARGE", `an event of ${event.length} bytes, at most ${MAX_EVENT_BYTES}`);
     flush();
@@ -125,7 +126,9 @@ async function addStream(topics: Topics, events: AsyncIterable<unknown>, { windo
   }
 }
 
-/** Strings and bytes are iterable, too, but no program means one event for each character or byte. */
+/**
+ * Whether the value is a list or stream of events. Strings and byte arrays do not count, although they are iterable.
+ */
 function isMany(events: unknown): events is Many {
   if (typeof events !== "object" || events === null || ArrayBuffer.isView(events)) return false;
   return Symbol.iterator in events || Symbol.asyncIterator in events;

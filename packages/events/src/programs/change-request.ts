@@ -1,6 +1,7 @@
 /**
- * Under a rule, only keepers write the records of groups. So `mesh topics --retry` and its relatives ask a keeper, which
- * does it for other keepers and for the authority (`mesh.topic.change` in docs/protocol/topics.proto).
+ * Asks a keeper to change a group or reader, for commands such as `mesh topics --retry`. If a topic has a rule, only
+ * keepers may write the records of its groups. A keeper accepts such requests from other keepers and from the authority
+ * (`mesh.topic.change` in docs/protocol/topics.proto).
  */
 import {
   type DirectoryEntry,
@@ -18,16 +19,16 @@ import type { Topics } from "../topics/topics.js";
 import { forgetConsumer, type GroupChange, type Program, rewindConsumer, settleFailed } from "./operator.js";
 
 const ACTIONS = ["retry", "discard", "forget", "rewind"] as const;
-/** A keeper reads all failed events of the group before it answers. */
+/** The timeout of the request. It is long because a keeper reads all failed events of the group before it answers. */
 const TIMEOUT_MS = 120_000;
 const MAX_BYTES = 1_024;
 
 export interface Change {
   readonly action: (typeof ACTIONS)[number];
   readonly kind: "group" | "reader";
-  /** With `retry` and `discard`: the id of the only event that is meant. */
+  /** Restricts `retry` or `discard` to the event with this id. */
   readonly event?: string | undefined;
-  /** With `rewind`: the Unix time from which the events run again. */
+  /** The Unix time from which `rewind` lets the events run again. */
   readonly sinceMs?: number | undefined;
 }
 
@@ -41,8 +42,8 @@ interface Asking extends Program {
 }
 
 /**
- * Resolves with the number of failed events that were retried or discarded. `members` are those of a mesh in which the
- * topic has a rule. Without them, this node writes the record itself.
+ * Applies the change, and resolves with the number of failed events that were retried or discarded. `members` lists the
+ * mesh's members if the topic has a rule. If the list is empty, this node writes the record itself.
  */
 export async function changeConsumer(
   node: Asking,

@@ -28,11 +28,14 @@ import { checkedQuery } from "./read.js";
 /** A live reader appends its record again if no keeper has confirmed it within this time. */
 const RECORD_AGAIN_MS = 60_000;
 /**
- * After the program's signal has aborted, a write waits this long for a keeper. So a program that stops in order can
- * still confirm its last event.
+ * After the program's signal has aborted, a write waits this long for a keeper. So a program that shuts down cleanly
+ * can still confirm its last event.
  */
 const LAST_WRITE_MS = 2_000;
-/** If keepers answer within this time, they know what "now" is. After a longer wait, the writers' clocks decide. */
+/**
+ * With `last: 0`, a reader begins after the keepers' current events if they answer within this time, and otherwise by
+ * timestamp.
+ */
 const PROMPT_MS = 1_000;
 /** These errors end even a live reader, because no keeper's return would fix them. */
 const LASTING_CODES = ["MESH_E_NOT_ADMITTED", "MESH_E_DATA_DIR", "MESH_E_TOPIC_FULL", "MESH_E_UNPROVEN_EVENTS"];
@@ -91,7 +94,8 @@ async function* batchesOf(
     opened = await waitForCursor({ ...read, query });
     if (opened === undefined) return;
     const { cursor } = opened;
-    // Keepers watch a live reader, so that one that hangs is noticed. A script that runs each night may rest.
+    // Keepers track only live readers, to notice one that hangs. Other readers, such as a nightly script, are expected
+    // to pause.
     const tracking = query.live && !options.looks ? { untaken } : undefined;
     const rest = { ...query, last: undefined, after: cursor.position, signal: end.signal, tracking };
     for await (const batch of topics.readings.batches(topic.key, rest)) {

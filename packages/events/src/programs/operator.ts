@@ -1,4 +1,7 @@
-/** What `mesh topics` does with a group or named reader. It writes records with the calls of a program. */
+/**
+ * Implements what `mesh topics` does with a group or named reader. It writes their records through the ordinary API for
+ * programs.
+ */
 
 import { Position, positionToText, writerOf } from "@meshwork/log";
 import { FAILED_HEADER, failedTopicOf, groupsTopicOf, isEventId, MeshError } from "@meshwork/protocol";
@@ -10,9 +13,15 @@ import { GroupRecords, type RecordKind, recordKey, withIncrements } from "../sta
 import type { ReadEvent } from "../topics/reading/read-event.js";
 import { INCLUDE_EXPIRED } from "./read.js";
 
-/** With this option, a change of a table is a record. A command has its own copy of this module, so the symbol is shared. */
+/**
+ * An internal option that marks a table change as a group's record rather than a program's event. The symbol is global,
+ * because a command has its own copy of this module.
+ */
 export const AS_OPERATOR: unique symbol = Symbol.for("meshwork.asOperator");
-/** A group or reader of a topic with many writers has up to 256 further keys for its increments. */
+/**
+ * The key limit of the table of records. It is high because each group or reader can have 256 further keys for its
+ * increments.
+ */
 const MAX_RECORD_KEYS = 1_000_000;
 const WITH_EXPIRED = { [INCLUDE_EXPIRED]: true };
 
@@ -25,7 +34,7 @@ export interface GroupChange {
   readonly mesh?: string | undefined;
   readonly topic: string;
   readonly group: string;
-  /** The change has to reach a keeper. That takes one copy, or none if this node is a keeper. */
+  /** The copies that make the change reach a keeper: 1, or 0 if this node is a keeper. */
   readonly copies: number;
 }
 
@@ -40,7 +49,7 @@ export function forEachFailed(node: Program, change: GroupChange, onEvent: (even
  */
 export function settleFailed(node: Program, how: "retry" | "discard", change: GroupChange, id?: string) {
   return withRecords(node, change, async (records): Promise<number> => {
-    // Compaction keeps only the newest request, so it has to repeat the earlier ones.
+    // Compaction keeps only the newest request, so each request has to include the earlier requests.
     const { position = new GroupPosition(), again = new Position() } = (await records.requests()) ?? {};
     let count = 0;
     await records.forEachFailed((event) => {
@@ -58,7 +67,7 @@ export function settleFailed(node: Program, how: "retry" | "discard", change: Gr
   });
 }
 
-/** Deletes a group or a named reader. The next one of this name begins like a new one. */
+/** Deletes a group or a named reader. A later group or reader of this name starts afresh. */
 export function forgetConsumer(node: Program, kind: "group" | "reader", change: GroupChange): Promise<void> {
   return withRecords(node, change, async (records) => {
     if (kind === "group") await records.delete("again");
@@ -77,7 +86,8 @@ export function rewindConsumer(node: Program, kind: "group" | "reader", change: 
     const first = await firstOf({ since: sinceMs });
     const done = (first ?? last)?.reached ?? new Position();
     first?.removeFrom(done);
-    // The newest record may be a late confirmation that knows nothing of the last rewind or deletion.
+    // Merge all records, because the newest one may be a late confirmation that is unaware of the last rewind or
+    // deletion.
     const [sum, key] = [await records.sum(kind), recordKey(kind, change.group)];
     const { begunMs, rewinds = 0, again = new Position() } = sum.get(key) ?? {};
     const deletedMs = sum.deletedAtMs(key);

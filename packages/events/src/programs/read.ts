@@ -26,7 +26,7 @@ export interface ReadClient extends Tracking {
   readonly after?: Position | undefined;
 }
 
-/** A wrong argument fails the first step of the loop, where programs handle all errors of a read. */
+/** Starts a read. An invalid argument fails the first step of the loop, where programs handle all errors of a read. */
 export function readTopic(
   topics: Topics,
   name: string,
@@ -53,7 +53,7 @@ async function* failing(error: unknown): AsyncGenerator<never> {
 }
 
 export function checkedQuery(host: EventsHost, options: ReadTopicOptions): ReadQuery {
-  // A database without a position answers null.
+  // Accept null, which a program gets from its database before it has stored a position.
   const after = positionAfter(options.after ?? undefined);
   reportUnknown(host, "read", options, OPTIONS);
   const { last, since, from, live = true } = options;

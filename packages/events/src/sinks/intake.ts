@@ -11,7 +11,10 @@ import type { ReadEvent } from "../topics/reading/read-event.js";
 import type { Topic } from "../topics/topic.js";
 import { positionAfter } from "../values/arguments.js";
 
-/** The database idles between two transactions, so smaller batches would make catching up slower. */
+/**
+ * The most events in one transaction. Smaller batches would slow down catching up, because the database idles between
+ * transactions.
+ */
 export const BATCH_EVENTS = 20_000;
 /** A batch ends with the event that reaches this size. */
 export const BATCH_BYTES = 4 * 1024 * 1024;
@@ -25,7 +28,9 @@ export class Intake {
   readonly #events: ReadEvent[] = [];
   #bytes = 0;
   #stored: Position;
-  /** The topic's last event when `findEnd` asked. It has no event if the target lacked nothing. */
+  /**
+   * The result of `findEnd`. Its `event` is the topic's last event, or undefined if the target already had all events.
+   */
   #end: { readonly event: ReadEvent | undefined } | "asking" | undefined;
   #onRoom = (): void => {};
   #onChange = (): void => {};
@@ -70,8 +75,8 @@ export class Intake {
   }
 
   /**
-   * Returns the error that keeps the next event away, if there is one. The live read waits in silence, so this method
-   * tries a read that is not live. Never rejects.
+   * Returns the error that blocks the next event, if there is one. A live read waits without reporting errors, so this
+   * method tries a read that is not live. Never rejects.
    */
   async findObstacle(): Promise<unknown> {
     const after = this.#stored;
@@ -118,7 +123,7 @@ export class Intake {
   async #read(client: string): Promise<void> {
     const { signal } = this.#closed;
     const tracking = { client, untaken: () => this.size };
-    // With expired events, the target's content does not depend on when the sink ran.
+    // Include expired events, so that the target's content does not depend on when the sink ran.
     const query = { after: this.#stored, live: true, includeExpired: true, tracking, signal };
     try {
       for await (const events of this.#topic.read(query)) {

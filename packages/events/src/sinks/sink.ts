@@ -27,10 +27,10 @@ const LINGER_MS = 50;
 const [FIRST_RETRY_MS, MAX_RETRY_MS] = [250, 10_000];
 /** If the position is still unknown after this time, the sink shows the whole topic as its lag, which raises M024. */
 const UNKNOWN_MS = 300_000;
-/** A sink that gets no history asks this often for the reason. Each question can download some events twice. */
+/** A sink that receives no history checks for the cause at this interval. Each check can download some events twice. */
 const EXPLAIN_MS = 60_000;
 
-/** `events` is the count of the target's checkpoint. */
+/** What a sink reports about its progress. `events` is the number of events that the target has stored. */
 export type SinkReport =
   | {
       readonly kind: "started" | "caught-up" | "rewound" | "spare" | "took-over" | "recovered";

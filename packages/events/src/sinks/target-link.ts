@@ -10,7 +10,7 @@ import { unlessAborted } from "../timers.js";
 import type { ConnectToTarget, SinkConnection } from "./target.js";
 
 const ANSWER_MS = 30_000;
-/** A full batch passes an uplink of 256 kbit/s within this time. */
+/** The upper limit of a call's timeout. It is enough to send a full batch at 256 kbit/s. */
 const MAX_ANSWER_MS = 480_000;
 
 export class TargetLink {
@@ -18,7 +18,9 @@ export class TargetLink {
   readonly #clock: Clock;
   #closed = new AbortController();
   #connection: SinkConnection | undefined;
-  /** Each kind of call gets twice the time that it took last, so that a slow target still makes progress. */
+  /**
+   * The timeout of each kind of call. It adapts to twice the last duration, so that a slow target still makes progress.
+   */
   readonly #timeoutsMs = { checkpoint: ANSWER_MS, store: ANSWER_MS };
 
   constructor(connect: ConnectToTarget, clock: Clock) {

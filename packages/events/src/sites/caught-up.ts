@@ -1,7 +1,7 @@
 /**
- * Knows the other keepers that this keeper has caught up with: such a keeper has told its positions, and this disk has
- * reached them. The directory cannot prove that, because other members go on listing a dead keeper for some seconds.
- * Nothing is stored, because any keeper may run while this one is off.
+ * Tracks which other keepers this keeper has caught up with. Such a keeper has reported its positions, and this disk
+ * has reached them. Being listed in the directory is no proof, because a dead keeper stays listed for some seconds.
+ * Nothing is stored on disk, because other keepers may take events while this keeper is offline.
  *
  * Owner: RosterKeeper. Bound: one entry for each site of the roster, and `MAX_RUNNING` positions.
  */
@@ -39,12 +39,12 @@ export class CaughtUp {
     return this.#byId.get(id)?.state === "caught-up";
   }
 
-  /** The other keeper has returned, and may have taken events while it was away. */
+  /** Call this when another keeper has returned, because it may have taken events while it was away. */
   forget(id: string): void {
     this.#byId.delete(id);
   }
 
-  /** This keeper was asleep or cut off. */
+  /** Call this when this keeper was suspended or cut off. */
   forgetAll(): void {
     this.#byId.clear();
   }
@@ -67,7 +67,10 @@ export class CaughtUp {
       });
   }
 
-  /** Compares the topics that both nodes keep. The roster is always among the questions, so a dead node never passes. */
+  /**
+   * Compares the topics that both nodes keep. The roster is always included, so the comparison always fails for a dead
+   * node.
+   */
   async #compare(id: string): Promise<boolean> {
     const { host, replicas, rights, keepers, realms } = this.#topics;
     const shared = replicas.opened

@@ -48,7 +48,7 @@ export async function applyChange(
         "MESH_E_BAD_ARGUMENT",
         `${view.site.label ?? view.site.name} is running; stop it before you retire it`,
       );
-    // The clock of another witness may be ahead of this one.
+    // Never date the retirement before the last contact, which a witness with a fast clock may have recorded.
     const atMs = Math.max(nowMs, view.cameMs, view.site.lastContactMs);
     await store.write([{ kind: "retired", site, value: { atMs } }]);
     witness.count();
@@ -56,13 +56,16 @@ export async function applyChange(
   return witness.viewOf(site)!.site;
 }
 
-/** `null` becomes a record without a value. */
+/** Splits a change into one record for each field. A field that is `null` becomes a record without a value. */
 const fieldsOf = (change: ExpectationChange) =>
   EXPECTATION_FIELDS.filter((field) => change[field] !== undefined).map((field) => {
     return { field, value: { [field]: change[field] ?? undefined } as Expectation };
   });
 
-/** A replaced till often has the label of the retired one, so retired sites count only if no other site matches. */
+/**
+ * Finds a site by its name, label or id prefix. Retired sites count only if no other site matches, because a
+ * replacement often takes over the label.
+ */
 function findSite(sites: readonly Site[], given: string): Site {
   const folded = fold(given);
   const isId = folded.length >= MIN_ID_DIGITS;
@@ -83,5 +86,7 @@ function findSite(sites: readonly Site[], given: string): Site {
   throw new MeshError("MESH_E_UNKNOWN_SITE", why);
 }
 
-/** A Mac's file names and some keyboards write "ü" as two characters. */
+/**
+ * Normalises case and Unicode form for comparisons. A Mac's file names and some keyboards write "ü" as two characters.
+ */
 const fold = (text: string): string => text.normalize("NFC").toLowerCase();

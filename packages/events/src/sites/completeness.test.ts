@@ -8,7 +8,7 @@ import type { VirtualNode } from "../testing/virtual-node.js";
 const [MINUTE, HOUR] = [60_000, 3_600_000];
 const nowOf = (node: VirtualNode) => node.host.clock.wallMs();
 
-/** Both tills have delivered a sale. */
+/** Starts a keeper and two tills, each of which delivers one sale. */
 async function shop(mesh: VirtualMesh, keep = ["*"]) {
   const [office, paris, rome] = [mesh.start("office", { keep }), mesh.start("paris"), mesh.start("rome")];
   await listEachOther(mesh, office, paris, rome);

@@ -11,12 +11,12 @@ import { type Asked, standingOf, type WriterFacts, whyMissing } from "./verdict.
 import type { Watermarks } from "./watermarks.js";
 import { isTemporary, type Witness } from "./witness.js";
 
-/** The answer does not wait longer for writers. The next request goes on with the writers that are left. */
+/** How long one request waits for the writers' answers. The next request asks the remaining writers. */
 const WRITERS_MS = 7_000;
-/** A busy writer always has some events on their way when it answers. */
+/** How long the keeper waits for events in flight. A busy writer always has some when it answers. */
 const ON_THE_WAY_MS = 300;
 const MAX_MISSING = 1_000;
-/** The keeper judges this many writers between two turns of its user. */
+/** The keeper checks this many writers before it yields to other users. */
 const WRITERS_PER_TURN = 50;
 
 export interface RosterParts {
@@ -47,7 +47,7 @@ export async function completenessOf(parts: RosterParts, asked: Asked, share: Sh
   const [others, silentRosters] = await Promise.all([positionsOfOthers(topics, topic), readRoster(parts)]);
   const positions = [await stored(topics, topic), ...others.positions];
   const withEvents = new Set(positions.flatMap((position) => [...position.writers]));
-  // Otherwise each mistyped name would cost every member a request.
+  // Ask the members only about a known topic, or each mistyped name would cost every member a request.
   const isAsked = (withEvents.size > 0 || store.roster.isDeclared(topic)) && untilMs < clock.wallMs();
   const survey = { withEvents, silentKeepers: new Set([...others.silent, ...silentRosters].map(writerOf)), isAsked };
   await share.turn();
@@ -76,7 +76,10 @@ async function stored(topics: Topics, topic: string): Promise<Position> {
   return position;
 }
 
-/** Members that are not expected are asked too, because the first events of one may still wait on its disk. */
+/**
+ * Returns the members that still have to be asked. It includes members that are not known writers, because their first
+ * events may still be on their own disks.
+ */
 function openQuestions({ topics, witness, watermarks }: RosterParts, asked: Asked, withEvents: ReadonlySet<string>) {
   const { topic, untilMs } = asked;
   const { members, self } = topics.host;
@@ -128,7 +131,7 @@ async function judge(
     if (why === undefined) complete++;
     else if (missing.length < MAX_MISSING) missing.push(why);
   }
-  // All writers of a topic may be retired.
+  // A topic with events can be complete without any expected writer, because all its writers may be retired.
   const isAnswerable = isAsked && (writers > 0 || withEvents.size > 0);
   return {
     ...{ topic, untilMs, writers, complete, missing, missingKeepers: keepers, absentKeepers },

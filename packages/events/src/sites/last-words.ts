@@ -6,7 +6,10 @@ import type { Topics } from "../topics/topics.js";
 import { isOfPrograms } from "./holdings.js";
 import { type LastWords, MAX_LAST_END_CHARS, MAX_TOPICS } from "./rounds.js";
 
-/** `replicas` were open before the node has closed them. */
+/**
+ * Builds the message with the ends of this node's logs. `replicas` are the replicas that were open until the node
+ * closed.
+ */
 export async function lastWordsOf(topics: Topics, mesh: string, replicas: readonly Replica[]): Promise<LastWords> {
   const { host, folders } = topics;
   const nowMs = Math.floor(host.clock.wallMs());

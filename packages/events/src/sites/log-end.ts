@@ -1,5 +1,5 @@
 /**
- * The question behind a watermark: where does a writer's log end now? It is `mesh.topic.status` with one byte in
+ * Asks a writer where its log ends now, which yields a watermark. The request is `mesh.topic.status` with one byte in
  * `starts`. Earlier versions ignore that byte, and answer with their whole position and without their time.
  */
 import { gateOf, Position, positionToText, writerOf } from "@meshwork/log";
@@ -8,7 +8,10 @@ import { ownLogEnd } from "../topics/status.js";
 import type { Topics } from "../topics/topics.js";
 import { fieldsIn, isTime, MAX_END_CHARS } from "./records.js";
 
-/** An earlier version does not wait for its running write, whose events have a time already. */
+/**
+ * The safety margin for answers of earlier versions. Their answer omits a write in progress, whose events already have
+ * a timestamp.
+ */
 const RUNNING_WRITE_MS = 1_000;
 
 export interface LogEnd {
@@ -19,7 +22,10 @@ export interface LogEnd {
   readonly end: Position;
 }
 
-/** The keeper of the roster may have no log of the topic, so an end may weigh what an empty log admits. */
+/**
+ * Decodes a log's end. It applies the size limit of an empty log, because the roster's keeper may have no log of the
+ * topic.
+ */
 export const endIn = (text: string): Position => gateOf({ seen: new Position(), deleted: new Position() }).admit(text);
 
 /** Asks a writer, which may be this node. The earlier of both clocks counts, so a fast clock completes nothing early. */

@@ -25,10 +25,10 @@ export interface Contact {
   /** The topics that the node keeps. */
   readonly keeps?: readonly string[] | undefined;
   readonly isLeaf?: true | undefined;
-  /** `present` holds only up to the last heartbeat of the witness. */
+  /** The site's state. `present` is valid only up to the last heartbeat of the witness. */
   readonly state: "present" | "away" | "stopped" | "invited";
   readonly firstMs: number;
-  /** The site's latest visit began at this time. */
+  /** The time at which the site last became present. */
   readonly cameMs: number;
   readonly lastMs: number;
 }
@@ -58,14 +58,14 @@ export type RosterRecord =
   | { readonly kind: "type"; readonly type: string; readonly field: keyof Expectation; readonly value: Expectation }
   | { readonly kind: "mark"; readonly site: string; readonly topic: string; readonly value: Watermark };
 
-/** The end of one writer takes about 40 characters for each branch of its log. */
+/** The length limit of a watermark's `end`. A writer needs about 40 characters for each branch of its log. */
 export const MAX_END_CHARS = 8_192;
 /** A record whose time is this far ahead of the keeper's clock comes from a wrong clock. */
 export const MAX_AHEAD_MS = 60_000;
 const MAX_BODY_BYTES = 2 * MAX_END_CHARS;
 export const EXPECTATION_FIELDS = ["withinMs", "writes"] as const;
 const STATES: readonly unknown[] = ["present", "away", "stopped", "invited"] satisfies Contact["state"][];
-/** A `Date` holds no later time. */
+/** The latest time that a `Date` can hold. */
 const MAX_DATE_MS = 8.64e15;
 
 export const isSiteKey = (text: string): boolean => /^[0-9a-f]{16}$/.test(text);

@@ -13,15 +13,15 @@ import { lastWordsOf } from "./last-words.js";
 import { fieldsIn } from "./records.js";
 import { checkedRequest, type SitesRequest } from "./requests.js";
 
-/** Before it answers, a keeper waits up to 15 seconds for other keepers and for writers. */
+/** The timeout of a request. Before a keeper answers, it waits up to 15 seconds for other keepers and for writers. */
 const ANSWER_MS = 20_000;
 const ASK_AGAIN_MS = 2_000;
 /** A node that has just started learns the members within this time. */
 const MEMBERS_MS = 5_000;
 const MEMBERS_STEP_MS = 50;
-/** The bytes of the roster allow no more sites and types than this, retired ones included. */
+/** The most sites and types that a listing accepts, including retired sites. More would not fit into a roster. */
 const MAX_LISTED = 10 * SITE_LIMITS.sites;
-/** Every keeper would give the same answer. */
+/** After these errors, no other keeper is tried, because every keeper would give the same answer. */
 const FINAL_CODES = ["MESH_E_UNKNOWN_SITE", "MESH_E_NOT_ADMITTED", "MESH_E_BAD_ARGUMENT"];
 const DISK_HINT = "check the free space and the permissions of that keeper's data directory, and try again";
 const COMPLETE_OPTIONS = ["until", "acceptStopped", "mesh", "signal", "onProgress"];
@@ -176,7 +176,7 @@ export class RosterClient {
     const { host, keepers, rights } = this.#topics;
     const idsOf = (key: string) => {
       const others = keepers.of(key).map(({ id }) => id);
-      // A leaf lists its home first, and would need another connection for any other keeper.
+      // A leaf keeps the given order, with its home first, because any other keeper would need a further connection.
       return [...(rights.isKeeper(key) ? [host.self.id] : []), ...(host.leaf === undefined ? others.sort() : others)];
     };
     const preferred = topic === undefined ? [] : idsOf(`${mesh}/${topic}`);

@@ -21,11 +21,11 @@ import { type Admitted, Witness } from "./witness.js";
 
 const TICK_MS = 5_000;
 const TICKS_PER_MINUTE = 60_000 / TICK_MS;
-/** Members that join together are stored with one write. */
+/** The delay before new members are stored, so that members that join together share one write. */
 const URGENT_MS = 1_000;
 /** A page ends with the entry that reaches this size, far below the 1 MiB of a reply. */
 const PAGE_BYTES = 300_000;
-/** In the order of the pages, the types follow the sites, whose keys are hexadecimal. */
+/** The prefix of a type's key in a listing. It sorts types after sites, whose keys are hexadecimal. */
 const TYPE_PREFIX = "type/";
 const SITES_PER_TURN = 1_000;
 /** The record of a change takes up to this much memory. */
@@ -148,9 +148,9 @@ export class RosterKeeper {
       default: {
         await store.readMesh();
         const sites = await this.#sitesOf(witness.keys(), share);
-        // A change must not outlive a crash that loses its site.
+        // Store new sites first, so that a crash cannot leave a change without its site.
         await witness.storeUrgent();
-        // What a change adds stays, so it counts against its user for as long as this node runs.
+        // The records of a change stay in memory, so they count against its user for as long as this node runs.
         const [hold, bytesBefore] = [share.account.hold("rosterRecords", RECORD_BYTES), store.roster.bytes];
         return applyChange(this.#parts, sites, request).finally(() => {
           hold.set(Math.max(0, Math.min(RECORD_BYTES, store.roster.bytes - bytesBefore)));
@@ -174,7 +174,7 @@ export class RosterKeeper {
       const key = rest[taken]!;
       const type = key.slice(TYPE_PREFIX.length);
       const entry = key.startsWith(TYPE_PREFIX) ? { type, ...store.roster.types.get(type) } : witness.viewOf(key)?.site;
-      // A key without a site takes time too.
+      // Count a key without a site too, because looking it up takes time.
       bytes += Buffer.byteLength(JSON.stringify(entry ?? key));
       if (entry === undefined) continue;
       if ("id" in entry) sites.push(entry);
