@@ -1,4 +1,4 @@
-/** Deleting a node with its events needs their number, and only this action does it. */
+/** Only the delete action removes a node's events, and the request must state their number. */
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

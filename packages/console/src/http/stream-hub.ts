@@ -21,7 +21,10 @@ const SLOW_TICKS = 4;
 /** Events within this time share one delta. */
 const GATHER_MS = 20;
 const MAX_URGENT = 8;
-/** The next regular delta comes a whole tick after an urgent one. One urgent delta per tick therefore does not raise the average rate. */
+/**
+ * How often the budget of urgent deltas grows by one. Each urgent delta postpones the next regular delta by a tick, so
+ * one urgent delta per tick does not raise the average rate.
+ */
 const URGENT_REFILL_MS = TICK_MS;
 const PING_MS = 2_000;
 const STUCK_MS = 60_000;
@@ -32,7 +35,7 @@ interface Client {
   readonly output: Writable;
   readonly release: () => void;
   readonly part: StreamPart;
-  /** Its token only reads, so the page must offer no actions. */
+  /** True if the client's token is read-only. The page must then offer no actions. */
   readonly readOnly: boolean;
   cursor: number;
   slowCursor: number;

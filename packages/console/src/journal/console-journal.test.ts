@@ -19,7 +19,7 @@ let directory: string;
 let wallMs: number;
 beforeEach(() => {
   directory = mkdtempSync(join(tmpdir(), "meshwork-journal-"));
-  // In the past, so that no file looks older than a day.
+  // The fake clock lies in the past, so that no file looks older than a day.
   wallMs = 1_700_000_000_000;
 });
 afterEach(() => {

@@ -1,6 +1,7 @@
 /**
- * What the console keeps on disk, in three journals. Spans take most of the space and fill theirs within hours under traffic. The timeline and the
- * nodes' figures need those of the last day. Alerts are few, and stay for a week.
+ * The three journals that the console stores on disk. The first holds spans, which take most of the space and fill it
+ * within hours under traffic. The second holds the timeline and the nodes' figures of the last day. The third holds the
+ * alerts of the last week.
  *
  * Owner: startConsole, which ends it with `close`. `SHARES` divides `maxBytes` among the journals.
  */
@@ -10,20 +11,20 @@ import { RECORDED_AGAIN_MS, WINDOW_MS } from "../history/history.js";
 import { Journal, type JournalEntry, type JournalOptions } from "./journal.js";
 
 const MAX_BYTES = 200_000_000;
-/** The stores have room for this many bytes of spans. */
+/** How many bytes of spans are read back after a restart. The in-memory stores have no room for more. */
 const RESTORED_SPAN_BYTES = 48 * 1024 * 1024;
 const SHARES = { spans: 0.5, history: 0.45, alerts: 0.05 };
 const ALERTS_KEPT_MS = 7 * 86_400_000;
 const SPANS = "spans";
 const ALERT = "alert";
-/** Says that a mesh has a roster. Like alerts, such entries are few and stay for a week. */
+/** The kind of entry that records that a mesh has a roster. Like alerts, these entries are rare and stay for a week. */
 const ROSTER = "roster";
 const SPANS_LINE = /^\{"atMs":[^,]+,"kind":"spans",/;
 
 export interface ConsoleJournalOptions extends Pick<JournalOptions, "directory" | "wallMs"> {
   /** Default 200 MB. */
   readonly maxBytes?: number;
-  /** `lost` says what is not kept. */
+  /** Called when a journal cannot be written. `lost` names the data that is not stored. */
   readonly onFailure: (lost: string, error: unknown) => void;
 }
 
@@ -58,15 +59,18 @@ export class ConsoleJournal {
     journal.append(kind, value);
   }
 
-  /** The newest spans, oldest first. */
+  /** Yields the most recent spans in chronological order. */
   *spans(): Generator<JournalEntry> {
     // Files of earlier versions hold other entries, too.
     for (const entry of this.#spans.read(RESTORED_SPAN_BYTES)) if (entry.kind === SPANS) yield entry;
   }
 
-  /** The timeline and the figures of the last day, and then the alerts of the last week. Each kind comes oldest first. */
+  /**
+   * Yields the timeline and the figures of the last day, and then the alerts of the last week. Each kind comes oldest
+   * first.
+   */
   *history(): Generator<JournalEntry> {
-    // Earlier versions kept alerts in the same journal.
+    // A history journal that an earlier version wrote also contains alerts.
     yield* this.#history.read();
     yield* this.#alerts.read();
   }
@@ -76,7 +80,7 @@ export class ConsoleJournal {
   }
 }
 
-/** Earlier versions kept everything in one journal. Copies all but the spans, once. */
+/** Migrates the single journal of earlier versions by copying everything except spans. Does nothing if `to` exists. */
 function copyOldHistory(from: string, to: string): void {
   if (existsSync(to) || !existsSync(from)) return;
   const unfinished = `${to}.new`;

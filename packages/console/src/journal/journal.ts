@@ -29,11 +29,16 @@ export interface JournalEntry {
 
 const MAX_AGE_MS = 86_400_000;
 const MAX_FILE_BYTES = 8 * 1024 * 1024;
-/** Only whole files leave, so a small journal needs small ones. */
+/**
+ * The journal's space is divided into at least this many files, because old entries are deleted a whole file at a time.
+ */
 const MIN_FILES = 4;
 const FLUSH_MS = 2_000;
 const RETRY_MS = 60_000;
-/** A burst between two writes. Further entries are lost to the journal, and only to it. */
+/**
+ * The most bytes that may wait for the next write. Further entries are not journalled, but the console still shows
+ * them.
+ */
 const MAX_WAITING_BYTES = 4 * 1024 * 1024;
 const NAME = /^(\d+)\.jsonl$/;
 
@@ -46,7 +51,7 @@ export class Journal {
   #fileBytes = 0;
   #timer: NodeJS.Timeout | undefined;
   #writing: Promise<void> = Promise.resolve();
-  /** Runs from a failure to the next try. */
+  /** The timer that pauses the journal between a failure and the next attempt. */
   #pause: NodeJS.Timeout | undefined;
   #hasFailed = false;
   #isClosed = false;
@@ -74,8 +79,8 @@ export class Journal {
   }
 
   /**
-   * The newest entries, oldest first, from files of about `maxBytes` in total. Skips lines that a crash has cut off. Only one file at a time is in
-   * memory.
+   * Yields the entries of the newest files, up to about `maxBytes`, in chronological order. Skips lines that a crash
+   * has cut off. Only one file at a time is in memory.
    */
   *read(maxBytes = Number.POSITIVE_INFINITY): Generator<JournalEntry> {
     const chosen: string[] = [];
@@ -107,7 +112,10 @@ export class Journal {
     return text;
   }
 
-  /** Begins a new file if the last one is full, and removes those that are too many or too old. */
+  /**
+   * Returns the file to append to. If the current file is full, starts a new one and deletes files beyond the limits of
+   * size and age.
+   */
   #target(bytes: number): string {
     if (this.#file === "" || this.#fileBytes + bytes > this.#maxFileBytes) {
       this.#file = join(this.#options.directory, `${Math.round(this.#options.wallMs())}.jsonl`);
@@ -128,7 +136,7 @@ export class Journal {
     }
   }
 
-  /** Oldest first. */
+  /** Lists the journal's files, oldest first. */
   #files() {
     const { directory } = this.#options;
     try {
@@ -148,7 +156,7 @@ export class Journal {
     if (!this.#hasFailed) this.#options.onFailure(error);
     this.#hasFailed = true;
     this.#take();
-    // The last file may end with half a line.
+    // Start a new file, because the failed write may have left half a line.
     this.#file = "";
     if (this.#isClosed) return;
     clearTimeout(this.#pause);
@@ -157,7 +165,7 @@ export class Journal {
     }, RETRY_MS).unref();
   }
 
-  /** Writes what waits, at once: the process may end. */
+  /** Writes the pending lines synchronously, because the process may be about to exit. */
   async close(): Promise<void> {
     this.#isClosed = true;
     clearTimeout(this.#timer);

@@ -7,7 +7,7 @@ import type { NodeRow } from "./node-row.js";
 
 type NameOf = (id: string) => string | null;
 
-/** The meshes that have an authority. */
+/** Returns the admission rules of each mesh that has an authority. */
 export function rulesOf(node: MeshNode, files: AuthorityFiles | undefined): MeshRules[] {
   return meshesOf(node)
     .filter((mesh) => node.admission.charterOf(mesh) !== undefined || node.admission.modeOf(mesh) !== "open")

@@ -1,6 +1,6 @@
 /**
- * Nodes that are gone although they did not leave, and that nobody has stopped. The launcher knows the end of a process at once, the mesh within
- * seconds. The console's directory remembers deaths for a day.
+ * Finds nodes that are gone although they did not leave and were not stopped. The launcher notices the end of a process
+ * at once, and the mesh notices it within seconds. The console's directory remembers deaths for a day.
  */
 import type { MeshNode } from "@meshwork/node";
 import { failureOf } from "../ports/supervisor-client.js";
@@ -8,7 +8,7 @@ import { isEnded, isLive } from "../schemas/node-states.js";
 import type { LiveState } from "./live-state.js";
 import type { NodeRow } from "./node-row.js";
 
-/** Each death opens an alert. Many of them must not take the places of all other alerts. */
+/** The most deaths that are reported. Each death opens an alert, and these alerts must not crowd out all others. */
 const MAX_DEATHS = 64;
 
 /** A node that is gone although it did not leave. */
@@ -19,15 +19,16 @@ export interface DeathFacts {
   readonly forMs: number;
   /** True if other nodes declared the death. False if the node's record ran out in the console's directory. */
   readonly isDeclared: boolean;
-  /** How its process ended, or that it still runs. Absent if no launcher knows the process. */
+  /** Describes how the node's process ended, or says that it still runs. Absent if no launcher knows the process. */
   readonly process?: string;
-  /** Names of the nodes that say so. */
+  /** The names of the nodes that declared the death. */
   readonly by: readonly string[];
 }
 
-/** Newest first. */
+/** Returns the current deaths, newest first. */
 export function deathsOf(live: LiveState, node: MeshNode, nowMs: number): DeathFacts[] {
-  // A member that a full directory dropped is `expired` too, but it leaves no departure. It may well be alive.
+  // A member that was evicted from a full directory is `expired` too, but may be alive. It differs in having no
+  // departure entry.
   const departed = new Set(node.directory.departed().map(({ entry }) => entry.id));
   const isDead = ({ id, state, process, failedAtMs }: NodeRow) => {
     if (id === null || state === "left" || state === "starting" || process?.state === "stopped") return false;
@@ -57,5 +58,5 @@ function endOf(process: NonNullable<NodeRow["process"]>): string {
   return state === "frozen" ? "is frozen" : state === "queued" || state === "booting" ? "is starting" : "still runs";
 }
 
-/** The mesh may still list a node whose process has failed. */
+/** Whether the node is live and its process has not failed. The mesh may still list a node whose process has failed. */
 export const isWell = ({ state, failedAtMs }: NodeRow): boolean => isLive(state) && failedAtMs === undefined;

@@ -24,13 +24,13 @@ import { StatsWatch } from "./stats-watch.js";
 const SUPERVISOR_POLL_MS = 2_000;
 const OWN_STATS_MS = 1_000;
 /**
- * Minimum time between two reads of the directory that changes cause. Reading 1,000 entries takes milliseconds, and a mesh that fills brings hundreds
- * of changes at once. Requests for the state do not wait for it.
+ * The minimum time between two syncs that are triggered by directory changes. Reading 1,000 entries takes milliseconds,
+ * and a starting mesh causes hundreds of changes at once. API requests sync without this delay.
  */
 const CHANGE_SYNC_GAP_MS = 100;
 /**
- * Some changes cause no notification, e.g. refreshed records and departures that are no longer listed. An open page shows them at the latest after
- * this time.
+ * The longest time between two syncs while a page is open. Some changes cause no notification, e.g. refreshed records
+ * and departures that are no longer listed.
  */
 const QUIET_SYNC_GAP_MS = 1_000;
 
@@ -118,7 +118,7 @@ export class LiveState {
     if (this.#syncTimer !== undefined) this.sync();
   }
 
-  /** For the ticks of a stream, four a second. Syncs if a change is waiting or the last sync was a second ago. */
+  /** Syncs if a change is pending or the last sync is a second old. The stream calls this four times a second. */
   syncIfDue(): void {
     const isQuiet = this.#options.clock.nowMs() - this.#syncedAtMs < QUIET_SYNC_GAP_MS;
     if (!isQuiet || this.#syncTimer !== undefined) this.sync();
@@ -141,7 +141,7 @@ export class LiveState {
     return ids;
   }
 
-  /** Changes from before this console started. */
+  /** Applies the directory changes that happened before this console started. */
   replay(past: readonly PastChange[]): void {
     const { node, clock } = this.#options;
     const nowMs = clock.nowMs();
@@ -168,13 +168,13 @@ export class LiveState {
     else this.#syncTimer = setTimeout(() => this.sync(), waitMs).unref();
   }
 
-  /** A node has just returned its own directory. */
+  /** Records the views in a directory that another node has just returned. */
   receiveDirectory(observerId: string, lines: readonly RemoteDirectoryEntry[]): void {
     this.#syncPending();
     this.observers.receiveDirectory(observerId, lines);
   }
 
-  /** A span says how one node sees another. */
+  /** Records a span in which one node reports the state of another. */
   receivePeerSpan(span: IntakeSpan): void {
     this.#syncPending();
     this.observers.receivePeerSpan(span);
@@ -249,7 +249,10 @@ export class LiveState {
     return this.#processes;
   }
 
-  /** Counts as watching, and waits until every live node has sent figures, at most `timeoutMs`. Returns at once if a client was watching already. */
+  /**
+   * Marks the console as watched, and waits up to `timeoutMs` until every live node has sent stats. Returns at once if
+   * a client was watching already.
+   */
   async awaitStats(timeoutMs: number): Promise<void> {
     const was = this.attention.on;
     const fromMs = this.#options.clock.nowMs();

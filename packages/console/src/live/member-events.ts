@@ -68,7 +68,10 @@ export class MemberEvents {
     }
   }
 
-  /** Another node sees a member differently now. Its view of a death causes no event, because the console's own directory will report the death. */
+  /**
+   * Logs that another node has started or stopped suspecting a member. Deaths are skipped, because the console's own
+   * directory reports them.
+   */
   observed(observerId: string, memberId: string, state: "suspected" | "alive" | "dead"): void {
     const row = this.#rowOf(memberId);
     if (state === "dead" || row === undefined) return;
@@ -86,8 +89,8 @@ export class MemberEvents {
 
 const suspicion = (name: string, observer: string) => `${name} is suspected by ${observer}`;
 /**
- * The message claims no more than this. The member may have answered, or another path reaches it, or the observer itself had stalled or no longer
- * watches it.
+ * The message does not say why the suspicion ended, because the console cannot know. The member may have answered on
+ * some path, or the observer may have stalled or stopped watching it.
  */
 const refutation = (name: string, observer: string) => `${name} is no longer suspected by ${observer}`;
 

@@ -37,7 +37,7 @@ export interface NodeRow {
   entry: DirectoryEntry | undefined;
   stats: NodeStats | undefined;
   statsAtMs: number;
-  /** Over about a minute. */
+  /** The mean CPU use over about a minute. */
   cpuMeanCores?: number | undefined;
   /** When the node last sent a report or said how it sees another node. */
   heardAtMs: number;
@@ -47,7 +47,7 @@ export interface NodeRow {
   /** The supervisor no longer has the node's process. The mesh may not have noticed yet. */
   processGone: boolean;
   boot: BootTrace | undefined;
-  /** For the console's own node, which the supervisor does not list. */
+  /** The boot time of the console's own node, which the supervisor does not list. */
   ownBootMs?: number;
   version: number;
 }
@@ -56,7 +56,7 @@ export interface NodeRow {
 export interface ViewContext {
   readonly nowMs: number;
   readonly nameOf: (id: string) => string | null;
-  /** The console's own node. A row's suspicion is always the suspicion of this node. */
+  /** The id of the console's own node. If a row's state is `suspected`, it is always this node that suspects it. */
   readonly selfId: string;
   readonly watched: Watched;
   readonly pathTo: (id: string) => PathView | null;
@@ -69,8 +69,8 @@ export interface ViewContext {
 export type Watched = Pick<MeshNode, "mesh" | "observes">;
 
 /**
- * The state as the API shows it. No directory ever lists a node in a mesh that the console does not watch, so its process decides. The node then is
- * `alive` without being live.
+ * Returns the state that the API shows. The directory does not list nodes of meshes that the console does not watch, so
+ * their state follows from their process. Such a node has the state `alive`, but does not count as live.
  */
 export function shownStateOf({ state, mesh, process }: NodeRow, watched: Watched): NodeState {
   if (state !== "starting" || mesh === watched.mesh || watched.observes.includes(mesh)) return state;
@@ -190,7 +190,7 @@ export function viewOf(row: NodeRow, context: ViewContext): NodeView {
   };
 }
 
-/** `own`: sizes of the console's own collections. */
+/** `own` holds the sizes of the console's own collections. */
 export function runtimeOf(row: NodeRow, nowMs: number, own: Readonly<Record<string, number>> = {}): RuntimeView {
   const { key, name, mesh, type, state, stats, statsAtMs } = row;
   const ours = Object.entries(own).map(([collection, size]) => [`console.${collection}`, size] as const);

@@ -1,10 +1,11 @@
 /**
- * How other nodes see a member, according to the spans that they export or the directories that they return. These views are shown beside the
- * console's own. They never change a member's state or a count.
+ * How other nodes see a member, according to the spans that they export or the directories that they return. These
+ * views are shown beside the console's own view. They never change a member's state or a count.
  *
- * Owner: LiveState. There is one entry per member and observer. It leaves when the observer changes its view or falls silent, or when the member is
- * no longer listed. An entry that agrees with the console leaves after a minute.
- * Above `MAX_OBSERVERS` per member an agreeing entry leaves first, then the oldest one. Above `MAX_MEMBERS` further members are ignored.
+ * Owner: LiveState. There is one entry per member and observer. It is removed when the observer changes its view or
+ * falls silent, or when the member is no longer listed. An entry that agrees with the console is removed after a
+ * minute. Above `MAX_OBSERVERS` per member, an agreeing entry is evicted, or else the oldest entry. Above
+ * `MAX_MEMBERS`, further members are ignored.
  */
 import type { NodeState } from "../schemas/api-types.js";
 import { isDeparted } from "../schemas/node-states.js";
@@ -31,7 +32,7 @@ export interface NodeLookup {
 
 export class Observations {
   readonly #nodes: NodeLookup;
-  /** By member, then by observer, in order of arrival. */
+  /** The observations by member and then by observer, in order of arrival. */
   readonly #byMember = new Map<string, Map<string, Observation>>();
 
   constructor(known: NodeLookup) {
@@ -44,7 +45,7 @@ export class Observations {
     return size;
   }
 
-  /** In order of arrival. */
+  /** Returns the observations of a member, in order of arrival. */
   of(memberId: string): readonly Observation[] {
     return [...(this.#byMember.get(memberId)?.values() ?? [])];
   }
@@ -112,7 +113,8 @@ export class Observations {
   }
 
   /**
-   * Whether a view agrees with the console's. A suspicion of the console does not count here: it passes, and observers that share it may keep theirs.
+   * Whether a view agrees with the console's view. No view agrees while the console suspects the member, because an
+   * observer's suspicion may outlast the console's and must not be dropped.
    */
   #agreesWithConsole(memberId: string, state: string): boolean {
     const own = this.#nodes.stateOf(memberId);

@@ -16,10 +16,13 @@ import type { NodeRow } from "./node-row.js";
 import type { NodeTable } from "./node-table.js";
 import { type Observation, Observations } from "./observations.js";
 
-/** Reports come once a minute. A node may miss two of them. */
+/** An observer's views expire after this much silence. Reports come once a minute, so two reports are then missing. */
 const SILENT_MS = 150_000;
 const ASK_AGAIN_MS = 30_000;
-/** An answer is a whole directory: 250 kB from a mesh of a thousand nodes. */
+/**
+ * The minimum time between two queries. Each answer is a whole directory, which is 250 kB in a mesh of a thousand
+ * nodes.
+ */
 const ASK_GAP_MS = 5_000;
 const ASK_TIMEOUT_MS = 1_500;
 
@@ -29,7 +32,7 @@ export class ObserverViews {
   readonly #nodes: NodeTable;
   readonly #events: MemberEvents;
   readonly #observations: Observations;
-  /** When each node was last asked. Nodes that no longer disagree leave. */
+  /** When each node was last asked. An entry is removed when its node no longer disagrees. */
   readonly #askedMs = new Map<string, number>();
   #lastAskedMs = Number.NEGATIVE_INFINITY;
   #isAsking = false;
@@ -58,11 +61,11 @@ export class ObserverViews {
     if (!begins && change.kind !== "left") return;
     const { id } = change.entry;
     this.#observations.forgetMember(id);
-    // These views come from the node's previous life, or from the other side of a split that is over.
+    // Drop the node's own views, because they date from before its restart or from a network split that is over.
     this.#touch(this.#observations.withdraw(id));
   }
 
-  /** A node has just returned its own directory, which replaces all its views. */
+  /** Replaces all views of a node with the directory that it has just returned. */
   receiveDirectory(observerId: string, lines: readonly RemoteDirectoryEntry[]): void {
     const nowMs = this.#clock.nowMs();
     const listed = new Set(lines.map(({ id }) => id));
@@ -70,7 +73,7 @@ export class ObserverViews {
     for (const { id, state, stateAgeMs } of lines) this.#store(observerId, id, state, nowMs - (stateAgeMs ?? 0), nowMs);
   }
 
-  /** A node's span says that it suspects another node, considers it dead, or no longer does so. */
+  /** Records a span in which a node reports another node as suspected, dead or alive again. */
   receivePeerSpan(span: IntakeSpan): void {
     const state = STATE_BY_SPAN.get(span.name);
     const [observerId, memberId] = [nodeIdOf(span), peerIdOf(span)];
@@ -78,11 +81,14 @@ export class ObserverViews {
     const nowMs = this.#clock.nowMs();
     const before = this.#observations.of(memberId).find((view) => view.observerId === observerId)?.state;
     const isNews = this.#store(observerId, memberId, state, nowMs, nowMs);
-    // The console's own directory reports members that are back from the dead.
+    // Log no event when a dead member returns, because the console's own directory reports that.
     if (isNews && (state !== "alive" || before === "suspected")) this.#events.observed(observerId, memberId, state);
   }
 
-  /** A node sent its report. `suspected` is the number of members that it suspects, if it says so. */
+  /**
+   * Records that a node has sent its report. `suspected` is the number of members that it suspects, if the report has
+   * it.
+   */
   receiveReport(id: string, suspected: number | undefined): void {
     const row = this.#nodes.get(id);
     if (row === undefined) return;
@@ -142,7 +148,10 @@ function isStillHeard(row: NodeRow | undefined, nowMs: number): boolean {
   return row !== undefined && !hasEnded(row) && nowMs - row.heardAtMs <= SILENT_MS;
 }
 
-/** True if the node itself or the supervisor said so. A death that other nodes declared does not count. */
+/**
+ * Whether the node has ended, according to the node itself or the supervisor. A death that other nodes declared does
+ * not count.
+ */
 function hasEnded({ state, process, processGone }: NodeRow): boolean {
   return processGone || isEnded(process?.state) || state === "left" || state === "exited" || state === "starting";
 }

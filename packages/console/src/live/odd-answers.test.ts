@@ -1,4 +1,7 @@
-/** What one member sends changes nothing that others see, and no text of its choice gets into alerts. */
+/**
+ * Malformed answers of one member do not affect what the console shows of other members, and cannot inject text into
+ * alerts.
+ */
 import { afterEach, beforeEach, expect, test } from "vitest";
 import { entryOf, statsOf } from "../../test/fake-node.js";
 import { callOf, type Harness, openStream, startHarness } from "../../test/harness.js";

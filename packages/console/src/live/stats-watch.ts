@@ -25,7 +25,8 @@ export class StatsWatch {
 
   /** Watches exactly these nodes. A new interval applies to new subscriptions. Existing ones are restarted only if it has doubled or halved. */
   sync(ids: ReadonlySet<string>): void {
-    // 1 s for up to 50 nodes, then longer. At most 50 messages a second reach the console.
+    // The interval is 1 s for up to 50 nodes. It grows to at most 10 s, to keep the stats at about 50 messages a
+    // second.
     const intervalMs = Math.min(10_000, Math.max(1_000, Math.ceil(ids.size / 50) * 1_000));
     if (intervalMs >= this.intervalMs * 2 || intervalMs * 2 <= this.intervalMs) this.close();
     if (this.#watchers.size === 0) this.intervalMs = intervalMs;
@@ -57,7 +58,8 @@ export class StatsWatch {
           this.#onStats(id, stats);
         }
       } catch {
-        // The node left, froze or refused. The page shows how old its stats are, which is all that can be said.
+        // The node left, froze or refused. No error is reported, because the page already shows the age of the node's
+        // stats.
       }
       if (!signal.aborted) {
         const ms = RETRY_MS[Math.min(attempt, RETRY_MS.length - 1)];

@@ -18,17 +18,17 @@ import type { LiveState } from "./live-state.js";
 
 const OFTEN_MS = 60_000;
 const WATCHED_MS = 15_000;
-/** Requests for the summary share a question for this long, and wait no longer for its answer. */
+/** Requests for the cluster summary reuse a query for this long, and wait at most this long for its answer. */
 const FRESH_MS = 1_000;
 const RARELY_MS = 600_000;
-/** An answer counts for this long after the next one was due. */
+/** An answer stays valid for this long after the next answer was due. */
 const OVERDUE_MS = 90_000;
-/** A keeper that has never answered is unchecked this long after the first question. */
+/** A keeper that has never answered counts as unchecked once this time has passed since the first query. */
 const FIRST_ANSWER_MS = FRESH_MS;
 /** A node that has not answered is asked again after this time. */
 const AGAIN_MS = 15_000;
 const MAX_ASKING = 16;
-/** A keeper on a slow uplink may need this long. */
+/** The timeout of a query. A keeper on a slow uplink may need this long. */
 const TIMEOUT_MS = 10_000;
 
 export interface CheckedNode {
@@ -65,7 +65,8 @@ const intervalMsOf = (check: Check): number => (isOften(check) ? OFTEN_MS : RARE
 
 function dueAtMsOf(check: Check, isWatched: boolean): number {
   const { askedAtMs, answer, firstSeenAtMs } = check;
-  // A command that ends at once should not make every member of a large mesh answer.
+  // Delay the first query unless a page is open, so that a short-lived command does not query every member of a large
+  // mesh.
   if (!isOften(check)) return Math.max(askedAtMs + RARELY_MS, firstSeenAtMs + (isWatched ? 0 : OFTEN_MS));
   const oftenMs = isWatched ? WATCHED_MS : OFTEN_MS;
   return askedAtMs + (answer !== undefined && answer.atMs >= askedAtMs ? oftenMs : AGAIN_MS);
@@ -112,7 +113,7 @@ export class TopicChecks {
     if (topics !== undefined) this.take(check.node.id, topics);
   }
 
-  /** Also takes the answers that a page has asked for, so that the alerts agree with what the page shows. */
+  /** Stores a node's answer. Answers to a page's queries are stored too, so that the alerts agree with the page. */
   take(id: string, topics: readonly TopicFigures[]): void {
     const check = this.#checks.get(id);
     if (check === undefined) return;

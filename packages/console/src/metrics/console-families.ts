@@ -29,7 +29,10 @@ export function writeConsole(out: Exposition, model: ConsoleModel, counts: Conso
   writeProcess(out);
 }
 
-/** Alerts of one rule for several operations have the same labels, so they are counted. */
+/**
+ * Writes the number of unresolved alerts per set of labels. Alerts of one rule about different operations have the same
+ * labels.
+ */
 function writeAlerts(out: Exposition, model: ConsoleModel): void {
   const counts = new Map<string, { readonly labels: Labels; count: number }>();
   for (const { code, title, severity, node, mesh, state } of model.alerts.views()) {
@@ -83,7 +86,7 @@ function writeSupervised(out: Exposition, model: ConsoleModel): void {
   out.add("meshwork_console_supervised_age_seconds", {}, ageMs / 1_000);
 }
 
-/** All but the first have the names that Prometheus's own client libraries use. */
+/** Writes the metrics of the process. All except the first are named as in Prometheus's own client libraries. */
 function writeProcess(out: Exposition): void {
   const { active } = performance.eventLoopUtilization();
   out.add("meshwork_console_event_loop_active_seconds_total", {}, active / 1_000);

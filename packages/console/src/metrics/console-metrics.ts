@@ -30,7 +30,10 @@ export interface ConsoleMetricsOptions {
 const DEFAULT_MAX_NODES = 250;
 /** Departed nodes keep their series for as long as the console keeps reports of nodes that are not live. */
 const GONE_SHOWN_MS = 600_000;
-/** Mesh, type and state come from records, and a hostile mesh may have many types. */
+/**
+ * The most series of node counts, after which further types count as "other". Nodes choose their own types, so a
+ * hostile mesh could create any number.
+ */
 const MAX_NODE_COUNTS = 500;
 
 export class ConsoleMetrics {
@@ -61,7 +64,7 @@ export class ConsoleMetrics {
     return refusedPoints;
   }
 
-  /** By the node's id. */
+  /** The newest report of each node, by node id. */
   get reports(): ReadonlyMap<string, AgedReport> {
     return this.#reports.byId;
   }
@@ -84,7 +87,10 @@ export class ConsoleMetrics {
     return out.toString();
   }
 
-  /** Live nodes first, in the order in which they became known. Then nodes that departed recently or report without being members. */
+  /**
+   * Returns the live nodes in the order in which they became known, followed by nodes that departed recently or report
+   * without being members.
+   */
   #nodes(): KnownNode[] {
     const { model } = this.#options;
     const nowMs = model.clock.nowMs();
@@ -144,7 +150,9 @@ export class ConsoleMetrics {
     this.#reports.totals.write(out);
   }
 
-  /** Nodes that have series keep them when others join. */
+  /**
+   * Writes the series of the first `maxNodes` nodes. A node that already has series keeps them when other nodes join.
+   */
   #writeNodes(out: Exposition, nodes: readonly KnownNode[]): void {
     const names = new Set<string>();
     for (const node of nodes.slice(0, this.#options.maxNodes ?? DEFAULT_MAX_NODES)) {
@@ -182,7 +190,7 @@ function knownOf(row: NodeRow, id: string, live: boolean, report: AgedReport | u
   };
 }
 
-/** For a node that reports although the directory does not list it. */
+/** Describes a node that sends reports although the directory does not list it. */
 function reportingOnly({ report, atMs }: AgedReport, nowMs: number): KnownNode {
   const { id, mesh, type } = report;
   const aged = { value: report, ageMs: since(nowMs, atMs) };
@@ -190,8 +198,8 @@ function reportingOnly({ report, atMs }: AgedReport, nowMs: number): KnownNode {
 }
 
 /**
- * The node's name. If two ids share their first six digits, the second name contains more of them. Two series with the same labels would break the
- * whole scrape.
+ * Returns the node's name, with more digits of its id if the name is already taken. Two series with the same labels
+ * would break the whole scrape.
  */
 function uniqueName({ id, mesh, type }: KnownNode, taken: ReadonlySet<string>): string {
   for (const digits of [6, 12, 24]) {
@@ -203,11 +211,14 @@ function uniqueName({ id, mesh, type }: KnownNode, taken: ReadonlySet<string>): 
 
 const since = (nowMs: number, thenMs: number) => Math.max(0, nowMs - thenMs);
 
-/** Three times the interval at which nodes report by default. */
+/** A node counts as reporting if its last report is at most this old, which is three default intervals. */
 const REPORTING_MS = 180_000;
 
 const MAX_MESHES = 64;
-/** Every mesh counts each kind from 0. Prometheus then sees the first death as growth and not as a new series. */
+/**
+ * The kinds of directory changes. Their counters start at 0, so that Prometheus sees the first death as an increase and
+ * not as a new series.
+ */
 const KINDS = ["joined", "updated", "left", "dead", "expired", "suspected", "refuted"] as const;
 
 /**

@@ -6,7 +6,10 @@ import { METRIC_FAMILIES, type MetricFamily, type MetricName } from "./catalogue
 
 export type Labels = Readonly<Record<string, string>>;
 
-/** Cumulative in time, but not over the buckets: one count per bound, and one above the last bound. */
+/**
+ * A histogram with one count per bound, and one count above the last bound. Counts accumulate over time, but a bucket
+ * does not include the lower buckets.
+ */
 export interface HistogramValue {
   readonly bounds: readonly number[];
   readonly bucketCounts: readonly number[];

@@ -5,7 +5,7 @@
 import type { Exposition } from "./exposition.js";
 
 const METHODS = new Set(["GET", "HEAD", "POST", "PUT", "PATCH", "DELETE", "OPTIONS"]);
-/** More than the API's routes, methods and statuses can give. */
+/** The most series that are counted. The API's routes, methods and statuses stay below this limit. */
 const MAX_SERIES = 1_000;
 const STREAM = "/api/stream";
 
@@ -16,7 +16,7 @@ export class HttpRequests {
   readonly #durations = new Map<string, { count: number; sum: number }>();
   #refusedConnections = 0;
 
-  /** `routes`: paths with `{parameters}`. */
+  /** `routes` are paths with `{parameters}`. */
   constructor(routes: readonly string[]) {
     const patterns: string[][] = [];
     for (const route of routes) {

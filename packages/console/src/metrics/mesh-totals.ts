@@ -10,7 +10,7 @@ import type { Exposition, HistogramValue, Labels } from "./exposition.js";
 import { added, type NodeReport, sameBounds } from "./report.js";
 
 const MAX_MESHES = 64;
-/** Of one mesh. The names of kinds and outcomes come from nodes. */
+/** The most series per mesh. A limit is needed because nodes choose the names of kinds and outcomes. */
 const MAX_SERIES = 512;
 
 type Total = number | HistogramValue;
@@ -22,7 +22,7 @@ interface Series {
 }
 
 export class MeshTotals {
-  /** By mesh, and then by metric and labels. */
+  /** The series by mesh, and then by metric and labels. */
   readonly #byMesh = new Map<string, Map<string, Series>>();
 
   get size(): number {
@@ -77,7 +77,7 @@ function growthOf(now: Total, then: Total | undefined): Total {
   return added(now, { bounds: then.bounds, bucketCounts, sum: -then.sum, count: -then.count });
 }
 
-/** Nodes of other versions may use other bounds than the mesh's total. Their figures are left out. */
+/** Adds `growth` to `total`. Ignores a histogram with different bounds, which a node of another version may send. */
 function plus(total: Total, growth: Total): Total {
   if (typeof total === "number" || typeof growth === "number") return Number(total) + Number(growth);
   return sameBounds(total, growth) ? added(total, growth) : total;

@@ -47,7 +47,7 @@ function selectorsOf(query: string): { readonly name: string; readonly labels: r
     .filter(({ name }) => !labelsOfAll().has(name));
 }
 
-/** Label names also appear in queries as plain words, which are no metrics. */
+/** Returns all label names. They also appear in queries as plain words, and must not be mistaken for metrics. */
 function labelsOfAll(): ReadonlySet<string> {
   const names = new Set<string>();
   for (const { samples } of families.values())

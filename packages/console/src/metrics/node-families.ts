@@ -1,8 +1,10 @@
 /**
- * Writes the families with a `node` label. Each figure comes from the newest source that has it. A scrape asks for none of them:
+ * Writes the families with a `node` label. A scrape queries no node. Each figure comes from the newest of these sources
+ * that has it:
  * - the node's record, which every node renews at its refresh interval
- * - its report, once a minute if this console is its collector
- * - its stats, only while a client watches the console
+ * - its report, which arrives once a minute if this console is its collector
+ * - its stats, which arrive only while a client watches the console
+ *
  * The ages of the three sources have families of their own.
  */
 import type { DirectoryEntry, NodeStats } from "@meshwork/node";
@@ -144,7 +146,7 @@ function droppedOf({ report, stats }: KnownNode): number | undefined {
   return newest([report?.ageMs, report?.value.droppedSpans], [stats?.ageMs, stats?.value.telemetryDropped]);
 }
 
-/** The newest figures that exist for the node. Those of older versions lack them. */
+/** Returns the node's newest figures for queue overflows and disk space. Nodes of older versions do not report them. */
 function limitsOf({ report, stats }: KnownNode): Pick<NodeStats, "overflows" | "disk"> {
   const fromStats = stats !== undefined && (report === undefined || stats.ageMs < report.ageMs) ? stats.value : {};
   if (report === undefined) return fromStats;

@@ -1,16 +1,19 @@
 /**
- * The newest report of each node, with its age. Owner: ConsoleMetrics. A report leaves when its node sends a newer one, or after ten minutes if the
- * node is not live. Above `MAX_REPORTS` the oldest leave first.
+ * The newest report of each node, with its age. Owner: ConsoleMetrics. A report is replaced by its node's next report,
+ * or removed after ten minutes if the node is not live. Above `MAX_REPORTS`, the oldest reports are dropped.
  */
 import { dropOldest } from "@meshwork/protocol";
 import type { IntakePoint } from "@meshwork/telemetry/intake";
 import { MeshTotals } from "./mesh-totals.js";
 import { type NodeReport, reportsOf } from "./report.js";
 
-/** About 5 kB each. */
+/** The most reports that are stored. Each takes about 5 kB. */
 const MAX_REPORTS = 2_048;
 const KEPT_MS = 600_000;
-/** A report that is older than the last one came late. If only such reports come for this long, the node has set its clock back. */
+/**
+ * How long reports that are older than the stored report are ignored as late. After this time, the console assumes that
+ * the node has set its clock back.
+ */
 const LATE_MS = 90_000;
 
 export interface AgedReport {
@@ -22,7 +25,7 @@ export class NodeReports {
   readonly totals = new MeshTotals();
   readonly counts = { taken: 0, refused: 0 };
   readonly #byId = new Map<string, AgedReport>();
-  /** By the node's id, in order of arrival, oldest first. */
+  /** The reports by node id, in order of arrival. */
   readonly byId: ReadonlyMap<string, AgedReport> = this.#byId;
 
   /** Stores the reports in these points and returns them, with the number of points that belong to no node. */
@@ -43,7 +46,9 @@ export class NodeReports {
     return { reports, refusedPoints };
   }
 
-  /** A report that waited for its way over the mesh may arrive after a newer one. */
+  /**
+   * Whether a report is older than the stored one. A report that was delayed in the mesh may arrive after a newer one.
+   */
   #isLate({ id, startedAtMs, madeAtMs }: NodeReport, nowMs: number): boolean {
     const last = this.#byId.get(id);
     if (last === undefined || nowMs - last.atMs >= LATE_MS) return false;

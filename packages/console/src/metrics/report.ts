@@ -23,13 +23,13 @@ interface NodeFigures {
   memoryBudgetBytes?: number;
   activePeers?: number;
   connections?: number;
-  /** Of these, the ones that others have replaced, and that stay open for their last streams. */
+  /** How many of the connections have been replaced, and stay open only for their last streams. */
   replacedConnections?: number;
-  /** Nodes to which there is a connection. */
+  /** The number of connected nodes. */
   peers?: number;
   /** How many members the node suspects, over all its meshes. */
   suspected?: number;
-  /** The 99th percentile since the report before. */
+  /** The 99th percentile of the event loop's delay since the previous report. */
   loopDelaySeconds?: number;
   exportedSpans?: number;
   droppedSpans?: number;
@@ -49,30 +49,30 @@ export interface NodeReport extends NodeFigures {
   readonly id: string;
   readonly mesh: string;
   readonly type: string;
-  /** When the node's counters started, by its own clock. Another value means another process. */
+  /** When the node's counters started, by its own clock. The value changes when the node restarts. */
   startedAtMs: number;
   /** When the node made the report, by its own clock. */
   madeAtMs: number;
-  /** Why the event loop was late, as `eventLoopLateBecause`. */
+  /** Why the event loop was late. The values are those of `eventLoopLateBecause` in the stats. */
   loopReason?: string | undefined;
   peerRtt?: HistogramValue;
   readonly frames: Map<string, FrameTotals>;
-  /** By direction. */
+  /** Opened connections, by direction. */
   readonly opened: Map<string, number>;
-  /** By reason. */
+  /** Closed connections, by reason. */
   readonly closed: Map<string, number>;
   /** Messages that met a full queue, by queue. */
   readonly overflows: Map<string, number>;
   /** Connected peers by kind of path. */
   readonly paths: Map<string, number>;
-  /** By outcome. */
+  /** The durations of requests, by outcome. */
   readonly requests: Map<string, HistogramValue>;
   readonly directory: { readonly mesh: string; readonly state: string; readonly entries: number }[];
   /** Kept topics on the node's disk, by name. */
   readonly topics: Map<string, TopicReport>;
 }
 
-/** Distinct values of one label in one report. Nodes of this version have at most 15. */
+/** The most distinct values that one label may have in a report. Nodes of this version send at most 15. */
 const MAX_LABEL_VALUES = 32;
 const MAX_LABEL_CHARS = 64;
 const MAX_BUCKETS = 64;
@@ -137,7 +137,7 @@ function take(report: NodeReport, point: IntakePoint): void {
 /** OTLP's value for cumulative counters. */
 const CUMULATIVE = 2;
 
-/** Collections of which the report has the size under the same name. */
+/** The collections whose size is stored in the report's field of the same name. */
 const COLLECTIONS = [
   "connections",
   "replacedConnections",
@@ -149,7 +149,10 @@ const COLLECTIONS = [
 
 type Taker = (report: NodeReport, value: number, point: IntakePoint) => void;
 
-/** By the metric's name. Names come from outside, and an object would also find `constructor`. */
+/**
+ * The functions that store a point in a report, by metric name. This is a Map because names are untrusted, and a plain
+ * object would also match `constructor`.
+ */
 const TAKERS: ReadonlyMap<string, Taker> = new Map<string, Taker>(
   Object.entries({
     [METRIC.framesSent.name]: frames("sent"),
@@ -250,7 +253,7 @@ function changeTopic(report: NodeReport, point: IntakePoint, change: (topic: Top
   report.topics.set(name, { ...known, ...change(known) });
 }
 
-/** For counters with labels that the report does not keep. */
+/** Returns a function that sums a counter's points over all their labels. */
 function add(figure: keyof NodeFigures): Taker {
   return (report, value) => {
     report[figure] = (report[figure] ?? 0) + value;

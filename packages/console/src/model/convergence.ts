@@ -14,7 +14,10 @@ type Member = Pick<MeshNode, "id" | "mesh" | "type" | "name">;
 /** Only the console observes other meshes. */
 const listerOf = ({ mesh, type }: Member): Lister => ({ mesh, observes: type === "console" ? "all" : [] });
 
-/** `expected`: live nodes over all meshes, including the console that asks. `timeoutMs`: for each node's answer. */
+/**
+ * `expected` is the number of live nodes in all meshes, including this console. `timeoutMs` applies to each node's
+ * answer.
+ */
 export async function checkConvergence(node: MeshNode, expected?: number, timeoutMs = 3_000): Promise<Convergence> {
   const startedMs = performance.now();
   const { id, name, mesh, type } = node;

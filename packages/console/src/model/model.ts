@@ -58,7 +58,7 @@ export interface ModelOptions {
   readonly node: MeshNode;
   /** If absent, the console knows no processes, and endpoints that need them answer MESH_E_NO_LAUNCHER. */
   readonly supervisor?: SupervisorClient | undefined;
-  /** What the supervisor's nodes get if a request contains no budget. The page shows it. */
+  /** The budgets that the supervisor gives a node if the spawn request names none. The page shows them. */
   readonly defaultBudgets?: DefaultBudgets | undefined;
   /** If absent, `/api/demo` answers MESH_E_NO_DEMO. */
   readonly demo?: DemoSwitch | undefined;
@@ -72,7 +72,7 @@ export interface ModelOptions {
   readonly repairs?: Repairs | undefined;
   /** Address (http or https) of a Jaeger that gets the same traces. The dashboard links to it. */
   readonly jaegerUrl?: string | undefined;
-  /** Gets each alert when it is raised and when it is resolved. The URL is a secret. */
+  /** The webhook that receives each alert when it is raised and when it is resolved. Its URL is a secret. */
   readonly alertWebhook?: AlertWebhookOptions | undefined;
   /** Refuses every request that changes something (MESH_E_READ_ONLY). The telemetry intake stays open. Default false. */
   readonly readOnly?: boolean | undefined;
@@ -83,7 +83,7 @@ export interface ModelOptions {
   readonly keep?: number | undefined;
   /** Changes of the node's directory before this console started, oldest first. They become events. */
   readonly past?: readonly PastChange[] | undefined;
-  /** What the last run has seen. The owner closes it. */
+  /** The journal, which holds what the console's previous run saw. The caller must close it. */
   readonly journal?: ConsoleJournal | undefined;
 }
 
@@ -114,7 +114,10 @@ export class ConsoleModel {
   /** Set by the stream hub. */
   onEvent: () => void = () => {};
   readonly #leaveChaos: (() => void) | undefined;
-  /** The spans of earlier runs are back. Their events were reported then. */
+  /**
+   * True once the spans of earlier runs are restored. Restored spans cause no events, because those runs already
+   * reported them.
+   */
   #isRestored = false;
   #clusterText = "";
   #clusterVersion = 0;
@@ -139,7 +142,7 @@ export class ConsoleModel {
     this.alerts = new AlertTracker(this.versions, clock, (event) => this.events.add(event));
     this.webhook = options.alertWebhook && new AlertWebhook(options.alertWebhook);
     this.alerts.onNotice = (text, alert) => {
-      // A webhook that fails cannot say so.
+      // M018 says that the webhook fails, so it is not sent to the webhook.
       if (alert.code !== "M018") this.webhook?.send(text, alert);
     };
     const pastRosters = this.#restoreHistory(journal);
@@ -149,7 +152,7 @@ export class ConsoleModel {
       nowMs: clock.nowMs,
       onMessage: (arrived, partner, agoMs) => {
         this.messages.add(arrived, clock.nowMs() - agoMs, clock.wallMs() - agoMs);
-        // Rates are about the last minute.
+        // Leave restored spans out of the service graph, whose rates cover only the last minute.
         if (agoMs === 0) this.services.add(arrived, partner, clock.nowMs(), clock.wallMs());
       },
       onArrived: (spans) => journal?.append("spans", spans),
@@ -162,7 +165,7 @@ export class ConsoleModel {
     this.live.replay(options.past ?? []);
     this.topicChecks = topicChecksOf(node, this.live, clock);
     this.rosters = new Rosters(node, this.live, clock);
-    // A launcher starts its meshes anew, perhaps without a roster.
+    // Ignore earlier rosters under a launcher, because it starts its meshes anew, perhaps without a roster.
     if (supervisor === undefined) for (const [mesh, agoMs] of pastRosters) this.rosters.remember(mesh, agoMs);
     this.rosters.onExists = (mesh) => journal?.append("roster", mesh);
     this.live.table.restoreDeaths(this.alerts.deaths());
@@ -173,7 +176,10 @@ export class ConsoleModel {
     this.#isRestored = true;
   }
 
-  /** Goes on where the last run has ended, before anything new happens. Returns how long ago each mesh had a roster. */
+  /**
+   * Restores the history of the previous run, and must be called before anything new is recorded. Returns how long ago
+   * each mesh had a roster.
+   */
   #restoreHistory(journal: ConsoleJournal | undefined): Map<string, number> {
     const wallMs = this.clock.wallMs();
     const rosters = new Map<string, number>();
@@ -286,7 +292,7 @@ export class ConsoleModel {
     };
   }
 
-  /** Consoles do not count: without other nodes, they have nothing to show. */
+  /** Returns the health of the cluster. Consoles are not counted, so a mesh of consoles alone counts as empty. */
   health(): ClusterHealth {
     const nowMs = this.clock.nowMs();
     const reached = [...this.live.rows()].filter(isWell);
@@ -331,7 +337,7 @@ export class ConsoleModel {
 
   /** What a new client of the stream gets first. */
   snapshot(part: StreamPart): Snapshot | EventSnapshot | RuntimeSnapshot {
-    // Before the rows, because it applies changes that wait.
+    // Build the summary before the rows, because building it applies pending changes.
     const cluster = part === "all" && { cluster: this.versionedCluster().cluster };
     const services = part === "all" && { services: this.services.view(this.clock.nowMs()) };
     const rows = this.#rows(part, 0) as Snapshot;
@@ -420,7 +426,8 @@ export class ConsoleModel {
   close(): void {
     this.webhook?.close();
     this.tables.close();
-    // A console without a launcher leaves its meshes running.
+    // A launcher's nodes stop together with its console, so resolve their death alerts. Without a launcher, the meshes
+    // keep running.
     if (this.options.supervisor !== undefined) this.alerts.endDeaths();
     this.#leaveChaos?.();
     this.rosters.close();

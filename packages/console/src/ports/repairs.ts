@@ -1,4 +1,7 @@
-/** What the console needs to repair things. Each repair is that of a command, with the rights of the console's node. */
+/**
+ * The repair functions that the console needs. Each does the same as a `mesh` command, with the rights of the console's
+ * node.
+ */
 import type { MeshNode, TopicEvent } from "@meshwork/node";
 import type { NewClient, NodeClients } from "../schemas/api-types.js";
 
@@ -22,18 +25,20 @@ export interface RetainedMessage {
 
 export type Table = Awaited<ReturnType<MeshNode["table"]>>;
 
-/** A table's values as JSON texts, in which large numbers stay exact. */
+/** A table's values as JSON strings, in which large numbers stay exact. */
 export interface TableTexts {
   get(key: string): string | undefined;
   entries(): Iterable<[key: string, text: string]>;
-  /** Undefined deletes the key. */
+  /** Sets a key, or deletes it if `text` is undefined. */
   set(key: string, text: string | undefined, options: { copies: number; timeoutMs: number }): Promise<void>;
 }
 
 export interface Repairs {
   /** Calls `onEvent` with each failed event that was neither retried nor discarded, the oldest first. */
   forEachFailed(group: GroupRef, onEvent: (event: TopicEvent) => void): Promise<void>;
-  /** Resolves with the number of events. Without `event`, it takes all failed events. */
+  /**
+   * Retries or discards one failed event, or all of them if `event` is undefined. Resolves with the number of events.
+   */
   settle(action: "retry" | "discard", group: GroupRef, event: string | undefined): Promise<number>;
   /** Resolves with the number of programs that take part now, or with undefined if there is no such group or reader. */
   programsOf(group: GroupRef, kind: "group" | "reader"): Promise<number | undefined>;
@@ -42,7 +47,10 @@ export interface Repairs {
   retained(topic: TopicRef): Promise<readonly RetainedMessage[]>;
   /** Resolves with false if the MQTT topic has no retained message. */
   deleteRetained(topic: TopicRef, name: string): Promise<boolean>;
-  /** The clients are those of the console's own node, because only a node itself can change its file of clients. */
+  /**
+   * Lists the clients of the console's own node. Other nodes are not covered, because only a node itself can change its
+   * client file.
+   */
   clients(): Promise<NodeClients>;
   /** Resolves with the token. */
   addClient(client: NewClient): Promise<string>;

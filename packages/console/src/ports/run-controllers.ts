@@ -6,11 +6,11 @@ import type { z } from "@hono/zod-openapi";
 import type * as chaos from "../schemas/chaos-schemas.js";
 import type * as tests from "../schemas/test-schemas.js";
 
-/** Runs one thing at a time. */
+/** Controls runs, of which only one can be active at a time. */
 interface RunController<Run> {
-  /** Grows whenever a run changes, apart from its ages. */
+  /** Returns a counter that grows whenever a run changes. Growing ages do not count as changes. */
   changes(): number;
-  /** Newest first. */
+  /** Returns the runs, newest first. */
   runs(): readonly Run[];
   run(id: number): Run | undefined;
   /** Resolves when the run is over, and its active fault is undone. Undefined if there is no such run. */
@@ -30,7 +30,7 @@ export interface ChaosRequest {
   readonly specs: readonly {
     readonly action: string;
     readonly selector?: string;
-    /** Milliseconds. */
+    /** The duration in milliseconds. */
     readonly duration: number;
     readonly schedule?: { readonly every: number; readonly rounds: number };
   }[];
@@ -40,7 +40,7 @@ export interface ChaosRequest {
 
 export interface ReportedEvent {
   readonly severity: "info" | "warn" | "error";
-  /** `chaos.…` */
+  /** The kind of event, which begins with `chaos.`. */
   readonly kind: string;
   readonly node: string | null;
   readonly mesh: string | null;
@@ -53,7 +53,7 @@ export interface ChaosController extends RunController<ReportedRun> {
   faults(): Promise<readonly z.infer<typeof chaos.ChaosFault>[]>;
   /** Whether the cluster has a node that matches and that a fault could hit. */
   hasTarget(wanted: string): Promise<boolean>;
-  /** Undefined if another run is not over. Throws MESH_E_NO_SUCH_FAULT, MESH_E_BAD_OPTION. */
+  /** Starts a run, or returns undefined if another run is active. Throws MESH_E_NO_SUCH_FAULT, MESH_E_BAD_OPTION. */
   start(order: ChaosRequest): ReportedRun | undefined;
   /** Undefined if there is no such run. */
   revertNow(id: number): ReportedRun | undefined;
@@ -62,7 +62,7 @@ export interface ChaosController extends RunController<ReportedRun> {
 
 export interface TestController extends RunController<z.infer<typeof tests.TestRun>> {
   tests(): readonly z.infer<typeof tests.TestCard>[];
-  /** The first name that no test has. */
+  /** Returns the first of `names` that is not the name of a test. */
   stranger(names: readonly string[]): string | undefined;
   /** Runs all tests if `names` is empty. Undefined if another run is not over. */
   start(names: readonly string[], seed?: number): z.infer<typeof tests.TestRun> | undefined;

@@ -17,7 +17,7 @@ export interface SpawnOutcome {
   readonly failed: readonly { readonly code: string; readonly message: string; readonly hint: string }[];
 }
 
-/** `already`: there was nothing to do. */
+/** The result `already` means that there was nothing to do. */
 export type ActionOutcome = { readonly result: "done" | "already"; readonly pid: number | null };
 
 /** `delete` also deletes the data directory. */
@@ -41,7 +41,7 @@ export interface DemoSwitch {
 
 /** What the console needs to remove nodes: the files of authorities, which it opens only to sign. */
 export interface AuthorityFiles {
-  /** The meshes whose authority's file is there. */
+  /** The meshes for which the authority's file is available. */
   readonly meshes: readonly string[];
   /** Signs the removal of the node, and returns the documents that tell the mesh of it. `known` is the charter that the mesh uses now. */
   revoke(mesh: string, id: string, known: Uint8Array): readonly Uint8Array[];
@@ -53,10 +53,10 @@ export function failureOf({ state, exit }: ManagedNode): string | null {
   return exit.signal === null ? `exited with code ${exit.code}` : `ended by ${exit.signal}`;
 }
 
-/** A spawn waits until all its nodes have booted, and some of them may have to queue first. */
+/** The timeout of a spawn. A spawn waits until all its nodes have booted, and some of them may have to queue first. */
 const SPAWN_TIMEOUT_MS = 60_000;
 
-/** `link` comes from `connectSupervisor()`. The listeners end with it. */
+/** Wraps a `link` from `connectSupervisor()`. The client's listeners end when the link ends. */
 export function supervisorClientOf(link: Pick<Link<SupervisorOperations>, "call" | "onAnnounce">): SupervisorClient {
   const pidOf = async (key: string): Promise<number | null> => {
     const nodes = await link.call("list", undefined);

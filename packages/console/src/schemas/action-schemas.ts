@@ -30,7 +30,7 @@ export const ActionResult = z
   .object({
     name: z.string(),
     action: z.enum(["stop", "kill", "restart", "freeze", "thaw", "delete"]),
-    /** `already`: there was nothing to do. */
+    /** `already` means that there was nothing to do. */
     result: z.enum(["done", "already"]),
     pid: unknownOr(count),
   })
@@ -40,7 +40,7 @@ export const ActionResult = z
 export const NodeData = z
   .object({
     name: z.string(),
-    /** In all topics. */
+    /** The total number of events in all topics. */
     events: count,
     topics: z
       .array(
@@ -79,7 +79,7 @@ export const SendRequest = z
 
 export const SendResult = z
   .object({
-    /** Always the console's own node. */
+    /** The sender, which is always the console's own node. */
     from: z.string(),
     /** The node that received the message. Null for a one-way message to a selector. */
     to: unknownOr(z.string()),

@@ -5,7 +5,7 @@ import { count, label, NodeRef, unknownOr } from "./schema-parts.js";
 /** The proof that a node may take part in its mesh. */
 export const PassView = z
   .object({
-    /** By the issuer's clock. */
+    /** When the pass was issued, by the issuer's clock. */
     issuedAtMs: z.number(),
     /** Name of the node that issued the pass, its id if no name is known, or `authority`. */
     issuer: z.string(),
@@ -26,7 +26,7 @@ export const MeshRules = z
     canInvite: z.boolean(),
     /** Whether this console can remove nodes: it has the authority's file. */
     canRevoke: z.boolean(),
-    /** The meshes that it has linked, by the names that it gave them. */
+    /** The linked meshes, under the names that this mesh uses for them. */
     links: z.array(
       z.object({
         mesh: z.string(),
@@ -86,14 +86,14 @@ export const Invitation = z
     mesh: z.string(),
     type: unknownOr(z.string()),
     uses: count,
-    /** By the console's clock. */
+    /** When the ticket expires, by the console's clock. */
     expiresAtMs: z.number(),
   })
   .openapi("Invitation");
 
 export const RevocationRequest = z
   .strictObject({
-    /** A node that the console lists, or the full id of any other. */
+    /** A node that the console lists, or the full id of any other node. */
     node: NodeRef,
   })
   .openapi("RevocationRequest");

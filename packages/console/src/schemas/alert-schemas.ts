@@ -14,20 +14,23 @@ export const AlertView = z
     code: z.string(),
     title: z.string(),
     severity: z.enum(["warn", "error"]),
-    /** `acknowledged`: someone has seen the alert. `resolved`: the condition is over, or its subject is gone. */
+    /**
+     * `acknowledged` means that a user has seen the alert. `resolved` means that the condition is over or its subject
+     * is gone.
+     */
     state: z.enum(["open", "acknowledged", "resolved"]),
     node: unknownOr(z.string()),
     mesh: unknownOr(z.string()),
     /** What the console found when the condition last held. */
     cause: z.string(),
-    /** Says more than the title. Absent if the title says enough. */
+    /** A more specific version of the title. Absent if the title says enough. */
     headline: z.string().optional(),
     /** The last failed or slow call, as `<trace id>/<span id>`. Absent if the alert is not about calls. */
     call: z.string().optional(),
     /** Absent if the alert is not about a topic. */
     about: About.optional(),
     meaning: z.string(),
-    /** What to do. */
+    /** What the operator should do. */
     advice: z.string(),
     unit: z.string(),
     /** The current figure. Null if it is unknown or too old to judge. The alert then keeps its state. */

@@ -20,7 +20,7 @@ export const ChaosFault = z
     summary: z.string(),
     /** What every other node must detect. */
     expects: z.string(),
-    /** Deadline for that, counted from the injection. */
+    /** The deadline for detecting the fault, counted from the injection. */
     withinMs: ageMs,
     /** Deadline for recovery, counted from when the fault is undone. By then every node must list exactly the members that it should. */
     healedWithinMs: ageMs,
@@ -35,7 +35,7 @@ export const ChaosFaultList = z.object({ faults: z.array(ChaosFault).readonly() 
 
 const MAX_SPECS = 32;
 const MAX_ROUNDS = 100;
-/** For one run. */
+/** The most faults in one run, over all its rounds. */
 const MAX_VERDICTS = 200;
 
 /** One kind of fault in a run: the target, the action, its duration and its schedule. */
@@ -48,7 +48,7 @@ export const ChaosSpec = z
       .optional(),
     /** The name of a fault. */
     action: slug,
-    /** Minimum duration. */
+    /** The minimum duration of the fault. */
     durationMs: z.number().int().min(0).max(600_000).default(5_000),
     /**
      * Repeats the fault until it has run `rounds` times. Each round is due `everyMs` after the previous one was due. If another fault is active then,
@@ -69,7 +69,10 @@ export const ChaosOrder = z
     specs: z.array(ChaosSpec).min(1).max(MAX_SPECS),
     /** Seed of everything random in the run. Without it the run picks one. */
     seed: seed.optional(),
-    /** Blinds the nodes' detection at the injection, so that every fault must fail. This tests the verdicts. */
+    /**
+     * Disables the detection of faults when a fault is injected, so that every verdict must be `failed`. This checks
+     * that verdicts can fail.
+     */
     blind: z.boolean().default(false),
   })
   .refine(
@@ -81,7 +84,10 @@ export const ChaosOrder = z
 const waits = z.object({ p50: ageMs, p99: ageMs, max: ageMs });
 const witness = z.object({
   name: z.string(),
-  /** Time from the injection until the node's own directory or counters showed it. Null if they did not in time. */
+  /**
+   * The time from the injection until the node's directory or counters showed the fault. Null if the node missed the
+   * deadline.
+   */
   waitedMs: unknownOr(ageMs),
 });
 
@@ -96,18 +102,18 @@ export const ChaosVerdict = z
     withinMs: unknownOr(ageMs),
     /** The other nodes that had to detect the fault. */
     witnesses: z.array(witness).readonly(),
-    /** Over the nodes that detected the fault. Null if none did. */
+    /** The distribution of detection times among the nodes that detected the fault. Null if no node did. */
     waitedMs: unknownOr(waits),
-    /** Null if nothing was injected. */
+    /** Whether the fault was undone. Null if nothing was injected. */
     reverted: unknownOr(z.boolean()),
     /** Time from undoing the fault until every directory was correct again. Null if it took too long. */
     healedMs: unknownOr(ageMs),
     /** Messages that were sent during the fault. */
     notes: unknownOr(z.object({ acknowledged: count, failed: count, lost: count, doubled: count })),
-    /** The most that a single node opened during the fault. */
+    /** The most connections that a single node opened during the fault. */
     maxConnectionsOpened: unknownOr(count),
     tookMs: unknownOr(ageMs),
-    /** Processes per core that wanted to run. Above 2 or 3 the machine is slow, not the mesh. */
+    /** The number of runnable processes per core. Above 2 or 3, delays come from the machine and not from the mesh. */
     loadPerCore: unknownOr(z.number().nonnegative()),
   })
   .openapi("ChaosVerdict");
@@ -115,7 +121,10 @@ export const ChaosVerdict = z
 export const ChaosRun = z
   .object({
     id: count,
-    /** `stopping`: the active fault is being undone. `failed`: the run could not continue; see `error`. */
+    /**
+     * `stopping` means that the active fault is being undone. `failed` means that the run could not continue; see
+     * `error`.
+     */
     state: z.enum(["running", "stopping", "done", "stopped", "failed"]),
     specs: z
       .array(

@@ -7,7 +7,7 @@ function json<T extends z.ZodType>(schema: T, description: string) {
 
 const endpointOf =
   <const Method extends "get" | "post" | "delete", const Status extends 200 | 201>(method: Method, status: Status) =>
-  /** `answer` describes the answer. `more`: the request, the errors, and a description. */
+  /** `answer` describes the response. `more` holds the request, the errors and the endpoint's description. */
   <const Path extends string, T extends z.ZodType, More extends object = object>(
     path: Path,
     schema: T,
@@ -26,7 +26,7 @@ export const del = endpointOf("delete", 200);
 
 /** The field in which a route's definition lists its error codes. The OpenAPI document makes responses from it. */
 export const ERROR_CODES = "x-error-codes";
-/** Stands for codes of other components that cannot all be named. They are answered as a conflict (409). */
+/** A wildcard for error codes of other components, which cannot all be listed. The API answers them with status 409. */
 export const ANY_CONFLICT = "*";
 
 /** Declares the errors of a route, besides those that every request can get. */
@@ -34,18 +34,21 @@ export function fails(...codes: readonly string[]): { readonly [ERROR_CODES]: re
   return { [ERROR_CODES]: codes };
 }
 
-/** For routes that exist only if the console was started with chaos enabled. */
+/** The error codes of routes that work only if the console was started with chaos enabled. */
 export const CHAOS_ACCESS_CODES = ["MESH_E_NO_CHAOS", "MESH_E_READ_ONLY"] as const;
 
-/** The document would call a converted number optional, because the conversion takes any input. */
+/**
+ * Marks a parameter as required. The OpenAPI document would otherwise list a coerced number as optional, because
+ * coercion accepts any input.
+ */
 export const REQUIRED = { param: { required: true } } as const;
 export const idParams = z.object({
   id: z.coerce.number().int().min(0).max(Number.MAX_SAFE_INTEGER).openapi(REQUIRED),
 });
 
-/** For routes that name a node. */
+/** The error codes of routes that name a node. */
 export const NODE_NAME_CODES = ["MESH_E_UNKNOWN_NAME", "MESH_E_AMBIGUOUS_NAME"] as const;
-/** For routes that ask another node over the mesh. */
+/** The error codes of routes that call another node over the mesh. */
 export const REMOTE_CALL_CODES = [
   ...NODE_NAME_CODES,
   "MESH_E_TIMEOUT",
@@ -59,7 +62,7 @@ export const REMOTE_CALL_CODES = [
   "MESH_E_PROTOCOL",
   "MESH_E_CANCELLED",
 ] as const;
-/** For routes that need the supervisor. */
+/** The error codes of routes that need the supervisor. */
 export const SUPERVISOR_CODES = [
   "MESH_E_NO_LAUNCHER",
   "MESH_E_NO_SUPERVISOR",

@@ -42,7 +42,7 @@ export const HistoryView = z
     /** The oldest moment that can be rebuilt. It depends on the console's start, the window and the bounds. */
     reachesAtMs: moment,
     store: HistoryStore,
-    /** Oldest first. */
+    /** The marks, oldest first. */
     marks: z.array(HistoryMark),
   })
   .openapi("History");
@@ -67,14 +67,18 @@ export const HistoryState = z
       }),
     ),
     /**
-     * `reports`: links from the nodes' active views, which they send every second while a client watches the console. `records`: no client was
-     * watching, so these are the neighbours that the nodes' records named. Each is as old as its record.
+     * `reports` means that the links come from the active views that nodes send every second while a client watches.
+     * `records` means that no client was watching, so the links come from the nodes' records and are as old as those
+     * records.
      */
     linksFrom: z.enum(["reports", "records"]),
   })
   .openapi("HistoryState");
 
-/** A node's use and traffic over one minute. Null where the node has not said it, or has just started. */
+/**
+ * A node's resource use and traffic over one minute. A figure is null if the node has not reported it or has just
+ * started.
+ */
 export const FigurePoint = z
   .object({
     atMs: moment,
@@ -90,21 +94,21 @@ export const FigurePoint = z
 export const NodeFigures = z
   .object({
     atMs: moment,
-    /** Up to a day, oldest first. Nodes report once a minute, whether or not anybody watches. */
+    /** The points of up to a day, oldest first. Nodes report once a minute, whether or not anybody watches. */
     points: z.array(FigurePoint),
     /** Deaths and faults of the last day that concern the node, oldest first. */
     marks: z.array(HistoryMark),
   })
   .openapi("NodeFigures");
 
-/** The last hour of all nodes, small enough for a line on each card. */
+/** The CPU use of all nodes over the last hour, for the sparkline on each node's card. */
 export const CpuLines = z
   .object({
     atMs: moment,
     nodes: z.array(
       z.object({
         name: z.string(),
-        /** Oldest first, one a minute. */
+        /** One point per minute, oldest first. */
         points: z.array(FigurePoint.pick({ atMs: true, cpuUsedCores: true })),
         /** When the node died, restarted, was suspected, or was the target of a fault. */
         marksAtMs: z.array(moment),

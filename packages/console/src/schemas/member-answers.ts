@@ -1,6 +1,6 @@
 /**
- * What other nodes answer to the console. A member can be of another version, faulty or hostile, and one odd answer must not take a page from
- * everybody. Unknown fields are allowed, because later versions may add some.
+ * Validates the answers that other nodes send to the console. A member can be of another version, faulty or hostile,
+ * and one invalid answer must not break a whole page. Unknown fields are allowed, because later versions may add some.
  */
 import { z } from "@hono/zod-openapi";
 import type { NodeStats } from "@meshwork/node";
@@ -13,7 +13,7 @@ import {
 } from "@meshwork/protocol";
 import { ByteStream, FrameCounts, TopicTraffic } from "./node-schemas.js";
 
-/** More than a node has. */
+/** The most topics that are read from one answer. A well-behaved node reports fewer. */
 const MAX_TOPICS = 2_000;
 const MAX_LISTED = 100;
 
@@ -143,13 +143,13 @@ const Stats = z.object({
   sizes,
 });
 
-/** Leaves out topics with odd figures. Undefined if the answer is no list. */
+/** Returns the topics whose figures are valid, or undefined if the answer is not a list. */
 export function topicFiguresOf(answer: unknown): readonly TopicFigures[] | undefined {
   if (!Array.isArray(answer)) return undefined;
   return answer.slice(0, MAX_TOPICS).filter((topic): topic is TopicFigures => Topic.safeParse(topic).success);
 }
 
-/** Undefined if the answer is odd. */
+/** Returns undefined if the answer is invalid. */
 export function topicActivityOf(answer: unknown): TopicActivity | undefined {
   return Activity.safeParse(answer).success ? (answer as TopicActivity) : undefined;
 }

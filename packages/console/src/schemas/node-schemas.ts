@@ -12,7 +12,7 @@ export const FrameCounts = z
   .object({ sent: count, received: count, sentBytes: count, receivedBytes: count })
   .openapi("FrameCounts");
 
-/** What a node does on a topic. Counts begin with the node; rates cover the last minute. */
+/** A node's traffic on one topic. Counts are totals since the node started, and rates cover the last minute. */
 export const TopicTraffic = z
   .object({
     subscriptions: count,
@@ -88,9 +88,9 @@ export const ObserverView = z
   .object({
     observer: z.string(),
     state: z.string(),
-    /** How long that node has seen the member in this state, as far as the console knows. */
+    /** How long the observer has seen the member in this state, as far as the console knows. */
     stateAgeMs: ageMs,
-    /** Time since that node last said so. */
+    /** The time since the observer last reported this state. */
     toldAgeMs: ageMs,
   })
   .openapi("ObserverView");
@@ -135,7 +135,7 @@ export const NodeView = z
     location: unknownOr(z.string()),
     /** URL of the relay through which others reach the node if they have no direct path. Null if its record names none. */
     homeRelay: unknownOr(z.string()),
-    /** How the console's node reaches this one now. Null without a connection. */
+    /** The current path from the console's node to this node. Null without a connection. */
     path: unknownOr(PathView),
     loadClass: unknownOr(z.enum(["idle", "normal", "high", "full"])),
     version: unknownOr(z.string()),
@@ -155,7 +155,7 @@ export const NodeView = z
     framesReceived: unknownOr(count),
     /** Totals since start by kind: gossip, probe, sync, stats, telemetry, request, message, stream, hello. */
     frames: unknownOr(z.record(z.string(), FrameCounts)),
-    /** By mesh and name, such as `shop/prices`: the topics that the node subscribes to or has published to. */
+    /** The topics that the node subscribes to or has published to, keyed by mesh and name, such as `shop/prices`. */
     topics: unknownOr(z.record(z.string(), TopicTraffic)),
     /** The byte streams that are open, at most 32. Each stream is also in the list of the other node. */
     streams: unknownOr(z.array(ByteStream)),
@@ -196,7 +196,10 @@ export const RuntimeView = NodeView.pick({
     rssBytes: unknownOr(count),
     /** What keeps the event loop of the process alive: sockets, timers, pending requests. */
     handles: unknownOr(count),
-    /** Sizes of the node's bounded collections and queues. The console's node also has the console's own, as `console.…`. */
+    /**
+     * Sizes of the node's bounded collections and queues. The console's node also lists the console's collections, as
+     * `console.…`.
+     */
     sizes: unknownOr(z.record(z.string(), z.number())),
   })
   .openapi("Runtime");
@@ -212,9 +215,14 @@ export const DirectoryLine = z
     addresses: z.array(z.string()),
     location: unknownOr(z.string()),
     state: z.string(),
-    /** How long that node has seen the member in this state, by its own clock. Null if it does not say. */
+    /**
+     * How long the directory's node has seen the member in this state, by its own clock. Null if it does not report
+     * this.
+     */
     stateAgeMs: unknownOr(ageMs),
-    /** For a dead member: who signed its obituary, issuer first. Ids if no name is known. */
+    /**
+     * The nodes that signed a dead member's obituary, issuer first. A node whose name is unknown is listed by its id.
+     */
     accusedBy: z.array(z.string()),
     /** Age of the member's record in that directory, by the clock of the directory's node. */
     ageMs,
@@ -240,7 +248,7 @@ export const SeenView = z
     name: z.string(),
     /** Live members of the node's mesh, without the node itself and this console. */
     members: count,
-    /** How many of them the console asked, at most 24. */
+    /** How many members the console asked, at most 24. */
     asked: count,
     by: z.array(
       z.object({

@@ -7,7 +7,10 @@ const amount = z.number().nonnegative();
 
 export const ProfileRequest = z
   .strictObject({
-    /** How long the node samples. The answer takes up to 20 s longer, because the node first measures itself for as long without the sampler. */
+    /**
+     * How long the node samples. The answer takes up to 20 s longer, because the node first measures a baseline without
+     * the sampler.
+     */
     durationMs: z.number().int().min(100).max(60_000).default(10_000),
   })
   .openapi("ProfileRequest");
@@ -28,7 +31,7 @@ export const ProfileWindow = z
   .object({
     durationMs: amount,
     cpuMs: amount,
-    /** Highest CPU time first. Null if the platform does not report threads. */
+    /** The threads, sorted by CPU time with the highest first. Null if the platform does not report threads. */
     threads: unknownOr(z.array(ThreadShare).readonly()),
     connectionsOpened: count,
     frames: z.record(z.string(), FrameCounts),
@@ -80,12 +83,18 @@ const ProfileSummary = z
 export const ProfileResult = z
   .object({
     node: z.string(),
-    /** `shared`: several nodes share the process. Profile, CPU and threads then cover all of them. */
+    /**
+     * `shared` is true if several nodes share the process. The profile, the CPU time and the threads then cover all
+     * these nodes.
+     */
     process: z.object({ pid: count, shared: z.boolean() }),
     samplingIntervalUs: count,
-    /** Measured before the profile, without the sampler. Judge a node by these figures, because the sampler costs more than an idle node. */
+    /**
+     * The baseline, measured before the profile and without the sampler. Judge a node by these figures, because the
+     * sampler costs more than an idle node.
+     */
     quiet: ProfileWindow,
-    /** Measured while the sampler ran. */
+    /** The figures that were measured while the sampler ran. */
     sampled: ProfileWindow,
     summary: ProfileSummary,
     /**

@@ -9,7 +9,7 @@ export const FailedJobs = z
   .object({
     /** All failed events of the group that were neither retried nor discarded. */
     failed: count,
-    /** The number of those that match `contains`. */
+    /** The number of failed events that match `contains`. */
     matching: count,
     /** The five most frequent errors. */
     errors: z.array(z.object({ error: z.string(), events: count })).readonly(),
@@ -34,7 +34,7 @@ export const FailedJobs = z
 export const RetainedMessages = z
   .object({
     retained: count,
-    /** The number of those that match `contains`. */
+    /** The number of retained messages that match `contains`. */
     matching: count,
     /** Up to 50 messages, in the order of their MQTT topics. `text` is cut after 200 bytes. */
     messages: z.array(z.object({ name: z.string(), text: z.string(), bytes: count, atMs: z.number() })).readonly(),
@@ -48,7 +48,7 @@ export const NodeClients = z
   .object({
     /** The node in which the console runs. */
     node: z.string(),
-    /** Whether this node serves HTTP or MQTT. Otherwise nobody could use its clients. */
+    /** Whether this node serves HTTP or MQTT, without which its clients cannot connect. */
     serves: z.boolean(),
     clients: z
       .array(
@@ -83,7 +83,7 @@ const page = { contains: contains.optional(), offset: offset.optional() };
 /** Without `event`, the request is about all failed events of the group. */
 const settlement = { body: body(z.strictObject({ ...group, event: z.string().min(1).max(200).optional() })) };
 const Settled = z.object({ events: count }).openapi("SettledJobs");
-/** `already`: there was nothing to do. */
+/** The result `already` means that there was nothing to do. */
 const Repaired = z.object({ result: z.enum(["done", "already"]) }).openapi("Repaired");
 const MESH_CODES = fails(
   ...READ_CODES,

@@ -30,7 +30,10 @@ export const seed = z
   .min(0)
   .max(2 ** 32 - 1);
 
-/** For what cannot be undone. A prefix could fit another node next time. */
+/**
+ * A node's full name. Irreversible actions require it, because a prefix could match another node when a request is
+ * repeated.
+ */
 export const NodeName = z.string().regex(/^[a-z0-9][a-z0-9-]{0,62}\.[a-z0-9][a-z0-9-]{0,62}\.[0-9a-f]{6,64}$/);
 
 /** A full name, a node id, or a prefix of either. */
