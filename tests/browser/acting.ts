@@ -12,7 +12,7 @@ export async function outcomeOf(dialog: Locator): Promise<string> {
 
 /** Runs an action from the node's panel and returns the final result. */
 export async function act(page: WatchedPage, kind: string, name: string): Promise<string> {
-  // The panel would show a card under the pointer instead.
+  // Move the pointer away, because the panel would otherwise show the node whose card is under the pointer.
   await page.mouse.move(2, 400);
   await show(page, "topology", name);
   await page.getByTestId(`action-${kind}`).click();

@@ -67,7 +67,7 @@ test("a node joins with the ticket from the page, which loads the QR code only t
   await dialog.waitFor({ state: "detached" });
   expect(await page.content()).not.toContain(ticket);
 
-  // Scanners read the code in capitals.
+  // Use the ticket in upper case, as a scanner reads it from the QR code.
   const guest = spawn(process.execPath, [MESH_BIN, "node", "--json", "--data-dir", temporaryDirectory()], {
     stdio: ["ignore", "pipe", "ignore"],
     env: { ...process.env, MESH_TICKET: ticket.toUpperCase() },
@@ -83,7 +83,7 @@ test("a node joins with the ticket from the page, which loads the QR code only t
 test("a removed node is gone for all others, and is shown as removed", async () => {
   const page = await openLive(cluster);
   const [broker, issuer] = [await oneOf("broker"), await oneOf("console")];
-  // Without its issuer, the cluster's passes would be void.
+  // The issuer has no remove button, because removing it would invalidate all passes of the cluster.
   await show(page, "topology", issuer);
   await page.getByTestId("node-actions").waitFor();
   expect(await page.getByTestId("action-remove").count()).toBe(0);

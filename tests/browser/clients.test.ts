@@ -1,4 +1,4 @@
-/** The page examples/clients/orders.html, in more tabs than a browser opens connections. */
+/** Opens examples/clients/orders.html in more tabs than the browser allows connections to one server. */
 import { readFileSync } from "node:fs";
 import { createServer } from "node:http";
 import type { AddressInfo } from "node:net";

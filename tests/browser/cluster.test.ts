@@ -117,7 +117,7 @@ test("the age of a message counts from its sending, however late its span arrive
   const resource = { attributes: text({ "service.name": from, "mesh.node.name": nameOf(from), "mesh.id": "mesh1" }) };
   const body = JSON.stringify({ resourceSpans: [{ resource, scopeSpans: [{ spans: [span] }] }] });
   await shared.api("/v1/traces", { method: "POST", body });
-  // The list shows only the newest.
+  // Search for the message, because the list shows only the newest messages.
   await page.getByPlaceholder("Find messages").fill("late");
   const age = page.getByTestId("message-row").filter({ hasText: "late" }).locator(".age");
   await age.waitFor();
@@ -219,7 +219,7 @@ test("the number of a node's links is the same in the table, on its card and on 
   ];
   await show(map, "topology", node.name!);
   const onCard = cards.getByTestId(`node-tile-${node.name}`).locator("dl div", { hasText: "links" }).locator("dd");
-  // Links change, so poll until all show the same moment.
+  // Links change, so poll until the table, the card and the map show the same moment.
   const shown = async () => {
     const own = (await linksNow()).filter(
       ({ a, b }) => (a === node.id && isMember(b)) || (b === node.id && isMember(a)),

@@ -34,7 +34,7 @@ test("the key w shows in one sentence how the mesh is, and Escape leaves the wal
   await expectAccessible(page, "the wall view");
   await page.keyboard.press("Escape");
   await page.getByTestId("tab-topology").waitFor();
-  // A window that fills the screen cannot become smaller.
+  // Open a new page for the phone, because a full-screen window cannot be resized.
   const phone = await openLive(fixture, undefined, { viewport: { width: 390, height: 844 } });
   await phone.keyboard.press("w");
   await expect.poll(() => textOf(phone, "wall")).toContain("nodes are well");

@@ -1,6 +1,6 @@
 /**
- * The sentence above all views is never green while something is wrong. Each test runs against the cluster of `mesh up`, and against a closed
- * mesh from `mesh init`, whose nodes no launcher watches.
+ * The health summary above all views is never green while something is wrong. Each test runs against the cluster of
+ * `mesh up`, and against a closed mesh from `mesh init`, whose nodes no launcher watches.
  */
 import { type MeshNode, startNode } from "meshwork";
 import { afterEach, beforeEach, describe, expect, onTestFinished, test, vi } from "vitest";

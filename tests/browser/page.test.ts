@@ -44,7 +44,7 @@ describe("nodes", () => {
   });
 
   test("most CPU first: rows and cards are in the order of the figures that they show", async () => {
-    // The last second says the opposite of the last minute.
+    // Sorting by the last second's CPU use gives the opposite order to sorting by the last minute's mean.
     const nodes = demoNodes().map((node, at) => ({ ...node, cpuUsedCores: at / 10, cpuMeanCores: (LIVE - at) / 10 }));
     const { page } = await open("nodes", nodes);
     await page.getByTestId("nodes-order").selectOption("-cpu");
@@ -124,7 +124,7 @@ test.each([
     const close = page.getByLabel("Close the details");
     expect(await isInSight(close)).toBe(true);
     await expectNoOverflow(page, "the panel of a node");
-    // No part of the map lies above it.
+    // No part of the map covers the panel.
     const isOnTop = `(() => {
     const panel = document.querySelector("[data-testid=node-panel]");
     const { left, right, top, bottom } = panel.getBoundingClientRect();
@@ -143,7 +143,7 @@ test.each([
   },
 );
 
-// A screenshot folds the window on a busy machine, so the tests above take none.
+// Screenshots have their own tests, because taking one can briefly collapse the window on a busy machine.
 test.each([
   ["a phone", 390, 844],
   ["a tablet", 820, 1_180],
@@ -155,7 +155,7 @@ test.each([
   await card.tap();
   await page.getByTestId("node-panel").waitFor();
   await screenshot(page, `panel-${width}`);
-  // Without width there is no map, so the tapped card loses the focus.
+  // A tiny window removes the map, so the tapped card loses the focus.
   await page.setViewportSize({ width: 4, height: 4 });
   await page.getByTestId("map").waitFor({ state: "detached" });
   await page.setViewportSize({ width, height });
@@ -176,7 +176,7 @@ test("each type of node has a colour of its own, which a reload does not change"
     );
   const before = await colours();
   expect(new Set(before).size).toBe(types.length);
-  // One that comes later takes no colour of others.
+  // A node type that appears later gets a colour that no other type has.
   fixture.send({ nodes: [nodeOf("mesh1", "audit", 9)] });
   await expect.poll(async () => new Set(await colours()).size).toBe(types.length + 1);
   await page.reload();
@@ -322,7 +322,7 @@ describe("keyboard", () => {
     await expect.poll(() => focused(page)).toBe("node-panel");
     await page.keyboard.press("Escape");
     await expect.poll(() => decodeURIComponent(page.url())).toMatch(/#\/topology$/);
-    // The filter belongs to the map, and not to an address of another view.
+    // The filter applies only to the map, so the URL of another view must not contain it.
     await show(page, "alerts");
     await expect.poll(() => page.url()).not.toContain("registry");
   });

@@ -10,7 +10,7 @@ import { expectNoOverflow, openLive, screenshot, shared, show, textOf, valuesOf 
 
 const DESK = { viewport: { width: 1_366, height: 768 } };
 const PHONE = { viewport: { width: 390, height: 844 }, hasTouch: true };
-/** A label is a user's text, so this one must not become an element. */
+/** A label that contains HTML. Labels are user input, so the page must show it as plain text. */
 const LABEL = "Paris <b>1</b>";
 
 let shop: Awaited<ReturnType<typeof startShop>>;

@@ -82,7 +82,7 @@ describe("connection", () => {
     await page.locator("[data-testid=view][data-stale]").waitFor();
     expect(await textOf(page, "stale-note")).toContain("This data is");
     expect(await page.evaluate("getComputedStyle(document.querySelector('.figures')).opacity")).toBe("0.5");
-    // Nobody knows whether all nodes are still well.
+    // The data is stale, so the health summary must say how old it is.
     const health = page.getByTestId("health");
     expect(await health.textContent()).toMatch(/^\d+ s ago:.*All nodes are well/);
     const colourOf = (selector: string) =>
@@ -600,7 +600,7 @@ test("a stalled boot is red and names its step, and a missing boot trace is expl
   expect(page.faults).toEqual([]);
 });
 
-/** For each chart: the part of its width in which the blue line has a pixel. */
+/** A script that returns, for each chart, the fraction of its width that the blue line covers. */
 const LINE_WIDTHS = `[...document.querySelectorAll("[data-testid=figure-charts] canvas")].map((canvas) => {
   const { data, width } = canvas.getContext("2d").getImageData(0, 0, canvas.width, canvas.height);
   const columns = new Set();

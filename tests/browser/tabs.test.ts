@@ -124,7 +124,7 @@ test("traces: the list can be limited to traces across meshes, and changes only 
     .not.toBe(before);
 });
 
-/** Longer than any view would wait between two requests, if it polled. */
+/** How long the test watches for requests. A view that polled would send a request within this time. */
 const QUIET_MS = 5_000;
 
 test("views that the stream feeds send no requests while no member joins or leaves", async () => {

@@ -5,7 +5,7 @@ import { afterAll, beforeAll, expect, test } from "vitest";
 import { temporaryDirectory } from "../kit/leftovers.mjs";
 import { openLive, screenshot, shared, type WatchedPage } from "./browser.js";
 
-/** A mesh of its own, whose nodes only send their spans to the console. */
+/** The nodes of a separate mesh. They only send their spans to the console. */
 const nodes: MeshNode[] = [];
 let customer: MeshNode;
 
@@ -42,7 +42,10 @@ beforeAll(async () => {
 });
 afterAll(() => Promise.all(nodes.map((node) => node.close())));
 
-/** By keyboard, because a line that happens to be level has no height, and the browser's driver takes it for hidden. */
+/**
+ * Opens a line of the traffic graph. It uses the keyboard, because a horizontal line has no height, so Playwright
+ * considers it hidden.
+ */
 async function openLine(page: WatchedPage, line: string): Promise<void> {
   await page.getByTestId("tab-traffic").click();
   await page.locator(`[data-testid=traffic-line][data-key="${line}"]`).press("Enter");
@@ -96,7 +99,7 @@ test("the sentence about the cluster leads to the error of a failed call", async
   await screenshot(page, "what-failed");
   await openLine(page, "shop.customer>shop.store");
   await page.getByTestId("slow-call").first().getByText("disk on fire").waitFor();
-  // One good call shows that it is repaired.
+  // One successful call clears the warning.
   await save("");
   await expect.poll(() => health.textContent()).not.toContain("Calls of save fail");
   expect(page.faults).toEqual([]);

@@ -1,14 +1,14 @@
 /**
- * Runs a script at Mosquitto and records what each step brings to each client. Then it runs the script at another
- * broker, waits at each step until as much has arrived there, and compares. A surplus message that comes late shows
- * in the next step.
+ * Runs a script against Mosquitto and records what each client receives at each step. Then it runs the script against
+ * another broker, waits at each step for the same number of messages, and compares them. A surplus message that arrives
+ * late is detected in the next step.
  */
 import { type Inbox, printMessage } from "./inbox.js";
 import { hasOpenOrder, mergeCopies } from "./intended-differences.js";
 import { type Broker, GROUP, Player } from "./player.js";
 import { prefixOf, printScript, type Script, type Step } from "./script.js";
 
-/** What one step has brought to one client. */
+/** The packets that one client has received during one step. */
 interface Batch {
   readonly messages: readonly string[];
   readonly answers: readonly string[];
@@ -83,7 +83,7 @@ function compareBatches(client: string, expected: readonly Batch[], actual: Batc
   compareLists(`message to ${client}`, wanted, [...got, ...rest]);
 }
 
-/** The standard orders only answers of the same type. */
+/** Sorts answers by type, because the standard defines an order only among answers of the same type. */
 function byType(answers: readonly string[]): string[] {
   return answers.toSorted((a, b) => a.split(" ")[0]!.localeCompare(b.split(" ")[0]!));
 }

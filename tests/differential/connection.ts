@@ -65,7 +65,9 @@ export class Connection {
     await this.#until("has its answers", () => this.#requests.size === 0);
   }
 
-  /** When the answer has come, the broker has read all that this client wrote before. */
+  /**
+   * Sends a ping and waits for the answer, which proves that the broker has read all earlier packets of this client.
+   */
   async ping(): Promise<void> {
     this.#openPings++;
     this.#write({ cmd: "pingreq" });
@@ -107,7 +109,7 @@ export class Connection {
   #receive(packet: Packet): void {
     const forbidden = forbiddenReasonCode(packet, this.version);
     if (forbidden !== undefined) this.#fail(`got ${packet.cmd} with the forbidden code 0x${forbidden.toString(16)}`);
-    // It is a matter of timing what the broker still sends to a client that has closed.
+    // Ignore packets after the client has closed, because it depends on timing which of them still arrive.
     if (this.#socket.writableEnded) return;
     if (packet.cmd === "pingresp") {
       this.#openPings--;

@@ -14,7 +14,7 @@ export interface Received {
   readonly properties: string;
 }
 
-/** Answers and messages are apart, because the standard does not order them. */
+/** Stores answers and messages separately, because the standard defines no order between the two. */
 export interface Inbox {
   readonly messages: Received[];
   readonly answers: string[];

@@ -25,7 +25,10 @@ export function mergeCopies(messages: readonly Received[]): Received[] {
   return [...merged.values()];
 }
 
-/** Mosquitto keeps no copy with QoS 0 for an absent client, so the merged message would lack that copy's identifier. */
+/**
+ * Returns whether a subscription may have an identifier. Mosquitto keeps no copy with QoS 0 for an absent client, so
+ * the merged message would lack that copy's identifier.
+ */
 export const mayHaveIdentifier = (levels: readonly QoS[], mayLast: boolean): boolean => !mayLast || !levels.includes(0);
 
 /**

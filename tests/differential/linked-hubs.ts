@@ -47,7 +47,7 @@ export class LinkedHubs {
     this.#firewall(["flush chain inet cut input", ...rules].join("; "));
   }
 
-  /** Waits until both sides have given each other up. A shorter cut would only delay packets. */
+  /** Waits until each side has dropped the other side from its directory. A shorter cut would only delay packets. */
   async untilCutIsNoticed(hub: number): Promise<void> {
     await listEachOther([this.#nodes[hub]!]);
     await listEachOther(this.#nodes.filter((_, other) => other !== hub));

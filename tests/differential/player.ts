@@ -1,4 +1,4 @@
-/** Takes the steps of one script at a broker, and collects what each client receives. */
+/** Runs the steps of one script against a broker, and collects what each client receives. */
 import type { NetConnectOpts } from "node:net";
 import type { IPublishPacket, Packet } from "mqtt-packet";
 import { Connection } from "./connection.js";

@@ -1,6 +1,9 @@
 /** Lets a script wait for its connections. Every packet and every fault wakes the script, so it never polls. */
 
-/** No step takes this long unless a packet is missing. A failed script costs this time, so it is below HANG_LIMIT_MS. */
+/**
+ * The timeout of a step, which is reached only if a packet is missing. It is shorter than HANG_LIMIT_MS, because every
+ * failing script waits this long.
+ */
 const STEP_LIMIT_MS = 30_000;
 
 export class Progress {

@@ -12,7 +12,10 @@ const LARGEST_BYTES = 3 * 1024 * 1024;
 
 export class RandomMessages {
   readonly #random: Random;
-  /** An empty payload has no name. Each topic gets at most one, so that its copies can be recognised. */
+  /**
+   * The topics that have received an empty payload. An empty payload has no name, so its copies can be recognised only
+   * if each topic gets at most one.
+   */
   readonly #emptied = new Set<string>();
   #count = 0;
 

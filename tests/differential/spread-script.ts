@@ -12,7 +12,9 @@ import { Player } from "./player.js";
 import { ALL_QOS } from "./random-messages.js";
 import { type Message, prefixOf, printScript, type Script } from "./script.js";
 
-/** Hubs that have exchanged markers may still be exchanging retained messages. */
+/**
+ * How long the hubs may take to agree. They may still be exchanging retained messages after the markers have arrived.
+ */
 const AGREEMENT_LIMIT_MS = 60_000;
 
 export class SpreadScript {
@@ -33,7 +35,7 @@ export class SpreadScript {
     this.#player = new Player(prefixOf(script), { isMosquitto: false, addressFor });
   }
 
-  /** Takes one of `count` equal parts of the script. */
+  /** Runs one of `count` equal parts of the script. */
   async playPart(part: number, count: number): Promise<void> {
     for (const hub of HUBS) this.#watchers.push(await this.#subscriber(`watcher${part}`, hub));
     const { steps } = this.#script;
@@ -43,7 +45,7 @@ export class SpreadScript {
       await this.#player.take(step.do === "close" ? { ...step, awaitedWill: undefined } : step);
   }
 
-  /** Call this after the links are healed. */
+  /** Checks that all hubs and watchers agree on the retained messages. Call it after the links are healed. */
   async judge(): Promise<void> {
     const markers = await Promise.all(HUBS.map((hub) => this.#mark(`watcher0@${hub}`)));
     const hasAllMarkers = (watcher: string) => markers.every((marker) => this.#has(watcher, marker));
@@ -71,7 +73,7 @@ export class SpreadScript {
     for (const [name, view] of views)
       for (const topic of new Set([...states[0]!.keys(), ...view.keys()]))
         expect(view.get(topic), `${topic} at ${name}, compared with hub 0`).toBe(states[0]!.get(topic));
-    // Hubs that have all lost a message agree, too.
+    // Check that the messages still exist, because the hubs would also agree if they had all lost a message.
     for (const topic of this.#topicsThatStayRetained()) expect([...states[0]!.keys()]).toContain(topic);
   }
 
@@ -83,7 +85,7 @@ export class SpreadScript {
     return changes.filter(({ topic }) => !isDeleted(topic)).map(({ topic }) => `${prefixOf(this.#script)}/${topic}`);
   }
 
-  /** A new subscriber gets the retained messages before its own marker. */
+  /** Returns a hub's retained messages. A new subscriber has received all of them when its own marker arrives. */
   async #retainedAt(hub: number): Promise<Map<string, string>> {
     const client = await this.#subscriber("reader", hub);
     const marker = await this.#mark(client);

@@ -7,7 +7,7 @@ import { SpreadScript } from "./spread-script.js";
 
 /** The scripts of a batch share their hubs and their cuts. */
 const SCRIPTS_PER_BATCH = 25;
-/** Each script has four parts. This hub is cut off during each part, and all links work during the first and the last. */
+/** The hub that is cut off during each of a script's four parts. All links work during the first and the last part. */
 const CUT_OFF = [undefined, 2, 0, undefined];
 const problem = cuttingProblem();
 

@@ -13,7 +13,7 @@ export default defineConfig({
     hookTimeout: 120_000,
     pool: "forks",
     maxWorkers: 2,
-    // Scripts mostly wait for the hub's disk and for delayed wills.
+    // Many scripts run at once, because they mostly wait for the hub's disk and for delayed wills.
     maxConcurrency: 25,
   },
 });

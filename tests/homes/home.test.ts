@@ -11,7 +11,7 @@ import { startNodeRed, TOTAL_POWER } from "./node-red.js";
 import { type Sites, startHubs, startMosquitto } from "./sites.js";
 
 const DEVICES_PER_SITE = 150;
-/** Four neighbouring devices cover all habits of device.ts. */
+/** The number of devices in a sample. Four consecutive devices cover all `HABITS` of device.ts. */
 const SAMPLE = 4;
 const { HOMES_PYTHON, HOMES_NODE_RED, MESH_HOMES_MOSQUITTO } = process.env;
 

@@ -43,7 +43,7 @@ export const CLIENTS: readonly Client[] = [
     missing: missingProgram("go", "version"),
     asksForGzip: true,
     start(settings) {
-      // `go run` would start a child that survives when the test kills `go`.
+      // Build the program first, because `go run` would start a child that survives when the test kills `go`.
       const program = join(temporaryDirectory(), "client");
       execFileSync("go", ["build", "-o", program, source("client.go")]);
       return startProcess(program, [], settings);
@@ -88,7 +88,9 @@ async function startProcess(command: string, args: readonly string[], settings: 
   };
 }
 
-/** The page has another origin than the node, so the browser also checks the CORS headers. */
+/**
+ * Runs the client in a browser page. Its origin differs from the node's, so the browser also checks the CORS headers.
+ */
 async function startPage(settings: Settings): Promise<RunningClient> {
   const html = readFileSync(source("client.html"));
   const site = await serve((_, response) => response.setHeader("content-type", "text/html").end(html));

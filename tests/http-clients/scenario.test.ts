@@ -30,7 +30,10 @@ const DRAIN_MS = 4_000;
 const AFTER_DRAIN_MS = 300;
 /** The job goes on for this long after the SIGTERM. */
 const REST_OF_JOB_MS = 500;
-/** After 2 s, the node stops reading ahead for a slow client. The SIGTERM then meets an export that only waits for its client. */
+/**
+ * How long the export pauses before the SIGTERM. After 2 s, the node stops reading ahead for a slow client, so by then
+ * the export only waits for its client.
+ */
 const EXPORT_PAUSE_MS = 3_000;
 const ORDERS_AFTER_RESTART = 10;
 /** The archive has 24 MB of random characters. The buffers of the sockets cannot hold that, even with gzip, so a paused export stays open. */

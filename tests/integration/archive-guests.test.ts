@@ -1,4 +1,4 @@
-/** A linked mesh proves archived events by passes that only the bucket still has. */
+/** A linked mesh verifies archived events with passes that remain only in the bucket. */
 import { join } from "node:path";
 import { Authority, LinksFile, type MeshNode, type NodeOptions, startNode } from "@meshwork/node";
 import { parseSeedList } from "@meshwork/protocol";

@@ -1,4 +1,4 @@
-/** A closed mesh whose nodes have written a history to a directory, and are gone with their disks. */
+/** A closed mesh whose nodes have archived a topic in a directory. The nodes and their disks no longer exist. */
 import { mkdirSync } from "node:fs";
 import { join } from "node:path";
 import { Authority } from "@meshwork/node";
@@ -9,7 +9,7 @@ export interface ArchivedShop {
   readonly home: string;
   readonly bucket: string;
   readonly authority: string;
-  /** The events of the topic `sales`. Each of three objects has two of them, by a till of its own. */
+  /** The events of the topic `sales`. Each of the three archive objects holds two events from a different till. */
   readonly sales: readonly string[];
 }
 

@@ -6,7 +6,7 @@ import { call, codeOf, Site } from "./sites.js";
 
 const backbone = new Site("backbone");
 const [berlin, lima] = [new Site("berlin"), new Site("lima")];
-/** The lines that `mesh link` prints, by mesh. */
+/** The link codes that `mesh link` prints, by mesh. */
 const lines = new Map<Site, string>();
 let broker: MeshNode;
 beforeAll(async () => {

@@ -26,7 +26,7 @@ export class BridgeFaults {
   readonly #written = { out: 0, in: 0 };
   readonly #writing: Promise<void>[] = [];
   #isWriting = true;
-  /** What the topic `orders` has. */
+  /** The events that have been read from the topic `orders` so far. */
   readonly #orders: string[] = [];
   readonly servers: NatsServers;
   readonly connection: NatsConnection;
@@ -54,7 +54,7 @@ export class BridgeFaults {
     return new BridgeFaults(servers, connection, office);
   }
 
-  /** By default in the directory of the one before. */
+  /** Starts a bridge. By default, it reuses the directory of the previous bridge for this direction. */
   startBridge(direction: Direction, directory = this.#directories[direction]): Program {
     const { addresses } = this.servers;
     const env = { MESH_ID: "shop", MESH_SEED_NODES: this.office.seed, NATS_SERVERS: addresses.join(), NATS_TOKEN };
@@ -81,7 +81,7 @@ export class BridgeFaults {
       const text = `${this.#written.in}`;
       // The stream recognizes a message that it already has by its id.
       await eventually("the stream takes an order", () => js.publish("orders.tea", text, { msgID: text }));
-      // Slower than the bridge, which has to catch up after each fault.
+      // Write more slowly than the bridge copies, because it has to catch up after each fault.
       await sleep(50);
     }
   }
@@ -95,7 +95,7 @@ export class BridgeFaults {
     return (await streams.info("SALES")).state.messages;
   }
 
-  /** The server that decides for the stream. */
+  /** Returns the name of the server that is the stream's leader. */
   async leaderOf(stream: string): Promise<string> {
     const { streams } = await jetstreamManager(this.connection);
     return (await streams.info(stream)).cluster!.leader!;
@@ -106,20 +106,19 @@ export class BridgeFaults {
     await streams.delete(stream);
   }
 
-  /** Both bridges copy what was written before the call, and something more. */
+  /** Waits until both bridges have copied more events than had been written before this call. */
   async progress(): Promise<void> {
     const before = { ...this.#written };
     await eventually("sales arrive", async () => (await this.#copiedSales()) > before.out);
     await eventually("orders arrive", () => this.#orders.length > before.in);
   }
 
-  /** Ends the writing. */
   async endWriting(): Promise<void> {
     this.#isWriting = false;
     await Promise.all(this.#writing);
   }
 
-  /** What the stream `SALES` has in the end, and what it should have. */
+  /** Waits until all sales are copied, and returns the actual and the expected contents of the stream `SALES`. */
   async sales(): Promise<{ copy: string[]; original: string[] }> {
     const count = this.#written.out;
     await eventually("all sales arrive", async () => (await this.#copiedSales()) >= count);
@@ -127,7 +126,7 @@ export class BridgeFaults {
     return { copy: await this.#textsOf("SALES"), original };
   }
 
-  /** The same for the topic `orders`. */
+  /** Like `sales`, but for the topic `orders`. */
   async orders(): Promise<{ copy: string[]; original: string[] }> {
     await eventually("all orders arrive", () => this.#orders.length >= this.#written.in);
     return { copy: [...this.#orders], original: await this.#textsOf("ORDERS") };

@@ -1,4 +1,4 @@
-/** `examples/bridge.mjs` with one `nats-server`, and the streams and topics that people give it. */
+/** Tests `examples/bridge.mjs` against one `nats-server`, with various kinds of streams and topics. */
 import { generateKeyPairSync, sign } from "node:crypto";
 import { mkdirSync, readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -38,7 +38,7 @@ afterAll(async () => {
   await office?.close({ drainMs: 0 });
 });
 
-/** Writes a keeper's log as if so many nodes had appended an event each. */
+/** Writes a keeper's log as if `WRITERS` nodes had each appended one event. */
 async function fillWithManyWriters(directory: string, topic: string): Promise<void> {
   mkdirSync(directory, { recursive: true });
   const id = "0".repeat(64);

@@ -1,11 +1,11 @@
-/** What a program loads that imports meshwork. */
+/** Checks which files a program loads when it imports meshwork. */
 import { readdirSync, readFileSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { expect, test } from "vitest";
 
 const DIST = join(import.meta.dirname, "..", "..", "packages", "meshwork", "dist");
 
-/** The file, and all that it imports without being asked for. */
+/** Returns the file and all files that it imports statically, directly or indirectly. */
 function loadedWith(file: string, found = new Set<string>()): ReadonlySet<string> {
   if (found.has(file)) return found;
   found.add(file);

@@ -13,7 +13,7 @@ import { PYTHON, python, store } from "./client-programs.js";
 
 const WORK = "print(line)  # the work";
 
-/** `lines`: the events that it has begun. */
+/** Starts the worker. Its output has one line for each event that it has begun. */
 function startWorker(url: string, token: string, workS: number) {
   const source = readFileSync(join(ROOT, "examples/clients/checks.py"), "utf8");
   expect(source).toContain(WORK);
@@ -55,7 +55,7 @@ test("workers in Python share the events, also when one of them and their node a
   await append("sugar");
   await eventually("it goes on after a restart of the node", () => quick.texts().includes("sugar"));
   expect(hanging.texts()).toEqual(["tea"]);
-  // What it had just finished when the node died may run again.
+  // A job that the worker finished just before the node died may run again.
   expect([...new Set(quick.texts())]).toEqual(["milk", "tea", "sugar"]);
   await quick.kill();
 });

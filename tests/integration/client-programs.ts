@@ -6,7 +6,7 @@ import { join } from "node:path";
 import { killOnExit, temporaryDirectory } from "../kit/leftovers.mjs";
 import { ROOT } from "../kit/manual.js";
 
-/** Python with `requests`; several can be installed. */
+/** The first Python installation that has `requests`. */
 export const PYTHON = ["python3", "/usr/bin/python3"].find(
   (python) => spawnSync(python, ["-c", "import requests"]).status === 0,
 );
@@ -47,7 +47,7 @@ export const curl: Language = {
   command: (file) => ["bash", file],
 };
 
-/** It says of each order that it is delivered. */
+/** Runs the example program, which appends a delivery event for each order. */
 export class DeliveryProgram {
   readonly #command: readonly string[];
   readonly #token: string;
@@ -63,7 +63,7 @@ export class DeliveryProgram {
 
   start(): void {
     const [program, ...args] = this.#command;
-    // A shell's children go with it.
+    // Start a process group, so that killing a shell also kills its children.
     const options = { env: { ...process.env, TOKEN: this.#token }, stdio: "ignore", detached: true } as const;
     this.#child = spawn(program!, args, options);
     killOnExit(this.#child);
@@ -84,7 +84,7 @@ async function eventsOf(url: string, token: string): Promise<{ id: string; text:
   return lines.map((line) => JSON.parse(line));
 }
 
-/** The ids of all orders, and of those that are delivered, in the order of the letters. */
+/** Returns the ids of all orders and the ids of the delivered orders, both sorted alphabetically. */
 export async function deliveries(url: string, token: string): Promise<{ orders: string[]; delivered: string[] }> {
   const orders = await eventsOf(`${url}/topics/orders`, token);
   const delivered = await eventsOf(`${url}/topics/delivered`, token);
@@ -94,7 +94,7 @@ export async function deliveries(url: string, token: string): Promise<{ orders: 
   };
 }
 
-/** Sends a request until the node has stored it, as the libraries for HTTP do. */
+/** Sends one append request with an idempotency key, and returns whether the node has stored it. Callers retry it. */
 export async function store(url: string, token: string, name: string, body: string, type = "application/json") {
   const headers = { authorization: `Bearer ${token}`, "idempotency-key": name, "content-type": type };
   return (await fetch(url, { method: "POST", headers, body })).status === 201;

@@ -41,7 +41,10 @@ async function startMesh() {
   };
 }
 
-/** A cleared name stays refused until the files of the deleted topic are gone. */
+/**
+ * Waits until a topic can be used again. After its rule is cleared, the name is refused until the deleted topic's files
+ * are gone.
+ */
 const untilFree = (node: MeshNode, topic: string) =>
   eventually(`${topic} is empty and can be read`, async () => (await textsOf(node, topic)) === "");
 

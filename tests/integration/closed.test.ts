@@ -27,7 +27,7 @@ const post = <T>(path: string, body: object = {}) =>
 const liveNames = async () =>
   (await cluster.api<NodeList>("/api/nodes?state=live")).nodes.map(({ name }) => name as string);
 const brokerOf = (meshName: string) => cluster.nodes.find(({ name }) => name.startsWith(`${meshName}.broker.`))!.name;
-/** Every node returns its own directory, and each lists exactly the live members. */
+/** Waits until every node's own directory lists exactly the live members. */
 const untilConverged = () =>
   eventually("all directories agree", async () => (await cluster.api<Convergence>("/api/convergence")).converged);
 
@@ -105,7 +105,7 @@ test("the ticket of a removed node admits nobody else", async () => {
       code: "MESH_E_TICKET",
       message: expect.stringContaining(`${first.name} used it too, and was removed`),
     });
-    // Its other users stay.
+    // Other nodes that joined with the same ticket stay in the mesh.
     await untilConverged();
     expect(await liveNames()).toContain(second.name);
   } finally {

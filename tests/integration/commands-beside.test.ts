@@ -1,4 +1,7 @@
-/** Commands use a node that runs here: without console, seed or ticket, also in a closed mesh. */
+/**
+ * Commands can use a node that runs on the same machine. They then need no console, seed or ticket, even in a closed
+ * mesh.
+ */
 import { type ChildProcess, spawn } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, existsSync, openSync, readdirSync, readFileSync, statSync, writeFileSync } from "node:fs";
@@ -43,7 +46,7 @@ let gateway: string;
 let portable: string;
 beforeAll(async () => {
   await mesh(cloud, ["authority", "create", "home", "--closed"]);
-  // Its data directory is outside of ./.mesh, where commands look first.
+  // The gateway's data directory is outside of ./.mesh, where commands look first.
   gateway = await startMeshNode(
     cloud,
     "--mesh",

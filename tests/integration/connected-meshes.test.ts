@@ -12,7 +12,10 @@ beforeEach(() => {
 });
 afterEach(() => hosts.stop());
 
-/** No call fails because the machine is slow, and another node gets it if the first one was killed a moment ago. */
+/**
+ * Call options with a timeout that suits a slow machine. The call is retried on another node if its target was just
+ * killed.
+ */
 const PATIENT = { timeoutMs: 60_000, retry: "idempotent" };
 
 async function startMesh(mesh: string, types: readonly string[], options = {}): Promise<HostedNode[]> {

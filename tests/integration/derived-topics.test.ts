@@ -1,4 +1,7 @@
-/** A process that makes one topic of another is killed again and again, and sometimes loses its disk, while several nodes write. */
+/**
+ * A process that derives one topic from another is killed repeatedly, and sometimes loses its disk, while several nodes
+ * write.
+ */
 import { spawn } from "node:child_process";
 import { once } from "node:events";
 import { join } from "node:path";
@@ -18,7 +21,7 @@ interface Sale {
   readonly n: number;
 }
 
-/** Resolves when the process derives. Every second event passes. */
+/** Starts the deriving process, and resolves when it runs. The process copies every second event. */
 async function derive(options: object) {
   const source = `
     const { startNode } = await import(${JSON.stringify(LIBRARY)});

@@ -9,7 +9,7 @@ import { listEachOther } from "../kit/listing.mjs";
 import { type HostedNode, Hosts } from "../kit/node-hosts.mjs";
 import { eventually } from "../kit/wait.mjs";
 
-/** The last one without links. There were no closed meshes before. */
+/** Version 0.2, which is the only version that has closed meshes but no links. */
 const EARLIER = "748fcc80";
 
 const hosts = new Hosts();

@@ -1,4 +1,7 @@
-/** Nodes of earlier versions call other meshes as observers. Those of this version find them through contacts, although they ignore the filter. */
+/**
+ * Nodes of earlier versions call other meshes as observers. Current nodes find the old nodes through contacts, although
+ * an old contact ignores the query's filter.
+ */
 import { afterEach, expect, test } from "vitest";
 import { hasCommit, hostOfCommit, RELEASED_COMMITS } from "../kit/earlier-version.mjs";
 import { findListingError, listEachOther } from "../kit/listing.mjs";

@@ -49,7 +49,7 @@ test.for(COMMITS_WITH_TOPICS)(
     await appendAll("both keepers", 2);
     for (const node of [...writers, keepers.old, keepers.new]) expect(await textsOf(node)).toEqual(texts);
 
-    // Each of them comes back without its disk, and gets everything from the other one.
+    // Each keeper restarts without its disk, and gets all events from the other keeper.
     for (const version of ["old", "new"] as const) {
       const { dataDir } = keepers[version];
       await keepers[version].host.kill();
@@ -59,7 +59,7 @@ test.for(COMMITS_WITH_TOPICS)(
       await expect.poll(() => storedAt(keepers[version])).toBe(texts.length);
     }
 
-    // Each of them passes on what only it has.
+    // Each keeper passes on the events that the other keeper lacks.
     for (const [version, other] of [
       ["old", "new"],
       ["new", "old"],

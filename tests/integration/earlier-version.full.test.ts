@@ -54,7 +54,7 @@ test.each(RELEASED_COMMITS)(
       for (const node of others) expect([gone.type, lastChange(node, gone.id)]).toEqual([gone.type, kind]);
     }
 
-    // Three versions against two.
+    // Add two nodes of the current version to the first half.
     const extra = await Promise.all([start(0, "new", [first.seed]), start(0, "new", [first.seed])]);
     const halves = [[first, ...extra], nodes.slice(5)];
     await listEachOther(halves.flat());

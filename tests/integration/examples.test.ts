@@ -18,7 +18,7 @@ test("the README's library example runs", async () => {
   const file = join(ROOT, "out", `readme-${process.pid}.mjs`);
   const dir = temporaryDirectory();
   mkdirSync(join(ROOT, "out"), { recursive: true });
-  // The test machine may be much slower than a reader's.
+  // Raise the example's timeout, because the test machine may be much slower than a user's.
   writeFileSync(file, code!.replaceAll('".mesh/', `"${dir}/`).replace("timeoutMs: 2_000", "timeoutMs: 120_000"));
   try {
     const { exited, output } = run([file], ROOT);

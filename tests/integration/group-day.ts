@@ -1,6 +1,6 @@
 /**
- * A group of real processes, some of which are killed or frozen while others go on. Each worker writes into one file when it begins and ends an event, so that
- * the file has the order of all of them.
+ * A group of real processes, some of which are killed or frozen while the rest keep working. All workers log the start
+ * and the end of each event to one file, which therefore shows the overall order.
  */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
@@ -10,7 +10,10 @@ import { type Program, run, seedOf } from "../kit/examples.mjs";
 import { temporaryDirectory } from "../kit/leftovers.mjs";
 
 const LIBRARY = pathToFileURL(join(import.meta.dirname, "../../packages/meshwork/dist/index.js")).href;
-/** A result that was on its way when its worker was killed, on a busy machine. */
+/**
+ * How long a job's result may be in transit on a busy machine. If the worker is killed within this time, the job may
+ * run again.
+ */
 const ON_THE_WAY_MS = 2_000;
 
 const WORKER = `
@@ -65,7 +68,7 @@ export class GroupDay {
     return run(["--input-type=module", "--eval", KEEPER, ...seeds], directory);
   }
 
-  /** Resolves when the worker takes part. */
+  /** Starts a worker, and resolves when it has joined the group. */
   async startWorker(seeds: readonly string[]): Promise<void> {
     const worker = run(["--input-type=module", "--eval", WORKER, this.#file, ...seeds], temporaryDirectory());
     await seedOf(worker);
@@ -119,7 +122,7 @@ export class GroupDay {
       : [`${note.text} at ${note.pid}, after it ${before.what} at ${before.pid}`];
   }
 
-  /** An event began before the one before it with the same key had ended. */
+  /** Returns the events that began before the previous event with the same key had ended. */
   #disordered(notes: readonly Note[]): string[] {
     const next = new Map<number, number>();
     const found: string[] = [];

@@ -1,4 +1,4 @@
-/** Twenty workers of one group, of which one is killed every five seconds. `MESH_TEST_MINUTES` shortens it. */
+/** Runs twenty workers in one group, and kills one every five seconds. `MESH_TEST_MINUTES` sets the duration. */
 import { startNode } from "meshwork";
 import { expect, test } from "vitest";
 import { seedOf } from "../kit/examples.mjs";

@@ -1,6 +1,6 @@
 /**
- * The sentence above the console's views, while one thing after the other breaks in a real cluster: it must never be green as long as something is
- * wrong, and be green again soon after the repair.
+ * Checks the health summary above the console's views while faults are injected into a real cluster, one at a time. The
+ * summary must never be green during a fault, and must turn green soon after the repair.
  */
 import { execFileSync } from "node:child_process";
 import type { ClusterSummary, NodeList } from "@meshwork/console/api-types";
@@ -11,11 +11,14 @@ import { temporaryDirectory } from "../kit/leftovers.mjs";
 import { eventually, sleep } from "../kit/wait.mjs";
 
 const ROUNDS = 5;
-/** Until the console must have noticed a fault, how long the fault then lasts, and until the sentence must be green again. */
+/**
+ * The console must notice a fault within `SEEN_MS`. The fault then lasts for `LASTING_MS`, and the summary must be
+ * green within `OVER_MS` of the repair.
+ */
 const SEEN_MS = 15_000;
 const LASTING_MS = 10_000;
 const OVER_MS = 15_000;
-/** Other programs on the machine of the test can cause these at any time. */
+/** Matches the warnings that other programs on the test machine can cause at any time. */
 const OF_MACHINE = /^(Machine too busy|Console lags)/;
 
 let cluster: Cluster;
@@ -54,7 +57,7 @@ const sentence = async () => {
   return { isGreen: state === "good", isOfMachine: OF_MACHINE.test(text), text: [text, ...names].join(" ") };
 };
 
-/** Each breaks something and returns how to repair it. */
+/** Each function injects a fault, and returns a function that repairs it. */
 const FAULTS: Readonly<Record<string, (round: number) => Promise<() => unknown>>> = {
   "a killed node": async (round) => {
     const { name, process: its } = (await nodes(round % 2 === 0 ? "broker" : "gateway"))[0]!;

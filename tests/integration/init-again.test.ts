@@ -20,7 +20,7 @@ async function invite(office: Machine, { cwd }: Machine, ...flags: string[]): Pr
   writeFileSync(join(cwd, "ticket.txt"), await office.run("invite", ...flags));
 }
 
-/** The office runs, and the till is admitted. */
+/** Sets up a mesh with a running office and an admitted till. */
 async function shop(label = "Berlin") {
   const [office, till] = [emptyMachine(), emptyMachine()];
   const init = ["init", MESH, "--bind", await freeUdpAddress()];

@@ -81,7 +81,7 @@ test("the units pass `systemd-analyze verify`", async ({ skip }) => {
   const { units } = JSON.parse(await office.run("init", `units${process.pid}`, ...args));
   expect(units).toHaveLength(2);
   const paths = units.map((unit: string) => join(office.cwd, "root/etc/systemd/system", unit));
-  // A setting that systemd does not know only causes a message.
+  // Check stderr too, because systemd only prints a warning for an unknown setting.
   expect(spawnSync("systemd-analyze", ["verify", ...paths], { encoding: "utf8" })).toMatchObject({
     status: 0,
     stderr: "",

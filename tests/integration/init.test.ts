@@ -47,7 +47,7 @@ test("a run that has died after any step can be repeated, and keeps what it has 
   await office.run(...args);
   const data = `.mesh/${MESH}.office`;
   const steps = [`${MESH}.authority`, `${MESH}.rules`, `${data}/identity.json`, `${data}/membership.json`, "mesh.env"];
-  // The identity also counts the node's starts.
+  // Ignore the generation in the identity file, because it grows with each start of the node.
   const contents = () => [0, 1, 2, 4].map((at) => read(office, steps[at]!).replace(/"generation":\d+/, ""));
   const before = contents();
   for (const undone of [[], steps.slice(4), steps.slice(3)]) {

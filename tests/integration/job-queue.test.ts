@@ -53,7 +53,7 @@ test("every job runs in the order of its key, although workers and keepers die o
     seeds,
     sharedProcess: true,
   });
-  /** Some of the new jobs are done, while others still run. */
+  /** Adds jobs, and waits until some of them are done while the rest still run. */
   const addAndAwaitSome = async () => {
     const before = day.ended;
     await day.add(client, 400);

@@ -123,7 +123,7 @@ test("killed writers and keepers neither lose nor double an event", async () => 
   const seeds = [reader.seed];
   const keeper = (name: string) =>
     run(join(directory, name), { type: "office", seeds, keep: ["sales"] }, `console.log("ready");`);
-  // It says what is confirmed. Every second round also waits for a copy.
+  // The writer prints each confirmed event. In every second round, it also waits until a keeper has a copy.
   const writer = (round: number) =>
     run(
       join(directory, "till"),

@@ -1,4 +1,7 @@
-/** How a program ends that uses the library: nothing of a closed node may keep it running, and a worker thread with a node may end. */
+/**
+ * Tests how a program that uses the library exits. A closed node must not keep the process alive, and a worker thread
+ * that runs a node must be able to end.
+ */
 import { spawn } from "node:child_process";
 import { join } from "node:path";
 import { pathToFileURL } from "node:url";

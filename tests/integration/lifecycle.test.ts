@@ -86,7 +86,7 @@ test("under nohup, a hangup of the whole job ends nothing", async () => {
   const dataDir = temporaryDirectory();
   const log = join(dataDir, "log");
   const output = openSync(log, "w");
-  // The parent stands for npm, which the hangup ends.
+  // The parent process stands in for npm, which exits on SIGHUP.
   const parent = `require("node:child_process").spawn("nohup", ${JSON.stringify([process.execPath, ...upArgs(dataDir, SMALL)])}, { stdio: "inherit" })`;
   const child = spawn(process.execPath, ["-e", parent], { detached: true, stdio: ["ignore", output, output] });
   killOnExit(child);
@@ -97,7 +97,7 @@ test("under nohup, a hangup of the whole job ends nothing", async () => {
   const ended = new Promise((resolve) => child.once("exit", (_, signal) => resolve(signal)));
   process.kill(-(child.pid ?? 0), "SIGHUP");
   expect(await ended).toBe("SIGHUP");
-  // Longer than the launcher takes to notice the end of its parent.
+  // Wait longer than the launcher needs to notice that its parent has exited.
   await sleep(2_000);
   expect(readFileSync(log, "utf8")).not.toContain("stopping");
   expect(pids.filter((one) => !isRunning(one))).toEqual([]);

@@ -1,12 +1,15 @@
-/** What the pages of the manual do not say to a test: what they expect to run already, and which of their commands cannot run in it. */
+/**
+ * Extra information that the test needs for each page of the manual: what must already be running, and which commands
+ * cannot run in a test.
+ */
 import { commandsOf, PROGRAM } from "../kit/manual.js";
 
 interface Notes {
-  /** Typed first. */
+  /** Commands that run before the page's own commands. */
   readonly before?: readonly string[];
-  /** Commands that wait for something to happen, and what is typed first to make it happen. */
+  /** A pattern for commands that wait for an event, and a command that runs first to cause that event. */
   readonly meanwhile?: readonly [waiting: RegExp, typed: string];
-  /** Lines before each program, for the names that the page leaves to the reader. */
+  /** Code that is put before each program of the page. It defines the variables that the page leaves undefined. */
   readonly given?: string;
   readonly skipped?: readonly (readonly [reason: string, ...commands: string[]])[];
 }

@@ -1,4 +1,4 @@
-/** What the tests of messages do with their nodes. */
+/** Helpers that the messaging tests use to start and drive their nodes. */
 import { listEachOther } from "../kit/listing.mjs";
 import { GONE, type HostedNode, type Hosts } from "../kit/node-hosts.mjs";
 import { eventually } from "../kit/wait.mjs";

@@ -9,7 +9,6 @@ import { GONE, type HostedNode, Hosts } from "../kit/node-hosts.mjs";
 import { eventually } from "../kit/wait.mjs";
 import { untilConnected } from "./hosted-mesh.js";
 
-/** The last version without admission. */
 const hosts = new Hosts();
 afterAll(() => hosts.stop());
 
@@ -36,7 +35,7 @@ test.skipIf(!hasCommit(RELEASED_COMMIT))("an open mesh is closed without downtim
   fresh.push(again);
   await listEachOther([...old, ...fresh]);
   for (const node of fresh) expect(await node.admission()).toEqual({ mode: "ask", serial: 2 });
-  // Old nodes do not only see the new ones, they reach them.
+  // Old nodes can also send requests to the new nodes.
   expect(await first.request(again.name, "hello")).toBe("hello");
 
   const links = () => Promise.all(fresh.map(async (node) => (await node.neighbors()).filter(isFresh).sort()));

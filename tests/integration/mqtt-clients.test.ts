@@ -1,4 +1,4 @@
-/** Clients that people use, each with its own idea of MQTT, beside `mqtt` for Node (mqtt.test.ts). */
+/** Tests a hub with popular MQTT clients. mqtt.test.ts covers the `mqtt` package for Node. */
 import mqtt from "mqtt";
 import { expect, test } from "vitest";
 import { freePort } from "../kit/free-port.mjs";
@@ -30,7 +30,7 @@ test.for([
       expect((await client.received()).toSorted()).toEqual(wanted);
     };
 
-    // Both ways.
+    // Messages flow in both directions at every QoS level.
     for (const qos of LEVELS) await other.publishAsync("to/lamp", `${qos}`, { qos });
     await untilReceived(...LEVELS.map((qos) => ["to/lamp", `${qos}`, qos, false]));
     for (const qos of LEVELS) await client.publish({ topic: "from/lamp", payload: `${qos}`, qos, retain: false });

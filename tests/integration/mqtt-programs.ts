@@ -28,15 +28,15 @@ export interface Sent {
 
 export interface ProgramClient {
   publish(message: Sent): Promise<unknown>;
-  /** Those of this connection. */
+  /** Returns the messages that this connection has received. */
   received(): Promise<readonly Received[]>;
-  /** Says goodbye. */
+  /** Disconnects cleanly. */
   end(): Promise<unknown>;
 }
 
 export interface Program {
   readonly name: string;
-  /** What is missing here. */
+  /** Returns what this machine lacks to run the program, or undefined if it lacks nothing. */
   readonly needs: () => string | undefined;
   readonly open: (id: string, filter: string) => Promise<ProgramClient>;
   readonly close?: () => Promise<void>;
@@ -44,11 +44,11 @@ export interface Program {
 
 export interface Place {
   readonly node: HttpNode;
-  /** Of MQTT over TCP. */
+  /** The port for MQTT over TCP. */
   readonly port: number;
 }
 
-/** `.ci/install` puts the library there. */
+/** Python's search path, including the directory in which `.ci/install` puts paho-mqtt. */
 const PYTHONPATH = [join(CACHE_DIR, "python-paho-mqtt-2.1.0"), process.env.PYTHONPATH ?? ""].join(delimiter);
 const PYTHON_ENV = { ...process.env, PYTHONPATH };
 const PAHO_CLIENT = fileURLToPath(new URL("../kit/mqtt-client.py", import.meta.url));
@@ -91,7 +91,7 @@ export const paho =
     },
   });
 
-/** One command subscribes, the other one publishes. */
+/** A client that subscribes with `mosquitto_sub` and publishes with `mosquitto_pub`. */
 export const mosquitto = ({ port }: Place): Program => ({
   name: "mosquitto_pub and mosquitto_sub",
   needs: () =>
@@ -101,7 +101,7 @@ export const mosquitto = ({ port }: Place): Program => ({
   async open(id, filter) {
     const place = ["-p", `${port}`, "-V", "mqttv311"];
     const format = ["-F", '["%t","%p",%q,%r]', "-d"];
-    // Otherwise it keeps its lines until a message comes.
+    // Force line buffering, because `mosquitto_sub` otherwise holds back its output until a message arrives.
     const lineByLine = ["-oL", "mosquitto_sub"];
     const child = spawn("stdbuf", [...lineByLine, ...place, "-i", id, "-c", "-q", "2", "-t", filter, ...format], {
       stdio: ["ignore", "pipe", "inherit"],
@@ -160,7 +160,7 @@ export async function browser({ node }: Place): Promise<Program> {
       await page.goto(origin);
       const options = { clientId, username: "page", password, clean: false, protocolVersion: 5 };
       const properties = { sessionExpiryInterval: 3_600 };
-      // As text, because the page's objects have no types here.
+      // Pass the code as a string, because this file has no types for the page's objects.
       const run = (code: string) => page.evaluate(`(async () => { ${code} })()`);
       await run(`
         window.received = [];

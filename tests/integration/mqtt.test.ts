@@ -15,7 +15,7 @@ afterEach(async () => {
   await hosts.stop();
 });
 
-/** `lasting`: its session outlives the connection. */
+/** Connects a device. If `lasting` is set, its session outlives the connection. */
 async function device(port, clientId, { lasting = false, ...options } = {}) {
   const client = await mqtt.connectAsync(`mqtt://127.0.0.1:${port}`, {
     clientId,
@@ -132,7 +132,7 @@ test("a shared subscription gives each message to one client of all sites", asyn
   for (const worker of workers) await worker.subscribeAsync("$share/checks/work/#", { qos: 1 });
   const sender = await device(one, "sender");
   const sent = Array.from({ length: 60 }, (_, number) => `work/x ${number}`);
-  // A group begins with what comes after its first program has joined.
+  // A group receives only the messages that are published after its first member has joined.
   await eventually("the group gives out work", async () => {
     await sender.publishAsync("work/begin", "", { qos: 1 });
     return got.flat().length > 0;

@@ -1,4 +1,7 @@
-/** A command fails if its output is lost, but not if the reader has read enough. Files get no secrets that others can read. */
+/**
+ * A command fails if its output is lost, but not if the reader closes the pipe early. Commands write no secrets to
+ * files that other users can read.
+ */
 import { spawn, spawnSync } from "node:child_process";
 import { once } from "node:events";
 import { closeSync, openSync, readFileSync, statSync, writeFileSync } from "node:fs";

@@ -10,7 +10,7 @@ import { eventually } from "../kit/wait.mjs";
 const hosts = new Hosts();
 afterEach(() => hosts.stop());
 
-/** 127.0.0.0/8, the same as an IPv6 address, and ::1, as /proc/net prints them. */
+/** Matches 127.0.0.0/8, its IPv4-mapped IPv6 form, and ::1, as /proc/net prints them. */
 const LOOPBACK = /^(?:0{16}FFFF0000)?[0-9A-F]{6}7F:|^0{24}01000000:/;
 
 /** The local addresses of a process's sockets that are not loopback. Packets from a loopback address never leave the machine. */
@@ -31,7 +31,10 @@ function openSockets(pid: number): string[] {
     .map((fields) => fields[1] as string);
 }
 
-/** After binding, iroh searches the LAN for a UPnP router for about a second. The binding cannot switch that off. */
+/**
+ * Waits until a node has only loopback sockets. At startup, iroh searches the LAN for a UPnP router for about a second,
+ * and its Node.js binding cannot switch that off.
+ */
 const untilLocal = (node: HostedNode) =>
   eventually(`${node.name} has only loopback sockets`, () => openSockets(node.host.pid).length === 0);
 

@@ -1,4 +1,4 @@
-/** Questions about a silent member are asked over streams of their own. None of them may stay open. */
+/** Nodes open separate streams to ask each other about a silent member. None of these streams may stay open. */
 import { afterAll, expect, test } from "vitest";
 import { listEachOther } from "../kit/listing.mjs";
 import { Hosts } from "../kit/node-hosts.mjs";
