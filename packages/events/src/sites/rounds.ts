@@ -1,7 +1,7 @@
 /**
- * Asks writers for watermarks although nobody waits for one, because a site may be off when somebody does: after a
- * site has returned, and after each full hour for the topics that it is declared to write. A site that stops tells
- * its last watermarks by itself.
+ * Collects watermarks in advance, because a site may be offline when a program asks whether a topic is complete. A site
+ * is asked after it has returned, and after each full hour for the topics that it is declared to write. A site that
+ * stops sends its last watermarks unasked.
  *
  * Owner: RosterKeeper. Bound: two entries for each site of the roster.
  */
@@ -19,16 +19,16 @@ import { MIN_CHANGE_GAP_MS } from "./witness.js";
 const HOUR_MS = 3_600_000;
 /** Sites that have no watermark for the full hour yet, because of a slow clock or a failure, are asked for this long. */
 const HOURLY_TRIES_MS = 15 * 60_000;
-/** A witness whose last heartbeat is older cannot store watermarks either. */
+/** A witness with an older heartbeat is not relied on to ask sites, because it evidently cannot store records. */
 const FRESH_HEARTBEAT_MS = 80 * 60_000;
-/** A site that has returned first connects to the keepers, and pushes what it has. */
+/** The delay before a returning site is asked. The site needs it to connect to the keepers and push its events. */
 const AFTER_RETURN_MS = 5_000;
 /** A round asks one site about at most this many topics. */
 export const MAX_TOPICS = 100;
-/** With this limit, the last ends of all topics fit into one request. */
+/** The length limit of each log end that a stopping site sends, so that the ends of all topics fit into one request. */
 export const MAX_LAST_END_CHARS = 500;
 
-/** Returns the names of the topics of programs in which this node has events of a writer. */
+/** Returns the names of the non-internal topics in which this node has events of the writer. */
 function topicsWrittenBy(topics: Topics, id: string): string[] {
   const written = topics.replicas.opened.filter(
     (replica) => isOfPrograms(topics.host.self.mesh, replica.key) && replica.hasEventsOf(id),
@@ -40,7 +40,7 @@ function topicsWrittenBy(topics: Topics, id: string): string[] {
 export interface LastWords {
   /** The site's own time. */
   readonly nowMs: number;
-  /** Holds the position of its own events, by topic. */
+  /** The position of the site's own events in each topic. */
   readonly ends: readonly (readonly [topic: string, end: string])[];
   /** The site has no events in any other topic. */
   readonly isAll: boolean;
@@ -51,14 +51,14 @@ export class Rounds {
   /** Holds the time at which each site that has returned is asked, by its id. */
   readonly #returned = new Map<string, number>();
   readonly #askedAtMs = new Map<string, number>();
-  /** The last hourly round was in this minute since 1970. */
+  /** The minute, counted since 1970, in which `askDue` last ran. */
   #minute = 0;
 
   constructor(parts: RosterParts) {
     this.#parts = parts;
   }
 
-  /** A site on a bad connection returns often, and is asked at most every 15 minutes. */
+  /** Schedules a query to a site that has returned. A site that reconnects often is asked at most every 15 minutes. */
   returned(id: string): void {
     if (this.#parts.witness.viewOf(writerOf(id)) === undefined) return;
     const earliestMs = (this.#askedAtMs.get(id) ?? Number.NEGATIVE_INFINITY) + MIN_CHANGE_GAP_MS;
@@ -79,7 +79,7 @@ export class Rounds {
     for (const id of due.filter((each) => members.byId(each) !== undefined && isAsker(each))) {
       this.#askedAtMs.set(id, clock.nowMs());
       const expected = this.#topicsOf(id);
-      // Only a keeper of a topic sees who writes to it.
+      // Also ask about topics that this node does not keep, because it cannot see whether the site writes to them.
       const others = [...store.roster.markedTopics].filter((topic) => !topics.kept.has(topics.realms.keyOf(topic)));
       for (const topic of [...new Set([...expected, ...others.filter((each) => this.#hasKeeper(each))])].slice(
         0,
@@ -92,12 +92,14 @@ export class Rounds {
         void watermarks.ask({ topic, id, isExpected: true }, nowMs - (nowMs % HOUR_MS));
   }
 
-  /** Takes the last watermarks of a site. Its logs are closed, so they hold up to now. */
+  /**
+   * Records the last watermarks of a site that has stopped. Its logs are closed, so the watermarks are valid up to now.
+   */
   async stopped(id: string, { nowMs, ends, isAll }: LastWords, share: Share): Promise<void> {
     const { topics, store, witness, watermarks } = this.#parts;
     const askedMs = Math.floor(topics.host.clock.wallMs());
     if (witness.viewOf(writerOf(id)) === undefined) {
-      // An observer, or the node of a command, has written. It is not a site, so no topic may wait for it.
+      // The writer is an observer or a command's temporary node. Mark it as retired, so that no topic waits for it.
       const isNew = !store.roster.sites.has(writerOf(id)) && !witness.isFull;
       if (isNew && ends.length > 0)
         await store.write([{ kind: "retired", site: writerOf(id), value: { atMs: askedMs } }]);
@@ -110,7 +112,7 @@ export class Rounds {
     const take = (topic: string) => {
       const text = texts.get(topic)!;
       const end = endIn(text).onlyWriter(site);
-      // A new watermark stays, so it counts against the site for as long as this node runs.
+      // A new watermark stays in memory, so it counts against the site for as long as this node runs.
       if (watermarks.markOf(site, topic) === undefined)
         share.account.hold("rosterRecords", OVERHEAD_BYTES + topic.length + text.length);
       const hold = share.account.hold("rosterRecords", memoryOf(end));
@@ -128,7 +130,8 @@ export class Rounds {
     for (const topic of [...known, ...further.slice(0, room)]) {
       await share.turn();
       const stored = await storedEventsOf(topics, topic).catch(() => undefined);
-      // Each topic whose keepers are silent takes seconds. The ticks settle the answers that were taken.
+      // Stop once the caller has left, because each topic with silent keepers takes seconds. Later ticks process the
+      // recorded answers.
       if (stored === undefined && share.isClosed) return;
       if (stored === undefined) continue;
       // A site can make up any topic, so a further topic counts only if its keeper has events of the site.
@@ -141,7 +144,10 @@ export class Rounds {
     return this.#parts.witness.viewOf(writerOf(id))?.site.writes ?? [];
   }
 
-  /** Returns the topics that wait for a site. An answer about a topic without a keeper could not become a watermark. */
+  /**
+   * Returns the topics that expect events from a site. Topics without a keeper are left out, because they cannot have
+   * watermarks.
+   */
   #topicsOf(id: string): string[] {
     const { topics, store } = this.#parts;
     const marked = store.roster.sites.get(writerOf(id))?.marks.keys() ?? [];
@@ -155,8 +161,9 @@ export class Rounds {
   }
 
   /**
-   * Returns a test for whether this keeper asks a site. Of the running witnesses, the one with the lowest id asks. A leaf
-   * is asked by its home if that is a witness, and never by an earlier version. If two witnesses disagree, both may ask.
+   * Returns a test for whether this keeper is responsible for asking a site. Normally, the running witness with the
+   * lowest id asks. A leaf is asked by its home if the home is a witness, and never by a keeper of an earlier version.
+   * If two witnesses disagree, both may ask.
    */
   #askerTest(): (site: string) => boolean {
     const { topics, store } = this.#parts;

@@ -71,7 +71,7 @@ export class SiteService {
     this.#keeper = undefined;
   }
 
-  /** This node has admitted a site as an issuer. Never rejects, because the site's first contact lists it anyway. */
+  /** Adds a site whose pass this node has issued. Never rejects, because the site's first contact adds it anyway. */
   async admit(admitted: Admitted): Promise<void> {
     await this.#open()
       ?.then((keeper) => keeper.admit(admitted))
@@ -95,12 +95,15 @@ export class SiteService {
     if (opening === undefined) throw new MeshError("MESH_E_NO_ROSTER", "this node does not keep the roster");
     this.#checkRight(request, from);
     const keeper = await share.unlessClosed(opening);
-    // A question about completeness mostly waits for writers, so a user may have more of them.
+    // Completeness requests have their own, larger pool, because they spend most of their time waiting for writers.
     const pool = request.ask === "complete" ? "completenessRequests" : "rosterRequests";
     return inSlot(call, pool, () => keeper.answer(request, from.id, share));
   }
 
-  /** Each member may say that it stops. Whoever may read a topic may ask whether it is complete. */
+  /**
+   * Throws unless the peer may make this request. Any member may announce its stop, and any reader of a topic may ask
+   * whether it is complete.
+   */
   #checkRight(request: SitesRequest, from: Peer): void {
     const { host, rights, realms } = this.#topics;
     if (request.ask === "stopped" || from.id === host.self.id) return;

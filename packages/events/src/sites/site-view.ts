@@ -4,7 +4,10 @@ import type { Site, SiteState } from "../api/site-types.js";
 import { type Contact, MAX_AHEAD_MS } from "./records.js";
 import type { Roster } from "./roster.js";
 
-/** A site with a label is one that somebody cares about, so it is missed after a day. */
+/**
+ * By default, a site with a label is overdue after a day without contact. The label shows that somebody cares about the
+ * site.
+ */
 const DEFAULT_EXPECT_MS = 86_400_000;
 
 /** What the keeper that answers knows in addition to the stored records. */
@@ -28,16 +31,16 @@ export interface Viewpoint {
 
 export interface SiteView {
   readonly site: Site;
-  /** The beginning of the site's latest visit. */
+  /** The time at which the site last became present. */
   readonly cameMs: number;
 }
 
 /** Returns undefined if no witness has seen the site. */
 export function viewOf(roster: Roster, key: string, viewpoint: Viewpoint): SiteView | undefined {
   const contacts = contactsOf(roster, key, viewpoint);
-  // Only a witness that has seen the node itself knows its version, and how it has gone.
+  // Prefer real contacts to invitations: only they show the node's version, and whether it stopped or vanished.
   const visits = contacts.filter(({ state }) => state !== "invited");
-  // A time in the future comes from a wrong clock, and would hide a silence.
+  // Avoid contacts dated in the future. They come from a wrong clock, and would hide that the site is silent.
   const past = visits.filter(({ lastMs }) => lastMs <= viewpoint.nowMs + MAX_AHEAD_MS);
   const latest = (past.length > 0 ? past : visits.length > 0 ? visits : contacts).sort(
     (one, other) => other.lastMs - one.lastMs,
@@ -47,7 +50,8 @@ export function viewOf(roster: Roster, key: string, viewpoint: Viewpoint): SiteV
   const { nowMs, mesh } = viewpoint;
   const records = roster.sites.get(key);
   const cameMs = Math.max(...contacts.map((contact) => contact.cameMs));
-  // A keeper that is cut off can retire a site that another witness goes on seeing. Such a contact ends the retirement.
+  // A later contact cancels a retirement, because a keeper that is cut off can retire a site that other witnesses still
+  // see.
   const isRetired = (records?.retiredMs ?? -1) >= Math.max(cameMs, latest.lastMs - MAX_AHEAD_MS);
   const state = stateOf(latest, isRetired, viewpoint);
   const lastContactMs = state === "present" ? nowMs : latest.lastMs;
@@ -71,7 +75,7 @@ export function viewOf(roster: Roster, key: string, viewpoint: Viewpoint): SiteV
   return { site, cameMs };
 }
 
-/** A node can put any text into its tag. */
+/** Returns the node's tag if it is a valid label. A node can put any string into that tag. */
 export const suggestedLabel = (tag: string | undefined): string | undefined =>
   tag !== undefined && isSiteLabel(tag.trim()) ? tag.trim() : undefined;
 

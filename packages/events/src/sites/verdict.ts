@@ -7,7 +7,9 @@ import type { Watermark } from "./records.js";
 import type { SiteView } from "./site-view.js";
 import type { Heard } from "./watermarks.js";
 
-/** A smaller difference between two clocks passes before anybody could read about it. */
+/**
+ * A writer's clock is reported as behind only from this difference on. A smaller difference causes no noticeable wait.
+ */
 const NAMED_SKEW_MS = 2_000;
 
 export interface Asked {
@@ -19,7 +21,7 @@ export interface Asked {
 /** All that a keeper knows of one writer. */
 export interface WriterFacts {
   readonly site: string;
-  /** Undefined if no witness has seen the writer. */
+  /** The writer's site in the roster. Undefined if no witness has seen the writer. */
   readonly view: SiteView | undefined;
   readonly isRetired: boolean;
   /** A keeper has events of this writer. */
@@ -33,8 +35,10 @@ export interface WriterFacts {
 }
 
 /**
+ * How a site affects a topic's completeness:
  * - `expected`: the site counts among the topic's writers.
- * - `checked`: it does not count, but it might have earlier events. So it is named for as long as it is not complete.
+ * - `checked`: the site is not a known writer, but might have unsent events. It is listed as missing until it has
+ *   answered.
  */
 export type Standing = "expected" | "checked" | "ignored";
 
@@ -46,7 +50,7 @@ export function standingOf(facts: WriterFacts, { topic, untilMs }: Asked): Stand
   const { writes, state } = view.site;
   // A site that was admitted after `untilMs` counts too, because it may have brought earlier events with it.
   if (hasWritten || writes.includes(topic)) return "expected";
-  // Any other member may have its first events on its disk.
+  // Any other member is checked too, because its first events may still be on its own disk.
   const { latest, failure } = heard ?? {};
   const hasAnswered = Math.max(latest?.askedMs ?? 0, mark?.untilMs ?? 0, facts.emptyUntilMs) > untilMs;
   const cannotAnswer =
@@ -61,7 +65,7 @@ export function whyMissing(facts: WriterFacts, asked: Asked, stored: Position): 
   const { site: key, view, mark, heard } = facts;
   const lacking = mark && lackingOf(stored, mark);
   const deliveredUntilMs = lacking === 0 && mark!.untilMs > 0 ? mark!.untilMs : undefined;
-  // An event of the watermark's own millisecond may have been appended after the answer.
+  // The comparison is strict, because the writer may have appended an event later in the watermark's own millisecond.
   if (deliveredUntilMs !== undefined && deliveredUntilMs > asked.untilMs) return undefined;
   if (view === undefined) return { id: key, name: key, reason: "unlisted" };
   const { id, name, label, state, lastContactMs } = view.site;

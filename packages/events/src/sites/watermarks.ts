@@ -25,16 +25,19 @@ import { MAX_AHEAD_MS, type RosterRecord, type Watermark } from "./records.js";
 import type { RosterStore } from "./roster-store.js";
 
 const MAX_WRITERS = 50_000;
-/** This is enough for 3,000 members and 100 topics. */
+/** The most "no events" answers that are remembered. This is enough for 3,000 members and 100 topics. */
 const MAX_EMPTY = 300_000;
 const PARALLEL = 128;
 /** However many users wait for a topic, a writer is asked at most this often. */
 const MIN_GAP_MS = 1_000;
 /** A writer whose version does not know the question, or whose answer has failed, is asked again after this time. */
 const RETRY_MS = 10_000;
-/** A writer whose clock is behind is asked again when its clock should have got there, and at least this often. */
+/**
+ * A writer whose clock is behind is asked again when its clock should have reached the wanted time, and at least this
+ * often.
+ */
 const SLOW_CLOCK_MS = 60_000;
-/** A question waits up to this time until a writer may be asked. */
+/** `ask` gives up if it would have to wait longer than this before the writer may be asked again. */
 const PATIENCE_MS = 2_000;
 
 export interface Question {
@@ -48,7 +51,7 @@ export interface Answer extends LogEnd {
   readonly question: Question;
   /** The writer has shut down after this answer. */
   readonly isLast?: boolean;
-  /** An answer that nobody has asked for counts against its writer while it waits for its events. */
+  /** Charges an unrequested answer to its writer until the events that it names have arrived. */
   readonly hold?: Hold;
 }
 
@@ -56,11 +59,11 @@ export interface Answer extends LogEnd {
 export interface Heard {
   /** The newest answer, whether or not it has become a watermark. */
   latest?: Answer;
-  /** These answers wait for their events. */
+  /** The answers that name events that have not reached a keeper yet. */
   waiting: readonly Answer[];
   /** The newest watermark that this keeper has stored, or has tried to. */
   mark?: Watermark;
-  /** The last question has failed. It was asked at `askedMs`. */
+  /** The time and error code of the last query, if that query has failed. */
   failure?: { readonly askedMs: number; readonly code: string } | undefined;
   asking?: Promise<void> | undefined;
   nextAtMs: number;
@@ -161,7 +164,7 @@ export class Watermarks {
     if (this.isAnswered(question, untilMs)) return;
     const { clock } = this.#topics.host;
     const heard = this.#heardFor(question);
-    // The first answer may only show that the writer's clock is a little behind.
+    // Try twice, because the first answer may only show that the writer's clock is a little behind.
     for (let attempts = 2; attempts > 0 && !this.#signal.aborted; attempts--) {
       await heard.asking;
       const { latest } = heard;
@@ -231,7 +234,7 @@ export class Watermarks {
     heard.nextAtMs = this.#topics.host.clock.nowMs() + MIN_GAP_MS;
   }
 
-  /** A site that has come back is asked at once, whatever has happened to the last question. */
+  /** Lets a returning site be asked at once, regardless of the last query's outcome. */
   allowAsking(site: string, topic: string): void {
     const heard = this.#heard.get(`${site}/${topic}`);
     if (heard !== undefined) heard.nextAtMs = Number.NEGATIVE_INFINITY;
@@ -240,7 +243,7 @@ export class Watermarks {
   /** Calls `settle` for each topic whose answers wait for events. */
   async settleAll(): Promise<void> {
     for (const topic of new Set(this.#unsettled.values())) {
-      // Another topic must not wait for one that is deleted, or whose log cannot be opened.
+      // Skip a topic that is deleted or cannot be opened, so that it does not block the other topics.
       const stored = await storedEventsOf(this.#topics, topic).catch(() => undefined);
       if (stored !== undefined) await this.settle(topic, stored);
     }

@@ -25,18 +25,24 @@ import { type SiteView, suggestedLabel, type Viewpoint, viewOf } from "./site-vi
 export const MIN_CHANGE_GAP_MS = 15 * 60_000;
 /** A site that has lost all its keepers needs up to this time to find one that has started again. */
 const FIND_AGAIN_MS = 15 * 60_000;
-/** After a short restart of this keeper, running sites were back within 10 s on one machine. The rest is a margin. */
+/** The time that sites get to reconnect after this keeper has started. In a test on one machine they needed 10 s. */
 const RECONNECT_MS = 30_000;
-/** New sites leave a quarter of the roster free, for the labels and watermarks of the listed ones. */
+/**
+ * The roster accepts new sites up to this size. The last quarter is reserved for the labels and watermarks of existing
+ * sites.
+ */
 const SITES_BYTES = 0.75 * SITE_LIMITS.bytes;
 const HEARTBEAT_MS = 3_600_000;
 /** If this much time lies between two ticks, the process was frozen or its machine was suspended. */
 const SLEEP_MS = 30_000;
-/** Ticks are 5 s apart. After this much time between two, writers may already have given this keeper up for dead. */
+/** If two ticks are this far apart instead of 5 s, writers may already have declared this keeper dead. */
 const STALL_MS = 8_000;
-/** After such a sleep, the directory lists sites for up to this time that went away long ago. */
+/** For this long after the process wakes up, its directory may still list sites that left long ago. */
 const WAKING_MS = 60_000;
-/** No roster is older than 2025-01-01. A clock that shows an earlier time has not been set since its machine started. */
+/**
+ * The earliest plausible time, 2025-01-01. A clock that shows an earlier time has not been set since its machine
+ * started.
+ */
 const EARLIEST_MS = 1_735_689_600_000;
 
 export interface Admitted {
@@ -54,7 +60,7 @@ export class Witness {
   readonly #self: string;
   readonly #startedAtMs: number;
   readonly #unstored = new Map<string, Contact>();
-  /** These sites have been members since this keeper has started. */
+  /** The sites that this keeper has seen as members at any time since it started. */
   readonly #seen = new Set<string>();
   /** Counts the sites that are not retired. Between two calls of `count`, it only grows. */
   #count = 0;
@@ -81,7 +87,7 @@ export class Witness {
     this.count();
   }
 
-  /** Call this every few seconds. */
+  /** Detects that the process was frozen or suspended. Call this every few seconds. */
   tick(): void {
     const nowMs = this.#nowMs();
     if (nowMs - this.#tickedMs > SLEEP_MS) this.#sleep = { fromMs: this.#tickedMs, toMs: nowMs };
@@ -129,7 +135,9 @@ export class Witness {
     };
   }
 
-  /** Counts the sites anew if retirements may have made room, and then records the members that had none. */
+  /**
+   * Recounts the sites, because retirements may have made room. Then adds the members for which the roster had no room.
+   */
   count(): void {
     const { roster } = this.#store;
     const keys = this.keys();
@@ -175,7 +183,7 @@ export class Witness {
       known.label === label &&
       known.isLeaf === isLeaf &&
       `${known.keeps}` === `${keeps}`;
-    // The retirement may have a time from a faster clock.
+    // Date the return after the retirement, whose time may come from a faster clock.
     const cameMs = stays ? known.cameMs : Math.max(nowMs, retiredMs + 1);
     const times = { firstMs: known?.firstMs ?? nowMs, cameMs, lastMs: nowMs };
     if (isSame || this.#note(site, { id, type, version, label, keeps, isLeaf, state: "present", ...times }))
@@ -188,11 +196,14 @@ export class Witness {
     const nowMs = this.#nowMs();
     const lastMs = Math.max(Math.min(known.lastMs, nowMs), Math.min(this.#vouchedMs(), nowMs - Math.floor(silentMs)));
     this.#note(writerOf(id), { ...known, state, lastMs });
-    // Leaves come and go by the thousand, which says nothing about this keeper.
+    // A lost leaf is no sign that this keeper is cut off, because leaves disconnect all the time.
     if (state === "away" && !known.isLeaf) this.#noteCutOff(writerOf(id));
   }
 
-  /** A keeper that loses all members at once was probably cut off or asleep itself, and they have gone on without it. */
+  /**
+   * Calls `onCutOff` if this keeper has lost all members at once, which suggests that the keeper itself was cut off or
+   * suspended.
+   */
   #noteCutOff(site: string): void {
     const { clock, members, self } = this.#host;
     if (clock.nowMs() - this.#lost.atMs > WAKING_MS) this.#lost.sites.clear();
@@ -235,7 +246,7 @@ export class Witness {
     const isKeeper = ({ keeps = [] }: Contact) => keepsTopic(keeps, topic) || keepsTopic(keeps, SITES_TOPIC);
     const contacts = this.keys().flatMap((site) => this.#bestContactOf(site) ?? []);
     const types = new Set(contacts.filter(isKeeper).map(({ type }) => type));
-    // No witness has seen what an invited site keeps, so its type has to tell.
+    // Guess from its type whether an invited site is a keeper, because no witness has seen its record yet.
     const mayKeep = (contact: Contact) => (contact.state === "invited" ? types.has(contact.type) : isKeeper(contact));
     return new Set(contacts.filter(mayKeep).map(({ id }) => writerOf(id)));
   }
@@ -257,7 +268,7 @@ export class Witness {
     if (isHeartbeatDue) this.#noteAbsent();
     await this.#storeContacts((site, key) => {
       const storedAtMs = this.#store.roster.changedAtMs(key) ?? 0;
-      // The wall clock may have been set back since.
+      // Use the absolute difference, because the wall clock may have been set back.
       return this.#isUrgent(site) || Math.abs(this.#nowMs() - storedAtMs) >= MIN_CHANGE_GAP_MS;
     });
     if (isHeartbeatDue) await this.#storeHeartbeat();
@@ -273,8 +284,8 @@ export class Witness {
   }
 
   /**
-   * Finds the sites that have gone while this keeper was off. They were there until its last heartbeat. It also corrects
-   * the times from when its clock was ahead.
+   * Records the sites that left while this keeper was offline, with its last heartbeat as their last contact. Also
+   * corrects times that were recorded while its clock was ahead.
    */
   #noteAbsent(): void {
     const nowMs = this.#nowMs();
@@ -307,7 +318,7 @@ export class Witness {
     this.#heartbeatAtMs = this.#host.clock.nowMs();
   }
 
-  /** While the wall clock is not set, the time continues from the last plausible time. */
+  /** Returns the Unix time. While the wall clock is not set, this method counts on from the last plausible time. */
   #nowMs(): number {
     const { clock } = this.#host;
     const wallMs = clock.wallMs();

@@ -9,7 +9,7 @@ import { checkedLine, parseCheckedLine } from "./checked-line.js";
 import type { CursorStore } from "./cursor.js";
 import { changedWriters, IncrementBudget, onlyWriters } from "./increments.js";
 
-/** A position of 10,000 writers has about this length. A file cannot hold a much longer one. */
+/** The length limit of a position in a cursor file. It is enough for about 10,000 writers. */
 export const MAX_POSITION_CHARS = 1024 * 1024;
 
 export interface CursorName {
@@ -19,7 +19,7 @@ export interface CursorName {
   readonly name: string;
 }
 
-/** Tells how often an operator has deleted or rewound a reader in the mesh. */
+/** Records when an operator last deleted a reader in the mesh, and how often the reader was rewound. */
 export interface Epoch {
   readonly deletedMs: number;
   readonly rewinds: number;
@@ -53,11 +53,11 @@ export interface StoredCursor {
 
 export class CursorFiles implements CursorStore {
   readonly name: CursorName;
-  /** Set if the mesh has this cursor, too. The next write stores it. */
+  /** The epoch of the cursor's record in the mesh, if it has a record. The next write stores this value. */
   epoch: Epoch | undefined;
   readonly #disk: Disk;
   #turn: number;
-  /** Undefined if the next write has to store the whole cursor. */
+  /** The content of the newer file. Undefined if the next write has to store the whole cursor. */
   #written: Written | undefined;
 
   constructor(disk: Disk, { client, topic, name }: CursorName, turn = 0, epoch?: Epoch) {
@@ -67,7 +67,7 @@ export class CursorFiles implements CursorStore {
     this.#turn = turn;
   }
 
-  /** Returns all cursors of a folder, and the number of files of which no whole counterpart is left. */
+  /** Returns all cursors of a folder. `lost` counts the damaged files whose cursor has no intact second file. */
   static async loadAll(disk: Disk): Promise<{ readonly cursors: readonly StoredCursor[]; readonly lost: number }> {
     const newest = new Map<string, FileContent>();
     const damaged: string[] = [];
@@ -86,12 +86,15 @@ export class CursorFiles implements CursorStore {
 
   async save(position: Position): Promise<void> {
     const [before, now] = [this.#written, position.copy()];
-    // After a failed write, the end of the file may hold anything.
+    // Clear this first, so that no increment follows a failed write, which can leave garbage at the end of the file.
     this.#written = undefined;
     this.#written = (before && (await this.#addIncrement(before, now))) ?? (await this.#writeWhole(now));
   }
 
-  /** Call this when no write runs any more. Earlier versions read only the first line, so it writes the whole cursor. */
+  /**
+   * Writes the whole cursor, because earlier versions read only a file's first line. Call this after the last write has
+   * ended.
+   */
   async finish(): Promise<void> {
     const written = this.#written;
     this.#written = undefined;
@@ -119,7 +122,7 @@ export class CursorFiles implements CursorStore {
     const existing = await this.#disk.open(name).catch(() => undefined);
     const file = existing ?? (await this.#disk.create(name, line));
     try {
-      // The rest of the earlier lines stays in the file, behind the line break.
+      // The file is not truncated, so remains of its earlier lines stay after the new line.
       await existing?.write(line, 0);
     } finally {
       await file.close();

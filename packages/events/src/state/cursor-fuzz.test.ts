@@ -1,4 +1,4 @@
-/** HTTP clients can confirm any position that decodes, and no such position may end the process. */
+/** Checks that no position crashes a cursor. HTTP clients can confirm any position that decodes. */
 import { Incarnations, Position, positionFromText, positionToText } from "@meshwork/log";
 import { DecodeError } from "@meshwork/protocol";
 import { Random } from "@meshwork/protocol/testing";

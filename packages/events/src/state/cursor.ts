@@ -20,9 +20,12 @@ export interface CursorStore {
 
 export class Cursor {
   readonly #write: SharedWrite;
-  /** Undefined after a reset, until the next confirmation. */
+  /** The confirmed events. Undefined after a reset, until the next confirmation. */
   #position: Position | undefined;
-  /** A store adds positions up, so a reset has to reach it even if a confirmation follows before the next write. */
+  /**
+   * Counts the resets. A store merges positions, so each reset must reach it, even if a confirmation follows before the
+   * next write.
+   */
   #resets = 0;
   #storedResets = 0;
 

@@ -32,7 +32,7 @@ export async function follow(
   { clock, onError, retriesRefusals = false }: FollowOptions,
 ): Promise<void> {
   const { signal } = query;
-  // The position of this event is computed only after a failure.
+  // The last handled event. Its position is computed only when a read has to resume.
   let last: ReadEvent | undefined;
   while (!signal.aborted) {
     try {

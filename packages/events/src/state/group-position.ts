@@ -6,18 +6,22 @@
  */
 import { Position, weightOf } from "@meshwork/log";
 
-/** A leader parks up to 64 keys, and can inherit the keys of leaders from which it was split. */
+/**
+ * The most parked keys in a position. A leader parks up to 64 keys, and can inherit more from other leaders after a
+ * network split.
+ */
 export const MAX_PARKED_KEYS = 256;
 /**
- * Each parked key is compared and merged with `rest`, so it weighs at least as much as `rest`. All keys together may
- * have this weight. The parked keys in the longest record that a leader writes name about 22,000 writers.
+ * Limits the total weight (see `weightOf`) of all parked keys. Each key weighs at least as much as `rest`, because it
+ * is compared and merged with `rest`. For comparison, the parked keys in a leader's longest record name about 22,000
+ * writers.
  */
 export const MAX_PARKED_WEIGHT = 30_000;
 
 export interface ParkedKey {
   /** An event of the key is done if it is in this position. */
   readonly done: Position;
-  /** Counts the key's events that are in `rest` although they are not done. Only figures use this count. */
+  /** Counts the key's events that are in `rest` although they are not done. This count is used only for statistics. */
   behind: number;
 }
 

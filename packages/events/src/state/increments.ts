@@ -5,11 +5,14 @@
 import { Position } from "@meshwork/log";
 import type { EventsHost } from "../host.js";
 
-/** Each increment of a record takes a key of its own, and keepers hold the newest event of each key. */
+/**
+ * The most increments after one whole cursor. Each increment of a record has its own key, and compaction never removes
+ * a key.
+ */
 export const MAX_INCREMENTS = 256;
-/** An increment is not worth a second format below this size. About fifty writers make a cursor this large. */
+/** A cursor below this size is always written whole. About fifty writers make a cursor this large. */
 const SMALL_BYTES = 1_024;
-/** The head of a batch, its signature and the key of an event take about this much. */
+/** The approximate overhead of storing an increment: a batch header, a signature and the event's key. */
 const OVERHEAD_BYTES = 256;
 
 /**

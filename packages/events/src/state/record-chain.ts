@@ -15,9 +15,9 @@ import { type RecordDraft, recordToJson } from "./record-format.js";
 
 export interface EncodedRecord {
   readonly body: Uint8Array;
-  /** Undefined for a whole record. */
+  /** The number of the increment. Undefined for a whole record. */
   readonly slot?: number;
-  /** The chain goes on with this object when the record is stored. */
+  /** The chain to use for the next write, once this record is stored. */
   readonly chain: RecordChain;
 }
 

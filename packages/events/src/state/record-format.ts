@@ -17,7 +17,7 @@ export interface MemberRef {
   readonly graceMs?: number | undefined;
 }
 
-/** What the next leader has to know about a job that may be ending its programs. */
+/** What the next leader has to know about a job that may be crashing its workers. */
 export interface JobAttempts {
   readonly id: string;
   readonly crashes: number;
@@ -27,9 +27,12 @@ export interface JobAttempts {
 export interface RecordContent {
   /** The time at which the group or reader began. A late record of an earlier group of this name does not count. */
   readonly begunMs: number;
-  /** The time at which the predecessor of this name was deleted, or 0. Compaction removes the deletion itself. */
+  /**
+   * The time at which an earlier group or reader of this name was deleted, or 0. Each record repeats it, because
+   * compaction removes the deletion event.
+   */
   readonly deletedMs: number;
-  /** Counts how often an operator has rewound it. A record from before the last rewind does not count. */
+  /** Counts how often an operator has rewound the group or reader. Records from before the last rewind are ignored. */
   readonly rewinds: number;
   readonly position: GroupPosition;
   /** The group has left these events out when it began. They are part of `position`, although they never ran. */
@@ -76,8 +79,9 @@ export function recordToJson(content: RecordDraft): object {
 const memberToJson = ({ member, node, graceMs }: MemberRef) => (graceMs ? [member, node, graceMs] : [member, node]);
 
 /**
- * Returns undefined if the JSON is not a record, or if the gate refuses one of its positions. The requests of `--retry`
- * have no `begun`, and get `changedAtMs`. If the parked keys are not allowed or too heavy, only `done` counts.
+ * Decodes a record. Returns undefined if the JSON is not a record, or if the gate refuses one of its positions. A
+ * missing `begun`, as in the requests of `--retry`, defaults to `changedAtMs`. Parked keys are ignored if they are not
+ * allowed or too large.
  */
 export function recordFromJson(
   json: unknown,
@@ -132,7 +136,8 @@ function parkedPositionIn(
 ): GroupPosition | undefined {
   if (rows.length === 0 || rows.length > MAX_PARKED_KEYS) return undefined;
   const position = new GroupPosition(gate.admit(stringIn(ahead)));
-  // Adding records up can remove the skipped events from the position of each key.
+  // Each key also weighs at least as much as `skipped`, because merging records can subtract `skipped` from each key's
+  // position.
   const least = Math.max(weightOf(position.rest), weightOf(skipped));
   let weight = 0;
   for (const [key, text, behind] of rows) {

@@ -17,7 +17,7 @@ import { type GroupRecord, GroupRecords, incrementKey, withIncrements } from "./
 export interface RecordStoreOptions {
   /** The topic that holds the records, such as `mesh.groups.sales`. */
   readonly records: Topic;
-  /** The topic that the group or reader reads. Without it, the store takes the records of the keepers as they are. */
+  /** The topic that the group or reader reads. Without it, the store does not check the positions in the records. */
   readonly topic?: Pick<Topic, "gateOfRecords">;
   readonly key: string;
   readonly clock: HostClock;
@@ -72,7 +72,7 @@ export class RecordStore implements CursorStore {
     return known;
   }
 
-  /** Call this after `load`. If the newest records are from the earlier store, this store goes on with their chain. */
+  /** Continues the increments of an earlier store, if that store wrote the newest records. Call this after `load`. */
   succeed(earlier: RecordStore): void {
     if (earlier.#latestMs === this.#latestMs && earlier.#wholeAtMs === this.#loadedWholeAtMs) {
       this.#chain = earlier.#chain;
@@ -95,7 +95,7 @@ export class RecordStore implements CursorStore {
         event.key === key && (event.changedAtMs > this.#wholeAtMs || event.body.length === 0);
       const foreign = events.filter((event) => event.from.id !== self || isCommand(event));
       for (const event of foreign) found.add(event);
-      // A compaction may replace this store's records with the foreign ones.
+      // Write a whole record next, because compaction may replace this store's records with the other writer's.
       if (foreign.length > 0) this.#chain = undefined;
       this.recordsSeen(found.latestMs);
       const record = found.get(key);
@@ -105,7 +105,7 @@ export class RecordStore implements CursorStore {
     }
   }
 
-  /** The next write has to win against a record of this time. */
+  /** Makes the next write later than a record of this time. */
   recordsSeen(changedAtMs: number): void {
     this.#latestMs = Math.max(this.#latestMs, changedAtMs);
   }
@@ -130,9 +130,9 @@ export class RecordStore implements CursorStore {
   }
 
   /**
-   * Call this when the consumer stops in order. Earlier versions read only whole records, so it stores the increments as
-   * a whole record, and makes all later records whole. It waits only for this disk, and never rejects, because the
-   * increments are stored anyway.
+   * Merges the increments into a whole record, because earlier versions read only whole records. Call this when the
+   * consumer stops cleanly. All later records are whole too. The call waits only for this disk, and never rejects,
+   * because the increments are stored anyway.
    */
   async finish(): Promise<void> {
     const chain = this.#chain;

@@ -75,9 +75,9 @@ export class GroupRecords {
   }
 
   /**
-   * Like `get`, for the consumer itself. Compaction keeps only the newest event of a key, even if that event is not a
-   * valid record. The consumer then resumes at the first event, because beginning anew at "now" would lose events.
-   * It does the same if a keeper has only increments, and lacks their whole record.
+   * Like `get`, for a consumer that resumes. Compaction keeps only the newest event of a key, even if that event is not
+   * a valid record. In that case the consumer resumes at the topic's first event, because beginning at "now" would lose
+   * events. The same applies if a keeper has only increments, without their whole record.
    */
   toResume(key: string): GroupRecord | undefined {
     const known = this.get(key);
@@ -134,7 +134,7 @@ export class GroupRecords {
     this.#records.set(key, { ...newest, position, skipped, again, done: position.common, atMs });
   }
 
-  /** Only groups park keys. */
+  /** Decodes a record. Parked keys are accepted only in the record of a group. */
   #decode(key: string, event: ReadEvent): RecordContent | undefined {
     return recordFromJson(jsonIn(event), event.changedAtMs, this.#gate, key.startsWith("group/"));
   }
@@ -148,13 +148,19 @@ export class GroupRecords {
     this.#increments.set(key, slots.set(slot, { ...found, atMs, changedAtMs }));
   }
 
-  /** A compaction leaves increments of earlier chains behind. The whole record that has replaced theirs contains them. */
+  /**
+   * Drops the increments up to this time. Compaction leaves old increments behind, although a later whole record
+   * contains them.
+   */
   #dropIncrementsUpTo(key: string, atMs: number): void {
     const slots = this.#increments.get(key);
     for (const [slot, { changedAtMs }] of slots ?? []) if (changedAtMs <= atMs) slots!.delete(slot);
   }
 
-  /** Increments wait while their key has no whole record, because a keeper can bring that record later. */
+  /**
+   * Merges a key's increments into its record. Without a whole record they stay queued, because that record can arrive
+   * later.
+   */
   #addIncrements(key: string): void {
     let known = this.#records.get(key);
     const slots = this.#increments.get(key);
@@ -181,25 +187,31 @@ export class GroupRecords {
     this.#records.set(key, { ...known, position, again, done: position.common, running, attempts, changedAtMs, atMs });
   }
 
-  /** The increments of a deleted or rewound predecessor stay in the topic until their slots are used again. */
+  /**
+   * Whether an increment belongs to this record. Increments from before a deletion or rewind stay in the topic until
+   * they are overwritten.
+   */
   #belongsTo(key: string, known: GroupRecord, { rewinds, begunMs, changedAtMs }: Increment): boolean {
     if (rewinds !== known.rewinds || begunMs <= this.deletedAtMs(key)) return false;
     return begunMs === known.begunMs || changedAtMs > known.begunMs;
   }
 
-  /** Many light records can add up to a heavy one. */
+  /** Whether a merged record is within the size limits. Many small records can add up to one that is too large. */
   #admits({ position, again }: RecordContent): boolean {
     return [position.rest, again].every(this.#gate.admits);
   }
 
-  /** A deletion can arrive after the records of the group that began after it. Those records stay. */
+  /** Applies a deletion. It can arrive late, so the record of a group that began after the deletion stays. */
   #delete(key: string, atMs: number): void {
     if ((this.#records.get(key)?.begunMs ?? 0) <= atMs) this.#records.delete(key);
     this.#deletedAtMs.set(key, Math.max(atMs, this.deletedAtMs(key)));
   }
 }
 
-/** One record can have many parked keys and the other many writers. Their sum would have the product. */
+/**
+ * Drops parked keys if the merged record would be too large. Its size is one record's parked keys times the other
+ * record's writers.
+ */
 function lightened<A extends RecordContent, B extends RecordContent>(later: A, earlier: B): [A, B] {
   const [ofLater, ofEarlier] = mergeable(later.position, earlier.position);
   if (ofEarlier === earlier.position) return [later, earlier];
@@ -209,7 +221,10 @@ function lightened<A extends RecordContent, B extends RecordContent>(later: A, e
   ];
 }
 
-/** Two leaders that did not know of each other may each have begun the group. It then begins at the earlier point. */
+/**
+ * Merges `earlier` into `found`. If two leaders have each begun the group independently, the earlier starting point
+ * wins.
+ */
 function addUp(found: RecordContent, earlier: RecordContent): void {
   const [onlyFound, onlyEarlier] = [found.skipped.without(earlier.skipped), earlier.skipped.without(found.skipped)];
   if (onlyEarlier.count > 0) earlier.position.removeAll(onlyEarlier);
@@ -222,7 +237,10 @@ function addProgress(found: RecordContent, earlier: RecordContent): void {
   found.again.merge(earlier.again);
 }
 
-/** A leader also writes a record when only the number of running jobs has changed. That is not progress. */
+/**
+ * Whether a record has further done events or different members. A changed number of running jobs alone is not
+ * progress.
+ */
 function showsProgress(found: RecordContent, known: RecordContent): boolean {
   const membersOf = ({ members }: RecordContent) => members.map(({ member }) => member).join();
   const hasAll = known.position.contains(found.position) && known.again.contains(found.again);

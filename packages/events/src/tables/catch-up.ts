@@ -19,10 +19,10 @@ import type { Topics } from "../topics/topics.js";
 
 /** A program that opens a table waits for an attempt until the attempt has made no progress for this long. */
 const WAIT_MS = 3_000;
-/** The pause after a failed attempt doubles from the first time to the second time. */
+/** The pause after a failed attempt starts at `FIRST_RETRY_MS`, and doubles up to `MAX_RETRY_MS`. */
 const FIRST_RETRY_MS = 1_000;
 const MAX_RETRY_MS = 16_000;
-/** A leaf pays for each attempt, so its pause grows further. */
+/** The longest retry pause on a leaf. It is longer because each attempt uses the leaf's metered uplink. */
 const MAX_LEAF_RETRY_MS = 300_000;
 /** The delay between new events and the next attempt. Each attempt costs every keeper one stream. */
 const CHECK_MS = 30_000;
@@ -42,7 +42,10 @@ export interface CatchUpOptions {
 
 export class CatchUp {
   isCurrent = false;
-  /** The id of a keeper whose limit has deleted events that the table lacks. Only that keeper can take this back. */
+  /**
+   * The id of a keeper whose limit has deleted events that the table lacks. Only a later answer from that keeper clears
+   * it.
+   */
   missedAt: string | undefined;
   readonly #options: CatchUpOptions;
   /** Each of these functions belongs to a program that waits, and restarts its timer. */
@@ -158,7 +161,7 @@ export class CatchUp {
       await this.#checkLosses();
       this.#retryMs = FIRST_RETRY_MS;
     } catch {
-      // The live read of the table reports the errors that an operator can do something about.
+      // Retry silently. The table's live read reports the errors that an operator can fix.
       this.#clearTimer();
       this.#beginAfter(this.#retryMs);
       const maxMs = this.#options.topics.host.leaf === undefined ? MAX_RETRY_MS : MAX_LEAF_RETRY_MS;

@@ -1,9 +1,9 @@
 /**
- * Tells whether a text is JSON without building its value. For 1 MiB of empty objects, `JSON.parse` builds 20 MiB,
- * and for deep lists it takes a tenth of a second.
+ * Tells whether a string is JSON without building its value. For 1 MiB of empty objects, `JSON.parse` allocates 20 MiB,
+ * and for deeply nested arrays it takes a tenth of a second.
  */
 
-/** `JSON.parse` is faster for a shorter text, and cannot build much. */
+/** Strings below this length are checked with `JSON.parse`, which is faster and allocates little for them. */
 const LONG_CHARS = 16 * 1024;
 const WORD = /true|false|null|-?(?:0|[1-9]\d*)(?:\.\d+)?(?:[eE][+-]?\d+)?/y;
 const PLAIN_CHARS = /[ !#-[\]-\uffff]*/y;

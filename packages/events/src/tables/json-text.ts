@@ -7,7 +7,7 @@ import { isJson } from "./is-json.js";
 const STRING_OR_SPACE = /("[^"\\]*(?:\\.[^"\\]*)*")|\s+/g;
 const decoder = new TextDecoder();
 
-/** Returns the value as JSON in one line. If a program has appended something else than JSON, the value is its text. */
+/** Returns an event's body as one line of JSON. A body that is not JSON becomes a JSON string. */
 export function jsonTextOf(body: Uint8Array): string {
   const given = decoder.decode(body);
   return isJson(given) ? withoutSpaces(given) : JSON.stringify(given);
@@ -34,5 +34,5 @@ function hasSpaces(json: string): boolean {
 export const parsed = <T>(text: string | undefined): T | undefined =>
   text === undefined ? undefined : JSON.parse(text);
 
-/** A string takes two bytes for each character as soon as one of them is beyond Latin-1. */
+/** Returns a string's size in memory. Every character takes two bytes if any character is beyond Latin-1. */
 export const memoryOfText = (text: string): number => (/[^\0-\xff]/.test(text) ? 2 : 1) * text.length;

@@ -35,7 +35,7 @@ export class OpenTable {
   readonly #catchUp: CatchUp;
   /** The view has all changes up to this position. */
   #position = new Position();
-  /** Whether the view has once caught up with the mesh. */
+  /** Whether the view has ever caught up with the mesh. */
   #isComplete = false;
 
   /** The table reads its file after `fileIsFree` has resolved. */
@@ -81,7 +81,9 @@ export class OpenTable {
     void this.#follow();
   }
 
-  /** A table that has once caught up is filled from this disk. Any other table also needs the keepers. */
+  /**
+   * Fills the table. A table that has caught up before needs only this disk. Any other table also needs the keepers.
+   */
   async #fill({ from, timeoutMs }: Opening): Promise<void> {
     let hasChanges = false;
     const { position, wasComplete, missedAt } = await this.view.file.read((change) => {
@@ -91,7 +93,7 @@ export class OpenTable {
     this.#position = positionFromText(position ?? "");
     this.#isComplete = wasComplete && position !== undefined;
     this.#catchUp.missedAt = missedAt;
-    // The log may have changes that a crash has kept from the file.
+    // Also read the local log, which may have changes that did not reach the table's file before a crash.
     await this.#read({ from: "disk" });
     if (this.#isComplete || from === "disk") return;
     try {
@@ -162,7 +164,7 @@ export class OpenTable {
     this.view.file.setProgress({ position, isComplete: this.#isComplete, missedAt: this.#catchUp.missedAt });
   }
 
-  /** Without a body, it deletes the key. The view has the change as soon as this disk has it. */
+  /** Sets a key, or deletes it if `body` is undefined. The view has the change as soon as this disk has it. */
   async set(
     key: string,
     body: Uint8Array | undefined,
@@ -175,7 +177,8 @@ export class OpenTable {
     const copies = checkedCopies(options);
     const labels = checkedLabels(host.clock, { key, headers: options.headers });
     const text = body && jsonTextOf(body);
-    // A client must not break a table for all its readers. A program may have another limit than other nodes.
+    // Refuse a client's value that would push the table over its limits for all readers. The node's own programs are
+    // not checked, because their limits may differ from those of other nodes.
     if (body !== undefined && this.#share !== undefined) this.view.checkRoom(key, body.length);
     await this.view.change(key, (changedAtMs) => {
       const onStored = ({ incarnation, n }: EventName) => {
@@ -190,7 +193,10 @@ export class OpenTable {
     });
   }
 
-  /** It does not wait for the reads, because a read that is dialing a dead keeper ends only when the dial fails. */
+  /**
+   * Closes the table without waiting for its reads, because a read that is dialing a dead keeper ends only when the
+   * dial fails.
+   */
   async close(): Promise<void> {
     this.#stop.abort(new MeshError("MESH_E_CLOSED", "the table is closed"));
     await this.view.file.close();

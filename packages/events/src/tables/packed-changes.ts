@@ -12,7 +12,9 @@ export interface HeldChange extends Change {
   readonly isDeletion: boolean;
 }
 
-/** A longer value stays a string. It would leave large parts of slabs empty, and its overhead does not matter. */
+/**
+ * Only changes up to this length are packed. Longer changes would leave large parts of slabs empty, and gain little.
+ */
 const MAX_PACKED_CHARS = 4_096;
 
 /** The offsets of the fields of a change. The value follows the key. */
@@ -26,7 +28,7 @@ const SOURCE_AT = { kind: 0, node: 1, incarnation: 33 } as const;
 const SOURCE_BYTES = 39;
 /** The first byte tells whether a source or a change begins there. */
 const KIND = { source: 1, change: 2 } as const;
-/** UTF-8 cannot hold half of a surrogate pair. */
+/** Matches a lone surrogate, which UTF-8 cannot encode. */
 const HALF_PAIR = /\p{Surrogate}/u;
 
 export const heldChange = ({ key, changedAtMs, id, text }: Change, bytes: number): HeldChange => ({
@@ -45,7 +47,7 @@ export function packedSizeOf({ key, id, text, bytes }: HeldChange): number | und
   return SOURCE_BYTES + AT.key + Buffer.byteLength(key) + Buffer.byteLength(text);
 }
 
-/** A slab is filled once. Consecutive changes of one source share the bytes of that source. */
+/** An append-only buffer of changes. Consecutive changes of one writer's incarnation store that source only once. */
 export class Slab {
   readonly bytes: Buffer;
   filledBytes = 0;
@@ -147,7 +149,7 @@ export class PackedChange implements HeldChange {
 /** A list of changes that needs nothing on the heap for a packed change. Owner: whoever fills it. */
 export class ChangeList implements Iterable<Change> {
   length = 0;
-  /** About how large the keys and values are. */
+  /** The approximate total size of the keys and values. */
   bytes = 0;
   /** Holds the slabs of the packed changes, and each other change itself. Consecutive changes share their slab. */
   readonly #holders: (Slab | Change)[] = [];

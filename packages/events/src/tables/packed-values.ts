@@ -10,7 +10,7 @@ import type { ValueMap } from "../state/latest-values.js";
 import { KeyRows } from "./key-rows.js";
 import { type HeldChange, PackedChange, packedSizeOf, Slab } from "./packed-changes.js";
 
-/** The slabs of a table double in size, so that a small table stays small. */
+/** The size of a table's first slab. It is small to suit small tables, and each further slab doubles it. */
 const FIRST_SLAB_BYTES = 1024;
 const MAX_SLAB_BYTES = 64 * 1024;
 const MIN_USED_SHARE = 3 / 4;

@@ -19,18 +19,20 @@ const FLUSH_MS = 100;
 /** The position is written only at this interval, because it is long if the topic has many writers. */
 const POSITION_MS = 5_000;
 const SPARE_BYTES = 1024 * 1024;
-/** A longer part would outlive collections of young objects, and stay in memory as garbage. */
+/**
+ * The file is written in parts of this length. Longer strings would survive young-generation GC, and linger as garbage.
+ */
 const PART_CHARS = 16 * 1024;
 
-/** Earlier versions have written the parsed value, and also its text if JSON would change it. */
+/** A change as earlier versions wrote it: the parsed value, plus its text if parsing would alter the value. */
 type EarlierChange = Omit<Change, "text"> & { readonly value?: unknown; readonly text?: string };
 
-/** The text of a value stands last in its line, after this mark. So it is read and written without being parsed. */
+/** A value's JSON comes last in its line, after this marker, so it can be read and written without being parsed. */
 const TEXT_MARK = ',"isText":true,"value":';
 
 interface Progress {
   readonly position: string;
-  /** Whether the table has once caught up with the mesh. Until then, it may lack the values of other nodes. */
+  /** Whether the table has ever caught up with the mesh. Until then, it may lack the values of other nodes. */
   readonly isComplete: boolean;
   /** The id of a keeper whose limit has deleted events that the table lacks. */
   readonly missedAt?: string | undefined;
@@ -39,7 +41,7 @@ interface Progress {
 export interface StoredTable {
   /** Undefined if the table has read nothing yet, or if a line is damaged. */
   readonly position: string | undefined;
-  /** Whether the table has once caught up. It stays true if a line is damaged. */
+  /** Whether the table has ever caught up. This stays true if a line is damaged. */
   readonly wasComplete: boolean;
   readonly missedAt: string | undefined;
 }
@@ -189,10 +191,11 @@ function lineOf({ key, changedAtMs, id, text }: Change): string {
 function contentOf(line: string): Change | Progress | undefined {
   const json = jsonOfLine(line);
   if (json === undefined) return undefined;
-  // No key or id has the mark, because its quotes would be escaped there. The value of an earlier line can have it.
+  // A key or id cannot contain the marker, because its quotes would be escaped. A value in the earlier format can
+  // contain it.
   const at = json.indexOf(TEXT_MARK);
   if (at >= 0 && json.indexOf('"value":') === at + TEXT_MARK.indexOf('"value":'))
-    // A slice of a string would keep its whole part of the file in memory.
+    // Copy the value, because a slice of the string would keep a whole part of the file in memory.
     return {
       ...JSON.parse(`${json.slice(0, at)}}`),
       text: Buffer.from(json.slice(at + TEXT_MARK.length, -1)).toString(),

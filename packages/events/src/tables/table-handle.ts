@@ -7,10 +7,13 @@ import { parsed } from "./json-text.js";
 import type { OpenTable } from "./open-table.js";
 import type { TableView } from "./table-view.js";
 
-/** A command has its own copy of this module, so the symbol is a shared one. */
+/**
+ * The property that holds a table's `TableTexts`. The symbol is global, because a command has its own copy of this
+ * module.
+ */
 const TEXTS: unique symbol = Symbol.for("meshwork.tableTexts");
 
-/** A list takes this much for each change. */
+/** The memory that a `ChangeList` takes for each change. */
 const REFERENCE_BYTES = 16;
 
 /** A table's values as JSON texts, for programs that are not written in JavaScript. */
@@ -122,7 +125,10 @@ export class TableHandle<T> implements TopicTable<T> {
   }
 }
 
-/** A command can run in a node of an earlier version, whose tables have only values. */
+/**
+ * Returns access to a table's values as JSON strings. The fallback is for a command that runs in a node of an earlier
+ * version.
+ */
 export function textsOf(table: TopicTable): TableTexts {
   const ofValues: TableTexts = {
     get: (key) => JSON.stringify(table.get(key)),

@@ -88,7 +88,7 @@ export class TableView {
     if (this.#error !== undefined) throw this.#error;
   }
 
-  /** Undefined unless the table has failed. */
+  /** The error with which the table has failed, if any. */
   get error(): MeshError | undefined {
     return this.#error;
   }

@@ -55,7 +55,7 @@ export class Tables {
     const topic = this.#topics.get(name, options.mesh);
     checkWritable(topic);
     this.#topics.removals.check(topic.key);
-    // The node may have got back a right whose loss has made the table fail.
+    // Reopen a table that has failed for lack of a right, because the node may have that right again.
     const failed = this.#open.get(topic.key);
     if (failed?.table.view.error?.code === "MESH_E_NOT_ADMITTED") void this.#close(topic.key, failed);
     const known = this.#open.get(topic.key);

@@ -9,7 +9,7 @@ import { type Restore, replace } from "./planted-faults.js";
 
 async function* nothing(): AsyncGenerator<never> {}
 
-/** The rescue of losing twins would repair what a wrong choice of twins has lost. */
+/** Also disables the rescue of losing twins, which would repair the planted fault and so hide it. */
 function withoutRescue(restore: Restore): Restore {
   const restoreRescue = replace(Rescue, "isDue", () => () => false);
   return () => {

@@ -71,7 +71,9 @@ class Schedule {
     for (const name of KEEPERS) mesh.start(name, KEEPER);
     let restored = 0;
     for (let round = 1; round <= restarts; round++) {
-      /** Whether something is due that happens so many times, at even intervals, before the last round. */
+      /**
+       * Whether an action is due in this round, if it happens `times` times at even intervals before the last round.
+       */
       const isDue = (times: number) => round < restarts && (round * (times + 1)) % restarts <= times;
       await this.#runWriter(round, round === restarts || mesh.random.chance(WAITING_SHARE));
       if (isDue(restores)) await this.#restoreBackup(++restored === restores);

@@ -5,7 +5,7 @@ import type { Random } from "@meshwork/protocol/testing";
 import type { Bucket, ListedObject, Listing } from "../archive/bucket.js";
 import type { VirtualProcess } from "./virtual-process.js";
 
-/** A real client also gives up a request that gets no answer. */
+/** An unanswered request fails after this time, as with a real S3 client. */
 const TIMEOUT_MS = 60_000;
 
 type Method = "put" | "get" | "list" | "delete";
@@ -34,11 +34,11 @@ export class VirtualBucket {
   readonly requests: Record<Method, number> = { put: 0, get: 0, list: 0, delete: 0 };
   uploadedBytes = 0;
   downloadedBytes = 0;
-  /** The way to the bucket takes a time in this range, and so does the way back. */
+  /** The range of the one-way latency between a node and the bucket. */
   delayMs: readonly [number, number] = [5, 45];
   /** During an outage, each request fails at once or after a minute. */
   outage: "refuses" | "silent" | undefined;
-  /** The key lacks the right for this method. */
+  /** The bucket refuses this method, as if the access key lacked the permission. */
   forbidden: Method | undefined;
   faultOfUpload: ((path: string) => UploadFault | undefined) | undefined;
   onChange: ((change: "stored" | "deleted", path: string, object: StoredObject) => void) | undefined;

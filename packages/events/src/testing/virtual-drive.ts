@@ -17,7 +17,10 @@ interface Directory {
 
 export class VirtualDrive {
   space: DiskSpace = { freeBytes: 50 * GIB, sizeBytes: 100 * GIB };
-  /** Like the option of a leaf. It applies to the topics that open afterwards. Tables do not sync their logs here. */
+  /**
+   * The interval of deferred syncs, as in a leaf's option. It applies to the topics that open afterwards. On this
+   * drive, tables do not sync their logs.
+   */
   syncEveryMs = 0;
   readonly #clock: VirtualClock;
   readonly #random: Random;

@@ -1,6 +1,6 @@
 /**
- * Keeps a virtual leaf at a home, with the real `HomeChoice` and `keepersFor`. A model stands in for the connection, the
- * visits and the reports to the roster: it looks at the other nodes twice a second.
+ * Keeps a virtual leaf connected to a home, with the real `HomeChoice` and `keepersFor`. A model replaces the
+ * connection, the visits to members and the reports to the roster: it polls the other nodes twice a second.
  *
  * Owner: VirtualMesh, which has one for each process of a leaf.
  */
@@ -19,7 +19,7 @@ export interface VirtualLeafOptions {
   readonly members: () => readonly VirtualNode[];
   /** Whether `to` runs, can be reached from `from`, and admits it. */
   readonly answers: (from: VirtualNode, to: VirtualNode) => boolean;
-  /** The leaf gets the rules of this member. */
+  /** Called when the leaf contacts a member, so that the leaf gets that member's rules. */
   readonly onVisit: (member: VirtualNode) => void;
 }
 

@@ -40,7 +40,7 @@ export class VirtualMembers implements Members {
     return this.#entries.size - this.#homes.size <= 1;
   }
 
-  /** A virtual mesh has no links. */
+  /** Finds no keepers, because a virtual mesh has no linked meshes. */
   async findKeepers(): Promise<never[]> {
     return [];
   }
@@ -62,7 +62,7 @@ export class VirtualMembers implements Members {
     this.learn(entry, atMs);
   }
 
-  /** A leaf gets all its members at once. */
+  /** Replaces the whole directory, which is how a leaf learns of members. */
   replace(entries: readonly DirectoryEntry[], isKnown: boolean, atMs: number): void {
     const before = this.entries();
     if (

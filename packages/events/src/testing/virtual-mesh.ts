@@ -28,11 +28,11 @@ const MAX_TEST_MS = 30 * 86_400_000;
 
 export interface MachineOptions {
   readonly keep?: readonly string[] | Readonly<Record<string, KeepLimits>>;
-  /** Unlike a real node, a virtual one accepts tiny files and limits. */
+  /** The size of a log file. Unlike a real node, a virtual node accepts tiny files and limits. */
   readonly fileBytes?: number;
   readonly archiveEveryMs?: number;
   readonly leaf?: { readonly sendEveryMs?: number; readonly hasBadUplink?: boolean };
-  /** The default is that of the mesh, and "on" for a leaf. */
+  /** Default: the mesh's setting for a full member, and "on" for a leaf. */
   readonly compression?: Network["compression"];
 }
 
@@ -88,7 +88,10 @@ export class VirtualMesh {
   /** The NATs of these leaves drop all packets now. */
   readonly #forgotten = new Set<string>();
   readonly #links = new Map<string, Link>();
-  /** Holds since when each observer has had no answer from each machine. An answer calls off the verdict of death. */
+  /**
+   * For each pair of observer and machine, the time since which the machine has been silent. An answer removes the
+   * entry.
+   */
   readonly #silentSinceMs = new Map<string, number>();
 
   constructor(seed = 1) {
@@ -274,7 +277,7 @@ export class VirtualMesh {
     return { latencyMs, lossDelayMs, isCut: false, ends: [] };
   }
 
-  /** Each other node will find out what has become of this machine. */
+  /** Lets every other node learn this machine's current state after a delay. */
   #spreadNews(subject: VirtualMachine): void {
     if (subject.options.leaf !== undefined) return;
     for (const observer of this.#members) {

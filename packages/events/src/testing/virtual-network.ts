@@ -11,7 +11,7 @@ import type { VirtualProcess } from "./virtual-process.js";
 
 const TIMEOUT_MS = 5_000;
 const RETRY_MS = 200;
-/** About half of the links between members have a longer latency than this. */
+/** The latency up to which a peer counts as near. About half of the links between members are slower. */
 const NEAR_MS = 30;
 
 export interface VirtualNetworkOptions {

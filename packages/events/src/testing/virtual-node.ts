@@ -44,7 +44,7 @@ export interface VirtualNodeOptions extends EventsOptions, Pick<VirtualNetworkOp
   readonly admission: Admission | undefined;
   readonly passOf: (id: string) => Uint8Array | undefined;
   readonly routeTo: VirtualNetworkOptions["routeTo"];
-  /** Other nodes have to learn that this node has changed its record, has left, is frozen or has ended. */
+  /** Called when this node has changed its record, left, frozen or ended, so that other nodes can learn of it. */
   readonly onChange: (node: VirtualNode) => void;
   readonly onUncaught: (node: VirtualNode, error: unknown) => void;
 }
@@ -82,7 +82,7 @@ export class VirtualNode {
       onUncaught: (error) => options.onUncaught(this, error),
     });
     const keeping = keep.size > 0 && { keeps: [...keep.keys()], servesGroups: true, takesLeaves: true };
-    // Events read no other field of a record in an open mesh.
+    // The record has only the fields that this package reads in an open mesh.
     const record: object = {
       id,
       version: "1.0.0",
@@ -146,12 +146,12 @@ export class VirtualNode {
     this.#options.onChange(this);
   }
 
-  /** The machine has stored other rules. */
+  /** Call this when the machine has stored new rules. */
   rulesChanged(): void {
     for (const listener of [...this.#rulesListeners]) listener();
   }
 
-  // The calls of a program
+  // The following methods are the API for programs.
 
   append(topic: string, value?: unknown, options?: AppendOptions): Promise<number> {
     return new Promise((resolve, reject) => {
@@ -183,13 +183,16 @@ export class VirtualNode {
     return this.events;
   }
 
-  // The ways to end or stop a process
+  // The following methods end or freeze the process.
 
   get isClosing(): boolean {
     return this.#closing !== undefined;
   }
 
-  /** Takes the same steps as a real node, and then ends the process. Resolves with what events have left open. */
+  /**
+   * Closes as a real node does, and then ends the process. Resolves with the numbers of timers, files and streams left
+   * open.
+   */
   close(drainMs = DRAIN_MS): Promise<Leftovers> {
     this.#closing ??= this.#close(drainMs);
     return this.#closing;

@@ -7,14 +7,14 @@ export interface ProcessOptions {
   readonly clock: VirtualClock;
   readonly random: Random;
   readonly wallMs: () => number;
-  /** A timer has thrown. A real process would end with this error. */
+  /** Called when a timer throws. A real process would end with this error. */
   readonly onUncaught: (error: unknown) => void;
   readonly crash: () => void;
 }
 
 export class VirtualProcess implements Life {
   isAlive = true;
-  /** These two counts show what is left after `close`. */
+  /** The numbers of pending timers and open files. They reveal leaks after `close`. */
   timers = 0;
   openFiles = 0;
   readonly crash: () => void;

@@ -23,7 +23,7 @@ const complaintsOf = ({ notices }: VirtualNode) =>
       : [],
   );
 
-/** An object has six events, and the disk about twenty. */
+/** Returns keeper options with which an object holds six events, and the disk about twenty. */
 const keeping = (limits: KeepLimits = {}, name = "sales"): MachineOptions => ({
   keep: { [name]: { archive: true, bytes: 4_000, ...limits } },
   fileBytes: 1_000,

@@ -20,8 +20,8 @@ import type { TopicFolders } from "../storage/topic-folders.js";
 import type { TopicRealms } from "./realms.js";
 
 /**
- * A refusal counts only after this time. A linked mesh that has just started refuses everybody for up to 10 s, and the
- * keeper of this mesh's topics may be restarting.
+ * A refusal is final only when it has lasted this long. A linked mesh that has just started refuses everybody for up to
+ * 10 s, and the keeper of this mesh's topics may be restarting.
  */
 export const REFUSED_MS = 20_000;
 /** All members of a mesh learn of a new offer within this time. */
@@ -42,7 +42,7 @@ export interface LinkedTopicsOptions {
 
 interface Refusal {
   readonly error: MeshError;
-  /** The refusal counts when it has lasted this long. */
+  /** The refusal is final when it has lasted this long. */
   readonly limitMs: number;
 }
 

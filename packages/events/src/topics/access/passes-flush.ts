@@ -8,7 +8,10 @@ import { FreshRun } from "../../archive/fresh-run.js";
 
 export class PassesFlush {
   readonly #runs: FreshRun;
-  /** Undefined while the file needs a sync. That includes the start, because the last process may have been killed. */
+  /**
+   * The latest sync, or undefined if the file needs one. It starts undefined, because the last process may have been
+   * killed before its sync.
+   */
   #flushed: Promise<void> | undefined;
 
   constructor(folder: Folder, name: string) {

@@ -31,7 +31,7 @@ export class TopicRealms {
   readonly #ownType: string;
   readonly #ownId: string;
   readonly #isLeaf: boolean;
-  /** Each append under a rule asks for the type of this node. */
+  /** Caches whether a pass names a type, because each append under a rule needs this node's type. */
   readonly #namesType = new WeakMap<Uint8Array, boolean>();
 
   constructor({ self, access, leaf }: EventsHost) {
@@ -44,7 +44,7 @@ export class TopicRealms {
 
   /**
    * Returns the key of a topic that a program or a member names. Throws if the name is not valid, or if this node has
-   * no way to the mesh.
+   * no access to the mesh.
    */
   keyOf(topic: string, mesh: string = this.#ownMesh): string {
     const name = typeof topic === "string" ? parseKeptName(topic) : undefined;
@@ -83,7 +83,10 @@ export class TopicRealms {
     return !this.#access.meshes.includes(meshOf(key));
   }
 
-  /** Turns a key of the table's third row into that of the fourth row. Returns undefined for all other keys. */
+  /**
+   * Turns a key such as `peru/toys` into the key of the linked mesh's own topic, `peru/@peru/toys`. Returns undefined
+   * for other kinds of keys.
+   */
   offeredKeyOf(key: string): string | undefined {
     const link = this.isRemote(key) && tenantOf(key) === undefined ? this.#linkTo(meshOf(key)) : undefined;
     return link && `${link.name}/@${link.mesh}/${nameOf(key)}`;

@@ -59,7 +59,7 @@ export class Receivers {
     const isProven = ({ id, incarnation }: Batch) => id === from.id && incarnation === provenIncarnation;
     const prove = async (batches: readonly Batch[]): Promise<readonly Batch[]> => {
       const own = batches.filter(({ id }) => id === from.id);
-      // The events of a former writer stay readable, but it adds no new ones.
+      // Check the current right: a former writer's events stay readable, but it may not add new events.
       if (own.length > 0) rights.check(key, from, "writers");
       const unproven = own.filter(({ incarnation }) => incarnation !== provenIncarnation);
       if (!areSigned(topic, unproven, host.self.verify))

@@ -31,7 +31,10 @@ export interface TopicRightsOptions {
   readonly keeperTypes: readonly string[];
 }
 
-/** With `relay`, a node that may not keep the topic hands the events on. Those of former writers could be new then. */
+/**
+ * Why events are checked. `relay` means that their sender may not keep the topic. Events of former writers are then
+ * refused, because they could be new.
+ */
 export type EventUse = "read" | "store" | "relay";
 
 type Types = readonly string[] | undefined;
@@ -97,10 +100,11 @@ export class TopicRights {
     return whyNot(key, right, this.#byRule(key, right), type, BY_RULE) ?? whyNot(key, right, types, type);
   }
 
-  /** Returns the error for this node, if the rule denies it the right. That needs no keeper. */
+  /** Returns an error if the topic's rule denies this node the right. The check is local, and needs no keeper. */
   ownRefusal(key: string, right: Right): MeshError | undefined {
     const refusal = this.#ownRefusalAmong(this.#byRule(key, right), key, right);
-    // A group would stand still if its leader could not set events aside, whatever a pattern says about the name.
+    // A topic's keeper may always use its topics of failed events. A group would stall if its leader could not
+    // dead-letter events.
     const leads = refusal !== undefined && groupOfFailed(key) !== undefined && this.isKeeper(ownerOfTopic(key)!);
     return leads ? undefined : refusal;
   }
@@ -121,7 +125,9 @@ export class TopicRights {
     return why === undefined ? undefined : new MeshError("MESH_E_NOT_ADMITTED", why);
   }
 
-  /** Returns lists of types. A stored event counts if each list has a type that its writer's pass names. */
+  /**
+   * Returns the lists of allowed writer types. An event is accepted if its writer's pass names a type from each list.
+   */
   writerLists(key: string, use: EventUse): (readonly string[])[] {
     const rule = this.ruleOf(key);
     const signed = use === "relay" ? this.#byRule(key, "writers") : rule && typesThatWrote(rule, this.#kindOf(key));
@@ -134,7 +140,7 @@ export class TopicRights {
     return this.#byOption(key, "writers");
   }
 
-  /** Returns the types that may have set the failed events of a topic aside, or undefined if all may. */
+  /** Returns the types whose dead letters are accepted for a topic, or undefined if all types are. */
   pastKeepersOf(key: string): Types {
     const rule = this.ruleOf(key);
     return rule && typesThatKept(rule);
@@ -173,7 +179,7 @@ export class TopicRights {
       const rule = this.ruleOf(topic);
       if (rule === undefined && (writers ?? readers) !== undefined)
         host.report({ kind: "unsigned-lists", topic, writers, readers, keeper: host.self.type });
-      // A node that keeps all topics is a keeper of those that allow it.
+      // Do not warn about a wildcard, which means only the topics whose rules allow this keeper.
       if (rule?.keepers !== undefined && !topic.endsWith("*") && !this.isKeeper(topic))
         host.report({ kind: "unlisted-keeper", topic, keepers: rule.keepers });
     }

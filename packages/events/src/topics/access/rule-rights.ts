@@ -18,21 +18,27 @@ export const WITHOUT_TYPE = "without-type";
  * and a keeper then has to read the topic and to write its companions.
  */
 export function typesWith(rule: Rule, right: Right, kind: TopicKind, keeperType?: string): string[] | undefined {
-  // Named readers write their own records.
+  // The topic's readers may write its records, because named readers store their own cursors.
   const listed = rule[kind === "records" ? "readers" : right];
   const isForKeepers = right === "readers" || kind !== "ordinary";
   const keepers = rule.keepers ?? (isForKeepers && keeperType !== undefined ? [keeperType] : []);
   return listed && [...new Set([...listed, ...keepers])];
 }
 
-/** Returns the types whose stored events count. A keeper checks the records of groups when it first takes them. */
+/**
+ * Returns the types whose stored events are accepted. Records of groups are exempt, because a keeper checks them when
+ * it first receives them.
+ */
 export function typesThatWrote(rule: Rule, kind: TopicKind): string[] | undefined {
   const { writers, keepers = [], formerWriters = [], formerKeepers = [] } = rule;
   if (kind === "records") return undefined;
   return writers && [...writers, ...keepers, ...formerWriters, ...formerKeepers];
 }
 
-/** Returns the types whose failed events count. A keeper from before the first rule is among its former writers. */
+/**
+ * Returns the types whose dead letters are accepted. They include former writers, because a keeper from before the
+ * first rule is listed as one.
+ */
 export function typesThatKept({ keepers, formerKeepers = [], formerWriters = [] }: Rule): string[] | undefined {
   return keepers && [...keepers, ...formerKeepers, ...formerWriters];
 }

@@ -71,7 +71,7 @@ export class Tenants {
     const { rate, running } = await this.#of(realmOf(key));
     const refund = eventsPerSecond && (await rate.enter(events, eventsPerSecond, signal));
     const turn = running.acquire();
-    // No pool counts the events of a stream that has ended, so they must not wait here.
+    // Stop waiting when the stream ends, because no pool counts the memory of its events after that.
     if (turn !== undefined)
       await unlessAborted(turn, signal).catch((error) => {
         void turn.then(() => running.release());

@@ -12,7 +12,7 @@ const MAX_CACHED = 4_096;
 export class TopicRules {
   readonly #host: EventsHost;
   readonly #mqttTopic: string | undefined;
-  /** Every append needs its rule. */
+  /** Caches the rule of each topic, because every append needs it. */
   readonly #cached = new Map<string, Rule | undefined>();
   readonly #listeners = new Set<() => void>();
   readonly stop: () => void;
@@ -27,7 +27,7 @@ export class TopicRules {
     });
   }
 
-  /** The listener is called after other rules have begun to apply in any mesh. Returns a function that removes it. */
+  /** Calls the listener after the rules of any mesh have changed. Returns a function that removes the listener. */
   onChange(listener: () => void): () => void {
     this.#listeners.add(listener);
     return () => this.#listeners.delete(listener);

@@ -1,11 +1,11 @@
 /**
- * Proves who has written the events that another node hands on: by their signatures, and in closed meshes by the
- * writers' passes. Without passes, a keeper could sign events with keys of its own. Events without proof are left out,
- * and the others pass, because one faulty writer must not hide the rest.
+ * Verifies who has written the events that another node forwards. It checks their signatures, and in closed meshes also
+ * the writers' passes. Without passes, a keeper could sign events with keys of its own. Only the unverified events are
+ * dropped, because one faulty writer must not hide the events of other writers.
  *
  * A keeper stores the pass of each writer in the file `.passes`, beside the logs of the realm. Readers and other
- * keepers ask it for the pass of a writer that has left. The events of a writer that once had a pass stay readable,
- * even if the writer or its issuer has been removed since.
+ * keepers ask the keeper for the pass of a writer that has left. The events of a writer that once had a pass stay
+ * readable, even if the writer or its issuer has been removed since.
  *
  * Owner: Topics. Bound: 32,768 writers of each realm.
  */
@@ -59,7 +59,7 @@ export class WriterPasses {
   readonly #unverified = new WeakSet<WriterPass>();
   /** The file lacks these passes, because its folder did not exist or the disk was full. */
   readonly #unwritten = new WeakSet<WriterPass>();
-  /** Holds the earlier passes of a writer by its newest one. */
+  /** Maps a writer's newest pass to its earlier passes. */
   readonly #earlier = new WeakMap<WriterPass, readonly WriterPass[]>();
   readonly #types = new WeakMap<WriterPass, readonly string[]>();
 
@@ -80,7 +80,10 @@ export class WriterPasses {
     return this.permitted(key, keeper, areAllSigned ? batches : this.signed(key, keeper, batches), "read");
   }
 
-  /** Returns the batches that a keeper may store. It hands them on in other portions, so each needs its signature. */
+  /**
+   * Returns the batches that a keeper may store. Every signature is checked, because the keeper may later forward any
+   * batch alone.
+   */
   storable(key: string, keeper: KeeperRef, batches: readonly Batch[]): Promise<readonly Batch[]> {
     return this.permitted(key, keeper, this.signed(key, keeper, batches));
   }
@@ -131,7 +134,10 @@ export class WriterPasses {
     return isSigned(realms.signedNameOf(key), batch, host.self.verify) ? undefined : "signature";
   }
 
-  /** Whether these batches of a writer hold only failed events. They count from every keeper of their group's topic. */
+  /**
+   * Whether the writer is a keeper of the group's topic, and its batches hold only dead letters. Such batches need no
+   * right to write.
+   */
   #hasOnlySetAside(key: string, id: string, batches: readonly Batch[]): boolean {
     if (groupOfFailed(key) === undefined || tenantOf(key) !== undefined) return false;
     const { rights } = this.#options;
@@ -153,7 +159,7 @@ export class WriterPasses {
     return this.#typesIn(proof).some((type) => types.includes(type));
   }
 
-  /** Returns the types of these writers, which have the names that positions use. */
+  /** Returns the node types of these writers. `writers` holds the short ids that positions use. */
   typesOf(realm: string, writers: ReadonlySet<string>): readonly string[] {
     const { id: self } = this.#options.host.self;
     const ids = [self, ...this.#passesOf(realm).keys()].filter((id) => writers.has(writerOf(id)));
@@ -166,7 +172,7 @@ export class WriterPasses {
     return newest === undefined ? [] : [newest, ...(this.#earlier.get(newest) ?? [])];
   }
 
-  /** Returns the newest pass first. */
+  /** Returns a writer's verified passes, the newest first. */
   #allPassesOf(realm: string, id: string): readonly WriterPass[] {
     const newest = this.#passOf(realm, id);
     if (newest === undefined) return [];
@@ -175,7 +181,10 @@ export class WriterPasses {
     return [newest, ...(this.#earlier.get(newest) ?? []).filter(isProven)];
   }
 
-  /** A node can get a pass for another type. Its earlier events still need the earlier pass. */
+  /**
+   * Makes `proof` the writer's newest pass. Passes for other types are kept, because the writer's earlier events need
+   * them.
+   */
   #replace(passes: Map<string, WriterPass>, id: string, proof: WriterPass): void {
     const all = this.#withEarlier(passes.get(id));
     const others = all.filter((each) => `${this.#typesIn(each)}` !== `${this.#typesIn(proof)}`);
@@ -276,7 +285,7 @@ export class WriterPasses {
     const passes = this.#passesOf(realm);
     const known = passes.get(id);
     if (known !== undefined && !this.#unverified.has(known)) return known;
-    // A crash may have cut off the stored line.
+    // Verify a pass from the disk at its first use, because a crash may have cut off its line.
     if (known !== undefined && this.#proves(realm, id, known)) {
       this.#unverified.delete(known);
       return known;
@@ -310,13 +319,16 @@ export class WriterPasses {
     try {
       this.#write(realm, id, copy);
     } catch {
-      // A mere reader has no such folder, or the disk is full.
+      // The disk is full, or this node only reads the topic and has no folder for it.
       this.#unwritten.add(copy);
     }
     return true;
   }
 
-  /** Call this before the batches are stored, because nobody can read them if a power failure takes their passes. */
+  /**
+   * Syncs the writers' passes to disk. Call this before storing the batches, which are unreadable if a power failure
+   * loses their passes.
+   */
   async #persist(realm: string, batches: readonly Batch[]): Promise<void> {
     try {
       for (const id of new Set(batches.map((batch) => batch.id))) this.#writeMissing(realm, id);
@@ -340,7 +352,7 @@ export class WriterPasses {
   }
 
   #write(realm: string, id: string, proof: WriterPass): void {
-    // A crash or a full disk may have cut off the last line.
+    // Begin the first write with a line break, because a crash or a full disk may have cut off the last line.
     const lineBreak = this.#appendedTo.delete(realm) ? "" : "\n";
     folderOf(this.#options.host, realm).appendTextSync(FILE, `${lineBreak}${lineOf(id, proof)}`);
     this.#appendedTo.add(realm);
@@ -374,7 +386,10 @@ export class WriterPasses {
   }
 }
 
-/** The file would otherwise grow with each node that ever wrote, and containers get a new key at each start. */
+/**
+ * Rewrites the file of passes with only these lines. It would otherwise grow for ever, for example with containers that
+ * get a new key at each start.
+ */
 function shorten(folder: Folder, lines: readonly string[]): void {
   try {
     folder.replaceTextSync(FILE, `${lines.join("\n")}\n`, { isDurable: true });

@@ -20,7 +20,10 @@ import type { FamilyBytes } from "./family-bytes.js";
 import type { ProgramEvents, ProgramEventsOptions } from "./program-events.js";
 import { WriterBytes } from "./writer-bytes.js";
 
-/** A writer's share is a quarter of the owner's `bytes`, within these bounds. The position of a reader can have 1 MiB. */
+/**
+ * Each writer may store a quarter of the owning topic's `bytes` in a compacted companion, within these bounds. The
+ * minimum allows for a reader's position of 1 MiB.
+ */
 const MIN_SHARE_BYTES = 2 * 2 ** 20;
 const MAX_SHARE_BYTES = 32 * 2 ** 20;
 const SHARES_PER_LIMIT = 4;
@@ -35,7 +38,7 @@ interface Counted {
   /** The events that are counted. */
   readonly position: Position;
   readonly offset: ReadOffset;
-  /** One push is checked and stored after the other. */
+  /** The latest push. Pushes are checked and stored one at a time. */
   turn: Promise<unknown>;
 }
 
@@ -50,7 +53,7 @@ export interface CompanionIntakeOptions extends Omit<ProgramEventsOptions, "read
 export class CompanionIntake {
   readonly #options: CompanionIntakeOptions;
   readonly #counted = new WeakMap<Log, Counted>();
-  /** Holds the bytes that are on their way to the disk, by the key of their owner. */
+  /** The bytes that wait to be written, by the key of the topic that owns the companion. */
   readonly #arriving = new Map<string, number>();
 
   constructor(options: CompanionIntakeOptions) {
@@ -79,7 +82,9 @@ export class CompanionIntake {
     };
   }
 
-  /** Like `guarded`, for an event that this keeper appends for a peer. All such events have this node's share. */
+  /**
+   * Like `guarded`, for an event that this keeper appends for a peer. All such events count against this node's quota.
+   */
   async forAppend<T>(key: string, from: Peer, bytes: number, append: () => Promise<T>): Promise<T> {
     const { rules, replicas, host } = this.#options;
     if (rules.ownerOf(key) === undefined || this.#isKeeper(key, from)) return append();

@@ -27,11 +27,15 @@ export class FamilyBytes {
   sharedOwnerOf(key: string): string | undefined {
     const owner = this.#rules.rootOf(key);
     if (owner === key || this.#kept.limitsOf(owner)?.bytes === undefined) return undefined;
-    // Hubs list their own companions.
+    // A compacted companion shares the limit even if `keep` lists it, because MQTT hubs add their companions to `keep`
+    // themselves.
     return this.hasShares(key) || !this.#kept.names.includes(key) ? owner : undefined;
   }
 
-  /** Whether a companion holds compacted records. A compacted `jobs.import.failed` is a topic of programs instead. */
+  /**
+   * Whether a companion holds compacted records, with a quota for each writer. A compacted topic with a name like
+   * `jobs.import.failed` is an ordinary topic.
+   */
   hasShares(key: string): boolean {
     return groupOfFailed(key) === undefined && this.#kept.limitsOf(key)?.compact === true;
   }
@@ -64,8 +68,8 @@ export class FamilyBytes {
   }
 
   /**
-   * Whether a companion may grow. Its own old events make room, but a log never deletes its newest file, so many small
-   * companions can fill the limit. Compacted ones have shares instead.
+   * Whether a companion may grow. Normally it makes room by deleting old events. But a log never deletes its newest
+   * file, so many small companions can fill the limit. Compacted companions have a quota for each writer instead.
    */
   hasRoom(key: string, arrivingBytes: number): boolean {
     const owner = this.sharedOwnerOf(key);
