@@ -1,4 +1,6 @@
-/** Runs a node with the settings of the container image and of the Kubernetes manifest, on a host with other addresses than usual. */
+/**
+ * Runs a node with the settings of the container image and of the Kubernetes manifest, on hosts with unusual addresses.
+ */
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync } from "node:fs";

@@ -1,4 +1,7 @@
-/** Programs as process 1 of a container, for which the system ignores signals that nobody handles. SIGTERM must end them also while they start. */
+/**
+ * Runs programs as process 1 of a container, for which the kernel ignores signals that have no handler. SIGTERM must
+ * end them even during startup.
+ */
 import { execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { readFileSync, writeFileSync } from "node:fs";
@@ -32,7 +35,7 @@ test.runIf(canUnshare()).each(["program", "node", "console"])("SIGTERM ends a %s
     kind === "program"
       ? [program, directory]
       : [MESH_BIN, kind, "--mesh", "boxes", "--data-dir", directory, ...(kind === "node" ? ["--type", "a"] : [])];
-  // The start waits for another process that uses the data directory.
+  // Hold the data directory's lock in another process, so that the program stays in its startup.
   const lockDir = kind === "console" ? join(directory, "console") : directory;
   const script = `mkdir -p "$0"; sleep 1000 & echo $! > "$0/lock"; exec "$@"`;
   const box = spawn("unshare", [...CONTAINER, "sh", "-c", script, lockDir, process.execPath, ...command], {

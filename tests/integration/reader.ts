@@ -1,4 +1,4 @@
-/** A reader of the manual, who types the commands of one page in a terminal and presses Ctrl+C at its end. */
+/** Simulates a reader of the manual, who types the commands of one page in a terminal and presses Ctrl+C at the end. */
 import { type ChildProcess, spawn } from "node:child_process";
 import { appendFileSync, mkdirSync, readFileSync, symlinkSync, writeFileSync } from "node:fs";
 import { dirname, join } from "node:path";
@@ -10,10 +10,13 @@ import { eventually } from "../kit/wait.mjs";
 
 const NODE_SEED = /[0-9a-f]{64}@[\d.]+:\d+/;
 
-/** What a reader replaces in a command: either by a fixed text, or by the last such text that the page's commands have printed. */
+/**
+ * The placeholders that a reader replaces in a command. The replacement is either a fixed string, or the last match of
+ * a pattern in the output of the page's earlier commands.
+ */
 const REPLACED: [example: RegExp, value: RegExp | string][] = [
   [/<url of this repository>/, ROOT],
-  // Into a pipe, jq writes late.
+  // Without this flag, jq buffers its output when it writes to a pipe.
   [/(?<=\| jq) /, " --unbuffered "],
   [/192\.0\.2\./g, "127.0.0."],
   [/mesh1\.broker\.239dc9/, /mesh1\.broker\.[0-9a-f]{6}/],
@@ -39,7 +42,10 @@ const ENDLESS: [command: RegExp, ready: RegExp][] = [
 ];
 const STAYS = /^npm start|mesh (up|node)/;
 
-/** Their time limits need an idle machine. They may find faults, but must end with their summary. The suite `chaos` judges the results. */
+/**
+ * Matches the commands whose time limits hold only on an idle machine. They may report failures here, but must print
+ * their summary. The suite `chaos` checks their results.
+ */
 const JUDGING = /mesh chaos (run|replay)|mesh test [a-z]/;
 
 interface Running {
@@ -65,9 +71,10 @@ export class Reader {
     symlinkSync(MESH_BIN, join(own, "mesh"));
     // The page's programs import "meshwork" from here.
     symlinkSync(join(ROOT, "node_modules"), join(this.#home, "node_modules"));
-    // Other clusters may run on this machine. This one gets a free port, and the commands find only its nodes.
+    // Other clusters may run on this machine. The page's cluster gets a free port, and the commands find only its
+    // nodes.
     const separate = { XDG_CACHE_HOME: own, TMPDIR: own, MESH_CONSOLE_PORT: "0" };
-    // Nothing else from here: the test runner has set variables that a reader does not have.
+    // Pass on only these two variables, because the test runner has set variables that a reader does not have.
     const { HOME, PATH } = process.env;
     this.#env = { HOME, PATH: `${own}:${PATH}`, ...separate, CHECKOUT: ROOT, NO_COLOR: "1" };
   }
@@ -81,7 +88,7 @@ export class Reader {
     if (ready === undefined) await ended;
     else await eventually(`${text} is ready`, () => child.exitCode !== null || ready.test(output()));
     this.#printed += output();
-    // The page asks for it: only terminals get the token itself.
+    // Read the token from its file, because the console prints the token itself only to a terminal.
     const tokenFile = /token in (\S+console\.json)/.exec(output())?.[1];
     if (tokenFile !== undefined) this.#printed += readFileSync(tokenFile, "utf8");
     appendFileSync(this.#transcript, `$ ${text}\n${output()}\n`);
@@ -91,12 +98,12 @@ export class Reader {
     if (ready !== undefined && !STAYS.test(text)) await this.#interrupt(running);
   }
 
-  /** Ends what still runs, the newest first. */
+  /** Stops the commands that still run, the newest first. */
   async leave(): Promise<void> {
     for (const running of this.#running.reverse()) await this.#interrupt(running);
   }
 
-  /** Ctrl+C. */
+  /** Interrupts a command as Ctrl+C does. */
   async #interrupt({ text, child, ended, output }: Running): Promise<void> {
     if (child.exitCode !== null || child.signalCode !== null) return;
     process.kill(-child.pid!, "SIGINT");
@@ -113,7 +120,7 @@ export class Reader {
     }, text);
   }
 
-  /** Each command has its own shell, which takes over the directory and the variables of the one before. */
+  /** Starts a command in a new shell, which inherits the directory and the variables of the previous command. */
   #start(text: string, machine: string, input: string): Running {
     const cwd = join(this.#home, machine);
     mkdirSync(cwd, { recursive: true });
@@ -139,5 +146,5 @@ export class Reader {
   }
 }
 
-/** Names and figures differ from run to run. */
+/** Masks ids and numbers, which differ from run to run. */
 const shapeOf = (text: string) => text.replaceAll(/[0-9a-f]{6}|\d+/g, "#");

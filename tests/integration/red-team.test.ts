@@ -202,7 +202,7 @@ test("killing a node that has already died gives no 5xx and hits no other node, 
   for (const { status } of answers) expect([200, 404, 409]).toContain(status);
   expect(isRunning(second.pid)).toBe(true);
   expect((await call("DELETE", `/api/nodes/${first.name}`)).body.result).toBe("already");
-  // Until it is deleted, it can be started again.
+  // The node's key stays on disk until its data is deleted, so that the node can be started again.
   expect(keysOnDisk(cluster.dataDir)).toHaveLength(keysWith);
   const deleteData = (name: string) => call("DELETE", `/api/nodes/${name}/data?events=0`);
   expect((await deleteData(first.name)).body.result).toBe("done");

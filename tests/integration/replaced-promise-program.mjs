@@ -13,7 +13,8 @@ const REPLACEMENTS = {
   },
   "zone.js": async () => {
     await import("zone.js/node");
-    // zone.js can log a rejection as unhandled just before an `await` takes it. The other two kinds show real ones.
+    // Silence zone.js, which can log a rejection as unhandled just before an `await` handles it. The runs with the
+    // other two replacements still reveal real unhandled rejections.
     const { Zone } = globalThis;
     Zone[Zone.__symbol__("ignoreConsoleErrorUncaughtError")] = true;
   },
@@ -28,7 +29,7 @@ const { startNode } = await import("meshwork");
 const start = (type, options) =>
   startNode({ mesh: "shop", type, dataDir: join(directory, type), sharedProcess: true, ...options });
 const office = await start("office", { keep: ["sales", "prices", "doubled"] });
-// A seed with a host name takes the path that looks names up.
+// Use a host name in the seed, so that the code for DNS lookups runs too.
 const till = await start("till", { seeds: [office.seed.replace("127.0.0.1", "localhost")] });
 await till.joined({ type: "office" });
 const seen = { told: [], published: [], worked: [], derived: [] };

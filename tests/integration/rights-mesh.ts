@@ -9,7 +9,7 @@ import { temporaryDirectory } from "../kit/leftovers.mjs";
 import { eventually } from "../kit/wait.mjs";
 
 export const SECRET = "the-secret-4711";
-/** The positions of groups hold no events, so the name of a group is their secret. */
+/** The name of the group. A group's records contain no events, so the test treats this name as their secret. */
 export const GROUP = "fraud";
 export const FAILED = `sales.${GROUP}.failed`;
 export const RECORDS = "mesh.groups.sales";

@@ -1,10 +1,11 @@
 /**
- * Each kind of user tries each way to the events of a topic, in a closed mesh with signed rules
- * (docs/how-to/rules.md). `rights-mesh.ts` has the rules and the rights of the clients, and `rights-ways.ts` the attempts.
+ * Each kind of user tries each way of accessing a topic's events, in a closed mesh with signed rules
+ * (docs/how-to/rules.md). `rights-mesh.ts` defines the rules and the rights of the clients, and `rights-ways.ts`
+ * defines the attempts.
  *
  * - `YES`: the user sees the secret, or the user's event arrives at the keeper.
  * - `no`: the product refuses the attempt, and the keeper stores nothing of it.
- * - `-`: this kind of user has no such way.
+ * - `-`: this way of access does not exist for this kind of user.
  */
 import { setTimeout } from "node:timers/promises";
 import type { MeshNode } from "@meshwork/node";
@@ -107,9 +108,12 @@ function usersOf(shop: Shop): Record<string, Ways> {
 }
 
 const REFUSALS = ["MESH_E_NOT_ADMITTED", "MESH_E_FORBIDDEN"];
-/** An attempt that takes this long hangs. The limit lets the test name its cell. */
+/** The timeout of one attempt. It lets the test report which cell of the table hangs. */
 const HANG_MS = 70_000;
-/** All nodes share one process. With all cells at once, a slow machine would make the nodes miss their own deadlines. */
+/**
+ * How many cells of the table are tested at once. All nodes share one process, so on a slow machine they would miss
+ * their deadlines if all cells ran together.
+ */
 const CELLS_AT_ONCE = 8;
 
 const hangsAfter = (ms: number) => setTimeout(ms, "the attempt hangs", { ref: false });

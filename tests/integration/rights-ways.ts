@@ -1,4 +1,4 @@
-/** How each kind of user tries each way of rights-table.test.ts. */
+/** Implements each way of accessing a topic (a column in rights-table.test.ts) for each kind of user. */
 import { startConsole } from "@meshwork/console";
 import type { MeshNode } from "@meshwork/node";
 import { encodeEvent, encodeTopicGive, TOPIC_OPERATIONS } from "@meshwork/protocol";
@@ -12,7 +12,10 @@ export interface Attempt {
   readonly shouldWork: boolean;
 }
 
-/** A way that reads resolves with what the user has seen. A way that the product refuses rejects. */
+/**
+ * The ways of access, by column name. A read resolves with what the user has seen. An attempt that the product refuses
+ * rejects.
+ */
 export type Ways = Readonly<Record<string, (attempt: Attempt) => Promise<unknown>>>;
 
 /** The product has refused an attempt in another way than with MESH_E_NOT_ADMITTED or MESH_E_FORBIDDEN. */
@@ -33,7 +36,7 @@ export const TARGETS: Readonly<Record<string, string>> = {
   toSessions: "devices.sessions",
 };
 
-/** These ways differ only in their topic. */
+/** Builds the plain reads and appends, which differ only in their topic. */
 const plainWays = (
   read: (topic: string) => Promise<string>,
   append: (topic: string, attempt: Attempt) => Promise<unknown>,
@@ -71,12 +74,15 @@ const refusedIf = (text: string) => (error: Error) => {
   throw error.message.includes(text) ? new Refusal(error.message) : error;
 };
 
-/** A writer says only at the end of its time limit that no keeper has taken its event. */
+/**
+ * Returns append options. The timeout is short if a refusal is expected, because a writer reports only at its timeout
+ * that no keeper has accepted the event.
+ */
 const confirmed = (shouldWork: boolean) => ({ copies: 1, timeoutMs: shouldWork ? 60_000 : 1_500 });
 const onlyForMembers = refusedIf("are for topics of the node's own mesh");
 const unconfirmed = refusedIf("at 0 of 1 keepers");
 
-/** More cells wait for a warning than `process` takes listeners without complaint. */
+/** All cells share one listener on `process`, because a listener for each cell would exceed Node's listener limit. */
 const warningListeners = new Set<(warning: Error) => void>();
 process.on("warning", (warning) => {
   for (const listen of warningListeners) listen(warning);
@@ -96,7 +102,7 @@ function untilRefused(node: MeshNode, to: string): Promise<never> {
   return refused;
 }
 
-/** The node is a member of the shop, or a guest from a linked mesh. */
+/** Returns the ways of access for a node, which is a member of the shop or a guest from a linked mesh. */
 export function waysOfNode({ office, till, clerk }: Shop, node: MeshNode, name: string): Ways {
   const mesh = "shop";
   const isGuest = node.mesh !== mesh;
@@ -179,7 +185,8 @@ export function waysOverHttp(url: string, token: string): Ways {
     table: () => get("/tables/sales"),
     group: ({ mark }) => get(`/topics/sales?group=${mark}`),
     named: ({ mark }) => get(`/topics/sales?reader=${mark}&live=0`),
-    // A live stream has its status before the node reads. If the node itself lacks the right, the stream breaks.
+    // A live stream sends its HTTP status before the node starts reading. If the node itself lacks the right, the
+    // stream therefore breaks off.
     live: () => get("/topics/sales").catch(refusedIf("terminated")),
     set: ({ mark }) => send("PUT", `/tables/sales/${mark}`, mark),
   };

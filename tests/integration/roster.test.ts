@@ -1,4 +1,4 @@
-/** The roster and the question about completeness, in a closed mesh that `mesh init` has set up (docs/how-to/sites.md). */
+/** Tests the roster and completeness queries, in a closed mesh that `mesh init` has set up (docs/how-to/sites.md). */
 import { writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterAll, beforeAll, expect, test } from "vitest";

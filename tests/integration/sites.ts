@@ -6,7 +6,10 @@ import { firstLine } from "../kit/joined-node.mjs";
 import { killOnExit, temporaryDirectory } from "../kit/leftovers.mjs";
 import { MESH_BIN, mesh } from "../kit/mesh-command.mjs";
 
-/** A gateway that hangs is ended before the test's own limit, so that the test can show its errors. */
+/**
+ * The time limit for starting a gateway. It is shorter than the test's timeout, so that the test can still show the
+ * gateway's errors.
+ */
 const START_MS = 120_000;
 
 export const call = { timeoutMs: 60_000 };

@@ -1,4 +1,4 @@
-/** What programs that were written for version 0.1 do with the nodes of a temporary cluster. */
+/** Checks that programs written for version 0.1 can still use the nodes of a temporary cluster. */
 import { existsSync, readFileSync } from "node:fs";
 import { join } from "node:path";
 import { Cluster } from "meshwork/chaos";

@@ -1,4 +1,7 @@
-/** Who may use a topic, as operators say it with commands: types of a closed mesh, and a linked mesh. */
+/**
+ * Tests the commands with which operators grant access to a topic, both to node types of a closed mesh and to a linked
+ * mesh.
+ */
 import { afterAll, beforeAll, expect, test } from "vitest";
 import { freePort } from "../kit/free-port.mjs";
 import { temporaryDirectory } from "../kit/leftovers.mjs";
@@ -18,7 +21,7 @@ beforeAll(async () => {
 });
 afterAll(() => Promise.all([chain.close(), partner.close()]));
 
-/** As on a machine where no node of chain runs. */
+/** Runs a command as if on the partner's machine, where no node of the mesh `chain` runs. */
 const atPartner = (...args: string[]) => mesh(args, { XDG_CACHE_HOME: cache }, partner.home);
 
 test("a topic is for some types of its mesh, and for a linked mesh while it is offered", async () => {

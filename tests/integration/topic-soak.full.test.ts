@@ -16,11 +16,11 @@ import { Soak } from "./topic-soak/soak.js";
 
 const MINUTES = Number(process.env.MESH_SOAK_MINUTES ?? 5);
 const SEED = Number(process.env.MESH_SOAK_SEED ?? Date.now() % 1e6);
-/** Default: all. */
+/** The faults to inject. Default: all. */
 const FAULTS = process.env.MESH_SOAK_FAULTS?.split(",");
 
 const appendEveryMs = 100;
-/** Twice what all writers append. */
+/** A keeper's disk holds twice as much as all writers append. */
 const keeper = { keeps: true, diskBytes: (64 + 10 * MINUTES) * 1e6 } as const;
 const MEMBERS = {
   k1: keeper,
@@ -28,7 +28,7 @@ const MEMBERS = {
   k3: keeper,
   w1: { appendEveryMs },
   w2: { appendEveryMs },
-  // It soon has to delete what keepers have.
+  // This writer's disk is so small that it soon has to delete events that the keepers have stored.
   w3: { appendEveryMs, maxEventBytes: 4_000, diskBytes: 8e6 },
   r1: { reads: "live" },
   r2: { reads: "live", appendEveryMs },

@@ -10,7 +10,7 @@ import { MESH_BIN, mesh } from "../kit/mesh-command.mjs";
 import { eventually } from "../kit/wait.mjs";
 
 const PAGE = "docs/tour.md";
-/** The checkout is here already. */
+/** Matches the installation commands, which the test skips because the checkout already exists. */
 const INSTALLS = /^(git clone|npm install|export PATH)/;
 const STAYS = /^mesh node|--follow|&$/;
 const CABLE = /"cake"/;
@@ -25,7 +25,7 @@ test("the tour works as it stands there", async ({ skip }) => {
   const here = (text: string) => text.replaceAll("7400", port);
   const [program] = blocksOf(PAGE).filter(({ language }) => language === "python");
   writeFileSync(join(home, "check.py"), here(program!.lines.join("\n")));
-  // The test runner has set variables that a reader does not have.
+  // Use a minimal environment, because the test runner has set variables that a reader does not have.
   const env = { HOME: process.env.HOME, PATH: `${bin}:${process.env.PATH}`, NO_COLOR: "1" };
   const running = new Map<string, ChildProcess>();
   let printed = "";
@@ -54,7 +54,7 @@ test("the tour works as it stands there", async ({ skip }) => {
     running.set(text, child);
     if (!text.startsWith("mesh node")) return;
     await eventually(`${text} is ready`, () => output.includes("ready in"));
-    // A reader types more slowly than nodes meet.
+    // Wait until the nodes have found each other. A human types slowly enough not to need this wait.
     if (running.size > 1) await eventually("both nodes have met", hasMet);
   };
   const hasMet = async () => (await mesh(["members", "--node", "till"], {}, home)).stdout.includes("shop.office");

@@ -115,7 +115,8 @@ test("we refuse to send an oversized broadcast, and one from a Rust peer harms o
   ours.command(`broadcast ${"00".repeat(4_057)}`);
   const refused = await ours.waitFor("the refusal", ({ event }) => event === "error");
   expect(refused.message).toContain("4056");
-  // Its own limit also rejects a frame with 4,090 bytes. Its send loops then end, and it sends nothing more to anybody.
+  // The Rust peer's own limit also rejects a frame with 4,090 bytes. Its send loops then end, and it sends nothing more
+  // to anybody.
   rust.command(`broadcast ${"11".repeat(4_090)}`);
   rust.command(`broadcast ${hex("unheard, perhaps")}`);
   for (const peer of [other, ours, more])

@@ -11,7 +11,10 @@ import {
   untilNotNeighbor,
 } from "./peer-process.js";
 
-/** QUIC's idle timeout is 30 s. A peer that notices sooner must have received a message. */
+/**
+ * A time limit below QUIC's idle timeout of 30 s. A peer that notices a departure within it must have received a
+ * message.
+ */
 const NOTIFIED_MS = 25_000;
 
 afterEach(stopAll);

@@ -24,7 +24,7 @@ interface Other {
 export interface PeerOptions {
   readonly topic: string;
   readonly bootstrap?: readonly { readonly seed: string }[];
-  /** 64 hex digits. */
+  /** The peer's secret key, as 64 hex digits. */
   readonly secret?: string;
   readonly shuffleMs?: number;
   /** For Rust peers only: the URL of a pkarr server, and `<domain>@<ip:port>` of a DNS server. */
@@ -177,7 +177,7 @@ export function rustBinary(name: "peer" | "vectors"): string {
   return join(directory, name);
 }
 
-/** Kills all running peers. For `afterEach`. */
+/** Kills all running peers. Call it in `afterEach`. */
 export async function stopAll(): Promise<void> {
   await Promise.all([...running].map((peer) => peer.kill()));
 }

@@ -1,4 +1,4 @@
-/** Self-test: peers with deliberate faults must make the waits fail that the other test files rely on. */
+/** Checks the wait helpers that the other test files rely on. They must fail when a peer has a deliberate fault. */
 import { afterEach, expect, test } from "vitest";
 import {
   broadcastAndWait,

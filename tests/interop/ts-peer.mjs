@@ -60,7 +60,7 @@ const router = new GossipRouter({
   },
 });
 
-/** Messages by kind. The codec's kinds bound the size. */
+/** Message counts by kind. The codec has a fixed set of kinds, so these objects stay small. */
 const counts = { foreign: { sent: {}, received: {} }, own: { sent: {}, received: {} } };
 const violations = [];
 /** Timers that have not fired yet. They are cleared at the end. */

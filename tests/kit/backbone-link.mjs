@@ -2,7 +2,7 @@ import { LinksFile } from "@meshwork/node";
 import { parseSeed } from "@meshwork/protocol";
 
 /**
- * Signs the next links of a mesh: only one, with a backbone that vouches for the mesh.
+ * Signs a new links document for a mesh. Its only link is to a backbone that vouches for the mesh.
  * @param {import("@meshwork/node").Authority} authority
  * @param {import("@meshwork/node").Authority} backbone
  * @param {string} seed a member of the backbone

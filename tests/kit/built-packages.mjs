@@ -7,13 +7,16 @@ import { posix } from "node:path";
 
 export const BUILT_PACKAGES = /\/packages\/[^/]+\/dist\//;
 
-/** The builds of `meshwork` and `dashboard` are bundles, which have no file for each source. */
+/**
+ * Matches the source files that have their own built file. It excludes `meshwork` and `dashboard`, whose builds are
+ * bundles.
+ */
 const SOURCE = /\/packages\/(?!meshwork\/|dashboard\/)([^/]+)\/src\/(.*)\.[jt]s$/;
 
 /** Returns the built file of a source file, or undefined if there is none. @param {string} path */
 function builtFileOf(path) {
   const built = path.replace(SOURCE, "/packages/$1/dist/$2.js");
-  // The compiler keeps the built file of a deleted source.
+  // Check that the source exists too, because the compiler keeps the built file of a deleted source.
   return built !== path && existsSync(built) && existsSync(path.replace(/\.js$/, ".ts")) ? built : undefined;
 }
 

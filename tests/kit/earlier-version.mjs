@@ -8,9 +8,9 @@ import { join } from "node:path";
 import { fileURLToPath } from "node:url";
 import { build } from "esbuild";
 
-/** Later versions must work with these. */
+/** The commits of versions 0.1 to 0.4, with which later versions must stay compatible. */
 export const RELEASED_COMMITS = ["fc2857f", "748fcc80", "957e41d9", "45e3e005"];
-/** The versions that have topics that keep their events. */
+/** The released versions that can store events in topics. */
 export const COMMITS_WITH_TOPICS = RELEASED_COMMITS.slice(RELEASED_COMMITS.indexOf("957e41d9"));
 /** The first released version, with which benchmarks compare. */
 export const RELEASED_COMMIT = "fc2857f";
@@ -37,7 +37,7 @@ export async function hostOfCommit(commit) {
   const finished = join(versions, commit, "node-host.mjs");
   if (existsSync(finished)) return finished;
   mkdirSync(versions, { recursive: true });
-  // Two test files can need the same version at once.
+  // Build in a temporary directory, because two test files can need the same version at once.
   const directory = mkdtempSync(join(versions, `${commit}-`));
   await buildHost(commit, directory);
   try {
@@ -68,7 +68,7 @@ export async function packageOfCommit(commit) {
   return finished;
 }
 
-/** The sources behind all that the packages export, for esbuild. */
+/** Maps each export path of the packages to its source file, for esbuild. */
 export function sourcesOf(packages) {
   const entries = readdirSync(packages).flatMap((directory) => {
     const manifest = join(packages, directory, "package.json");

@@ -6,7 +6,7 @@ function equalBytes(one: unknown, other: unknown): boolean | undefined {
   return areAlike ? Buffer.compare(one, other) === 0 : undefined;
 }
 
-// Test files share a process, in which this file runs again for each of them.
+// Add the tester only once. Test files share a process, and this file runs again for each of them.
 const IS_ADDED = Symbol.for("meshwork.equalBytes");
 if (!(IS_ADDED in globalThis)) expect.addEqualityTesters([equalBytes]);
 Object.assign(globalThis, { [IS_ADDED]: true });

@@ -8,7 +8,7 @@ import { eventually } from "./wait.mjs";
 
 const PROGRAM = fileURLToPath(new URL("./fleet-host.mjs", import.meta.url));
 const TMPFS = "/dev/shm";
-/** Containers often have a tmpfs of only 64 MB. */
+/** The tmpfs is used only if it has this much free space. Containers often have a tmpfs of only 64 MB. */
 const MIN_TMPFS_BYTES = 2e9;
 
 /**

@@ -23,7 +23,7 @@
 
 import { HANG_LIMIT_MS } from "./wait.mjs";
 
-/** Limit per node. A node in a benchmark sees a few thousand changes. */
+/** The most directory changes that are recorded per node. A node in a benchmark sees a few thousand. */
 const MAX_CHANGES = 50_000;
 
 /** The kinds of changes after which a member is no longer listed. */

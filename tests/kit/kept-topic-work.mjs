@@ -36,15 +36,15 @@ export const KEPT_TOPIC_WORK = {
     await node.append(topic, text, { ...CONFIRMED, ...options });
     return count + 1;
   },
-  /** What this node stores of its topics. */
+  /** Returns this node's storage statistics for each topic. */
   topicFigures: async (node) => (await node.request(node.id, "mesh.topic.figures")).json(),
-  /** Sends a list of bytes to another node, and drops the answer. */
+  /** Sends a request whose body is given as an array of bytes, and ignores the answer. */
   requestBytes: async (node, { to, operation, body }) =>
     void (await node.request(to, operation, Uint8Array.from(body))),
   /** Asks whether a topic is complete up to a time. */
   completeness: (node, { topic, until }) => node.sites.completeness(topic, { until }),
   listSites: async (node) => (await node.sites.list()).sites,
-  /** Returns the texts that a topic has now. */
+  /** Returns the bodies of the topic's current events as strings. */
   async readTexts(node, { topic, options }) {
     const texts = [];
     for await (const event of node.read(topic, { live: false, ...options })) texts.push(event.text());

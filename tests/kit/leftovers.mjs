@@ -33,7 +33,11 @@ export function removeLeftovers() {
   directories.clear();
 }
 
-/** The nodes of a killed launcher may still create files, until its watchdog has ended them. @param {string} directory */
+/**
+ * Removes a directory with retries, because the nodes of a killed launcher may create files until its watchdog has
+ * ended them.
+ * @param {string} directory
+ */
 function remove(directory) {
   for (let attempt = 1; ; attempt++) {
     try {

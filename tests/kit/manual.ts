@@ -17,12 +17,12 @@ export const PAGES = ["README.md", "CONTRIBUTING.md", "SECURITY.md"].concat(
 export const PROGRAM = "cat > shop.mjs && node shop.mjs";
 
 export interface Command {
-  /** Where the page says to type it: the name before the `$`. */
+  /** The machine on which the command is typed, which is the name before the `$`. */
   readonly machine: string;
   readonly text: string;
-  /** What the page shows below it. */
+  /** The output that the page shows below the command. */
   readonly output: readonly string[];
-  /** What it reads from standard input. */
+  /** The command's standard input. */
   readonly input: string;
 }
 

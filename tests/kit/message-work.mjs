@@ -1,17 +1,17 @@
 /** What a node of a test does with topics, byte streams and requests to any of several nodes. node-host.mjs runs it. */
 import { text } from "node:stream/consumers";
 
-/** The texts that each subscription got, by topic. A node has a slot of its own. */
+/** The messages that each subscription has received, keyed by node id and topic. */
 const messages = new Map();
 
-/** When each message came, by the node and its text. */
+/** The arrival time of each message, keyed by node id and message body. */
 const arrivals = new Map();
-/** Callbacks for messages that have not arrived yet, by the node and the text. */
+/** Callbacks for messages that have not arrived yet, keyed by node id and message body. */
 const waiting = new Map();
 /** Milliseconds of CLOCK_MONOTONIC, which all processes share. */
 const nowMs = () => Number(process.hrtime.bigint()) / 1e6;
 
-/** Lets those go on that were told to wait: a listener or the reader of a stream. */
+/** Resumes the paused listener or stream reader. */
 let resume = () => {};
 /** Bytes that `pour` has written. */
 let poured = 0;
@@ -22,7 +22,7 @@ const CHUNK = Buffer.alloc(64 * 1024);
 
 /** @type {Record<string, (node: import("meshwork").MeshNode, input: any) => unknown>} */
 export const MESSAGE_WORK = {
-  /** Calls another node so often, one call after the other. Returns how long each took. */
+  /** Calls another node `count` times, one call after the other. Returns how long each call took. */
   async timeCalls(node, { to, count }) {
     const times = [];
     for (let call = 0; call < count; call++) {
@@ -43,7 +43,7 @@ export const MESSAGE_WORK = {
       waiting.delete(key);
     });
   },
-  /** Its listener does not settle before `resume`. Collects how many messages each call says it missed. */
+  /** Subscribes with a listener that blocks until `resume` is called. Records the `missed` count of each message. */
   subscribeSlowly(node, { topic }) {
     const missed = [];
     messages.set(`${node.id}/${topic}`, missed);
@@ -70,7 +70,10 @@ export const MESSAGE_WORK = {
     await node.publish(topic, body);
     return { atMs };
   },
-  /** Takes streams, and answers with the number of bytes. With `isHeld`, it does not read before `resume`. */
+  /**
+   * Accepts streams, and answers each with its number of bytes. With `isHeld`, reading starts only when `resume` is
+   * called.
+   */
   takeStreams(node, { isHeld = false } = {}) {
     const held = isHeld ? new Promise((resolve) => (resume = resolve)) : undefined;
     node.handleStream("count", async (stream) => {
@@ -80,7 +83,10 @@ export const MESSAGE_WORK = {
       stream.end(String(bytes));
     });
   },
-  /** Writes without end, or `bytes` bytes. Resolves with the answer, or with the code of the error that broke the stream. */
+  /**
+   * Writes `bytes` bytes to a stream, or writes forever by default. Resolves with the answer, or with the code of the
+   * error that broke the stream.
+   */
   async pour(node, { target, bytes = Number.POSITIVE_INFINITY }) {
     const stream = await node.openStream(target, "count");
     const answer = text(stream).catch((error) => error.code);

@@ -8,7 +8,10 @@ import { freePort } from "./free-port.mjs";
 import { killOnExit, temporaryDirectory } from "./leftovers.mjs";
 import { eventually } from "./wait.mjs";
 
-/** `.ci/install` unpacks Mosquitto into the cache. Debian installs it in a directory that not every user searches. */
+/**
+ * The paths at which Mosquitto may be installed. `.ci/install` unpacks it into the cache, and Debian puts it in a
+ * directory that is not on every user's PATH.
+ */
 const PROGRAMS = [join(CACHE_DIR, "mosquitto", "mosquitto"), "mosquitto", "/usr/sbin/mosquitto"];
 
 /** Returns undefined if this machine has no Mosquitto that runs. */

@@ -10,7 +10,10 @@ import { HANG_LIMIT_MS } from "./wait.mjs";
 
 const NAMES = ["n1", "n2", "n3"];
 export const NATS_TOKEN = "test";
-/** For requests to servers that stay alive. The client would give up after five seconds, which a busy machine may need. */
+/**
+ * A long timeout for requests to servers that stay alive. The client's default of five seconds can be too short on a
+ * busy machine.
+ */
 export const PATIENT = { timeout: HANG_LIMIT_MS };
 
 export class NatsServers {
@@ -69,7 +72,10 @@ export class NatsServers {
     await once(child, "exit");
   }
 
-  /** Kills all of them, calls `work` with the directory of their files, and starts them again. @param {(directory: string) => void} [work] */
+  /**
+   * Kills all servers, calls `work` with the directory of their files, and starts them again.
+   * @param {(directory: string) => void} [work]
+   */
   async restartAll(work) {
     await Promise.all(this.names.map((name) => this.kill(name)));
     work?.(this.#directory);

@@ -70,11 +70,11 @@ const WORK = {
       .get(slot)
       .directory.departed()
       .map(({ entry, state, by }) => ({ id: entry.id, generation: entry.record.generation, state, by })),
-  /** The seed as it is now: it names the relay only after the start. */
+  /** Returns the node's current seed, which includes the relay only after the node has started. */
   seed: (slot) => nodes.get(slot).seed,
   neighbors: (slot) => nodes.get(slot).neighbors(),
   stats: (slot) => nodes.get(slot).stats(),
-  /** Publishes a charter, in base64. Returns the time just before. */
+  /** Publishes a charter that is given in base64. Returns the time just before it was published. */
   publish(slot, { charter }) {
     const atMs = nowMs();
     nodes.get(slot).admission.publish(Buffer.from(charter, "base64"));

@@ -108,7 +108,10 @@ export class Host {
     return this.#signal("SIGCONT");
   }
 
-  /** Returns the time just before the signal: other processes may react to it before this one goes on. */
+  /**
+   * Sends a signal, and returns the time just before sending it. Other processes may react to the signal before this
+   * process continues.
+   */
   #signal(name) {
     const atMs = nowMs();
     this.child.kill(name);

@@ -1,4 +1,7 @@
-/** An S3 server in memory, on loopback, with the one bucket `events`. It checks no signatures; SeaweedFS does. */
+/**
+ * An S3 server in memory, on loopback, with the single bucket `events`. It checks no signatures, which the tests
+ * against SeaweedFS cover.
+ */
 import { once } from "node:events";
 import { createServer } from "node:http";
 import { setTimeout as sleep } from "node:timers/promises";

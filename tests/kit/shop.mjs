@@ -22,7 +22,10 @@ export async function freeUdpAddress() {
   return `127.0.0.1:${port}`;
 }
 
-/** An empty directory that is also the home directory, so that its commands find no node of another machine. */
+/**
+ * Simulates a machine with an empty directory. The directory is also its home, so that its commands find no node of
+ * another simulated machine.
+ */
 export function emptyMachine() {
   const cwd = temporaryDirectory();
   const env = { HOME: cwd, XDG_CACHE_HOME: join(cwd, ".cache") };

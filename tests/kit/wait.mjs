@@ -1,6 +1,9 @@
 /** Waits for changes that no event reports. */
 
-/** Longer than any wait in a working system, even on a slow and busy machine; the full tier starts many more nodes. Only something that hangs reaches it. */
+/**
+ * The timeout after which a wait counts as hanging. A working system never reaches it, even on a slow and busy machine.
+ * It is longer in the full tests, which start many more nodes.
+ */
 export const HANG_LIMIT_MS = process.env.MESH_TEST_FULL === "1" ? 600_000 : 120_000;
 
 /** @param {number} ms */

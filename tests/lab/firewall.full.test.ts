@@ -29,7 +29,7 @@ test("a blocked host forgets earlier flows and accepts only answers to packets t
       await call(`${round} call`);
       await knock(`${round} answer`);
       await inside.receives(`${round} answer`);
-      // One packet from the hub and one from the peer.
+      // The firewall has dropped one packet from the hub and one from the peer.
       expect(await cluster.injector?.unblockInboundUdp(home.name)).toBe(2);
     }
     expect(inside.texts).toEqual(["first before", "first answer", "second before", "second answer"]);

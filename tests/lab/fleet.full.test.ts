@@ -30,7 +30,7 @@ beforeEach(({ skip }) => {
   if (!cuts.ok) skip(cuts.detail);
 });
 
-/** Both collectors get what the sensors have written until now. */
+/** Expects that both collectors receive all readings that the sensors have written so far. */
 async function expectEverything(): Promise<void> {
   for (const sensor of SENSORS) {
     const written = await fleet.written(sensor);
@@ -46,7 +46,7 @@ async function expectEverything(): Promise<void> {
   }
 }
 
-/** Sensors must go on writing, whatever else is away. */
+/** Waits until each sensor has written `count` more readings. Sensors must keep writing while other nodes are down. */
 async function untilWritten(sensors: readonly string[], count: number): Promise<void> {
   const written = async (sensor: string) => (await fleet.written(sensor)).length;
   const writes = async (sensor: string) => {

@@ -13,7 +13,7 @@ import { eventually } from "../kit/wait.mjs";
 import { startOnHost } from "./support/start-on-host.js";
 
 const PAGE = readFileSync(join(import.meta.dirname, "../../docs/how-to/across-networks.md"), "utf8");
-/** These run until Ctrl+C. */
+/** The commands that run until Ctrl+C. */
 const ENDLESS = ["node", "events", "console"];
 
 /** The `mesh` commands in the section with this title, without comments. */
@@ -103,7 +103,7 @@ test("a cloud machine, a homelab and a laptop form a closed mesh, and all comman
     }
   }
 
-  // The gateway was started without a place for files.
+  // The copy fails, because the gateway was started without an inbox directory.
   writeFileSync(join(machines[1]!.home, "photo.jpg"), "x".repeat(100_000));
   const { err } = await machines[1]!.run(["cp", "photo.jpg", "mesh1.gateway:"]);
   expect(err).toContain("--inbox");

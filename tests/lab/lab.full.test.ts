@@ -1,4 +1,7 @@
-/** The lab in full: loss, delay, a killed owner and its commands. lab.test.ts is the short version. */
+/**
+ * The full tests of the lab: packet loss, delay, a killed owner process, and the lab's commands. lab.test.ts is the
+ * short version.
+ */
 import { spawn, spawnSync } from "node:child_process";
 import { createInterface } from "node:readline";
 import { Cluster, detectAbilities, Lab, type LabHost } from "meshwork/chaos";

@@ -12,7 +12,10 @@ import { blockUdp, RELAY_PORT } from "../networks/lab-mesh.mjs";
 
 const MOBILE: LinkShape = { delayMs: 300, lossPercent: 2 };
 const TOPIC = "readings";
-/** A leaf notices a dead home after 15 s, and may then need several dials. */
+/**
+ * The time limit for a leaf to deliver an event. A leaf notices a dead home after 15 s, and may then need several
+ * dials.
+ */
 const LIMIT_MS = 75_000;
 const PREFERRED = { region: "north" };
 

@@ -5,7 +5,7 @@ import { hasCommit, hostOfCommit } from "../kit/earlier-version.mjs";
 import { callThroughBackbone } from "../networks/backbone-sites.mjs";
 import { contactDies, removedDuringSplit, removedWhileOff, throughEarlierVersion } from "../networks/linked-sites.mjs";
 
-/** The last one without links. */
+/** Version 0.2, the last version without links. */
 const EARLIER = "748fcc80";
 
 const abilities = detectAbilities();

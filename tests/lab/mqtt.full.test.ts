@@ -12,12 +12,12 @@ import { MqttSites, type Sent } from "./support/mqtt-sites.js";
 const MINUTES = Number(process.env.MQTT_TEST_MINUTES ?? 30);
 const SEED = Number(process.env.MQTT_TEST_SEED ?? Date.now() % 1e6);
 const DEVICES = 100;
-/** Hubs note every five seconds how far their clients are. */
+/** How long to wait until the hubs have saved their clients' positions, which they do every five seconds. */
 const SETTLE_MS = 10_000;
 const QUIET_MS = 60_000;
-/** Signs of life of a hub in a quiet minute take 20 kB. */
+/** The most that a hub may send in a quiet minute. Its heartbeats alone take 20 kB. */
 const QUIET_BYTES = 500_000;
-/** If nothing comes for so long, the rest is lost. */
+/** Missing messages count as lost if none of them arrives for this long. */
 const PATIENCE_MS = 90_000;
 const TOLD = 5;
 
@@ -25,7 +25,7 @@ const { cuts } = detectAbilities();
 let mesh: MqttSites | undefined;
 afterAll(() => mesh?.down());
 
-/** Every lasting subscriber gets all of these messages. */
+/** Waits until every subscriber with a persistent session has received all of these messages. */
 async function untilReceived(mesh: MqttSites, messages: readonly Sent[]): Promise<void> {
   const byId = new Map(messages.map((message) => [message.id, message]));
   let count = Number.POSITIVE_INFINITY;

@@ -24,7 +24,10 @@ async function labBehind(kind: NatKind, hosts = 3, inside = [0]) {
   return { lab, nat, on: (index: number) => UdpHost.on(lab, lab.hosts[index] as LabHost) };
 }
 
-/** Whether a packet was accepted is clear when a later one arrives, because packets on the same path keep their order. */
+/**
+ * The packets that each kind of NAT lets in. Packets on one path keep their order, so a packet was dropped if a later
+ * one arrives without it.
+ */
 const EXPECTED = {
   "full-cone": { samePort: true, lateSamePort: true, other: true, otherPort: true, stranger: true },
   restricted: { samePort: true, lateSamePort: true, other: true, otherPort: true, stranger: false },

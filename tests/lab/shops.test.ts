@@ -1,4 +1,7 @@
-/** examples/shops with one shop, which loses its line while headquarters die. The whole week is in shops.full.test.ts. */
+/**
+ * Runs examples/shops with one shop, which loses its uplink while the headquarters node dies. shops.full.test.ts runs
+ * the whole week.
+ */
 import { existsSync } from "node:fs";
 import { detectAbilities } from "meshwork/chaos";
 import { afterAll, test } from "vitest";

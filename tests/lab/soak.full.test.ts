@@ -44,7 +44,7 @@ async function expectNothing(lab: LedgerState, launcher: number): Promise<void> 
 
 test("an interrupted soak leaves nothing behind", async () => {
   const { child, exited, lab, launcher } = await startSoak();
-  // Eighteen nodes, the console and the hub.
+  // There is one namespace for each of the eighteen nodes, the console and the hub.
   expect(namespacesOf(lab.id)).toHaveLength(20);
   child.kill("SIGINT");
   await exited;

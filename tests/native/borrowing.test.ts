@@ -1,4 +1,7 @@
-/** While short messages follow each other quickly, JavaScript's thread runs the network. Whatever the program does then, the network must go on. */
+/**
+ * While short messages follow each other quickly, the JavaScript thread takes over the network thread's work. The
+ * network must keep working whatever the program does during that time.
+ */
 import { fork } from "node:child_process";
 import { type EventEmitter, once } from "node:events";
 import { setTimeout as sleep } from "node:timers/promises";
@@ -6,7 +9,7 @@ import { bindIrohEndpoint } from "@meshwork/transport";
 import { beforeEach, describe, expect, onTestFinished, test } from "vitest";
 import { killOnExit } from "../kit/leftovers.mjs";
 
-/** Answers of echo-peer.mjs. */
+/** Answer bytes of echo-peer.mjs: its JavaScript thread has received the message, or has also polled for it. */
 const [BORROWED, POLLED] = [1, 2];
 
 function startProcess(program = "echo-peer") {
@@ -34,7 +37,10 @@ async function connect(peer: EventEmitter) {
   return { connection, send, recv, order, echo, counts, untilBorrowed };
 }
 
-/** Under emulation, for example, messages never follow each other quickly enough. */
+/**
+ * Returns whether this machine is fast enough for the JavaScript thread to take over the network. Under emulation, for
+ * example, it is not.
+ */
 async function isQuickEnough(): Promise<boolean> {
   if (process.platform !== "linux") return false;
   const child = startProcess();
@@ -76,7 +82,7 @@ describe("a thread that runs the network itself", () => {
       }
       return answers.filter((answer) => answer === POLLED).length / answers.length;
     };
-    // Not each time: to a peer that waits for a processor meanwhile, late answers look quick.
+    // Retry the measurement, because late answers look quick to a peer that had to wait for a CPU.
     await expect.poll(polledShare).toBeLessThan(0.2);
   });
 

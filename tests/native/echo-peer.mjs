@@ -1,5 +1,6 @@
 /**
- * A process or worker for borrowing.test.ts with one endpoint. It sends back each byte that arrives on the first stream, and takes some as orders.
+ * A process or worker with one endpoint, for borrowing.test.ts. It answers each byte that arrives on the first stream,
+ * and treats some bytes as commands.
  */
 import { readdirSync } from "node:fs";
 import { createRequire } from "node:module";
@@ -25,7 +26,7 @@ const { send, recv } = await connection.acceptBi();
 let uncaught = 0;
 process.on("uncaughtException", () => uncaught++);
 
-/** By their letters. Those that return something answer with it. */
+/** The commands, by their letter. If a command returns a value, the value is sent to the parent. */
 const ORDERS = {
   c: () => ({ ...native.borrowing(), uncaught, files: readdirSync("/proc/self/fd").length }),
   b: () => Atomics.wait(new Int32Array(new SharedArrayBuffer(4)), 0, 0),
@@ -34,7 +35,8 @@ const ORDERS = {
       throw new Error("of the program");
     }),
   x: () => process.exit(0),
-  // Needs several packets, and the loop has no further turn. The exit code is 1 if the loan has ended meanwhile.
+  // Writes a message that needs several packets, and exits before the next turn of the event loop. The exit code is 1
+  // if this thread was no longer running the network.
   l: () => {
     const { turns } = native.borrowing();
     void send.write(new Uint8Array(4_000));
@@ -49,7 +51,7 @@ for (let counts = native.borrowing(); ; ) {
   counts = native.borrowing();
   const answer = ORDERS[String.fromCharCode(bytes[0])]?.();
   if (answer !== undefined) tell(answer);
-  // 0: the network thread has received the byte. 1: this thread. 2: it has polled for it, too.
+  // Answer 0 if the network thread received the byte, 1 if this thread did, and 2 if this thread also polled for it.
   await send.write(Uint8Array.of(counts.polls > before.polls ? 2 : Number(counts.turns > before.turns)));
 }
 await endpoint.close(0, "over");

@@ -99,7 +99,7 @@ test("most messages arrive although their connection is closed right after them"
     const bytes = await bytesIn(await inbound?.acceptUni()).catch(() => 0);
     if (bytes === 1_000) arrived++;
   }
-  // Not all: QUIC drops what it has not sent yet.
+  // Some may be missing, because QUIC drops data that it has not sent yet.
   expect(arrived).toBeGreaterThan(40);
 });
 
@@ -109,7 +109,7 @@ test("streams that nobody reads do not block the others", async () => {
   server.countAgainst!(new Shares().open(peerUser(server.remoteId)));
   for (let i = 0; i < 40; i++) {
     const stream = await client.openUni();
-    // Never ends: the peer's window is smaller.
+    // This loop blocks forever once the peer's receive window is full.
     void (async () => {
       for (;;) await stream.write(new Uint8Array(65_536));
     })().catch(() => {});
@@ -144,7 +144,7 @@ test("data that need not wake the program arrives nevertheless, in order, and be
     while (times.length < 5) times.push(await passedMs(text));
     return Math.min(...times);
   };
-  // Other events take gathered data along, and a busy machine delays urgent data.
+  // Retry the measurements, because other events can flush batched data early, and a busy machine delays urgent data.
   await expect.poll(() => quickest("later")).toBeGreaterThan(20);
   await expect.poll(() => quickest("but now! please")).toBeLessThan(10);
   await expect.poll(() => quickest("w!")).toBeLessThan(10);
@@ -196,7 +196,7 @@ test("a worker that ends while it binds frees its port", async () => {
   const program = `
     import("@meshwork/transport").then(({ bindIrohEndpoint }) => {
       bindIrohEndpoint({ secretKey: new Uint8Array(32).fill(7), alpns: [], bind: "${address}" }).catch(() => {});
-      // By then, the library is binding.
+      // Exit while the library is still binding.
       setImmediate(() => process.exit());
     });`;
   for (let round = 0; round < 10; round++) {

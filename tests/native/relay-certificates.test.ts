@@ -1,4 +1,7 @@
-/** A relay behind TLS whose certificate is from an own authority. `relay.pem` holds the certificate and its key, which serve only this test. */
+/**
+ * Tests a relay behind TLS whose certificate comes from a private CA. `relay.pem` holds the certificate and its key,
+ * which serve only this test.
+ */
 import { readFileSync } from "node:fs";
 import { connect } from "node:net";
 import { join } from "node:path";
@@ -45,7 +48,7 @@ test("peers reach each other through a relay with an own certificate, if they kn
   await expect.poll(() => [a.network?.homeRelay(), b.network?.homeRelay()]).toEqual([url, url]);
   const link = await a.connect(b.id, [url], ALPN, { timeoutMs: 100_000 });
   expect(link.remoteId).toBe(b.id);
-  // Relays and addresses can be taken back while the endpoint runs.
+  // Relays and addresses can be removed while the endpoint runs.
   await a.network?.setExternalAddresses(a.boundAddresses());
   await a.network?.setExternalAddresses([]);
   await a.network?.setRelays([]);

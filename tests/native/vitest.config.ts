@@ -1,7 +1,7 @@
 import { join } from "node:path";
 import { defineConfig } from "vitest/config";
 
-/** The tests of the transport once more on the native library, and those of meshes with both libraries. */
+/** Runs the transport's tests again on the native library, and the tests of meshes that mix it with the npm package. */
 export default defineConfig({
   root: join(import.meta.dirname, "..", ".."),
   test: {

@@ -1,6 +1,6 @@
 /**
- * Two sites whose closed meshes have no link with each other, only one with a backbone. Each has a gateway in the open, which is its speaker and has a
- * relay, and a node behind a NAT. The node of berlin calls that of lima.
+ * Two sites whose closed meshes are linked to a backbone, but not to each other. Each site has a node behind a NAT, and
+ * a gateway with a public address, which is its speaker and has a relay. The node of berlin calls the node of lima.
  */
 import { linkBackbone } from "../kit/backbone-link.mjs";
 import { eventually, sleep } from "../kit/wait.mjs";

@@ -1,5 +1,6 @@
 /**
- * What a network does to a mesh on a bad day, apart from the faults of single links in faults.mjs. Each scenario is watched for two minutes.
+ * Scenarios with network failures beyond the faults of single links in faults.mjs. Each scenario is watched for two
+ * minutes.
  */
 import { execFile, execFileSync, fork } from "node:child_process";
 import { generateKeyPairSync } from "node:crypto";
@@ -88,7 +89,10 @@ export async function strangerAtRelay() {
   });
 }
 
-/** Two nodes on one machine, each with an IPv4 address in its settings. A firewall rule for IPv4 has to separate them, and its end to unite them. */
+/**
+ * Two nodes run on one machine, each bound to an IPv4 address. A firewall rule for IPv4 must separate them, and they
+ * must reconnect when the rule is removed.
+ */
 export async function firewallForOneFamily() {
   return withMesh({ hosts: 1 }, async (mesh) => {
     const [host] = mesh.lab.hosts;
@@ -110,7 +114,7 @@ export async function firewallForOneFamily() {
   });
 }
 
-/** Addresses on the internet (RFC 5737), where the lab's own are private ones. */
+/** Addresses that count as public (RFC 5737). The lab's own addresses are private. */
 const [HOME_PUBLIC, STRANGER] = ["203.0.113.1", "203.0.113.9"];
 
 /**
@@ -145,8 +149,9 @@ export async function routerOpensPort() {
 }
 
 /**
- * A site without UDP depends on a relay whose certificate comes from an own authority. When a member dies, the nodes ask whether the relay still
- * answers, and have to trust its certificate for that, too. Needs the native library.
+ * A site without UDP depends on a relay whose certificate comes from a private CA. When a member dies, the nodes check
+ * whether the relay still answers, and this check must trust the certificate too. The scenario needs the native
+ * library.
  */
 export async function memberDiesBesidePrivateRelay() {
   return withMesh({ hosts: 3, nats: [{ kind: "port-restricted", hosts: [2] }] }, async (mesh) => {

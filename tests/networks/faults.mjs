@@ -1,16 +1,19 @@
 /**
- * What happens to a mesh between networks: a node moves, a direct path dies, a relay dies. Each scenario has a bystander, because also the
- * nodes that are not concerned must not declare a reachable node dead.
+ * Faults of a mesh that spans networks: a node moves, a direct path dies, a relay dies. Each scenario has a bystander,
+ * because unaffected nodes must not declare a reachable node dead either.
  */
 
 import { nowMs } from "../kit/node-hosts.mjs";
 import { eventually, sleep } from "../kit/wait.mjs";
 import { reach, untilPath, withMesh } from "./lab-mesh.mjs";
 
-/** Some things die late: after the timeouts of connections, or when the last attempt of a relay's client is far apart. */
+/**
+ * How long a scenario is watched. Some failures appear late, after connection timeouts or a relay client's long retry
+ * delay.
+ */
 export const TWO_MINUTES_MS = 120_000;
 
-/** The direct path between two sites dies without a word while the relay still works. */
+/** The direct path between two sites silently fails while the relay still works. */
 export async function directPathCut({ watchMs = TWO_MINUTES_MS } = {}) {
   return withPair("port-restricted", async (mesh, one, two) => {
     await untilPath(one, two, "direct");
@@ -54,7 +57,9 @@ async function relayDies(nat, kind) {
   });
 }
 
-/** Two gateways with relays, a bystander in the open, and two nodes behind NATs of this kind. */
+/**
+ * Runs `work` with two gateways with relays, a bystander with a public address, and two nodes behind NATs of this kind.
+ */
 async function withPair(kind, work) {
   const nats = [3, 4].map((host) => ({ kind, hosts: [host] }));
   return withMesh({ hosts: 5, nats }, async (mesh) => {
@@ -70,8 +75,9 @@ async function withPair(kind, work) {
 }
 
 /**
- * Returns a function for the time after a fault. It lets the first node of the pair call the second one every second, and then waits until all
- * living nodes list each other. It counts the calls without an answer, and the living nodes that somebody has declared dead since now.
+ * Starts watching, and returns a function to call after the fault. That function makes the first node of the pair call
+ * the second node every second, and then waits until all living nodes list each other. It counts the unanswered calls,
+ * and the living nodes that were declared dead since the watch began.
  */
 export function watch(mesh, [from, to], { killed = undefined, watchMs = TWO_MINUTES_MS } = {}) {
   const sinceMs = nowMs();

@@ -1,6 +1,6 @@
 /**
- * A closed mesh on the hosts of a lab, for the scenarios in this folder: a gateway in the open, which serves a relay and invites the
- * others, and nodes that join with tickets.
+ * A closed mesh on the hosts of a lab, for the scenarios in this folder. A gateway with a public address serves a relay
+ * and issues the tickets with which the other nodes join.
  */
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
@@ -52,7 +52,7 @@ export class LabMesh {
     return this.start(labHost, { ticket, ...options }, env, program);
   }
 
-  /** `program`: another one than node-host.mjs, such as that of an earlier version. */
+  /** Starts a node on a host. `program` replaces node-host.mjs, for example to run an earlier version. */
   async start(labHost, options, env = {}, program = undefined) {
     const host = await this.#hosts.spawn(env, labHost.namespace, program);
     const node = await host.start(options);
@@ -68,7 +68,7 @@ export class LabMesh {
     await eventually("all nodes list each other", () => nodes.every(lists));
   }
 
-  /** Ends the nodes, for a mesh that shares its lab. */
+  /** Stops the nodes but keeps the lab, which another mesh may share. */
   async stop() {
     await this.#hosts.stop();
   }
@@ -90,7 +90,7 @@ export async function withMesh(options, work) {
   }
 }
 
-/** The network behind this router lets no UDP out. */
+/** Blocks all outgoing UDP of the network behind this router. */
 export function blockUdp(router) {
   const rule = ["insert", "rule", "ip", "nat", "forward", "iifname", "lan", "meta", "l4proto", "udp", "drop"];
   execFileSync("ip", ["netns", "exec", router.namespace, "nft", ...rule]);
@@ -105,13 +105,13 @@ export function dropUdp({ namespace }) {
   return () => nft("delete table ip firewall");
 }
 
-/** For `fork`: runs the program on this host. */
+/** Returns the options with which `fork` runs a program on this host. */
 export const inNamespace = ({ namespace }) => ({
   execPath: "ip",
   execArgv: ["netns", "exec", namespace, process.execPath],
 });
 
-/** Calls `node` until the answer comes over a path of this kind. Returns the time since the first call. */
+/** Calls `to` until the answer comes over a path of this kind. Returns the time since the first call. */
 export async function untilPath(from, to, kind, limitMs) {
   const startMs = performance.now();
   await eventually(

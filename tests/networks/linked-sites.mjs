@@ -1,6 +1,6 @@
 /**
- * Two sites, each with a closed mesh: a gateway in the open with a relay, and a node behind a NAT. The meshes are linked, and the node of berlin
- * calls that of lima.
+ * Two sites, each with a closed mesh that has a public gateway with a relay, and a node behind a NAT. The meshes are
+ * linked, and the node of berlin calls the node of lima.
  */
 import { LinksFile } from "@meshwork/node";
 import { parseSeed } from "@meshwork/protocol";
@@ -9,7 +9,7 @@ import { eventually, sleep } from "../kit/wait.mjs";
 import { TWO_MINUTES_MS } from "./faults.mjs";
 import { LabMesh } from "./lab-mesh.mjs";
 
-/** Runs `work` with both sites, and removes them. `nat`: the kind of both NATs. */
+/** Runs `work` with both sites, and removes them. `nat` is the kind of both NATs. */
 export async function withLinkedSites(nat, work) {
   const nats = [2, 3].map((host) => ({ kind: nat, hosts: [host] }));
   const berlin = await LabMesh.up({ hosts: 6, nats });
@@ -32,12 +32,15 @@ export async function withLinkedSites(nat, work) {
   }
 }
 
-/** Lets the other site call these types. `contacts` are the nodes that it names; default: its gateway. */
+/**
+ * Lets the other site call the types in `offers`. `contacts` are the other site's nodes that the link names as seeds.
+ * Default: its gateway.
+ */
 export async function link(site, other, offers, contacts = [other.gateway]) {
   await linkAll(site, [other], offers, contacts);
 }
 
-/** The same for several sites. A mesh has all its links in one document. */
+/** Like `link`, but for several sites at once, because a mesh has all its links in one document. */
 export async function linkAll({ mesh, gateway }, others, offers, contacts) {
   const links = others.map(async ({ mesh: { name, authority }, gateway: other }) => {
     const known = contacts ?? [other];
@@ -58,7 +61,7 @@ export function untilPathKind({ berlin }, kind) {
   });
 }
 
-/** The node dies that berlin has asked for lima's members, and that serves lima's relay. */
+/** Kills the node that berlin has asked for lima's members. This node also serves lima's relay. */
 export async function contactDies(nat, { watchMs = TWO_MINUTES_MS } = {}) {
   return withLinkedSites(nat, async (sites) => {
     const { berlin, lima, spare } = sites;
@@ -80,20 +83,26 @@ export async function contactDies(nat, { watchMs = TWO_MINUTES_MS } = {}) {
 const shapeLinks = ({ links }, host, others, shape) =>
   Promise.all(others.flatMap((other) => [links.shape(host, other, shape), links.shape(other, host, shape)]));
 
-/** Berlin removes a node that does not hear of it. It would otherwise show the new charter itself. */
+/**
+ * Berlin revokes a node while the node is cut off. If the node learned of its revocation, it would itself present the
+ * new charter to lima.
+ */
 async function remove({ berlin }, removed) {
   const { lab, authority } = berlin.mesh;
   const others = [berlin.gateway.labHost, ...lab.nats.map(({ router }) => router)];
   await shapeLinks(lab, removed.labHost, others, { cut: true });
   await berlin.gateway.publish(authority.revoke(removed.id));
-  // Any other guest brings the new charter.
+  // Lima gets the new charter from the next guest that calls.
   await eventually("berlin has dropped the node", () => !berlin.node.listed.has(removed.id));
   await eventually("another guest gets through", () => callLima(berlin.node));
 }
 
 const reach = (node, id) => node.call("reach", { target: id, options: { timeoutMs: 1_000 } });
 
-/** Lets the node call this one every 100 ms. Returns a function that ends it, and returns the number of calls and answers. */
+/**
+ * Makes `node` call `id` every 100 ms. Returns a function that stops the calls and returns the number of calls and
+ * answers.
+ */
 function callAllTheTime(node, id) {
   const counts = { attempts: 0, answers: 0 };
   let isOver = false;
@@ -170,8 +179,8 @@ export async function removedDuringSplit({ watchMs = TWO_MINUTES_MS } = {}) {
 }
 
 /**
- * Lima has a gateway, a broker of an earlier version, and a new one, which only the earlier one connects with the gateway. Waits until the new one
- * knows the links, and returns which broker answers a guest.
+ * Lima has a gateway, an old broker and a current broker, which reaches the gateway only through the old broker. Waits
+ * until the current broker knows the links, and returns which broker answers a guest.
  */
 export async function throughEarlierVersion(program) {
   const berlin = await LabMesh.up({ hosts: 4 });

@@ -1,6 +1,6 @@
 /**
- * The networks between which a mesh has to work, each with its figures; faults.mjs has what happens to them. tests/lab/networks*.test.ts judge
- * what happens, and `npm run bench -- networks` how fast it is.
+ * The network layouts in which a mesh has to work. Each scenario returns its measurements, and faults.mjs adds
+ * failures. tests/lab/networks*.test.ts check the outcomes, and `npm run bench -- networks` checks the times.
  */
 import { blockUdp, MESH, reach, untilPath, withMesh } from "./lab-mesh.mjs";
 
@@ -17,7 +17,10 @@ export const NAT_PAIRS = [
   ["symmetric", "symmetric"],
 ];
 
-/** No hole can be punched between these: one side cannot know the port that the other will use. */
+/**
+ * Returns whether this pair of NATs needs a relay. Hole punching fails for them, because one side cannot know the port
+ * that the other side will use.
+ */
 export const isRelayed = (kinds) =>
   kinds.includes("symmetric") && kinds.every((kind) => kind === "symmetric" || kind === "port-restricted");
 

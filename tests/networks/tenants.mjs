@@ -1,4 +1,4 @@
-/** Two closed meshes on hosts of their own, which keep their topics at the gateway of a third one. */
+/** Two closed meshes, each on its own host, store their topics at the gateway of a third mesh. */
 import { encodeTopicGive, encodeTopicRead, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { LabMesh } from "./lab-mesh.mjs";
 import { link, linkAll } from "./linked-sites.mjs";
@@ -16,7 +16,7 @@ export async function shareKeeper() {
     const [keeperHost, secondHost, ...hosts] = lab.hosts;
     const keep = { orders: {}, "@acme/*": {}, "@rome/*": {} };
     const keeper = await shop.gateway(keeperHost, { keep });
-    // A single member would wait before it admits guests.
+    // Add a second member, because a member that is alone waits before it admits guests.
     await shop.join(secondHost, keeper, "desk", { type: "desk" });
     await shop.converged();
     const tenants = await Promise.all(meshes.map((mesh, index) => mesh.gateway(hosts[index])));

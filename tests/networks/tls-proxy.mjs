@@ -1,5 +1,5 @@
 /**
- * A proxy with TLS in front of a relay, with a certificate of an own authority (tests/native/).
+ * A TLS proxy in front of a relay, with a certificate from a private CA (tests/native/).
  *
  * node tls-proxy.mjs PORT TARGET_PORT
  */

@@ -40,7 +40,7 @@ test(`two sinks store each event once through ${KILLS} kills and some crashes of
   const directories = [temporaryDirectory(), temporaryDirectory()];
   const sinks = directories.map((cwd) => startSink("sales", db.url, cwd));
   await sinks[0]!.says("caught up");
-  // The primary key would hide duplicates.
+  // Drop the primary key, because it would hide duplicates.
   await db.sql("ALTER TABLE sales DROP CONSTRAINT sales_pkey");
   let appended = 0;
   for (let kill = 1; kill <= KILLS; kill++) {
@@ -50,7 +50,7 @@ test(`two sinks store each event once through ${KILLS} kills and some crashes of
       "sales",
       Array.from({ length: EVENTS_PER_KILL }, () => ({ sale: appended++ })),
     );
-    // The kills fall before, into and after the transaction of these events.
+    // Vary the delay, so that kills happen before, during and after the transaction of these events.
     await sleep((kill * 37) % 200);
     await Promise.all([sinks[at]!.stop("SIGKILL"), kill % 25 === 0 && db.stop().then(db.start)]);
     sinks[at] = startSink("sales", db.url, directories[at]);

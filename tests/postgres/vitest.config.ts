@@ -4,7 +4,7 @@ import { BUILT_PACKAGES } from "../kit/built-packages.mjs";
 
 const isFull = process.env.MESH_TEST_FULL === "1";
 
-/** Sinks at a real PostgreSQL. scripts/test-postgres.mjs runs them. */
+/** Tests of sinks against a real PostgreSQL. scripts/test-postgres.mjs runs them. */
 export default defineConfig({
   root: join(import.meta.dirname, "..", ".."),
   test: {

@@ -1,4 +1,4 @@
-/** What `npm test -- changed` and `npm test` choose. */
+/** Checks which tests `npm test -- changed` and `npm test` select. */
 import { existsSync } from "node:fs";
 import { describe, expect, test } from "vitest";
 import { affectedTests } from "../../scripts/test/affected-tests.mjs";

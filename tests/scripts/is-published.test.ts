@@ -1,4 +1,4 @@
-/** With a program in the place of npm, so nothing is asked over the network. */
+/** Replaces npm with a fake program, so that the test sends no network requests. */
 import { chmodSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -8,7 +8,10 @@ import { NOTES } from "../integration/manual-notes.js";
 import { blocksOf, commandsOf, PAGES, ROOT, textOf } from "../kit/manual.js";
 
 const LANGUAGES = ["sh", "console", "text", "js", "ts", "json", "rust", "bash", "python", "go", "html"];
-/** "Cannot find name", and the same for a property. */
+/**
+ * TypeScript's error codes for an undefined name and an undefined shorthand property. The manual's programs may leave
+ * such names to the reader.
+ */
 const LEFT_TO_READER = [2304, 18004];
 
 test("every block names its language, so that its commands are found", () => {

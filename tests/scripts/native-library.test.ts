@@ -1,4 +1,4 @@
-/** A library from older sources would bring old bugs back, so a build takes it away. */
+/** The build removes a native library that was compiled from older sources, because it would bring old bugs back. */
 import { appendFileSync, cpSync, existsSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

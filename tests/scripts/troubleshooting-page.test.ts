@@ -1,4 +1,7 @@
-/** docs/troubleshooting.md has the right names of alerts. What to do about each of them is in their table, and on the console's page. */
+/**
+ * Checks the names of the alerts in docs/troubleshooting.md. The remedy for each alert is in the alert catalogue, and
+ * on the console's page.
+ */
 import { readFileSync } from "node:fs";
 import { expect, test } from "vitest";
 import { ALERT_RULES } from "../../packages/console/src/alerts/catalogue.js";

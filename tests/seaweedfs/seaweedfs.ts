@@ -63,7 +63,7 @@ export class SeaweedFs {
 
   async kill(): Promise<void> {
     if (this.#child?.kill("SIGKILL")) await once(this.#child, "exit");
-    // No flag moves these sockets into the store's own directory.
+    // Remove the sockets from /tmp, because no flag makes SeaweedFS put them in its own directory.
     for (const part of PARTS)
       rmSync(`/tmp/seaweedfs-${part}-grpc-${this.#ports[`${part}.port.grpc`]}.sock`, { force: true });
   }

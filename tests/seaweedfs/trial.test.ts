@@ -36,7 +36,7 @@ function smallDisk(): string {
   return directory;
 }
 
-/** Appends the events from one share of the trial up to another share. */
+/** Appends a range of the trial's events. Both bounds are fractions of the total number. */
 async function append(writer: MeshNode, fromShare: number, toShare: number): Promise<void> {
   const end = Math.round(toShare * EVENTS);
   for (let next = Math.round(fromShare * EVENTS); next < end; next += EVENTS_PER_CALL) {

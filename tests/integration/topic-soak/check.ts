@@ -9,10 +9,13 @@ import { type Events, sizeOf, united, without } from "./events.js";
 import type { Journal } from "./journal.js";
 import type { Figures, Member } from "./member.js";
 
-/** How much more a process may use than its member did at the first check. */
+/** How far a member's memory and handles may grow beyond their values at the first check. */
 const MARGIN: Figures = { memoryBytes: 30e6, handles: 30 };
 
-/** What a process does at the moment also takes memory. It has grown if it does not get back within so many measurements. */
+/**
+ * How often a process is measured before it counts as having grown. One measurement is not enough, because work in
+ * progress also takes memory.
+ */
 const MEASUREMENTS = 10;
 const MEASURE_EVERY_MS = 3_000;
 
@@ -25,7 +28,7 @@ export class Check {
   readonly #members: readonly Member[];
   readonly #disks: Disks;
   readonly #journal: Journal;
-  /** Events count as lost if none arrives for so long. */
+  /** Missing events count as lost if none of them arrives for this long. */
   readonly #patienceMs: number;
   readonly #firstFigures = new Map<Member, Figures>();
 
@@ -37,8 +40,8 @@ export class Check {
   }
 
   /**
-   * All members have to run. Resolves with the number of events. `isLast`: nobody appends any more. Keepers and readers then also need the events that are on
-   * some disk without a promise.
+   * Runs one check, and resolves with the number of events. All members must be running. `isLast` means that appending
+   * has stopped. Keepers and readers must then also have the events that are on some disk but were never confirmed.
    */
   async run(isLast: boolean): Promise<number> {
     this.#journal.note("a check begins");
@@ -49,7 +52,7 @@ export class Check {
     for (const member of this.#members) if (member.work.keeps) await member.readAll("disk");
     const complete = await this.#untilComplete(wanted);
     for (const member of this.#members) {
-      // Reading the whole topic everywhere would take too long.
+      // Only some members read the whole topic, because doing so on all members would take too long.
       if (member.work.keeps) await this.#read(member, wanted, complete, "disk");
       if (member.work.reads === "again and again") await this.#read(member, wanted, complete);
     }

@@ -1,7 +1,7 @@
 /**
- * Knows which disks have which events, and changes a disk only while others have all of its events.
+ * Tracks which disks have which events, and damages a disk only while other disks have all of its events.
  *
- * Owner: the soak. Whoever looks at disks or changes them waits for the one before.
+ * Owner: the soak. Scans and changes of disks run one at a time.
  */
 import { type Events, has, sizeOf, without } from "./events.js";
 import { explain } from "./explanation.js";
@@ -14,7 +14,7 @@ export class Disks {
   readonly #members: readonly Member[];
   readonly #journal: Journal;
   #turn: Promise<unknown> = Promise.resolve();
-  /** Until then, the disk of a keeper may lack what it has confirmed. */
+  /** Until this time, a keeper's disk may lack events that the keeper has confirmed. */
   #changesUntilMs = 0;
 
   constructor(members: readonly Member[], journal: Journal) {
@@ -22,12 +22,15 @@ export class Disks {
     this.#journal = journal;
   }
 
-  /** What each of them has now. */
+  /** Returns the events that each member's disk has now. */
   look(): Promise<Contents> {
     return this.#inTurn(() => this.#look());
   }
 
-  /** `change` says what it does. The member must be killed or frozen. */
+  /**
+   * Applies `change` to a member's disk if that loses no event. `change` returns a description for the journal. The
+   * member must be killed or frozen.
+   */
   change(member: Member, change: () => Promise<string>, noticedInMs: number): Promise<void> {
     return this.#inTurn(async () => {
       const contents = await this.#look();
@@ -41,7 +44,7 @@ export class Disks {
     });
   }
 
-  /** The same for several disks at once, whatever is lost. */
+  /** Like `change`, but for several disks at once, and even if events are lost. */
   lose(members: readonly Member[], change: (member: Member) => Promise<string>): Promise<void> {
     return this.#inTurn(async () => {
       const contents = await this.#look();
@@ -67,7 +70,7 @@ export class Disks {
     const contents = new Map<Member, Events>();
     for (const member of this.#members) if (member.hasLog) contents.set(member, await member.files.events());
     for (const { writer, life, n, copies = 0, askedAtMs } of appended) {
-      // A keeper can have lost its copy since.
+      // Skip events from before the last disk change, because a keeper may have lost its copy since.
       if (copies === 0 || askedAtMs <= this.#changesUntilMs) continue;
       const keepers = [...contents].filter(([{ work }, events]) => work.keeps && has(events, life, n));
       const count = keepers.filter(([keeper]) => keeper !== writer).length;
@@ -77,7 +80,7 @@ export class Disks {
     return contents;
   }
 
-  /** Ends the run, with all that is known about these events. */
+  /** Fails the run, and reports all that is known about these events. */
   wrong(what: string, events: Events, contents: Contents): void {
     this.#journal.problem(`${what}\n${explain(events, this.#members, contents, this.#journal)}`);
   }

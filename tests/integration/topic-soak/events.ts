@@ -10,7 +10,7 @@ export function united(all: Iterable<Events>): Events {
   return events;
 }
 
-/** The events that are in none of the others. */
+/** Returns the events that are in none of the sets `others`. */
 export function without(events: Events, ...others: Events[]): Events {
   const rest = new Map<string, Ranges>();
   for (const [life, numbers] of events) {
@@ -28,7 +28,7 @@ export function sizeOf(events: Events): number {
   return [...events.values()].reduce((sum, numbers) => sum + countOf(numbers), 0);
 }
 
-/** A set that grows. */
+/** A set of events to which events can be added. */
 export class EventSet {
   readonly #numbers = new Map<string, RangeSet>();
 
@@ -38,7 +38,7 @@ export class EventSet {
     return numbers.add(n);
   }
 
-  /** Returns false if it was in the set already. */
+  /** Adds an event by its name. Returns false if the event was already in the set. */
   addNamed(name: string): boolean {
     const [life = "", n] = name.split("/");
     return this.add(life, Number(n));

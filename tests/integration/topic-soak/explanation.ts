@@ -3,11 +3,14 @@ import { type Events, has } from "./events.js";
 import type { Journal } from "./journal.js";
 import type { Member } from "./member.js";
 
-/** The first missing ones of so many lives. The others mostly have the same cause. */
+/**
+ * The report explains the first missing event of at most this many writer processes. Further missing events usually
+ * have the same cause.
+ */
 const MAX_EVENTS = 5;
 const MAX_ENTRIES = 60;
 
-/** `disks`: what each of them has now. */
+/** Returns a report on the missing events. `disks` holds the events that each member has now. */
 export function explain(
   missing: Events,
   members: readonly Member[],

@@ -1,19 +1,23 @@
-/** What happens to members. The seed decides which fault comes when, whom it strikes and how long it lasts. */
+/**
+ * The faults that the soak injects. The seed decides which fault comes when, which member it affects, and how long it
+ * lasts.
+ */
 import { cp, open, readdir, rm, stat, truncate } from "node:fs/promises";
 import { join } from "node:path";
 import { Random } from "@meshwork/protocol/testing";
 import { sleep } from "../../kit/wait.mjs";
 import type { Member } from "./member.js";
 
-/** How faults reach the members. */
+/** The operations that a fault can perform on members. */
 export interface Ground {
   note(text: string): void;
   kill(member: Member): Promise<void>;
-  /** Resolves when it runs. On a full disk, it tries again until there is room. */
+  /** Starts a member, and resolves when it runs. On a full disk, the start is retried until there is room. */
   start(member: Member): Promise<void>;
   /**
-   * Only if others have all events of the disk. The member must be killed or frozen. `change` says what it does.
-   * `noticedInMs`: until then, a node that runs on may write to a file that is gone.
+   * Changes a member's disk, but only if other disks have all of its events. The member must be killed or frozen.
+   * `change` returns a description for the journal. For `noticedInMs` afterwards, a running node may still write to a
+   * deleted file.
    */
   changeDisk(member: Member, change: () => Promise<string>, noticedInMs?: number): Promise<void>;
 }
@@ -26,19 +30,22 @@ export type FaultName = keyof typeof WEIGHTS;
 const WEIGHTS = { kill: 6, freeze: 4, leave: 2, backup: 3, restore: 5, file: 4, bit: 4, disk: 2, full: 2 };
 const MAX_PAUSE_MS = 5_000;
 const MAX_BACKUPS = 2;
-/** A running node writes its last file again if somebody has deleted it. If it were killed before, the newest events would be lost with the file. */
+/**
+ * How long a running node gets to notice that its newest file was deleted, and to write the file again. Killing the
+ * node earlier would lose the newest events.
+ */
 const NOTICE_MS = 5_000;
 const NO_FILE = "it has no events yet";
 
 export interface PlannedFault {
-  /** After the fault before. */
+  /** The pause after the previous fault. */
   readonly pauseMs: number;
   readonly name: FaultName;
   readonly member: Member;
   readonly random: Random;
 }
 
-/** `names`: only these faults. */
+/** Yields an endless sequence of faults, chosen from `names`. */
 export function* plannedFaults(
   seed: number,
   members: readonly Member[],
@@ -93,7 +100,7 @@ export const FAULTS: Readonly<Record<FaultName, Fault>> = {
     if (isStopped) await ground.start(member);
   },
 
-  /** The oldest backup. If there is none yet, the member gets one. */
+  /** Restores the member's oldest backup. If there is no backup yet, it takes one instead. */
   async restore(ground, member, random) {
     const [backup] = member.backups;
     if (backup === undefined) return FAULTS.backup(ground, member, random);
@@ -157,7 +164,7 @@ async function damage(ground: Ground, member: Member, random: Random, change: ()
   await ground.start(member);
 }
 
-/** Half of the time, the node runs on, and has to notice it. */
+/** Damages a file. In half of the cases, the node keeps running and has to notice the damage. */
 async function damageFile(...[ground, member, random, change]: Parameters<typeof damage>): Promise<void> {
   if (random.chance(0.5)) return damage(ground, member, random, change);
   member.freeze();
@@ -171,7 +178,7 @@ export async function loseDisk(member: Member): Promise<string> {
   return "its directory is lost";
 }
 
-/** Mostly short. Others notice a death within 5 s. */
+/** Waits for a random downtime, which is usually short. Other nodes notice a death within 5 s. */
 async function away(random: Random): Promise<void> {
   await sleep(random.length(20_000));
 }
@@ -183,7 +190,7 @@ async function pickFile(member: Member, random: Random): Promise<string | undefi
 
 const sizeOf = async (path: string) => (await stat(path)).size;
 
-/** Sockets stay behind, and what the node deletes meanwhile. */
+/** Copies a directory without its sockets. */
 async function copy(from: string, to: string): Promise<void> {
   await cp(from, to, { recursive: true, filter: (path) => !path.endsWith(".sock") });
 }

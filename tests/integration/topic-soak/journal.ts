@@ -8,7 +8,7 @@ const MAX_PROBLEMS = 20;
 export interface Entry {
   readonly atMs: number;
   readonly text: string;
-  /** What the changed disk had before. */
+  /** The events that the disk had before it was changed. */
   readonly had?: Events;
 }
 
@@ -37,7 +37,7 @@ export class Journal {
     return [...this.#counts].map(([what, count]) => `${what}: ${count}`).join(", ");
   }
 
-  /** The run ends with the next call of `throwProblems`. */
+  /** Records a problem. The next call of `throwProblems` then ends the run. */
   problem(text: string): void {
     this.#problems.push(text);
     this.note(`wrong: ${text}`);
@@ -49,7 +49,7 @@ export class Journal {
     throw new Error(`${this.#problems.length} problems; the files are in ${this.#directory}\n${first}`);
   }
 
-  /** Since the beginning of the run. */
+  /** Formats a time as seconds since the beginning of the run. */
   readonly timeOf = (atMs: number): string => `${((atMs - this.#startedAtMs) / 1_000).toFixed(1)} s`;
 
   readonly lineOf = ({ atMs, text }: Entry): string => `${this.timeOf(atMs).padStart(9)}  ${text}`;

@@ -19,9 +19,12 @@ import { startNode } from "meshwork";
 
 const TOPIC = "events";
 const COPIES_MS = 20_000;
-/** Between two readings of a program that does not wait for events. */
+/** The pause between two reads of a reader that is not live. */
 const PAUSE_MS = 3_000;
-/** The last result with its position is shorter. */
+/**
+ * How much of the end of the reader's file is searched for the last position. The last line is always shorter than
+ * this.
+ */
 const TAIL_BYTES = 4 * 1024 ** 2;
 
 let node;
@@ -51,7 +54,7 @@ const ORDERS = {
     await ORDERS.settle();
     await node.close();
   },
-  /** The names of all events that a program gets here now. `options`: those of `read`. */
+  /** Returns the names of all events that a read on this node yields now. `options` are passed to `read`. */
   async readAll({ options }) {
     const names = [];
     for await (const event of node.read(TOPIC, { live: false, ...options })) names.push(nameOf(event));
@@ -91,7 +94,7 @@ async function append({ life, copies, everyMs, maxBytes, file }) {
     };
     const stored = node.append(TOPIC, text, { copies, timeoutMs: COPIES_MS }).then(
       () => note({ copies }),
-      // After a timeout, the event is stored here.
+      // After a timeout, the event is still stored on this node's disk.
       ({ code, message }) => note(code === "MESH_E_TIMEOUT" ? { copies: 0 } : { error: message }),
     );
     outcomes.add(stored);
@@ -115,14 +118,14 @@ async function read({ live, file }) {
       }
     } catch (error) {
       if (live && !isClosing) throw error;
-      // While keepers are away, nobody knows what the mesh has.
+      // A read that is not live may fail while keepers are down, so log the error and try again.
       console.error(error);
     }
     await sleep(PAUSE_MS);
   } while (!live && !isClosing);
 }
 
-/** Removes a line that a kill has left incomplete. */
+/** Returns the last position in the file, and removes a line that a kill has left incomplete. */
 function positionIn(file) {
   if (!existsSync(file)) return "";
   const descriptor = openSync(file, "r");
@@ -137,7 +140,7 @@ function positionIn(file) {
   return last ? JSON.parse(last).after : "";
 }
 
-/** The name of an event that is whole. Any other one ends the process, which the soak notices. */
+/** Returns the name of an event. A damaged event ends the process, which the soak notices. */
 function nameOf(event) {
   const [, name] = /^(\S+) \.* \1$/.exec(event.text()) ?? [];
   if (name !== undefined) return name;

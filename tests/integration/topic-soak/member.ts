@@ -11,18 +11,18 @@ const PROGRAM = join(import.meta.dirname, "member-process.mjs");
 const MESH = "shop";
 const TOPIC = "events";
 
-/** Nodes warn of variables that they do not know. */
+/** Hides the soak's variables from the nodes, which warn about variables that they do not know. */
 const NOT_FOR_NODES = { MESH_SOAK_MINUTES: undefined, MESH_SOAK_SEED: undefined, MESH_SOAK_FAULTS: undefined };
 
 export interface Work {
   readonly keeps?: true;
   /** Mean time between two events. */
   readonly appendEveryMs?: number;
-  /** Whether the reader waits for events, or comes back for them. */
+  /** Whether the reader follows the topic live, or polls it. */
   readonly reads?: "live" | "again and again";
-  /** It gets a disk of its own with this size. Its log then has smaller files. */
+  /** If set, the member gets its own disk of this size. Its log then has smaller files. */
   readonly diskBytes?: number;
-  /** Default 1,000. */
+  /** The size of the largest event that the member appends. Default 1,000. */
   readonly maxEventBytes?: number;
 }
 
@@ -44,11 +44,11 @@ export class Member {
   lives = 0;
   /** Copies of its data directory, the oldest first. */
   readonly backups: string[] = [];
-  /** Of the last life. */
+  /** The seed of the member's latest process. */
   seed: string | undefined;
   smallDisk: SmallDisk | undefined;
 
-  /** `onEnded`: its process has ended by itself. */
+  /** `onEnded` is called if the member's process exits unexpectedly. */
   constructor(name: string, work: Work, directory: string, onEnded: (name: string, how: string) => void) {
     this.name = name;
     this.work = work;
@@ -77,7 +77,7 @@ export class Member {
     return this.work.keeps || this.work.appendEveryMs !== undefined;
   }
 
-  /** Its events wait for `copies` keepers. */
+  /** Starts the member's process. Each of its appends waits for confirmation from `copies` keepers. */
   async start(seeds: readonly string[], copies: number): Promise<void> {
     const { keeps, appendEveryMs, maxEventBytes = 1_000, reads } = this.work;
     const life = `${this.name}.${++this.lives}`;
@@ -113,7 +113,7 @@ export class Member {
     if (host?.isAlive) await host.kill();
   }
 
-  /** Says goodbye to the others. */
+  /** Leaves the mesh gracefully, and ends the process. */
   async leave(): Promise<void> {
     await this.#host?.call("close", 0);
     await this.kill();
@@ -127,12 +127,12 @@ export class Member {
     this.#host?.thaw();
   }
 
-  /** Ends the appending. */
+  /** Stops appending, and waits until the outcome of each append is known. */
   async settle(): Promise<void> {
     await this.#host?.call("settle", 0);
   }
 
-  /** What a program gets on this node that reads everything: of the mesh, or only what is on this disk. */
+  /** Reads the whole topic on this node. If `from` is "disk", it reads only the node's own disk. */
   async readAll(from?: "disk"): Promise<{ events: Events; doubled: Events }> {
     const names: string[] = await this.#host!.call("readAll", 0, { options: { from } });
     const [events, doubled] = [new EventSet(), new EventSet()];
@@ -144,17 +144,17 @@ export class Member {
     return this.#host!.call("figures", 0);
   }
 
-  /** Resolves with the file. */
+  /** Writes a heap snapshot, and resolves with its path. */
   heapSnapshot(): Promise<string> {
     return this.#host!.call("heapSnapshot", 0, { file: join(this.directory, `${Date.now()}.heapsnapshot`) });
   }
 
-  /** Gives it a disk of its own. Throws without the rights for it. */
+  /** Mounts a small disk for this member. Throws if the user may not mount file systems. */
   mount(bytes: number): void {
     this.smallDisk = new SmallDisk(this.#disk, bytes);
   }
 
-  /** `keeps`: the files of a small disk stay there for somebody who looks at them. */
+  /** Stops the member. If `keeps` is true, the files of its small disk are kept for inspection. */
   async end(keeps: boolean): Promise<void> {
     await this.kill();
     await this.smallDisk?.end(keeps);

@@ -1,4 +1,4 @@
-/** What members have written down: the events that writers have appended, and those that readers have got. */
+/** Reads the files in which members record the events that they have appended or read. */
 import { closeSync, existsSync, fstatSync, openSync, readFileSync, readSync } from "node:fs";
 import { EventSet, type Events } from "./events.js";
 
@@ -47,7 +47,7 @@ export class AppendedEvents {
     this.#lines = new Lines(file);
   }
 
-  /** Those since the last call. */
+  /** Returns the appends that were recorded since the last call. */
   next(): Appended[] {
     const appended = this.#lines.next().map((line): Appended => JSON.parse(line));
     for (const { life, n, copies } of appended) if (copies !== undefined) this.#promised.add(life, n);
@@ -75,7 +75,7 @@ export class ReadEvents {
     this.#lines = new Lines(file);
   }
 
-  /** Reads on. Returns the events that came again. */
+  /** Reads the new lines of the file, and returns the events that were delivered twice. */
   next(): Events {
     const again = new EventSet();
     for (const line of this.#lines.next())

@@ -1,4 +1,7 @@
-/** A small file system in memory, which can be full. It goes when this process ends, however that happens. Owner: a member. */
+/**
+ * A small file system in memory, which a test can fill. It is unmounted when this process ends, even by a crash. Owner:
+ * a member.
+ */
 import { type ChildProcess, execFileSync, spawn } from "node:child_process";
 import { once } from "node:events";
 import { cpSync, existsSync, renameSync, rmSync, writeFileSync } from "node:fs";
@@ -11,11 +14,12 @@ export class SmallDisk {
   readonly #guard: ChildProcess;
   isFull = false;
 
-  /** Throws without the rights for it. */
+  /** Throws if the user may not mount file systems. */
   constructor(directory: string, bytes: number) {
     execFileSync("mount", ["-t", "tmpfs", "-o", `size=${bytes}`, "tmpfs", directory], { stdio: "pipe" });
     this.#directory = directory;
-    // Its input ends with this process. Ctrl+C does not reach it.
+    // This shell unmounts the disk when its input closes, which happens when this process ends. It is detached, so
+    // Ctrl+C does not reach it.
     const command = ["-c", 'cat; umount --lazy "$0"', directory];
     this.#guard = spawn("sh", command, { detached: true, stdio: ["pipe", "ignore", "ignore"] });
   }
@@ -24,7 +28,7 @@ export class SmallDisk {
     return join(this.#directory, `ballast-${number}`);
   }
 
-  /** Leaves no room. */
+  /** Fills the disk completely. */
   fill(): void {
     this.isFull = true;
     try {
@@ -39,7 +43,7 @@ export class SmallDisk {
     this.isFull = false;
   }
 
-  /** `keeps`: its files stay in the directory for somebody who looks at them. */
+  /** Unmounts the disk. If `keeps` is true, its files stay in the directory for inspection. */
   async end(keeps: boolean): Promise<void> {
     const copy = `${this.#directory}-copy`;
     if (keeps) cpSync(this.#directory, copy, { recursive: true, filter: (path) => !path.endsWith(".sock") });

@@ -1,4 +1,4 @@
-/** Runs members, lets faults strike them, and checks now and then that no event is lost or doubled. */
+/** Runs members, injects faults, and regularly checks that no event is lost or duplicated. */
 import { mkdirSync, mkdtempSync, rmSync } from "node:fs";
 import { join } from "node:path";
 import { Random } from "@meshwork/protocol/testing";
@@ -16,9 +16,9 @@ const CHECK_EVERY_MS = 150_000;
 export interface SoakOptions {
   readonly seed: number;
   readonly members: Readonly<Record<string, Work>>;
-  /** Default: all. */
+  /** The faults to inject. Default: all. */
   readonly faults?: readonly string[] | undefined;
-  /** Events count as lost if none arrives for so long. Default 120,000. */
+  /** Missing events count as lost if none of them arrives for this long. Default 120,000. */
   readonly patienceMs?: number;
 }
 
@@ -43,7 +43,10 @@ export class Soak implements Ground {
     this.#check = new Check(this.#members, this.#disks, this.#journal, options.patienceMs ?? 120_000);
   }
 
-  /** The list of faults stays. If something fails, the files of all members stay, too. */
+  /**
+   * Runs `work` with a new soak, and cleans up. The list of faults is always kept. After a failure, the files of all
+   * members are kept too.
+   */
   static async use(options: SoakOptions, work: (soak: Soak) => Promise<void>): Promise<void> {
     const soak = new Soak(options);
     let isRight = false;
@@ -77,7 +80,7 @@ export class Soak implements Ground {
     const keepers = this.#members.filter(({ work }) => work.keeps).length;
     const seeds = this.#members.flatMap(({ seed }) => (seed === undefined || seed === member.seed ? [] : [seed]));
     for (let tries = 1; ; tries++) {
-      // It may get room while the node starts.
+      // Read the flag first, because the disk may be freed while the node starts.
       const isFull = member.smallDisk?.isFull;
       const copies = new Random(this.#options.seed, `${member.name}.${member.lives}`).int(keepers);
       try {
@@ -102,7 +105,7 @@ export class Soak implements Ground {
     return this.#disks.change(member, change, noticedInMs);
   }
 
-  /** Resolves with the number of events that all have in the end. */
+  /** Injects faults for `forMs`, and resolves with the final number of events. */
   async run(forMs: number): Promise<number> {
     const endsAtMs = Date.now() + forMs;
     const running = new Map<Member, Promise<void>>();
@@ -135,7 +138,10 @@ export class Soak implements Ground {
     return events;
   }
 
-  /** In the second half, a keeper, a writer and a reader are only frozen. What grows in a process then has time to show. */
+  /**
+   * Picks a keeper, a writer and a reader that are only frozen, never restarted, in the second half of the run. A leak
+   * in their processes then has time to show.
+   */
   #pickSteady(): Member[] {
     const random = new Random(this.#options.seed, "steady");
     const kinds = ["keeps", "appendEveryMs", "reads"] as const;
@@ -155,7 +161,7 @@ export class Soak implements Ground {
     return this.#check.run(isLast);
   }
 
-  /** Destroys all disks that have some events, which no fault does. The next check has to fail. */
+  /** Destroys every copy of some events, which no regular fault does. The next check has to fail. */
   async loseEvents(): Promise<void> {
     const [first, ...others] = this.#members.filter(({ work }) => work.keeps);
     for (const keeper of others) await this.kill(keeper);

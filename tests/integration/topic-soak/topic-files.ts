@@ -22,13 +22,13 @@ export class TopicFiles {
   readonly #topic: string;
   #files = new Map<string, File>();
 
-  /** `topic`: with the name of the mesh, as in "shop/sales". */
+  /** `topic` includes the name of the mesh, as in "shop/sales". */
   constructor(directory: string, topic: string) {
     this.#directory = directory;
     this.#topic = topic;
   }
 
-  /** To be called when somebody else than the node has changed the files. */
+  /** Clears the cache. Call it after anything other than the node has changed the files. */
   forget(): void {
     this.#files.clear();
   }
@@ -38,7 +38,7 @@ export class TopicFiles {
     const files = new Map<string, File>();
     for (const name of names.filter((each) => each.endsWith(".log"))) {
       const file = await this.#read(name).catch((error: NodeJS.ErrnoException) => {
-        // The node has deleted it meanwhile.
+        // The node may have deleted the file meanwhile.
         if (error.code !== "ENOENT") throw error;
       });
       if (file !== undefined) files.set(name, file);
@@ -47,7 +47,7 @@ export class TopicFiles {
     return united([...files.values()].map(({ found }) => found.events));
   }
 
-  /** Goes on where it ended before. */
+  /** Reads a file, starting where the previous read ended. */
   async #read(name: string): Promise<File> {
     const file = await open(join(this.#directory, name));
     try {

@@ -98,7 +98,7 @@ export class Fleet {
     program.process = this.#spawn(name, program.role, program.host, program.seeds);
   }
 
-  /** Cuts all links between these and the others. */
+  /** Cuts all links between the named programs and all other programs. */
   async separate(names: readonly string[]): Promise<void> {
     const cutOff = names.map((name) => this.#programs.get(name)!.host);
     const others = this.#lab.hosts.filter((host) => !cutOff.includes(host));
@@ -109,7 +109,7 @@ export class Fleet {
     await this.#lab.links.clear();
   }
 
-  /** What a sensor has on its own disk. It may be running, as with a backup. */
+  /** Returns the readings on a sensor's own disk. It reads a copy of the files, so the sensor may be running. */
   async written(sensor: string): Promise<Reading[]> {
     const copy = temporaryDirectory();
     cpSync(join(this.diskOf(sensor), "topics/office/readings"), copy, { recursive: true });

@@ -24,7 +24,7 @@ export class Machine {
   readonly #env: NodeJS.ProcessEnv;
   #child: ChildProcess | undefined;
 
-  /** `program`: the path of a script, and its arguments. */
+  /** `program` is the path of a script, followed by its arguments. */
   constructor(lab: Lab, host: LabHost, program: readonly string[], env: NodeJS.ProcessEnv = {}) {
     this.#lab = lab;
     this.host = host;
@@ -67,7 +67,7 @@ export class Machine {
     this.start(env);
   }
 
-  /** The program dies with all that it has stored. */
+  /** Stops the program, and deletes its node's data. */
   async loseDisk(): Promise<void> {
     await this.stop();
     rmSync(join(this.home, ".mesh"), { recursive: true });
@@ -77,7 +77,7 @@ export class Machine {
   async run(...command: readonly string[]): Promise<string> {
     const child = this.#spawn(command, { MESH_TICKET: "" }, "pipe");
     const [out, errors] = await Promise.all([text(child.stdout!), text(child.stderr!), once(child, "close")]);
-    // 3: a change of a mesh is saved, but none of its nodes runs.
+    // Exit code 3 means that a change to the mesh was saved, but none of its nodes is running.
     if (child.exitCode !== 0 && child.exitCode !== 3)
       throw new Error(`${command.join(" ")}: exit code ${child.exitCode}, ${errors}`);
     return out.trim();

@@ -11,7 +11,7 @@ const [site, devices] = process.argv.slice(2);
 const URL = "mqtt://127.0.0.1:1883";
 const MEAN_PAUSE_MS = 6_000;
 const RETAINED_SHARE = 0.3;
-/** Of the retained messages that are deleted again, and of the messages after which a device loses its connection. */
+/** The probability that a retained message is deleted again, and that a device loses its connection after a message. */
 const RARE = 0.05;
 const MAX_SLEEP_MS = 40_000;
 const AGAIN_MS = 1_000;
@@ -30,7 +30,7 @@ const note = (what) => history.push({ atMs: Date.now(), what: `${site}: ${what}`
 
 function connect(clientId, options) {
   const client = mqtt.connect(URL, { clientId, reconnectPeriod: 1_000, connectTimeout: 10_000, ...options });
-  // It tries again.
+  // Ignore errors, because the client reconnects by itself.
   client.on("error", () => {});
   return client;
 }
@@ -71,7 +71,10 @@ async function runDevice(name, protocolVersion) {
   }
 }
 
-/** `sleeps`: "politely" says goodbye before, "suddenly" does not. */
+/**
+ * Runs a subscriber. If `sleeps` is "politely", it sends DISCONNECT before it sleeps. If it is "suddenly", it just
+ * drops the connection.
+ */
 async function runSubscriber(kind, protocolVersion, sleeps) {
   const name = `${site}/${kind}`;
   const got = new Map();
@@ -129,7 +132,7 @@ const actions = {
   /** Which of these messages each subscriber lacks. */
   lacking: (ids) =>
     Object.fromEntries([...subscribers].map(([name, { got }]) => [name, ids.filter((id) => !got.has(id))])),
-  /** How much each subscriber has got, and how much of it again. */
+  /** Returns how many messages each subscriber has received, and how many of them were duplicates. */
   received: () =>
     Object.fromEntries(
       [...subscribers].map(([name, { got, count }]) => [
@@ -137,7 +140,7 @@ const actions = {
         { count, doubles: [...got].reduce((sum, [id, times]) => sum + (id === "" ? 0 : times - 1), 0) },
       ]),
     ),
-  /** What a new client gets of retained messages. */
+  /** Returns the retained messages that a new client receives. */
   retained: async () => {
     const client = await mqtt.connectAsync(URL, { protocolVersion: 5 });
     const values = {};

@@ -1,4 +1,7 @@
-/** Sites with a hub and MQTT clients, in a network lab. Links are cut and hubs are killed, and it notes when. */
+/**
+ * Runs sites, each with a hub and MQTT clients, in a network lab. It cuts links, kills hubs, and records the time of
+ * each fault.
+ */
 import type { ChildProcess } from "node:child_process";
 import { execFileSync } from "node:child_process";
 import { join } from "node:path";
@@ -54,7 +57,7 @@ export class MqttSite {
     });
   }
 
-  /** An action of mqtt-clients.mjs. */
+  /** Runs an action in the process of mqtt-clients.mjs, and resolves with its result. */
   ask<T>(action: string, argument?: unknown): Promise<T> {
     const number = ++this.#number;
     return new Promise((resolve, reject) => {
@@ -69,7 +72,7 @@ export class MqttSite {
     return eventually(`the hub of ${this.name} prints its seed`, () => /[0-9a-f]{64}@\S+/.exec(this.hub.output)?.[0]);
   }
 
-  /** What its hub has sent to others. */
+  /** The number of bytes that this site's hub has sent over the network. */
   get sentBytes(): number {
     const args = ["-n", this.hub.host.namespace, "-s", "-j", "link", "show", "eth0"];
     return JSON.parse(execFileSync("ip", args, { encoding: "utf8" }))[0].stats64.tx.bytes;
@@ -128,7 +131,7 @@ export class MqttSites {
     this.#history.push({ atMs: Date.now(), what });
   }
 
-  /** Cuts links and kills hubs. In the end, all are back. */
+  /** Cuts links and kills hubs for `ms`. Afterwards, all links and hubs work again. */
   async trouble(ms: number): Promise<void> {
     const endsMs = performance.now() + ms;
     const pause = (longestMs: number) =>

@@ -92,7 +92,7 @@ export class Shops {
     this.fraud.push(worker);
   }
 
-  /** With two tills. In a `small` shop, all programs run on one machine. */
+  /** Adds a shop with two tills. With `isSmall`, all its programs run on one machine. */
   async addShop(name: string, isSmall = false): Promise<Shop> {
     const nat = this.lab.addNat("port-restricted");
     const only = isSmall ? this.lab.addHost(nat) : undefined;
@@ -112,7 +112,7 @@ export class Shops {
     return this.shops.flatMap(({ tills }) => tills);
   }
 
-  /** On the page of headquarters. */
+  /** Sets a price through the HTTP API of headquarters. */
   async setPrice(product: string, group: string, cents: number): Promise<void> {
     const request = { method: "PUT", body: JSON.stringify({ group, cents }) };
     const url = `http://127.0.0.1:8080/prices/${product}`;
@@ -131,7 +131,7 @@ export class Shops {
     return this.lab.nats.map(({ router }) => router);
   }
 
-  /** The shop gets another public address. */
+  /** Gives the shop a new public address. */
   move(shop: Shop): void {
     shop.nat = this.lab.addNat("port-restricted");
     for (const host of new Set([shop.office, ...shop.tills].map((machine) => machine.host)))
@@ -148,7 +148,10 @@ export class Shops {
     ip("route", "add", "default", "via", gateway);
   }
 
-  /** At night, a thief takes the shop's last till. The chain removes it before he starts it elsewhere. Returns what he sells. */
+  /**
+   * Simulates the theft of the shop's last till. The chain revokes the till before the thief starts it elsewhere.
+   * Returns a function that lists the thief's sales.
+   */
   async steal(shop: Shop): Promise<() => Sale[]> {
     const till = shop.tills.at(-1)!;
     await till.restart("SIGTERM", CLOSED);
@@ -168,7 +171,7 @@ export class Shops {
     return this.#stolen === undefined ? [] : this.sold([this.#stolen.till]).slice(this.#stolen.before.length);
   }
 
-  /** What the tills have confirmed. */
+  /** Returns the sales that the tills have confirmed. */
   sold(tills: readonly Machine[] = this.tills): Sale[] {
     const lines = tills.flatMap(({ output }) => output.split("\n")).filter((line) => line.startsWith("sold "));
     return lines.map((line) => {
@@ -194,7 +197,7 @@ export class Shops {
     });
   }
 
-  /** The customers go, and everything must be right. Returns how much there was to check. */
+  /** Stops all sales, and verifies the stored results. Returns how many items were checked. */
   async close() {
     await Promise.all(this.tills.map((till) => till.restart("SIGTERM", CLOSED)));
     const sold = [...this.sold(), ...(this.#stolen?.before ?? [])];
@@ -240,7 +243,7 @@ export class Shops {
     return lines.map((line) => JSON.parse(line).id);
   }
 
-  /** The sale of each event. */
+  /** Returns the `sale` field of each event of a topic. */
   async #read(topic: string): Promise<string[]> {
     const lines = (await this.hq.mesh("read", topic, "--mesh", "chain", "--json")).split("\n");
     return lines.filter(Boolean).map((line) => JSON.parse(JSON.parse(line).text).sale);

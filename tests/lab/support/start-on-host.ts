@@ -1,7 +1,10 @@
 import { type ChildProcess, type SpawnOptions, spawn } from "node:child_process";
 import type { Lab, LabHost } from "meshwork/chaos";
 
-/** Runs Node.js with these arguments on a host of the lab, or another `program`. The process ends with the test's. */
+/**
+ * Runs Node.js, or another `program`, with these arguments on a host of the lab. The process ends when the test's
+ * process ends.
+ */
 export function startOnHost(
   lab: Lab,
   host: LabHost,

@@ -14,7 +14,7 @@ export interface Datagram {
   /** The sender's address, as the receiver sees it. */
   readonly address: string;
   readonly port: number;
-  /** On the machine's monotonic clock. */
+  /** The arrival time, on the machine's monotonic clock. */
   readonly atMs: number;
 }
 
