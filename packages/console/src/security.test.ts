@@ -81,7 +81,7 @@ test("a token for telemetry sends telemetry, one for reading reads, and neither 
     expect([method, path, send === "MESH_E_FORBIDDEN"]).toEqual([method, path, kind !== "send"]);
   }
   expect(other.supervisor.actions).toEqual([]);
-  // Nodes that were given the console's own token before there were others still send with it.
+  // The intake also accepts the console's main token, which nodes with an older configuration still use.
   expect(await statusOf(TOKEN, "POST", "/v1/traces")).toBe(200);
   await other.console.close();
 });
@@ -130,7 +130,7 @@ test("only the console's own host names are accepted", async () => {
       const { status, body } = await rawRequest(port, path, { ...harness.auth, host });
       expect([status, JSON.parse(body).code]).toEqual([403, "MESH_E_BAD_HOST"]);
     }
-    // A tunnel has a port of its own.
+    // Loopback names are accepted with any port, because a tunnel forwards from another port.
     for (const host of [`127.0.0.1:${port}`, `LOCALHOST:${port}`, `[::1]:${port}`, "localhost:8080", "localhost"])
       expect((await rawRequest(port, path, { ...harness.auth, host })).status).not.toBe(403);
   }
@@ -254,7 +254,7 @@ test("clients without a token do not keep out one that has it", async () => {
     }
   };
   await openIdle(5);
-  // A new connection each time, which nobody has heard of before.
+  // Each request opens a new connection, which has not presented a token yet.
   const headers = { ...small.auth, host: `127.0.0.1:${port}`, connection: "close" };
   expect((await rawRequest(port, "/api/cluster", headers)).status).toBe(200);
   expect(open()).toBe(5);
@@ -327,7 +327,7 @@ test("a proxy's Host and Origin are accepted if they are allowed, and all others
 
 test("a client that sends requests but reads no answers is disconnected", async () => {
   const staticDir = mkdtempSync(join(tmpdir(), "meshwork-page-"));
-  // More than the socket's buffers hold while the client reads nothing.
+  // The file is larger than the socket's buffers, so sending stalls while the client reads nothing.
   writeFileSync(join(staticDir, "big.js"), Buffer.alloc(16 * 1024 * 1024));
   const small = await startHarness({ staticDir, limits: { maxConnections: 1, sendTimeoutMs: 200 } });
   const { port } = small.console;

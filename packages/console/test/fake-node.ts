@@ -73,7 +73,7 @@ export function statsOf(entry: Pick<DirectoryEntry, "id" | "name" | "mesh" | "ty
   return stats;
 }
 
-/** In the tickets of a fake node. */
+/** The secret in the tickets of a fake node. */
 export const SECRET = "secretsecretsecret";
 
 export class FakeNode {
@@ -108,7 +108,7 @@ export class FakeNode {
     this.entries = entries;
   }
 
-  /** By mesh. Without an entry, the mesh has no authority. `revoked` holds the first 32 digits of ids. */
+  /** The charters by mesh. A mesh without an entry has no authority. `revoked` holds the first 32 digits of ids. */
   readonly charters = new Map<
     string,
     { revoked: string[]; issuers: { id: string }[]; root: string; bytes: Uint8Array }
@@ -116,7 +116,7 @@ export class FakeNode {
   readonly passes = new Map<string, PassInfo>();
   readonly invited: InviteOptions[] = [];
   readonly published: Uint8Array[] = [];
-  /** By id. */
+  /** The network paths by node id. */
   readonly paths = new Map<string, NetworkPath>();
   pathTo(id: string): NetworkPath | undefined {
     return this.paths.get(id);
@@ -124,7 +124,7 @@ export class FakeNode {
 
   /** Nodes that used the same ticket, by id. */
   readonly companions = new Map<string, { id: string; name: string; mesh: string }[]>();
-  /** The mesh that has links, and these. */
+  /** The one mesh that has links, with its links. */
   linked: { mesh: string; links: { name: string; offers: string[]; pass?: Uint8Array }[] } = { mesh: "", links: [] };
   readonly admission = {
     modeOf: (mesh: string) => (this.charters.has(mesh) ? "closed" : "open"),
@@ -253,7 +253,7 @@ export class FakeNode {
     }
   }
 
-  /** The events by their numbers. */
+  /** Returns a table of the topic's events, keyed by their numbers. */
   async table(topic: string) {
     const values = (this.kept.get(topic) ?? []).map((text, index) => [`${index + 1}`, text] as const);
     const state = { isCurrent: true, hasMissedEvents: false };
@@ -316,7 +316,7 @@ export class FakeNode {
     this.#emit({ kind: "refuted", entry, atMs: performance.now() });
   }
 
-  /** `by`: the nodes that signed a death. `sinceMs`: the time of the departure. */
+  /** `by` lists the nodes that signed a death. `sinceMs` is the time of the departure. */
   depart(id: string, kind: Departure["state"], by: readonly string[] = [], sinceMs = performance.now()): void {
     const entry = this.#entryOf(id);
     this.entries = this.entries.filter((candidate) => candidate !== entry);

@@ -9,7 +9,7 @@ import { FakeSupervisor } from "./fake-supervisor.js";
 
 export const TOKEN = "t".repeat(32);
 
-/** For timeouts that a test does not check. Even a slow or busy machine never reaches it. */
+/** The value for timeouts that a test does not check. Even a slow or busy machine never reaches it. */
 export const HANG_LIMIT_MS = 110_000;
 const PATIENCE = { headerTimeoutMs: HANG_LIMIT_MS, bodyTimeoutMs: HANG_LIMIT_MS, sendTimeoutMs: HANG_LIMIT_MS };
 

@@ -15,7 +15,7 @@ export interface Figures {
   /** Messages that met a full queue, by queue. */
   readonly overflows?: Readonly<Record<string, number>>;
   readonly disk?: DiskFigures;
-  /** A kept topic that it keeps, and one to which it only writes, by name. */
+  /** The topics that the node keeps, and the topics to which it only writes, by name. */
   readonly kept?: Readonly<Record<string, { readonly events: number; readonly lateReaders: number }>>;
   readonly written?: Readonly<Record<string, { readonly waiting: number; readonly waitingSeconds: number }>>;
   readonly directory?: Readonly<Record<string, number>>;

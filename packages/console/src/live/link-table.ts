@@ -7,7 +7,10 @@ import type { History } from "../history/history.js";
 import type { LinkView, PathView } from "../schemas/api-types.js";
 import { Removals, type VersionClock } from "../store/version-clock.js";
 
-/** More than an active view (5) and links to observers need. Anything above comes from a broken or hostile node and is ignored. */
+/**
+ * The most links that are accepted per node and mesh. An active view (5) and links to observers need far fewer, so only
+ * a broken or hostile node reports more.
+ */
 const MAX_REPORTED = 64;
 const MAX_MESHES = 16;
 
@@ -24,7 +27,7 @@ interface Row {
 
 interface Report {
   readonly peers: ReadonlyMap<string, ReadonlySet<string>>;
-  /** The relays to peers without a direct path. Undefined if the node does not say. */
+  /** The relay of each peer that has no direct path. Undefined if the node does not report its relays. */
   readonly relays: ReadonlyMap<string, string> | undefined;
   readonly atMs: number;
 }
@@ -48,7 +51,7 @@ export class LinkTable {
     return this.#rows.size;
   }
 
-  /** Takes the links that a node reports now. */
+  /** Replaces a node's links with those in its newest stats. */
   report(id: string, { activeViews, relayedLinks }: NodeStats, nowMs: number): void {
     const peers = new Map<string, ReadonlySet<string>>();
     for (const [mesh, ids] of Object.entries(activeViews).slice(0, MAX_MESHES))
@@ -69,7 +72,7 @@ export class LinkTable {
       if (changed.includes(row.a === id ? row.b : row.b === id ? row.a : "")) this.#renewed(row);
   }
 
-  /** The node is gone, so its reports no longer count. */
+  /** Removes the links that a departed node reported. */
   forget(id: string): void {
     const before = this.#reports.get(id);
     this.#reports.delete(id);
@@ -81,7 +84,8 @@ export class LinkTable {
       for (const peer of peers) if (!before?.get(mesh)?.has(peer)) this.#changed(mesh, id, peer, nowMs);
     for (const [mesh, peers] of before ?? [])
       for (const peer of peers) if (!after.get(mesh)?.has(peer)) this.#changed(mesh, id, peer, nowMs);
-    // With its first report, an end that was unknown in its peers' rows becomes yes or no. When the node is forgotten, it becomes unknown again.
+    // Refresh all links of the node after its first report and when it is forgotten, because its end of each link
+    // changes between unknown and known.
     if (before === undefined || !this.#reports.has(id))
       for (const row of this.#rows.values()) if (row.a === id || row.b === id) this.#renewed(row);
   }

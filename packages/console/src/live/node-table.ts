@@ -1,9 +1,11 @@
 /**
- * The rows of all nodes: members that the console's directory lists, processes of the supervisor, and nodes that departed within the last day. Only
- * the directory decides a member's state. If the supervisor loses a process, its node stays alive until the mesh says otherwise.
+ * The rows of all nodes: members that the console's directory lists, processes of the supervisor, and nodes that
+ * departed within the last day. Only the directory decides a member's state. If the supervisor loses a process, its
+ * node stays alive until the mesh says otherwise.
  *
- * Owner: LiveState. A row leaves 24 hours after its node left, died or expired, or a minute after its process exited without having joined. Above
- * `MAX_GONE` the rows that have been gone for longest leave first, those of dead nodes last.
+ * Owner: LiveState. A row is removed 24 hours after its node left, died or expired, or a minute after its process
+ * exited without having joined. Above `MAX_GONE` departed nodes, the oldest rows are removed. Rows of dead nodes are
+ * removed last.
  */
 import type { Departure, DirectoryEntry, MeshNode, NodeStats } from "@meshwork/node";
 import { parseName } from "@meshwork/protocol";
@@ -22,13 +24,13 @@ const MAX_GONE = 256;
 
 const MEAN_MS = 60_000;
 
-/** An exponential mean: each value counts less, the older it is. */
+/** Returns an exponential moving average, in which older values have less weight. */
 function meanOf(mean: number | undefined, value: number | undefined, elapsedMs: number): number | undefined {
   if (mean === undefined || value === undefined) return value;
   return value + (mean - value) * Math.exp(-Math.max(0, elapsedMs) / MEAN_MS);
 }
 
-/** A death that an alert of the last run remembers. */
+/** A death that is known from an alert of the console's previous run. */
 export interface KnownDeath {
   readonly id: string;
   readonly name: string;
@@ -86,7 +88,7 @@ export class NodeTable {
       if (!isLive(row.state) || row.id === null || row.id === selfId || present.has(row.id)) continue;
       gone.push(row);
       row.entry = undefined;
-      // A full directory dropped the member for another one, which leaves no departure.
+      // A member without a departure entry was evicted from a full directory.
       if (!departures.has(row.id)) this.#setState(row, "expired", nowMs);
     }
     for (const departure of departures.values()) this.#depart(departure, selfId);
@@ -120,7 +122,7 @@ export class NodeTable {
     this.#setState(row, state, sinceMs, by);
   }
 
-  /** The directory of a console that has just started knows no earlier deaths. */
+  /** Adds rows for deaths from before the console's restart, which the new directory does not know. */
   restoreDeaths(deaths: readonly KnownDeath[]): void {
     for (const { id, name, mesh, sinceMs, by } of deaths) {
       if (this.#rows.has(id)) continue;
@@ -138,7 +140,7 @@ export class NodeTable {
     this.#setState(row, "alive", nowMs);
   }
 
-  /** For a member that lives for longer than this console. */
+  /** Backdates the `alive` state of a member that joined before this console started. */
   aliveSince(id: string, sinceMs: number): void {
     const row = this.#rows.get(id);
     if (row?.state === "alive") row.stateSinceMs = sinceMs;
@@ -155,7 +157,9 @@ export class NodeTable {
     return true;
   }
 
-  /** A boot that stalls before the node knows its name is found by the process. */
+  /**
+   * Attaches a boot trace to its node's row. If the boot stalled before the node had a name, the row is found by `pid`.
+   */
   setBoot(name: string | null, pid: number | null, boot: BootTrace): void {
     for (const row of this.#rows.values()) {
       const isOwn = name === null ? row.process?.pid === pid && !row.process.shared : true;
@@ -236,7 +240,7 @@ export class NodeTable {
   }
 
   #setState(row: NodeRow, state: NodeState, sinceMs: number, by = NOBODY): void {
-    // A member that stays alive keeps its time. Every suspicion and every departure has its own.
+    // A member that stays alive keeps its `stateSinceMs`. Each new suspicion or departure resets it.
     if (row.state === state && (state === "alive" || row.stateSinceMs === sinceMs)) return;
     row.state = state;
     row.stateSinceMs = sinceMs;
@@ -250,7 +254,7 @@ export class NodeTable {
     this.removals.add(row.key);
   }
 
-  /** The node is deleted, so nobody needs to see that it has departed. */
+  /** Removes the row of a deleted node at once, so that it is not listed as departed. */
   forget(key: string): void {
     const row = this.#rows.get(key);
     if (row === undefined || isLive(row.state)) return;

@@ -35,11 +35,17 @@ export const LinkView = z
     /** Whether this end's own active view holds the other end. Null if this end's stats are unknown. */
     aReports: unknownOr(z.boolean()),
     bReports: unknownOr(z.boolean()),
-    /** As the ends report it. `relay` if they disagree, which they do while it changes. Null if neither says, as older versions do. */
+    /**
+     * The path that the two ends report. While the path changes, the ends may disagree, and it counts as `relay`. Null
+     * if neither end reports a path, as with older versions.
+     */
     path: unknownOr(PathView),
     /** Time since an end first reported the link. */
     sinceMs: ageMs,
-    /** Age of the newest report. The stream resends a link only when it changes, so use `statsAgeMs` of its ends there. */
+    /**
+     * Age of the newest report. The stream resends a link only when it changes, so stream clients should use
+     * `statsAgeMs` of the two nodes instead.
+     */
     ageMs: ageMs,
   })
   .openapi("Link");
@@ -50,9 +56,9 @@ export const MessageView = z
     /** `<trace id>-<span id>` of the client span. */
     key: z.string(),
     traceId: z.string(),
-    /** Start by the sending node's clock. */
+    /** When the message was sent, by the sender's clock. */
     atMs: z.number(),
-    /** Time since it was sent. */
+    /** The time since the message was sent. */
     ageMs,
     from: unknownOr(z.string()),
     fromMesh: unknownOr(z.string()),
@@ -105,15 +111,15 @@ const attributes = z.record(z.string(), attributeValue);
 export const SlowReason = z
   .object({
     /**
-     * - `event_loop`: a node computed and could do nothing else.
+     * - `event_loop`: a computation blocked a node's event loop.
      * - `other_node`: the handler waited for its own calls.
-     * - `queue`: too many handlers were running, or one refused because it had too much to do.
+     * - `queue`: too many handlers were running, or a handler refused because it was overloaded.
      * - `handler`: the handler waited for something outside the mesh.
-     * - `on_the_way`: the time passed outside of handlers.
+     * - `on_the_way`: the time was spent outside of handlers.
      */
     kind: z.enum(["event_loop", "other_node", "queue", "handler", "on_the_way", "unknown"]),
     text: z.string(),
-    /** The node in which the time passed. Null if it is unknown or passed between nodes. */
+    /** The node in which the time was spent. Null if the node is unknown, or the time was spent between nodes. */
     node: unknownOr(z.string()),
     /** The span in which the reason lies, possibly in another trace. Null if this is the last reason. */
     next: unknownOr(z.object({ traceId: z.string(), spanId: z.string() })),
@@ -126,7 +132,10 @@ export const SpanView = z
     parentSpanId: unknownOr(z.string()),
     /** The span names a parent that the store does not hold. */
     orphan: z.boolean(),
-    /** 0 for a root. Spans are listed depth first, so the depth is enough to draw the tree. */
+    /**
+     * The span's depth in the tree, where a root has 0. Spans are listed depth first, so the depth is enough to draw
+     * the tree.
+     */
     depth: count,
     name: z.string(),
     kind: z.enum(["unspecified", "internal", "server", "client", "producer", "consumer"]),
@@ -177,7 +186,7 @@ export const ServiceRef = z.object({ mesh: z.string(), service: z.string() }).op
 
 /** Rate over the last minute. Null until the console has counted for ten seconds. */
 const callsPerMinute = unknownOr(z.number().nonnegative());
-/** Those that failed. */
+/** The rate of failed calls over the last minute. */
 const failedPerMinute = callsPerMinute;
 
 /**
@@ -194,7 +203,7 @@ export const ServiceEdge = z
     errors: count,
     meanMs: z.number().nonnegative(),
     maxMs: z.number().nonnegative(),
-    /** Of the newest 256 calls. */
+    /** The percentiles cover the durations of the newest 256 calls. */
     p50Ms: z.number().nonnegative(),
     p95Ms: z.number().nonnegative(),
     p99Ms: z.number().nonnegative(),
@@ -202,7 +211,10 @@ export const ServiceEdge = z
     ageMs,
     callsPerMinute,
     failedPerMinute,
-    /** Byte streams last as long as they are open, so their durations say nothing about speed. */
+    /**
+     * Whether the calls are byte streams. A stream's duration is the time for which it was open, and says nothing about
+     * speed.
+     */
     isStream: z.boolean(),
   })
   .openapi("ServiceEdge");
@@ -217,7 +229,7 @@ export const NodeEdge = z
     ageMs,
     callsPerMinute,
     failedPerMinute,
-    /** Of the newest 64 calls. Null if all of them were byte streams. */
+    /** The 95th percentile of the durations of the newest 64 calls. Null if all calls were byte streams. */
     p95Ms: unknownOr(z.number().nonnegative()),
   })
   .openapi("NodeEdge");
@@ -228,7 +240,7 @@ export const ServiceGraph = z
     windowMs: ageMs,
     services: z.array(ServiceRef),
     edges: z.array(ServiceEdge),
-    /** The same calls, between node names. */
+    /** The same calls as in `edges`, grouped by node instead of by service. */
     nodeEdges: z.array(NodeEdge),
     /** Client spans whose server span has not arrived. */
     unpaired: count,
@@ -264,7 +276,10 @@ export const StoreView = z
     evictedSpans: count,
     /** Spans that were refused because they were malformed or above a limit. */
     rejectedSpans: count,
-    /** rejected / (received + rejected), 0 to 1; null before the first span. Old traces that make room for new ones are no loss. */
+    /**
+     * The share of rejected spans among all offered spans, from 0 to 1. Null before the first span. Evicted spans do
+     * not count as dropped.
+     */
     droppedShare: unknownOr(z.number()),
   })
   .openapi("TraceStore");
@@ -284,7 +299,7 @@ export const SyntheticView = z
   .object({
     /** Number of synthetic members, including the nodes that carry their gossip. */
     nodes: count,
-    /** The console lists all of them, and they have begun to change. */
+    /** True once the console lists all synthetic members, and they have begun to change. */
     populated: z.boolean(),
     /** How many members change per second, as planned. */
     changedPerSecond: z.number().nonnegative(),
@@ -295,13 +310,16 @@ const Budget = z
   .object({ cpuBudgetCores: z.number().positive(), ramBudgetBytes: z.number().positive() })
   .openapi("Budget");
 
-/** The budgets of new nodes whose request contains none. */
+/** The budgets that a new node gets if its spawn request names none. */
 export const DefaultBudgets = z.object({ byType: z.record(z.string(), Budget), otherTypes: Budget });
 
-/** How the cluster is, in one sentence. Text, names and time belong together: "2 of 18 nodes died: a, b, for 3 minutes". */
+/**
+ * The health of the cluster in one sentence. `text`, `names` and `forMs` combine to e.g. "2 of 18 nodes died: a, b, for
+ * 3 minutes".
+ */
 export const ClusterHealth = z
   .object({
-    /** `known`: something is wrong, and somebody has acknowledged it or a chaos run causes it. */
+    /** `known` means that something is wrong, but a user has acknowledged it or a chaos run causes it. */
     state: z.enum(["good", "known", "warn", "bad"]),
     text: z.string(),
     /** The nodes or the mesh that the text is about. */
@@ -309,11 +327,11 @@ export const ClusterHealth = z
     forMs: unknownOr(ageMs),
     /** What to do next. Null if all is well. */
     advice: unknownOr(z.string()),
-    /** The labels of those nodes, by their names. Absent if none of them has a label. */
+    /** The labels of the nodes in `names`, by name. Absent if none of these nodes has a label. */
     labels: z.record(z.string(), z.string()).optional(),
     /** The view of the page that shows the cause. */
     view: z.literal("sites").optional(),
-    /** Other findings, which are less urgent. */
+    /** The number of other, less urgent findings. */
     further: count,
     /** The last failed or slow call, as `<trace id>/<span id>`. Absent if the sentence is not about calls. */
     call: z.string().optional(),
@@ -353,16 +371,16 @@ export const ClusterSummary = z
     tests: unknownOr(z.object({ changes: count })),
     /** Stats subscriptions: how many are open, how many delivered figures within the last three intervals, and the interval. */
     stats: z.object({ watched: count, fresh: count, intervalMs: count }),
-    /** Nodes with fresh stats by QUIC library: `native` or `npm`. */
+    /** How many nodes use each QUIC library (`native` or `npm`). Only nodes with fresh stats are counted. */
     bindings: z.record(z.string(), count),
-    /** The console's machine: its cores, and how many processes ran or waited for one, over the last minute. */
+    /** The number of cores of the console's machine, and its load average over the last minute. */
     host: z.object({ cores: count, load: z.number().nonnegative() }),
     alerts: AlertCounts,
     /** Null if no mesh has a roster. */
     sites: unknownOr(SiteTotals),
     /** Sums over all kept topics, from the last answer of each live node. */
     topics: z.object({
-      /** Within the last five minutes. Null if no keeper knows it yet. */
+      /** The rate over the last five minutes. Null if no keeper knows the rate yet. */
       eventsPerMinute: unknownOr(z.number()),
       /** Events that have waited for a keeper for more than five seconds. Null if no node has answered yet. */
       withoutCopy: unknownOr(count),
@@ -373,7 +391,7 @@ export const ClusterSummary = z
     telemetryDropped: unknownOr(count),
     store: StoreView,
     streamClients: count,
-    /** The console refuses all requests that change something, at least with this token. */
+    /** True if the console or the caller's token is read-only, so that requests for changes are refused. */
     readOnly: z.boolean(),
     /** Address of the Jaeger page that shows the same traces. Null if none is configured. */
     jaegerUrl: unknownOr(z.string()),
@@ -390,9 +408,9 @@ export const Convergence = z
     elapsedMs: z.number().nonnegative(),
     /** Members that did not return their own directory, and why. */
     unanswered: z.array(z.object({ name: z.string(), reason: z.string() })),
-    /** `lacks`: members that the directory of `at` should list but does not. */
+    /** `lacks` names the members that are missing from the directory of the node `at`. */
     missing: z.array(z.object({ at: z.string(), lacks: z.array(z.string()) })),
-    /** `lists`: members that the directory of `at` lists but should not. */
+    /** `lists` names the members that the directory of the node `at` lists but should not. */
     unexpected: z.array(z.object({ at: z.string(), lists: z.array(z.string()) })),
   })
   .openapi("Convergence");
@@ -406,12 +424,12 @@ export const Snapshot = z
     cluster: ClusterSummary,
     nodes: z.array(NodeView),
     links: z.array(LinkView),
-    /** Newest first, at most 100. */
+    /** Up to 100 messages, newest first. */
     messages: z.array(MessageView),
-    /** Newest first, at most 100. */
+    /** Up to 100 events, newest first. */
     events: z.array(EventView),
     services: ServiceGraph,
-    /** Newest first, including resolved alerts. */
+    /** The open and resolved alerts, newest first. */
     alerts: z.array(AlertView),
   })
   .openapi("Snapshot");
@@ -440,7 +458,7 @@ export const Delta = z
     removedLinks: z.array(z.string()).optional(),
     messages: z.array(MessageView).optional(),
     events: z.array(EventView).optional(),
-    /** Only with `only=runtime`. */
+    /** This field is sent only on a stream with `only=runtime`. */
     runtime: z.array(RuntimeView).optional(),
     /** New marks for the timeline, oldest first, at most 200. `GET /api/history` returns the earlier ones. */
     marks: z.array(HistoryMark).optional(),

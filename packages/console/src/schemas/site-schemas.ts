@@ -7,7 +7,7 @@ export const SiteView = z
   .object({
     /** The id of the site's node. */
     id: z.string(),
-    /** The name of its node. */
+    /** The name of the site's node. */
     name: z.string(),
     mesh: z.string(),
     type: z.string(),
@@ -15,11 +15,11 @@ export const SiteView = z
     /** The version of meshwork that the site ran last. Null until the site has joined. */
     version: unknownOr(z.string()),
     /**
-     * `silent`: the site has been out of contact for longer than `expectMs`. `unknown`: no keeper of the roster
-     * answers, or the keeper has just started and the site may not have found it yet.
+     * `silent` means that the site has been out of contact for longer than `expectMs`. `unknown` means that no keeper
+     * of the roster answers, or that the keeper has just started and the site may not have found it yet.
      */
     state: z.enum(["silent", "unknown", "away", "stopped", "invited", "present", "retired"]),
-    /** Contacts are Unix times, by the clock of a keeper. */
+    /** The times of the first and the last contact are Unix times, by the clock of a keeper. */
     firstContactMs: z.number(),
     lastContactMs: z.number(),
     lastContactAgeMs: ageMs,
@@ -39,7 +39,10 @@ export const SiteView = z
 export const RosterView = z
   .object({
     mesh: z.string(),
-    /** `unknown`: the mesh has a roster, and no keeper of it answers now. `none`: the console knows of no roster. */
+    /**
+     * `unknown` means that the mesh has a roster, but none of its keepers answers. `none` means that the console knows
+     * of no roster.
+     */
     state: z.enum(["known", "unknown", "none"]),
     /** Says why the roster is unknown. */
     why: unknownOr(z.string()),

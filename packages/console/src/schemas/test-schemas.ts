@@ -44,7 +44,10 @@ export const TestResult = z
 export const TestRun = z
   .object({
     id: count,
-    /** `stopping`: the run's processes are being ended. `failed`: the run's process ended too early; see `error`. */
+    /**
+     * `stopping` means that the run's processes are being ended. `failed` means that the run's process ended too early;
+     * see `error`.
+     */
     state: z.enum(["running", "stopping", "done", "stopped", "failed"]),
     tests: z.array(z.string()).readonly(),
     seed: count,

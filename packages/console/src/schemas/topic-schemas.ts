@@ -21,9 +21,9 @@ const TopicKeeper = z
   .object({
     name: z.string(),
     bytes: count,
-    /** The size at which it deletes the oldest events. Null: no limit. */
+    /** The size above which the keeper deletes the oldest events. Null if there is no limit. */
     maxBytes: unknownOr(count),
-    /** Events that another keeper has and this one has not. */
+    /** The number of events that this keeper lacks and another keeper has. */
     lacks: count,
     damagedFiles: count,
     /** Absent if the keeper does not archive the topic. */
@@ -34,7 +34,7 @@ const TopicKeeper = z
 const TopicGroup = z
   .object({
     name: z.string(),
-    /** Programs of a group share the events. A named reader takes all of them, and the mesh remembers how far it is. */
+    /** The programs of a group share the events. A named reader reads all events, and the mesh stores its cursor. */
     kind: z.enum(["group", "reader"]),
     done: count,
     running: count,
@@ -43,42 +43,48 @@ const TopicGroup = z
     /** Events that failed for good. They are in the topic `failedTopic`, with their errors. */
     failed: count,
     failedTopic: unknownOr(z.string()),
-    /** Those that take part now. 0 for readers. */
+    /** The number of programs that are in the group now. It is 0 for a named reader. */
     programs: count,
-    /** How long the oldest event has waited that is not done. Null if all are done. */
+    /** How long the oldest unfinished event has waited. Null if all events are done. */
     oldestMs: unknownOr(count),
-    /** How long ago something was done last, or a program came or went. */
+    /** The time since an event was last finished, or a program joined or left. */
     idleMs: count,
-    /** How long events have waited while the group has done none. 0 for readers. */
+    /** How long events have been waiting without the group finishing any. It is 0 for a named reader. */
     standstillMs: count,
   })
   .openapi("TopicGroup");
 
 const MqttClient = z
   .object({
-    /** As the client chose it. Long ones are cut, like the names of topics. */
+    /** The id that the client chose. Long ids and topic names are truncated. */
     id: z.string(),
     /** Null for a program of the hub's machine that has not logged in. */
     user: unknownOr(z.string()),
-    /** Null if its session waits for it. */
+    /** Null if the client is disconnected and only its persistent session remains. */
     address: unknownOr(z.string()),
-    /** The node that serves it. */
+    /** The node that serves the client. */
     node: z.string(),
-    /** One of these three is known: how long it has been connected, how long its lasting session has waited for it, or how long ago it left without one. */
+    /**
+     * Only one of these three durations is set: how long the client has been connected, how long its persistent session
+     * has been waiting for it, or how long ago it left without such a session.
+     */
     connectedMs: unknownOr(count),
     awayMs: unknownOr(count),
     leftMs: unknownOr(count),
     subscriptions: count,
-    /** Messages of its last connection. */
+    /** The number of messages that the client published on its latest connection. */
     published: count,
-    /** The MQTT topic of the newest one, and how long ago it came. */
+    /** The MQTT topic of the client's newest message, and the age of that message. */
     topic: unknownOr(z.string()),
     idleMs: unknownOr(count),
-    /** Messages that it was sent and has not confirmed. */
+    /** The number of messages that were sent to the client and are not acknowledged yet. */
     unconfirmed: count,
-    /** Events of the topic that it has still to go through. Not all of them are for it. */
+    /**
+     * The number of the topic's events that are still to be checked for this client. Not all of them match its
+     * subscriptions.
+     */
     behind: count,
-    /** Messages with QoS 0 that were lost since it connected, because it was too slow. */
+    /** The number of QoS 0 messages that were dropped on this connection because the client was too slow. */
     lost: count,
   })
   .openapi("MqttClient");
@@ -86,11 +92,11 @@ const MqttClient = z
 export const TopicView = z
   .object({
     mesh: z.string(),
-    /** `@acme/orders` belongs to the linked mesh acme. */
+    /** A name such as `@acme/orders` means a topic of the linked mesh acme. */
     topic: z.string(),
-    /** Since the topic began, also those that were deleted. */
+    /** The number of events that were ever appended, including deleted events. */
     events: count,
-    /** Within the last five minutes. Null if no keeper knows it yet. */
+    /** The rate over the last five minutes. Null if no keeper knows the rate yet. */
     eventsPerMinute: unknownOr(z.number()),
     writers: count,
     /** True if a keeper keeps only the newest value of each key, as for a table. Absent otherwise. */
@@ -98,40 +104,46 @@ export const TopicView = z
     keepers: z.array(TopicKeeper).readonly(),
     /** Nodes with events that no keeper has. */
     waiting: z.array(z.object({ name: z.string(), events: count, forMs: count })).readonly(),
-    /** Nodes that have read within the last week, those with most events to read first. Programs that only look are not among them. */
+    /**
+     * The nodes that have read within the last week, with the largest backlog first. Reads with the option `looks` are
+     * not listed.
+     */
     readers: z
       .array(
         z.object({
           name: z.string(),
-          /** The program beside a node that reads, and that node. Null: the node itself reads. */
+          /** The HTTP client that reads, and the node through which it reads. Null if the node itself reads. */
           client: unknownOr(z.object({ name: z.string(), node: z.string() })),
           keeper: z.string(),
-          /** Events that its program has not taken yet. */
+          /** The number of events that the reader has not consumed yet. */
           behind: count,
-          /** How long the oldest of them has been there. Null if the keeper is of an earlier version. */
+          /** How long the oldest unread event has waited. Null if the keeper runs an earlier version. */
           behindMs: unknownOr(count),
-          /** Since when it has been gone. Null: it is connected. */
+          /** How long the reader has been disconnected. Null while it is connected. */
           awayMs: unknownOr(count),
-          /** It is connected, or was for ten minutes. Others, such as a script that runs at night, may well be behind. */
+          /**
+           * True if the reader is connected, or stayed connected for ten minutes. Other readers, such as a nightly
+           * script, are expected to fall behind.
+           */
           isConstant: z.boolean(),
-          /** The keeper will soon delete events that it has not read. */
+          /** True if the keeper will soon delete events that the reader has not read. */
           isLate: z.boolean(),
         }),
       )
       .readonly(),
-    /** Groups and named readers, those with most events to do first. */
+    /** Groups and named readers, with the largest backlog first. */
     groups: z.array(TopicGroup).readonly(),
     /** True if a keeper has listed 50 groups and named readers, so that further ones may be missing. Absent otherwise. */
     areGroupsCut: z.boolean().optional(),
-    /** Programs beside nodes that have appended over HTTP since their node started, the last one first. */
+    /** The HTTP clients that have appended since their node started, with the most recently active client first. */
     clients: z.array(z.object({ name: z.string(), node: z.string(), events: count, idleMs: count })).readonly(),
     /** Null if no node serves MQTT clients on the topic. */
     mqtt: unknownOr(
       z.object({
         connected: count,
-        /** Lasting sessions whose client is not connected. */
+        /** The number of persistent sessions whose client is not connected. */
         away: count,
-        /** Up to 20 of each node, those with most to tell. */
+        /** Up to 20 clients per node. A node lists the clients that need attention first. */
         clients: z.array(MqttClient).readonly(),
       }),
     ),
@@ -145,29 +157,32 @@ export const TopicList = z
     topics: z.array(TopicView).readonly(),
     /** These nodes have listed 200 topics, so further ones may be missing. Absent if there are no such nodes. */
     cutAt: z.array(z.string()).readonly().optional(),
-    /** The number of live nodes beyond the 200 that the console asks, keepers first. Absent if it has asked all. */
+    /**
+     * The number of live nodes that were not asked. The console asks at most 200 nodes, keepers first. Absent if it has
+     * asked all nodes.
+     */
     unasked: count.optional(),
-    /** Nodes that did not answer. Those of versions without kept topics are not among them. */
+    /** The nodes that did not answer, except nodes whose version has no kept topics. */
     silent: z.array(z.string()).readonly(),
   })
   .openapi("TopicList");
 
-/** How many events there were from which Unix time in ms on. */
+/** A time series of event counts. `atMs` is the Unix time in ms from which a count applies. */
 const counts = z.array(z.object({ atMs: z.number(), events: count })).readonly();
 
 export const TopicActivity = z
   .object({
     /** How the topic grew within the last week. */
     events: counts,
-    /** How many of these events each reader had taken. */
+    /** How many of the topic's events each reader had consumed over time. */
     readers: z.array(z.object({ name: z.string(), taken: counts })).readonly(),
-    /** The last one to write comes first. */
+    /** The writers, with the most recently active writer first. */
     writers: z
       .array(
         z.object({
           name: z.string(),
           events: count,
-          /** When its last event arrived. Null: before the keeper began to watch. */
+          /** When the writer's last event arrived. Null if it arrived before the keeper began to record activity. */
           atMs: unknownOr(z.number()),
         }),
       )
@@ -178,20 +193,20 @@ export const TopicActivity = z
 const TopicEvent = z
   .object({
     id: z.string(),
-    /** When it was appended, by the writer's clock. */
+    /** When the event was appended, by the writer's clock. */
     atMs: z.number(),
     /** Null if the node is gone. */
     writer: unknownOr(z.string()),
     writerId: z.string(),
-    /** Null if it was appended without one. */
+    /** Null if the event was appended without a key. */
     key: unknownOr(z.string()),
     n: count,
     /** Earlier events of this writer that are missing. */
     missed: count,
     bytes: count,
-    /** At most 2,000 characters. */
+    /** The event's body as text, truncated to 2,000 characters. */
     text: z.string(),
-    /** Why it has failed, if a group has set it aside. */
+    /** Why the event failed, if a group has dead-lettered it. */
     error: unknownOr(z.string()),
   })
   .openapi("TopicEvent");
@@ -199,7 +214,7 @@ const TopicEvent = z
 export const TopicEvents = z
   .object({
     events: z.array(TopicEvent).readonly(),
-    /** Pass it as `after` for the events that follow. Null after the last one. */
+    /** Pass this position as `after` to get the next page. Null on the last page. */
     next: unknownOr(z.string()),
   })
   .openapi("TopicEvents");
@@ -210,9 +225,9 @@ export const TopicSearch = z
     events: z.array(TopicEvent).readonly(),
     /** How many events the search has looked at. */
     looked: count,
-    /** When the last one of them was appended. Null before the first one. */
+    /** When the last examined event was appended. Null until an event has been examined. */
     lookedAtMs: unknownOr(z.number()),
-    /** Otherwise the search goes on, and the same request asks about it again. */
+    /** False while the search continues. Repeat the same request to get its progress. */
     isDone: z.boolean(),
   })
   .openapi("TopicSearch");
@@ -249,12 +264,12 @@ export const TopicEventBody = z
   })
   .openapi("TopicEventBody");
 
-/** How many rows an answer leaves out before its first one. */
+/** The number of rows to skip. */
 export const offset = z.coerce.number().int().min(0).max(1_000_000);
 export const topic = { mesh: label, topic: z.string().min(1).max(128) };
 /** Unix time in ms. */
 const since = z.coerce.number().int().min(0).max(Number.MAX_SAFE_INTEGER);
-/** Only events whose text, key or writer contains this. */
+/** Selects only events whose text, key or writer contains this string. */
 export const contains = z.string().max(200);
 export const key = z.string().min(1).max(1_024);
 export const READ_CODES = [
@@ -286,7 +301,7 @@ export const topicEvents = get("/api/topics/events", TopicEvents, "Up to 100 eve
     query: z.strictObject({
       ...topic,
       since: since.optional(),
-      /** The `next` of an answer. */
+      /** The `next` position of the previous page. */
       after: z.string().max(8_000).optional(),
       contains: contains.optional(),
       last: z.coerce.number().int().min(1).max(10_000).optional(),

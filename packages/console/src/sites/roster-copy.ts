@@ -1,20 +1,23 @@
 /**
- * The console's copy of one mesh's roster, and when to ask for it again.
+ * Holds the console's copy of one mesh's roster, and decides when to query it again.
  *
- * 1. The roster is asked for once a minute, and every ten seconds while a client watches the console.
- * 2. It is asked for sooner when members have come or gone, when a site's time runs out, and after a failure.
- * 3. The gap between two questions grows with the roster, so that a large roster costs no more per second.
+ * 1. The roster is queried once a minute, and every ten seconds while a client watches the console.
+ * 2. It is queried sooner when members have joined or left, when a site becomes overdue, and after a failure.
+ * 3. The gap between two queries grows with the roster, so that a large roster causes no more traffic per second.
  *
- * Owner: Rosters. Bound: the last answer, which the roster's own limits bound.
+ * Owner: Rosters. Bound: one answer, whose size the roster's own limits bound.
  */
 import type { Site, SiteList } from "@meshwork/node";
 
 const PERIOD_MS = 60_000;
 const WATCHED_PERIOD_MS = 10_000;
 const MIN_GAP_MS = 1_000;
-/** A site takes about 300 bytes in an answer, so the questions cost at most 60 kB a second. */
+/**
+ * The minimum gap between two queries, per site. A site takes about 300 bytes in an answer, so queries cost at most 60
+ * kB a second.
+ */
 const GAP_MS_PER_SITE = 5;
-/** While nothing happens, the questions are at least this many gaps apart. */
+/** While nothing changes, two queries are at least this many minimum gaps apart. */
 const QUIET_GAPS = 4;
 /** A keeper may learn of a member's change this much later than the console. */
 const SPREAD_MS = 5_000;
@@ -30,9 +33,9 @@ export interface RosterAnswer {
 export class RosterCopy {
   readonly mesh: string;
   answer: RosterAnswer | undefined;
-  /** Says why the roster is not known now. Undefined while the answer counts. */
+  /** Says why the roster is currently unknown. Undefined while the last answer is valid. */
   why: string | undefined = "no keeper has answered yet";
-  /** Since when `why` applies. */
+  /** When the roster became unknown. */
   unknownSinceMs: number;
   /** The last time at which the mesh is known to have had a roster. */
   existedAtMs = Number.NEGATIVE_INFINITY;
@@ -40,7 +43,7 @@ export class RosterCopy {
   #askedAtMs = Number.NEGATIVE_INFINITY;
   /** The time at which the next site that is away becomes overdue. */
   #deadlineMs = Number.POSITIVE_INFINITY;
-  /** These sites were changed since the last question began, so its answer may be older than they are. */
+  /** The sites that were changed since the last query began. That query's answer may lack these changes. */
   readonly #changed = new Map<string, Site>();
 
   constructor(mesh: string, nowMs: number) {
@@ -83,7 +86,7 @@ export class RosterCopy {
     this.#store({ list, atMs: nowMs });
   }
 
-  /** Takes a site that a keeper has just changed, without asking for the whole roster. */
+  /** Updates one site that a keeper has just changed, without querying the whole roster. */
   change(site: Site): void {
     if (this.answer === undefined) return;
     this.#changed.set(site.id, site);

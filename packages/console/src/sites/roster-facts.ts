@@ -1,4 +1,4 @@
-/** What the alert rules and the health sentence need to know of a roster. Pure. */
+/** Pure functions that extract from a roster what the alert rules and the health sentence need. */
 import type { RosterCopy } from "./roster-copy.js";
 
 export interface OverdueSite {
@@ -13,7 +13,10 @@ export interface OverdueSite {
 
 export interface RosterFacts {
   readonly mesh: string;
-  /** How long no keeper has answered. Undefined while one does. The lists are then those of the last answer. */
+  /**
+   * How long no keeper has answered, or undefined if a keeper answers. While no keeper answers, the lists come from the
+   * last answer.
+   */
   readonly unknownForMs: number | undefined;
   readonly ageMs: number;
   /** Counts the sites that are not retired. */

@@ -17,9 +17,12 @@ import { stateOf } from "./site-views.js";
 
 /** A request to the console waits this long for the first answer of a roster. */
 const FIRST_ANSWER_MS = 3_000;
-/** The journal notes this often that a mesh has a roster. */
+/** How often the journal records that a mesh has a roster. */
 const RECORD_MS = 3_600_000;
-/** A node of an earlier version that keeps `*` looks like a keeper of the roster, and is none. */
+/**
+ * Matches the error of an older node that keeps `*`. Such a node looks like a keeper of the roster, but its version has
+ * no roster.
+ */
 const OLD_KEEPER = /its version has no roster$/;
 const MAX_WHY = 500;
 
@@ -33,7 +36,7 @@ interface Watched {
 export class Rosters {
   /** Called when a copy has changed. */
   onChange: () => void = () => {};
-  /** Gets each mesh that has a roster, once an hour, for the journal. */
+  /** Called once an hour with each mesh that has a roster, so that the journal can record it. */
   onExists: (mesh: string) => void = () => {};
   readonly #node: MeshNode;
   readonly #live: LiveState;
@@ -42,7 +45,7 @@ export class Rosters {
   readonly #closed = new AbortController();
   readonly #leaveDirectory: () => void;
   #labels: ReadonlyMap<string, string> = new Map();
-  /** Holds the name of each leaf by its writer, which is the start of its id. */
+  /** Maps each leaf's writer id, which is a prefix of its node id, to the leaf's name. */
   #leaves: ReadonlyMap<string, string> = new Map();
   #revision = 0;
   #labelsRevision = 0;
@@ -67,7 +70,10 @@ export class Rosters {
     return [...this.#leaves.values()];
   }
 
-  /** Leaves are in no directory, so only the roster can name them. Takes an id or a writer. */
+  /**
+   * Returns the name of the leaf with this node id or writer id. Only the roster knows it, because directories do not
+   * list leaves.
+   */
   leafNameOf(id: string): string | undefined {
     return this.#leaves.get(writerOf(id));
   }
@@ -80,7 +86,10 @@ export class Rosters {
     return this.copies.some(({ sites }) => sites.some((site) => site.state === "retired" && site.id === id));
   }
 
-  /** A node can begin to observe a mesh while it runs. */
+  /**
+   * Returns an entry for each watched mesh. The list is updated on each call, because a running node can begin to
+   * observe a mesh.
+   */
   #all(): Watched[] {
     const meshes = new Set([this.#node.mesh, ...this.#node.observes]);
     for (const mesh of this.#watched.keys()) if (!meshes.has(mesh)) this.#watched.delete(mesh);
@@ -92,7 +101,7 @@ export class Rosters {
     return [...this.#watched.values()];
   }
 
-  /** An earlier run of the console has seen the mesh's roster this long ago. */
+  /** Records that the mesh had a roster `agoMs` ago, e.g. in an earlier run of the console. */
   remember(mesh: string, agoMs: number): void {
     const copy = this.copies.find((each) => each.mesh === mesh);
     if (copy !== undefined) copy.existedAtMs = Math.max(copy.existedAtMs, this.#clock.nowMs() - agoMs);
@@ -104,7 +113,7 @@ export class Rosters {
       if (change.kind === "lagged" || change.entry.mesh === copy.mesh) copy.membersChangedAtMs = this.#clock.nowMs();
   }
 
-  /** Asks for the rosters whose turn it is. Call this every few seconds. */
+  /** Queries the rosters that are due. Call this every few seconds. */
   askDue(): void {
     const nowMs = this.#clock.nowMs();
     const keepers = [...this.#live.rows()].filter(
@@ -156,7 +165,7 @@ export class Rosters {
     if (isNews && copy.stateAt(this.#clock.nowMs()) === "unknown") this.#changed();
   }
 
-  /** Resolves when each roster that is not known has answered, or has had some time to do so. */
+  /** Waits up to `FIRST_ANSWER_MS` for the rosters that have no answer yet. */
   async firstAnswers(): Promise<void> {
     this.#live.syncIfDue();
     this.askDue();
@@ -165,13 +174,16 @@ export class Rosters {
     if (awaited.length > 0) await Promise.race([Promise.all(awaited), sleep(FIRST_ANSWER_MS, 0, { ref: false })]);
   }
 
-  /** Takes a site that a keeper has changed at the console's request. */
+  /** Updates the copy with a site that a keeper has changed at the console's request. */
   change(copy: RosterCopy, site: Site): void {
     copy.change(site);
     this.#changed();
   }
 
-  /** Revisions are times, so that a page also notices a change across a restart of the console. */
+  /**
+   * Advances the revisions. They are wall-clock times, so that a page also notices a change across a restart of the
+   * console.
+   */
   #changed(): void {
     this.#revision = Math.max(this.#revision + 1, Math.floor(this.#clock.wallMs()));
     const sites = this.copies.flatMap((copy) => copy.sites);
@@ -210,7 +222,7 @@ export class Rosters {
 const differ = (one: ReadonlyMap<string, string>, other: ReadonlyMap<string, string>): boolean =>
   one.size !== other.size || [...one].some(([key, value]) => other.get(key) !== value);
 
-/** The last contact of a site that is present is the time of the answer, so it does not count as a change. */
+/** Compares two lists of sites. The last contact of a present site is ignored, because it changes with every answer. */
 function areSame(before: readonly Site[], after: readonly Site[]): boolean {
   const textOf = (site: Site) => JSON.stringify(site.state === "present" ? { ...site, lastContactMs: 0 } : site);
   return before.length === after.length && before.every((site, at) => textOf(site) === textOf(after[at]!));

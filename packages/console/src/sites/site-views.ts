@@ -1,13 +1,16 @@
-/** Turns the copies of the rosters into what the API shows. Pure. */
+/** Pure functions that turn the copies of the rosters into the API's views. */
 import type { Site } from "@meshwork/node";
 import type { RosterView, SiteView } from "../schemas/api-types.js";
 import { SiteView as SiteSchema } from "../schemas/site-schemas.js";
 import type { RosterCopy } from "./roster-copy.js";
 
-/** The states in the order of the list: the most urgent one comes first. */
+/** The states of sites in sort order, with the most urgent state first. */
 export const SITE_STATES = SiteSchema.shape.state.options;
 
-/** An old copy says nothing about the present. An overdue site is unknown until it has had time to find a keeper. */
+/**
+ * Returns the state to show for a site. The state is unknown if the copy is outdated, or if an overdue site has not yet
+ * had time to find a new keeper.
+ */
 export function stateOf({ state, isOverdue, isSilent }: Site, { why }: Pick<RosterCopy, "why">): SiteView["state"] {
   if (state === "retired") return state;
   if (why !== undefined) return "unknown";
@@ -38,7 +41,7 @@ export function rosterViewOf(copy: RosterCopy, nowMs: number): RosterView {
   return { mesh, state: copy.stateAt(nowMs), why, keeper, ageMs, isCurrent, isFull };
 }
 
-/** "Till 2" comes before "Till 10". */
+/** Sorts numbers by value, so that "Till 2" comes before "Till 10". */
 const collator = new Intl.Collator("en", { numeric: true });
 
 /** Within one state, sites with a label come first. */

@@ -5,7 +5,7 @@ import { TraceStore } from "./trace-store.js";
 
 const [from, to] = ["mesh1.shop.aaaaaa", "mesh1.payment.bbbbbb"];
 
-/** Stores one call a millisecond. Those that fail are fast. */
+/** Stores one call per millisecond. The failed calls have short durations. */
 function stored(ok: number, failed: number): TraceStore {
   let nowMs = 0;
   const store = new TraceStore({ nowMs: () => nowMs, onMessage: () => {} });

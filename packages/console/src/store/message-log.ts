@@ -22,12 +22,15 @@ interface Row {
   readonly key: string;
   sent: IntakeSpan | undefined;
   received: IntakeSpan | undefined;
-  /** When it was sent, by this console's monotonic clock. */
+  /** When the message was sent, by this console's monotonic clock. */
   sentMs: number;
   version: number;
 }
 
-/** A row keeps its spans in memory even if the store has evicted them, so this bound is small. */
+/**
+ * The most rows in the log. The limit is small because a row keeps its spans in memory after the store has evicted
+ * them.
+ */
 const MAX_MESSAGES = 500;
 
 /** Both spans of a message have the same key. */
@@ -35,7 +38,10 @@ function keyOf({ traceId, spanId, parentSpanId, name }: IntakeSpan): string {
   return `${traceId}-${name === SPAN_MESSAGE_SENT ? spanId : (parentSpanId ?? spanId)}`;
 }
 
-/** Spans arrive within seconds. A larger difference means that the node's clock is wrong, and only the duration is certain. */
+/**
+ * The longest plausible delay between a span's end and its arrival. Beyond it, the node's clock is assumed to be wrong,
+ * and only the span's duration is used.
+ */
 const MAX_ON_THE_WAY_MS = 60_000;
 
 export function sentAgoMs(span: IntakeSpan, wallMs: number): number {
@@ -51,7 +57,7 @@ function viewOf({ sent, received, sentMs }: Row, nowMs: number): MessageView {
 /** At least one of the spans must be known. */
 function messageOf(sent: IntakeSpan | undefined, received: IntakeSpan | undefined, ageMs: number): MessageView {
   const span = (sent ?? received)!;
-  // The handler knows more than the caller.
+  // Prefer the handler's error, which is more detailed than the caller's.
   const failed = [received, sent].find((end) => end !== undefined && isError(end));
   const from = sent === undefined ? peerNameOf(span) : nodeOf(sent);
   const to = received === undefined ? (sent === undefined ? null : peerNameOf(sent)) : nodeOf(received);
@@ -109,7 +115,7 @@ export class MessageLog {
     dropOldest(this.#rows, this.#max);
   }
 
-  /** Newest arrival first, only messages that changed after `sinceVersion`. */
+  /** Returns the messages that changed after `sinceVersion`, with the newest arrival first. */
   newestFirst(limit: number, nowMs: number, sinceVersion = 0): MessageView[] {
     const views: MessageView[] = [];
     for (const row of [...this.#rows.values()].reverse()) {
@@ -127,7 +133,7 @@ interface CallFilter {
   readonly operation?: string | undefined;
 }
 
-/** The newest failed calls and the slowest others between two services or nodes. */
+/** Returns the newest failed calls and the slowest successful calls between two services or nodes. */
 export function slowCalls(
   traces: Iterable<StoredTrace>,
   { from, to, operation }: CallFilter,
@@ -138,7 +144,7 @@ export function slowCalls(
   for (const { spans, receivedOf, lastSeenMs } of traces) {
     for (const sent of spans.values()) {
       const called = operationOf(sent) ?? "";
-      // Like on the map. The time of a byte stream says nothing about speed.
+      // Skip demo switches, as the service map does, and byte streams, whose duration says nothing about speed.
       if (sent.name !== SPAN_MESSAGE_SENT || isStream(sent) || isDemoSwitch(called)) continue;
       if (operation !== undefined && called !== operation) continue;
       const call = messageOf(sent, receivedOf?.get(sent.spanId), nowMs - lastSeenMs);
@@ -148,7 +154,7 @@ export function slowCalls(
   const failed = found.filter(({ error }) => error !== undefined).sort((a, b) => a.ageMs - b.ageMs);
   const others = found.filter(({ error }) => error === undefined);
   others.sort((a, b) => (b.durationMs ?? 0) - (a.durationMs ?? 0));
-  // Each kind gets half of the places, and what the other one leaves free.
+  // Failed calls and slow calls each get half of the limit, plus any slots that the other kind leaves free.
   const places = Math.max(Math.ceil(limit / 2), limit - others.length);
   return [...failed.slice(0, places), ...others].slice(0, limit);
 }

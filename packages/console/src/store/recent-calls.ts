@@ -1,14 +1,15 @@
 /**
- * The newest calls of an edge, from which alerts are judged. A rate would say nothing about an operation that is called once a minute, and would still
- * be bad a minute after a repair. Owner: one edge of the service graph. Holds at most `MOST` calls.
+ * The newest calls of an edge, which the alert rules judge. A failure rate would not work for an operation that is
+ * called once a minute, and would stay high for a minute after a repair. Owner: one edge of the service graph. Holds at
+ * most `MOST` calls.
  */
 export interface RecentCall {
-  /** When it ended, by the console's clock. */
+  /** When the call ended, by the console's clock. */
   readonly atMs: number;
-  /** 0 for byte streams, which last as long as they are open. */
+  /** The duration is 0 for a byte stream, so that a long-lived stream does not count as slow. */
   readonly durationMs: number;
   readonly isFailed: boolean;
-  /** Where it ran, as far as its spans say. */
+  /** The node that handled the call, if the spans name it. */
   readonly node: string | null;
   /** `<trace id>/<span id>` */
   readonly key: string;
@@ -18,7 +19,7 @@ const MOST = 100;
 const KEPT_MS = 300_000;
 
 export class RecentCalls {
-  /** In order of arrival. */
+  /** The calls in order of arrival. */
   readonly #calls: RecentCall[] = [];
 
   add(call: RecentCall): void {
@@ -30,7 +31,10 @@ export class RecentCalls {
     return this.#calls.filter(({ atMs }) => atMs > fromMs);
   }
 
-  /** The newest calls of several edges within five minutes, oldest first. `fromMs`: earlier ones do not count. */
+  /**
+   * Returns the newest calls of several edges within five minutes, oldest first. Calls that ended before `fromMs` are
+   * left out.
+   */
   static newestOf(edges: readonly RecentCalls[], nowMs: number, fromMs: number): readonly RecentCall[] {
     const calls = edges.flatMap((edge) => edge.since(Math.max(fromMs, nowMs - KEPT_MS)));
     return calls.sort((a, b) => a.atMs - b.atMs).slice(-MOST);
@@ -71,7 +75,7 @@ export class RecentDurations {
 const SLOT_MS = 5_000;
 const SLOTS = 12;
 const MINUTE_MS = 60_000;
-/** A rate over a shorter time would be a guess. */
+/** The shortest time over which a rate is computed. A rate over less time would be unreliable. */
 const MIN_SPAN_MS = 10_000;
 
 export function slotOf(nowMs: number): number {
@@ -98,7 +102,7 @@ export class RateWindow {
   /** Null if counting began less than ten seconds ago. */
   perMinute(nowMs: number, countingSinceMs: number): number | null {
     this.#moveTo(nowMs);
-    // Twelve whole slots and the elapsed part of the current one.
+    // The window consists of twelve whole slots and the elapsed part of the current slot.
     const windowMs = Math.min(nowMs - (this.#slot - SLOTS) * SLOT_MS, nowMs - countingSinceMs);
     if (windowMs < MIN_SPAN_MS) return null;
     const calls = this.#counts.reduce((sum, count) => sum + count, 0);

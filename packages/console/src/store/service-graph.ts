@@ -1,11 +1,11 @@
 /**
  * Counts which service calls which. Owner: ConsoleModel.
  *
- * A call counts when the spans of both ends have arrived. The caller's span is enough if the call failed, because it may not have reached a handler,
- * and if no node of the called mesh sends its spans to this console.
+ * A call normally counts when the spans of both ends have arrived. The caller's span is enough for a failed call, which
+ * may not have reached a handler. It is also enough if no node of the called mesh sends its spans to this console.
  *
- * Above the bound, new edges between services are refused and their calls counted in `uncounted`. Edges between nodes come and go with every respawn,
- * so there the least recently used edge leaves.
+ * Above the bound, new edges between services are refused and their calls counted in `uncounted`. Edges between nodes
+ * change with every respawn, so the least recently used node edge is evicted instead.
  */
 import { parseName, setNewest } from "@meshwork/protocol";
 import type { IntakeSpan } from "@meshwork/telemetry";
@@ -71,13 +71,13 @@ export interface CallFacts {
   readonly service: string;
   readonly operation: string;
   readonly perMinute: number;
-  /** Within five minutes, oldest first. */
+  /** The newest calls of the last five minutes, oldest first. */
   readonly newest: readonly RecentCall[];
 }
 
 export const MAX_NODE_EDGES = 2_000;
 
-/** Newest durations that an edge keeps. */
+/** How many of the newest durations an edge keeps. */
 const SERVICE_DURATIONS = 256;
 const NODE_DURATIONS = 64;
 
@@ -86,7 +86,10 @@ const RATE_REACH_MS = 70_000;
 
 const endOf = (span: IntakeSpan): ServiceRef => ({ mesh: meshOf(span) ?? "?", service: serviceOf(span) ?? "?" });
 
-/** Which service a caller meant: that of the node it chose, or of its selection if no node was there. */
+/**
+ * Returns the service that a call was addressed to. It comes from the chosen node's name, or from the selector if no
+ * node matched.
+ */
 function calledBy(sent: IntakeSpan): ServiceRef | null {
   const chosen = parseName(peerNameOf(sent) ?? "");
   if (chosen !== undefined) return { mesh: chosen.mesh, service: chosen.type };
@@ -100,7 +103,7 @@ export class ServiceGraphCounter {
   readonly #nodeEdges = new Map<string, Row<string>>();
   /** The meshes whose handlers have sent spans. */
   readonly #reporting = new Set<string>();
-  /** Callers' spans that have counted without their partner. */
+  /** Client spans that were counted without their server span. */
   readonly #countedAlone = new WeakSet<IntakeSpan>();
   readonly #maxEdges: number;
   readonly #maxNodeEdges: number;
@@ -156,7 +159,8 @@ export class ServiceGraphCounter {
     const failed = isError(sent) || (received !== undefined && isError(received));
     const [from, to] = [endOf(sent), called];
     const operation = operationOf(sent) ?? (received && operationOf(received)) ?? "?";
-    // The console's own messages that switch the demo are no traffic of the cluster. Their traces are kept, but they make no edge.
+    // The console's messages that switch the demo are not cluster traffic. Their traces are kept, but they create no
+    // edge.
     if (isDemoSwitch(operation)) return;
     const key = `${from.mesh}.${from.service}>${to.mesh}.${to.service}:${operation}`;
     let edge = this.#edges.get(key);
@@ -193,7 +197,9 @@ export class ServiceGraphCounter {
     setNewest(this.#nodeEdges, key, row, this.#maxNodeEdges);
   }
 
-  /** Rates change as time passes. This makes a new version once per slot until they are 0. */
+  /**
+   * Advances the version once per slot until all rates have fallen to 0, because rates change even without new calls.
+   */
   settle(nowMs: number): void {
     const slot = slotOf(nowMs);
     if (slot === this.#slot) return;
@@ -201,7 +207,10 @@ export class ServiceGraphCounter {
     if (nowMs - this.#lastCallMs < RATE_REACH_MS) this.version = this.#versions.next();
   }
 
-  /** What was called within the last five minutes, by whatever service. Calls that ended before `fromMs` do not count. */
+  /**
+   * Returns the calls of the last five minutes, grouped by called service and operation. Calls that ended before
+   * `fromMs` are left out.
+   */
   recentCalls(nowMs: number, fromMs = Number.NEGATIVE_INFINITY): CallFacts[] {
     const called = new Map<string, EdgeRow[]>();
     for (const edge of this.#edges.values()) {

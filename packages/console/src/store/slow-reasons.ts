@@ -1,6 +1,7 @@
 /**
- * Says why a span took so long: from its children, from what its node noted in it (`mesh.loop.busy_ms`), and from other handlers of the node.
- * If the reason lies in a further span, `next` names it. A reader can follow it to the last reason. Pure.
+ * Pure functions that explain why a span was slow. They use its children, its attribute `mesh.loop.busy_ms`, and the
+ * other handlers of its node. If the cause lies in another span, `next` names that span, so that a reader can follow
+ * the chain to the root cause.
  */
 import type { IntakeSpan } from "@meshwork/telemetry";
 import type { SlowReason } from "../schemas/api-types.js";
@@ -19,10 +20,13 @@ import {
   SPAN_MESSAGE_SENT,
 } from "./vocabulary.js";
 
-/** Nodes note nothing in the spans of shorter calls. */
+/** Spans count as slow from this duration on. Nodes record no timing details for shorter calls. */
 const SLOW_MS = 10;
 
-/** Finds the handler that kept the event loop of `node` busy for most of a time, by the clock of that node. */
+/**
+ * Finds the handler that kept the event loop of `node` busy for most of an interval. The times are by that node's
+ * clock.
+ */
 export type FindBusy = (node: string, fromMs: number, toMs: number) => IntakeSpan | undefined;
 
 /** The reasons by span id. Fast spans have none. */
@@ -39,7 +43,7 @@ export function slowReasons(trace: StoredTrace, findBusy: FindBusy): ReadonlyMap
   return reasons;
 }
 
-/** By the id of their parent, in the order of the spans. */
+/** Groups spans by the id of their parent, and preserves their order. */
 export function childrenOf(spans: Iterable<IntakeSpan>): ReadonlyMap<string, readonly IntakeSpan[]> {
   const children = new Map<string, IntakeSpan[]>();
   for (const span of spans) {
@@ -51,7 +55,9 @@ export function childrenOf(spans: Iterable<IntakeSpan>): ReadonlyMap<string, rea
   return children;
 }
 
-/** The caller's span. Its reason is that of the handler, unless most of the time passed outside. */
+/**
+ * Explains a caller's span. It inherits the handler's reason, unless most of the time was spent outside the handler.
+ */
 function reasonOfCall(
   sent: IntakeSpan,
   below: (span: IntakeSpan) => readonly IntakeSpan[],
@@ -79,7 +85,7 @@ function reasonOfCall(
   return said("event_loop", node, `${operation} had to wait, because ${blocked}`, busy);
 }
 
-/** A handler's span, or one of the user's own program. */
+/** Explains a handler's span, or a span of the user's own program. */
 function reasonOfWork(span: IntakeSpan, below: readonly IntakeSpan[]): SlowReason | undefined {
   const [node, durationMs] = [nodeOf(span) ?? "the node", durationOf(span)];
   const operation = operationOf(span) ?? "the handler";
@@ -110,8 +116,9 @@ function reasonOfWork(span: IntakeSpan, below: readonly IntakeSpan[]): SlowReaso
 }
 
 /**
- * Searches the handlers of all stored traces, up to 20,000 spans. Of those that ran for most of the time, it takes the one that left its node the
- * least rest: the others only waited, too.
+ * Returns a function that searches the handlers of all stored traces, up to 20,000 spans. Among the handlers that ran
+ * for most of the interval, it picks the one during which the event loop was busiest. The other handlers were
+ * presumably waiting too.
  */
 export function busyIn(store: { newestFirst(): readonly StoredTrace[] }): FindBusy {
   return (node, fromMs, toMs) => {

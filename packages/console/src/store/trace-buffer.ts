@@ -7,7 +7,7 @@ import type { TraceSummary } from "../schemas/api-types.js";
 
 export interface StoredTrace {
   readonly traceId: string;
-  /** Made on demand, and discarded when a span is added. */
+  /** The cached summary, which is built on demand and discarded when a span is added. */
   summary?: TraceSummary | undefined;
   readonly spans: Map<string, IntakeSpan>;
   /** The first server span of each message, by the span id of its client span. Made when the first message span arrives. */
@@ -66,14 +66,14 @@ export class TraceBuffer {
     return this.#traces.get(traceId);
   }
 
-  /** Newest first, by first arrival. */
+  /** Returns the traces, newest first by the arrival of their first span. */
   newestFirst(): StoredTrace[] {
     return [...this.#traces.values()].reverse();
   }
 
   /**
-   * `duplicate`: the trace already has the span, because an exporter sent it again. `full`: the trace has reached its limit, or the span alone is too
-   * large.
+   * Returns `duplicate` if an exporter has sent the span before. Returns `full` if the trace has reached its limit, or
+   * the span alone is too large.
    */
   add(span: IntakeSpan, nowMs: number): "added" | "duplicate" | "full" {
     const bytes = spanBytes(span);

@@ -1,6 +1,6 @@
 /**
- * The bounded trace store. Boot traces have a quarter of the bounds for themselves. The page shows the boot of every node, and steady traffic would
- * push these traces out within minutes. The store counts what it drops.
+ * The bounded trace store. A quarter of its capacity is reserved for boot traces, because the page shows the boot of
+ * every node, and steady traffic would evict these traces within minutes. The store counts what it drops.
  *
  * Owner: ConsoleModel. Whole traces are evicted, oldest first. A decoded span takes about 1 kB with its strings.
  */
@@ -19,7 +19,7 @@ import {
 export interface TraceStoreOptions {
   /** Default 20,000. */
   readonly maxSpans?: number;
-  /** Default 16 MiB, by estimate. */
+  /** The limit for the estimated heap size. Default 16 MiB. */
   readonly maxBytes?: number;
   /** Default 2,000. */
   readonly maxSpansPerTrace?: number;
@@ -34,7 +34,7 @@ export interface TraceStoreOptions {
   readonly onPeerState?: (span: IntakeSpan) => void;
 }
 
-/** Enough for half an hour of the demo's traffic (seven spans a second), which is as far as the history reaches. */
+/** The default capacity, which is enough for half an hour of the demo's traffic (seven spans a second). */
 export const MAX_SPANS = 20_000;
 export const MAX_SPAN_BYTES = 16 * 1024 * 1024;
 const BOOT_SHARE = 0.25;
@@ -87,8 +87,8 @@ export class TraceStore {
   }
 
   /**
-   * Returns how many spans were rejected, because their trace has too many. `agoMs`: how long ago the spans arrived, for those that come from the
-   * journal.
+   * Stores spans, and returns how many were rejected because their trace is full. For spans from the journal, `agoMs`
+   * is how long ago they arrived.
    */
   add(spans: readonly IntakeSpan[], agoMs = 0): number {
     const before = this.#rejected;
@@ -114,13 +114,16 @@ export class TraceStore {
     this.#received += 1;
     const trace = buffer.get(span.traceId);
     if (isBoot(span)) this.#indexBoot(span);
-    // What nodes said of each other in the past says nothing about now.
+    // Ignore peer states in spans from the journal, because they are out of date.
     if (agoMs === 0 && STATE_BY_SPAN.has(span.name)) this.#options.onPeerState?.(span);
     if (trace !== undefined && (span.name === SPAN_MESSAGE_SENT || span.name === SPAN_MESSAGE_RECEIVED))
       this.#options.onMessage?.(span, partnerOf(span, trace), agoMs);
   }
 
-  /** Other spans of a boot trace may come from other nodes, because a node contacts its peers while it boots. */
+  /**
+   * Indexes a boot trace by its node's name. Only boot spans identify that node, because the trace can also have spans
+   * of peers that the node contacted.
+   */
   #indexBoot(span: IntakeSpan): void {
     const name = nodeOf(span);
     if (name !== null && this.#boots.get(span.traceId) !== undefined) {
@@ -130,7 +133,10 @@ export class TraceStore {
     this.#options.onBoot?.(span);
   }
 
-  /** If another node's span of a boot trace arrived before the boot itself, both buffers have a part. The boot is the one that counts. */
+  /**
+   * Returns a trace, preferring the buffer of boots. Both buffers hold a part of a boot trace if a peer's span arrived
+   * before the boot spans.
+   */
   get(traceId: string): StoredTrace | undefined {
     return this.#boots.get(traceId) ?? this.#traffic.get(traceId);
   }
@@ -141,7 +147,7 @@ export class TraceStore {
     return traceId === undefined ? undefined : this.#boots.get(traceId);
   }
 
-  /** Newest first. Boots come after traffic that arrived at the same time. */
+  /** Returns all traces, newest first. Boots come after traffic that arrived at the same time. */
   newestFirst(): StoredTrace[] {
     const all = [...this.#traffic.newestFirst(), ...this.#boots.newestFirst()];
     return all.sort((a, b) => b.firstSeenMs - a.firstSeenMs);

@@ -33,7 +33,7 @@ function distinct(spans: readonly IntakeSpan[], pick: (span: IntakeSpan) => stri
   return [...seen];
 }
 
-/** The summary is kept with its trace, because a filtered list goes through the whole store. */
+/** Returns a trace's summary. It is cached in the trace, because filtering a list summarises the whole store. */
 export function summaryOf(trace: StoredTrace, nowMs: number): TraceSummary {
   trace.summary ??= summaryOfSorted(byStart(trace), trace, nowMs);
   return { ...trace.summary, ageMs: Math.max(0, nowMs - trace.lastSeenMs) };

@@ -1,8 +1,9 @@
 /**
- * Names of the spans and attributes that the console reads. They are defined here because the console also reads spans of other versions. An unknown
- * or missing attribute gives null, never an error.
+ * Names of the spans and attributes that the console reads. They are defined here because the console also reads spans
+ * of other versions. An unknown or missing attribute yields null, never an error.
  *
- * Members choose what they send, and alerts carry it into chats. Names that a mesh would not accept therefore count as missing.
+ * Members control the names in their spans, and alerts forward these names to chat channels. Names that are not valid
+ * in a mesh are therefore treated as missing.
  */
 import { isMeshName, isOperationName, parseName } from "@meshwork/protocol";
 import type { AttributeValue, IntakeSpan } from "@meshwork/telemetry";
@@ -13,8 +14,8 @@ export const SPAN_MESSAGE_SENT = "mesh.message.sent";
 export const SPAN_MESSAGE_RECEIVED = "mesh.message.received";
 export const SPAN_CONSOLE_REQUEST = "mesh.console.request";
 /**
- * How the span's node sees its peer from this span on. `mesh.peer.refuted` means that the node withdrew a suspicion or a death. It does not prove
- * that the node has heard from the peer.
+ * Maps a span's name to the state in which the span's node now sees its peer. `mesh.peer.refuted` means that the node
+ * withdrew a suspicion or a death. It does not prove that the node has heard from the peer.
  */
 export const STATE_BY_SPAN: ReadonlyMap<string, "suspected" | "alive" | "dead"> = new Map([
   ["mesh.peer.suspected", "suspected"],
@@ -32,35 +33,46 @@ function valid(value: AttributeValue | undefined, isValid: (text: string) => boo
 
 const isName = (name: string) => parseName(name) !== undefined;
 const isId = (id: string) => /^[0-9a-f]{64}$/.test(id);
-/** Also that of a service outside of the mesh, such as `Checkout (EU)`. It cannot contain a link or a mention. */
+/**
+ * Accepts service names, including those of services outside the mesh, such as `Checkout (EU)`. A name cannot contain a
+ * link or a mention.
+ */
 const isService = (name: string) => /^[\p{L}\p{N}](?:[\p{L}\p{N} ._()+-]|[/:](?!\/)){0,62}$/u.test(name);
 
 function number(value: AttributeValue | undefined): number | null {
   return typeof value === "number" && Number.isFinite(value) && value >= 0 ? value : null;
 }
 
-/** The node that made the span. A span made before the node loaded its identity may carry the name itself, not in its resource. */
+/**
+ * Returns the name of the node that made the span. Before the node has loaded its identity, the name may be in the
+ * span's attributes instead of its resource.
+ */
 export const nodeOf = (span: IntakeSpan) =>
   valid(span.resource["mesh.node.name"], isName) ?? valid(span.attributes["mesh.node.name"], isName);
 export const nodeIdOf = (span: IntakeSpan) => valid(span.resource["mesh.node.id"], isId);
 export const meshOf = (span: IntakeSpan) =>
   valid(span.resource["mesh.id"], isMeshName) ?? valid(span.attributes["mesh.id"], isMeshName);
-/** The node's type, or the name of a service that is no node. `OTEL_SERVICE_NAME` can give several types one name. */
+/**
+ * Returns the node's type, or the service name if the sender is not a node. The type comes first because
+ * `OTEL_SERVICE_NAME` can be the same for several types.
+ */
 export const serviceOf = (span: IntakeSpan) =>
   valid(span.resource["mesh.node.type"], isMeshName) ?? valid(span.resource["service.name"], isService);
 export const pidOf = (span: IntakeSpan) => number(span.resource["process.pid"]);
 export const operationOf = (span: IntakeSpan) => valid(span.attributes["mesh.operation"], isOperationName);
 export const bytesOf = (span: IntakeSpan) => number(span.attributes["mesh.bytes"]);
-/** The span lasts as long as a byte stream was open, so its duration says nothing about speed. */
+/**
+ * Whether the span covers a byte stream. It then lasts as long as the stream was open, which says nothing about speed.
+ */
 export const isStream = (span: IntakeSpan) => span.attributes["mesh.stream"] === true;
-/** Null if the call was short, or its node of an older version. */
+/** Returns how long the event loop was busy during the span, or null for short calls and nodes of older versions. */
 export const loopBusyMsOf = (span: IntakeSpan) => number(span.attributes["mesh.loop.busy_ms"]);
-/** How long a one-way message waited for a place among the handlers. */
+/** How long a one-way message waited for a free handler slot. */
 export const queuedMsOf = (span: IntakeSpan) => number(span.attributes["mesh.queued_ms"]);
 /** Name of the other end, as the span's node knew it. */
 export const peerNameOf = (span: IntakeSpan) => valid(span.attributes["mesh.peer.name"], isName);
 
-/** `<mesh>.<type>`, if the caller let the node choose. */
+/** Returns `<mesh>.<type>` if the caller used a selector instead of naming a node. */
 export const selectorOf = (span: IntakeSpan) =>
   valid(span.attributes["mesh.selector"], (selector) => /^[a-z0-9-]+\.([a-z0-9-]+|\*)$/.test(selector));
 export const peerIdOf = (span: IntakeSpan) => valid(span.attributes["mesh.peer.id"], isId);

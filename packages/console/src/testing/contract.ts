@@ -7,7 +7,7 @@ interface Media {
 
 export interface Operation {
   readonly method: string;
-  /** e.g. `/api/nodes/{name}` */
+  /** The path template, e.g. `/api/nodes/{name}`. */
   readonly path: string;
   readonly parameters: readonly {
     readonly name: string;

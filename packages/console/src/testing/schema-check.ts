@@ -43,7 +43,7 @@ export class SchemaCheck {
     }
   }
 
-  /** For KEYWORDS: checks a part of the value under its own path. */
+  /** Checks a part of the value under its own path. The functions in `KEYWORDS` call this. */
   checkPart(schema: Schema, value: unknown, path: string, found: string[]): void {
     this.#check(schema, value, path, found);
   }
@@ -163,7 +163,7 @@ function isObject(value: unknown): value is Record<string, unknown> {
   return typeof value === "object" && value !== null && !Array.isArray(value);
 }
 
-/** The most specific name first. */
+/** Returns the JSON Schema types that the value has, with the most specific type first. */
 function typeNamesOf(value: unknown): string[] {
   if (value === null) return ["null"];
   if (Array.isArray(value)) return ["array"];

@@ -1,7 +1,7 @@
 /**
- * Makes one page of the failed events of a group, and counts their errors.
+ * Builds one page of the failed events of a group, and counts their errors.
  *
- * Owner: one request. Bounds: `MAX_ERRORS` errors, and twice the events up to the end of the page.
+ * Owner: one request. Bounds: `MAX_ERRORS` distinct errors, and 2 × (offset + `PAGE`) events.
  */
 import type { TopicEvent } from "@meshwork/node";
 import { FAILED_HEADER } from "@meshwork/protocol";
@@ -10,7 +10,7 @@ import { matcherOf, type PageQuery } from "./pages.js";
 
 const PAGE = 50;
 const MAX_TEXT = 500;
-/** Errors that contain an id are all different. Further ones are not counted. */
+/** The most distinct error messages that are counted. Messages that contain an id can all be different. */
 const MAX_ERRORS = 1_000;
 const SHOWN_ERRORS = 5;
 
@@ -27,7 +27,7 @@ export class FailedJobsPage {
     this.#offset = offset;
   }
 
-  /** Takes the events in the order in which they have failed. */
+  /** Adds a failed event. Events must be added in the order in which they failed. */
   add({ headers, key, time, body }: Pick<TopicEvent, "headers" | "key" | "time" | "body">): void {
     const error = (headers[FAILED_HEADER.error] ?? "").slice(0, MAX_TEXT);
     const text = Buffer.from(body.subarray(0, 4 * MAX_TEXT))

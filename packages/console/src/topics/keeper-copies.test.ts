@@ -1,4 +1,7 @@
-/** Who else has the events of a node that somebody wants to delete. The keepers answer from real logs. */
+/**
+ * Tests the search for keepers that have all events of a node that is about to be deleted. The keepers answer from real
+ * logs.
+ */
 import { Duplex } from "node:stream";
 import { decodePosition, encodePosition, joined, type Log, Position } from "@meshwork/log";
 import { copyLog, openLog, SimulatedDisk, testId } from "@meshwork/log/testing";

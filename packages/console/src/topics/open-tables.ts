@@ -9,7 +9,7 @@ import { keepersOf } from "./topic-questions.js";
 
 const MAX_TABLES = 2;
 const IDLE_MS = 30_000;
-/** A client waits longer than this. */
+/** The timeout for opening a table. It is shorter than the API client's timeout. */
 const OPEN_MS = 5_000;
 
 export class OpenTables {
@@ -46,7 +46,7 @@ export class OpenTables {
     if (kept === undefined) return;
     this.#kept.delete(key);
     clearTimeout(kept.timer);
-    // A table that cannot write its file loads its keys from a keeper the next time.
+    // Ignore errors. A table that cannot write its file loads its keys from a keeper the next time.
     kept.table.close().catch(() => {});
   }
 

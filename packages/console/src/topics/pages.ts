@@ -1,11 +1,11 @@
-/** Chooses one page of a long list. Pure. */
+/** Pure functions that select one page of a long list. */
 
 export interface PageQuery {
   readonly contains?: string | undefined;
   readonly offset?: number | undefined;
 }
 
-/** Returns a test for whether one of some texts contains the wanted one, in upper or lower case. */
+/** Returns a function that tests whether its arguments contain the string `contains`, ignoring case. */
 export function matcherOf(contains = ""): (...texts: string[]) => boolean {
   const wanted = contains.toLowerCase();
   return (...texts) => wanted === "" || texts.join(" ").toLowerCase().includes(wanted);

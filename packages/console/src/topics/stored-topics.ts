@@ -36,7 +36,7 @@ async function eventsIn(directory: string): Promise<Position> {
   const log = await Log.open({ disk: readOnly(new NodeDisk(directory)), topic: "", id: "", sign: unable });
   try {
     const events = new Position();
-    // It adds what it reads to the position.
+    // `log.read` adds each event that it reads to the position `events`.
     for await (const _ of log.read(events));
     return events;
   } finally {
@@ -44,7 +44,7 @@ async function eventsIn(directory: string): Promise<Position> {
   }
 }
 
-/** A log repairs its files when it opens them. */
+/** Wraps a disk so that nothing is written to it. A log would otherwise repair its files when it opens them. */
 function readOnly(disk: Disk): Disk {
   return {
     list: () => disk.list(),

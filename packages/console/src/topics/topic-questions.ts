@@ -1,7 +1,8 @@
 /**
- * Asks the live nodes what they store of kept topics, as long as somebody looks. All clients share an answer for two seconds.
+ * Queries the live nodes for the figures of their kept topics when a client requests them. All clients share an answer
+ * for two seconds.
  *
- * Owner: ConsoleModel. Bounds: one round of questions at a time, to at most `MAX_ASKED` nodes.
+ * Owner: ConsoleModel. Bounds: one round of queries at a time, to at most `MAX_ASKED` nodes.
  */
 import type { MeshNode } from "@meshwork/node";
 import {
@@ -26,7 +27,7 @@ import { topicTotals } from "./topic-totals.js";
 import type { TopicsOfNode } from "./topic-views.js";
 
 const SHARED_MS = 2_000;
-/** Keepers come first. */
+/** The most nodes that are queried in one round. Keepers are queried first. */
 const MAX_ASKED = 200;
 const CONCURRENCY = 16;
 const TIMEOUT_MS = 1_500;
@@ -62,12 +63,15 @@ export class TopicQuestions {
     return this.#round.answers;
   }
 
-  /** Call this after a repair, so that the next answer shows it. */
+  /** Drops the cached answers. Call this after a repair, so that the next request shows the repair. */
   forget(): void {
     this.#round = undefined;
   }
 
-  /** Asks nobody. Each live node counts with its newest answer, to these questions or to the checks of the alerts. */
+  /**
+   * Sums up the newest answer of each live node, without sending a query. The answers come from earlier rounds or from
+   * the alert checks.
+   */
   totals(): api.ClusterSummary["topics"] {
     const { clock, live, topicChecks } = this.#model;
     const nowMs = clock.nowMs();
@@ -115,7 +119,10 @@ export function keepersOf({ directory }: MeshNode, mesh: string, topic: string):
   throw new MeshError("MESH_E_NO_CANDIDATE", `no live node of ${mesh} keeps the topic ${topic}`);
 }
 
-/** Asks the keepers of a topic what happened with it. Each knows it since it began to watch, so the one that knows most answers for all. */
+/**
+ * Queries the keepers of a topic for its activity. Keepers began to record at different times, so the event counts come
+ * from the keeper with the longest record.
+ */
 export async function activityOf(
   { node, live, rosters }: ModelParts,
   mesh: string,
@@ -133,7 +140,7 @@ export async function activityOf(
     throw new MeshError("MESH_E_NO_CANDIDATE", `no keeper of ${topic} in ${mesh} says what happened`);
   const beganAtMs = ({ events }: TopicActivity) => events[0]?.[0] ?? Number.POSITIVE_INFINITY;
   const { events, readers } = known.reduce((best, each) => (beganAtMs(each) < beganAtMs(best) ? each : best));
-  // A reader can use one keeper after the other. The one that heard of it last knows how far it is.
+  // A reader can switch keepers, so take its progress from the keeper that saw it last.
   const allReaders = latestOf([readers, ...known.map((answer) => answer.readers)].flat(), ({ taken }) => {
     return taken.at(-1)?.[0] ?? 0;
   });
@@ -153,7 +160,7 @@ export async function activityOf(
 
 const countAt = ([atMs, events]: CountAt) => ({ atMs, events });
 
-/** Of the entries with one id, the first one with the highest figure. */
+/** Returns the entry with the highest figure for each id. In a tie, the first entry wins. */
 function latestOf<T extends { readonly id: string }>(entries: readonly T[], figureOf: (entry: T) => number): T[] {
   const latest = new Map<string, T>();
   for (const entry of entries) {

@@ -9,7 +9,7 @@ import { TopicSearches } from "./topic-search.js";
 const TOPIC = "mesh=mesh1&topic=sales";
 
 let harness: Harness;
-/** With which options the console has read. */
+/** The options of each `read` call of the console. */
 let readings: NonNullable<Parameters<MeshNode["read"]>[1]>[] = [];
 beforeEach(async () => {
   harness = await startHarness();
@@ -21,7 +21,7 @@ beforeEach(async () => {
   );
   readings = [];
   const all = harness.node.read.bind(harness.node);
-  // Like a real node, but without its network.
+  // This fake applies the read options as a real node does.
   harness.node.read = async function* (topic: string, options: (typeof readings)[number] = {}) {
     readings.push(options);
     const events: TopicEvent[] = [];

@@ -1,8 +1,9 @@
 /**
- * Finds the events of a topic that contain a text. A search through a whole topic goes on between the requests that ask about it, and ends if nobody has
- * asked for a while.
+ * Finds the events of a topic that contain a string. A search continues in the background while clients poll it, and
+ * ends if no client has polled for a while.
  *
- * It first looks at the newest events, and then at all others from the beginning, because keepers give events in the order of their arrival.
+ * Keepers send events only in order of arrival. To find recent matches quickly, a search reads the newest events first,
+ * and then the whole topic from the beginning.
  *
  * Owner: the routes. Bound: `MAX_SEARCHES`, each with `MAX_EVENTS`.
  */
@@ -11,10 +12,13 @@ import type { MeshNode, ReadTopicOptions, TopicEvent } from "@meshwork/node";
 import { MeshError } from "@meshwork/protocol";
 
 export const MAX_EVENTS = 100;
-/** These take a fraction of a second, and mostly contain what is sought. */
+/**
+ * How many of the newest events are searched first. Reading them takes a fraction of a second, and they usually contain
+ * the match.
+ */
 export const NEWEST = 10_000;
 const MAX_SEARCHES = 4;
-/** Other work of the console waits no longer than this. */
+/** A search yields to the event loop after this time, so that the console stays responsive. */
 const TURN_MS = 10;
 
 /** What has been found so far. */
@@ -24,7 +28,10 @@ export class FoundEvents {
   looked = 0;
   last: TopicEvent | undefined;
 
-  /** Looks for a text until the events end, or until `isEnough`. In between it lets the console do other work. */
+  /**
+   * Collects events that match `contains` until the events end or `isEnough` returns true. Yields to the event loop
+   * regularly.
+   */
   async collect(topic: AsyncIterable<TopicEvent>, contains: string, isEnough: () => boolean): Promise<void> {
     const sought = contains.toLowerCase();
     let turnAtMs = performance.now();
@@ -48,7 +55,7 @@ interface TopicQuestion {
   readonly mesh: string;
   readonly topic: string;
   readonly contains: string;
-  /** Only events since this time. */
+  /** Limits the search to events since this time. */
   readonly since?: number | undefined;
 }
 
@@ -63,9 +70,9 @@ interface Search {
 export class TopicSearches {
   readonly #node: MeshNode;
   readonly #times: {
-    /** A request is answered after this time, if the search still goes on. */
+    /** A request gets the partial result after this time if the search is still running. */
     readonly answerMs: number;
-    /** A search ends if nobody has asked about it for so long. */
+    /** A search ends if no client has polled it for this long. */
     readonly forgottenMs: number;
   };
   readonly #searches = new Map<string, Search>();
@@ -75,12 +82,12 @@ export class TopicSearches {
     this.#times = times;
   }
 
-  /** Begins a search, or asks about one that runs. Throws what went wrong with it. */
+  /** Starts a search, or returns the progress of a running search. Throws if the search has failed. */
   async ask(question: TopicQuestion) {
     const key = JSON.stringify(question);
     for (const [each, search] of this.#searches) if (this.#isForgotten(search)) this.#searches.delete(each);
     const search = this.#searches.get(key) ?? this.#begin(key, question);
-    // Not forgotten as long as somebody waits for the answer.
+    // Keep the search from expiring while this request waits for it.
     search.askedAtMs = Number.POSITIVE_INFINITY;
     try {
       await Promise.race([search.ended, pause(this.#times.answerMs, undefined, { ref: false })]);
@@ -90,7 +97,7 @@ export class TopicSearches {
       if (search.isDone && this.#searches.get(key) === search) this.#searches.delete(key);
     }
     const { newest, others, isDone } = search;
-    // The newest ones are found twice.
+    // Remove duplicates, because both passes read the newest events.
     const found = new Map([...others.events, ...newest.events].map((event) => [event.id, event]));
     return {
       events: [...found.values()].slice(-MAX_EVENTS),

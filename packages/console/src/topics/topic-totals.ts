@@ -1,10 +1,13 @@
-/** Sums up what the nodes say about their topics, for the header of the page. Pure. */
+/** A pure function that sums up the nodes' topic figures for the header of the page. */
 import type { ClusterSummary } from "../schemas/api-types.js";
 import { type TopicsOfNode, topicViews } from "./topic-views.js";
 
-/** Every event waits for a moment on its way to a keeper. Such events are not worth a warning. */
+/** An event counts as lacking a copy only after this time, because every event needs a moment to reach a keeper. */
 const ON_THE_WAY_MS = 5_000;
-/** The mesh writes these topics itself, mostly about events that are counted already. */
+/**
+ * Matches the topics that the mesh writes itself. They do not count towards the rate, because they mostly refer to
+ * events that are counted already.
+ */
 const OF_MESH = /^mesh\.|\.(failed|retained|sessions)$/;
 
 export function topicTotals(answers: readonly TopicsOfNode[]): ClusterSummary["topics"] {

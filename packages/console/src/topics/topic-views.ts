@@ -1,4 +1,4 @@
-/** Makes one view of each kept topic from what the nodes say that store some of it. */
+/** Builds one view of each kept topic from the answers of all nodes that store events of it. */
 import {
   type ArchiveFigures,
   failedTopicOf,
@@ -10,7 +10,9 @@ import {
 } from "@meshwork/protocol";
 import type { TopicView } from "../schemas/api-types.js";
 
-/** Share of the newest events, which are on their way to a healthy keeper. */
+/**
+ * The share of events that a keeper may lack and still count as caught up, because the newest events are in transit.
+ */
 const MAY_LACK = 0.01;
 
 export interface TopicsOfNode {
@@ -25,7 +27,7 @@ interface Said {
   readonly said: TopicFigures;
 }
 
-/** `nameOf` finds the node of an id, or of the start of one. */
+/** `nameOf` returns the name of the node with the given id or id prefix. */
 export function topicViews(
   answers: readonly TopicsOfNode[],
   nameOf: (id: string) => string | undefined,
@@ -86,7 +88,10 @@ function archiveOf({
   return { url, objects, bytes, waiting, damagedObjects, error: error ?? null };
 }
 
-/** A reader can use one keeper after the other. The one to which it is connected knows it best, and then the one that it left last. */
+/**
+ * Merges the readers of all keepers. A reader can switch keepers, so its figures come from its current keeper, or else
+ * from the keeper that it left last.
+ */
 function readersOf(keepers: readonly Said[], named: (id: string) => string): TopicView["readers"] {
   const readers = new Map<string, TopicView["readers"][number]>();
   for (const { node, said } of keepers)
@@ -148,7 +153,10 @@ function mqttOf(all: readonly Said[]): TopicView["mqtt"] {
   };
 }
 
-/** A keeper that still fetches events counts old ones as new. */
+/**
+ * Returns the topic's rate according to the keepers that have caught up. A keeper that is still catching up counts old
+ * events as new.
+ */
 function rateOf(keepers: readonly Said[], events: number): number | null {
   const complete = keepers.filter(({ said }) => said.events >= (1 - MAY_LACK) * events);
   const rates = complete.flatMap(({ said: { eventsPerMinute } }) => eventsPerMinute ?? []);

@@ -11,12 +11,12 @@ import { ChatLimit, chatMessage, isChat } from "./chat-messages.js";
 
 const MAX_WAITING = 256;
 const TIMEOUT_MS = 10_000;
-/** Most chat servers limit a client to about one message a second, and restart within a minute. */
+/** The pauses before each retry. Most chat servers allow about one message a second, and restart within a minute. */
 const PAUSES_MS = [1_000, 5_000, 20_000, 60_000];
 
 export interface AlertWebhookOptions {
   readonly url: string;
-  /** Tests wait less. */
+  /** Replaces `PAUSES_MS`, so that tests can use shorter pauses. */
   readonly pausesMs?: readonly number[];
 }
 
@@ -24,10 +24,10 @@ export class AlertWebhook {
   readonly counts = { delivered: 0, lost: 0 };
   readonly #url: string;
   readonly #pausesMs: readonly number[];
-  /** Programs get every alert. */
+  /** The rate limit for chat services. Other webhooks have no limit and receive every alert. */
   readonly #limit: ChatLimit | undefined;
   readonly #closing = new AbortController();
-  /** Oldest first. The first message is the one being sent. */
+  /** The queued messages, oldest first. The first message is the one being sent. */
   #waiting: string[] = [];
   #isSending = false;
   #failure: string | undefined;
@@ -56,7 +56,7 @@ export class AlertWebhook {
     const shown = this.#limit === undefined ? text : this.#limit.pass(text, performance.now());
     if (shown === undefined) return;
     this.#waiting.push(JSON.stringify(chatMessage(this.#url, shown, alert)));
-    // The first one may be on its way.
+    // Drop the second oldest message, because the oldest may be in flight.
     if (this.#waiting.length > MAX_WAITING) this.#lose(1);
     if (!this.#isSending) void this.#run();
   }
@@ -93,14 +93,14 @@ export class AlertWebhook {
     return false;
   }
 
-  /** `isFinal`: the server would refuse the same message again. */
+  /** Posts one message. In the result, `isFinal` means that the server would also refuse a retry. */
   async #post(body: string): Promise<{ readonly failure?: string; readonly isFinal?: boolean }> {
     try {
       const response = await fetch(this.#url, {
         method: "POST",
         body,
         headers: { "content-type": "application/json" },
-        // A redirection would turn the message into a GET without a body.
+        // Do not follow redirects, which would turn the POST into a GET without a body.
         redirect: "manual",
         signal: AbortSignal.any([this.#closing.signal, AbortSignal.timeout(TIMEOUT_MS)]),
       });
@@ -116,14 +116,14 @@ export class AlertWebhook {
     }
   }
 
-  /** Drops what waits. Nothing is sent afterwards. */
+  /** Drops the queued messages. Nothing is sent afterwards. */
   close(): void {
     this.#closing.abort();
     this.#waiting = [];
   }
 }
 
-/** Without the error's message, which may contain the address. */
+/** Describes a failure without quoting the error's message, which may contain the secret URL. */
 function reasonOf(error: unknown): string {
   const { name, cause } = error as { name?: string; cause?: { code?: unknown } };
   if (name === "TimeoutError") return `it did not answer within ${TIMEOUT_MS / 1_000} s`;

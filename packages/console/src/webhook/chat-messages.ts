@@ -1,6 +1,7 @@
 /**
- * Writes an alert as each chat documents it. Members choose some of the names in an alert, so no text may mention people, format itself or become a
- * link. Chats on their own hosts (Mattermost, Rocket.Chat) and programs get the same message as always.
+ * Formats an alert for each known chat service. Members choose some of the names in an alert, so the text must not be
+ * able to produce mentions, formatting or links. Self-hosted chats (Mattermost, Rocket.Chat) and other programs get a
+ * generic JSON message.
  */
 import type { AlertView } from "../schemas/api-types.js";
 
@@ -10,11 +11,11 @@ interface Chat {
   readonly message: (text: string) => object;
 }
 
-/** Discord's limit. Others take more. */
+/** The maximum length of a message. This is Discord's limit, and the other services allow more. */
 const MAX_TEXT_CHARS = 2_000;
-/** Invisible. It separates characters that would mean something together. */
+/** A zero-width space, which is inserted to break up mentions and links. */
 const GAP = "\u200b";
-/** Discord: no previews of links. */
+/** Discord's flag that turns off link previews. */
 const SUPPRESS_EMBEDS = 4;
 
 const CHATS: readonly Chat[] = [
@@ -37,12 +38,14 @@ const CHATS: readonly Chat[] = [
     }),
   },
   {
-    // https://developers.google.com/workspace/chat/create-messages: refuses unknown fields. Mentions and links begin with `<`.
+    // Google Chat (https://developers.google.com/workspace/chat/create-messages) refuses unknown fields. Its mentions
+    // and links begin with `<`.
     hosts: /^chat\.googleapis\.com$/,
     message: (text) => ({ text: unlinked(text) }),
   },
   {
-    // https://learn.microsoft.com/microsoftteams/platform/webhooks-and-connectors: shows only cards. A RichTextBlock has no Markdown.
+    // Teams (https://learn.microsoft.com/microsoftteams/platform/webhooks-and-connectors) shows only cards. A
+    // RichTextBlock does not interpret Markdown.
     hosts: /\.(logic\.azure\.com|api\.powerplatform\.com|webhook\.office\.com)$/,
     message: (text) => ({
       type: "message",
@@ -67,18 +70,21 @@ function chatAt(url: string): Chat | undefined {
   return CHATS.find(({ hosts, path }) => hosts.test(hostname) && (path === undefined || path.test(pathname)));
 }
 
-/** People read there, and no programs. */
+/** Whether the URL belongs to a known chat service. */
 export const isChat = (url: string): boolean => chatAt(url) !== undefined;
 
 const WINDOW_MS = 600_000;
 const MESSAGES = 20;
 
-/** A broken or hostile member can raise alerts all the time. Of ten minutes, a chat gets the first twenty, and the last one says where the others are. */
+/**
+ * Limits a chat to twenty messages in ten minutes, because a broken or hostile member can raise alerts all the time.
+ * The twentieth message says that further alerts are on the console's page.
+ */
 export class ChatLimit {
   #sinceMs = Number.NEGATIVE_INFINITY;
   #count = 0;
 
-  /** The text to send, or undefined. */
+  /** Returns the text to send, or undefined if the limit is exceeded. */
   pass(text: string, nowMs: number): string | undefined {
     if (nowMs - this.#sinceMs >= WINDOW_MS) [this.#sinceMs, this.#count] = [nowMs, 0];
     this.#count += 1;
@@ -89,7 +95,7 @@ export class ChatLimit {
   }
 }
 
-/** `url`: where the message goes. */
+/** Builds the message in the format that the service at `url` expects. */
 export function chatMessage(url: string, fullText: string, alert: AlertView): object {
   const text = fullText.slice(0, MAX_TEXT_CHARS);
   const chat = chatAt(url);

@@ -37,7 +37,8 @@ export function advertisedAddresses(
 }
 
 function addressesOf(interfaces: readonly InterfaceAddress[], family: "IPv4" | "IPv6"): string[] {
-  // A link-local address means another machine on each network. For IPv6 it also needs a zone id, for which the wire format has no field.
+  // Skip link-local addresses, which refer to a different machine on each network. In IPv6 they also need a zone id,
+  // for which the wire format has no field.
   const usable = interfaces.filter(
     (entry) => entry.family === family && !entry.internal && !/^(?:fe80:|169\.254\.)/.test(entry.address),
   );

@@ -10,7 +10,7 @@ export function reachableAt({ addresses, relayUrl }: Reachable): readonly string
   return relayUrl === undefined ? addresses : [...addresses, relayUrl];
 }
 
-/** If there is no connection yet, the transport needs the addresses of the record to dial. */
+/** Tells the transport a member's addresses so that it can dial, unless a connection exists already. */
 export function introduce<Entry extends { readonly id: string; readonly record: Reachable }>(
   transport: Transport,
   entry: Entry,

@@ -13,7 +13,7 @@ export interface AdmissionParts {
   readonly name: string;
   readonly options: ResolvedOptions;
   readonly identity: Identity;
-  /** Own mesh first. */
+  /** The meshes that this node takes part in, starting with its own mesh. */
   readonly topics: readonly Swarm[];
   readonly followed: ReadonlyMap<string, StoredMesh>;
   readonly admissions: MeshAdmissions;
@@ -26,6 +26,8 @@ export interface AdmissionParts {
   readonly broadcast: (mesh: Swarm, document: Uint8Array) => void;
   /** Tells the roster that this issuer has admitted a member to its own mesh. */
   readonly onAdmitted: (site: { id: string; type: string; label: string | undefined }) => void;
-  /** Tells the membership that members may have to go. */
+  /**
+   * Tells the membership protocol that the charter has changed, so that it removes members that are no longer admitted.
+   */
   readonly onCharter: (mesh: Swarm) => void;
 }

@@ -1,4 +1,4 @@
-/** Several copies of an authority's file, as after a backup or on a second gateway. */
+/** Tests an authority whose file exists in several copies, e.g. after a restore or on a second gateway. */
 import { cpSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, test } from "vitest";

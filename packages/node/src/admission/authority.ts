@@ -32,7 +32,7 @@ import { RevocationsFile } from "./revocations-file.js";
 export class Authority {
   readonly path: string;
   readonly mesh: string;
-  /** The public key, which nodes follow. */
+  /** The authority's public key, which the mesh's nodes trust. */
   readonly root: string;
   readonly #secretKey: Uint8Array;
   #charter: SignedCharter;
@@ -46,7 +46,10 @@ export class Authority {
     this.#charter = charter;
   }
 
-  /** Never replaces a file, because the key in it cannot be restored. Throws MESH_E_AUTHORITY. */
+  /**
+   * Creates a new authority. Throws MESH_E_AUTHORITY if the file exists, because an overwritten key could not be
+   * restored.
+   */
   static create(path: string, mesh: string, admission: Charter["admission"]): Authority {
     if (!isMeshName(mesh)) throw new MeshError("MESH_E_BAD_MESH", JSON.stringify(mesh));
     if (existsSync(path)) throw new MeshError("MESH_E_AUTHORITY", `${path} exists, and an authority is never replaced`);
@@ -85,7 +88,7 @@ export class Authority {
     return this.#issue({ mesh: this.mesh, id }, role, types);
   }
 
-  /** Signs a pass for another mesh. This mesh is then a backbone, which vouches for the other one's key and name. */
+  /** Signs a pass for another mesh. This mesh is then a backbone, which vouches for the other mesh's key and name. */
   vouchFor(mesh: string, root: string): Uint8Array {
     return this.#issue({ mesh: this.mesh, id: root, isMesh: true }, "member", [mesh]);
   }
@@ -100,7 +103,7 @@ export class Authority {
     return signerOf(this.#secretKey)(message);
   }
 
-  /** Takes over what others have written to the file since it was opened. */
+  /** Loads the changes that other processes have written to the file since it was opened. */
   refresh(): void {
     this.#revocations?.refresh();
     this.adopt(Authority.open(this.path).charter.bytes);
@@ -136,7 +139,10 @@ export class Authority {
     return this.revocations.size + this.#charter.revoked.filter((id) => !this.revocations.has(id)).length;
   }
 
-  /** Revokes a node and returns the charter. Once the charter is full, the mesh needs all that `removalOf` returns. */
+  /**
+   * Revokes a node and returns the charter. A full charter has no room for the revocation, so callers must publish all
+   * documents from `removalOf`.
+   */
   revoke(id: string): SignedCharter {
     const { issuers, revoked } = this.#charter;
     const others = issuers.filter((issuer) => issuer.id !== id);
@@ -151,7 +157,8 @@ export class Authority {
       if (this.#fits(change)) return this.change(change);
       this.revocations.add([id]);
     }
-    // Earlier versions know only the charter. They, too, must refuse the passes that a removed issuer has signed.
+    // Also remove a revoked issuer from the charter, so that earlier versions, which know only the charter, refuse its
+    // passes.
     return others.length < issuers.length ? this.change({ issuers: others }) : this.#charter;
   }
 
@@ -171,11 +178,11 @@ export class Authority {
     }
   }
 
-  /** Unites two charters. The revocations for which the charter has no room go into the list. */
+  /** Merges two charters. Revocations that do not fit into the charter go into the revocations file. */
   #united(one: Charter, other: Charter): Partial<Charter> {
     const union = unionOf(one, other);
     const issuers = union.issuers.filter(({ id }) => !this.revocations.has(id));
-    // Earlier versions know only the charter, so the removals that they already have stay in it.
+    // Prefer to keep the revocations that both charters have, because earlier versions read only the charter.
     const isInBoth = (id: string) => one.revoked.includes(id) && other.revoked.includes(id);
     const ids = [...union.revoked].sort((a, b) => Number(isInBoth(b)) - Number(isInBoth(a)));
     let count = Math.min(ids.length, MAX_REVOKED);
@@ -184,14 +191,17 @@ export class Authority {
     return { issuers, revoked: ids.slice(0, count).sort() };
   }
 
-  /** Takes over a newer charter, which another copy of this file signed. If both have signed one with the same serial, signs one with all changes. */
+  /**
+   * Adopts a newer charter that another copy of this file signed. If the two copies have signed different charters with
+   * the same serial, signs a merged charter.
+   */
   adopt(content: Uint8Array): void {
     const charter = decodeCharter(content);
     const own = this.#charter;
     if (charter.root !== this.root || charter.serial < own.serial) return;
     if (Buffer.from(own.bytes).equals(charter.bytes) || !verifyCharter(charter, new Verifier().verify)) return;
     this.#charter = charter;
-    // A removal is for good, so a newer charter without it must not undo it.
+    // A revocation is permanent, so a newer charter that lacks it must not undo it.
     const keepsRemovals = own.revoked.every((id) => charter.revoked.includes(id) || this.revocations.has(id));
     if (charter.serial === own.serial)
       this.change({ admission: stricterOf(charter, own), ...this.#united(charter, own) });
@@ -225,11 +235,14 @@ function stricterOf(one: Charter, other: Charter): Charter["admission"] {
   return (["closed", "ask"] as const).find((mode) => modes.includes(mode)) ?? "open";
 }
 
-/** In order, so that two issuers that unite the same charters sign the same bytes. */
+/**
+ * Merges the revocations and issuers of two charters. The result is sorted, so that two issuers that merge the same
+ * charters sign the same bytes.
+ */
 function unionOf(one: Charter, other: Charter) {
   const revoked = [...new Set([...one.revoked, ...other.revoked])].sort();
   const issuers = [...new Map([...one.issuers, ...other.issuers].map((issuer) => [issuer.id, issuer])).values()];
-  // Those of both charters first: their passes are in use.
+  // Prefer the issuers that are in both charters, because their passes are in use.
   const isInBoth = (id: string) => [one, other].every((charter) => charter.issuers.some((issuer) => issuer.id === id));
   issuers.sort((a, b) => Number(isInBoth(b.id)) - Number(isInBoth(a.id)) || (a.id < b.id ? -1 : 1));
   return { revoked, issuers: issuers.filter(({ id }) => !isRevokedBy({ revoked }, id)).slice(0, MAX_ISSUERS) };

@@ -1,8 +1,9 @@
 /**
- * Applies charters and links to a running node. When another one applies, the keeper saves it, removes members that may no longer take part,
- * closes the connections of these and of guests, and passes the document on.
+ * Applies charters and links to a running node. When a new document takes effect, this class saves it, removes members
+ * that are no longer admitted, disconnects members and guests that have lost access, and forwards the document.
  *
- * Owner: the node. Ends with `stop`. Bounds: one timer, and one `CharterRepeats` for each mesh, and those of `DocumentExchange`.
+ * Owner: the node. Ends with `stop`. Bounds: one timer, one `CharterRepeats` per mesh, and the bounds of
+ * `DocumentExchange`.
  */
 
 import { textOf } from "@meshwork/events/values";
@@ -26,7 +27,7 @@ import type { AdmissionParts } from "./admission-parts.js";
 import { DocumentExchange } from "./document-exchange.js";
 import { RulesKeeper } from "./rules-keeper.js";
 
-/** The members that a node remembers for its next start. */
+/** How many members a node remembers as seeds for its next start. */
 const MAX_SEEDS = 8;
 const MAX_ADDRESSES = 16;
 const LEADS: readonly (number | undefined)[] = [CHARTER_LEAD, LINKS_LEAD, VOUCHER_LEAD];
@@ -42,7 +43,7 @@ export class CharterKeeper {
   readonly #documents: DocumentExchange;
   #saveTimer: NodeJS.Timeout | undefined;
 
-  /** `onCharter`: another charter of this mesh applies. */
+  /** `onCharter` is called when a new charter of a mesh takes effect. */
   constructor(parts: AdmissionParts, onCharter: (mesh: Swarm) => void) {
     const { admissions, directories, topics } = parts;
     this.#parts = parts;
@@ -50,7 +51,7 @@ export class CharterKeeper {
     this.#documents = new DocumentExchange(parts);
     this.rules = new RulesKeeper(parts, (mesh) => {
       admissions.links.documentsChanged();
-      // The membership first: the loss of a connection to a removed member is then no surprise.
+      // Update the membership before closing connections, so that it does not suspect the removed members.
       parts.onCharter(mesh);
       parts.transport.judgeAgain();
     });
@@ -76,11 +77,12 @@ export class CharterKeeper {
     if (this.#parts.followed.size === 0) return;
     this.#save.run();
     this.rules.start();
-    // A leaf lists no members, so it would write the same file to its card every minute.
+    // A leaf does not save regularly. It lists no members, so it would only wear its SD card with the same file every
+    // minute.
     if (!this.#parts.options.isLeaf) this.#saveTimer = setInterval(() => this.#save.run(), SAVE_SEEDS_MS).unref();
   }
 
-  /** This node's addresses have changed. `mesh invite` reads them from the file. */
+  /** Saves this node's new addresses in the membership file, from which `mesh invite` reads them. */
   addressesChanged(): void {
     if (this.#saveTimer !== undefined) this.#save.run();
   }
@@ -113,14 +115,20 @@ export class CharterKeeper {
     return true;
   }
 
-  /** A peer showed this serial in a sync. If it missed the broadcast, it gets another one. */
+  /**
+   * Handles the charter serial that a peer reported in a sync. If the peer has missed the newest charter, it is
+   * broadcast again.
+   */
   peerHas(mesh: string, serial: number): void {
     const topic = this.#parts.topics.find((candidate) => candidate.mesh === mesh);
     const charter = this.#repeats.get(mesh)?.peerHas(serial, performance.now());
     if (topic !== undefined && charter !== undefined) this.#parts.broadcast(topic, charter);
   }
 
-  /** A member showed what it has of the links and of other meshes (`MeshLinks.serials`). This node asks for what it lacks. */
+  /**
+   * Handles the serials of a member's link documents (`MeshLinks.serials`), and pulls the documents if this node lacks
+   * any.
+   */
   async peerHasLinks(mesh: string, serials: readonly number[], peerId: string): Promise<void> {
     const { topics, admissions } = this.#parts;
     const isLacking = admissions.links.of(mesh)?.lacks(serials) === true;
@@ -134,7 +142,10 @@ export class CharterKeeper {
     this.#changed(charter !== undefined && Buffer.from(charter).equals(content) ? mesh : undefined);
   }
 
-  /** `ofCharter`: the mesh whose charter has changed. Undefined: links, or what this node knows of other meshes. */
+  /**
+   * `ofCharter` is the mesh whose charter has changed. It is undefined if links or documents of other meshes have
+   * changed.
+   */
   #changed(ofCharter?: Swarm): void {
     const { transport, admissions, hello } = this.#parts;
     this.#save.run();
@@ -142,7 +153,7 @@ export class CharterKeeper {
     transport.setHello({ ...hello, credentials: admissions.credentials() });
     if (ofCharter !== undefined) {
       transport.setAlpns(admissions.alpns());
-      // The membership first: the loss of a connection to a removed member is then no surprise.
+      // Update the membership before closing connections, so that it does not suspect the removed members.
       this.#onCharter(ofCharter);
     }
     transport.judgeAgain();
@@ -150,14 +161,14 @@ export class CharterKeeper {
 
   #write(): void {
     const { options, identity, topics, followed, admissions } = this.#parts;
-    // Another node may have got the data directory in the meantime, and must not lose its pass.
+    // Check that this node still holds the data directory, so that it does not overwrite another node's pass.
     identity.holdDirectory();
     const ownSeeds = this.#parts.seeds();
     const meshes = [...followed].map(([mesh, stored]): [string, StoredMesh] => {
       const seeds = this.seedsOf(mesh);
       const charter = admissions.of(mesh)?.charter?.bytes;
       const links = admissions.links.of(mesh)?.documents();
-      // Host names are not in records, and outlive their addresses.
+      // Keep the seeds with host names. Records do not contain names, and a name stays valid when its address changes.
       const named = stored.seeds.filter(hasName).slice(0, MAX_NAMED);
       return [mesh, { ...stored, charter, links, seeds: seeds.length > 0 ? [...named, ...seeds] : stored.seeds }];
     });
@@ -170,7 +181,7 @@ export class CharterKeeper {
     });
   }
 
-  /** Members that have been in the mesh for longest are the most likely to be there at the next start. */
+  /** Returns seeds of the longest-known members, which are the most likely to be there at the next start. */
   seedsOf(mesh: string): string[] {
     return (
       this.#parts.directories
@@ -184,7 +195,7 @@ export class CharterKeeper {
             seed: formatSeed({ id, address, relay: record.relayUrl }),
           })),
         )
-        // Each member's first address comes before the second ones.
+        // List the first address of every member before any second address.
         .sort((a, b) => a.rank - b.rank)
         .slice(0, MAX_ADDRESSES)
         .map(({ seed }) => seed)

@@ -12,10 +12,16 @@ import type { MeshAdmissions } from "./mesh-admissions.js";
 export const DOCUMENTS_OPERATION = "mesh.documents";
 const PAGE_BYTES = 512 * 1_024;
 const PAUSE_MS = 10_000;
-/** More than a member has: 1,000 charters, and the links. Otherwise one that never ends its answer would keep this node busy. */
+/**
+ * The most documents that one exchange pulls, so that an endless answer cannot keep this node busy. A real member has
+ * at most 1,000 charters, plus the links.
+ */
 const MAX_DOCUMENTS = 2_000;
 
-/** The body of a question is the number of documents that the asker already got. The answer is a list in base64, and empty at the end. */
+/**
+ * The request's body is the number of documents that the caller already has. The reply is a list of base64 documents,
+ * which is empty after the last page.
+ */
 export function documentsHandler(admissions: MeshAdmissions, mesh: string): Handler {
   return ({ json }) => {
     const from = json();
@@ -33,14 +39,17 @@ export function documentsHandler(admissions: MeshAdmissions, mesh: string): Hand
 
 export class DocumentExchange {
   readonly #parts: AdmissionParts;
-  /** By mesh: until when nobody is asked. */
+  /** The time until which no member is asked, by mesh. */
   readonly #pausedUntilMs = new Map<string, number>();
 
   constructor(parts: AdmissionParts) {
     this.#parts = parts;
   }
 
-  /** Takes what the member has. Returns how much of it was news. Undefined if the member does not answer, or during a pause. */
+  /**
+   * Pulls a member's documents, and returns how many were new. Returns undefined during a pause, or if the member does
+   * not answer.
+   */
   async takeFrom(peerId: string, mesh: string): Promise<number | undefined> {
     if (performance.now() < (this.#pausedUntilMs.get(mesh) ?? 0)) return undefined;
     this.#pausedUntilMs.set(mesh, Number.POSITIVE_INFINITY);

@@ -1,6 +1,6 @@
 /**
- * Every way into a closed mesh asks the same question. A stranger and a revoked node try each of them, on connections that they have
- * because they share an open mesh with the node. A member shows that the way works.
+ * Every entry point of a closed mesh must check admission. A stranger and a revoked node try each entry point, over
+ * connections that they have through a shared open mesh. A member tries each too, to prove that the entry point works.
  */
 import {
   decodeReply,
@@ -38,7 +38,7 @@ const request =
   async (peer, { id }) => {
     const call = { peerId: id, operation, body: Buffer.from(body), traceparent: undefined, tracestate: undefined };
     const reply = await new RequestClient(peer).exchange({ ...call, timeoutMs, signal: undefined });
-    // A process takes one profile after the other, so it may be `overloaded`.
+    // `overloaded` counts as admitted, because a process takes only one profile at a time.
     return reply.outcome !== "refused";
   };
 
@@ -63,7 +63,7 @@ const WAYS: Record<string, Way> = {
     return done !== true;
   },
   request: request("echo"),
-  // The kept events of a topic.
+  // This entry point reads the kept events of a topic.
   topic: ask(
     StreamTag.stream,
     encodeRequest({ requestId: 1, operation: "mesh.topic.read", deadlineMs: timeoutMs, body: Buffer.from("") }),
@@ -75,7 +75,7 @@ const WAYS: Record<string, Way> = {
   ping: request("mesh.ping"),
 };
 
-/** The ways that have no answer: what they did is visible afterwards. */
+/** Tries the entry points that send no answer. The tests check their effects afterwards. */
 async function sendSilently(peer: Transport, node: MeshNode): Promise<void> {
   peer.sendGossip(node.id, hexToBytes(TOPIC), JOIN, false);
   const frame = encodeOneWay({ operation: "echo", body: Buffer.from(peer.id) });
@@ -133,7 +133,7 @@ test("a node of a linked mesh may call what is offered, and ask for members and 
   const guest = lima.guest({ topics: [TOPIC, OPEN_TOPIC] });
   await connect(guest, node);
   await sendSilently(guest, node);
-  // It may ask for topics of its own mesh (events/tenants.test.ts).
+  // The guest may read the topics of its own mesh (events/tenants.test.ts).
   expect(await openTo(guest, node)).toEqual(["request", "topic", "directory"]);
   await expect.poll(() => messages).toEqual([guest.id]);
   expect(node.neighbors()).not.toContain(guest.id);
