@@ -1,4 +1,6 @@
-/** Keepers open a topic without events only while somebody uses it. They must come to rest afterwards. */
+/**
+ * Keepers open a topic without events only while somebody uses it. Afterwards they must send no more requests about it.
+ */
 import { encodeTopicGive, TOPIC_OPERATIONS } from "@meshwork/protocol";
 import { expect, test, vi } from "vitest";
 import { textsOf } from "../testing/topic-helpers.js";

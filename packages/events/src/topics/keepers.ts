@@ -14,7 +14,7 @@ const MAX_GONE = 1_000;
 
 interface KnownKeeper extends Keeper {
   readonly startedAtMs: number;
-  /** Earlier versions keep only the topic itself, and lead no groups. */
+  /** Whether the keeper can lead groups. Keepers of earlier versions cannot, and keep no companion topics. */
   readonly servesGroups: boolean;
 }
 

@@ -17,7 +17,7 @@ export class KeptSet {
 
   readonly #ownerOf: (key: string) => string | undefined;
 
-  /** `ownerOf` also knows the companions of MQTT hubs. */
+  /** `ownerOf` returns the topic that owns a companion, including the companions of MQTT hubs. */
   constructor(mesh: string, kept: ReadonlyMap<string, KeepLimits>, ownerOf: (key: string) => string | undefined) {
     this.#ownerOf = ownerOf;
     this.#kept = new Map([...kept].map(([name, limits]) => [`${mesh}/${name}`, limits]));
@@ -26,9 +26,9 @@ export class KeptSet {
   /** Returns undefined if this node does not keep the topic. */
   limitsOf(key: string): KeepLimits | undefined {
     const limits = this.#listedLimitsOf(key);
-    // The limits of `*` are meant for the events of programs. The roster only ever loses outdated records.
+    // The roster ignores the limits of `*`, which are meant for the events of programs. It is only compacted.
     if (limits !== undefined && isSitesTopic(key)) return { ...this.#kept.get(key), ...ROSTER_LIMITS };
-    // Hubs keep these topics by their own names, but the lists of the owner apply.
+    // An MQTT hub lists its companion topics itself, but they inherit the `writers` and `readers` of the owning topic.
     const owner = limits !== undefined && ownerOfTopic(key) === undefined ? this.#ownerOf(key) : undefined;
     if (owner === undefined) return limits;
     const { writers, readers } = this.limitsOf(owner) ?? {};

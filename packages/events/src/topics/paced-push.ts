@@ -10,11 +10,16 @@ import { type Batch, type Log, MAX_BATCH_BYTES, POSITION_LIMITS, type Position, 
 import { isThenable, type Share } from "@meshwork/protocol";
 import type { Channel, Receiver } from "@meshwork/replicator";
 
-/** Weights are in bytes. Storing a portion of this weight takes about 5 ms of processor time. */
+/**
+ * The maximum weight of a portion. A weight expresses CPU cost as a number of bytes, and this weight takes about 5 ms.
+ */
 const PORTION_WEIGHT = 2 * 2 ** 20;
-/** A batch that does not follow the previous one needs a check of its own signature. */
+/** The extra weight of a batch that does not follow the previous batch, and so needs its own signature check. */
 const SIGNATURE_WEIGHT = 16 * 1024;
-/** Placing a batch among several incarnations compares it with each branch, and walks their lineages. */
+/**
+ * The extra weights for a writer with several incarnations. Its batch is compared with each branch, step by step along
+ * the lineages.
+ */
 const BRANCH_WEIGHT = 1_024;
 const STEP_WEIGHT = 200;
 
@@ -65,13 +70,13 @@ export function pacedPush(channel: Channel, receive: Receiver, share: Share, log
     for (let at = 0; at < batches.length; ) {
       const turn = share.step();
       if (turn !== undefined) await turn;
-      // The writer sends the rest again when it is back.
+      // Stop if the stream has ended. The writer resends the remaining batches when it reconnects.
       if (turn !== undefined || at > 0) share.checkOpen();
       const { portion, weight } = portionOf(log.seen, batches, at);
       at += portion.length;
       await receiveInTurn(portion, weight, store);
     }
-    // A question may follow the batches.
+    // Also release the bytes of a `QUESTION`, which may follow the batches.
     unstored.set(Math.max(0, unstored.amount - sizeOf(batches) - QUESTION.length));
   };
   const receivePaced: Receiver = (batches, store) => {
@@ -81,7 +86,7 @@ export function pacedPush(channel: Channel, receive: Receiver, share: Share, log
   return [withRead(channel, read), receivePaced];
 }
 
-/** A spread of the channel itself would lose the methods of a class. */
+/** Returns the channel with a different `read`. Spreading the channel would lose its class's methods. */
 const withRead = (channel: Channel, read: Channel["read"]): Channel => ({
   write: (bytes) => channel.write(bytes),
   read,

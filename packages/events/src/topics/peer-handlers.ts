@@ -77,7 +77,8 @@ export class TopicPeerHandlers {
     const { kept, tenants, replicas } = this.#topics;
     if (!kept.has(key)) throw new MeshError("MESH_E_REFUSED", `this node does not keep ${key}`);
     tenants.check(key);
-    // Opening a log takes work that no step charges, and a peer can name a thousand topics at once.
+    // Limit concurrent openings: their CPU time is not charged to anybody, and a peer can name a thousand topics at
+    // once.
     const slot = replicas.ready(key) === undefined ? await share.queue("topicOpenings", 1) : undefined;
     share.checkOpen();
     const { replica, release } = await replicas.borrow(key, share).finally(() => slot?.release());
@@ -101,7 +102,7 @@ export class TopicPeerHandlers {
       const isOnlyOwn = [...theirs.writers].every((writer) => writer === writerOf(from.id));
       if (isOnlyOwn || source !== undefined) rights.check(key, from, "writers");
       share.hold("overhead", memoryOf(theirs));
-      // The pass of a new writer is stored with its first event instead.
+      // Store the pass of a known writer now. The pass of a new writer is stored with its first event.
       if (replica.hasEventsOf(from.id)) passes.remember(key, from.id);
       const guarded = intake.guarded(key, from, replica.log, receivers.forWriter(key, call));
       const isFramed = agreesToFrames(host.network, from.id, frames);
@@ -117,7 +118,8 @@ export class TopicPeerHandlers {
         if (claim !== undefined) await claim.ready();
         await share.turn();
         share.checkOpen();
-        // A guest has no directory of this mesh. Only a failed stream tells the guest that this keeper has gone.
+        // Never finish a guest's stream cleanly. A guest has no directory of this mesh, so only a failed stream tells
+        // it that this keeper has gone.
         const { finish: _, ...ofGuest } = channel;
         await replica.server.acceptPush(
           from.guest === undefined ? channel : ofGuest,
@@ -168,7 +170,10 @@ export class TopicPeerHandlers {
     });
   }
 
-  /** A link can end, or offer less, while a guest reads. */
+  /**
+   * Checks regularly that the guest may still read, because its link can end or shrink. Returns a function that stops
+   * the checks.
+   */
   #checkOffer(guest: Peer, name: string, channel: Channel): () => void {
     const { host, realms } = this.#topics;
     return every(host.clock, CHECK_OFFER_MS, () => {
@@ -180,7 +185,10 @@ export class TopicPeerHandlers {
     });
   }
 
-  /** A guest gets only the passes of nodes that have written to a topic that it may read. */
+  /**
+   * Answers a request for a writer's pass. A guest gets only the passes of nodes that have written to a topic that it
+   * may read.
+   */
   async #passOfWriter({ body, from, share }: SharedCall): Promise<Uint8Array> {
     const { realms, passes } = this.#topics;
     const { topic: name, starts: id } = decodeTopicGive(body);
@@ -192,7 +200,7 @@ export class TopicPeerHandlers {
     return passes.encodedPassOf(key, writer);
   }
 
-  /** Another keeper compares its events with this node's, or tells this writer that it has lost some. */
+  /** Answers a keeper that compares its events with this node's, or that tells this writer that it has lost events. */
   async #compare({ body, from, share }: SharedCall): Promise<Uint8Array> {
     const { realms, rights, kept, tenants, replicas } = this.#topics;
     const { topic: name, digest } = decodeTopicCompare(body);
@@ -229,7 +237,7 @@ export class TopicPeerHandlers {
     });
   }
 
-  /** This keeper appends for a member without a disk. Otherwise each run of that member would be a new writer. */
+  /** Appends an event on behalf of a member without a disk. Otherwise each run of that member would be a new writer. */
   async #appendFor({ body, from, share }: SharedCall): Promise<Uint8Array> {
     const { realms, rights, reserve, replicas, programs, intake } = this.#topics;
     const { topic: name, starts: given } = decodeTopicGive(body);
@@ -243,7 +251,7 @@ export class TopicPeerHandlers {
     if (rights.ownRefusal(key, "writers") !== undefined)
       throw new MeshError("MESH_E_REFUSED", `the rule for ${key} names no keepers, so this one may not append to it`);
     const topic = this.#topics.at(key);
-    // The place is held until the append ends, because the append opens the log.
+    // The slot is held until the append ends, because the append opens the log.
     if (replicas.ready(key) === undefined) await share.queue("topicOpenings", 1);
     share.checkOpen();
     await reserve.check(key);
@@ -267,7 +275,10 @@ export class TopicPeerHandlers {
     return this.#topics.host.access.isFromAuthority(meshOf(key), id);
   }
 
-  /** Readers trust the type of a writer in a closed mesh, so there the event says for whom the keeper has appended it. */
+  /**
+   * Prepares an event that this keeper appends for a peer. In a closed mesh it adds the peer's id, because readers
+   * there trust the writer's identity.
+   */
   #labelled(key: string, given: Uint8Array, from: Peer): Uint8Array {
     const { body, key: name, headers, expiresAtMs, changedAtMs } = decodeEvent(given);
     const event = { body, key: name, headers, expiresAtMs, changedAtMs };
@@ -280,7 +291,7 @@ export class TopicPeerHandlers {
   }
 }
 
-/** Figures take long to collect, so a peer gets one answer after the other. */
+/** Answers a peer's requests for figures one at a time, because figures take long to collect. */
 async function inTurn(call: SharedCall, collect: () => Promise<unknown>): Promise<Uint8Array> {
   return asJson(await inSlot(call, "topicFigures", collect));
 }

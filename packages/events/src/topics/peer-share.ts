@@ -1,4 +1,4 @@
-/** Gives each call of another node a share of that node. */
+/** Charges each incoming call to a share of the calling node. */
 import { type PoolName, peerUser, type Share, type Shares } from "@meshwork/protocol";
 import type { PeerCall } from "../host.js";
 

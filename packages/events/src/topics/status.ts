@@ -83,7 +83,7 @@ export class Status {
     const writers = new Set<string>();
     for (const key of await folders.keysIn(mesh)) {
       await share.turn();
-      // Readers write the records of groups, and witnesses the roster, so those do not count.
+      // Skip internal topics: the records of groups are written by readers, and the roster by witnesses.
       if (!kept.has(key) || isOfMesh(key) || !isCovered(nameOf(key))) continue;
       // A log that cannot be opened has been reported to the operator.
       const replica = await replicas.open(key).catch(() => undefined);
@@ -104,7 +104,8 @@ export class Status {
         return undefined;
       });
     const opened = (await Promise.all(keys.map(open))).filter((replica) => replica !== undefined);
-    // Figures are polled, and each wait would make a leaf send the events that it gathers.
+    // A leaf does not wait for confirmations, because each poll of the figures would then make it send its buffered
+    // events early.
     if (host.leaf === undefined) await Promise.all(opened.map((replica) => replica.awaitConfirmation()));
     for (const replica of opened) {
       const isRoster = isSitesTopic(replica.key);
@@ -121,11 +122,11 @@ export async function ownLogEnd({ host, replicas }: Topics, key: string): Promis
   const replica = await replicas.existing(key);
   if (replica === undefined) return { nowMs, position: "" };
   const { log, replicator } = replica;
-  // An event gets its time when its write begins, and counts in the position only when the write has ended.
+  // Flush first: an event gets its time when its write begins, but enters the position only when the write has ended.
   await log.flush();
   const position = positionToText(log.seen.onlyWriter(writerOf(host.self.id)));
   if (host.leaf !== undefined) {
-    // The keeper waits for each reported event, so a power cut must not take one back.
+    // Sync first: the keeper will wait for each reported event, so a power cut must not lose any of them.
     await log.sync();
     replicator.sendNow();
   }

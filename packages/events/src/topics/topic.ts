@@ -24,7 +24,7 @@ import type { Replicas } from "./storage/replicas.js";
 
 /** A topic is a cheap handle. It holds no log open, and needs no `close`. */
 export interface Topic {
-  /** Tells the topics of all meshes apart: `shop/sales`. */
+  /** Identifies the topic across all meshes, such as `shop/sales`. */
   readonly key: string;
   /** The key's first part: `shop`. */
   readonly mesh: string;
@@ -32,16 +32,19 @@ export interface Topic {
   readonly name: string;
   /** Whether this node is a keeper of the topic. */
   readonly isKept: boolean;
-  /** Whether the product may store its own records in the topic. */
+  /** Whether meshwork may store internal records in the topic. */
   readonly mayBeCompanion: boolean;
   /** The key of the topic to which this one belongs, or undefined. */
   readonly owner: string | undefined;
   /**
-   * Stores an event that `encodeEvent` has written, and calls `done` with the name of the event. Promises would take
-   * most of the time of a program that appends very many events. Other callers use `appendTo`.
+   * Stores an event that `encodeEvent` has written, and calls `done` with the name of the event. It takes a callback
+   * because promises would dominate the time of many fast appends. `appendTo` is the variant with a promise.
    */
   append(event: Uint8Array | PackedEvents, how: Appending, done: Appended): void;
-  /** Call this before an append for a user. A new topic counts against that user. Rejects if it has too many. */
+  /**
+   * Charges a new topic to the share's user, and rejects if that user has too many. Call this before appending for a
+   * user.
+   */
   claim(share: Share): Promise<void> | undefined;
   /** Resolves with the gate for the positions that clients send. */
   gate(share?: Share): Promise<PositionGate>;
@@ -183,7 +186,8 @@ export class TopicHandle implements Topic {
         let { first: n } = batch;
         for (const event of eventsOf(batch)) yield { name: { incarnation: batch.incarnation, n: n++ }, event };
       }
-      // Other writers may send events faster than this loop reads them, so it cannot wait for the end of the log.
+      // Stop once this node's events are read. The end of the log may never come, because other writers can outpace
+      // this loop.
       if (position.contains(all)) return;
     }
   }

@@ -46,7 +46,10 @@ export interface TopicsOptions {
   readonly keeperTypes: readonly string[];
   /** The topic of this node's MQTT hub. */
   readonly mqttTopic?: string | undefined;
-  /** The simulator uses small files, so that a few events fill many of them. Default: as `fileBytesFor` says. */
+  /**
+   * The size of a log file. The simulator uses small files, so that a few events fill many of them. Default: as
+   * `fileBytesFor` says.
+   */
   readonly fileBytes?: number | undefined;
   /** An archive uploads events after this time, even if they do not fill an object. Default: an hour. */
   readonly archiveEveryMs?: number | undefined;
@@ -92,7 +95,7 @@ export class Topics {
   #ticks = 0;
   #cancelReport = () => {};
 
-  /** Each part needs only those above it, or gets a function that runs later. */
+  /** The parts are created in dependency order. A part that needs a later part gets a callback instead. */
   constructor(host: EventsHost, { keep, keeperTypes, mqttTopic, fileBytes, archiveEveryMs }: TopicsOptions) {
     const rules = new TopicRules(host, mqttTopic);
     const kept = new KeptSet(host.self.mesh, keep, (key) => rules.ownerOf(key));
@@ -174,7 +177,9 @@ export class Topics {
     this.#stopTicking = every(host.clock, TICK_MS, () => this.#tick());
   }
 
-  /** Returns the topic that a program names. Throws if the name is not valid, or this node has no way to the mesh. */
+  /**
+   * Returns the topic that a program names. Throws if the name is not valid, or this node has no access to the mesh.
+   */
   get(name: string, mesh?: string): Topic {
     const cached = mesh === undefined ? this.#handles.get(name) : undefined;
     if (cached !== undefined) return cached;
@@ -194,7 +199,7 @@ export class Topics {
     if (mistake !== undefined) this.#cannotKeep(mistake);
     if (this.kept.names.length > 0)
       this.#cancelReport = this.host.clock.inBackground(RULES_MS, () => this.rights.reportGaps());
-    // Large logs take seconds to open. Calls wait for them, and after a failure the next call tries again.
+    // Open the logs in the background, because large logs take seconds. Calls wait for them, and retry after a failure.
     for (const key of this.kept.named) this.replicas.open(key).catch((error) => this.#cannotKeep(error));
     const keys = await this.folders.keys();
     this.replicas.inherit(keys);
@@ -203,7 +208,7 @@ export class Topics {
     for (const key of keys) if (this.kept.limitsOf(key)?.archive) this.#openToPush(key);
     // A leaf may hear of the keepers of a topic only after it has named the topic.
     for (const key of keys) this.host.leaf?.uses(nameOf(key));
-    // The limit of a topic also counts those of its companions that nobody uses now.
+    // Open idle companions too, because they count against the limit of the topic that owns them.
     for (const key of keys) if (this.family.sharedOwnerOf(key) !== undefined) this.#openToPush(key);
     for (const key of keys) if (this.realms.isRemote(key) || this.keepers.of(key).length > 0) this.#openToPush(key);
     void this.#openOnShortDisks(keys);
@@ -211,7 +216,10 @@ export class Topics {
       this.#applyRules();
   }
 
-  /** A topic that is kept by a pattern opens only when somebody uses it. On a short disk, its limits cannot wait. */
+  /**
+   * Opens kept topics whose disk is low on space, so that their limits apply. A topic kept by a pattern otherwise opens
+   * only on use.
+   */
   async #openOnShortDisks(keys: readonly string[]): Promise<void> {
     for (const key of keys) {
       if (this.kept.wantedOf(key) !== "within limits" || this.replicas.ready(key) !== undefined) continue;
@@ -233,7 +241,7 @@ export class Topics {
     for (const key of [...this.kept.named, ...expiring]) this.#openToPush(key);
   }
 
-  /** A linked mesh has become reachable, so topics that have found no keeper there search again. */
+  /** Call this when a linked mesh has become reachable. Topics that have found no keeper there then search again. */
   linkedMeshReached(mesh: string): void {
     for (const replica of this.replicas.opened)
       if (replica.isSearching && meshOf(replica.key) === mesh) void replica.search();

@@ -25,7 +25,7 @@ export function badOption(name: string, value: unknown, expected: string, cause?
   return new MeshError("MESH_E_BAD_OPTION", `${name} is ${describe(value)}; it must be ${expected}`, { cause });
 }
 
-/** A misspelt option would otherwise be ignored in silence. */
+/** Reports unknown options, so that a misspelt option is not silently ignored. */
 export function reportUnknown(host: EventsHost, call: string, options: object, known: readonly string[]): void {
   const names = Object.keys(options).filter((name) => !known.includes(name));
   if (names.length > 0) host.report({ kind: "unknown-options", call, names, known });
@@ -61,14 +61,14 @@ export function checkKey(key: unknown): asserts key is string {
   throw badOption("key", key, "text of 1 to 1,024 bytes, of which no level is +, # or $meshwork");
 }
 
-/** Groups and named readers have the same rule for their names. */
+/** Throws unless the name is valid for a group or named reader. */
 export function checkGroupName(option: "group" | "reader", name: unknown): asserts name is string {
   if (typeof name === "string" && isGroupName(name)) return;
   const expected = "1 to 32 lower-case letters, digits, - and _";
   throw new MeshError("MESH_E_BAD_OPTION", `${option} is ${describe(name)}; it must have ${expected}`);
 }
 
-/** A form or a database may give `null`, which means that there is no filter. */
+/** Validates a key filter. `null`, as from a form or a database, means no filter. */
 export function checkedFilter(key: string | null | undefined): string | undefined {
   if (key === undefined || key === null) return undefined;
   if (typeof key === "string" && isKeyFilter(key)) return key;

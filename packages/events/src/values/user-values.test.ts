@@ -11,7 +11,7 @@ class Filter {
   declare item?: string;
 }
 
-// The values stand in functions, because the test runner itself fails on some of them.
+// The values are wrapped in functions, because the test runner itself fails on some of them.
 test.each<[string, () => unknown, string]>([
   ["a string", () => "tea", "tea"],
   ["a number", () => 3, "3"],

@@ -11,7 +11,7 @@ const MAX_SHOWN_CHARS = 120;
 const EMPTY = new Uint8Array(0);
 const encoder = new TextEncoder();
 
-/** Shows a value in a message to the programmer, as it would stand in source code, cut to 120 characters. */
+/** Formats a value for an error message as it would appear in source code, cut to 120 characters. */
 export function describe(value: unknown): string {
   try {
     const text = inspect(value, {
@@ -98,7 +98,7 @@ function withContent(name: string, part: unknown): unknown {
   return part;
 }
 
-/** Whether an object of Node.js or JavaScript itself has its content elsewhere than in its fields. */
+/** Whether this is a built-in object, such as a Map or a stream, whose content is not in its own fields. */
 function isOpaque(part: object): boolean {
   if (part instanceof Stream) return true;
   if (Array.isArray(part) || kindOf(part) === "[object Object]") return false;
@@ -146,8 +146,8 @@ export function toBytes(value: unknown): Uint8Array | undefined {
 }
 
 /**
- * One signal may end many calls and reads at once. Each of them removes its listener again, so Node's warning of a leak
- * would be wrong, and is switched off.
+ * Validates a program's signal, and turns off Node's leak warning for it. Many calls may share one signal, and each
+ * removes its listener again.
  */
 export function checkedSignal(signal: AbortSignal | undefined | null): AbortSignal | undefined {
   if (signal === undefined || signal === null) return undefined;

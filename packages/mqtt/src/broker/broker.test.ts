@@ -5,10 +5,10 @@ import { TestHub } from "../testing/test-hub.js";
 import { groupOf } from "./shared-groups.js";
 
 let hub: TestHub;
-/** Another site, without clients of its own here. */
+/** The hub of a second site, which has no clients in these tests. */
 let other: TestHub;
 let number = 0;
-/** Tests share a hub, so each has names of its own. */
+/** Returns a unique name, because the tests share one hub. */
 const unique = (name: string) => `${name}${++number}`;
 const retainedAt = (key: string, body: string, changedAtMs: number) => ({
   key,
@@ -148,7 +148,7 @@ test("a client that subscribes again and again without reading gets its retained
   }
   const greedy = await hub.connect({ clientId: unique("greedy"), confirms: false, properties: { receiveMaximum: 10 } });
   for (let times = 0; times < 100; times++) await greedy.subscribe(`${state}/#`);
-  // Later ones wait until it confirms the first.
+  // Further messages wait until the client acknowledges the first ten.
   expect(greedy.got).toHaveLength(10);
   expect(hub.broker.sizes().mqttWaiting).toBeLessThanOrEqual(5_010);
 });

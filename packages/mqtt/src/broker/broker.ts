@@ -1,6 +1,6 @@
 /**
- * Brings MQTT clients and a kept topic together. What clients publish becomes events, and all clients are offered what
- * the topic gets, from whatever site.
+ * Connects MQTT clients to a kept topic. Published messages become events, and the topic's events from all sites are
+ * delivered to subscribers.
  *
  * A message passes through `intake.ts` to the log. `dispatcher.ts` takes it from there to the sessions that want it,
  * and each session sends it in its turn (`sessions/send-queue.ts`). `session-registry.ts` begins and ends sessions.
@@ -121,7 +121,8 @@ export class Broker {
     this.system = new SystemTopics({
       ...{ ...options, clock, onError, sessions: sessionsTopic },
       figures: () => this.#systemFigures(),
-      // A new hub leaves out earlier events, so it learns of their retained changes only from the values.
+      // Write pending retained values when another hub appears. A new hub skips earlier events, and sees only those
+      // values.
       onHub: () => dispatcher.retained.writes.hurry(),
       announce: (message) => dispatcher.announce(message),
     });
@@ -177,7 +178,7 @@ export class Broker {
     return this.traffic.dropped + this.#sum(({ dropped }) => dropped);
   }
 
-  /** The names are those that Mosquitto uses below `$SYS/broker`. */
+  /** Returns the hub's statistics under the names that Mosquitto uses below `$SYS/broker`. */
   #systemFigures(): Record<string, string | number> {
     const { traffic, dispatcher } = this;
     const connected = this.sessions.connected.size;
@@ -225,7 +226,8 @@ export class Broker {
     // The client may have lost its right since it connected.
     if (isReserved(will.topic) || !mayPublish(user, will.topic, clientId.slice(user.length + 1))) return;
     const publish = (qos: typeof will.qos) => {
-      // Even with a full disk, the clients of this hub learn that the device is gone.
+      // If the will cannot be stored, send it with QoS 0, so that this hub's clients still learn that the device is
+      // gone.
       const onDone = (error: unknown, n: number) => error !== undefined && n === 0 && qos > 0 && publish(0);
       try {
         this.intake.publish(clientId, { ...message, qos }, { heardAtMs, onDone });

@@ -1,4 +1,4 @@
-/** Clients that take nothing while messages go on coming. */
+/** Tests clients that acknowledge nothing while messages keep arriving. */
 
 import type { ReadEvent } from "@meshwork/events";
 import { Position, REAL_CLOCK } from "@meshwork/log";
@@ -21,7 +21,7 @@ const sessionOf = (hasRoom: () => boolean, room?: () => Promise<void>) =>
     caughtUp() {},
   }) as unknown as Session;
 
-/** All events are for this session. */
+/** Returns a `CatchUps` in which every event matches this session. */
 function catchUpsOf(session: Session, read: () => object) {
   const end = new AbortController();
   onTestFinished(() => end.abort());
@@ -48,7 +48,7 @@ test("the log is read again for a client only when it has room", async () => {
     },
   });
   const catchUps = catchUpsOf(session, read);
-  // The broker adds it with each message that comes.
+  // The broker calls `add` for the session with each new message.
   for (let message = 0; message < 3; message++) {
     catchUps.add(session);
     await turn();

@@ -1,11 +1,11 @@
 /**
- * Reads the log for sessions that are behind, until they follow the feed like all others. After a restart of the hub,
- * all of its clients are behind at the same time, so one reading serves many of them.
+ * Reads the log for sessions that are behind, until they have caught up with the live feed. After a restart of the hub,
+ * all its clients are behind at the same time, so one read serves many sessions.
  *
- * A reading never passes the feed. Messages with QoS 0 come only from the feed, and must keep their place in the order.
+ * A read never overtakes the feed, because messages with QoS 0 come only from the feed and must stay in order.
  *
- * Owner: the dispatcher, whose signal ends it. Bound: the sessions of connected clients. A session whose client takes
- * nothing more leaves the reading, and joins a later one.
+ * Owner: the dispatcher, whose signal ends it. Bound: the sessions of connected clients. A session whose queue is full
+ * leaves the read, and joins a later read.
  */
 
 import { backOff, type HostClock, type ReadEvent, type Topic } from "@meshwork/events";
@@ -14,7 +14,7 @@ import type { Delivery } from "../sessions/delivery.js";
 import type { Session } from "../sessions/session.js";
 import { inSlices } from "../topics/in-slices.js";
 
-/** A client that is far behind must not hold up others that come back. */
+/** The number of concurrent reads. With only one, a client that is far behind would delay other returning clients. */
 const MAX_READINGS = 4;
 
 export interface CatchUpsOptions {
@@ -23,7 +23,7 @@ export interface CatchUpsOptions {
   readonly signal: AbortSignal;
   /** Returns the events that the feed has handed out. */
   readonly followed: () => Position;
-  /** The reading waits for the result before it handles the batch. */
+  /** Called with each batch. The read waits for the returned promise before it handles the batch. */
   readonly prepare: (events: readonly ReadEvent[]) => Promise<void> | undefined;
   /** Calls `offer` once for each of the readers that wants the event. */
   readonly match: (
@@ -36,7 +36,7 @@ export interface CatchUpsOptions {
 
 export class CatchUps {
   readonly #options: CatchUpsOptions;
-  /** These sessions wait for the next reading. */
+  /** These sessions wait for the next read of the log. */
   readonly #behind = new Set<Session>();
   /** The clients of these sessions confirm nothing for now. */
   readonly #waiting = new Set<Session>();
@@ -51,7 +51,7 @@ export class CatchUps {
     return this.#behind.size + this.#reading.size + this.#waiting.size;
   }
 
-  /** Does nothing for a session that is not behind, is read for already, or has no room. */
+  /** Schedules a catch-up. Does nothing if the session is not behind, is already catching up, or has a full queue. */
   add(session: Session): void {
     if (session.behind === undefined || session.isClosed) return;
     if (this.#behind.has(session) || this.#reading.has(session) || this.#waiting.has(session)) return;
@@ -63,7 +63,7 @@ export class CatchUps {
     const { clock, signal, onError } = this.#options;
     if (this.#readings >= MAX_READINGS) return;
     this.#readings++;
-    // Clients that come back together begin together.
+    // Wait one turn, so that clients that reconnect together share one read.
     await new Promise((resolve) => setImmediate(resolve));
     while (this.#behind.size > 0 && !signal.aborted) {
       const readers = new Set(this.#behind);
@@ -99,7 +99,7 @@ export class CatchUps {
       const handle = (event: ReadEvent) => {
         if (event.isIn(limit)) match(event, readers, (session, delivery) => offer(session, delivery, event));
       };
-      // A session can end between two slices, and its position then has to name all that it was offered.
+      // Update the positions after each slice, because a session can end between two slices.
       await inSlices(events, handle, (last) => {
         const reached = last.isIn(limit) ? last.reached : limit;
         for (const session of readers) session.behind!.merge(reached);
@@ -107,7 +107,7 @@ export class CatchUps {
       });
       if (readers.size === 0) return;
     }
-    // Limits may have deleted some of the events, and others have expired.
+    // Also mark the events that the read did not return, because they were deleted or have expired.
     for (const session of readers) session.behind!.merge(atStart);
   }
 

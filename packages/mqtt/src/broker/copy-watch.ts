@@ -16,13 +16,13 @@ export class CopyWatch {
     this.#tell = tell;
   }
 
-  /** A message is on this disk. */
+  /** Call this when a message is on this disk, and begins to wait for its copies. */
   begin(): void {
     this.#waiting++;
     this.#timer ??= setInterval(() => this.#look(), PATIENCE_MS).unref();
   }
 
-  /** It has its copies, or nobody waits for them any more. */
+  /** Call this when a message has its copies, or when nobody waits for them any more. */
   end(isCopied: boolean): void {
     this.#waiting--;
     if (!isCopied) return;

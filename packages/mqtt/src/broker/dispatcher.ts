@@ -21,7 +21,10 @@ import { CatchUps, includes } from "./catch-ups.js";
 import { Mailboxes, type Missed } from "./mailboxes.js";
 import { type Origin, Subscriptions } from "./subscriptions.js";
 
-/** A hub writes the values of its retained changes at least every 2,000 events. */
+/**
+ * How many of each writer's last events `recallRetained` reads. Hubs store their retained values at least every 2,000
+ * events.
+ */
 const RECALLED_EVENTS = 4_000;
 
 export interface DispatcherOptions {
@@ -46,7 +49,7 @@ export class Dispatcher {
   readonly retained: RetainedMessages;
   readonly lifetimes: Lifetimes;
   readonly catchUps: CatchUps;
-  /** Set by `follow`. */
+  /** The live feed of the topic's events. `follow` creates it. */
   feed!: Feed;
   /** Counts the events with QoS 1 and 2, because only they move the positions of sessions in a way that matters. */
   storedMessages = 0;
@@ -55,7 +58,7 @@ export class Dispatcher {
   readonly #contents: EventContents;
   /** Holds the numbers of this node's events that subscribers have already got from the intake. */
   readonly #passedOn = new Queue<number>();
-  /** Holds the topics of which a session has got the replacement. */
+  /** For each session, the MQTT topics whose newest retained message it has been offered in place of older messages. */
   readonly #replacements = new WeakMap<Session, Set<string>>();
 
   constructor(options: DispatcherOptions) {
@@ -84,13 +87,16 @@ export class Dispatcher {
     return this.#end.signal;
   }
 
-  /** Takes the last retained changes again after a restart, because other hubs may not have written their values yet. */
+  /**
+   * Replays the latest retained messages after a restart, because other hubs may not have stored them as retained
+   * values yet.
+   */
   async recallRetained(stored: Position): Promise<void> {
     const after = stored.copy();
     for (const writer of stored.writers)
       for (const { incarnation, n } of stored.endsOf(writer))
         after.remove(writer, incarnation, Math.max(1, n - RECALLED_EVENTS + 1), n);
-    // The start of a hub must not depend on its archive.
+    // Skip events that this disk has deleted, so that a hub can start without its archive.
     after.merge(await this.#options.topic.deleted());
     const isNew = ({ key = "", changedAtMs }: ReadEvent) => changedAtMs > this.retained.changedAtMs(key);
     const query = { after, from: "disk", includeExpired: true, signal: this.signal } as const;
@@ -118,7 +124,7 @@ export class Dispatcher {
     this.feed?.topicDeleted();
   }
 
-  // New messages
+  // The following methods dispatch new messages.
 
   /**
    * Counts the subscriptions that a message will be offered to. A long search for them counts as further deliveries.
@@ -129,7 +135,10 @@ export class Dispatcher {
     return connected.size + away.size <= few ? 0 : connected.cost(topic) + away.cost(topic);
   }
 
-  /** The feed leaves out this node's event with this number. The log reports a number before readers see its event. */
+  /**
+   * Makes the feed skip this node's event number `n`. That is in time, because the log reports a number before readers
+   * see its event.
+   */
   leaveOut(n: number): void {
     if (!this.#options.isDeleted()) this.#passedOn.push(n);
   }
@@ -169,7 +178,8 @@ export class Dispatcher {
 
   #offer(message: Message, origin: Origin): void {
     this.subscriptions.match(message, origin, (session, delivery) => {
-      // The subscriptions of a closed session can be waiting for a takeover. Its mailbox gets the message.
+      // A closed session's subscriptions can still be indexed for a takeover. Skip the session, because its mailbox
+      // gets the message.
       if (session.isClosed) return;
       session.offer(delivery, origin.event);
       if (session.behind === undefined) return;
@@ -178,7 +188,7 @@ export class Dispatcher {
     });
   }
 
-  // Earlier messages
+  // The following methods dispatch messages that sessions have missed.
 
   #matchRead(event: ReadEvent, readers: ReadonlySet<Session>, offer: (session: Session, delivery: Delivery) => void) {
     const { from, time, changedAtMs } = event;
@@ -196,7 +206,10 @@ export class Dispatcher {
     });
   }
 
-  /** A session does not get a replaced message. It would not find a replacement with QoS 0 in the log either. */
+  /**
+   * Offers a topic's newest retained message in place of a superseded one, if it has QoS 0. Catching up from the log
+   * skips such messages.
+   */
   #offerReplacement(session: Session, topic: string): void {
     const message = this.retained.latest(topic);
     if (message?.qos !== 0 || !this.#noteReplacement(session, topic)) return;
@@ -212,7 +225,10 @@ export class Dispatcher {
     return isNew;
   }
 
-  /** Whether another site has changed a retained message since. A site that was cut off must not turn a light on again. */
+  /**
+   * Whether another site has since replaced this retained message. A late message from a site that was cut off must not
+   * restore an old state.
+   */
   isReplaced({ retain, topic }: Message, eventId: string, changedAtMs: number): boolean {
     return retain && this.retained.isReplaced(topic, writerOfId(eventId), changedAtMs);
   }
@@ -226,7 +242,8 @@ export class Dispatcher {
       const { message, eventId } = delivery;
       if (changedAtMs !== undefined && this.isReplaced(message, eventId!, changedAtMs)) replaced.push(message.topic);
       else session.outbox.queue.add(delivery, session.behind && since);
-      // The last connection has left this message. It comes again in any case, because the client may have got it.
+      // A message that the last connection left unacknowledged is always resent, because the client may have received
+      // it.
       const isLeftover = changedAtMs === undefined && message.retain && delivery.qos > 0;
       if (isLeftover && !this.retained.isChangedHere(message.topic)) replaced.push(message.topic);
     }
@@ -245,7 +262,8 @@ export class Dispatcher {
   *#deliveriesOf(session: Session, filter: string, sources: readonly Iterable<Message | undefined>[]) {
     for (const messages of sources) {
       for (const message of messages) {
-        // A record also names single topics, to which the client may have lost its right.
+        // `filter` can also be a single topic from a stored session. Send it only if a current subscription still
+        // matches.
         const own = session.subscriptions.get(filter);
         const subscriptions = message === undefined ? [] : own ? [own] : this.subscriptions.of(session, message.topic);
         if (message === undefined) yield undefined;

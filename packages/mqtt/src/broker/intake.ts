@@ -21,13 +21,21 @@ import { CopyWatch } from "./copy-watch.js";
 import type { Dispatcher } from "./dispatcher.js";
 import { WriteBatches } from "./write-batches.js";
 
-/** A keeper that is away may come back after days. The client waits, and asks again when it likes. */
+/**
+ * The timeout for copies is practically infinite, because a keeper may return after days. The client decides when to
+ * retry.
+ */
 const COPIES_MS = 2 ** 31 - 1;
-/** What this disk refuses must not reach clients elsewhere. */
+/**
+ * Append settings that wait for no copies. Events leave this node only once stored, so that a refused message reaches
+ * no other hub.
+ */
 const WITHOUT_COPIES = { copies: 0, timeoutMs: COPIES_MS, hooks: { staysUntilStored: true } } as const;
-/** After a crash, the hub looks among this many of its events for retained messages that it had not written. */
+/**
+ * After a crash, the hub searches this many of its latest events for retained messages whose values it had not stored.
+ */
 const LAST_EVENTS = 10_000;
-/** The hub writes them long before they leave that range. */
+/** Pending retained values are stored after this many events, long before they fall out of `LAST_EVENTS`. */
 const WRITE_RETAINED_EVERY = 2_000;
 
 export interface IntakeOptions {
@@ -42,7 +50,7 @@ export interface IntakeOptions {
 export type Published = Pick<Publish, "topic" | "payload" | "qos" | "retain" | "packetId" | "properties">;
 
 export interface Publishing {
-  /** Set for a will: the Unix time of the connection's last sign of life. */
+  /** For a will, the Unix time at which its client was last heard. Undefined for other messages. */
   readonly heardAtMs?: number;
   /** Called when the message is on this disk, or has failed. */
   readonly onStored?: () => void;
@@ -107,7 +115,10 @@ export class Intake {
     };
   }
 
-  /** The wait for copies can last for days, so the callbacks do not keep the payload once it is on the disk. */
+  /**
+   * Stores a message with QoS 1 or 2. The callbacks drop the payload once it is on disk, because the wait for copies
+   * can last days.
+   */
   #store({ event: { key }, value, bytes }: Prepared, { heardAtMs, onStored, onDone }: Publishing): void {
     const { topic, dispatcher } = this.#options;
     // Nobody waits for the confirmation of a will.

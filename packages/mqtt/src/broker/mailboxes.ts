@@ -1,10 +1,10 @@
 /**
- * Collects in memory what arrives for lasting sessions whose client is away. A battery device that wakes then gets its
- * commands at once, however many messages other clients have exchanged meanwhile. A mailbox begins with the messages
- * that the client had not confirmed, so they keep their order.
+ * Buffers in memory the messages for persistent sessions whose client is offline. A battery device that wakes then gets
+ * its commands at once, however many messages other clients have exchanged meanwhile. A mailbox begins with the
+ * messages that the client had not acknowledged, so they keep their order.
  *
- * A mailbox only spares the session a part of the log. Whatever it lacks, because it is full or the hub has restarted,
- * the session reads from the log.
+ * A mailbox is only a cache. If it is full or the hub has restarted, the session reads the missing messages from the
+ * log.
  *
  * Owner: the dispatcher. Bounds: the pool `mqttMailboxes`, and `ONE_BOX_BYTES` of new messages for each mailbox.
  */
@@ -20,13 +20,13 @@ import { memoryOfFilter, type Subscribed } from "../sessions/subscription-set.js
 import type { Message } from "../topics/message.js";
 import { type Origin, Subscriptions } from "./subscriptions.js";
 
-/** A letter takes about this much more memory than its limit counts. */
+/** The approximate memory overhead of each message in a mailbox. `ONE_BOX_BYTES` does not include it. */
 const LETTER_BYTES = 400;
 const ONE_BOX_BYTES = 256 * 1024;
 
 export interface Letter {
   readonly delivery: Delivery;
-  /** Undefined if the session had already taken the message. */
+  /** The change time of the message's event. Undefined if the message is left over from the last connection. */
   readonly changedAtMs: number | undefined;
 }
 
@@ -55,7 +55,10 @@ export interface Missed {
   readonly since: Position;
 }
 
-/** Messages with QoS 0 do not wait, and those of a shared subscription wait for all its clients. */
+/**
+ * Whether a subscription queues messages for an offline client. QoS 0 does not, and a shared subscription queues them
+ * in its group.
+ */
 export const letsMessagesWait = ({ qos, earlier, filter }: Subscribed | StoredSubscription): boolean =>
   Math.max(qos, earlier?.qos ?? 0) > 0 && parseShared(filter) === undefined;
 
@@ -96,7 +99,10 @@ export class Mailboxes {
     return this.#boxes.has(clientId);
   }
 
-  /** `followed` holds the events that the feed has handed out. `leftovers` is all that the client lacks of them. */
+  /**
+   * Opens a mailbox. `followed` holds the events that the feed has dispatched, and `leftovers` all those messages that
+   * the client still lacks.
+   */
   open(clientId: string, all: readonly Subscribed[], followed: Position, leftovers?: readonly Delivery[]): void {
     const subscriptions = all.filter(letsMessagesWait);
     const bytes = leftovers?.reduce((sum, each) => sum + bytesOf(each), 0) ?? 0;
@@ -144,11 +150,11 @@ export class Mailboxes {
     else for (const subscription of box?.subscriptions ?? []) this.#subscriptions.remove(subscription);
   }
 
-  /** Removes the mailbox. `stored` is the position in the session's record. */
+  /** Removes the mailbox, and returns what the session has missed. `stored` is the position in the session's record. */
   take(clientId: string, stored: string, followed: Position): Missed {
     const box = this.#boxes.get(clientId);
     this.remove(clientId);
-    // A stored position names only the last incarnations of each writer.
+    // Use the feed's incarnations, because a stored position names only the last incarnations of each writer.
     const passed = new Position(new Incarnations(followed.incarnations));
     passed.merge(positionFromText(stored));
     const { letters = [], since = followed, until = followed, hasLeftovers = false } = box ?? {};
@@ -157,7 +163,7 @@ export class Mailboxes {
   }
 }
 
-/** The payload of an event is a view, which would keep a whole part of the log in memory. */
+/** Copies a message's payload, which is a view that would keep a whole chunk of the log in memory. */
 const copyOf = (message: Message): Message => ({ ...message, payload: new Uint8Array(message.payload) });
 
 function letterOf(delivery: Delivery, message: Message, changedAtMs: Letter["changedAtMs"]): Letter {

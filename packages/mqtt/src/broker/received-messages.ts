@@ -1,7 +1,7 @@
 /**
- * Messages with QoS 2 from clients. Each is stored once, although connections break, disks are full, and processes end.
+ * Tracks incoming messages with QoS 2, so that each is stored once despite broken connections, full disks and crashes.
  *
- * Owner: the broker. Bound: `MAX_CLIENTS` that have gone before their messages were stored.
+ * Owner: the broker. Bound: `MAX_CLIENTS` clients that have disconnected before their messages were stored.
  */
 import type { Topic } from "@meshwork/events";
 import { decodeEvent, headersForHub, setNewest } from "@meshwork/protocol";
@@ -10,21 +10,24 @@ import type { SessionStore } from "../sessions/session-store.js";
 import { senderOf } from "../topics/message.js";
 
 const MAX_CLIENTS = 1_000;
-/** After a crash, repeated messages are looked for among so many of this node's events. MQTT has 65,535 ids. */
+/**
+ * After a crash, the hub searches this many of its latest events for resent messages. The number exceeds MQTT's 65,535
+ * packet ids.
+ */
 const OWN_EVENTS = 70_000;
 
 export interface ReceivedMessagesOptions {
   readonly topic: Topic;
   readonly store: SessionStore;
-  /** Of connected clients. */
+  /** The sessions of the connected clients. */
   readonly sessions: ReadonlySet<Session>;
 }
 
 export class ReceivedMessages {
   readonly #options: ReceivedMessagesOptions;
-  /** On their way to the disk, of clients that have gone. */
+  /** The messages of disconnected clients that are still being stored, by client id and packet id. */
   readonly #storing = new Map<string, Map<number, ReceivedMessage>>();
-  /** By clients and packet ids: the numbers of this node's events. */
+  /** The numbers of this node's latest QoS 2 events, by client id and packet id. */
   #own: Promise<ReadonlyMap<string, ReadonlyMap<number, number>>> | undefined;
 
   constructor(options: ReceivedMessagesOptions) {
@@ -35,27 +38,29 @@ export class ReceivedMessages {
     return this.#storing.size;
   }
 
-  /** The client is back. */
+  /** Call this when a client connects. A resumed session takes over its messages that are still being stored. */
   open(session: Session, isPresent: boolean): void {
     const storing = isPresent ? this.#storing.get(session.clientId) : undefined;
     for (const [packetId, message] of storing ?? []) session.received.set(packetId, message);
     this.#storing.delete(session.clientId);
   }
 
-  /** The client goes. */
+  /** Call this when a client disconnects. It remembers a persistent session's messages that are still being stored. */
   close({ clientId, isLasting, received }: Session): void {
     const storing = [...received].filter(([, { n }]) => n === undefined);
     if (isLasting && storing.length > 0) setNewest(this.#storing, clientId, new Map(storing), MAX_CLIENTS);
   }
 
-  /** A message has ended. `n` is the number of its event, or undefined if the hub could not store it. */
+  /**
+   * Call this when a message's write has ended. `n` is the number of its event, or undefined if the write has failed.
+   */
   ended(session: Session, packetId: number, message: ReceivedMessage, n: number | undefined): void {
     message.n = n;
     if (n === undefined) this.#refused(session, packetId, message);
     else if (session.isClosed && session.isLasting) this.#storedLate(session.clientId, packetId, n);
   }
 
-  /** A message is stored after its connection has ended. */
+  /** Updates the session's record for a message that was stored after its connection ended. */
   #storedLate(clientId: string, packetId: number, n: number): void {
     const { store } = this.#options;
     this.#storing.get(clientId)?.delete(packetId);
@@ -64,14 +69,14 @@ export class ReceivedMessages {
       store.save({ ...record, received: [...record.received, [packetId, n]] });
   }
 
-  /** A message cannot be stored. The client may have another session meanwhile, and sends it again. */
+  /** Forgets a message that could not be stored, so that the client can resend it, even on a new connection. */
   #refused({ clientId, received }: Session, packetId: number, message: ReceivedMessage): void {
     const now = [...this.#options.sessions].find((session) => session.clientId === clientId);
     for (const each of [received, this.#storing.get(clientId), now?.received])
       if (each?.get(packetId) === message) each.delete(packetId);
   }
 
-  /** Adds what the client had sent and not released when its node crashed. */
+  /** Restores the session's QoS 2 messages that were stored but not yet released when this node crashed. */
   async recall(session: Session): Promise<void> {
     const { clientId, received, releasedN } = session;
     this.#own ??= this.#readOwn();
@@ -80,7 +85,7 @@ export class ReceivedMessages {
     session.mustRecall = false;
   }
 
-  /** All clients come back at the same time, so one reading serves them all. */
+  /** Reads the packet ids of all clients in one pass, because after a crash they all reconnect at the same time. */
   async #readOwn(): Promise<ReadonlyMap<string, ReadonlyMap<number, number>>> {
     const found = new Map<string, Map<number, number>>();
     for await (const { name, event } of this.#options.topic.ownEvents(OWN_EVENTS)) {

@@ -1,4 +1,4 @@
-/** Sessions at size, while they sleep, and across restarts of their hub. */
+/** Tests large sessions, offline sessions, and sessions across restarts of their hub. */
 import { afterEach, expect, test, vi } from "vitest";
 import { Hubs } from "../testing/hubs.js";
 

@@ -23,7 +23,10 @@ import { letsMessagesWait } from "./mailboxes.js";
 import type { SharedSubscriptions } from "./shared-subscriptions.js";
 import { delayMsOf, type LastWill, Wills } from "./wills.js";
 
-/** After a crash, clients get the messages with QoS 1 and 2 of this time again. */
+/**
+ * The interval at which the sessions' progress is stored. After a crash, clients get the QoS 1 and 2 messages since
+ * then again.
+ */
 const CHECKPOINT_MS = 5_000;
 /** While only messages with QoS 0 arrive, every 120th checkpoint is written. */
 const QUIET_CHECKPOINTS = 120;
@@ -43,7 +46,7 @@ export interface SessionRegistryOptions {
 
 export interface Opening extends Omit<SessionOptions, "record" | "feed" | "limits"> {
   readonly cleanStart: boolean;
-  /** The client may have lost some of its rights. */
+  /** Checks each stored subscription again, because the client may have lost rights. */
   readonly maySubscribe: (filter: string) => boolean;
 }
 
@@ -75,12 +78,15 @@ export class SessionRegistry {
     this.#timer = setInterval(() => this.#checkpoint(), CHECKPOINT_MS).unref();
   }
 
-  /** The node has crashed while this client was connected, or has ended while its will waited. */
+  /**
+   * Ends a session of the previous run. The node crashed while its client was connected, or stopped while its will was
+   * delayed.
+   */
   #endEarlier({ will: stored, heardAtMs = 0, ...record }: SessionRecord): void {
     const { store } = this.#options;
     const { clientId, expirySeconds, endedAtMs = store.nowMs, lastPacketId = 0 } = record;
     const isCrash = record.endedAtMs === undefined;
-    // Nobody has noted which ids the last messages had.
+    // After a crash, skip a whole window of packet ids, because the last ids in use were not stored.
     const ended = {
       ...record,
       endedAtMs,
@@ -154,8 +160,8 @@ export class SessionRegistry {
   }
 
   /**
-   * Sends lasting sessions nothing new, and waits until they have confirmed what they were sent, so that nothing comes
-   * twice. The groups of shared subscriptions wait for their messages themselves.
+   * Stops sending to persistent sessions, and waits for their outstanding acknowledgements, so that no message is
+   * delivered twice. The groups of shared subscriptions wait for their messages themselves.
    */
   async drain(drainMs: number): Promise<void> {
     const lasting = [...this.connected].filter(({ isLasting, subscriptions }) => isLasting && !subscriptions.hasShared);
@@ -165,14 +171,17 @@ export class SessionRegistry {
       await sleep(DRAIN_CHECK_MS);
   }
 
-  /** Call this when the client has its CONNACK. */
+  /** Starts sending to the session. Call this after its CONNACK. */
   begin(session: Session): void {
     session.outbox.start();
     if (!session.subscriptions.hasShared) return;
     for (const { filter } of session.subscriptions.values()) this.#options.shared.begin(session, filter);
   }
 
-  /** Replaces a subscription with the same filter. Resolves when a shared one has its place. Throws a LimitError. */
+  /**
+   * Adds a subscription, or replaces the one with the same filter. For a shared subscription, it resolves when the hub
+   * has joined the group. Throws a LimitError.
+   */
   subscribe(session: Session, wanted: Omit<Subscribed, "since" | "earlier">): Promise<unknown> | undefined {
     const { dispatcher } = this.#options;
     const known = session.subscriptions.get(wanted.filter);
@@ -214,7 +223,8 @@ export class SessionRegistry {
     if (!this.connected.delete(session)) return;
     const subscriptions = [...session.subscriptions.values()];
     const own = new Set(pinned.values());
-    // A search that begins anew would repeat the retained messages that the client already has.
+    // Finish the QoS 2 searches for retained messages now. A restarted search would repeat messages that the client
+    // already has.
     if (isLasting) session.outbox.queue.unroll((filter) => session.subscriptions.get(filter)?.qos === 2);
     for (const each of session.outbox.unconfirmed) if (!own.has(each)) each.share?.onEnd?.(false);
     const settle = (error?: unknown) => {
@@ -241,7 +251,7 @@ export class SessionRegistry {
   #publishWill(last: LastWill): void {
     const { store, publishWill } = this.#options;
     publishWill(last);
-    // A will that has waited must not be sent again after a restart.
+    // Remove a delayed will from the record, so that it is not sent again after a restart.
     const record = store.get(last.clientId);
     if (record?.will !== undefined && record.endedAtMs !== undefined) store.save({ ...record, will: undefined });
   }
@@ -283,7 +293,10 @@ export class SessionRegistry {
       if (store.get(clientId) === undefined) dispatcher.mailboxes.remove(clientId);
   }
 
-  /** Stores how far the mailboxes have got, so that their sessions need not read all of that after the next start. */
+  /**
+   * Stores the mailboxes' progress in the session records, so that the sessions need not read that part of the log
+   * after a restart.
+   */
   stop(): void {
     const { store, dispatcher } = this.#options;
     clearInterval(this.#timer);

@@ -1,6 +1,6 @@
 /**
- * Which group of the mesh belongs to a shared subscription, and which of them clients still have. The sessions of all hubs say it, also of hubs that cannot be
- * reached now.
+ * Maps shared subscriptions to groups of the mesh, and finds out which are still in use. It reads the stored sessions
+ * of all hubs, including hubs that are unreachable now.
  */
 import { createHash } from "node:crypto";
 import { type Events, isExpired, LatestValues, type ReadQuery } from "@meshwork/events";
@@ -11,7 +11,9 @@ import { readSession } from "../sessions/session-record.js";
 
 const NAME_DIGITS = 24;
 
-/** `filter`: with `$share/…/`. Names of groups are too short for it. */
+/**
+ * Returns the group for a full `$share/…/` filter. The filter is hashed, because it can be too long for a group's name.
+ */
 export const groupOf = (filter: string): string =>
   `mqtt-${createHash("sha256").update(filter).digest("hex").slice(0, NAME_DIGITS)}`;
 
@@ -23,7 +25,7 @@ interface SessionsQuery extends Pick<ReadQuery, "from" | "timeoutMs" | "signal" 
   readonly except?: string;
 }
 
-/** The shared subscriptions of all sessions, by the names of their groups. Rejects if other hubs do not answer. */
+/** Resolves with the shared subscriptions of all sessions, by group name. Rejects if other hubs do not answer. */
 export async function sharedFilters(
   events: Pick<Events, "clock" | "topic">,
   topic: string,
@@ -38,7 +40,7 @@ export async function sharedFilters(
     .topic(sessionsTopicOf(topic), mesh)
     .read({ ...query, key: "+/+/+", includeExpired: true })) {
     for (const { key, from, changedAtMs, id, labels } of batch) {
-      // Other nodes can append events with any key.
+      // Accept a session only from the hub that its key names, because other nodes can append events with any key.
       if (!key?.startsWith(`${from.id}/`) || from.id === except) continue;
       const record = labels === undefined || isExpired(labels, events.clock) ? undefined : readSession(labels.body);
       const filters = (record?.subscriptions ?? []).map(({ filter }) => filter);

@@ -1,7 +1,8 @@
 /**
- * Shared subscriptions: `$share/checks/home/#` gives each message to one client of all sites. Each name and filter is a
- * group of the mesh. So a message that nobody has confirmed goes to another client, and waits in the log while no
- * client is there. `UnusedGroups` ends the group when no session has it any more.
+ * Implements shared subscriptions: `$share/checks/home/#` delivers each message to only one subscriber across all
+ * sites. Each pair of share name and filter is a group of the mesh. So an unacknowledged message goes to another
+ * client, and waits in the log while no client is connected. `UnusedGroups` deletes the group when no session has the
+ * subscription any more.
  *
  * Owner: the broker. Bound: the hub's limit of shared subscriptions. The hub leaves a group that has no client here.
  */
@@ -19,15 +20,18 @@ import { LARGE_KEY, loadLarge, PART_BYTES, readHead } from "../topics/large-even
 import { type KeyedEvent, type Message, messageOf } from "../topics/message.js";
 import { groupOf } from "./shared-groups.js";
 
-/** The client decides how often it tries. */
+/** The group's retry limit. It is very high, because in MQTT the client decides how often it tries. */
 const RETRIES = 1_000;
 /** The hub has this long to tell the keeper that its last client has left. Otherwise the keeper would wait for 30 s. */
 const LEAVING_MS = 1_000;
-/** A job can arrive before the parts of its large message. */
+/** How long a job waits for the parts of its large message, which can arrive later than the job. */
 const PARTS_MS = 60_000;
-/** While the queues of all members are full, a large message stays on the disk, and the hub looks again after this time. */
+/**
+ * While the queues of all members are full, a large message stays on the disk, and the hub checks again at this
+ * interval.
+ */
 const FULL_QUEUES_MS = 100;
-/** A large job waits this many times while its user is short of memory. */
+/** A large job waits up to this many times `FULL_QUEUES_MS` while its user is short of memory. */
 const TIGHT_WAITS = 20;
 const JOIN_AGAIN_MS = 1_000;
 /** The reads with which a group begins take about this much memory. */
@@ -41,7 +45,10 @@ export interface SharedSubscriptionsOptions {
   readonly signal: AbortSignal;
   /** Returns the message as clients get it, or undefined if it is too old or was replaced. */
   readonly checked: (message: Message, job: GroupJob) => Message | undefined;
-  /** Resolves with all events so far if no other session has this subscription, because it then begins anew. */
+  /**
+   * Resolves with the events to skip. If no other session has this subscription, it starts afresh and skips all earlier
+   * events.
+   */
   readonly unwanted: (filter: string, share: Share) => Promise<Position | undefined>;
   readonly onError: (error: unknown) => void;
 }
@@ -56,7 +63,7 @@ interface Group {
   readonly ready: Set<Session>;
   /** These jobs have come while no member was ready. */
   readonly early: (() => void)[];
-  /** The group has waited with these events for clients whose sessions have ended. */
+  /** The events to skip, because the group had queued them for sessions that have since ended. */
   unwanted?: Position | undefined;
   membership?: Membership;
   begun?: Promise<unknown>;
@@ -75,8 +82,8 @@ export class SharedSubscriptions {
   }
 
   /**
-   * `filter` is the subscription's filter without `$share/…/`. Resolves when the group has a place for this node.
-   * Throws a LimitError.
+   * Adds a member. `filter` is the subscription's filter without `$share/…/`. Resolves when this node has joined the
+   * group. Throws a LimitError.
    */
   add(session: Session, subscription: Subscribed, filter: string, isNew: boolean): Promise<unknown> {
     const group = this.#joined.get(subscription.filter) ?? this.#join(session, subscription, filter, isNew);
@@ -87,7 +94,7 @@ export class SharedSubscriptions {
   #join(session: Session, subscription: Subscribed, filter: string, isNew: boolean): Group {
     const { groups, topic, unwanted } = this.#options;
     const { account } = session.share;
-    // A group goes on beginning if its client unsubscribes at once, although it has no slot any more.
+    // Check the memory too: a group's startup continues after an immediate unsubscribe has freed its slot.
     if (isNew && !account.hasRoom("overhead", BEGINNING_BYTES)) throw noRoom(account, "overhead", BEGINNING_BYTES);
     const slot = account.tryHold("mqttSharedSubscriptions");
     if (slot === undefined)
@@ -122,7 +129,10 @@ export class SharedSubscriptions {
     return group;
   }
 
-  /** A rule that deletes the topic also ends its groups. Their clients stay, so the hub waits until the name is free. */
+  /**
+   * Rejoins a group that has ended because a rule deleted the topic. The clients stay subscribed, so the hub retries
+   * until the rule is cleared.
+   */
   async #joinAgain(filter: string, group: Group, joining: Joining): Promise<void> {
     const { groups, topic, signal } = this.#options;
     const isWanted = () => this.#joined.get(filter) === group && !signal.aborted;
@@ -132,7 +142,7 @@ export class SharedSubscriptions {
         if (isWanted()) group.membership = groups.join(topic, joining);
         return;
       } catch {
-        // The name is still refused.
+        // The topic is still deleted.
       }
     }
   }
@@ -154,7 +164,10 @@ export class SharedSubscriptions {
       );
   }
 
-  /** A group hands out 1,000 jobs at once, and each can stand for megabytes. So it waits until its user has room. */
+  /**
+   * Loads a large message once its user has room. A group hands out 1,000 jobs at once, and each can stand for
+   * megabytes.
+   */
   async #loadLarge({ account, members }: Group, id: string, headers: Record<string, string>, parts: number) {
     const { topic, signal } = this.#options;
     const room = await account.queue("mqttLargeJobs", 2 * parts * PART_BYTES, signal);
@@ -184,7 +197,7 @@ export class SharedSubscriptions {
     session.offer({ ...deliveryOf(message, [group.members.get(session)!], undefined), share });
   }
 
-  /** Call this when the client has its SUBACK, or its CONNACK. */
+  /** Starts delivering the group's messages to the session. Call this after its SUBACK or CONNACK. */
   begin(session: Session, filter: string): void {
     const group = this.#joined.get(filter);
     if (!group?.members.has(session)) return;
@@ -209,11 +222,11 @@ export class SharedSubscriptions {
   }
 }
 
-/** Members take turns. A member that has more unconfirmed messages than another one is passed over. */
+/** Chooses the member with the fewest unacknowledged messages. Members with equal numbers take turns. */
 function chooseIn({ ready }: Group): Session {
   let chosen: Session | undefined;
   for (const session of ready) {
-    // Otherwise a member that confirms nothing would get all that the group hands out at once.
+    // Without this comparison, a member that acknowledges nothing would end up holding all of the group's jobs.
     if (chosen === undefined || session.outbox.size < chosen.outbox.size) chosen = session;
     if (chosen.outbox.size === 0) break;
   }

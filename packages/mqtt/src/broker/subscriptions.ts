@@ -18,7 +18,7 @@ interface Target<Subscriber> {
 export interface Origin {
   /** Whether a client of this hub has published the message. */
   readonly isOwn: boolean;
-  /** Undefined if the message is passed on without the log. */
+  /** The message's event. Undefined if the message bypasses the log. */
   readonly event?: ReadEvent;
 }
 
@@ -48,7 +48,10 @@ export class Subscriptions<Subscriber extends { readonly clientId: string }> {
     if (target !== undefined) this.#tree.remove(subscription.filter, target);
   }
 
-  /** Counts the subscriptions that match. A long search counts as further subscriptions. */
+  /**
+   * Estimates the work of dispatching to a topic: the number of matching subscriptions, plus an amount for a long
+   * search.
+   */
   cost(topic: string): number {
     return this.#tree.size === 0 ? 0 : this.#tree.cost(topic);
   }

@@ -1,15 +1,22 @@
 /**
- * Ends shared subscriptions that no client has any more, so that no messages wait for them. The hub that hands out their work does it for all sites.
+ * Deletes the groups of shared subscriptions that no client has any more, so that no messages pile up for them. The hub
+ * that leads the groups does this for all sites.
  *
- * Owner: the broker, which ends it with `close`. Bound: the groups and sessions of the topic, while it looks.
+ * Owner: the broker, which ends it with `close`. Bound: the groups and sessions of the topic, during a check.
  */
 import type { Events } from "@meshwork/events";
 import { MeshError } from "@meshwork/protocol";
 import { isSharedGroup, sharedFilters } from "./shared-groups.js";
 
-/** Clients without a lasting session have this time to come back after a crash. The alert M025 comes after five minutes. */
+/**
+ * How long a group must be idle before it is deleted. Clients without a persistent session can return within this time
+ * after a crash, and the alert M025 fires only after five minutes.
+ */
 const UNUSED_MS = 100_000;
-/** By now, all sessions have ended, also those of hubs that never came back. */
+/**
+ * A group that is idle for this long is always deleted. All its sessions have expired, even at hubs that never came
+ * back.
+ */
 const LONGEST_MS = 31 * 86_400_000;
 const ANSWER_MS = 5_000;
 
@@ -25,7 +32,7 @@ export class UnusedGroups {
 
   constructor(options: UnusedGroupsOptions) {
     this.#options = options;
-    // If other hubs do not answer, their clients may have the group. The next look may tell.
+    // If other hubs do not answer, their clients may still use the group, so leave it to the next check.
     this.#timer = setInterval(() => void this.look().catch(() => {}), UNUSED_MS).unref();
   }
 

@@ -1,6 +1,6 @@
 /**
- * The wills of clients whose connection has ended without a word, until their delay is over and their user has time.
- * Hundreds of wills are due at once when a network fails.
+ * Holds the wills of clients that have disconnected unexpectedly. A will waits for its delay and for its user's turn on
+ * the CPU, because hundreds of wills are due at once when a network fails.
  *
  * Owner: the registry, which ends it with `close`. Bound: one will for each client, and the pool `stored`.
  */
@@ -9,7 +9,7 @@ import type { Will } from "../packets/packet.js";
 import { propertiesSize } from "../packets/properties.js";
 import { userOf } from "../sessions/client-id.js";
 
-/** Node.js has no longer timers. */
+/** The longest delay of a Node.js timer. */
 const MAX_TIMER_MS = 2 ** 31 - 1;
 
 export interface LastWill {
@@ -23,13 +23,13 @@ export interface LastWill {
 export const delayMsOf = (will: Will, expirySeconds: number): number =>
   1_000 * Math.min(will.properties.willDelayInterval ?? 0, expirySeconds);
 
-/** The payload keeps its whole packet in memory, and the properties are there once more as strings. */
+/** Estimates a will's memory. Its payload keeps the whole packet alive, and its properties also exist as strings. */
 export const memoryOfWill = ({ payload, properties }: Will): number =>
   1_024 + payload.length + 3 * propertiesSize(properties);
 
 interface Waiting {
   readonly last: LastWill;
-  /** Undefined if the will is due, and waits only for its user's time. */
+  /** The timer of the will's delay. Undefined if the will is due, and waits only for CPU time. */
   readonly timer: NodeJS.Timeout | undefined;
   readonly memory: Hold;
 }
@@ -66,12 +66,15 @@ export class Wills {
     return delayMs > 0;
   }
 
-  /** The client is back. If it does not resume its session, the session has ended, and the will is sent now. */
+  /**
+   * Call this when a client reconnects. Resuming the session cancels a delayed will, and starting a new session sends
+   * it now.
+   */
   returned(clientId: string, isResumed: boolean): void {
     this.#end(clientId, isResumed);
   }
 
-  /** A will that is due cannot be cancelled any more. */
+  /** Publishes or cancels a waiting will. A will that is already due cannot be cancelled. */
   #end(clientId: string, isCancelled: boolean): void {
     const isDue = this.#waiting.get(clientId)?.timer === undefined;
     const last = this.#take(clientId);

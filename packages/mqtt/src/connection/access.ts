@@ -2,7 +2,10 @@
 export interface Access {
   /** The user name. It is empty for programs without one. */
   readonly user: string;
-  /** Returns another object after the rights have changed, and undefined if the user was removed or has expired. */
+  /**
+   * Returns an object whose identity changes with the user's rights, or undefined if the user was removed or has
+   * expired.
+   */
   readonly rights: () => object | undefined;
   readonly mayPublish: (topic: string) => boolean;
   readonly maySubscribe: (filter: string) => boolean;

@@ -1,4 +1,4 @@
-/** Takes a client's answers to the messages that it was sent. */
+/** Handles a client's acknowledgements of the messages that it was sent. */
 import { type Ack, PacketError, Reason } from "../packets/packet.js";
 import type { Peer } from "./peer.js";
 
@@ -19,7 +19,7 @@ export function takeAcknowledgement(peer: Peer, { type, packetId, reason }: Ack)
 
 function release({ broker, session, write, fail }: Peer, packetId: number, isKnown: boolean): void {
   const send = () => write({ type: "pubrel", packetId, reason: Reason.success });
-  // After a crash, the client must not get the message again.
+  // Store the session before the PUBREL, so that the client does not get the message again after a crash.
   if (session.isLasting && isKnown) broker.sessions.saved(session).then(send, fail);
   else send();
 }

@@ -1,4 +1,7 @@
-/** What the console shows of a node's MQTT clients: how many there are, and those with most to tell. */
+/**
+ * What the console shows of a node's MQTT clients: their number, and details of the most troubled or most active
+ * clients.
+ */
 import { type Position, positionFromText } from "@meshwork/log";
 import type { MqttClientFigures, MqttFigures } from "@meshwork/protocol";
 import { letsMessagesWait } from "../broker/mailboxes.js";
@@ -6,14 +9,14 @@ import { userOf } from "../sessions/client-id.js";
 import type { Session } from "../sessions/session.js";
 import { readRecord, type SessionRecord } from "../sessions/session-record.js";
 
-/** As many clients over HTTP does the console get for a topic. */
+/** The most MQTT clients that the console lists. The same limit applies to a topic's HTTP clients. */
 const MAX_CLIENTS = 20;
-/** Client ids and topic names can have 65,535 bytes. */
+/** Client ids and topic names are cut to this length, because they can have 65,535 bytes. */
 const MAX_CHARS = 80;
 
 export interface ConnectedClient {
   readonly session: Session;
-  /** By the monotonic clock. */
+  /** The time at which the client connected, by the monotonic clock. */
   readonly sinceMs: number;
   readonly address: string;
 }
@@ -27,11 +30,11 @@ export interface ClientThatLeft extends Pick<ConnectedClient, "address"> {
 
 export interface ClientsSource {
   readonly connected: readonly ConnectedClient[];
-  /** Records of lasting sessions whose client is away. The last one to leave comes first. */
+  /** The records of persistent sessions whose client is offline, the most recently disconnected first. */
   readonly away: readonly Uint8Array[];
-  /** By client id, the last one at the end. */
+  /** The clients that have disconnected, by client id, the most recent last. */
   readonly left: ReadonlyMap<string, ClientThatLeft>;
-  /** What all clients were offered. */
+  /** The events that the live feed has dispatched. */
   readonly followed: Position;
 }
 
@@ -41,7 +44,7 @@ export function clientThatLeft({ session, address }: ConnectedClient): ClientTha
   return { address, atMs: performance.now(), published: { ...published, topic }, isLasting };
 }
 
-/** Half of the places are for lasting sessions whose client is away, if there are so many. */
+/** Builds the figures. Up to half of the listed rows are reserved for persistent sessions whose client is offline. */
 export function figuresOf({ connected, away, left, followed }: ClientsSource): MqttFigures {
   const waiting = away.slice(0, Math.max(MAX_CLIENTS / 2, MAX_CLIENTS - connected.length));
   const here = [...connected].sort(byTrouble).slice(0, MAX_CLIENTS - waiting.length);

@@ -153,7 +153,7 @@ export class LinkedTopics {
           channel.destroy();
         }
       } catch {
-        // The next keeper may answer.
+        // Try the next keeper.
       }
     }
     return false;

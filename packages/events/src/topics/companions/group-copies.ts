@@ -38,7 +38,7 @@ const COPY_EVERY_MS = 3_600_000;
 const WAIT_MS = 2_000;
 /** A keeper that closes waits this long for its last copies. */
 const CLOSING_MS = 2_000;
-/** A topic whose state is dropped merely runs a first round again. */
+/** The most topics whose state is remembered. A topic whose state is dropped merely fetches its copies again. */
 const MAX_TOPICS = 10_000;
 
 export interface GroupCopiesOptions {
@@ -47,7 +47,7 @@ export interface GroupCopiesOptions {
   readonly passes: WriterPasses;
   readonly replicas: Replicas;
   readonly searches: ArchiveSearches;
-  /** Replaces the hour between two copies. */
+  /** The interval between two copies. Default: an hour. */
   readonly everyMs: number | undefined;
 }
 
@@ -58,7 +58,7 @@ interface State {
   hasWaited: boolean;
   fetching?: Promise<Found> | undefined;
   round?: Promise<void> | undefined;
-  /** The copy with which the last round has ended, and the digest that the log had then. */
+  /** The name of the newest copy after the last round, and the digest that the log had then. */
   last?: { readonly name: string; readonly digest: Buffer };
 }
 
@@ -98,7 +98,10 @@ export class GroupCopies {
     return state;
   }
 
-  /** Call this before a read of any topic. Returns undefined if there is nothing to wait for. */
+  /**
+   * Restores a topic's group records from the bucket if necessary. Call this before every read. Returns undefined if
+   * there is nothing to wait for.
+   */
   beforeRead(key: string, signal: AbortSignal, share?: Share): Promise<void> | undefined {
     if (!this.#isCopied(key) || this.#stateOf(key).isRestored) return undefined;
     return unlessAborted(this.#restore(key, this.#stateOf(key), signal, share), signal);

@@ -60,7 +60,7 @@ export class ProgramEvents {
       .finally(() => this.#waiting.get(key) === checked && this.#waiting.delete(key));
   }
 
-  /** Returns an object whose `append` is that of this class. */
+  /** Returns a view of the topic whose `append` goes through this class. */
   viewOf(topic: Topic): Pick<Topic, "append"> {
     return { append: (...call) => this.append(topic, ...call) };
   }
@@ -72,7 +72,7 @@ export class ProgramEvents {
     if (refusal !== undefined) throw refusal;
   }
 
-  /** Like `check`, for the programs of all nodes. */
+  /** Rejects if the topic is reserved for the mesh itself, so that no program of any node may append to it. */
   async checkOpen(key: string): Promise<void> {
     const { rules, rights } = this.#options;
     if (isSitesTopic(key))
@@ -95,7 +95,10 @@ export class ProgramEvents {
   }
 }
 
-/** Each record has a key or headers, so a plain event needs no label. The oldest versions could not read one. */
+/**
+ * Marks an event as a program's, so that it cannot pass for an internal record. A plain event stays unmarked: every
+ * record has a key or headers, and the oldest versions cannot read labels.
+ */
 function markedAsProgram(bytes: Uint8Array): Uint8Array {
   if (!isLabelled(bytes)) return bytes;
   const event = decodeEvent(bytes);

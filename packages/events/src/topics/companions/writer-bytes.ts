@@ -1,8 +1,8 @@
 /**
- * Counts the bytes of a compacted topic that stay for each writer: its events without a key, and the newest event of
+ * Counts, for each writer, the bytes of a topic that survive compaction: events without a key, and the newest event of
  * each key.
  *
- * Owner: CompanionIntake. Bound: the keys of the topic. Each counts as `ENTRY_BYTES` against its writer's share.
+ * Owner: CompanionIntake. Bound: the keys of the topic. Each key counts as `ENTRY_BYTES` against its writer's quota.
  */
 import { type Batch, eventsOf } from "@meshwork/log";
 import { decodeEvent, MAX_TIME_MS } from "@meshwork/protocol";

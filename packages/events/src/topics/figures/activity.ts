@@ -26,10 +26,13 @@ const MAX_WRITERS = 1_000;
 const SHOWN_WRITERS = 100;
 const STORE_MS = 60_000;
 const [LEAST_RATE_MS, RATE_MS] = [60_000, 300_000];
-/** A program that has read live for this long is missed when it is away. */
+/** A program that has read live for this long counts as a permanent reader, whose absence is a problem. */
 const CONSTANT_MS = 60_000;
 
-/** A node, or a program beside it, that reads the topic or has read it. Of several streams, its newest counts. */
+/**
+ * A node, or a client of a node, that reads the topic or has read it. If it has several streams, only the newest is
+ * tracked.
+ */
 interface Reader {
   readonly id: string;
   name: string | undefined;

@@ -17,7 +17,10 @@ import type { HostClock } from "../../host.js";
 const FILE = "confirmed";
 /** While keepers answer, the file is written at most this often. After a crash, the latest confirmations are missing. */
 const STORE_MS = 60_000;
-/** A leaf spares its card. It loses its keepers with each gap in coverage, so that causes no write either. */
+/**
+ * Like `STORE_MS`, for a leaf, which writes rarely to spare its SD card. A leaf also does not write when it loses its
+ * keepers, because every gap in coverage causes that.
+ */
 const LEAF_STORE_MS = 3_600_000;
 
 export class Confirmations {
@@ -49,7 +52,10 @@ export class Confirmations {
     return answers;
   }
 
-  /** Call this every few seconds. The file is written early if no keeper runs, or if the file promises too much. */
+  /**
+   * Call this every few seconds. The file is written early if no keeper runs, or if it lists events that no keeper
+   * confirms any more.
+   */
   storeIfDue(): void {
     const positions = this.update();
     if (!this.#hasChanged) return;
@@ -79,7 +85,7 @@ export class Confirmations {
     }
   }
 
-  /** A missing or damaged file confirms nothing. */
+  /** Reads the stored confirmations. A missing or damaged file counts as empty. */
   #read(): Position[] {
     const { log, keeps } = this.#replicator.options;
     try {

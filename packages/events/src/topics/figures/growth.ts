@@ -2,12 +2,12 @@ import type { CountAt } from "@meshwork/protocol";
 
 const MAX_POINTS = 300;
 export const KEPT_MS = 8 * 86_400_000;
-/** All points of the last hour count as about equally recent. */
+/** When points are thinned out, all points younger than this count as about equally recent. */
 const PRECISE_MS = 3_600_000;
 
 /**
- * The history of a count over the last week. The count grows, and may fall when a disk has lost events. Recent times
- * are precise, and earlier times ever coarser. Bound: `MAX_POINTS`.
+ * The history of a count over the last week. The count grows, but may fall when a disk has lost events. Recent points
+ * are dense, and older points are thinned out. Bound: `MAX_POINTS`.
  */
 export class Growth {
   readonly #points: CountAt[];

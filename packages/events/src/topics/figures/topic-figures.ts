@@ -71,7 +71,9 @@ export function archiveFiguresOf(archive: Replica["archive"]): Pick<TopicFigures
   return { archive: { url: cut(url), ...figures, ...(error !== undefined && { error: cut(error) }) } };
 }
 
-/** A log that cannot be opened counts as one damaged file. Its other figures are unknown. */
+/**
+ * Returns the figures of a log that cannot be opened. It counts as one damaged file, and its other figures are zero.
+ */
 export function unreadableFigures(key: string, keeps: boolean): TopicFigures {
   const unknown = { bytes: 0, events: 0, writers: 0, waiting: 0, forks: [], readers: [] };
   return { ...unknown, topic: nameOf(key), keeps, damagedFiles: 1, isTroubled: true };

@@ -1,4 +1,6 @@
-/** Counts the events of this node that no keeper has confirmed, and knows since when they wait. Owner: a Replica. */
+/**
+ * Counts the events of this node that no keeper has confirmed, and tracks how long they have waited. Owner: a Replica.
+ */
 import { type Folder, Incarnations, type Log, Position, writerOf } from "@meshwork/log";
 import type { Keeper, Replicator } from "@meshwork/replicator";
 import type { HostClock } from "../../host.js";
@@ -22,7 +24,10 @@ export class Unconfirmed {
     this.#clock = clock;
   }
 
-  /** The replicator forgets what a departed keeper had, so it must hear of the new keepers only after this call. */
+  /**
+   * Saves what departing keepers had. Call this before the replicator learns the new keepers, because it then forgets
+   * the old ones.
+   */
   beforeKeepersChange(keepers: readonly Keeper[]): void {
     this.confirmations.update();
     for (const { id, boot } of this.#replicator.keepers) {

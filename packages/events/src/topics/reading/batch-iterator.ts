@@ -4,13 +4,16 @@
  */
 
 interface BatchHooks<T> {
-  /** A loop begins. */
+  /** Called when a loop begins. */
   readonly onBegin?: () => void;
-  /** The loop is about to get this element. If the hook returns false, the element is skipped. */
+  /** Called before the loop gets an element. If the hook returns false, the element is skipped. */
   readonly onNext?: (element: T) => boolean;
-  /** The loop has finished the elements that it got. */
+  /** Called when the loop has finished the elements that it got. */
   readonly onDone?: () => void;
-  /** The loop ends early. The hook has to end a wait for the next batch, because a generator's `return` does not. */
+  /**
+   * Called when the loop ends early. The hook has to cancel a wait for the next batch, because a generator's `return`
+   * does not.
+   */
   readonly onReturn?: () => void;
 }
 
@@ -82,7 +85,10 @@ export class BatchIterator<T> implements AsyncIterableIterator<T> {
     return loading;
   }
 
-  /** A reader of one key can get empty batches for months. Without a loop, each of them would leave a promise behind. */
+  /**
+   * Loads batches until one has an element. A reader of one key can get empty batches for months, so recursion instead
+   * of this loop would leak promises.
+   */
   async #load<R>(take: () => R | undefined): Promise<IteratorResult<R>> {
     try {
       for (;;) {

@@ -25,7 +25,10 @@ export interface ReadQuery extends Pacing {
   readonly timeoutMs?: number | undefined;
   /** With this field, keepers count the read among the topic's readers, and show how far it has got. */
   readonly tracking?: Tracking | undefined;
-  /** A caller that reads on later passes the same object again, so that the log finds its offset at once. */
+  /**
+   * Caches the read's offset in the log. A caller that resumes later passes the same object, so that the log need not
+   * search.
+   */
   readonly offset?: ReadOffset | undefined;
 }
 

@@ -86,7 +86,10 @@ export function newEvents(
   return events;
 }
 
-/** This loop is a function of its own, so that V8 compiles it once for all readers. With a clock, events expire. */
+/**
+ * Appends a run's events to `events`. If `clock` is given, expired events are skipped. This loop is a separate
+ * function, so that V8 compiles it once for all readers.
+ */
 function addEvents(
   events: ReadEvent[],
   run: Run,

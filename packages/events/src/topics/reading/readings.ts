@@ -54,7 +54,10 @@ interface Running {
   readonly live: boolean;
   /** Whether the read needs the right that a rule gives to readers. */
   readonly isChecked: boolean;
-  /** Undefined if a user reads. A user's position can name events that do not exist yet, and users can be thousands. */
+  /**
+   * The read's position, or undefined if it runs for a client or peer. Their positions can name events that do not
+   * exist yet, and there can be thousands of them.
+   */
   readonly position: Position | undefined;
 }
 
@@ -108,7 +111,7 @@ export class Readings {
       onDone: () => {
         while (spans.length > 0) spans.pop()!();
       },
-      // A program that passes a signal ends its read by itself.
+      // Without a signal from the program, end the read when its HTTP client has left.
       onBegin: () => signal ?? host.onClientGone(() => stop(CLIENT_LEFT)),
       onReturn: () => stop(LOOP_LEFT),
     });
@@ -175,7 +178,7 @@ export class Readings {
         client: tracking?.client,
       };
       if (!signal.aborted) yield* this.#readReplica(running.key, reading, from);
-      // Without an error, the program would believe that it has read the whole topic.
+      // Fail an aborted read, or the program would believe that it has read the whole topic.
       if (isFailure(signal.reason) || (!live && signal.reason !== LOOP_LEFT)) signal.throwIfAborted();
     } catch (error) {
       if (isRefusal(signal.reason)) throw signal.reason;
@@ -207,8 +210,8 @@ export class Readings {
   }
 
   /**
-   * Aborts `end` at the time at which the closing node ends such a read. A call uses this while it waits for something
-   * other than a read, and calls the returned function when the wait is over.
+   * Aborts `end` when the closing node ends its reads, or its live reads if `live` is set. Use this while waiting for
+   * something other than a read, and call the returned function when the wait is over.
    */
   endWithNode(end: AbortController, { live = false }: Pick<ReadQuery, "live"> = {}): () => void {
     if (this.#isClosed) end.abort(closing());
@@ -231,7 +234,7 @@ export class Readings {
     }
   }
 
-  /** Call this when the rules have changed. */
+  /** Ends the reads that the rules no longer allow. Call this when the rules have changed. */
   endForbidden(): void {
     for (const [end, { key, isChecked }] of this.#running) if (isChecked) this.#endIfForbidden(key, end);
   }

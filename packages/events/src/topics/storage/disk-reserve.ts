@@ -11,7 +11,7 @@ import type { Replica } from "./replica.js";
 import type { Replicas } from "./replicas.js";
 import type { TopicSpace } from "./topic-space.js";
 
-/** `watch` measures this many topics in turn, besides those that have readers or lack space. */
+/** Each call of `watch` measures this many topics in rotation, plus all topics that have readers or lack space. */
 const WATCHED_TOPICS = 32;
 
 export class DiskReserve {
@@ -21,7 +21,7 @@ export class DiskReserve {
   #round: Promise<void> | undefined;
   /** After a round that has freed nothing, the next round waits until this time. */
   #nextRoundAtMs = Number.NEGATIVE_INFINITY;
-  /** Like `#nextRoundAtMs`, for a tight disk. Topics may delete more then, so the other pause does not apply. */
+  /** Like `#nextRoundAtMs`, for a nearly full disk. It is separate because topics may delete more on such a disk. */
   #nextTightRoundAtMs = Number.NEGATIVE_INFINITY;
   #watched = 0;
   #isShort = false;
@@ -56,8 +56,8 @@ export class DiskReserve {
   }
 
   /**
-   * Lets all topics on short disks delete what they may, because one topic can hold the room that another one needs.
-   * Never rejects. Returns undefined if a round has just freed nothing.
+   * Lets all topics on disks that are low on space delete what they may, because one topic can hold the room that
+   * another topic needs. Never rejects. Returns undefined if a round has just freed nothing.
    */
   makeRoom({ isTight }: TopicSpace): Promise<void> | undefined {
     const dueAtMs = isTight ? this.#nextTightRoundAtMs : this.#nextRoundAtMs;
@@ -77,7 +77,10 @@ export class DiskReserve {
     this.#round = undefined;
   }
 
-  /** A keeper calls this regularly. While it lacks space it gets no new events, so other keepers lead the groups. */
+  /**
+   * Measures the free space. A keeper calls this regularly. While it lacks space it gets no new events, so it lets
+   * other keepers lead the groups.
+   */
   async watch(): Promise<void> {
     const kept = this.#replicas.opened.filter(({ limits }) => limits !== undefined);
     const first = this.#watched < kept.length ? this.#watched : 0;

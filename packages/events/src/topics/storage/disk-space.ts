@@ -7,7 +7,7 @@ import { MeshError } from "@meshwork/protocol";
 import type { EventsHost } from "../../host.js";
 
 const RESERVE_BYTES = 1024 ** 3;
-/** A small disk needs only this share as its reserve. */
+/** On a small disk, the reserve is only this fraction of the disk's size. */
 const RESERVE_SHARE = 0.1;
 const FLOOR_BYTES = 16 * 1024 ** 2;
 const FLOOR_SHARE = 0.02;
@@ -22,7 +22,10 @@ export const reserveOf = ({ sizeBytes }: DiskSpace): number => Math.min(RESERVE_
 export const floorOf = ({ sizeBytes }: DiskSpace): number => Math.min(FLOOR_BYTES, FLOOR_SHARE * sizeBytes);
 export const lacksInodes = ({ freeFiles = MIN_FREE_FILES }: DiskSpace): boolean => freeFiles < MIN_FREE_FILES;
 
-/** Returns the folder of a topic or realm. While that folder does not exist, its nearest parent tells the space. */
+/**
+ * Returns the folder of a topic or realm. While that folder does not exist, the free space is measured at its nearest
+ * parent.
+ */
 export function diskOf(host: Pick<EventsHost, "diskAt">, key: string): MeasuredFolder {
   const spaceAt = async (path: string): Promise<DiskSpace | undefined> => {
     const space = await host.diskAt(path).space();
@@ -38,7 +41,10 @@ export async function checkReserve(folder: MeasuredFolder, bytes = 0): Promise<v
   if (space !== undefined && space.freeBytes - bytes < reserveOf(space)) throw reserveError(folder.path, space, bytes);
 }
 
-/** Rejects if this many further bytes would take from the floor. Call this before writing a file that only saves time. */
+/**
+ * Rejects if writing this many bytes would leave less free space than the floor. Call this before writing a cache or an
+ * index.
+ */
 export async function checkFloor(folder: MeasuredFolder, bytes: number): Promise<void> {
   const space = await folder.space();
   if (space !== undefined && space.freeBytes + (space.rootBytes ?? 0) - bytes < floorOf(space))

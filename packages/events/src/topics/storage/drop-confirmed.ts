@@ -1,7 +1,7 @@
-/** A node that only writes a topic frees a tight disk by deleting the events that a keeper holds. */
+/** A node that only writes a topic frees a nearly full disk by deleting the events that a keeper holds. */
 import { askKeeper, type Replicator } from "@meshwork/replicator";
 
-/** A smaller log is not worth a question to the keepers. */
+/** A log below this size is left alone, because it is not worth a request to the keepers. */
 const MIN_BYTES = 256 * 1024;
 
 /** Asks all keepers at once, and goes on with the first answer, so that a silent keeper delays no append. */

@@ -1,6 +1,6 @@
 /**
- * Tells a group's failed events from an ordinary topic with such a name. Programs use names like
- * `orders.payment.failed`, and these topics must lose nothing by the rule of `orders`.
+ * Distinguishes a group's dead-letter topic from an ordinary topic with a similar name. Programs use names like
+ * `orders.payment.failed`, and the rule of `orders` must not delete events of such a topic.
  */
 import { eventsOf, type Log, Position } from "@meshwork/log";
 import { decodeEvent, FAILED_HEADER } from "@meshwork/protocol";

@@ -5,11 +5,13 @@ import type { KeepLimits } from "../../api/types.js";
 const MAX_OWN_BYTES = 1024 ** 3;
 const MAX_OWN_SHARE = 0.25;
 const MAX_FILE_BYTES = 64 * 1024 ** 2;
-/** A file begins with a position, which can have 400 kB. */
+/** The minimum size limit of a log file. Each file begins with a position, which alone can take 400 kB. */
 const MIN_FILE_BYTES = 1024 ** 2;
-/** A compaction leaves the newest file as it is, so this many bytes of old values can stay. */
+/**
+ * The file size of a compacted topic. It is small because compaction skips the newest file, so old values stay there.
+ */
 const COMPACT_FILE_BYTES = 2 * 1024 ** 2;
-/** A topic that makes room on a short disk must not lose much of its history with one file. */
+/** The largest file size with `whenFull: "delete"`, so that deleting one file does not cost much history. */
 const YIELDING_FILE_BYTES = 16 * 1024 ** 2;
 /** A log that is as large as its limit has this many files. */
 const FILES_PER_LIMIT = 8;
@@ -24,7 +26,7 @@ export function ownBytesOn(space: DiskSpace | undefined): number {
 /** `limits` is undefined for a node that does not keep the topic. */
 export function fileBytesFor(ownBytes: number, limits: KeepLimits | undefined, lacksInodes = false): number {
   if (limits?.compact) return COMPACT_FILE_BYTES;
-  // The topic has to reach its limit with the few inodes that it already has.
+  // Use large files, because the topic has to reach its limit with the few inodes that it already has.
   if (lacksInodes && limits?.bytes !== undefined) return Math.min(MAX_FILE_BYTES, limits.bytes / 2);
   const bytes = limits === undefined ? ownBytes : (limits.bytes ?? 4 * ownBytes);
   const most =

@@ -12,7 +12,10 @@ export async function handOver(host: EventsHost, replica: Replica, timeoutMs: nu
   await Promise.all([confirmToWriters(host, replica, timeoutMs), passOn(host, replica, timeoutMs)]);
 }
 
-/** A writer stops listening to a keeper when it hears that the keeper has left, so the confirmations must arrive first. */
+/**
+ * Sends a closing keeper's last confirmations. They must arrive before the writers hear that it has left, and stop
+ * listening.
+ */
 function confirmToWriters({ clock }: EventsHost, { server }: Replica, timeoutMs: number): Promise<void> | undefined {
   const confirming = server.confirmAll();
   if (confirming === undefined || timeoutMs <= 0) return undefined;
@@ -25,7 +28,7 @@ function confirmToWriters({ clock }: EventsHost, { server }: Replica, timeoutMs:
   });
 }
 
-/** A leaf that has just started uses no keeper until its first visit ends. Resolves with the time that is left. */
+/** Waits until a leaf that has just started has found a keeper. Resolves with the time that is left. */
 async function awaitHome(
   { clock }: EventsHost,
   { replicator, unconfirmed }: Replica,
@@ -47,7 +50,7 @@ async function passOn(host: EventsHost, replica: Replica, timeoutMs: number): Pr
     if (count > 0) host.report({ kind: "unsent-events", topic, count });
     return;
   }
-  // A keeper that closes at the same time takes nothing. It leaves soon, and then needs no warning.
+  // Wait before warning. The other keeper may refuse events only because it is closing too, and will then leave soon.
   const untilMs = host.clock.nowMs() + LEAVING_MS;
   if ((await replicator.wait({ kind: "handed-over", untilMs })).isMet) return;
   if (replicator.keepers.some(({ id }) => replicator.toldBy(id)?.contains(log.held) === true)) return;

@@ -14,7 +14,7 @@ interface Options extends Omit<ArchiveOptions, "passes" | "objectBytes" | "every
 
 export function openArchive({ passes, fileBytes, everyMs = EVERY_MS, ...options }: Options): Archive {
   const { key, host, bucket, log, replicator } = options;
-  // With this node's own id, no other node is asked for a pass that an object lacks.
+  // Use this node's own id as the sender, so that no other node is asked for a pass that an object lacks.
   const source = { id: host.self.id, name: bucket.url };
   const archive = new Archive({
     ...options,

@@ -93,15 +93,15 @@ export class Removals {
   }
 
   /**
-   * `end` has to end what uses a topic for which `refusalOf` returns an error. The files stay until it resolves. Returns
-   * a function that removes the user.
+   * Registers a callback that has to stop every use of the topics for which `refusalOf` returns an error. Their files
+   * stay until the callback resolves. Returns a function that removes the callback.
    */
   addUser(end: () => unknown): () => void {
     this.#users.add(end);
     return () => this.#users.delete(end);
   }
 
-  /** Returns the key of the deleted topic that takes this topic with it. */
+  /** Returns the key of the deleted topic, if this topic or the topic that owns it is deleted. */
   #deletedWith(key: string, isFailed = this.#failed.has(key)): string | undefined {
     if (this.#deleted.has(key) || this.#pending.has(key)) return key;
     const owner = this.#options.rules.ownerOf(key);
@@ -131,7 +131,7 @@ export class Removals {
     for (const key of this.#failed) if (this.#deletedWith(key) === undefined) this.#failed.delete(key);
   }
 
-  /** Call this at the start, and when the rules have changed. */
+  /** Begins the removals that the rules demand. Call this at the start, and when the rules have changed. */
   apply(): void {
     this.#readRules();
     if (this.#pending.size > 0) this.#begin();
@@ -157,7 +157,8 @@ export class Removals {
     try {
       this.#options.host.diskAt("").replaceTextSync(FILE, JSON.stringify([...this.#pending, ...this.#markers]));
     } catch {
-      // A full disk needs the removal most. After a crash, the stored rule begins it again.
+      // Go on without the file, because a full disk needs the removal most. After a crash, the stored rule restarts the
+      // removal.
     }
     this.#mustRepeat = true;
     // The users end at once, even if an earlier removal still runs.
@@ -189,7 +190,7 @@ export class Removals {
   async #removeAll(): Promise<void> {
     const { host, folders } = this.#options;
     await Promise.all([this.#ending, this.#endUsers()]);
-    // An owner has a shorter name than its companions.
+    // Sorting by length puts each topic before its companions.
     const keys = (await folders.keys()).sort((one, other) => one.length - other.length);
     for (const key of keys) if (await this.#findFailed(key)) await this.#endUsers();
     for (const mesh of host.access.meshes) {
@@ -211,7 +212,10 @@ export class Removals {
       this.#eraseAgainAtMs.set(key, clock.nowMs() + LATE_UPLOAD_MS);
   }
 
-  /** If a further rule has arrived, the users of its topic may still write. The next round removes that topic. */
+  /**
+   * Whether the topic's files may be removed now. After a further rule has arrived, its topic may still be written, so
+   * removals wait for the next round.
+   */
   #isReady(key: string): boolean {
     return !this.#mustRepeat && this.#deletedWith(key) !== undefined;
   }

@@ -28,7 +28,7 @@ test("a keeper gets damaged events from another keeper, although no node writes 
     expect(office.notices).toContainEqual(expect.objectContaining({ kind: "damaged-file", topic: "shop/sales" }));
   }));
 
-/** Starts two keepers with three events, and waits until they rest. `onFirst` is called after the first event. */
+/** Starts two keepers with three events, and waits until they are idle. `onFirst` is called after the first event. */
 async function restingKeeper(mesh: VirtualMesh, onFirst = () => {}): Promise<VirtualNode> {
   const office = mesh.start("office", { keep });
   mesh.start("archive", { keep });

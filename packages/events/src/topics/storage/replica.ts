@@ -66,7 +66,7 @@ const CONFIRMATION_MS = 500;
 export class Replica {
   readonly key: string;
   readonly log: Log;
-  /** Undefined if this node does not keep the topic. */
+  /** The keeper's limits for the topic. Undefined if this node does not keep the topic. */
   readonly limits: KeepLimits | undefined;
   /** Whether the keepers are in a linked mesh. */
   readonly isRemote: boolean;
@@ -74,7 +74,7 @@ export class Replica {
   readonly server: TopicServer;
   readonly reader: TopicReader<ReadEvent>;
   readonly unconfirmed: Unconfirmed;
-  /** Undefined if this node does not keep the topic. */
+  /** Tracks the topic's growth, writers and readers. Undefined if this node does not keep the topic. */
   readonly activity: TopicActivity | undefined;
   readonly ruleDays: RuleDays;
   /** Undefined unless this node keeps the topic with `archive`. */
@@ -181,11 +181,11 @@ export class Replica {
     log.onOwnEventsRestored = () => context.onOwnEventsRestored(key);
     if (!this.isRemote) this.setKeepers(keepers.of(key));
     this.ruleDays.check();
-    // The operator may have lowered a limit, and a full disk takes no event that would apply it.
+    // Apply the limits now. The operator may have lowered one, and on a full disk no new event would trigger them.
     if (space.isShort || this.#retention?.isOverLimit) this.#retention?.apply();
   }
 
-  /** The log may fill this many bytes although its disk is short, because it has freed them itself. */
+  /** The bytes that the log has freed itself, and may fill again although its disk is low on space. */
   get #freedBytes(): number {
     return Math.max(this.#retention?.bytesAtLimit ?? 0, this.#peakBytes - this.log.bytes);
   }
@@ -329,7 +329,10 @@ export class Replica {
     }
   }
 
-  /** Readers of an offered topic fail when the offer stays away. This mesh's own topics wait until it is back. */
+  /**
+   * Makes readers fail if a linked mesh has stopped offering its topic for `REFUSED_MS`. This mesh's own topics go on
+   * waiting instead.
+   */
   #recordRefusal(error: MeshError): void {
     if (error.code !== "MESH_E_NOT_ADMITTED" || tenantOf(this.key) === undefined) return;
     const nowMs = this.#context.host.clock.nowMs();
@@ -349,7 +352,7 @@ export class Replica {
     return this.#memberNamed(writer)?.name ?? writer;
   }
 
-  /** Positions name a writer by the first bytes of its id. */
+  /** Finds a member by the id prefix with which positions name a writer. */
   #memberNamed(writer: string) {
     return this.#context.host.members.entries(meshOf(this.key)).find(({ id }) => writerOf(id) === writer);
   }
@@ -379,7 +382,7 @@ export class Replica {
     await this.replicator.wait({ kind: "handed-over", untilMs: this.#context.host.clock.nowMs() + CONFIRMATION_MS });
   }
 
-  /** With a reason, waiting appends and the streams of peers fail with it. */
+  /** Closes the replica. If `reason` is given, waiting appends and the streams of peers fail with it. */
   async close(reason?: MeshError): Promise<void> {
     this.#isClosed = true;
     this.#leaveFamily();

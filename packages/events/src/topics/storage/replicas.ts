@@ -29,7 +29,7 @@ export class Replicas {
   readonly #opened = new Map<string, Replica>();
   /** Each of these topics has a folder, or will have one when its promise resolves. */
   readonly #stored = new Map<string, Promise<void>>();
-  /** Each of these topics counts against the user who has begun it. */
+  /** The hold that charges each topic to the user who created it. */
   readonly #claimed = new Map<string, Hold>();
   readonly #withFolder = new Set<string>();
   readonly #borrowers = new Map<string, number>();
@@ -49,7 +49,7 @@ export class Replicas {
   /** The fast path of `open`. Returns undefined if there is something to wait for, and for topics of linked meshes. */
   ready(key: string): Replica | undefined {
     const replica = this.#withFolder.has(key) ? this.#opened.get(key) : undefined;
-    // Signatures name a topic of a linked mesh differently, and that name changes with the link.
+    // A topic of a linked mesh fails this test: its signed name differs from its key, and can change with the link.
     return replica?.log.topic === key ? replica : undefined;
   }
 
@@ -60,7 +60,7 @@ export class Replicas {
   async open(key: string, share: Share = this.#options.shares.own): Promise<Replica> {
     if (this.#isClosed) throw new MeshError("MESH_E_CLOSED", `the topic ${key}`);
     this.#checkNotDeleted(key);
-    // Every caller takes the same number of steps, so that the first events of a topic stay in order.
+    // Every caller goes through the same number of awaits, so that the first events of a topic stay in order.
     await (this.#stored.get(key) ?? this.#prepare(key, share));
     const replica = await this.#get(key);
     if (replica.log.topic === this.#options.realms.signedNameOf(key)) return replica;
@@ -88,7 +88,7 @@ export class Replicas {
         this.#claimed.set(key, shares.inherited.count(this.#poolOf(key), 1));
   }
 
-  /** A companion takes no place among the topics. */
+  /** Companions have their own pool, so they do not count against the limit of topics. */
   #poolOf(key: string) {
     return this.#options.isCompanion(key) ? "companionTopics" : "topics";
   }
@@ -207,7 +207,7 @@ export class Replicas {
     await (await replica)?.close(reason);
   }
 
-  /** Stores what was appended before. */
+  /** Closes all replicas, after storing the events that were already appended. */
   async close(): Promise<void> {
     this.#isClosed = true;
     await allSettled([...this.#replicas.keys()].map((key) => this.#close(key)));

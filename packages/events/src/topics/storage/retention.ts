@@ -10,20 +10,26 @@ import { reserveOf } from "./disk-space.js";
 import type { TopicSpace } from "./topic-space.js";
 
 export const DAY_MS = 86_400_000;
-/** Each check for expired events reads the oldest file of the log. */
+/** The interval between checks for expired events. It is long because each check reads the oldest file of the log. */
 const EXPIRE_EVERY_MS = 3_600_000;
 /** With `whenFull: "delete"`, a topic is never trimmed to a lower limit than this. */
 const MIN_KEPT_BYTES = 8 * 1024 ** 2;
 /** A compaction plans with this share of the free space, because its files also have heads and checksums. */
 const COMPACTION_SHARE = 0.8;
-/** On a short disk, a compaction begins when the log has grown by this factor, or the free space has doubled. */
+/**
+ * On a disk that is low on space, a compaction begins when the log has grown by this factor, or the free space has
+ * doubled.
+ */
 const SHORT_GROWTH = 1.125;
 
-/** A rule with less than a day is checked more often, so that its events do not stay much longer than it says. */
+/**
+ * Returns the interval between expiry checks. It is shorter for a rule of a few hours, so that events do not outlive
+ * the rule by much.
+ */
 export const expireEveryMs = (ruleDays = Number.POSITIVE_INFINITY): number =>
   Math.min(EXPIRE_EVERY_MS, (ruleDays * DAY_MS) / 8);
 
-/** Returns the days that apply. The days of `keep` can only narrow those of a signed rule. */
+/** Returns the retention in days. The option `keep` can only shorten the retention of a signed rule. */
 function daysOf({ days, compact }: KeepLimits, ruleDays: number | undefined): number | undefined {
   // A compacting keeper without `days` of its own keeps no old values at all.
   if (compact && days === undefined) return 0;
@@ -74,7 +80,7 @@ export class Retention {
   #compactedBytes: number;
   /** The archive had settled only these events when a trim last left the log too large. */
   #blockedAt: Position | undefined;
-  /** The size of the log and the free space after the last compaction on a short disk. */
+  /** The size of the log and the free space after the last compaction that a lack of space has forced. */
   #squeezed = { bytes: 0, writableBytes: 0 };
   #running: Promise<void> | undefined;
 
@@ -83,7 +89,7 @@ export class Retention {
     this.#compactedBytes = options.log.compactedBytes;
   }
 
-  /** The limit `bytes` allows this log this size now. */
+  /** The size that the limit `bytes` currently allows for this log. */
   get #maxBytes(): number {
     const { limits, partOf } = this.#options;
     return limits.bytes === undefined ? Number.POSITIVE_INFINITY : (partOf?.(limits.bytes) ?? limits.bytes);
@@ -100,7 +106,10 @@ export class Retention {
     return left <= 2 * fileBytes && log.deleted.writerCount > 0 ? left + fileBytes : 0;
   }
 
-  /** Call this when the log has grown. An idle log needs no deletion, because ages count from its newest event. */
+  /**
+   * Applies the limits. Call this when the log has grown. An idle log needs no deletion, because ages count from its
+   * newest event.
+   */
   apply(): void {
     if (this.#running !== undefined) return;
     const { log, limits, clock } = this.#options;
@@ -130,7 +139,9 @@ export class Retention {
     return settled === undefined ? Promise.resolve(0) : log.trimArchived(bytes, settled);
   }
 
-  /** Call this when the disk is short of space. The log may not grow then, so no new event would apply its limits. */
+  /**
+   * Frees space. Call this when the disk is low on space, because no new event can arrive then to trigger the limits.
+   */
   async makeRoom(): Promise<void> {
     await this.#running;
     this.apply();
@@ -146,7 +157,8 @@ export class Retention {
     await space.measure();
     if (space.last === undefined || !space.isShort) return;
     const before = log.bytes;
-    // The reserve is for other programs, and the topic may hold as much as they may. A trim can end a file below its limit.
+    // The topic may keep as many bytes as the reserve leaves to other programs. Add one file, because a trim deletes
+    // whole files.
     const keptBytes = Math.max(MIN_KEPT_BYTES, reserveOf(space.last)) + fileBytes;
     await this.#trim(Math.max(log.bytes - space.lackingBytes, keptBytes));
     await space.measure();
@@ -154,12 +166,16 @@ export class Retention {
     if (log.bytes < before && !limits.archive) onDeletedForRoom();
   }
 
-  /** A file that was written under a higher limit can exceed the limit alone. The next event would delete it, too. */
+  /**
+   * Trims the log to `bytes`. It also closes and deletes a newest file that is too large because the limit was higher
+   * before.
+   */
   async #trimTo(bytes: number): Promise<void> {
     const { log, fileBytes } = this.#options;
     await this.#trim(bytes);
     if (log.bytes <= Math.max(bytes, fileBytes)) return;
-    // While the bucket fails, each call would begin another file.
+    // Do not close a file of normal size in an archived topic. While the bucket fails, each call would create another
+    // file.
     if (this.#options.limits.archive && log.newestFileBytes <= fileBytes) return;
     await log.beginFile();
     await this.#trim(bytes);
@@ -195,7 +211,7 @@ export class Retention {
     this.#compactedBytes = roomBytes < before && log.bytes >= before ? before : left;
   }
 
-  /** A deletion that fails is tried again after a later event. */
+  /** Runs a deletion in the background. If it fails, it is tried again after a later event. */
   #run(work: () => Promise<void>): void {
     this.#running = work()
       .catch(() => {})
@@ -213,12 +229,15 @@ export class Retention {
     const isDue = () => log.bytes >= 2 * Math.max(fileBytes, this.#compactedBytes);
     if (!isDue()) return;
     this.#run(async () => {
-      // Many events can arrive during a compaction, and no later event may come to start the next one.
+      // Repeat, because many events can arrive during a compaction, and no later event may come to trigger the next
+      // compaction.
       while (isDue()) await this.#compactOnce(days);
     });
   }
 
-  /** If a day's deletions add up to the limit, no event in the log is older than a day. */
+  /**
+   * Reports a short history if one day's deletions add up to the limit, which means that no event is older than a day.
+   */
   #countTrimmed(deletedBytes: number, limitBytes: number): void {
     const nowMs = this.#options.clock.nowMs();
     if (nowMs - this.#trimmed.sinceMs >= DAY_MS) this.#trimmed = { sinceMs: nowMs, bytes: 0 };

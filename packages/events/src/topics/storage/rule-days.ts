@@ -17,7 +17,10 @@ import { holdsFailedEvents } from "./failed-events.js";
 import { ownRuleOf } from "./own-rule.js";
 import { DAY_MS, expireEveryMs } from "./retention.js";
 
-/** Returns the days of a topic. `isFailed` says whether the topic holds the failed events of a group. */
+/**
+ * Returns the retention in days that the rules set for a topic. `isFailed` says whether the topic holds a group's dead
+ * letters.
+ */
 export function ruleDaysOf(host: EventsHost, rules: TopicRules, key: string, isFailed: boolean): number | undefined {
   if (rules.ownerOf(key) === undefined) return rules.of(key)?.days;
   if (groupOfFailed(key) === undefined) return undefined;
@@ -34,12 +37,14 @@ export interface RuleDaysOptions {
 }
 
 export class RuleDays {
-  /** Undefined if no rule limits the age of the topic's events. */
+  /** The retention in days. Undefined if no rule limits the age of the topic's events. */
   days: number | undefined;
   readonly replicator: Replicator;
   readonly #options: RuleDaysOptions;
   readonly #stop = new AbortController();
-  /** Undefined until the log of a topic with such a name has an event. */
+  /**
+   * Whether a topic named like `sales.fraud.failed` really holds dead letters. Undefined until its log has an event.
+   */
   #holdsFailedEvents: boolean | undefined;
   #expiredAtMs = Number.NEGATIVE_INFINITY;
   #checking: Promise<void> | undefined;
@@ -50,13 +55,13 @@ export class RuleDays {
     this.days = ruleDaysOf(options.host, options.rules, options.key, false);
   }
 
-  /** Like `days`, but a topic without events counts as one of failed events if it has such a name. */
+  /** Like `days`, but an empty topic named like `sales.fraud.failed` is assumed to hold dead letters. */
   get expectedDays(): number | undefined {
     const { host, rules, key } = this.#options;
     return ruleDaysOf(host, rules, key, this.#holdsFailedEvents !== false);
   }
 
-  /** Call this when the replica has opened, when the rules have changed, and every few seconds. */
+  /** Expires old events. Call this when the replica has opened, when the rules have changed, and every few seconds. */
   check(): void {
     const { rules, key } = this.#options;
     if (this.#stop.signal.aborted) return;
@@ -91,7 +96,10 @@ export class RuleDays {
     for (const has of answers) if (this.days !== undefined) await log.expireConfirmed(this.days * DAY_MS, has);
   }
 
-  /** A former keeper also has events of other writers, and a former writer may be allowed only to read. */
+  /**
+   * Asks a keeper which events it has. Two kinds of query are tried, because a former keeper also has events of other
+   * writers, and a former writer may only have the right to read.
+   */
   async #confirmedBy(keeper: string): Promise<KeeperHas[]> {
     const { replicator } = this.#options;
     const questions = ["own events", "all events"] as const;

@@ -6,7 +6,7 @@ import { textOf } from "../../values/user-values.js";
 import type { TopicRealms } from "../access/realms.js";
 import { realmOf, tenantOf } from "../keys.js";
 
-/** This file stands beside the topics of a linked mesh, and holds the key of that mesh's authority. */
+/** This file lies in the folder of a linked mesh, and holds the key of that mesh's authority. */
 const OWNER_FILE = ".owner";
 
 /** Returns the folder of a topic or realm. */
@@ -49,7 +49,7 @@ export class TopicFolders {
     const folder = this.of(realmOf(key));
     folder.make();
     const known = ownerIn(folder);
-    // A crash can leave a part of the key.
+    // Write the file if it is missing, or if a crash has truncated it.
     if (known.length < owner.length) folder.replaceTextSync(OWNER_FILE, owner);
     else if (known !== owner)
       throw new MeshError(code, `${folder.path} has events of another mesh with this name; move it away`);
@@ -67,7 +67,8 @@ export class TopicFolders {
   /** Removes a topic's folder, whose log must be closed. */
   remove(key: string): Promise<void> {
     return this.#withPathInError(key, async (folder) => {
-      // The events go last, because the oldest event tells whether the topic belongs to a group.
+      // Delete the log files last. After a crash, the oldest event must still show whether the topic belongs to a
+      // group.
       const names = await folder.list();
       for (const name of names.toSorted((one, other) => +one.endsWith(".log") - +other.endsWith(".log")))
         await folder.remove(name);

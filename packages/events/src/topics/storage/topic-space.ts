@@ -12,9 +12,14 @@ import type { Clock, Disk, DiskFile, DiskSpace } from "@meshwork/log";
 import { CHECK_MS, checkFloor, floorOf, lacksInodes, type MeasuredFolder, mib, reserveOf } from "./disk-space.js";
 
 const LAST_BYTES = 256 * 1024;
-/** A disk is tight below this many floors. That leaves time to delete something before appends fail. */
+/**
+ * A disk counts as tight when its free space is below this multiple of the floor. That leaves time to delete before
+ * appends fail.
+ */
 const TIGHT_FLOORS = 4;
-/** A topic writes this share of its room before it measures again, because other topics write to the same disk. */
+/**
+ * A topic measures again after writing this fraction of the free space, because other topics write to the same disk.
+ */
 const UNMEASURED_SHARE = 1 / 8;
 
 export interface TopicSpaceOptions {
@@ -28,7 +33,10 @@ export interface TopicSpaceOptions {
 
 export class TopicSpace {
   readonly #options: TopicSpaceOptions;
-  /** Undefined if the file system does not tell its space. A failed write then shows when the disk is full. */
+  /**
+   * The last measurement. Undefined if the file system does not report its space, so that only a failed write reveals a
+   * full disk.
+   */
   #space: DiskSpace | undefined;
   #measuredAtMs = Number.NEGATIVE_INFINITY;
   /** The topic may write this many bytes before it measures again. */
@@ -62,7 +70,7 @@ export class TopicSpace {
     return this.tightBytes > 0;
   }
 
-  /** Whether appends should wait for deletions. On a disk that is only just tight, those run in the background. */
+  /** Whether appends should wait for deletions. With a little more free space, deletions run in the background. */
   get isNearFloor(): boolean {
     return this.#space !== undefined && (lacksInodes(this.#space) || this.writableBytes < 2 * floorOf(this.#space));
   }
@@ -70,7 +78,7 @@ export class TopicSpace {
   /** The disk is tight until this many bytes are freed. */
   get tightBytes(): number {
     if (this.#space === undefined) return 0;
-    // The deletion of any file frees inodes.
+    // If inodes are scarce, ask for one byte, because deleting any file frees an inode.
     const forInodes = lacksInodes(this.#space) ? 1 : 0;
     return Math.max(forInodes, TIGHT_FLOORS * floorOf(this.#space) - this.writableBytes);
   }
@@ -102,8 +110,9 @@ export class TopicSpace {
   }
 
   /**
-   * Returns a disk that refuses events below the floor, as a full disk would. All events pass here, whichever way they
-   * have entered the node. Of new files, only indexes are checked, because deletions and compactions need the others.
+   * Wraps a disk so that it refuses events below the floor, as a full disk would. All events pass here, however they
+   * have entered the node. Among new files, only indexes are refused, because deletions and compactions need to create
+   * the other files.
    */
   guard(disk: Disk): Disk {
     const guarded = (name: string, file: DiskFile) => (name.endsWith(".log") ? this.#guardFile(file) : file);

@@ -1,4 +1,4 @@
-/** Keepers with `whenFull: "delete"`, beside other keepers. */
+/** Tests keepers with `whenFull: "delete"` together with ordinary keepers. */
 import { expect, test } from "vitest";
 import { VirtualMesh } from "../../testing/index.js";
 
