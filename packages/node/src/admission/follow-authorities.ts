@@ -1,9 +1,11 @@
 /**
- * Finds out, at the start of a node, which authorities its meshes have and what lets it in. The first of these that applies:
+ * Finds the authority of each of a starting node's meshes, and obtains the node's pass. The first available source is
+ * used:
  *
- * 1. The authority's file: the node gives itself a pass and becomes an issuer, at once if it is the first node.
- * 2. What the node has stored, if it is of the same authority as the ticket.
- * 3. The ticket, which the node redeems.
+ * 1. With the authority's file, the node issues its own pass and becomes an issuer. The first node of a mesh does so at
+ * once.
+ * 2. A stored pass is used if it has the same authority as the ticket.
+ * 3. Otherwise the node redeems its ticket.
  */
 import { isNoSpace } from "@meshwork/log";
 import { isNodeId, MAX_ISSUERS, MeshError, type Ticket } from "@meshwork/protocol";
@@ -57,14 +59,18 @@ export async function followAuthorities(
   try {
     if (followed.size > 0) writeMembership(dataDir, { mesh: ownMesh, type, addresses: [], meshes: followed });
   } catch (error) {
-    // The running node writes the file when there is room. Only a new authority cannot wait, because the next start would not follow it.
+    // Tolerate a full disk, because the running node retries the write. A new authority must be saved now, or the next
+    // start would not know it.
     const isKnown = [...followed].every(([mesh, { root }]) => stored.get(mesh)?.root === root);
     if (!isKnown || !isNoSpace(error)) throw error;
   }
   return followed;
 }
 
-/** `mayBeOld`: others may have signed newer charters with a copy of the file. The node then becomes an issuer after it has joined (`LateIssuer`). */
+/**
+ * Admits a node that has the authority's file. `mayBeOld` means that another copy of the file may have signed newer
+ * charters. The node then becomes an issuer only after it has joined (`LateIssuer`).
+ */
 function enrol(
   file: Authority,
   id: string,
@@ -75,7 +81,7 @@ function enrol(
 ): StoredMesh {
   evenIfFull(() => file.revocations.adopt(known?.rules ?? []));
   evenIfFull(() => known?.charter && file.adopt(known.charter));
-  // With all places taken, the node is an ordinary member. It could not start otherwise.
+  // If the charter has no room for another issuer, the node starts as an ordinary member instead of failing.
   const isFull = file.charter.issuers.length >= MAX_ISSUERS;
   const waits = isFull || (mayBeOld && !file.isRevoked(id));
   const { bytes: charter } = waits ? file.charter : file.addIssuer(id);
@@ -84,7 +90,10 @@ function enrol(
   return { root: file.root, pass: file.issuePass(id, role, [type]), charter, links, rules, seeds: known?.seeds ?? [] };
 }
 
-/** The authority adopts a document before it saves it. The data directory keeps the document, so a later start saves it. */
+/**
+ * Runs `adopt` and ignores a full disk. The document is then adopted in memory only, and a later start saves it from
+ * the copy in the data directory.
+ */
 function evenIfFull(adopt: () => void): void {
   try {
     adopt();
@@ -94,8 +103,8 @@ function evenIfFull(adopt: () => void): void {
 }
 
 /**
- * A ticket stays in the settings of a service. From the second start on, the node has its pass. Another ticket replaces the pass, which may
- * be void because its issuer was removed.
+ * Whether the stored pass came from this ticket. A service has the same ticket at every start, but should redeem it
+ * only once. A different ticket replaces the pass, which may be void because its issuer was removed.
  */
 export function isRedeemed({ grant }: Ticket, known: StoredMesh | undefined): boolean {
   if (known?.pass === undefined) return false;
@@ -103,7 +112,7 @@ export function isRedeemed({ grant }: Ticket, known: StoredMesh | undefined): bo
   return Buffer.from(grant.pass).equals(known.pass);
 }
 
-/** A node that has a pass starts even if its new ticket cannot be used. */
+/** Falls back to the stored pass with a warning if the new ticket cannot be used. Rethrows if there is no pass. */
 function keepPass(known: StoredMesh | undefined, error: unknown): StoredMesh {
   if (known?.pass === undefined || !(error instanceof MeshError)) throw error;
   warn(error);

@@ -40,7 +40,7 @@ async function link(...given: [readonly string[] | undefined, Parameters<LinkedM
   await expect.poll(() => broker.admission.linksOf()).toEqual(issuer.admission.linksOf());
 }
 
-/** What a request of the peer ends with: the outcome, or the code with which the connection was refused. */
+/** Sends a request as the peer. Returns its outcome, or the code with which the connection was refused. */
 async function call(peer: Transport, node = broker, operation = "produce"): Promise<string> {
   try {
     await connect(peer, node);
@@ -108,7 +108,7 @@ function withPass(role: "member" | "observer", types: readonly string[]): PeerOp
   return { id, pass: lima.authority.issuePass(id, role, types) };
 }
 
-/** Of an authority that nobody knows, for a mesh of the same name. */
+/** Returns the options of a peer whose pass comes from an unknown authority of another mesh called lima. */
 function strangers(): PeerOptions {
   const authority = Authority.create(join(mesh.nodes.directory, "other.authority"), "lima", "closed");
   const id = randomId();

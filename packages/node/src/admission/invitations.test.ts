@@ -17,7 +17,7 @@ const files = () => readdirSync(join(dataDir, "invitations"));
 const invite = (terms: Partial<InvitationTerms> = {}, nowMs = NOW_MS) =>
   createInvitation(dataDir, { mesh: "mesh1", role: "member", uses: 1, expiresAtMs: nowMs + HOUR_MS, ...terms }, nowMs);
 
-/** Why the node cannot use it, or "ok". */
+/** Tries to use the invitation, and returns "ok" or the reason for the refusal. */
 function use(secret: Uint8Array, guest: number, { type = "broker", mesh = "mesh1", atMs = NOW_MS } = {}): string {
   const used = useInvitation(dataDir, secret, { id: idOf(guest), mesh, type, name: `${mesh}.${type}.${guest}` }, atMs);
   return used.ok ? "ok" : used.why;

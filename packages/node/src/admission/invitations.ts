@@ -15,18 +15,18 @@ import { giveTo, writePrivateFile } from "../identity/write-private-file.js";
 export interface InvitationTerms {
   readonly mesh: string;
   readonly role: PassRole;
-  /** The only type that it admits. Undefined: any. */
+  /** The only type that the invitation admits. If undefined, it admits any type. */
   readonly type?: string | undefined;
-  /** The label of the site that uses it. */
+  /** The label of the site that uses the invitation. */
   readonly label?: string | undefined;
-  /** How many nodes may use it. */
+  /** How many nodes may use the invitation. */
   readonly uses: number;
   /** Unix time in ms, by the issuer's clock. */
   readonly expiresAtMs: number;
 }
 
 export interface Invitation extends InvitationTerms {
-  /** The nodes that used it, in order. */
+  /** The nodes that have used the invitation, in order of use. */
   readonly usedBy: readonly { readonly id: string; readonly name: string; readonly atMs: number }[];
 }
 
@@ -34,7 +34,10 @@ const DIRECTORY = "invitations";
 const MAX_INVITATIONS = 1_000;
 export const MAX_USES = 10_000;
 
-/** Returns the secret for the ticket. It is not stored. Throws MESH_E_OVERLOADED if too many invitations are open. */
+/**
+ * Creates an invitation and returns the ticket's secret, which is not stored. Throws MESH_E_OVERLOADED if too many
+ * invitations are open.
+ */
 export function createInvitation(dataDir: string, terms: InvitationTerms, nowMs: number): Uint8Array {
   checkLabel(terms);
   const directory = join(dataDir, DIRECTORY);
@@ -58,7 +61,7 @@ function checkLabel({ label, uses, role }: InvitationTerms): void {
   if (role === "observer") throw new MeshError("MESH_E_BAD_OPTION", "an observer is not a site, so it has no label");
 }
 
-/** The whole answer to an invented ticket. It is the same whatever the ticket says, so nobody can find out a node's mesh by trying names. */
+/** The answer to every unknown ticket. It never varies, so that nobody can find out a node's mesh by trying names. */
 export const UNKNOWN_TICKET = "the issuer does not know this ticket; it may have expired";
 
 /** Undefined if the secret belongs to no invitation to this mesh. Throws if its file is damaged. */
@@ -70,8 +73,9 @@ export function findInvitation(dataDir: string, secret: Uint8Array, mesh: string
 export type Use = { readonly ok: true; readonly invitation: Invitation } | { readonly ok: false; readonly why: string };
 
 /**
- * Records that this node uses the invitation. The same node can do so again. `why` is meant for the node's operator.
- * A removed node still has its ticket. It could return with it under a new identity, so the ticket admits nobody else from then on.
+ * Records that `guest` uses the invitation, which the same node may do repeatedly. Once a node that used the ticket is
+ * revoked, the ticket admits no new nodes, because the revoked node could return under a new identity. The `why` of a
+ * refusal is written for the guest's operator.
  */
 export function useInvitation(
   dataDir: string,
@@ -102,7 +106,7 @@ export interface AdmittedNode {
   readonly mesh: string;
 }
 
-/** The other nodes that used the same ticket as this one. */
+/** Returns the other nodes that used the same ticket as the node `id`. */
 export function admittedWith(dataDir: string, id: string): AdmittedNode[] {
   const directory = join(dataDir, DIRECTORY);
   const shared = filesIn(directory).flatMap((file) => {
@@ -116,7 +120,7 @@ function filesIn(directory: string): string[] {
   return existsSync(directory) ? readdirSync(directory).filter((name) => name.endsWith(".json")) : [];
 }
 
-/** A damaged file must not stop the work on the others. */
+/** Returns undefined for a damaged file, so that the other invitations still work. */
 function readIntact(path: string): Invitation | undefined {
   try {
     return readPrivateJson(path, readInvitation);
@@ -125,7 +129,7 @@ function readIntact(path: string): Invitation | undefined {
   }
 }
 
-/** Returns how many are left. */
+/** Deletes expired invitations, and returns how many invitations remain. */
 function removeExpired(directory: string, nowMs: number): number {
   const names = filesIn(directory);
   const isExpired = (name: string) => {
@@ -137,7 +141,10 @@ function removeExpired(directory: string, nowMs: number): number {
   return names.length - expired.length;
 }
 
-/** An expired invitation is kept for a day, so that its users learn that it has expired and can repeat a lost answer. */
+/**
+ * How long an expired invitation is kept. During this time, new nodes are told that it has expired, and a node whose
+ * answer was lost can ask again.
+ */
 const KEPT_MS = 86_400_000;
 
 function pathOf(dataDir: string, secret: Uint8Array): string {

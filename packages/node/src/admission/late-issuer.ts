@@ -1,6 +1,7 @@
 /**
- * Makes a node with the file of an authority an issuer, once it is in the mesh and knows the newest charter. A charter that it signed before could
- * leave out other issuers and removed nodes, if its file is an older copy. If that happens all the same, issuers sign a charter that unites both.
+ * Registers a node that has the authority's file as an issuer, but only after it has joined and knows the newest
+ * charter. The file may be an old copy, so a charter that is signed earlier could omit other issuers and revocations.
+ * If two charters conflict anyway, issuers sign a merged charter.
  *
  * Owner: the node. It opens the files only for a moment.
  */
@@ -15,7 +16,7 @@ export class LateIssuer {
   readonly #parts: AdmissionParts;
   readonly #publish: (page: Uint8Array) => void;
   readonly #files: readonly string[];
-  /** Those whose last use failed, which was reported. */
+  /** The files whose last use failed. Each failure is reported only once. */
   readonly #failed = new Set<string>();
   /** The last charter of each mesh in which the node has had a neighbour. */
   readonly #newest = new Map<string, SignedCharter>();
@@ -27,7 +28,10 @@ export class LateIssuer {
     this.#files = parts.options.authorities.filter((authority) => !isNodeId(authority));
   }
 
-  /** The node has a neighbour in this mesh, or `isAlone`: no member has answered. It then looks again when one does. */
+  /**
+   * Called when the node has a neighbour in this mesh, or with `isAlone` if no member has answered in time. It is then
+   * called again when a member answers.
+   */
   joined(mesh: string, isAlone = false): void {
     const { admissions } = this.#parts;
     if (!admissions.canIssue(mesh)) this.#enrol(mesh);
@@ -35,7 +39,10 @@ export class LateIssuer {
     if (!isAlone && charter !== undefined) this.#newest.set(mesh, charter);
   }
 
-  /** Another charter applies. If it has the serial of the last one, a copy of the file signed it that lacks a change. The next one unites both. */
+  /**
+   * Called when a new charter takes effect. If it repeats the previous serial or lacks a revocation, an outdated copy
+   * of the file has signed it, and this node signs a merged charter.
+   */
   charterApplied(mesh: string): void {
     const before = this.#newest.get(mesh);
     const charter = this.#parts.admissions.of(mesh)?.charter;
@@ -57,11 +64,11 @@ export class LateIssuer {
         if (inForce !== undefined) authority.adopt(inForce.bytes);
         const isFull = authority.charter.issuers.length >= MAX_ISSUERS;
         admissions.learnCharter((isFull ? authority.charter : authority.addIssuer(identity.id)).bytes);
-        // If the united charters had too many revocations, the list has got the rest.
+        // Publish the newest pages, which hold any revocations that did not fit into the merged charter.
         for (const { bytes } of authority.revocations.pages.slice(-2)) this.#publish(bytes);
         this.#failed.delete(path);
       } catch (error) {
-        // The file may be back or writable when the next neighbour joins.
+        // Only warn. The node tries again when the next neighbour joins, and the file may be usable by then.
         if (!this.#failed.has(path))
           warn(new MeshError("MESH_E_AUTHORITY", `${name} cannot invite others to ${mesh}: ${textOf(error)}`));
         this.#failed.add(path);

@@ -31,7 +31,7 @@ beforeEach(async () => {
 });
 afterAll(() => mesh.close());
 
-/** Links one of the meshes with the other one. Undefined: ends the link. */
+/** Links one mesh with the other, or ends the link if `offers` is undefined. */
 async function link(
   nodes: readonly MeshNode[],
   offers: readonly string[] | undefined,
@@ -61,7 +61,7 @@ test("a node calls the offered type by its name, its type and its id, and stays 
   expect([...ours, ...theirs].map((node) => node.directory.size)).toEqual([2, 2, 2, 2]);
   expect(await outcome(desk.request({ mesh: "m", type: "issuer" }, "who", "", call))).toBe("MESH_E_NOT_ADMITTED");
   expect(await outcome(desk.request(issuer.id, "who", "", call))).toBe("MESH_E_NOT_ADMITTED");
-  // It names only nodes that the guest may call.
+  // The directory names only nodes that the guest may call.
   const named = await desk.directoryOf(formatSeed(parseSeed(issuer.seed)).slice(0, 64), call);
   expect(named.map(({ name }) => name)).toEqual([broker.name]);
 });
@@ -91,7 +91,7 @@ test("a node of an open mesh that was called may only answer, too", async () => 
   const caller = await mesh.join(ours[0].admission.invite(), { contacts: { shop: [contact.seed] } });
   let calls = 0;
   caller.handle("who", () => ++calls);
-  // It knows the caller as a contact, and is connected with it.
+  // The seller knows the caller as a contact, and is connected to it.
   const seller = await mesh.nodes.start("seller", {
     mesh: "plaza",
     seeds: [contact.seed],
@@ -133,7 +133,7 @@ test("a node without an answer admits guests after a while", () => {
   expect(links.typesFor({ mesh: "lima", type: "desk" })).toEqual(["broker"]);
 });
 
-/** What a node of m knows that has just started. */
+/** Returns the admission state of a node of mesh m that has just started. */
 function admissionsAtStart(): MeshAdmissions {
   const { mesh: name, root, charter } = mesh.authority;
   const stored = { root, charter: charter.bytes, links: [new LinksFile(mesh.authority).signed!.bytes], seeds: [] };

@@ -1,9 +1,9 @@
 /**
- * The links of this node's meshes, and what they let nodes of linked meshes do here. Such a guest may call this node if the link offers its type or the handler, and
- * ask it for members of the offered types. Everything else stays closed.
+ * The links of this node's meshes, and the rights that they grant to guests. A guest may call this node if the link
+ * offers the node's type or the handler. It may also ask for members of the offered types. Everything else is refused.
  *
- * Other members may have removed a guest while this node was off. It therefore admits guests only once it has what another member knows, or after a
- * while without an answer (`open`).
+ * A guest may have been revoked while this node was off. The node therefore admits guests only once it has caught up
+ * with another member, or after no member has answered for a while (`open`).
  *
  * Owner: MeshAdmissions. Bounds: one `MeshLinks` for each mesh with an authority.
  */
@@ -26,11 +26,11 @@ import {
 import type { LinkedPeer } from "@meshwork/transport";
 import type { StoredMesh } from "../identity/stored-membership.js";
 
-/** A guest shows the newest charter of its mesh with this operation. */
+/** The operation with which a guest sends the newest charter of its mesh. */
 export const CHARTER_OPERATION = "mesh.charter";
-/** The only operations of the node itself that every guest may call. */
+/** The only built-in operations that every guest may call. */
 const GUEST_OPERATIONS: readonly string[] = ["mesh.directory", CHARTER_OPERATION, RULES_OPERATION];
-/** With these, guests use their own topics at nodes of the offered types. */
+/** The operations with which guests use their own topics at nodes of the offered types. */
 const TOPICS_OF_GUESTS: readonly string[] = [
   TOPIC_OPERATIONS.give,
   TOPIC_OPERATIONS.read,
@@ -38,13 +38,16 @@ const TOPICS_OF_GUESTS: readonly string[] = [
   TOPIC_OPERATIONS.pass,
 ];
 
-/** With these, they read the topics of this mesh that it offers them. */
+/** The operations with which guests read the topics that this mesh offers them. */
 const READS: readonly string[] = [TOPIC_OPERATIONS.read, TOPIC_OPERATIONS.starts, TOPIC_OPERATIONS.pass];
 
 /** The type of the short-lived node with which `mesh revoke` calls a linked mesh. */
 export const COURIER_TYPE = "mesh-revoke";
 
-/** That node may bring the revocations of its mesh even if the link offers nothing. It may call nothing else then. */
+/**
+ * Whether the guest is the node of `mesh revoke`. It may deliver its mesh's revocations even if the link offers
+ * nothing, but gains no other rights.
+ */
 export const bringsRevocations = (guest: LinkedPeer | undefined): boolean =>
   guest?.type === COURIER_TYPE && guest.via === undefined;
 
@@ -55,7 +58,7 @@ export class LinkedMeshes {
   readonly #byMesh: ReadonlyMap<string, MeshLinks>;
   #isOpen = false;
   #onChange = () => {};
-  /** Monotonic time of the last call of each linked mesh here. There are at most `MAX_LINKS`. */
+  /** When each linked mesh last called this node, by the monotonic clock. The map has at most `MAX_LINKS` entries. */
   readonly #lastGuests = new Map<string, number>();
 
   constructor(
@@ -105,7 +108,10 @@ export class LinkedMeshes {
     this.#onChange();
   }
 
-  /** A member of this node's own mesh has shown what it has. One that lacks something may have started a moment ago, too. */
+  /**
+   * Starts admitting guests if a member reports the same document serials as this node. A member that is behind does
+   * not count, because it may have just started too.
+   */
   memberHas(serials: readonly number[]): void {
     if (this.of(this.#ownMesh)?.isLevelWith(serials) === true) this.open();
   }
@@ -129,7 +135,10 @@ export class LinkedMeshes {
     return offeredTypes(this.#offersTo(guest));
   }
 
-  /** The topics of this mesh that nodes of a linked mesh may read. Those of a backbone's other meshes could not check the events. */
+  /**
+   * Returns the topics of this mesh that a guest may read. A guest that comes through a backbone may read none, because
+   * it could not verify the events.
+   */
   topicsFor(guest: LinkedPeer): readonly string[] {
     return guest.via === undefined ? offeredTopics(this.#offersTo(guest)) : [];
   }
@@ -141,22 +150,25 @@ export class LinkedMeshes {
 
   #offersTo({ mesh, via }: LinkedPeer): readonly string[] {
     const link = this.#isOpen ? this.of(this.#ownMesh)?.links.find(({ name }) => name === (via ?? mesh)) : undefined;
-    // The offers to a backbone are for the meshes that it vouches for. Its own nodes are speakers, which their meshes may have removed.
+    // A link to a backbone grants its offers only to the meshes that the backbone vouches for. The backbone's own
+    // members get nothing, because they are speakers that their home meshes may have revoked.
     const isSpeaker = link?.pass !== undefined && via === undefined;
     return isSpeaker ? [] : (link?.offers ?? []);
   }
 
-  /** Whether this mesh is the backbone of the guest, which may then ask it for speakers, and call nothing. */
+  /** Whether this mesh is the guest's backbone. Such a guest may look up speakers here, but may not call handlers. */
   isBackboneOf({ via }: LinkedPeer): boolean {
     return this.#isOpen && via === this.#ownMesh;
   }
 
-  /** Whether the guest may ask for nodes. */
+  /** Whether the guest may query this node's directory. */
   mayAsk(guest: LinkedPeer): boolean {
     return this.isBackboneOf(guest) || this.#offersTo(guest).length > 0;
   }
 
-  /** Why the guest may not call this operation of a node with the type `ownType`. Undefined: it may. */
+  /**
+   * Returns why the guest may not call this operation on a node of type `ownType`, or undefined if the call is allowed.
+   */
   refusalOf(guest: LinkedPeer, ownType: string, operation: string): string | undefined {
     if (operation === RULES_OPERATION && bringsRevocations(guest)) return undefined;
     if (GUEST_OPERATIONS.includes(operation) && this.mayAsk(guest)) return undefined;
@@ -178,7 +190,10 @@ export class LinkedMeshes {
     return this.#lastGuests.get(name);
   }
 
-  /** Names the link that the operator of this mesh can change. `missing`: a type, or one of its handlers. */
+  /**
+   * Builds a refusal that names the command with which this mesh's operator can add the offer. `missing` is a type, or
+   * one handler of a type.
+   */
   missingOffer(guest: LinkedPeer, missing: string): string {
     const offers = [...this.#offersTo(guest), missing].join();
     const how = `mesh link ${guest.via ?? guest.mesh} --offer ${offers}`;

@@ -1,6 +1,6 @@
 /**
- * The links of a mesh as its operator keeps them: `mesh1.links`, beside `mesh1.authority` and with the same mode. They have a file of their own, because
- * earlier versions write the authority's file without what they do not know.
+ * The operator's file with the links of a mesh: `mesh1.links`, beside `mesh1.authority` and with the same mode. It is a
+ * separate file because earlier versions drop unknown fields when they rewrite the authority's file.
  */
 import {
   decodeLinks,
@@ -21,7 +21,7 @@ export class LinksFile {
   readonly #authority: Authority;
   #signed: SignedLinks | undefined;
 
-  /** Opens the file beside the authority's, which may not exist yet. Throws MESH_E_AUTHORITY if it is damaged. */
+  /** Opens the authority's links file, which need not exist yet. Throws MESH_E_AUTHORITY if the file is damaged. */
   constructor(authority: Authority) {
     this.#authority = authority;
     this.path = pathBeside(authority.path, "links");
@@ -41,7 +41,7 @@ export class LinksFile {
     return this.#signed?.links ?? [];
   }
 
-  /** Signs the next links and saves them. The mesh does not know them yet. */
+  /** Signs and saves a new version of the links. It does not publish them. */
   change(links: readonly Link[]): SignedLinks {
     const { mesh, root } = this.#authority;
     const next = { mesh, serial: (this.#signed?.serial ?? 0) + 1, links, root };
@@ -55,7 +55,7 @@ export class LinksFile {
     return this.#signed;
   }
 
-  /** Takes over newer links, which another copy of this file signed. */
+  /** Adopts newer links that were signed with another copy of the authority's file. */
   adopt(content: Uint8Array): void {
     if (content[0] !== LINKS_LEAD) return;
     const links = decodeLinks(content);

@@ -21,7 +21,7 @@ test("a gateway that was alone for a while does not take the first gateway's rig
   const first = await mesh.issuer({ secretKeyFile: high.path });
   const member = await mesh.join(first.admission.invite(), { onRefused: () => {} });
   await listEachOther([first, member]);
-  // Its seed does not answer yet.
+  // The second gateway's seed does not answer yet.
   const second = await mesh.nodes.start("issuer", {
     authority: copy,
     secretKeyFile: low.path,

@@ -53,7 +53,7 @@ export interface MeshAdmissionsOptions {
   /** A leaf accepts no connections. */
   readonly isLeaf?: boolean;
   readonly topics: readonly Swarm[];
-  /** By mesh. A mesh without an entry has no authority. */
+  /** The stored authority and pass of each mesh. A mesh without an entry has no authority. */
   readonly followed: ReadonlyMap<string, StoredMesh>;
   readonly verify: Verify;
 }
@@ -68,7 +68,7 @@ export class MeshAdmissions implements Gatekeeper {
   readonly links: LinkedMeshes;
   readonly #options: MeshAdmissionsOptions;
   readonly #topics: readonly Swarm[];
-  /** By mesh, the node's own first. */
+  /** The meshes that have an authority, by name. The node's own mesh comes first. */
   readonly #followed = new Map<string, Followed>();
   #isKnown: (peerId: string) => boolean = () => false;
   #onDocument: (mesh: Swarm, content: Uint8Array) => void = () => {};
@@ -90,7 +90,10 @@ export class MeshAdmissions implements Gatekeeper {
     for (const [mesh, { rules = [] }] of followed) for (const document of rules) this.#restore(mesh, document);
   }
 
-  /** A page of revocations can be that of a linked mesh whose link has ended. */
+  /**
+   * Applies a stored document, and warns if the rules are damaged. A rejected page of revocations is harmless, because
+   * it may belong to a link that has ended.
+   */
   #restore(mesh: string, document: Uint8Array): void {
     if (this.offerRules(mesh, document) === "applied" || isRevocationPage(document) || !this.of(mesh)) return;
     // A node with the authority's file gets the rules twice: from that file, and from its data directory.
@@ -99,7 +102,7 @@ export class MeshAdmissions implements Gatekeeper {
     warn(new MeshError("MESH_E_DATA_DIR", why));
   }
 
-  /** `onDocument` is called when a charter or links apply that came with the hello of a peer, or from a program. */
+  /** `onDocument` is called when a charter or links from a peer's hello or from a program take effect. */
   attach(isKnown: (peerId: string) => boolean, onDocument: (mesh: Swarm, content: Uint8Array) => void): void {
     this.#isKnown = isKnown;
     this.#onDocument = onDocument;
@@ -131,14 +134,14 @@ export class MeshAdmissions implements Gatekeeper {
     return this.of(mesh)?.charter?.issuers.some(({ id }) => id === this.#options.self) === true;
   }
 
-  /** Whether the authority itself signed the peer's pass, and no issuer. */
+  /** Whether the peer's pass was signed by the authority itself rather than by an issuer. */
   isFromAuthority(mesh: string, peerId: string, hello: Hello | undefined): boolean {
     const admission = this.of(mesh);
     const standing = admission && standingOf(admission, peerId, hello);
     return standing?.admitted === true && standing.pass?.issuer === admission?.root?.slice(0, KEY_PREFIX_DIGITS);
   }
 
-  /** What this node shows of itself in its hello. */
+  /** Returns the credentials that this node presents in its hello. */
   credentials(): readonly HelloCredential[] {
     const shown = this.#shown().map(({ mesh, admission, pass }) => ({
       mesh: mesh.mesh,
@@ -148,8 +151,9 @@ export class MeshAdmissions implements Gatekeeper {
     }));
     const { backbone } = this.#ownLinks() ?? {};
     if (backbone === undefined) return shown;
-    // The voucher takes the place of a charter. It goes first, because that of this mesh counts only after it. Nodes that know the backbone read both,
-    // because no charter of theirs has this serial.
+    // The backbone's voucher is sent like a charter. It goes first, because a peer accepts this mesh's charter only
+    // after the voucher. The maximal serial makes peers that know the backbone treat the documents as new and read
+    // them.
     const pass = this.passOf(backbone.mesh);
     return [{ mesh: backbone.mesh, charterSerial: Number.MAX_SAFE_INTEGER, ...(pass && { pass }) }, ...shown];
   }
@@ -179,9 +183,9 @@ export class MeshAdmissions implements Gatekeeper {
     ];
   }
 
-  /** Takes the mesh's charter, its links, vouchers, and the charters of other meshes. */
+  /** Tries to apply a document: the mesh's charter, its links, a voucher, or the charter of another mesh. */
   offer(mesh: string, content: Uint8Array): CharterOutcome {
-    // `RulesKeeper` takes these, because it has to save them.
+    // Rules must go through `RulesKeeper`, which also saves them.
     if (content[0] === RULES_LEAD) return "foreign";
     const outcome =
       content[0] === LINKS_LEAD || content[0] === VOUCHER_LEAD ? undefined : this.of(mesh)?.offer(content);
@@ -189,7 +193,7 @@ export class MeshAdmissions implements Gatekeeper {
     return this.links.of(mesh)?.offer(content) ?? "foreign";
   }
 
-  /** Takes the mesh's rules, and pages of revocations of the mesh and of linked meshes. */
+  /** Tries to apply the mesh's rules, or a page of revocations of the mesh or of a linked mesh. */
   offerRules(mesh: string, content: Uint8Array): CharterOutcome {
     if (!areRules(content) && !isRevocationPage(content)) return "foreign";
     const outcome = this.of(mesh)?.offer(content) ?? "foreign";
@@ -197,7 +201,7 @@ export class MeshAdmissions implements Gatekeeper {
     return this.links.of(mesh)?.offerRevocations(content) ?? "foreign";
   }
 
-  /** Returns what `offerRules` has taken, the rules first. */
+  /** Returns the documents that `offerRules` has applied, starting with the rules. */
   rulesDocuments(mesh: string): readonly SignedBytes[] {
     const admission = this.of(mesh);
     if (admission === undefined) return [];
@@ -214,7 +218,7 @@ export class MeshAdmissions implements Gatekeeper {
     return { serial: rules?.serial ?? 0, digest: digestOfDocuments(this.rulesDocuments(mesh)) };
   }
 
-  /** Calls back whenever other rules apply in any mesh. Returns a function that removes the listener. */
+  /** Calls `listener` whenever the rules of any mesh change. Returns a function that removes the listener. */
   onRulesChange(listener: () => void): () => void {
     this.#rulesListeners.add(listener);
     return () => this.#rulesListeners.delete(listener);
@@ -238,7 +242,7 @@ export class MeshAdmissions implements Gatekeeper {
     return this.#isKnown(peerId);
   }
 
-  /** True only if all meshes of this node have removed the peer. For one of them, ask `of(mesh)`. */
+  /** True only if all meshes of this node have revoked the peer. Use `of(mesh)` to check a single mesh. */
   isRevoked(peerId: string): boolean {
     if (this.#followed.size === 0) return false;
     return this.#topics.every(({ mesh }) => this.of(mesh)?.isRevoked(peerId) === true);
@@ -253,7 +257,7 @@ export class MeshAdmissions implements Gatekeeper {
       const standing = standingOf(admission, peerId, hello);
       if (!standing.admitted) {
         deniedTopics.add(mesh.topic);
-        // A leaf names no topics, and should learn of its removal too.
+        // Report a revocation even if the hello does not name this mesh's topic, because a leaf names no topics.
         if (hello?.topics.includes(mesh.topic) === true || standing.why === "revoked") refused = standing.why;
       } else if (mesh.role === "member" && standing.pass !== undefined && standing.pass.types.length > 0) {
         provenType = typeOf(hello);

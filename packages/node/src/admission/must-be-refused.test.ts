@@ -115,7 +115,7 @@ test("a ticket that was used by another node, has expired, or is for another typ
   const why = (message: string) => ({ code: "MESH_E_TICKET", message: expect.stringContaining(message) });
   await expect(mesh.join(ticket)).rejects.toMatchObject(why(`it was already used, by ${first.name}`));
   await first.close();
-  // The first node can use it again.
+  // The first node can use the ticket again.
   rmSync(join(dataDir, "membership.json"));
   await (await mesh.join(ticket, { dataDir })).close();
   // The issuer checks the type itself, even if the ticket does not name it.
@@ -144,7 +144,7 @@ test("an invented ticket: the answer is the same for every mesh and node, and na
   const answers = [
     await answerTo("m", idOf(6)),
     await answerTo("other", idOf(6)),
-    // The authority has removed this one.
+    // The authority has revoked this node.
     await answerTo("m", idOf(7)),
   ];
   expect(answers).toEqual(Array(3).fill({ kind: "refused", why: expect.not.stringMatching(/issuer\.|m\./) }));

@@ -23,7 +23,10 @@ import { LateIssuer } from "./late-issuer.js";
 import { admissionHandlers } from "./operations.js";
 import { redeemServer } from "./redeem-server.js";
 
-/** How long a node waits for an answer of another member. It then admits guests, and invites others if it has the authority's file. */
+/**
+ * How long a starting node waits for another member to answer. After that, it admits guests anyway, and becomes an
+ * issuer if it has the authority's file.
+ */
 const ALONE_MS = 10_000;
 
 export class NodeAdmission {
@@ -31,7 +34,7 @@ export class NodeAdmission {
   readonly control: AdmissionControl;
   readonly #parts: AdmissionParts;
   readonly #issuer: LateIssuer;
-  /** Why the mesh refuses this node: once for each reason, until the node is in the mesh again. */
+  /** The refusals that have been reported. Each code is reported once, until the mesh admits the node again. */
   readonly #refusals = new Set<MeshErrorCode>();
   #alone: NodeJS.Timeout | undefined;
 
@@ -45,7 +48,7 @@ export class NodeAdmission {
     });
   }
 
-  /** Answers members and guests from here on. */
+  /** Registers the handlers that answer members and guests. */
   open(handlers: Handlers<Handler>): void {
     for (const [operation, handler] of Object.entries(admissionHandlers(this.#parts)))
       handlers.register(operation, handler);
@@ -79,7 +82,7 @@ export class NodeAdmission {
     }
   }
 
-  /** Tells the operator. */
+  /** Reports to the operator that a peer has refused this node. */
   #refused(peerId: string, why: Refusal): void {
     const { name, options, directories } = this.#parts;
     const code = REFUSAL_CODE[why];
@@ -91,24 +94,30 @@ export class NodeAdmission {
     else options.onRefused(error);
   }
 
-  /** The node has a neighbour in this mesh, which therefore admits it. */
+  /** Called when the node has a neighbour in this mesh, which proves that the mesh admits it. */
   admitted(mesh: string): void {
     this.#refusals.clear();
     this.#issuer.joined(mesh);
   }
 
-  /** Everything but calls is for members and observers of this node's own mesh, if it is closed. */
+  /**
+   * Whether the peer may take part in this node's own mesh, as a member or an observer. Other peers may at most make
+   * calls.
+   */
   #isOfMesh(peerId: string): boolean {
     const [own] = this.#parts.topics as [Swarm];
     return this.#parts.transport.mayUse(peerId, own.topic);
   }
 
-  /** Why the peer may not call this operation. Undefined: it may. Guests may call what their link offers. */
+  /**
+   * Returns why the peer may not call this operation, or undefined if the call is allowed. Guests may call what their
+   * link offers.
+   */
   refusalOf(peerId: string, operation: string): string | undefined {
     if (this.#isOfMesh(peerId)) return undefined;
     const { transport, admissions, options } = this.#parts;
     const linked = transport.peer(peerId)?.linked;
-    // Its connection or its link may have ended since it opened the stream.
+    // The peer's connection or link may have ended since it opened the stream.
     if (linked === undefined) return "the caller does not belong to this mesh";
     return admissions.links.refusalOf(linked, options.type, operation);
   }

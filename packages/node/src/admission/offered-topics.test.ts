@@ -1,4 +1,4 @@
-/** A link can open the topics of the other mesh alone. */
+/** A link can let another mesh store its topics without letting it call any handler. */
 import { join } from "node:path";
 import { parseSeed } from "@meshwork/protocol";
 import { afterAll, expect, test, vi } from "vitest";
@@ -28,7 +28,7 @@ async function link(node: MeshNode, { mesh, seed }: MeshNode, offers: readonly s
 test("a mesh that may only use its topics appends and reads, and calls no handler", async () => {
   const [keeper, acme] = [await start("shop", { keep: { "@acme/*": {} } }), await start("acme")];
   keeper.handle("count", () => "called");
-  // A keeper admits guests once it knows what another member knows.
+  // Start a second member, because a keeper admits guests once it has caught up with another member.
   const ticket = keeper.admission.invite({ type: "office" });
   await listEachOther([keeper, await nodes.start("office", { mesh: "shop", ticket, seeds: [] })]);
   await link(keeper, acme, ["archive:mesh.topic"]);

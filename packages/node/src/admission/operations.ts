@@ -39,7 +39,10 @@ export function admissionHandlers(parts: AdmissionParts): Readonly<Record<string
   };
 }
 
-/** Empty if the member knows no links. Undefined if it does not answer, or is an earlier version. */
+/**
+ * Sends `links` to a member and returns the member's links, which are empty if it knows none. Returns undefined if the
+ * member does not answer or runs an earlier version.
+ */
 export async function exchangeLinks(
   node: MeshNode,
   member: string,
@@ -52,13 +55,15 @@ export async function exchangeLinks(
   }
 }
 
-/** Undefined if the issuer does not say. */
+/**
+ * Asks an issuer which nodes used the same ticket as the node `id`. Returns undefined if the issuer does not answer.
+ */
 export async function askAdmittedWith(node: MeshNode, issuer: string, id: string): Promise<AdmittedNode[] | undefined> {
   try {
     const answer = (await node.request(issuer, ADMITTED_WITH_OPERATION, id, { timeoutMs: ANSWER_MS })).json();
     return (answer as AdmittedNode[]).filter((user) => isNodeId(user.id) && typeof user.name === "string");
   } catch {
-    // It is an earlier version, or cannot be reached.
+    // The issuer runs an earlier version, or cannot be reached.
     return undefined;
   }
 }

@@ -1,4 +1,4 @@
-/** Brings rules and pages of revocations to one node with `mesh.rules`. */
+/** Pushes rules and pages of revocations to one node with `mesh.rules`. */
 import {
   decodeRulesExchange,
   encodeRulesExchange,

@@ -72,7 +72,7 @@ async function socketsOf(addresses: readonly string[]): Promise<string[]> {
   const found = addresses.map(async (address) => {
     const parsed = parseHostAddress(address);
     if (isRelayUrl(address) || "why" in parsed || !parsed.isName) return [address];
-    // Without a direct address, the relay may still work.
+    // Ignore a failed lookup, because the issuer may still be reachable through its relay.
     return lookUpSockets(address, lookUpHost).catch(() => []);
   });
   return (await Promise.all(found)).flat();

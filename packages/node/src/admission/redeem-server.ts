@@ -17,7 +17,7 @@ import { log } from "../logging/log.js";
 import type { AdmissionParts } from "./admission-parts.js";
 import { findInvitation, UNKNOWN_TICKET, useInvitation } from "./invitations.js";
 
-/** `seedsOf`: members through which a new node can join, this one first. */
+/** `seedsOf` returns the members through which a new node can join, starting with this node. */
 export function redeemServer(parts: AdmissionParts, seedsOf: (mesh: string) => readonly string[]): GuestHandler {
   return ({ id, address }, request) => {
     if (request.length === 0) return encodeRedeemAnswer({ kind: "seen", address: address ?? "" });
@@ -32,7 +32,7 @@ export function redeemServer(parts: AdmissionParts, seedsOf: (mesh: string) => r
   };
 }
 
-/** Commands that join with a ticket for a moment have this type. They are not sites. */
+/** The node type of commands that join briefly with a ticket. Such nodes are not listed as sites. */
 const OPERATOR_TYPE = "operator";
 
 /** The answer to a revoked node. `mesh init` recognises it by these words. */
@@ -47,7 +47,7 @@ function answer(
   { mesh, type, secret }: RedeemRequest,
 ): RedeemAnswer {
   const { dataDir } = options;
-  // Only the secret of a ticket shows that the guest may learn anything about this node.
+  // Check the secret first, so that a guest without a valid ticket learns nothing about this node.
   if (findInvitation(dataDir, secret, mesh) === undefined) return { kind: "refused", why: UNKNOWN_TICKET };
   const admission = admissions.of(mesh);
   const charter = admission?.charter;

@@ -29,7 +29,9 @@ export class RevocationsFile {
   readonly #authority: Signer;
   readonly #list: Revocations;
 
-  /** Opens the file beside the authority's, which may not exist yet. Throws MESH_E_AUTHORITY if it is damaged. */
+  /**
+   * Opens the authority's revocations file, which need not exist yet. Throws MESH_E_AUTHORITY if the file is damaged.
+   */
   constructor(authority: Signer) {
     this.#authority = authority;
     this.#list = new Revocations(authority.mesh, authority.root, new Verifier().verify);
@@ -50,7 +52,7 @@ export class RevocationsFile {
     return this.#list.has(id);
   }
 
-  /** Takes over what others have written to the file since it was opened. */
+  /** Loads the pages that other processes have written to the file since it was opened. */
   refresh(): void {
     readPrivateJson(this.path, (json) => {
       for (const text of listField(json, "pages")) {
@@ -82,7 +84,7 @@ export class RevocationsFile {
     this.#save();
   }
 
-  /** Takes over the pages that another copy of this file signed. Ignores all other documents. */
+  /** Adopts pages that were signed with another copy of the authority's file. Ignores all other documents. */
   adopt(documents: readonly Uint8Array[]): void {
     if (documents.map((document) => this.#list.offer(document)).includes("applied")) this.#save();
   }

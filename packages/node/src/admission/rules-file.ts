@@ -1,6 +1,6 @@
 /**
- * The rules of a mesh as its operator keeps them: `mesh1.rules`, beside `mesh1.authority` and with the same mode. They
- * have a file of their own, because earlier versions write the authority's file without what they do not know.
+ * The operator's file with the rules of a mesh: `mesh1.rules`, beside `mesh1.authority` and with the same mode. It is a
+ * separate file because earlier versions drop unknown fields when they rewrite the authority's file.
  */
 import {
   Admission,
@@ -19,10 +19,10 @@ import { pathBeside, writeAuthorityFile } from "./authority-files.js";
 export class RulesFile {
   readonly path: string;
   readonly #authority: Authority;
-  /** The file chooses between two documents exactly as a node does. */
+  /** Holds the current rules, so that the file chooses between two versions exactly as a node does. */
   readonly #admission: Admission;
 
-  /** Opens the file beside the authority's, which may not exist yet. Throws MESH_E_AUTHORITY if it is damaged. */
+  /** Opens the authority's rules file, which need not exist yet. Throws MESH_E_AUTHORITY if the file is damaged. */
   constructor(authority: Authority) {
     const { mesh, root } = authority;
     this.#authority = authority;
@@ -48,7 +48,7 @@ export class RulesFile {
     return [this.signed ?? [], this.#authority.revocations.pages].flat();
   }
 
-  /** Signs the next rules and saves them. The mesh does not know them yet. Throws MESH_E_AUTHORITY. */
+  /** Signs and saves a new version of the rules. It does not publish them. Throws MESH_E_AUTHORITY. */
   change(rules: readonly Rule[]): SignedRules {
     const { mesh, root } = this.#authority;
     const next = { mesh, serial: (this.signed?.serial ?? 0) + 1, rules, root };
@@ -66,7 +66,10 @@ export class RulesFile {
     }
   }
 
-  /** Takes over the rules that another copy of this file signed, if the nodes prefer them. */
+  /**
+   * Adopts rules that were signed with another copy of the authority's file, if nodes would prefer them to the current
+   * rules.
+   */
   adopt(content: Uint8Array): void {
     if (!areRules(content) || this.#admission.offer(content) !== "applied") return;
     const rules = Buffer.from(content).toString("base64");

@@ -32,10 +32,10 @@ import type { AdmissionParts } from "./admission-parts.js";
 import { bringsRevocations } from "./linked-meshes.js";
 import { pushRules } from "./push-rules.js";
 
-/** A member that answers slowly must not keep this node from asking other members. */
+/** The most pulls that run at once. Several are allowed so that one slow member does not block pulls from others. */
 const MAX_PULLS = 4;
 const MAX_ASKED = 64;
-/** A peer that had no news is not asked again for this long, unless it shows another version. */
+/** After a pull, the same peer is not asked again for this long, unless it reports another version. */
 const PAUSE_MS = 10_000;
 
 export class RulesKeeper {
@@ -76,7 +76,10 @@ export class RulesKeeper {
     return { rulesPulls: this.#pulls.size, rulesPushes: this.#pushes.size, rulesPeersAsked: this.#askedAtMs.size };
   }
 
-  /** Applies documents, and returns those that were news. It stops at a forged one, because each check takes time. */
+  /**
+   * Applies documents, and returns those that were new. Stops at the first forged document, because signature checks
+   * are expensive.
+   */
   take(swarm: Swarm, documents: readonly Uint8Array[]): Uint8Array[] {
     const { admissions, transport, hello } = this.#parts;
     const before = admissions.of(swarm.mesh)?.rules;
@@ -100,7 +103,7 @@ export class RulesKeeper {
     return news;
   }
 
-  /** Applies documents that a program or an operator's command brings, and passes on the news. */
+  /** Applies documents from a program or an operator's command, and broadcasts those that are new. */
   publish(swarm: Swarm, documents: readonly Uint8Array[]): void {
     for (const document of this.take(swarm, documents)) this.#parts.broadcast(swarm, document);
   }
@@ -121,7 +124,10 @@ export class RulesKeeper {
     return { body: encodeRulesExchange({ has: held.map(fingerprintOf), documents }) };
   };
 
-  /** A peer has shown its version in a hello or a sync. Only members answer for a mesh. Never rejects. */
+  /**
+   * Pulls from a member whose hello or sync reported a different version of the rules. Peers of other meshes are
+   * ignored. Never rejects.
+   */
   async peerHas(mesh: string, theirs: RulesVersion, peerId: string): Promise<void> {
     const { topics, admissions, transport } = this.#parts;
     const swarm = topics.find((topic) => topic.mesh === mesh);
@@ -139,7 +145,7 @@ export class RulesKeeper {
     setNewest(this.#askedAtMs, version, performance.now(), MAX_ASKED);
   }
 
-  /** A peer has connected. If it belongs to a linked mesh, it gets the revocations that it lacks. Never rejects. */
+  /** Sends a newly connected peer of a linked mesh the revocations that it lacks. Never rejects. */
   async tellLinked(peerId: string, hello: Hello | undefined): Promise<void> {
     const { options, admissions, calls } = this.#parts;
     const pages = admissions.of(options.mesh)?.revocations.pages ?? [];
@@ -150,7 +156,8 @@ export class RulesKeeper {
     this.#pushes.add(linked.mesh);
     const peer = { id: peerId, name: hello.name };
     const ask = async (body: Uint8Array) => (await calls.request(() => peer, RULES_OPERATION, body)).body;
-    // The peer may be an earlier version, or may offer this mesh nothing. The next connection leads to another push.
+    // The push can fail if the peer runs an earlier version, or offers this mesh nothing. It is retried on the next
+    // connection.
     const isTold = await pushRules(ask, pages).catch(() => false);
     this.#pushes.delete(linked.mesh);
     if (isTold) setNewest(this.#askedAtMs, version, performance.now(), MAX_ASKED);
@@ -163,7 +170,8 @@ export class RulesKeeper {
   async #pull(swarm: Swarm, peer: { readonly id: string; readonly name: string }): Promise<void> {
     const { admissions, calls, transport, broadcast } = this.#parts;
     const before = admissions.rulesVersionOf(swarm.mesh)?.digest;
-    // Peers that connected while this node was behind, and showed the same version, have asked nobody.
+    // Peers with the same outdated version as this node saw no reason to pull, so they need a broadcast of the new
+    // documents.
     const isBehindToo = ({ mesh, rules }: HelloCredential) => mesh === swarm.mesh && rules?.digest === before;
     for (let hasMore = true; hasMore && !this.#isStopped; ) {
       const held = admissions.rulesDocuments(swarm.mesh);
@@ -172,7 +180,8 @@ export class RulesKeeper {
       const news = this.take(swarm, documents);
       if (transport.peers().some(({ hello }) => hello?.credentials?.some(isBehindToo)))
         for (const document of news) broadcast(swarm, document);
-      // Another pull may have brought the same documents first. Without any progress, the peer has nothing for this node.
+      // Continue only while the documents change. Compare digests, because a parallel pull may have applied this page
+      // first.
       const hasChanged = admissions.rulesVersionOf(swarm.mesh)?.digest !== digestOfDocuments(held);
       hasMore = documents.length === MAX_EXCHANGED_DOCUMENTS && hasChanged;
     }
@@ -180,7 +189,7 @@ export class RulesKeeper {
 
   #write(): void {
     const { options, identity, followed, admissions } = this.#parts;
-    // Another node may have got the data directory in the meantime.
+    // Check that no other node has taken over the data directory.
     identity.holdDirectory();
     const bytesOf = (mesh: string) => admissions.rulesDocuments(mesh).map(({ bytes }) => bytes);
     writeStoredRules(options.dataDir, new Map([...followed.keys()].map((mesh) => [mesh, bytesOf(mesh)])));

@@ -1,4 +1,4 @@
-/** Signed days and deletions reach the disks of real nodes. */
+/** Retention periods and deletions in signed rules take effect on the disks of real nodes. */
 import { existsSync, mkdtempSync, readdirSync } from "node:fs";
 import { join } from "node:path";
 import type { Rule } from "@meshwork/protocol";
@@ -48,7 +48,7 @@ test("the days of a rule hold at the keeper and at the writer", async () => {
   const office = await mesh.issuer({ keep: ["logs"] });
   const till = await mesh.join(office.admission.invite());
   await till.append("logs", "old", { copies: 1 });
-  // A writer checks every 10 s, and whenever its days change.
+  // Alternate the retention period, because each change makes the writer check at once instead of after 10 s.
   let seconds = 1;
   const hasOld = async () => {
     seconds = 3 - seconds;

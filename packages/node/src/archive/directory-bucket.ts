@@ -20,9 +20,12 @@ import {
 } from "./opened-bucket.js";
 
 const UPLOAD_PREFIX = ".upload-";
-/** A temporary file of this age belongs to a keeper that has died. */
+/** Temporary files older than this are deleted, because the keeper that wrote them must have died. */
 const ABANDONED_MS = 24 * 3_600_000;
-/** The logs use the same thread pool, so a long listing must not fill its queue. */
+/**
+ * The most parallel `stat` calls of a listing. Topic logs use the same thread pool, so a long listing must not fill its
+ * queue.
+ */
 const STATS_AT_ONCE = 16;
 const MAX_SCANS = 20;
 
@@ -129,7 +132,8 @@ export class DirectoryBucket implements OpenedBucket {
       await file.close();
       await rename(temporary, path);
     } catch (error) {
-      // The first error names the cause. A later upload deletes the temporary file if it stays now.
+      // Ignore errors of the cleanup, because the first error names the cause. A later upload deletes any leftover
+      // file.
       await file.close().catch(() => {});
       await unlink(temporary).catch(() => {});
       throw error;
@@ -140,15 +144,15 @@ export class DirectoryBucket implements OpenedBucket {
   async #deleteAbandonedUploads(): Promise<void> {
     for (const name of await readdir(this.url)) {
       const upload = name.startsWith(UPLOAD_PREFIX) ? await listed(this.url, name) : undefined;
-      // The file of another user may be protected, which must not stop this keeper's upload.
+      // Ignore errors. Another user's file may be protected, and that must not stop this keeper's upload.
       if (upload && Date.now() - upload.storedAtMs > ABANDONED_MS) await unlink(join(this.url, name)).catch(() => {});
     }
   }
 }
 
 /**
- * A file system lists in any order. So one scan can miss a file that arrives meanwhile, and still show a file that
- * arrives later. The archive would then build on a late twin. A scan that finds no new name has no such gap.
+ * Lists a directory repeatedly until a scan finds no new name. A single scan has no defined order, so it can miss a new
+ * file and still show a later one. The archive could then build on the later of two objects with the same number.
  */
 async function stableNames(path: string, after: string): Promise<string[]> {
   let known = new Set<string>();

@@ -1,5 +1,5 @@
 /**
- * Tells an empty archive from a directory whose disk is not mounted.
+ * Distinguishes an empty archive from a directory whose disk is not mounted.
  *
  * The first upload puts a marker file into the archive's directory. A node that has seen the marker records the
  * directory's path in its data directory. From then on, the directory counts as gone whenever the marker is missing.
@@ -33,12 +33,13 @@ export class DirectoryMarker {
 
   /** Returns whether the directory has its marker. Throws if the directory is gone. */
   async check(): Promise<boolean> {
-    // This comes first, because another request may create the marker while this one looks for it.
+    // Decide this before looking for the marker, because a parallel request may create the marker in between.
     const isExpected = this.#wasSeen || (await this.#isRecorded());
     const marker = join(this.#root, MARKER_FILE);
     if (await exists(marker)) {
       this.#wasSeen = true;
-      // A keeper whose own disk is full needs the archive to free space. The next request tries the record again.
+      // Ignore a failed write, because a keeper whose own disk is full needs the archive to free space. The next
+      // request retries the write.
       this.#recording ??= this.#record().catch(() => {
         this.#recording = undefined;
       });

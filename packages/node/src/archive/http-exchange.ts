@@ -1,4 +1,7 @@
-/** One HTTP request and its whole answer. It may take any time while bytes move, but it fails when they stop. */
+/**
+ * Sends one HTTP request and reads its whole response. There is no overall timeout, but the request fails if the
+ * transfer stalls.
+ */
 import { type ClientRequest, Agent as HttpAgent, type IncomingHttpHeaders, request } from "node:http";
 import { Agent as HttpsAgent } from "node:https";
 
@@ -20,7 +23,7 @@ export interface Answer {
 }
 
 const MAX_CONNECTIONS = 16;
-/** Some servers close an idle connection after 5 s. */
+/** Idle connections are closed after this time, because some servers close them after 5 s. */
 const IDLE_MS = 4_000;
 const MAX_ERROR_BYTES = 64 << 10;
 export const SLICE_BYTES = 64 << 10;

@@ -12,7 +12,7 @@ export interface AccessKey {
 type Field = readonly [name: string, value: string];
 
 const MAX_FILE_BYTES = 64 << 10;
-/** These patterns match the names of fields in lower case, without spaces and punctuation. */
+/** These patterns match field names after they were lower-cased and stripped of spaces and punctuation. */
 const SECRET = /(secret(access)?(key)?|applicationkey)$/;
 const ID = /((?<!secret)accesskey(id)?|applicationkeyid|^keyid|accessid)$/;
 const TOKEN = /sessiontoken$/;
@@ -57,7 +57,7 @@ function jsonFields(text: string): Field[] {
   try {
     JSON.parse(text, (name, value: unknown) => typeof value === "string" && fields.push([name, value]));
   } catch {
-    // The parser's own message quotes the file.
+    // Replace the parser's message, which could quote the secret key.
     throw new Error("it is not valid JSON");
   }
   return fields;

@@ -33,7 +33,10 @@ export function openBucket({ url, keyFile }: BucketOptions, dataDir?: string): O
   return new DirectoryBucket(directory, dataDir);
 }
 
-/** Returns undefined for the address of a server. A scheme of one letter is a drive of Windows. */
+/**
+ * Returns the directory that the address names, or undefined for a server's address. A one-letter scheme is a Windows
+ * drive.
+ */
 function directoryOf(url: string): string | undefined {
   if (url === "") throw bad("the archive's address is empty; name a bucket's URL or a directory");
   if (!/^file:/i.test(url)) return /^[a-z][a-z\d+]+:\//i.test(url) ? undefined : resolve(userPath(url));

@@ -9,9 +9,12 @@ export interface OpenedBucket extends Bucket {
   close(): void;
 }
 
-/** An archive's objects hold about 8 MiB of events. A much larger object is foreign, and must not fill the memory. */
+/**
+ * The largest object that is downloaded. Real objects hold about 8 MiB of events, and a huge foreign object must not
+ * fill the memory.
+ */
 export const MAX_OBJECT_BYTES = 64 << 20;
-/** A listing stays in memory. This many full objects hold 15 TiB of events. */
+/** The most objects in one listing, which is held in memory. This many full objects hold 15 TiB of events. */
 export const MAX_LISTED_OBJECTS = 2_000_000;
 
 export function archiveError(detail: string, hint?: string, cause?: unknown): MeshError {
@@ -26,7 +29,9 @@ export function segmentsOf(...path: readonly string[]): string[] {
   return segments;
 }
 
-/** S3 sorts names by their bytes in UTF-8. JavaScript's own order differs only for names with surrogate pairs. */
+/**
+ * Compares names by their UTF-8 bytes, as S3 does. JavaScript's own order differs only for names with surrogate pairs.
+ */
 export function compareNames(one: string, other: string): number {
   if (/[\ud800-\udfff]/.test(one + other)) return Buffer.compare(Buffer.from(one), Buffer.from(other));
   return one < other ? -1 : Number(one > other);

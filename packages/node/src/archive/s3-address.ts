@@ -13,7 +13,7 @@ export interface S3Address {
 }
 
 const AMAZON = /^(.+\.)?(s3(?:-fips)?(?:\.dualstack)?)(?:[.-][a-z]+(?:-[a-z]+)+-\d+)?(\.amazonaws\.com(?:\.cn)?)$/;
-/** At these providers, a further name before the endpoint is a bucket. */
+/** Matches the hosts of providers that put the bucket's name in front of the endpoint's name. */
 const BUCKET_IN_HOST = [
   /\.s3[.-](.+\.)?(amazonaws\.com(\.cn)?|backblazeb2\.com|wasabisys\.com|scw\.cloud)$/,
   /\.[^.]+\.(digitaloceanspaces|your-objectstorage|linodeobjects)\.com$/,
@@ -44,8 +44,8 @@ export function parseS3Address(text: string): S3Address {
 }
 
 /**
- * Returns the same bucket in the region that its store has named. Only a host of Amazon changes, and the new host is
- * built here. So no answer can lead a signed request to a host or a bucket of its choice.
+ * Returns the address of the same bucket in the region that the store has named. The host changes only for Amazon, and
+ * is built from a fixed pattern, so that a response cannot redirect signed requests to an arbitrary host or bucket.
  */
 export function inRegion(address: S3Address, region: string): S3Address {
   if (!REGION.test(region)) return address;
@@ -68,7 +68,7 @@ export function encodeSegment(text: string): string {
 function atAmazon(bucket: string, region: string): Pick<S3Address, "origin" | "bucketPath"> {
   if (!/^[\w.-]+$/.test(bucket)) throw bad("begins with s3://, which is only for Amazon; write https://HOST/BUCKET");
   const host = `s3.${region}.amazonaws.com${region.startsWith("cn-") ? ".cn" : ""}`;
-  // Amazon's certificates do not cover a bucket with a dot in its name.
+  // Put only simple bucket names into the host, because Amazon's certificates do not cover names with a dot.
   if (/^[a-z\d-]+$/.test(bucket)) return { origin: `https://${bucket}.${host}`, bucketPath: "" };
   return { origin: `https://${host}`, bucketPath: `/${bucket}` };
 }

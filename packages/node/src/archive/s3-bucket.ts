@@ -16,7 +16,9 @@ import type { S3Client, S3Request, S3Settings } from "./s3-client.js";
 import { type Page, parsePage } from "./s3-xml.js";
 
 const MAX_XML_BYTES = 8 << 20;
-/** Pages may be empty, so the limit on objects alone does not end a listing. */
+/**
+ * The most pages of one listing. Pages may be empty, so the limit on objects alone would not stop an endless listing.
+ */
 const MAX_PAGES = 20_000;
 
 export class S3Bucket implements OpenedBucket {
@@ -59,7 +61,7 @@ export class S3Bucket implements OpenedBucket {
         { action: `listing ${folder}`, method: "GET", path, maxBytes: MAX_XML_BYTES, read: pageIn },
         signal,
       );
-      // The consoles of providers create an empty object with the name of the folder.
+      // Skip the empty object that providers' web consoles create under the folder's own name.
       for (const object of page.objects.filter(({ name }) => name !== prefix)) {
         last = this.#nameAfter(last, prefix, object.name);
         if (!last.includes("/")) objects.push({ ...object, name: last });
@@ -84,9 +86,12 @@ export class S3Bucket implements OpenedBucket {
     this.#client?.close();
   }
 
-  /** Returns the name inside the folder. The archive's rules are safe only if names come in their order. */
+  /**
+   * Returns the name inside the folder. Throws unless it sorts after `last`, because the archive relies on sorted
+   * listings.
+   */
   #nameAfter(last: string, prefix: string, key: string): string {
-    // A slice of a string would keep the XML of its whole page in memory.
+    // Copy the name, because a slice would keep the XML of the whole page in memory.
     const name = Buffer.from(key.slice(prefix.length)).toString();
     if (key.startsWith(prefix) && compareNames(name, last) > 0) return name;
     throw archiveError(
@@ -122,7 +127,9 @@ export class S3Bucket implements OpenedBucket {
   }
 }
 
-/** The login page of a proxy also has status 200. It must count neither as a stored object nor as a damaged one. */
+/**
+ * Checks that a response really confirms an upload. Status 200 is not enough, because a proxy's login page has it too.
+ */
 function checkStored({ headers, body }: Answer): void {
   if (headers.etag === undefined || body.length > 0) throw new DecodeError("it does not confirm the upload");
 }
@@ -140,7 +147,8 @@ function objectIn({ headers, body }: Answer): Uint8Array | undefined {
 
 function pageIn({ headers, body }: Answer): Page & { readonly nowMs: number } {
   const page = parsePage(body.toString());
-  // Without the store's time, the newest object's time is a bound with which nothing expires too early.
+  // If the store sends no time, use the newest object's time. It cannot be ahead of the store's clock, so nothing
+  // expires early.
   const nowMs = Date.parse(headers.date ?? "") || page.objects.reduce((ms, each) => Math.max(ms, each.storedAtMs), 0);
   return { ...page, nowMs };
 }

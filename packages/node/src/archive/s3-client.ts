@@ -1,4 +1,7 @@
-/** Signs and repeats requests to S3. From a refusal, it learns the bucket's region, the store's time or a new key. */
+/**
+ * Signs and retries requests to S3. After a refusal, the client corrects the region and its clock skew, and reloads the
+ * key file.
+ */
 import { createHash } from "node:crypto";
 import type { Agent } from "node:http";
 import { setImmediate as nextTurn, setTimeout as sleep } from "node:timers/promises";
@@ -33,7 +36,10 @@ export interface S3Request<T> {
 }
 
 const ATTEMPTS = 5;
-/** Amazon refuses a signature whose time is off by 15 minutes. Other stores may be stricter. */
+/**
+ * The client adopts the store's time if the clocks differ by more than this. Amazon refuses a signature that is off by
+ * 15 minutes, and other stores may be stricter.
+ */
 const MAX_SKEW_MS = 60_000;
 const NO_BODY = new Uint8Array();
 
@@ -66,7 +72,8 @@ export class S3Client {
       if (!outcome.isTransient || attempt === ATTEMPTS)
         throw archiveError(`${request.action} in ${this.#address.url} failed: ${outcome.why}`, outcome.hint);
       await sleep(this.#settings.backOffMs * 2 ** (attempt - 1) * (0.5 + Math.random() / 2), undefined, { signal });
-      // If a store refuses the key and closes the connection during an upload, its answer can be lost.
+      // Reload the key before every retry, because a refusal of the key can be lost if the store closes the connection
+      // during an upload.
       this.#reloadKey();
     }
   }
@@ -126,12 +133,16 @@ export class S3Client {
     try {
       this.#key = readKeyFile(this.#settings.keyFile);
     } catch {
-      // Somebody may be replacing the file. The caller reports the store's refusal of the last valid key.
+      // Keep the last valid key, because the file may be in the middle of being replaced. The caller reports the
+      // store's refusal.
     }
   }
 }
 
-/** Hashes in slices, so that appends do not wait. A bucket with Object Lock requires the MD5 sum. */
+/**
+ * Builds the headers of an upload, including the MD5 sum that Object Lock requires. Hashes in slices, so that appends
+ * are not blocked.
+ */
 async function headersOf(body: Uint8Array): Promise<Record<string, string>> {
   const [sha256, md5] = [createHash("sha256"), createHash("md5")];
   for (let at = 0; at < body.length; at += SLICE_BYTES) {

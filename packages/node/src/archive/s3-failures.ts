@@ -7,7 +7,9 @@ export interface Failure {
   readonly isTransient: boolean;
 }
 
-/** Cloudflare answers 520 to 524 where other proxies answer 502 or 504. */
+/**
+ * The statuses after which a request is retried. Cloudflare answers 520 to 524 where other proxies answer 502 or 504.
+ */
 const TRANSIENT_STATUSES = [408, 429, 500, 502, 503, 504, 520, 521, 522, 523, 524];
 const TRANSIENT_CODES = /^(RequestTimeout|OperationAborted|BadDigest|IncompleteBody|XAmzContentSHA256Mismatch)$/;
 const CHECK_ENDPOINT = "check that the address names the store's S3 endpoint and a bucket, and check any proxy between";

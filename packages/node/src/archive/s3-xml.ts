@@ -9,13 +9,13 @@ interface Element {
 }
 
 export interface Page {
-  /** The names are whole keys. */
+  /** The page's objects. Their names are full keys, including the folder. */
   readonly objects: readonly ListedObject[];
   readonly isTruncated: boolean;
   readonly nextToken: string | undefined;
 }
 
-/** A page has 1,000 objects with about ten elements each. */
+/** The most XML elements that are parsed. A normal page has 1,000 objects with about ten elements each. */
 const MAX_ELEMENTS = 200_000;
 /** Matches text, CDATA, a declaration, a comment or a tag. */
 const TOKEN = /([^<]+)|<!\[CDATA\[(.*?)\]\]>|<\?.*?\?>|<!--.*?-->|<(\/?)(?:\w+:)?([\w.-]+)(?:\s[^<>]*?)?(\/?)>/gsy;
@@ -48,7 +48,7 @@ function objectOf(entry: Element): ListedObject {
   const name = field(entry, "Key");
   const size = field(entry, "Size")?.trim() ?? "";
   const time = field(entry, "LastModified")?.trim() ?? "";
-  // `Date.parse` alone reads "1" as the year 2001, and such an object would expire at once.
+  // Check the format first, because `Date.parse` reads "1" as the year 2001, and such an object would expire at once.
   const storedAtMs = /^\d{4}-\d\d-\d\dT/.test(time) ? Date.parse(time) : Number.NaN;
   if (!name || !/^\d{1,15}$/.test(size) || Number.isNaN(storedAtMs))
     throw new DecodeError("an object lacks its name, size or time");

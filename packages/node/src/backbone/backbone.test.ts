@@ -25,7 +25,7 @@ afterAll(async () => {
 interface Mesh {
   readonly gateway: MeshNode;
   readonly broker: MeshNode;
-  /** Neither a speaker nor offered to others. */
+  /** A node that is not a speaker, and is not offered to other meshes. */
   readonly desk: MeshNode;
 }
 
@@ -42,7 +42,7 @@ beforeAll(async () => {
   [berlin, lima, oslo] = meshes;
   const speakers = () => backbone.directory.entries().filter(({ type }) => type !== "registry");
   await vi.waitFor(() => expect(speakers()).toHaveLength(6), WAIT);
-  // A node that has just started admits guests only when it knows what other members know.
+  // A node that has just started admits guests only once it has caught up with other members.
   for (const [from, mesh] of [
     [berlin!.gateway, "lima"],
     [lima!.gateway, "oslo"],
@@ -142,7 +142,7 @@ test("a node that starts later knows whom the other meshes have removed", async 
   const [removed, other] = [guestOf("berlin"), guestOf("oslo")];
   const enter = (guest: Transport, node: MeshNode) => outcome(connect(guest, node).then(() => "admitted"));
   expect(await enter(removed, lima!.broker)).toBe("admitted");
-  // Berlin itself does not publish it, because its speakers would also tell the late node.
+  // Publish the revocation in lima only, because berlin's speakers would also tell the node that joins later.
   lima!.gateway.admission.publish(authorityOf("berlin").revoke(removed.id).bytes);
   await vi.waitFor(async () => expect(await enter(removed, lima!.broker)).toBe("MESH_E_NOT_ADMITTED"), WAIT);
   const ticket = lima!.gateway.admission.invite({ type: "broker" });

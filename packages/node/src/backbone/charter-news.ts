@@ -1,8 +1,10 @@
 /**
- * Brings news of removals: the charter of the backbone to the node's own mesh, and that of the own mesh to all others. One node of each mesh sees it,
- * and passes it on there.
+ * Spreads new charters, so that revocations take effect across a backbone. It sends the backbone's charter to this
+ * node's mesh, and this mesh's charter to all other meshes. One node of each mesh receives a charter and broadcasts it
+ * there.
  *
- * Owner: Speaker, which calls `check` regularly. Bounds: `TOLD_AT_ONCE` requests for each charter, and `MAX_ATTEMPTS` for each mesh.
+ * Owner: Speaker, which calls `check` regularly. Bounds: `TOLD_AT_ONCE` requests for each charter, and `MAX_ATTEMPTS`
+ * for each mesh.
  */
 import { forEachLimited, isRefusalCode, MeshError } from "@meshwork/protocol";
 import { CHARTER_OPERATION } from "../admission/linked-meshes.js";
@@ -10,7 +12,10 @@ import type { MeshNode } from "../api/types.js";
 
 const TOLD_AT_ONCE = 8;
 const ANSWER_MS = 5_000;
-/** For a mesh that does not answer. Its other speaker or its next guest may still tell it. */
+/**
+ * The most attempts to reach a mesh that does not answer. It may still get the charter from another speaker or from a
+ * guest.
+ */
 const MAX_ATTEMPTS = 3;
 const PAUSE_MS = 10_000;
 
@@ -55,7 +60,7 @@ export class CharterNews {
     return [...new Set(types)].filter((mesh) => mesh !== this.#home.mesh);
   }
 
-  /** Ends early if there is a newer charter. */
+  /** Sends the charter to the meshes that lack it. Stops early if a newer charter appears. */
   async #tell(serial: number, charter: Uint8Array): Promise<void> {
     await forEachLimited(TOLD_AT_ONCE, this.#untold, async (mesh) => {
       if (serial === this.#homeSerial && (await this.#isTold(mesh, charter)) && serial === this.#homeSerial)
@@ -63,7 +68,10 @@ export class CharterNews {
     });
   }
 
-  /** A node that refuses this one has read the charter before. */
+  /**
+   * Sends the charter to one mesh. A refusal counts as success, because a node reads a caller's charter before it
+   * refuses the caller.
+   */
   #isTold(mesh: string, charter: Uint8Array): Promise<boolean> {
     return this.#home.request({ mesh }, CHARTER_OPERATION, charter, { timeoutMs: ANSWER_MS }).then(
       () => true,

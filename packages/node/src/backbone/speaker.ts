@@ -1,8 +1,9 @@
 /**
- * A speaker makes its mesh known in a backbone: beside the node runs a second, ordinary node, which is a member of the backbone. Its type is the name
- * of the node's own mesh, and its tags say where the node itself can be asked.
+ * A speaker represents its mesh in a backbone. It starts a second, ordinary node beside the home node, as a member of
+ * the backbone. The second node's type is the name of the home mesh, and its tags say how to reach the home node.
  *
- * Owner: NodeRuntime, which closes the speaker with itself. Bounds: one second node, one timer, and those of `CharterNews`.
+ * Owner: NodeRuntime, which closes the speaker when it closes. Bounds: one second node, one timer, and the bounds of
+ * `CharterNews`.
  */
 import { join } from "node:path";
 import { textOf } from "@meshwork/events/values";
@@ -16,13 +17,13 @@ import { CharterNews } from "./charter-news.js";
 
 const CHECK_MS = 500;
 const RETRY_MS = 10_000;
-/** What the second node has in common with the first, as far as variables say it. */
+/** The environment variables that the second node inherits from the home node. */
 const SHARED_VARIABLES = ["MESH_RELAY_URLS", "MESH_RELAY_CA_FILE", "MESH_ALLOW_OPEN"] as const;
 
 export interface SpeakerOptions {
   readonly home: MeshNode;
   readonly options: ResolvedOptions & { readonly backbone: string };
-  /** What the program gave to `startNode`. */
+  /** The options that the program passed to `startNode`. */
   readonly given: NodeOptions;
   readonly env: Environment;
   readonly boot: (options: NodeOptions, env: Environment) => Promise<MeshNode>;
@@ -36,7 +37,10 @@ export class Speaker {
   #isClosed = false;
   #hasFailed = false;
   #news: CharterNews | undefined;
-  /** Only newer charters are news. Each start would otherwise call all meshes. */
+  /**
+   * The serial of the home mesh's charter at startup. Only newer charters are sent, so that a restart does not call all
+   * meshes.
+   */
   readonly #homeSerial: number;
 
   constructor(options: SpeakerOptions) {
@@ -52,7 +56,7 @@ export class Speaker {
     await this.#second?.close();
   }
 
-  /** The backbone may be out of reach for now, and the node itself has to start all the same. */
+  /** Starts the second node in the background, so that the home node also starts while the backbone is unreachable. */
   #begin(): void {
     this.#starting = this.#start().then(
       () => this.#check(),

@@ -1,4 +1,4 @@
-/** What people type and save: for variables, options of programs and files alike. */
+/** Variables, options and files accept the forms in which people really type and save them. */
 import { X509Certificate } from "node:crypto";
 import { mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { homedir, tmpdir } from "node:os";
@@ -52,7 +52,7 @@ test("variables take times and sizes with units", () => {
   expect(resolveOptions(NAMES, env)).toMatchObject(wanted);
 });
 
-/** How editors and shells on Windows save a text. */
+/** The encodings in which editors and shells on Windows save a text file. */
 const SAVED: readonly [string, (text: string) => Uint8Array][] = [
   ["UTF-8 with a byte order mark", (text) => Buffer.from(`\ufeff${text}`)],
   ["UTF-16", (text) => Buffer.from(`\ufeff${text.replaceAll("\n", "\r\n")}`, "utf16le")],

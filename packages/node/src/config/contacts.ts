@@ -6,7 +6,7 @@ import type { NodeOptions } from "../api/types.js";
 
 const MAX_CONTACTS = 64;
 
-/** `ownMesh` is the node's own mesh, whose name cannot stand for another one. */
+/** `ownMesh` is the name of the node's own mesh, which no contact may use. */
 export function contactsOf(
   contacts: NonNullable<NodeOptions["contacts"]> | string,
   ownMesh: string,
@@ -19,7 +19,7 @@ export function contactsOf(
     const mesh = toName(text);
     if (!isMeshName(mesh)) throw new MeshError("MESH_E_BAD_MESH", `${describe(text)} in contacts / MESH_CONTACTS`);
     if (mesh === ownMesh) throw bad(`${mesh} is the node's own mesh. Choose another name for the other one`);
-    // A single text is accepted, too.
+    // A single string is accepted as well as a list.
     const parsed = parseSeedList(String(seeds));
     if (parsed.length === 0) throw bad(`${mesh} has no seed`);
     found.set(mesh, [...(found.get(mesh) ?? []), ...parsed]);
@@ -29,7 +29,7 @@ export function contactsOf(
   return found;
 }
 
-/** `shop=<seed>,<seed>,lima=<seed>`: a seed without a name belongs to the mesh before it. */
+/** Parses `shop=<seed>,<seed>,lima=<seed>`. A seed without a name belongs to the mesh before it. */
 function fromText(text: string): [string, string][] {
   const pairs: [string, string][] = [];
   for (const item of listItems(text)) {

@@ -6,9 +6,9 @@ export type DiscoverySetting =
   | { readonly kind: "mdns" }
   /** Base URL, to which the node's id is appended. */
   | { readonly kind: "pkarr"; readonly url: string }
-  /** `server` is the DNS server (`ip:port`). Undefined: those of the system. */
+  /** `server` is the DNS server (`ip:port`). If it is undefined, the system's servers are used. */
   | { readonly kind: "dns"; readonly domain: string; readonly server: string | undefined }
-  /** `bootstrap` are nodes of the DHT (`host:port`). Undefined: the public ones. */
+  /** `bootstrap` lists nodes of the DHT (`host:port`). If it is undefined, the public bootstrap nodes are used. */
   | { readonly kind: "dht"; readonly bootstrap: readonly string[] | undefined };
 
 export const DISCOVERY_FORMS = "mdns, pkarr:<URL>, dns:<domain>[@<ip:port>] or dht[:<host:port>+<host:port>…]";
@@ -45,8 +45,8 @@ function dht(text: string): DiscoverySetting | undefined {
 }
 
 /**
- * Whether nothing that is published this way leaves the machine. `isLocalNode`: the node listens only on loopback, so it uses mDNS only
- * there, too. DNS is only read.
+ * Whether this discovery method publishes nothing beyond the machine. `isLocalNode` means that the node listens only on
+ * loopback, which also confines its mDNS. DNS discovery only reads, and never publishes.
  */
 export function staysOnMachine(setting: DiscoverySetting, isLocalNode: boolean): boolean {
   switch (setting.kind) {

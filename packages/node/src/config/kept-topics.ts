@@ -1,6 +1,6 @@
 /**
- * Checks the option `keep`: names of topics, or an object with limits for each. In texts, `sales=30d`, `sales=50GB` or `prices=compact` sets a limit, and
- * `sales=writers:till` names a type that may write.
+ * Checks the option `keep`, which is a list of topic names or an object with limits per topic. In strings, `sales=30d`,
+ * `sales=50GB` or `prices=compact` sets a limit, and `sales=writers:till` names a type that may write.
  */
 
 import type { KeepLimits } from "@meshwork/events/types";
@@ -9,7 +9,7 @@ import { isKeepName, isNodeType, MeshError, readQuantity } from "@meshwork/proto
 import type { NodeOptions } from "../api/types.js";
 import { warnOfUnknown } from "../values/unknown-names.js";
 
-/** Only whole files can be deleted, and they have at least 1 MiB. */
+/** The smallest allowed size limit of a topic. A log deletes only whole files, which have at least 1 MiB. */
 const MIN_BYTES = 8 * 1024 * 1024;
 const LIMITS = [
   "bytes",
@@ -70,7 +70,10 @@ export function keptTopics(keep: NonNullable<NodeOptions["keep"]> | string): Rea
   return new Map(entries);
 }
 
-/** Without a bucket, `bytes` would delete the events that the user wants archived. */
+/**
+ * Throws if a topic should be archived but no bucket is configured. Its `bytes` limit would otherwise delete events
+ * that the user wants archived.
+ */
 export function checkArchived(keep: ReadonlyMap<string, KeepLimits>, hasBucket: boolean): void {
   const [name] = [...keep].find(([, { archive }]) => archive) ?? [];
   if (name !== undefined && !hasBucket)
@@ -97,7 +100,7 @@ function checkTypes(name: string, lists: Readonly<Record<string, unknown>>): voi
   }
 }
 
-/** A topic with several limits appears once for each. */
+/** Parses items such as `sales=30d`. A topic with several limits has one item per limit. */
 function fromTexts(items: readonly string[]): [name: string, limits: KeepLimits][] {
   const topics = new Map<string, KeepLimits>();
   for (const item of items) {
@@ -113,7 +116,7 @@ function fromTexts(items: readonly string[]): [name: string, limits: KeepLimits]
   return [...topics];
 }
 
-/** Only days, because `500M` would be minutes. */
+/** Parses one limit. Days are the only unit of time, because `500M` could otherwise mean minutes. */
 function limitOf(item: string, text: string): KeepLimits {
   if (text.toLowerCase() === "compact") return { compact: true };
   if (text.toLowerCase() === "archive") return { archive: true };

@@ -22,7 +22,7 @@ export const [TOPIC, OPEN_TOPIC] = swarmsOfMeshes("m", ["open"], await createHas
 export interface PeerOptions {
   readonly id?: string;
   readonly type?: string;
-  /** The mesh in which it is a member. */
+  /** The mesh of which the peer is a member. */
   readonly mesh?: string;
   readonly topics?: readonly string[];
   /** Default: the name that follows from its mesh, type and id. */
@@ -43,7 +43,7 @@ export class ClosedMesh {
     Authority.create(this.#path, "m", admission);
   }
 
-  /** As the file is now. Each node that is started with the file changes it. */
+  /** Reads the authority's file anew, because each node that starts with the file changes it. */
   get authority(): Authority {
     return Authority.open(this.#path);
   }
@@ -114,7 +114,7 @@ export function connect(peer: Transport, node: MeshNode): Promise<unknown> {
   return peer.connect(node.id);
 }
 
-/** A node that has started a moment ago refuses guests at first. */
+/** Retries until the guest is connected, because a node that has just started refuses guests at first. */
 export async function enter(guest: Transport, node: MeshNode): Promise<void> {
   while (!(await connect(guest, node).then(Boolean, () => false))) await setTimeout(50);
 }

@@ -16,7 +16,9 @@ export class LinkedMesh {
     this.authority = Authority.create(join(mesh.nodes.directory, `${name}.authority`), name, "closed");
   }
 
-  /** The authority of `m` signs new links, and `through` publishes them. Undefined: no link. */
+  /**
+   * The authority of `m` signs new links, and `through` publishes them. If `offers` is undefined, the link is removed.
+   */
   link(through: MeshNode, offers: readonly string[] | undefined, changes: Partial<Link> = {}): void {
     const { mesh, root } = this.authority;
     const link: Link = { mesh, root, name: mesh, seeds: [], offers: offers ?? [], ...changes };
@@ -24,7 +26,7 @@ export class LinkedMesh {
     through.admission.publish(file.change(offers === undefined ? [] : [link]).bytes);
   }
 
-  /** A node of this mesh that calls: its hello names no topics. */
+  /** Creates a peer of this mesh that acts as a guest, so its hello names no topics. */
   guest({ id = randomId(), type = "desk", ...options }: PeerOptions = {}): Transport {
     const { mesh, charter } = this.authority;
     const pass = this.authority.issuePass(id, "member", [type]);
