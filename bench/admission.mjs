@@ -23,7 +23,7 @@ const STRANGERS_FOR_S = 10;
 const LOSS_NOTICED_MS = 10_000;
 
 export const title = `Admission: a closed and an open mesh of ${NODES} nodes each`;
-/** `seconds`: how long the idle meshes are measured. */
+/** `seconds` is how long the idle meshes are measured. */
 export const options = { revocations: 10, starts: 10, seconds: 60 };
 
 export async function run({ log, options: { revocations, starts, seconds } }) {
@@ -43,7 +43,7 @@ export async function run({ log, options: { revocations, starts, seconds } }) {
         { id: "a revoked node is disconnected and in no directory ≤ 1,000 ms (p99)", ok: revoked.p99Ms <= 1_000 },
         { id: "a start with a ticket takes ≤ 1,000 ms more than without (p50)", ok: start.differenceMs <= 1_000 },
         { id: "idle traffic of a closed mesh ≤ 1.15 × that of an open one", ok: idle.bytesRatio <= 1.15 },
-        // Two equal meshes differ by up to 5 %.
+        // The limit allows for noise, because two identical meshes differ by up to 5 %.
         { id: "idle CPU of a closed mesh ≤ 1.05 × that of an open one", ok: idle.coresRatio <= 1.05 },
         {
           id: "a member connects ≤ 1,000 ms during the strangers (slowest)",
@@ -51,7 +51,7 @@ export async function run({ log, options: { revocations, starts, seconds } }) {
         },
         { id: "no member is lost during the strangers", ok: strangers.membersLost === 0 },
       ],
-      // A slow machine cannot begin so many handshakes.
+      // This rate is only a goal, because a slow machine cannot start that many handshakes.
       goals: [{ id: "1,000 strangers a second", ok: strangers.perSecond >= 0.95 * STRANGERS_PER_SECOND }],
     };
   } finally {
@@ -73,7 +73,7 @@ class TwoMeshes {
     await Promise.all([listEachOther(this.closed), listEachOther(this.open)]);
   }
 
-  /** As the file is now. */
+  /** The authority, read again from its file on each access. */
   get authority() {
     return Authority.open(this.#authority);
   }
@@ -127,7 +127,7 @@ async function measureIdle({ closed, open }, seconds) {
   };
 }
 
-/** Bytes sent and received since the start, and CPU time: means over these nodes. */
+/** Returns the mean traffic (sent and received) and the mean CPU time of these nodes since their start. */
 async function costs(nodes) {
   const stats = await Promise.all(nodes.map((node) => node.stats()));
   return { bytes: mean(stats.map(ownBytes)), cpuSeconds: mean(nodes.map(({ host }) => cpuSeconds(host.pid))) };
@@ -190,7 +190,7 @@ async function measureStrangers({ closed, authority }, log) {
       dialInChild({ ...order, id: target.id, addresses: target.addresses, seconds: STRANGERS_FOR_S }),
     ),
   );
-  // Members that died would be noticed a few seconds later.
+  // Wait a few seconds, so that any member that has died is noticed.
   await sleep(LOSS_NOTICED_MS);
   const isLoss = ({ atMs, kind }) => atMs >= startMs && GONE.includes(kind);
   const lost = closed.flatMap(({ changes }) => changes.filter(isLoss).map((change) => change.id));

@@ -13,7 +13,7 @@ export const title = "An archive in a bucket that is 50 ms away";
 export const options = { objects: 10_000, events: 1_000_000, rounds: 10 };
 
 const DELAY_MS = 50;
-/** 10,000 sales a second fill about one object in each turn. */
+/** The load of one turn: 10,000 sales a second, which fill about one archive object. */
 const TURN = { count: 40_000, atOnce: 50, everyMs: 5 };
 
 export async function run({ options }) {
@@ -69,7 +69,7 @@ async function measureAppends({ server, hosts, archiving }, { rounds }) {
   for (const options of [{ mesh: "plain", keep: ["sales"] }, archiving]) {
     const keeper = await hosts.node(options);
     const writer = await (await hosts.spawn()).startAndJoin({ mesh: options.mesh, seeds: [keeper.seed] });
-    // The nodes compile their code during this turn.
+    // This first turn only warms up the nodes' JIT compilers.
     await writer.call("timeSales", TURN);
     sides.push({ writer, times: [] });
   }
@@ -85,7 +85,7 @@ async function measureAppends({ server, hosts, archiving }, { rounds }) {
     p50Ms: round(percentile(times.flat(), 0.5)),
     p99Ms: round(percentile(times.flat(), 0.99)),
   }));
-  // The even and the odd turns of the plain keeper do the same work, so their ratio shows how much is chance.
+  // The even and the odd turns of the plain keeper do the same work, so their ratio shows the noise of the measurement.
   const halves = [0, 1].map((half) => percentile(sides[0].times.filter((_, turn) => turn % 2 === half).flat(), 0.99));
   const noiseRatio = round(Math.max(...halves) / Math.min(...halves));
   return {

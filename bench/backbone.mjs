@@ -1,6 +1,7 @@
 /**
- * Measures how fast a guest is out that another mesh no longer wants, or that its own mesh has removed, and what a speaker costs in a backbone of many
- * meshes. The first call to another mesh is in request.mjs.
+ * Measures how fast a guest loses access when the called mesh withdraws its offer, or when the guest's own mesh revokes
+ * it. It also measures what a speaker costs in a backbone of many meshes. request.mjs measures the first call to
+ * another mesh.
  */
 import { join } from "node:path";
 import { Authority } from "@meshwork/node";
@@ -12,17 +13,17 @@ import { linkAll } from "../tests/networks/linked-sites.mjs";
 import { cpuSeconds } from "./lib/proc.mjs";
 import { mean, ownBytes, percentile, round } from "./lib/stats.mjs";
 
-/** Processes that the speakers of other meshes share. */
+/** The number of processes that the speakers of the other meshes share. */
 const PROCESSES = 4;
 const SETTLE_MS = 20_000;
-/** Connections close when nobody has used them for 30 s. */
+/** How long to wait for unused connections to close. They close after 30 s without use. */
 const UNUSED_MS = 60_000;
-/** As many as a mesh may have without a backbone. */
+/** The maximum number of links that a mesh may have without a backbone. */
 const LINKS = 16;
 const TARGET = { mesh: "lima", type: "broker" };
 
 export const title = "Backbone: guests that have to go, and speakers";
-/** `seconds`: how long the idle speakers are measured. */
+/** `seconds` is how long the idle speakers are measured. */
 export const options = { meshes: 100, guests: 10, kills: 5, seconds: 60 };
 
 export async function run({ log, options: { meshes, guests, kills, seconds } }) {
@@ -58,7 +59,7 @@ export async function run({ log, options: { meshes, guests, kills, seconds } }) 
 async function closedMesh(hosts, name, options = {}) {
   const { path } = Authority.create(join(temporaryDirectory(), `${name}.authority`), name, "closed");
   const gateway = await hosts.node({ mesh: name, type: "gateway", authority: path, ...options });
-  // Each node that is started with the file changes it.
+  // Open the authority's file on each use, because each node that is started with the file changes it.
   return { gateway, authority: () => Authority.open(path) };
 }
 
@@ -77,7 +78,7 @@ async function member(hosts, { gateway }, type, options = {}) {
   return node;
 }
 
-/** Guests call a broker of another mesh without a pause. */
+/** Measures how fast guests lose access while they continuously call a broker of another mesh. */
 async function measureGuests(hosts, backbone, rounds, log) {
   const [berlin, lima] = [await homeMesh(hosts, "berlin", backbone), await homeMesh(hosts, "lima", backbone)];
   await member(hosts, lima, "broker");
@@ -105,7 +106,10 @@ async function measureGuests(hosts, backbone, rounds, log) {
   return { unlinked: summary(times.unlinked), removed: summary(times.removed) };
 }
 
-/** A mesh of one node, which alone has no traffic, has links to others and does not use them. A call would keep its connection for up to five minutes. */
+/**
+ * Measures the cost of unused links at a mesh of one node, which has no other traffic. No call is made, because a call
+ * would keep its connection open for up to five minutes.
+ */
 async function measureIdleLinks(hosts, seconds) {
   const linkable = async (name, type, host) => {
     const { path } = Authority.create(join(temporaryDirectory(), `${name}.authority`), name, "closed");
@@ -131,7 +135,10 @@ async function measureIdleLinks(hosts, seconds) {
   return { ...figures, connections };
 }
 
-/** The second nodes of speakers are ordinary members of the backbone, with the name of their mesh as their type. */
+/**
+ * Starts the node that a speaker runs in the backbone. It is an ordinary member there, whose type is the name of its
+ * home mesh.
+ */
 const speakerOf = (hosts, backbone, index, host) =>
   member(hosts, backbone, `mesh${index}`, {
     host,
@@ -151,7 +158,10 @@ async function startSpeakers(hosts, backbone, count) {
   return speakers;
 }
 
-/** Its traffic is that of a member of the backbone. Its CPU is what a process with a speaker uses more than one without. */
+/**
+ * Measures an idle speaker. Its traffic is measured at a member of the backbone. Its CPU use is the difference between
+ * a process with a speaker and a process without one.
+ */
 async function measureSpeaker(hosts, backbone, seconds) {
   const { gateway, ...home } = await homeMesh(hosts, "oslo", backbone);
   const plain = await member(hosts, { gateway, ...home }, "desk");

@@ -1,4 +1,7 @@
-/** Measures what an MQTT hub writes to its card while devices send ten messages a second with QoS 0, and what leaves write. */
+/**
+ * Measures how much an MQTT hub writes to its SD card while devices send ten messages a second with QoS 0. It also
+ * measures how much leaves write.
+ */
 import { join } from "node:path";
 import mqtt from "mqtt";
 import { freePort } from "../tests/kit/free-port.mjs";
@@ -13,7 +16,10 @@ export const options = { messages: 600, readings: 18 };
 const PAYLOAD = Buffer.alloc(200, "x");
 const PAUSE_MS = 100;
 const DEVICES = 300;
-/** A hub that was quiet writes its first messages at once. */
+/**
+ * The number of initial messages that are not counted, because an idle hub writes its first messages without batching
+ * them.
+ */
 const WARM_UP = 50;
 const GOAL_BYTES = 2_500;
 

@@ -15,7 +15,7 @@ import { NATS_URL, startQueues } from "./lib/queues.mjs";
 import { percentile, round } from "./lib/stats.mjs";
 
 export const title = "Programs that use a node over HTTP (each event is on disk before the answer)";
-/** `rounds`: all contestants take turns so often, for a second each. `slow`: clients that take nothing, or say nothing. */
+/** `rounds` is the number of one-second turns for each contestant. `slow` is the number of stalled or idle clients. */
 export const options = { rounds: 7, slow: 1_000 };
 
 const BODY = Buffer.alloc(200, "x");
@@ -98,7 +98,10 @@ async function startPlainServer() {
   return { child, port };
 }
 
-/** Rates by contestant. The order changes with each round, so that a slow moment of the disk hits all alike. */
+/**
+ * Returns the rates of each contestant. The order changes with each round, so that a slow phase of the disk affects all
+ * contestants alike.
+ */
 async function compare(contestants, rounds) {
   const rates = Object.fromEntries(Object.keys(contestants).map((name) => [name, []]));
   for (let turn = 0; turn <= rounds; turn++) {
@@ -131,7 +134,7 @@ function post(agent, url, headers, body = BODY) {
   });
 }
 
-/** Events a second that a client gets. Each is a line. */
+/** Returns how many events a client reads per second. Each event is one line of the response. */
 async function readAll(url, headers) {
   const lines = Buffer.from(`${BODY}\n`.repeat(IN_ONE_REQUEST));
   for (let sent = 0; sent < READ; sent += IN_ONE_REQUEST)
@@ -149,8 +152,8 @@ async function readAll(url, headers) {
 }
 
 /**
- * Half of the clients read live events and get none. The others ask for all events, and then take nothing. The node first fills their connections, which takes
- * a while.
+ * Runs `measure` while `count` slow clients are connected. Half of them wait for live events that never come. The other
+ * half request all events and then stop reading. The node first fills their socket buffers, which takes a while.
  */
 async function beside(count, address, token, pid, measure) {
   const [host, port] = address.split(":");

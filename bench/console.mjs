@@ -15,11 +15,13 @@ import { cpuSeconds, memory } from "./lib/proc.mjs";
 import { percentile, round } from "./lib/stats.mjs";
 import { firstStatsAgeMs } from "./lib/stats-age.mjs";
 
-/** In its first minute, the console still meets the nodes and compiles its code. */
+/** The wait before measuring. In its first minute, the console still connects to the nodes and compiles its code. */
 const SETTLE_MS = 60_000;
-/** The same holds for the parts that only an open page uses. */
+/** The wait after opening the page, during which the console compiles the code that only an open page uses. */
 const OPENED_MS = 30_000;
-/** After a request for figures, the console stays subscribed to the nodes for 10 s. */
+/**
+ * The wait until the console is idle again. After a request for statistics, it stays subscribed to the nodes for 10 s.
+ */
 const FORGET_MS = 12_000;
 const WINDOW_MS = 30_000;
 const PAN_MS = 20_000;

@@ -37,7 +37,7 @@ export async function run({ log, options: { events, workers, rounds } }) {
       });
       await Promise.all(started);
       const sum = () => counts.reduce((all, count) => all + count, 0);
-      // All workers take part by now.
+      // Start timing now that all workers have joined the group.
       const [before, startMs] = [sum(), performance.now()];
       while (sum() <= events) await sleep(10);
       rates.push(Math.round(((sum() - before) * 1_000) / (performance.now() - startMs)));

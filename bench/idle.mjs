@@ -24,7 +24,7 @@ export async function run({ log }) {
     goals: [
       ...goals,
       { id: "idle CPU per node ≤ 0.7 of commit fc2857f", ok: ratio <= 0.7 },
-      // Two equal meshes differ by up to 5 %.
+      // The limit allows for noise, because two identical meshes differ by up to 5 %.
       { id: "silent topics cost no idle CPU (≤ 1.05 ×)", ok: topics.with.cores <= 1.05 * topics.without.cores },
     ],
   };

@@ -13,7 +13,7 @@ export const options = { warmups: 3, rounds: 5, events: 1_000_000 };
 const BYTES = 200;
 const BODY = Buffer.alloc(BYTES, "x");
 const IN_FLIGHT = 5_000;
-/** The events of a turn in which each one waits for the confirmation of the previous one. */
+/** The number of events in a turn that sends one event at a time. */
 const SINGLE_EVENTS = 2_000;
 const WITH_COPY = { copies: 1, timeoutMs: 60_000 };
 
@@ -30,7 +30,7 @@ export async function run({ log, options: { warmups, rounds, events } }) {
     const rates = {};
     for (let turn = 0; turn < warmups + rounds; turn++) {
       log(turn < warmups ? `warming up, ${turn + 1} of ${warmups}` : `round ${turn + 1 - warmups} of ${rounds}`);
-      // The order changes with each round, so that nobody always follows the writes of the other.
+      // The order changes with each round, so that no contestant always runs right after another contestant's writes.
       const order = Object.entries(contestants);
       for (const [name, measure] of turn % 2 === 1 ? order.toReversed() : order) {
         const rate = await measure();
@@ -106,7 +106,7 @@ async function inFlight(node, topic, count) {
   await Promise.all(Array.from({ length: IN_FLIGHT }, worker));
 }
 
-/** In batches, as Kafka's consumer gets its records. */
+/** Reads `count` events in batches, as Kafka's consumer does, and returns the rate. */
 async function readSome(node, count) {
   const startMs = performance.now();
   let events = 0;

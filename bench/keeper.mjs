@@ -5,10 +5,13 @@ import { measureSensors } from "./lib/sensors.mjs";
 import { measureTenantFlood } from "./lib/tenant-flood.mjs";
 
 export const title = "Keepers with many writers, and with a linked mesh that floods them";
-/** `rounds`: all cases of the flood take turns so often. `seconds`: of each turn. */
+/** `rounds` is the number of turns for each case of the flood, and `seconds` is the length of a turn. */
 export const options = { rounds: 5, seconds: 3 };
 
-/** On the machine for which the goal was set. Slower ones need more for everything. */
+/**
+ * The time of one signature check on the machine for which the goal was set. On a slower machine, all other work takes
+ * longer too.
+ */
 const MICROSECONDS_PER_SIGNATURE = 53;
 
 export async function run({ options }) {

@@ -89,7 +89,8 @@ function judge(figures, isComplete) {
   const scaled = (cost) => alone[cost] + ((serving[cost] - alone[cost]) * TARGET_LEAVES) / leaves;
   const extrapolated = { leaves: TARGET_LEAVES, rssMB: Math.round(scaled("rssMB")), cores: round(scaled("cores"), 2) };
   const limits = [
-    // On an overloaded machine the leaves would fall behind, and the keeper would seem to need less.
+    // Check the rate, because on an overloaded machine the leaves would fall behind and the keeper would seem cheaper
+    // than it is.
     {
       id: "events arrive at ≥ 95 % of the planned rate",
       ok: serving.eventsPerSecond >= (0.95 * leaves * 1_000) / EVERY_MS,

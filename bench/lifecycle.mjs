@@ -34,7 +34,7 @@ const BARS = {
 };
 
 export const title = `Lifecycle: clusters of 18 nodes start, lose their console and end in ${ENDS.length} ways; ${NODES} nodes restart and split`;
-/** `rounds` of deaths, restarts and leaves. */
+/** `rounds` is how often nodes are killed, restarted and made to leave. */
 export const options = { rounds: 3 };
 
 export async function run({ log, options: { rounds } }) {
@@ -71,7 +71,7 @@ async function clusterRound(end, note) {
   }
   const readers = await streamReaders(cluster);
   const pids = processesOf(cluster.dataDir);
-  // Only SIGKILL ends a frozen process.
+  // Freeze one node as the hardest case, because only SIGKILL ends a frozen process.
   if (end.startsWith("SIGKILL")) process.kill(cluster.nodes.find(({ name }) => name.includes("broker")).pid, "SIGSTOP");
   cluster.child.kill(end.split(" ")[0]);
   const isOver = () => !pids.some(isRunning);

@@ -11,7 +11,7 @@ import { TwoMeshes } from "./lib/two-meshes.mjs";
 /** After this time the node's record would have expired, so a survivor that still lists it never detects the death. */
 const NOTICE_TIMEOUT_MS = 30_000;
 const FROZEN_MS = 2_000;
-/** Long enough for any obituary that the freeze could cause. */
+/** The wait after a freeze, which is long enough for any obituary that the freeze could cause. */
 const AFTERMATH_MS = 6_000;
 
 export const title = "Membership: 18 node processes in two meshes; kills and freezes";

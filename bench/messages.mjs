@@ -19,11 +19,13 @@ const WARM_UP_CHUNKS = 500;
 const QUIET_MS = 60;
 const FEW = 5;
 const MESSAGE_BYTES = 3_500;
-/** New members publish their records again until their neighbours have settled. */
+/** The wait before measuring. New members republish their records until their neighbours have settled. */
 const SETTLED_MS = 60_000;
 
 export const title = "Messages: byte streams, topics, and a worker that is killed";
-/** `mb`: size of the file. `rounds`: how often it is sent. `messages`: how many are published. */
+/**
+ * `mb` is the size of the file, and `rounds` is how often it is sent. `messages` is the number of published messages.
+ */
 export const options = { mb: 1_000, rounds: 3, messages: 300 };
 
 export async function run({ log, options: { mb, rounds, messages } }) {
@@ -132,7 +134,7 @@ async function measureTopics(messages) {
     for (let i = 0; i < messages; i++) {
       const body = `message ${i}`;
       const { atMs } = await nodes[i % nodes.length].call("publishTo", { topic: TOPIC, body });
-      // Questions to the nodes would delay the message.
+      // Wait before querying the nodes, because the queries would delay the message.
       await sleep(QUIET_MS);
       const arrivals = await Promise.all(nodes.map((node) => node.call("arrivalOf", { body })));
       delaysMs.push(Math.max(...arrivals) - atMs);
@@ -158,7 +160,7 @@ async function measureBystanders(messages) {
     await Promise.all(subscribers.map((node) => node.call("arrivalOf", { body: last })));
     const after = await readOthers();
     const got = await Promise.all(subscribers.map((node) => node.call("messages", { topic: TOPIC })));
-    // The mesh's own gossip is less than one message in this time.
+    // Rounding down removes the mesh's own gossip, which has fewer bytes than one message during this time.
     const others = after.map((bytes, index) => Math.floor((bytes - before[index]) / MESSAGE_BYTES));
     return {
       messagesToSubscribers: Math.min(...got.map((texts) => texts.length)),

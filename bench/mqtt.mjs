@@ -11,7 +11,10 @@ import { cpuSeconds, memory } from "./lib/proc.mjs";
 import { percentile, round } from "./lib/stats.mjs";
 
 export const title = "MQTT clients of a node, beside Mosquitto";
-/** `rounds`: both take turns so often. `seconds`: of each turn. `idle`: clients that only send pings. */
+/**
+ * `rounds` is the number of turns for each broker, and `seconds` is the length of a turn. `idle` is the number of
+ * clients that only send pings.
+ */
 export const options = { rounds: 5, seconds: 3, idle: 1_000 };
 
 const PAYLOAD = Buffer.alloc(100, "x");
@@ -20,7 +23,7 @@ const CONNECTIONS = [1, 10];
 const ARRIVALS = 1_000;
 const KEEP_ALIVE_S = 60;
 const SETTLE_S = 10;
-/** Pings are spread evenly. */
+/** How long the idle cost is measured. Pings are spread evenly, so this can be shorter than the keep-alive interval. */
 const WINDOW_S = 30;
 
 export async function run({ log, options: { rounds, seconds, idle } }) {
@@ -37,7 +40,7 @@ export async function run({ log, options: { rounds, seconds, idle } }) {
       arrivalMs[name] = { p50: round(percentile(times, 0.5), 2), p99: round(percentile(times, 0.99), 2) };
     }
     log(`${idle} idle clients with a keep-alive of ${KEEP_ALIVE_S} s`);
-    // One that has done nothing before, so that its memory is that of the clients.
+    // Use a fresh broker, so that its memory grows only because of the idle clients.
     const idleCosts = await idleCostsOf(await startBroker(hosts), idle);
     const figures = { perSecond, ...(mosquitto && { ratios }), arrivalMs, idle: idleCosts };
     const peers = mosquitto && { Mosquitto: mosquitto.version };
@@ -54,7 +57,7 @@ async function startBroker(hosts) {
   return { port, pid: host.pid };
 }
 
-/** Medians by the number of connections. A ratio is that of two turns in a row. */
+/** Returns the median rates and ratios for each number of connections. Each ratio compares two consecutive turns. */
 async function compareRates(brokers, rounds, seconds) {
   const [perSecond, ratios] = [{}, {}];
   for (const connections of CONNECTIONS) {
@@ -75,7 +78,7 @@ async function compareRates(brokers, rounds, seconds) {
   return { perSecond, ratios };
 }
 
-/** What a node uses more with these clients than without them. */
+/** Returns the additional CPU and memory that a node uses for `count` idle clients. */
 async function idleCostsOf({ port, pid }, count) {
   const alone = await usage(pid);
   const end = await idleClients(port, { count, keepAliveSeconds: KEEP_ALIVE_S });

@@ -13,10 +13,10 @@ import { directPathCut, moves, relayOfDirectDies, relayOfRelayedDies } from "../
 import { isRelayed, NAT_PAIRS, natPair, sameLan, threeSites, withoutUdp } from "../tests/networks/scenarios.mjs";
 
 export const title = "Networks: NATs, a site without UDP, mDNS, and faults between networks";
-/** `nodes`: nodes on each of the three sites. */
+/** `nodes` is the number of nodes at each of the three sites. */
 export const options = { nodes: 6 };
 
-/** Each scenario with its limits: what is limited, and whether the figures keep to it. */
+/** The scenarios with their limits. Each limit has a description, and a function that checks the measured figures. */
 const SCENARIOS = {
   withoutUdp: [
     withoutUdp,
@@ -84,7 +84,7 @@ export async function run({ log, options }) {
         : { id: `${name}: direct ≤ 2 s`, ok: isAsExpected && pair.directMs <= 2_000 },
     );
   }
-  // Each scenario is only watched for most of its two minutes, so three run at a time.
+  // Three scenarios run at a time, because each is idle for most of its two minutes.
   const waiting = Object.entries(SCENARIOS);
   const lane = async () => {
     for (let next = waiting.shift(); next !== undefined; next = waiting.shift()) {

@@ -12,7 +12,7 @@ const WARM_UP_CLIENTS = 500;
 const SETTLE_MS = 500;
 
 export const title = "Relay: throughput, CPU and memory";
-/** `seconds`: duration of each measurement. `idle`: idle clients. */
+/** `seconds` is the duration of each measurement, and `idle` is the number of idle clients. */
 export const options = { seconds: 5, idle: 1_000 };
 
 export async function run({ log, options: { seconds, idle } }) {
@@ -20,7 +20,7 @@ export async function run({ log, options: { seconds, idle } }) {
   const clients = child("relay-clients-child.mjs");
   try {
     const [{ port }] = await once(relay, "message");
-    // The first clients also pay for code that is compiled only now, and for the heap's reserve.
+    // Warm up first, because the first clients also cause code compilation and heap growth.
     await ask(clients, { kind: "idle", port, clients: WARM_UP_CLIENTS });
     await sleep(SETTLE_MS);
     const empty = await ask(relay, {});

@@ -38,7 +38,10 @@ export async function run({ log }) {
   };
 }
 
-/** A new node for each call. It asks the contact for a broker, dials that broker and sends its request. */
+/**
+ * Measures first calls to another mesh, each from a new node. The node asks the contact for a broker, dials that broker
+ * and sends its request.
+ */
 async function firstCalls() {
   const hosts = new Hosts();
   try {

@@ -8,7 +8,7 @@ import { commitOf, machineOf } from "@meshwork/chaos";
 import { parseReportFlags, Report } from "../scripts/lib/report.mjs";
 
 const BENCHMARKS = ["boot", "idle", "request", "change"];
-/** These take minutes each, and run only if they are named. */
+/** These benchmarks take minutes each, and run only if they are named. */
 const LONG = [
   "admission",
   "age",

@@ -1,6 +1,7 @@
 /**
- * Measures how fast a sink catches up, with the keeper, the sink and PostgreSQL each in a process of its own. Beside
- * it stands PostgreSQL's best for one connection: one binary COPY of the same rows from a file on the server.
+ * Measures how fast a sink catches up, with the keeper, the sink and PostgreSQL each in its own process. The baseline
+ * is the fastest load that PostgreSQL offers on one connection: a binary COPY of the same rows from a file on the
+ * server.
  */
 import { startNode } from "meshwork";
 import { temporaryDirectory } from "../tests/kit/leftovers.mjs";
@@ -60,7 +61,7 @@ export async function run({ log, options: { events, rounds } }) {
   }
 }
 
-/** The time runs from the moment at which the sink's node is ready. */
+/** Returns the time from the moment at which the sink's node is ready until the sink has caught up. */
 async function sinkMs(db, seed) {
   await db.sql("DROP TABLE IF EXISTS sales; CHECKPOINT");
   const sink = await runningCommand(["node", "--mesh", "bench", "--type", "sink", "--seed", seed, "--bind", BIND], {

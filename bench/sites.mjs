@@ -1,6 +1,6 @@
 /**
  * Measures what the roster costs: its size after a day on which 3,000 sites come and go, the time to list them, and the
- * packets of one question for a watermark.
+ * packets of one watermark query.
  */
 import { VirtualMesh } from "@meshwork/events/testing";
 import { encodeEvent, encodeTopicGive, SITES_TOPIC, TOPIC_OPERATIONS } from "@meshwork/protocol";
@@ -56,7 +56,7 @@ async function busyDay(count, hours) {
   return figures;
 }
 
-/** Gives the log of that day to a real keeper, restarts it, and lists the sites from another node. */
+/** Appends the records from `busyDay` to a real keeper, restarts the keeper, and lists the sites from another node. */
 async function timeListing(records) {
   const dataDir = temporaryDirectory();
   const filled = await startNode({ ...KEEPER, dataDir });

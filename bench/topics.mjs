@@ -12,7 +12,10 @@ export const options = { rounds: 5, seconds: 1 };
 const TOPIC = "sales";
 const BODY = Buffer.alloc(200, "x");
 const IN_FLIGHT = [1, 64];
-/** A queue with batches may send its events in flight as one batch, or as several that overlap. */
+/**
+ * The batch sizes to try for queues that support batches. The events in flight form either one batch, or several
+ * overlapping batches.
+ */
 const BATCH_SIZES = [64, 32];
 const ARRIVALS = 200;
 
@@ -86,7 +89,7 @@ async function load(store, inFlight, seconds) {
   return (count * 1_000) / (performance.now() - startMs);
 }
 
-/** Compares each contestant with the fastest way of the peer that has as many events in flight. */
+/** Compares each contestant with the peer's fastest variant that has the same number of events in flight. */
 function ratiosTo(rates, peer) {
   const ratios = {};
   for (const [name, list] of Object.entries(rates)) {
@@ -104,7 +107,7 @@ function ratiosTo(rates, peer) {
   return ratios;
 }
 
-/** Events a second, from the keeper over the mesh. */
+/** Reads the whole topic from the keeper over the mesh, and returns the rate and the last position. */
 async function readAll(node) {
   const startMs = performance.now();
   let count = 0;
@@ -116,7 +119,7 @@ async function readAll(node) {
   return { perSecond: Math.round((count * 1_000) / (performance.now() - startMs)), position: last.position };
 }
 
-/** From `append` until a reader at the keeper has the event. */
+/** Measures the time from `append` until a live reader gets the event from the keeper. */
 async function arrivals(node, after) {
   const times = [];
   let arrived = () => {};
@@ -135,7 +138,7 @@ async function arrivals(node, after) {
     await next;
   }
   await reading;
-  // The first one waited until the reader had caught up.
+  // Drop the first sample, which includes the time that the reader needed to catch up.
   const rest = times.slice(1);
   return { p50: round(percentile(rest, 0.5), 2), p99: round(percentile(rest, 0.99), 2) };
 }

@@ -17,7 +17,10 @@ const libp2pPeer = JSON.parse(readFileSync(new URL("./peers/libp2p/package.json"
 const OWN = "native";
 const SETTLE_MS = 5_000;
 const IDLE_PARTS = 3;
-/** So long, because V8 has compiled the code of a traced request only after 20,000 of them. */
+/**
+ * The warm-up times for single requests, pipelined requests and bulk data. The first is long, because V8 optimises
+ * traced requests only after 20,000 of them.
+ */
 const WARM_UP_MS = [20_000, 2_000, 1_000];
 const REQUESTS_MS = 1_500;
 const PIPELINED_MS = 1_000;
@@ -39,7 +42,8 @@ const LIMITS = [
   ["bulk", RELEASED_COMMIT, "≥", 15],
   ["idleCpu", RELEASED_COMMIT, "≤", 1],
   ["idleMemory", RELEASED_COMMIT, "≤", 1],
-  // What has come since may cost an honest node nothing. The tolerance is the spread between runs of equal code.
+  // Features added since version 0.2 must not slow down a well-behaved node. The tolerance is the spread between runs
+  // of identical code.
   ...["requestP50", "idleCpu", "idleMemory"].map((metric) => [metric, "748fcc80", "≤", 1.05]),
   ...["pipelined", "bulk"].map((metric) => [metric, "748fcc80", "≥", 0.95]),
   ["requestP50", "libp2p", "≤", 1],
@@ -49,7 +53,7 @@ const LIMITS = [
 ];
 
 export const title = "Transport: meshwork, js-libp2p and node:tls, two processes each, loopback";
-/** `idle`: seconds without traffic. */
+/** `idle` is the number of seconds that are measured without traffic. */
 export const options = { rounds: 8, idle: 90 };
 export const tableOf = (figures) => comparisonTable(figures, OWN, METRICS);
 
@@ -88,7 +92,7 @@ export async function run({ log, options: { rounds, idle } }) {
   }
 }
 
-/** Reads all peers in the same seconds. A figure is the mean of both ends. */
+/** Measures all idle peers during the same period. Each figure is the mean of client and server. */
 async function measureIdle(pairs, comparison, seconds) {
   const read = () => Promise.all([...pairs.values()].map(({ plain }) => cpuMs(plain)));
   const before = await read();

@@ -18,10 +18,10 @@ export const title = "On the wire: IP packets of one box in both directions";
 export const options = { seconds: 240, backlog: 100_000 };
 
 const MESH_SIZES = [6, 18];
-/** Connections that were opened only for joining close after 30 s. */
+/** The wait before counting. Connections that were opened only for joining close after 30 s. */
 const SETTLE_MS = 45_000;
 const READINGS = { everyMs: 10_000 };
-/** Each limit names its box, and the option that must not be lowered for it. */
+/** Each limit names its box and an option. The limit is skipped if that option is below its default. */
 const LIMITS = [
   ["an idle leaf ≤ 20 MB a month", "leafIdle", "seconds", (box) => box.MBPerMonth <= 20],
   ["a leaf with a reading every 10 s ≤ 120 MB a month", "leafReadings", "seconds", (box) => box.MBPerMonth <= 120],

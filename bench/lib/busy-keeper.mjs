@@ -1,6 +1,7 @@
 /**
- * What a keeper costs that gets a thousand events a second, each in a batch of its own, as from a thousand sensors. A machine that runs 1,000 nodes would
- * measure the nodes. So fewer writers append more often, but slowly enough that none of them sends two events together.
+ * Measures the cost of a keeper that gets a thousand events a second, each in its own batch, as if from a thousand
+ * sensors. Running 1,000 nodes would overload the machine. Fewer writers therefore append more often, but slowly enough
+ * that no writer batches two events.
  */
 import { generateKeyPairSync, sign, verify } from "node:crypto";
 import { Hosts } from "../../tests/kit/node-hosts.mjs";
@@ -11,15 +12,15 @@ import { mean, round } from "./stats.mjs";
 const TOPIC = "readings";
 const WRITERS = 50;
 const PER_SECOND = 1_000;
-/** The keeper compiles its code meanwhile. */
+/** The warm-up time, during which the keeper compiles its code. */
 const SETTLE_MS = 15_000;
 const WINDOW_MS = 20_000;
 const CHECK_EVERY_MS = 500;
 const CHECKS = 100;
 
 /**
- * On a busy machine, the writers may not reach the wanted rate, and all work takes more processor time. Compare what an event costs with what it costs to
- * check a signature at the same time.
+ * Measures the CPU time of an event, and of a signature check at the same time. Compare the two, because on a busy
+ * machine all work takes more CPU time, and the writers may not reach the planned rate.
  */
 export async function measureBusyKeeper() {
   const hosts = new Hosts();
@@ -33,7 +34,7 @@ export async function measureBusyKeeper() {
     const everyMs = (1_000 * WRITERS) / PER_SECOND;
     for (const node of nodes) {
       await node.call("appendRegularly", { topic: TOPIC, text: "x".repeat(200), everyMs });
-      // They must not all append at the same moment.
+      // Stagger the writers, so that they do not all append at the same moment.
       await sleep(everyMs / WRITERS);
     }
     await sleep(SETTLE_MS);
@@ -65,7 +66,7 @@ const MESSAGE = Buffer.alloc(64);
 const { publicKey, privateKey } = generateKeyPairSync("ed25519");
 const SIGNATURE = sign(null, MESSAGE, privateKey);
 
-/** The processor time in microseconds. */
+/** Returns the CPU time of one signature check, in microseconds. */
 function signatureCheck() {
   const before = process.cpuUsage();
   for (let count = 0; count < CHECKS; count++) verify(null, MESSAGE, publicKey, SIGNATURE);

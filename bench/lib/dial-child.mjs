@@ -15,7 +15,7 @@ const SILENT_MS = 1_000;
 const TICK_MS = 5;
 const STRANGER_TIMEOUT_MS = 1_000;
 
-// The binding's promises do not keep the process alive.
+// This timer keeps the process alive, which the binding's promises do not.
 setInterval(() => {}, 1_000);
 process.on("disconnect", () => process.exit(0));
 process.once("message", async (order) => {
@@ -26,7 +26,7 @@ process.once("message", async (order) => {
 });
 
 async function strangers({ id, addresses, perSecond, seconds }) {
-  // Real strangers are on other machines, so they must not take the processor from the node.
+  // Run at low priority, because real strangers are on other machines and take no CPU time from the node.
   setPriority(constants.priority.PRIORITY_LOW);
   const endpoints = await Promise.all(
     Array.from({ length: IDENTITIES }, () => bindIrohEndpoint({ secretKey: randomBytes(32), alpns: [] })),
@@ -36,7 +36,7 @@ async function strangers({ id, addresses, perSecond, seconds }) {
     begun++;
     underWay++;
     const dialled = endpoint.connect(id, addresses, ALPN_MESHWORK, { timeoutMs: STRANGER_TIMEOUT_MS });
-    // A timeout means that the node was too busy, which the number of connections shows.
+    // Ignore timeouts. They mean that the node was too busy, which the reported number of connections shows.
     const link = await dialled.catch(() => {});
     underWay--;
     if (link === undefined) return;

@@ -5,7 +5,7 @@ import { round } from "./stats.mjs";
 
 const TOPIC = "shop/@acme/sales";
 const LIMITS = { eventsPerSecond: 100 };
-/** If the failed writes counted against the limit, they would take ten seconds. */
+/** The number and size of the failing writes. If they counted against the rate limit, they would take ten seconds. */
 const FAILED = { writes: 20, events: 50 };
 
 /** Resolves with the milliseconds that one stored write and all failed ones take together. */

@@ -10,9 +10,9 @@ import { mean, round } from "./stats.mjs";
 
 const KEEPERS = 2;
 const WRITERS = 3;
-/** As many as a node can keep. */
+/** The topics that each keeper stores in this benchmark. */
 const TOPICS = Array.from({ length: 64 }, (_, index) => `topic-${index}`);
-/** The streams of the writers end after 30 s without events. */
+/** The wait before measuring. It exceeds the 30 s after which idle writers close their streams. */
 const SETTLE_MS = 50_000;
 const WINDOW_MS = 90_000;
 

@@ -17,7 +17,7 @@ const [PORT, CONTROLLER_PORT] = [29_092, 29_093];
 const SERVER = `127.0.0.1:${PORT}`;
 /** The broker and the clients get the heap and the garbage collector with which Kafka's scripts start a broker. */
 const JVM = ["-server", "-Xms1g", "-Xmx1g", "-XX:+UseG1GC", "-XX:MaxGCPauseMillis=20", "-XX:MaxInlineLevel=15"];
-/** The benchmark tries each of these settings, and Kafka counts with its fastest. */
+/** The benchmark tries each of these settings, and reports Kafka's fastest result. */
 const PRODUCERS = {
   "batches of 128 KiB": ["acks=all", "batch.size=131072", "linger.ms=10"],
   "batches of 1 MB": ["acks=all", "batch.size=1000000", "linger.ms=10", "send.buffer.bytes=-1"],
@@ -74,7 +74,7 @@ export async function startKafka(directory, eventBytes, log) {
     "log.dirs": join(directory, "logs"),
     "offsets.topic.replication.factor": 1,
     "log.flush.interval.messages": 1,
-    // The system sizes the buffers of the sockets. Kafka's default of 100 KiB slows large batches down.
+    // Let the operating system size the socket buffers, because Kafka's default of 100 KiB slows large batches down.
     "socket.send.buffer.bytes": -1,
     "socket.receive.buffer.bytes": -1,
   };

@@ -1,6 +1,6 @@
 /**
- * MQTT 3.1.1 clients made of a socket and ready packets, so that they cost less than the servers that they measure. They only know the answers to what they
- * send.
+ * Minimal MQTT 3.1.1 clients that write prebuilt packets to a socket, so that they use less CPU than the servers that
+ * they measure. They understand only the answers to their own packets.
  */
 import { once } from "node:events";
 import { connect } from "node:net";
@@ -19,7 +19,7 @@ function packet(first, ...parts) {
   return Buffer.concat([Buffer.of(first, ...length), body]);
 }
 
-/** With QoS 1. */
+/** Builds a PUBLISH packet with QoS 1. */
 const publishPacket = (topic, packetId, payload) => packet(0x32, text(topic), uint16(packetId), payload);
 
 async function answer(socket, bytes) {
@@ -43,7 +43,8 @@ async function subscribe(socket, filter) {
 /** Messages a second that the broker confirms with QoS 1, over all connections together. */
 export async function publishingRate(port, { connections, inFlight, payload, seconds }) {
   const sockets = await Promise.all(Array.from({ length: connections }, (_, index) => open(port, `bench-${index}`)));
-  // Brokers confirm in order, so the packet ids go round, and a part of this buffer is always what comes next.
+  // Brokers confirm in order, so packet ids are reused in a cycle. The buffer holds two cycles, so the next packets to
+  // send are always one contiguous slice.
   const ids = Array.from({ length: 2 * inFlight }, (_, index) => (index % inFlight) + 1);
   const packets = Buffer.concat(ids.map((id) => publishPacket("bench/speed", id, payload)));
   const packetBytes = packets.length / ids.length;
@@ -68,7 +69,9 @@ export async function publishingRate(port, { connections, inFlight, payload, sec
   return rate;
 }
 
-/** Milliseconds from one client to another, one message at a time, with QoS 1 both ways. */
+/**
+ * Returns the latencies from one client to another in milliseconds, for one message at a time with QoS 1 on both hops.
+ */
 export async function arrivalTimes(port, { count, payload }) {
   const topic = "bench/arrival";
   const [sender, reader] = [await open(port, "sender"), await open(port, "reader")];
@@ -91,7 +94,10 @@ export async function arrivalTimes(port, { count, payload }) {
   return times;
 }
 
-/** Each has a subscription of its own, and sends a ping in each keep-alive. Returns how to end them. */
+/**
+ * Connects idle clients. Each has its own subscription, and sends one ping per keep-alive interval. Returns a function
+ * that disconnects them.
+ */
 export async function idleClients(port, { count, keepAliveSeconds }) {
   const sockets = [];
   for (let index = 0; index < count; index++) {

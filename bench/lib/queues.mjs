@@ -44,7 +44,7 @@ export async function startQueues(directory, log) {
   };
 }
 
-/** Runs until this process exits, which does not wait for it. */
+/** Starts a server that is killed when this process exits, and that does not keep this process alive. */
 function startServer(program, args) {
   const server = spawn(program, args, { stdio: "ignore" });
   server.unref();

@@ -48,7 +48,7 @@ const WORK = {
       const datagram = Buffer.concat([Uint8Array.of(SEND), receiver.id, Buffer.alloc(DATAGRAM_BYTES)]);
       const confirmation = Buffer.concat([Uint8Array.of(SEND), sender.id, Uint8Array.of(1)]);
       const sendWindow = () => {
-        // One system call for all of them, so that the clients are not slower than the relay.
+        // Send the whole window in one system call, so that the clients are not slower than the relay.
         sender.socket._socket?.cork();
         for (let sent = 0; sent < WINDOW && !isOver; sent++) sender.socket.send(datagram);
         sender.socket._socket?.uncork();

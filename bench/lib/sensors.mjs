@@ -1,4 +1,7 @@
-/** What a keeper costs that hears of many sensors now and then, compared with one of an earlier version, at the same time. */
+/**
+ * Measures the cost of a keeper that receives occasional events from many sensors. A keeper of version 0.3 runs at the
+ * same time for comparison.
+ */
 import { existsSync } from "node:fs";
 import { dirname, join } from "node:path";
 import { PLATFORM } from "../../scripts/lib/native-library.mjs";
@@ -10,15 +13,21 @@ import { round } from "./stats.mjs";
 
 const EARLIER = "957e41d9";
 const TOPIC = "readings";
-/** A machine that runs a thousand nodes would measure the nodes. So fewer append twice a second, which is too rare for a node to send two events together. */
+/**
+ * The number of sensors. A thousand nodes would overload the machine, so fewer sensors append twice a second, which is
+ * still too rare for a node to batch two events.
+ */
 const SENSORS = 200;
 const EVERY_MS = 500;
-/** New members publish their records again until their neighbours have settled. */
+/** The wait before measuring. New members republish their records until their neighbours have settled. */
 const SETTLE_MS = 60_000;
 const IDLE_MS = 15_000;
 const WINDOW_MS = 45_000;
 
-/** Undefined without this commit. Returns the processor time of an event in µs, of both keepers, without what they need idle. */
+/**
+ * Returns the CPU time per event in µs, minus the idle load, and its ratio to that of the earlier keeper. Returns
+ * undefined if the repository lacks the earlier commit.
+ */
 export async function measureSensors() {
   if (!hasCommit(EARLIER)) return undefined;
   const meshes = [];
@@ -30,7 +39,7 @@ export async function measureSensors() {
     for (const { sensors } of meshes)
       for (const sensor of sensors) {
         await sensor.call("appendRegularly", { topic: TOPIC, text: "x".repeat(200), everyMs: EVERY_MS });
-        // They must not all append at the same moment.
+        // Stagger the sensors, so that they do not all append at the same moment.
         await sleep(EVERY_MS / SENSORS);
       }
     await sleep(IDLE_MS);
@@ -46,7 +55,7 @@ export async function measureSensors() {
 async function startMesh(number, program) {
   const hosts = new Hosts();
   const mesh = `sensors-${number}`;
-  // The earlier version would otherwise find today's native library.
+  // Point the earlier version to its own native library, because it would otherwise load the current one.
   const library = program && join(dirname(program), "packages", "iroh-native", "prebuilt", `${PLATFORM}.node`);
   const env = library !== undefined && existsSync(library) ? { MESH_IROH_BINDING: library } : {};
   const keeper = await (await hosts.spawn(env, undefined, program)).start({ mesh, type: "keeper", keep: [TOPIC] });

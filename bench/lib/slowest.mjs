@@ -6,7 +6,7 @@ export class Slowest {
   #limits;
   #timesMs = {};
 
-  /** `limits`: by figure, what it measures and its limit in milliseconds. */
+  /** `limits` maps the name of each figure to its description and its limit in milliseconds. */
   constructor(limits) {
     this.#limits = limits;
   }
@@ -15,7 +15,7 @@ export class Slowest {
     this.#timesMs[name] = Math.max(this.#timesMs[name] ?? 0, ms);
   }
 
-  /** The part of a benchmark's result that these figures make. Those that were not measured are left out. */
+  /** Returns the figures and checks for a benchmark's result. Figures that were not measured are left out. */
   result() {
     const measured = Object.entries(this.#limits).filter(([name]) => name in this.#timesMs);
     return {

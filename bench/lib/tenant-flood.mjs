@@ -1,6 +1,7 @@
 /**
- * Measures how long a linked mesh waits for a keeper to confirm an event while another linked mesh floods it: without a limit for that mesh, and with one.
- * The same flood at a keeper of a third mesh shows what the load of the machine alone does. The cases take turns.
+ * Measures how long a linked mesh waits for a keeper to confirm an event while another linked mesh floods that keeper,
+ * with and without a rate limit. As a control, the same flood goes to a keeper of a third mesh, which shows the effect
+ * of the machine's load alone. The cases take turns.
  */
 import { existsSync } from "node:fs";
 import { tmpdir } from "node:os";
@@ -43,7 +44,7 @@ export async function measureTenantFlood({ rounds, seconds }) {
       alone: [shop, async () => 0],
       floodElsewhere: [shop, () => flood(depot)],
       flooded: [shop, () => flood(shop)],
-      // Otherwise events would still wait for the keeper in the next turns.
+      // The limited flood waits for confirmations, because its backlog would otherwise spill into the next turns.
       limited: [mart, () => flood(mart, { copies: 1 })],
     };
     const times = Object.fromEntries(Object.keys(cases).map((name) => [name, []]));
@@ -85,6 +86,6 @@ async function link({ authority, node }, others) {
   const links = others.map(({ authority: { mesh, root }, node: { seed } }) => {
     return { mesh, name: mesh, root, seeds: [parseSeed(seed)], offers: ["office"] };
   });
-  // The node that was started with the file has changed it.
+  // Open the authority's file again, because the node that was started with the file has changed it.
   await node.publish(new LinksFile(Authority.open(authority.path)).change(links));
 }

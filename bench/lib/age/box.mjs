@@ -11,7 +11,10 @@ import { fillBox, READING } from "./history.mjs";
 import { MeasuredNode, mediansOf } from "./measured-node.mjs";
 
 const BOXES_PER_SIZE = 3;
-/** A writer closes its push stream after 30 s without events (`IDLE_MS` in `replicator.ts`). */
+/**
+ * The pause before each append. It exceeds the 30 s after which an idle writer closes its push stream (`IDLE_MS` in
+ * `replicator.ts`).
+ */
 const PAUSE_MS = 33_000;
 
 /** Resolves with the size and the costs for each name in `sizes`. */

@@ -3,7 +3,7 @@ import { setFlagsFromString } from "node:v8";
 import { runInNewContext } from "node:vm";
 import { startNode } from "meshwork";
 
-/** A read without an index can scan gigabytes before its first answer. */
+/** The timeout is long, because a read without an index can scan gigabytes before its first answer. */
 const TIMEOUT_MS = 600_000;
 
 setFlagsFromString("--expose-gc");

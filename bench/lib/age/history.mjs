@@ -22,7 +22,10 @@ export const NEW_EVENTS = 1_000;
 const EVENTS_PER_BATCH = 10;
 /** The time between two batches of a history. */
 const STEP_MS = 1_000;
-/** A log verifies its last 512 batches when it computes their checksums again (`MAX_BUFFERED_SUMS`). */
+/**
+ * The number of batches at the end of a log that get real signatures. A log verifies its last 512 batches when it
+ * recomputes their checksums (`MAX_BUFFERED_SUMS`).
+ */
 const SIGNED_LAST_BATCHES = 1_000;
 const BATCHES_PER_TAKE = 2_000;
 const NO_SIGNATURE = new Uint8Array(64);

@@ -23,7 +23,7 @@ export async function measureKeeper(size) {
     }
     const desk = await MeasuredNode.start(hosts, { type: "desk", dataDir: temporaryDirectory(), seeds: [keeper.seed] });
     await desk.call("join");
-    // The first read of a node also connects to the keeper, which is not a cost of finding a key.
+    // Read once before measuring, because a node's first read also connects to the keeper.
     await desk.call("read", { topic: TOPIC, options: { last: 1 }, expected: 1 });
     const read = (reader, options, expected) => () =>
       reader.measure("read", { topic: TOPIC, options, expected }, keeper);
@@ -47,7 +47,10 @@ async function repeat(measure) {
   return mediansOf(samples);
 }
 
-/** The first call may load what later calls find in memory, so it has figures of its own. */
+/**
+ * Measures the first call and repeated calls separately, because the first call may load data that later calls find in
+ * memory.
+ */
 async function firstAndRepeated(name, measure) {
   const first = await measure();
   const repeated = await repeat(measure);

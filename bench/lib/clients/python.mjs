@@ -19,7 +19,10 @@ export function pythonLibraries() {
   return spawnSync("python3", args).status === 0 ? directory : undefined;
 }
 
-/** `measure` resolves with the events of a second, one by one over one connection. */
+/**
+ * Starts a Python client. Its `measure` appends events one by one over one connection for a second, and resolves with
+ * the rate.
+ */
 export function pythonAppender(libraries, ...args) {
   const child = spawn("python3", [PROGRAM, ...args], {
     env: { ...process.env, PYTHONPATH: libraries },

@@ -3,10 +3,10 @@ import { percentile } from "../stats.mjs";
 
 export class Comparison {
   #own;
-  /** By metric and peer, one value for each round. */
+  /** The measured values by metric and peer, with one value for each round. */
   #values = {};
 
-  /** `own`: the peer to compare with the others. */
+  /** `own` is the peer that is compared with all other peers. */
   constructor(own) {
     this.#own = own;
   }
@@ -45,7 +45,7 @@ function spread(ratios) {
 
 const significant = (value) => Number(value.toPrecision(3));
 
-/** `labels`: what each metric measures. */
+/** Formats the figures as the lines of a table. `labels` describes each metric. */
 export function comparisonTable(figures, own, labels) {
   const rows = Object.entries(figures);
   if (rows.length === 0) return [];

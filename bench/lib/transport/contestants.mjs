@@ -19,7 +19,7 @@ export async function findContestants() {
   const skipped = [];
   for (const commit of RELEASED_COMMITS) {
     if (!hasCommit(commit)) skipped.push({ id: commit, reason: "the repository does not contain this commit" });
-    // The first one had only the npm package.
+    // Version 0.1 needs no matching native library, because it used only the npm package.
     else if (commit !== RELEASED_COMMIT && interfaceOf(commit) !== interfaceOf("HEAD"))
       skipped.push({ id: commit, reason: "it needs a native library of its own" });
     else

@@ -8,17 +8,17 @@ import { confirmChunks, streamClient } from "./streams.mjs";
 
 export const ECHO = "/bench/echo";
 const BULK = "/bench/bulk";
-/** More than the benchmark uses. The default is 32 for incoming and 64 for outgoing streams. */
+/** Stream limits above what the benchmark needs. The default is 32 for incoming and 64 for outgoing streams. */
 export const MANY_STREAMS = { maxInboundStreams: 1_024, maxOutboundStreams: 1_024 };
 
-// js-libp2p is written for Node 22. This function is all that it misses in Node 20.
+// js-libp2p is written for Node 22. This is the only polyfill that it needs on Node 20.
 Promise.withResolvers ??= () => {
   const parts = {};
   parts.promise = new Promise((resolve, reject) => Object.assign(parts, { resolve, reject }));
   return parts;
 };
 
-/** `source`: the directory in which the packages are installed. */
+/** `source` is the directory in which the packages are installed. */
 export async function start(source, { address }) {
   const load = (name) => import(join(source, "node_modules", name, "dist", "src", "index.js"));
   const names = ["libp2p", "@libp2p/tcp", "@libp2p/noise", "@libp2p/yamux", "@multiformats/multiaddr"];

@@ -1,10 +1,10 @@
 /** Measures meshwork through the API of a node: requests, and one-way messages, which share one stream. */
 import { sleep } from "../../../tests/kit/wait.mjs";
 
-/** Requests of a minute and more also hold their connection. */
+/** The timeout stays below a minute, because a request with a longer timeout also takes a hold on its connection. */
 const LIMITS = { timeoutMs: 30_000 };
 
-/** `source`: the module `meshwork`, or that of an earlier commit. */
+/** `source` is the module to import: `meshwork`, or the build of an earlier commit. */
 export async function start(source, { address, dataDir }) {
   const { startNode } = await import(source);
   const node = await startNode({ mesh: "bench", type: "node", dataDir, seeds: address ? [address.seed] : [] });

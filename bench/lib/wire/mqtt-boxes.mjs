@@ -69,7 +69,7 @@ export class MqttBoxes {
   #truck({ box }) {
     const topic = `readings/${2_040 + ++this.#trucks}`;
     const { stdin } = this.#client(box, "mosquitto_pub", `-k 60 -q 1 -M ${PORTION} -t ${topic} -l`);
-    // If the client has ended, the wait for its messages reports the failure.
+    // Ignore write errors. If the client has ended, the wait for its messages reports the failure.
     stdin.on("error", () => {});
     let published = 0;
     return {

@@ -17,12 +17,15 @@ export async function steadyLeaf(stage, uplink, { everyMs = 0, sendEveryMs = 0 }
   if (everyMs > 0) await leaf.call("drive", { everyMs });
   await sleep(stage.settleMs);
   const figures = await uplink.rate(stage.seconds, { cycleMs: Math.max(everyMs, sendEveryMs), arrived });
-  // A leaf that has lost its home would be quiet too.
+  // Check that the leaf is still connected, because a leaf that has lost its home would also show little traffic.
   await changeTable("after");
   return figures;
 }
 
-/** The count includes the new connection. The leaf restarts, because it would otherwise pause for minutes before it dials. */
+/**
+ * Measures the traffic for delivering a backlog, including the new connection. The leaf restarts, because it would
+ * otherwise back off for minutes before it dials.
+ */
 export async function leafBacklog(stage, uplink) {
   const { leaf, options, arrived } = await startFleet(stage, uplink, {});
   await uplink.pull();
@@ -35,7 +38,10 @@ export async function leafBacklog(stage, uplink) {
   });
 }
 
-/** The member dials all others, because they cannot dial through its NAT and it would then have fewer neighbours to watch. */
+/**
+ * Measures an idle full member. It dials all other members, because they cannot dial through its NAT, and it would
+ * otherwise have too few neighbours.
+ */
 export async function idleMember({ hosts, cloud, settleMs, seconds }, uplink) {
   const office = await spawnFleetHost(hosts, cloud.namespace);
   const inCloud = { bind: `${cloud.address}:0`, sharedProcess: true };

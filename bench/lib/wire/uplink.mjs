@@ -6,10 +6,10 @@ import { round } from "../stats.mjs";
 
 export const SECONDS_A_MONTH = 30 * 86_400;
 const DELAY = { delayMs: 30 };
-/** After this time, the confirmation of a delivery and its acknowledgements have passed. */
+/** How long counting continues after a delivery, so that the confirmation and its acknowledgements are included. */
 const AFTERMATH_MS = 2_000;
 const LISTED_SIZES = 10;
-/** The kernel keeps a counter for each direction and size. */
+/** Returns nftables rules that count packets by direction and size. */
 const meterRules = (address) => `table ip sizes {
   set up { typeof ip length; flags dynamic; size 65535; }
   set down { typeof ip length; flags dynamic; size 65535; }
@@ -25,7 +25,7 @@ export class Uplink {
   #lab;
   #cloud;
 
-  /** Add all uplinks before the first node starts, because nodes take a new device for a change of their network. */
+  /** Add all uplinks before the first node starts, because nodes treat a new network interface as a network change. */
   static async add(lab, cloud) {
     const uplink = new Uplink(lab, cloud);
     await uplink.plug();
@@ -36,7 +36,7 @@ export class Uplink {
     this.#lab = lab;
     this.#cloud = cloud;
     this.box = lab.addHost(lab.addNat("port-restricted"));
-    // The kernel would otherwise merge packets, and the meter would miss their headers.
+    // Disable segmentation offload, because the kernel would merge packets and the meter would miss their headers.
     for (const { namespace } of [this.box, cloud]) ip("-n", namespace, "link", "set", "eth0", "gso_max_segs", "1");
     ip("-n", this.box.namespace, "link", "set", "eth0", "mtu", "1500");
     this.#nft(["-f", "-"], meterRules(this.box.address));
@@ -92,7 +92,7 @@ export class Uplink {
     return { bytes: sum([...up, ...down], "bytes"), packets: sum([...up, ...down], "packets"), passedSeconds, madeOf };
   }
 
-  /** The size that accounts for most bytes comes first. */
+  /** Returns the counters for each packet size. The size that accounts for the most bytes comes first. */
   #sizes(direction) {
     const counters = this.#nft([`list set ip sizes ${direction}`]).matchAll(/(\d+) counter packets (\d+) bytes (\d+)/g);
     return [...counters]
