@@ -76,7 +76,7 @@ async function stage(name, inputs, outputs, work) {
   note(`${name.padEnd(9)} ${seconds(began)}`);
 }
 
-// types
+// The stage that builds the types.
 
 function projects() {
   return JSON.parse(readFileSync(join(root, "tsconfig.json"), "utf8")).references.map(({ path }) => join(root, path));
@@ -99,7 +99,7 @@ async function compile() {
   await run("tsc -b", [TSC, "-b"]);
 }
 
-// bundles
+// The stage that builds the bundles.
 
 /** The source files, plus every file that the last bundle included according to its metafile. */
 function bundleInputs() {
@@ -161,7 +161,7 @@ async function bundle() {
   writeFileSync(join(stamps, "bundle.meta.json"), JSON.stringify(metafile));
 }
 
-// page
+// The stage that builds the console's page.
 
 function pageInputs() {
   const dashboard = join(root, "packages/dashboard");
@@ -183,7 +183,7 @@ async function page() {
   );
 }
 
-// examples
+// The stage that builds the examples.
 
 function exampleDirs() {
   return readdirSync(join(root, "examples"), { withFileTypes: true })
@@ -221,7 +221,7 @@ async function examples() {
   }
 }
 
-// shared
+// Helpers for all stages.
 
 function isSource(path) {
   return path.endsWith(".ts") && !path.endsWith(".test.ts");

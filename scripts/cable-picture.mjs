@@ -63,7 +63,10 @@ function layCable() {
   }
 }
 
-/** Returns the first line, the times of all others, and what ends the program. */
+/**
+ * Starts the program at one end of the cable. Returns its first output line, the times that it prints afterwards, and a
+ * function that stops it.
+ */
 async function start(end, seed = "") {
   const program = [process.execPath, fileURLToPath(import.meta.url), end, seed];
   const child = spawn("ip", ["netns", "exec", networkOf(end), ...program], { stdio: ["ignore", "pipe", "inherit"] });

@@ -9,7 +9,7 @@ import { stampOf } from "./lib/passed-suites.mjs";
 import { excerpt, failuresIn, runSuite, tableOf } from "./lib/run-suite.mjs";
 import { CI_SUITES, FULL_SUITES, OTHER_NODES } from "./lib/suites.mjs";
 
-/** With three suites at a time, two cores are idle for a quarter of the time. */
+/** The number of suites that run at once. With only three, two cores would be idle for a quarter of the time. */
 const SLOTS = 4;
 /**
  * A machine on which `npm test` takes longer than this has no idle time to fill, so it runs one suite at a time. A

@@ -21,7 +21,10 @@ import { fuzzWire } from "./fuzz/wire.mjs";
 import { parseReportFlags, Report } from "./lib/report.mjs";
 
 const NAMES = ["http", "otlp", "wire", "self-test"];
-/** Enough nodes for every kind of answer, but few enough for a small machine. Rate limits are off, because all requests come from one client. */
+/**
+ * The cluster has enough nodes for every kind of answer, but few enough for a small machine. Rate limits are off,
+ * because all requests come from one client.
+ */
 const CLUSTER = "--mesh mesh1 --types gateway=1,broker=2 --max-nodes 5 --no-traffic --max-rate 0".split(" ");
 const MAX_FAILURES = 10;
 /** Even a slow machine must send this many cases. */
@@ -79,7 +82,7 @@ async function fuzzNode() {
   }
 }
 
-/** The time starts with the first case. */
+/** Returns the options of a run. Its time limit starts with the first case. */
 function runOptions() {
   let untilMs;
   const isEnough = ({ next, failures }) => {

@@ -34,7 +34,7 @@ const NEEDED = [
 ];
 
 const report = new Report("packages", parseReportFlags(process.argv.slice(2)));
-// One run of npm lists the files of all packages. It takes as long as one for a single package.
+// List the files of all packages in one run of npm, which takes no longer than a run for a single package.
 const workspaces = PACKAGES.flatMap((name) => ["-w", `packages/${name}`]);
 const packed = JSON.parse(
   execFileSync("npm", ["pack", "--dry-run", "--json", "--ignore-scripts", "--loglevel=error", ...workspaces], {
@@ -46,7 +46,7 @@ const pathsOf = new Map(Object.values(packed).map(({ name, files }) => [name, fi
 for (const name of PACKAGES) {
   const pkgDir = join("packages", name);
   const manifest = JSON.parse(readFileSync(join(pkgDir, "package.json"), "utf8"));
-  // publint sees only what would be published, so that an entry point outside of it is missing.
+  // Give publint only the files that would be published, so that it reports an entry point that is not among them.
   const files = pathsOf.get(manifest.name).map((path) => {
     const file = join(pkgDir, path);
     return { name: file, data: readFileSync(file) };

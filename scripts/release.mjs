@@ -26,7 +26,7 @@ for (const platform of platforms) {
   stageLibrary(join(STAGE, platform), platform, join(directory, `${platform}.node`));
   publish(join(STAGE, platform));
 }
-// The last one, because it depends on the others.
+// Publish the main package last, because it depends on the library packages.
 const libraries = Object.fromEntries(platforms.map((platform) => [libraryPackageName(platform), version]));
 stagePackage(join(STAGE, "meshwork"), ({ path }) => !path.endsWith(".node"), {
   optionalDependencies: { ...optionalDependencies, ...libraries },

@@ -159,7 +159,7 @@ function list() {
   process.exitCode = report.finish({ commands: COMMANDS, faults: FAULT_KINDS });
 }
 
-/** One plan of several. Each judges only its own results. */
+/** Combines several plans into one. Each plan still judges only its own results. */
 function together(plans) {
   const tasks = plans.flatMap(({ tasks }) => tasks);
   const judge = (finished, tools) => {
@@ -181,7 +181,7 @@ async function plan({ tasks: all, judge }) {
     tasks,
     ({ task, result, error, tookMs }) => {
       done++;
-      // Swarms are many and short.
+      // Log only some of the successful swarm runs, because there are many short ones.
       if (task.kind === "swarm" && error === undefined && done % LOG_SEEDS_EVERY !== 0) return;
       const how = error === undefined ? `${(tookMs / 1_000).toFixed(1)} s, trace ${result.trace}` : "failed";
       report.log(`[${done}/${tasks.length}] ${nameOf(task)}: ${how}`);

@@ -46,7 +46,7 @@ const FILES = {
   "typed.mts": `import { MeshError, startNode } from "meshwork";\nimport { lab } from "meshwork/chaos";\nimport { behave } from "meshwork/demo";
 export const used = [MeshError, lab, behave];${PROGRAM}`,
 };
-/** With the settings in docs/how-to/install.md. */
+/** The bundlers to test, each with the settings from docs/how-to/install.md. */
 const BUNDLERS = {
   esbuild: (entry, outfile) =>
     build({
@@ -74,17 +74,18 @@ const COMPILERS = { nodenext: "nodenext", bundler: "preserve" };
 const flags = parseReportFlags(process.argv.slice(2));
 const report = new Report("install", flags);
 const scratch = mkdtempSync(join(tmpdir(), "meshwork-install-"));
-// npm builds the package after cloning, which takes long. Meanwhile, the tarball is tried.
+// Start the git installation first, because npm takes long to build the package after cloning. The tarball is tested
+// meanwhile.
 const cloned = flags.rest.includes("--without-git") ? undefined : install("git", `git+${pathToFileURL(root)}`);
 try {
   const { stdout } = await run(process.execPath, ["scripts/pack.mjs"], { cwd: root });
-  // Nodes would otherwise use the npm package if the native library were missing.
+  // Require the native library, because nodes would silently fall back to the npm package if it were missing.
   if (existsSync(NATIVE_LIBRARY)) process.env.MESH_IROH_BINDING = "native";
   const unpacked = await install("tarball", join(root, stdout.split(" ")[0]));
   if (unpacked !== undefined) await checkAll("tarball", unpacked);
   const built = await cloned;
   if (built !== undefined) {
-    // What holds for the tarball holds for the same files from git. npm links and starts them anew.
+    // If git gives the same files as the tarball, it is enough to check that npm has linked them and that they start.
     const isSame = unpacked !== undefined && digestOf(unpacked) === digestOf(built);
     report.log(
       `git: ${isSame ? "the same files as in the tarball" : "other files than in the tarball; trying them all"}`,
@@ -115,8 +116,8 @@ async function install(name, source) {
 }
 
 /**
- * Covers all files of the installed package but its native libraries, because the tarball has those for other platforms, too. Of its manifest, only the
- * fields count that the tarball keeps.
+ * Returns a digest of the installed package. It leaves out native libraries, because the tarball also has those for
+ * other platforms. It covers only those fields of the manifest that the tarball keeps.
  */
 function digestOf(directory) {
   const installed = join(directory, "node_modules/meshwork");
@@ -190,7 +191,7 @@ async function checkExports(directory) {
   }
 }
 
-/** Only this suite needs webpack, so it is no dependency of the project. */
+/** Installs webpack on demand. Only this suite needs it, so it is not a dependency of the project. */
 async function installedWebpack() {
   const directory = join(scratch, "webpack");
   const manifest = join(directory, "package.json");
@@ -213,13 +214,13 @@ async function attempt(id, work) {
   }
 }
 
-/** A whole cluster; its page comes with its script. */
+/** Starts a whole cluster, and checks that it serves its page and the page's script. */
 async function checkCluster(directory) {
   const child = spawn("npx", ["--no-install", "mesh", "up", "--json", "--port", "0"], {
     cwd: directory,
     stdio: ["ignore", "pipe", "inherit"],
   });
-  // npx ends before the cluster does, which keeps the output open.
+  // Wait for "close", because npx exits before the cluster does, and the cluster keeps the output open.
   const ended = new Promise((resolve) => child.once("close", resolve));
   try {
     const url = await new Promise((resolve, reject) => {

@@ -34,7 +34,8 @@ const isRecording = take("--record-costs");
 const isChange = take("changed");
 const runs = isChange ? await runsOfChange() : runsOfArguments();
 
-// Integration tests mostly wait for processes, so the unit tests can use the processor meanwhile.
+// Run both kinds of tests at once. Integration tests mostly wait for processes, so the unit tests can use the CPU
+// meanwhile.
 const measured = await Promise.all(
   runs.map(({ suite, args }) =>
     runVitest(report, {
@@ -78,7 +79,7 @@ function runsOfArguments() {
 
 /** @returns {Promise<{ suite: keyof typeof CONFIGS, args: string[] }[]>} */
 async function runsOfChange() {
-  // This module loads TypeScript's parser, which the other runs do not need.
+  // Import this module on demand, because it loads TypeScript's parser, which the other runs do not need.
   const { testsOfChange } = await import("./test/changed.mjs");
   const isUnlimited = take("--all");
   const [flag, since, ...surplus] = words;

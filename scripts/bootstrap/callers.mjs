@@ -55,7 +55,7 @@ function fromProc(pid) {
 
 function fromPs(pid) {
   const args = ["-o", "ppid=,state=,lstart=,command=", "-p", String(pid)];
-  // Local time and language may differ in the next shell.
+  // Fix the time zone and the locale, so that `ps` prints the same start time in every shell.
   const env = { ...process.env, TZ: "UTC", LC_ALL: "C" };
   const line = execFileSync("ps", args, { encoding: "utf8", stdio: ["ignore", "pipe", "ignore"], env }).trim();
   const match = /^(\d+)\s+(\S+)\s+((?:\S+\s+){4}\S+)\s+(.*)$/s.exec(line);

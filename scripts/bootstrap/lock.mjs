@@ -82,11 +82,11 @@ function parseOwners(text) {
 function isAlive({ pid, start }) {
   const now = readProcess(pid);
   if (now === undefined) return answersSignals(pid);
-  // Earlier versions wrote the start time without the boot id.
+  // Also accept a start time without a boot id, which earlier versions write.
   return now.alive && (now.start === start || now.start.startsWith(`${start}@`));
 }
 
-/** For systems without `/proc` and `ps`. */
+/** Checks with signal 0 whether a process exists. This is the fallback for systems without `/proc` and `ps`. */
 function answersSignals(pid) {
   try {
     return process.kill(pid, 0);

@@ -74,7 +74,7 @@ async function prepare(job) {
     const reason = whyInstall(root);
     if (reason !== undefined) {
       const [command, ...npmArgs] = npmCommand(process.env, process.execPath);
-      // No dependency needs an install script. Without them, none can compile or download anything.
+      // Install scripts are disabled, so that no dependency can compile or download anything. No dependency needs them.
       const args = [
         ...npmArgs,
         "ci",
@@ -87,7 +87,7 @@ async function prepare(job) {
       await runStep({ what: `installing dependencies (${reason})`, command, args, cwd: root, env, lock, quietMs: 0 });
       markInstalled(root);
     }
-    // Types and examples are for those who change or import the code.
+    // `npm start` skips the types and the examples, which are only needed to change or import the code.
     const args = ["scripts/build.mjs", ...(job === "start" ? ["--programs"] : [])];
     await runStep({ what: "building", command: process.execPath, args, cwd: root, env, lock, quietMs: 700 });
   } finally {

@@ -3,7 +3,7 @@ import { ApiContract } from "../../packages/console/dist/testing/contract.js";
 import { HttpClient } from "./http-client.mjs";
 import { VitalSigns } from "./vitals.mjs";
 
-/** Longer than every timeout of the console. */
+/** How long to wait for an answer. It is longer than every timeout of the console. */
 export const ANSWER_TIMEOUT_MS = 70_000;
 /** The console may return these statuses if another node does not answer, or if it is full. */
 const ANSWERABLE_5XX = [502, 503, 504];

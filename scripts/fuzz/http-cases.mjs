@@ -31,7 +31,10 @@ const NAMES = 16;
 export class HttpCases {
   #contract;
   #token;
-  /** Names of current and former nodes. Always NAMES of them, so that a seed makes the same choices in every run. */
+  /**
+   * Names of current and former nodes. The list always has `NAMES` entries, so that a seed makes the same choices in
+   * every run.
+   */
   #names;
 
   constructor({ contract, token }) {

@@ -8,7 +8,7 @@ import { fuzzOtlp } from "./otlp.mjs";
 import { judgeGrowth, MAX_HANDLE_GROWTH, MAX_HEAP_GROWTH_BYTES, MAX_RSS_GROWTH_BYTES } from "./vitals.mjs";
 import { fuzzWire } from "./wire.mjs";
 
-/** Every seed sends all the requests with planted answers before this limit. */
+/** The maximum number of cases. With every seed, all planted faults are reached before this limit. */
 const MAX_CASES = 10_000;
 const INTERNAL = JSON.stringify({ code: "MESH_E_INTERNAL", message: "planted", hint: "planted" });
 
@@ -52,14 +52,14 @@ export async function findPlantedAnswers({ url, token }, report, seed) {
     await session.close(found);
     await proxy.close();
     for (const plant of plants) reportCheck(report, `found: ${plant.title}`, isFound(plant, found.ids), found);
-    // A case can also meet a planted answer on its way to another one.
+    // Ignore failures of cases that hit a planted answer while they were testing something else.
     const isPlanted = (at) => found.reasons[at].includes("planted");
     const others = found.ids.filter((id, at) => !plants.some((plant) => names(plant, id)) && !isPlanted(at));
     reportCheck(report, `${fuzz.name} finds nothing else`, others.length === 0, found);
   }
 }
 
-/** The victim's process has ended afterwards. */
+/** Checks that the wire fuzzer finds a planted crash. The victim's process has ended afterwards. */
 export async function findPlantedCrash(nodes, report, seed) {
   await nodes.victim.call("crashAt", { operation: "planted" });
   const found = new Findings();

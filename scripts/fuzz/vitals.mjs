@@ -14,9 +14,12 @@ const SAMPLE_MS = 1_000;
 const MIN_SAMPLES = 10;
 const MB = 1_048_576;
 
-/** Heap growth beyond that of the process's bounded stores. Store growth is subtracted twice, because a stored byte needs 1.7 bytes of heap. */
+/**
+ * The allowed heap growth beyond the growth of the process's bounded stores. Store growth is subtracted twice, because
+ * a stored byte needs 1.7 bytes of heap.
+ */
 export const MAX_HEAP_GROWTH_BYTES = 32 * MB;
-/** Includes garbage. */
+/** The allowed growth of resident memory, which includes uncollected garbage. */
 export const MAX_RSS_GROWTH_BYTES = 256 * MB;
 export const MAX_HANDLE_GROWTH = 32;
 

@@ -22,7 +22,10 @@ const LEFT_OVER = 2;
 /** Collections that belong to connections. Bounded memories of peers (addresses, tombstones, passive view) may keep their entries. */
 const OF_CONNECTIONS = /connection|stream|lane|inbound|handler|pending|waiting|subscriber|buffer|channel/i;
 
-/** `victim` and `honest` are nodes of one mesh that know each other (tests/kit/node-hosts.mjs). `isLong`: the run is long enough to judge growth. */
+/**
+ * `victim` and `honest` are nodes of one mesh that know each other (tests/kit/node-hosts.mjs). `isLong` says whether
+ * the run is long enough to judge growth.
+ */
 export async function fuzzWire({ victim, honest }, report, { isLong, ...order }) {
   const { host } = victim;
   const before = await connectionSizes(victim);

@@ -38,7 +38,8 @@ export function buildCrate(cargo, directory, options = []) {
 }
 
 /**
- * cargo compares only times. Sources that are older than the last build would count as built, even if that was the build of another checkout.
+ * Touches the sources if their content has changed, because cargo compares only modification times. It would skip
+ * sources that are older than the last build, even if another checkout made that build.
  */
 function touchIfChanged(directory) {
   const sources = relative(process.cwd(), join(directory, "src"));

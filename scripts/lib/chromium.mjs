@@ -11,7 +11,7 @@ const PLACES = [
   "/Applications/Google Chrome.app/Contents/MacOS",
 ];
 const MAC_NAMES = ["Chromium", "Google Chrome"];
-/** The same engine without windows. It opens a page with a third of the processor time. */
+/** The headless build of Chromium, which opens a page with a third of the CPU time. */
 const HEADLESS = "chromium-headless-shell";
 
 /** With `isHeadless`, a Chromium without windows is preferred. */

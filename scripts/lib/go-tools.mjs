@@ -80,7 +80,7 @@ function build(cwd, directory, output) {
   });
 }
 
-/** Go's module cache is read-only, and so is a copy of it. */
+/** Makes a copy of a Go module writable. It inherits read-only permissions from Go's module cache. */
 function makeWritable(directory) {
   chmodSync(directory, 0o755);
   for (const entry of readdirSync(directory, { withFileTypes: true }))

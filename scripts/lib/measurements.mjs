@@ -69,7 +69,7 @@ function tableLines(name, { title, setup, rows }, figures) {
     `| \`npm run bench -- ${name}\` | result |`,
     "|---|---|",
     ...rows
-      // A new row appears when its benchmark has run again.
+      // Skip rows whose figure is not in the report yet. They appear when the benchmark runs again.
       .filter(([, , path]) => path.split(".")[0] in figures)
       .map(([label, template, ...paths]) => `| ${label} | ${filledIn(template, paths, figures)} |`),
     "",

@@ -1,7 +1,7 @@
 /** The part of docs/measurements.md about meshes between networks, from the report of `npm run bench -- networks`. */
 import { filledIn, twoDigits } from "./measurements.mjs";
 
-/** Text, limit, and the figures that replace `%` and `%2`. */
+/** Each row has a template, a limit, and the paths of the figures that fill the template. */
 const ROWS = [
   ["time to join through the relay from a site that blocks UDP: % ms", "", "withoutUdp.joinedMs"],
   [

@@ -29,8 +29,9 @@ export function stampOf({ name, inputs }, { checkout = ".", stamps = join(CACHE_
 }
 
 /**
- * Covers the version of Node and the names and contents of the files, also of those that are not committed yet. It
- * also covers which files those are, because `install` tries the last commit beside the files as they are.
+ * Returns a digest of the Node version and of the names and contents of the files, including uncommitted files. The
+ * digest also covers which files are uncommitted, because the suite `install` tests both the last commit and the
+ * working tree.
  * @param {string} checkout
  * @param {readonly string[]} pathspecs
  */

@@ -62,7 +62,10 @@ export async function runSuite({ name, command: [program, ...args], env = {}, ni
   return { name, ...countsOf(last, code), seconds, processorSeconds, log };
 }
 
-/** Exported for its test. If the exit code is not 0, at least one failure counts, whatever the last line says. */
+/**
+ * Parses the counts in a suite's last line. If the exit code is not 0, at least one failure counts, whatever that line
+ * says. The function is exported for its test.
+ */
 export function countsOf(lastLine, code) {
   const [, passed, failed, skipped = 0] = SUMMARY.exec(lastLine) ?? [];
   const counts =
@@ -79,7 +82,7 @@ export function excerpt(log) {
   return lines.slice(-EXCERPT_LINES).join("\n");
 }
 
-/** What a suite's own report calls failed or skipped, a short line for each. */
+/** Returns the FAILED and SKIPPED lines of a suite's log, shortened. */
 export function failuresIn(log) {
   const lines = readFileSync(log, "utf8").split("\n");
   return lines
@@ -88,7 +91,7 @@ export function failuresIn(log) {
     .slice(0, MOST_FAILURES);
 }
 
-/** One line per suite. */
+/** Formats the results as a table with one row per suite. */
 export function tableOf(results) {
   const width = Math.max(...results.map(({ name }) => name.length));
   const row = (name, ...cells) => `${name.padEnd(width)}${cells.map((cell) => String(cell).padStart(9)).join("")}`;

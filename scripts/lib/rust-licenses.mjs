@@ -22,7 +22,7 @@ export function rustLicenses(cargo, workspace, targets) {
   return `# Licences of the Rust packages in the native library\n\n${written.join("\n")}`;
 }
 
-/** Without those that only run while the library is built. */
+/** Returns the packages that are linked into the library, without those that only run during the build. */
 function containedPackages(cargo, workspace, targets) {
   const filters = targets.flatMap((target) => ["--filter-platform", target]);
   const args = ["metadata", "--format-version", "1", "--locked", ...patchOptions("."), ...filters];
@@ -41,7 +41,7 @@ function containedPackages(cargo, workspace, targets) {
   return [...contained].map((id) => byId.get(id)).sort((a, b) => a.name.localeCompare(b.name));
 }
 
-/** Where a package lets its users choose, the MIT licence. */
+/** Returns a package's licence text. If the package offers a choice of licences, it prefers MIT. */
 function textOf({ manifest_path: manifest, license, authors }) {
   const directory = dirname(manifest);
   const files = readdirSync(directory).filter((entry) => /^(licen[cs]e|copying|notice|unlicense)/i.test(entry));

@@ -94,12 +94,18 @@ const ON_NPM_PACKAGE = { MESH_IROH_BINDING: "npm" };
  * @property {Suite} [substitute] A part of the suite that has more inputs. It runs when the suite is left out.
  */
 
-/** For suites that mostly compute. They leave the processor to the tests on processes. */
+/** Lowers the priority of CPU-bound suites, so that they do not slow down the tests that run real processes. */
 const COMPUTING = { niceness: 10 };
-/** `integration` can fill the processor. The page's tests do one thing after the other, and would wait for it at each step. */
+/**
+ * Slightly lowers the priority of `integration`, which can use all cores. The browser tests run step by step, and would
+ * otherwise wait for a core at each step.
+ */
 const LONG = { niceness: 5 };
 
-/** The wire formats, the code that talks with other implementations, and the tests themselves. */
+/**
+ * The inputs of the suite `interop`: the wire formats, the code that talks with other implementations, and the tests
+ * themselves.
+ */
 const INTEROP_INPUTS = [
   "packages/protocol/src/wire",
   "packages/protocol/src/gossip",
@@ -129,7 +135,10 @@ const BUILD_INPUTS = [
 const PACKAGE_INPUTS = [...BUILD_INPUTS, "packages", "examples", ":!*.test.ts", ":!packages/simulator"];
 /** The unit tests of every package depend on these files. */
 const UNIT_INPUTS = ["packages/protocol", "package-lock.json", "vitest.config.ts", "tests/kit", "scripts/test.mjs"];
-/** If the native library exists, `test` has run the tests of the transport on it. */
+/**
+ * Limits the suite `native` to tests/native/ if the native library exists, because `test` has then already run the
+ * transport's tests on it.
+ */
 const NATIVE_TESTS = existsSync(NATIVE_LIBRARY) ? ["--", "tests/native/"] : [];
 /** These tests show the page with a fake console, so they need no cluster. */
 const PAGE_TESTS = ["page", "states", "topic-events"].map((name) => `tests/browser/${name}.test.ts`);

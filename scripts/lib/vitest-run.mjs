@@ -5,11 +5,11 @@ import { dirname, join, resolve } from "node:path";
 import { createInterface } from "node:readline";
 
 /**
- * `suite`: the name for failures of the whole run.
- * `results`: the name of the file for vitest's results.
- * `unexplained`: the reason to report for a skipped test that gives none.
- * `prefix`: printed before each line, for suites that run at the same time.
- * Resolves with the cost of each file, if the configuration measures it (tests/kit/file-cost.ts).
+ * Runs vitest, and resolves with the cost of each file if the configuration measures it (tests/kit/file-cost.ts).
+ * - `suite` is the name under which a failure of the whole run is reported.
+ * - `results` is the name of the file for vitest's results.
+ * - `unexplained` is reported for a skipped test that gives no reason.
+ * - `prefix` is printed before each line, to tell concurrent suites apart.
  */
 export async function runVitest(
   report,
@@ -23,7 +23,7 @@ export async function runVitest(
     prefix = "",
   },
 ) {
-  // CI runs several suites of one command at the same time.
+  // The file name contains the pid, because CI runs several suites of one command at the same time.
   const resultsFile = resolve("out", report.command, `${resultsName}-${process.pid}.json`);
   mkdirSync(dirname(resultsFile), { recursive: true });
   const reporters = ["--reporter=default", "--reporter=./scripts/lib/vitest-reporter.mjs"];
@@ -61,8 +61,9 @@ export async function runVitest(
 }
 
 /**
- * With NODE_EXTRA_CA_CERTS, each of the thousands of processes reads all certificates at its start, which doubles the
- * time of that start. Only the full tests need the variable, because they install earlier versions from the network.
+ * Returns the environment without NODE_EXTRA_CA_CERTS. With that variable, each of the thousands of processes reads all
+ * certificates, which doubles its startup time. Only the full tests keep the variable, because they install earlier
+ * versions from the network.
  */
 function environmentOfTests() {
   const { NODE_EXTRA_CA_CERTS: _, ...withoutCertificates } = process.env;

@@ -8,7 +8,10 @@ import { dirname, join } from "node:path";
 import { fileURLToPath } from "node:url";
 
 const packages = join(dirname(fileURLToPath(import.meta.url)), "..", "..", "packages");
-/** The packages with the code of commands. To cut the others, too, would give a node twice as many files to load. */
+/**
+ * Matches the sources of commands, whose imports `withDirectImports` rewrites. Rewriting the other packages too would
+ * double the number of files that a node loads.
+ */
 const OF_COMMANDS = /[\\/]packages[\\/](meshwork|chaos)[\\/]src[\\/].*\.ts$/;
 
 /** @param {string} specifier such as `@meshwork/node/parts` */
@@ -19,7 +22,7 @@ export function sourceOf(specifier) {
   return join(directory, exports[`.${path}`].default.replace("./dist/", "src/").replace(/\.js$/, ".ts"));
 }
 
-/** For esbuild. */
+/** An esbuild plugin that resolves workspace packages to their sources. */
 export const workspaceSources = {
   name: "workspace-sources",
   setup(build) {
@@ -34,8 +37,8 @@ export const workspaceSources = {
 const LIST = /^(import|export) \{([^}]*)\} from "([^"]+)";/gm;
 
 /**
- * Imports each value from the file that defines it, and not from the index of its package. esbuild puts all files behind an index into the same pieces, so each
- * command would load the code of nodes.
+ * Rewrites imports so that each value comes from the file that defines it, and not from its package's index. esbuild
+ * puts all files behind an index into the same chunks, so every command would otherwise load the code of nodes.
  */
 const withDirectImports = (text) =>
   text.replace(LIST, (statement, keyword, list, from) => {
@@ -48,7 +51,7 @@ const withDirectImports = (text) =>
     return imports.join(" ") + "\n".repeat(statement.split("\n").length - 1);
   });
 
-/** Without types, which no program needs. */
+/** Parses the names in an import or export list, and leaves out types. */
 const namesIn = (list) =>
   list
     .split(",")

@@ -2,7 +2,7 @@
  * `npm run sim -- backbone`: closed meshes that call each other through a backbone, with churn, a split and removals (docs/simulation.md).
  */
 const SIZES = [100, 1_000];
-/** From the smallest size that it covers. */
+/** The traffic limits. Each row applies to backbones with at least `meshes` meshes. */
 const TRAFFIC = [
   { meshes: 0, bytesPerSpeakerSecond: 700 },
   { meshes: 500, bytesPerSpeakerSecond: 1_000 },

@@ -2,10 +2,16 @@
  * `npm run sim -- boot`: hundreds of nodes boot at once on an overloaded machine. In a second scenario a
  * quarter of them die at once (docs/simulation.md).
  */
-/** CPU time on one processor. This corresponds to two cores that run four processes with fifty nodes each. */
+/**
+ * The simulated CPU cost of each operation, on one processor. It corresponds to two cores that run four processes with
+ * fifty nodes each.
+ */
 const COST = { connectionMs: 5, inputMs: 0.15, limitMs: 180_000 };
 const COMPLETE_MS = 120_000;
-/** Slower than the machine on which `npm run bench -- nodes` measures the same scenario. There the limit is 60 s. */
+/**
+ * The simulated CPU costs for the scenario in which nodes die. They model a slower machine than the one on which `npm
+ * run bench -- nodes` measures this scenario with a limit of 60 s.
+ */
 const LOSS_COST = { connectionMs: 15, inputMs: 0.15, limitMs: 180_000 };
 const REMOVED_MS = 100_000;
 

@@ -1,4 +1,7 @@
-/** Compares the time and memory of a run with the limits for two idle cores. For information only, because other processes may slow the run down. */
+/**
+ * Compares the time and memory of a run with the limits for two idle cores. The result is only informative, because
+ * other processes may slow the run down.
+ */
 export const LIMITS = {
   gates: { seconds: 600 },
   membership: { seconds: 720 },

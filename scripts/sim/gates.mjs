@@ -40,7 +40,7 @@ export function gatesPlan() {
   return { tasks, judge };
 }
 
-/** With `--seed`, some rows have no run. */
+/** Checks the results against the limits. With `--seed`, some rows have no run. */
 function judge(finished, { check, table }) {
   const of = (group, match) =>
     finished.filter(

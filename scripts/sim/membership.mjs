@@ -28,7 +28,10 @@ const LIMITS = {
   bytesPerNodeSecond: 1_000,
   /** Traffic per node at the largest size, relative to the smallest. */
   bytesGrowth: 1.5,
-  /** In a bad network: nodes that are declared dead while they are frozen for two seconds, and until all list them again. */
+  /**
+   * The limits for a bad network: how often a node that is frozen for two seconds may be declared dead, and how soon
+   * all nodes must list it again.
+   */
   mistakesPerFreeze: 1 / 10_000,
   absentMs: 5_000,
 };

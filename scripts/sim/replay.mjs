@@ -11,7 +11,7 @@ export function replayLine(command, args, { seed, nodes, meshes, observers = 0 }
   return ["npm run sim --", command, ...words, "--seed", seed].join(" ");
 }
 
-/** The tasks with this seed, or all tasks without one. */
+/** Returns the tasks with this seed, or all tasks if no seed is given. */
 export function tasksOf(tasks, seed) {
   return seed === undefined ? tasks : tasks.filter(({ options }) => options.seed === seed);
 }

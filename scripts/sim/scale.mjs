@@ -1,6 +1,7 @@
 /**
- * `npm run sim -- scale`: boot, broadcast, failure of 30 % and recovery, in two sizes. With 2,000 nodes, every node has a
- * directory. With 10,000 nodes, 500 of them have a directory of those 500. At most 12 GB of memory.
+ * `npm run sim -- scale` simulates boot, broadcast, a failure of 30 % of the nodes, and recovery, in two sizes. With
+ * 2,000 nodes, every node has a directory. With 10,000 nodes, 500 of them have a directory of those 500. A run needs at
+ * most 12 GB of memory.
  */
 import { LIMITS } from "./cost.mjs";
 

@@ -1,6 +1,6 @@
 /** `npm run sim -- swarm`: random faults with one seed after another. When they end, each swarm must become one mesh again. */
 
-/** `isSafetyOnly`: checks only the invariants, not the recovery. */
+/** With `isSafetyOnly`, the plan checks only the invariants, and not the recovery. */
 export function swarmPlan({ first = 1, seeds = 100, observers = 0, isSafetyOnly = false } = {}) {
   const tasks = Array.from({ length: seeds }, (_, index) => ({
     kind: "swarm",

@@ -14,7 +14,7 @@
  */
 import { posix } from "node:path";
 
-/** The sums of costs that fit into about a minute on two cores, with several files at a time. */
+/** The budget of test costs that fits into about a minute on two cores, with several files running at a time. */
 export const MINUTE = { processorSeconds: 80, seconds: 280 };
 /** A change of these files, or of a file that they use, can affect every test. */
 const SETTINGS = /^(package(-lock)?\.json|tsconfig[^/]*\.json|vitest[^/]*\.ts|scripts\/build\.mjs)$/;
@@ -54,7 +54,11 @@ export function affectedTests(changed, { tests, users, capabilities, costOf }, b
     const { sources = [] } = capabilities.find(({ file }) => file === test) ?? {};
     return changed.some((file) => sources.some((source) => file.startsWith(source))) ? 4 : 5;
   };
-  /** Integration tests share one folder, which says nothing about their subject. @param {string} test */
+  /**
+   * Returns a test's distance from the change. A unit test uses the distance of its folder. An integration test uses
+   * its own, because all integration tests share one folder.
+   * @param {string} test
+   */
   const distanceOf = (test) =>
     (isIntegration(test) ? distances.get(test) : folders.get(posix.dirname(test))) ?? Number.MAX_SAFE_INTEGER;
 
@@ -77,7 +81,8 @@ export function affectedTests(changed, { tests, users, capabilities, costOf }, b
 }
 
 /**
- * Returns each file that uses a changed one, with the least number of borders between folders on the way to it.
+ * Returns each file that depends on a changed file, with the smallest number of folder boundaries on an import path
+ * between them.
  * @param {readonly string[]} changed
  * @param {Checkout["users"]} users
  */

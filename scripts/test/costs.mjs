@@ -11,7 +11,7 @@ import { join } from "node:path";
 const TABLE = join(import.meta.dirname, "costs.json");
 /** The table leaves out files that take less than this. */
 const SLOW_SECONDS = 2;
-/** The mean of the files that the table leaves out. */
+/** The assumed cost of a file that is not in the table, which is the mean of all such files. */
 const QUICK_FILE = { seconds: 0.4, processorSeconds: 0.2 };
 const SLOWEST_SHOWN = 20;
 
