@@ -10,7 +10,10 @@ import { warnOfUnknown } from "../values/unknown-names.js";
 import { pathList, userPath } from "../values/user-paths.js";
 import { OPTIONS, type OptionEntry, type OptionKind } from "./option-table.js";
 
-/** Returns the options with each list as an array: a single text may hold several items, separated by commas, as in a variable. */
+/**
+ * Returns the options with each list as an array. A single string may hold several items separated by commas, as in a
+ * variable.
+ */
 export function checkedOptions(options: NodeOptions): NodeOptions {
   if (typeof options !== "object" || options === null)
     throw new MeshError(
@@ -38,8 +41,8 @@ const READERS: Readonly<Record<OptionKind, (name: string, value: unknown) => unk
 
 export function textOption(name: string, value: unknown): string {
   if (typeof value === "string") return value;
-  // Modules often build paths as `new URL("./data", import.meta.url)`.
-  // Not `instanceof`: test runners have a class of their own.
+  // Accept file URLs such as `new URL("./data", import.meta.url)`. `instanceof` would fail under test runners that have
+  // their own URL class.
   const { protocol, href } = (value ?? {}) as Partial<URL>;
   if (protocol === "file:" && typeof href === "string") return fileURLToPath(href);
   throw new MeshError("MESH_E_BAD_OPTION", `${name} is ${describe(value)}; it must be text`);
@@ -64,10 +67,13 @@ type Numbers<Table> = {
 
 const QUANTITIES: Readonly<Record<string, Quantity>> = { ms: "ms", bytes: "bytes", members: "whole" };
 
-/** What a number with this unit counts. */
+/** Returns the kind of quantity that a unit measures. */
 export const quantityOf = (unit = ""): Quantity => QUANTITIES[unit] ?? "number";
 
-/** Reads the options of kind `number`: a number, or the text of its variable, which `read` gives. */
+/**
+ * Reads the options of kind `number`. Each value comes from `given`, or else from its environment variable through
+ * `read`.
+ */
 export function numberOptions<const Table extends Readonly<Record<string, OptionEntry>>>(
   table: Table,
   given: object,

@@ -8,7 +8,10 @@ import { type Environment, NODE_VARIABLES } from "./variables.js";
 
 export { inheritedVariables };
 
-/** Variables that other parts of this project read: the transport, the `mesh` command and the tests. Their nodes inherit them. */
+/**
+ * Variables that the transport, the `mesh` command and the tests read. Nodes inherit them, and must not report them as
+ * unknown.
+ */
 const OTHER_VARIABLES = `
   MESH_CONSOLE_URL MESH_CONSOLE_TOKEN MESH_CONSOLE_READ_TOKEN MESH_CONSOLE_TELEMETRY_TOKEN MESH_CONSOLE_PORT MESH_CONSOLE_READ_ONLY MESH_CONSOLE_CHAOS MESH_CONSOLE_HOST
   MESH_CONSOLE_REMOTE_NAMES MESH_CONSOLE_MAX_RATE MESH_CONSOLE_KEEP MESH_CONSOLE_JOURNAL_BYTES MESH_JAEGER_URL MESH_ALERT_WEBHOOK
@@ -27,8 +30,8 @@ const LINK_NAME = /_SERVICE_(HOST|PORT)|_PORT_\d+_(TCP|UDP|SCTP)/;
 const LINK_VALUE = /^(tcp|udp|sctp):\/\//;
 
 /**
- * Whether Kubernetes has set the variable. For a service called `mesh-console`, every container of its namespace gets MESH_CONSOLE_SERVICE_HOST,
- * MESH_CONSOLE_PORT=tcp://… and others. They are no settings.
+ * Whether Kubernetes, rather than the user, has set the variable. For a service called `mesh-console`, every container
+ * of its namespace gets MESH_CONSOLE_SERVICE_HOST, MESH_CONSOLE_PORT=tcp://… and others.
  */
 export function isServiceLink(name: string, value = ""): boolean {
   return LINK_NAME.test(name) || (name.endsWith("_PORT") && LINK_VALUE.test(value));

@@ -1,4 +1,7 @@
-/** Refuses the options that a leaf cannot have, and those that only a leaf can have. */
+/**
+ * Throws if a leaf has an option that only full members support, or a full member has an option that only leaves
+ * support.
+ */
 import { LABEL_LIMITS, MeshError } from "@meshwork/protocol";
 import { OPTIONS } from "./option-table.js";
 import type { ResolvedOptions } from "./options.js";

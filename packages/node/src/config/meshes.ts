@@ -1,6 +1,7 @@
 /**
- * The swarms that a node joins: that of its own mesh as a member, and those of the observed meshes as an observer.
- * A topic is the BLAKE3 hash of the mesh name, as in Rust programs with iroh-gossip. Nodes of one mesh therefore need only its name to meet.
+ * A node joins the swarm of its own mesh as a member, and the swarms of observed meshes as an observer. A swarm's
+ * gossip topic is the BLAKE3 hash of the mesh name, as in Rust programs with iroh-gossip. Nodes of one mesh therefore
+ * need only its name to meet.
  */
 import { createBLAKE3, type IHasher } from "hash-wasm";
 
@@ -25,7 +26,7 @@ export function swarmsOfMeshes(own: string, observed: readonly string[], hash: H
   return [swarmOf(own, own, "member", hash), ...observed.map((mesh) => swarmOf(mesh, mesh, "observer", hash))];
 }
 
-/** `name`: of the mesh, or the key of the topic. */
+/** `name` is the name of a mesh, or the key of a program's topic. */
 export function swarmOf(name: string, mesh: string, role: Swarm["role"], hash: Hash): Swarm {
   const topicBytes = hash(new TextEncoder().encode(name));
   return { mesh, topic: Buffer.from(topicBytes).toString("hex"), topicBytes, role };

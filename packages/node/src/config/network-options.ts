@@ -22,7 +22,7 @@ import { type Environment, type NodeVariable, readVariable } from "./variables.j
 
 export type NetworkOptions = Readonly<ReturnType<typeof networkOptions>>;
 
-/** Listens on all addresses of both families. */
+/** The bind address for a free port on all IPv4 and IPv6 interfaces. */
 const EVERYWHERE = "0.0.0.0:0,[::]:0";
 
 export function networkOptions(options: NodeOptions, env: Environment) {
@@ -38,11 +38,16 @@ export function networkOptions(options: NodeOptions, env: Environment) {
   return {
     /** `ip:port` at which this node serves as a relay. */
     relay: relay === undefined ? undefined : withLoopback(relay),
-    /** URL at which others reach that relay. Undefined: it follows from the published addresses. */
+    /**
+     * The URL at which other nodes reach this node's relay. If undefined, it is derived from the published addresses.
+     */
     relayUrl: publicUrl === undefined ? undefined : normalUrl("MESH_RELAY_PUBLIC_URL", publicUrl),
-    /** Undefined: the seeds and the members decide. Empty: none. */
+    /**
+     * The relays to use. If undefined, the node uses the relays that seeds and members name. An empty list disables
+     * relays.
+     */
     relays: relays(options.relays ?? listItems(readVariable(env, "MESH_RELAY_URLS"))),
-    /** PEM texts of authorities to trust for relays and pkarr servers, besides the public ones. */
+    /** Additional CA certificates (PEM) to trust for relays and pkarr servers. */
     relayCertificates: options.relayCertificates ?? relayCertificates(env),
     discovery: [...new Set(discovery)].map(discoverySetting),
     /** Whether an open mesh may use relays, and publish addresses beyond this machine. */
@@ -84,8 +89,9 @@ function bad(name: NodeVariable, given: string, wanted: string): MeshError {
 }
 
 /**
- * Where a node listens that has a ticket, or was admitted before, but no address of its own in its settings: everywhere if the mesh is on
- * other machines, because no other socket could reach them. Undefined means loopback.
+ * Returns the default bind address of a node that has a ticket or a stored membership. If a seed is on another machine,
+ * the node listens on all interfaces, because a loopback socket could not reach it. Otherwise returns undefined, which
+ * means loopback.
  */
 export function bindOfTicket(tickets: readonly Ticket[], dataDir: string): string | undefined {
   const stored = [...(readMembership(dataDir)?.meshes.values() ?? [])].flatMap(({ seeds }) =>
@@ -101,12 +107,15 @@ export function bindOfTicket(tickets: readonly Ticket[], dataDir: string): strin
 const isLocal = (address: string) => isLoopback(address) || address.startsWith("localhost:");
 const isLocalRelay = (url: string) => isLocal(`${new URL(url).hostname}:`);
 
-/** Whether the endpoint may need relays. One that listens only on loopback uses them only if its settings name some. */
+/**
+ * Whether the endpoint may need relays. An endpoint that listens only on loopback uses relays only if its settings name
+ * some.
+ */
 export function usesRelays(bind: string | undefined, network: NetworkOptions): boolean {
   return network.relay !== undefined || (network.relays?.length ?? (isLocalNode(bind) ? 0 : 1)) > 0;
 }
 
-/** Whether a node with this address to listen on can be reached only from its own machine. */
+/** Whether a node with this bind address can be reached only from its own machine. */
 export function isLocalNode(bind: string | undefined): boolean {
   return bind === undefined || bind.split(",").every(isLoopback);
 }
@@ -114,7 +123,7 @@ export function isLocalNode(bind: string | undefined): boolean {
 /** The first byte of each certificate in DER. */
 const DER_SEQUENCE = 0x30;
 
-/** The certificates of the user's own authorities as PEM texts. Windows exports them in binary form (DER). */
+/** Returns the user's own CA certificates as PEM. The file may also be binary (DER), as Windows exports it. */
 export function relayCertificates(env: Environment): readonly string[] {
   const path = readVariable(env, "MESH_RELAY_CA_FILE");
   if (path === undefined) return [];

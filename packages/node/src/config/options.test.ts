@@ -63,7 +63,7 @@ test("the console and an OTLP collector are two separate sinks", () => {
 });
 
 test("the documentation lists exactly the variables that the code reads", () => {
-  // `startNode` of the package `meshwork` reads this one.
+  // MESH_CONTROL is read outside this package, by `startNode` of the package `meshwork`.
   const read = new Set(["MESH_CONTROL"]);
   const root = join(import.meta.dirname, "..");
   for (const file of readdirSync(root, { recursive: true, encoding: "utf8" })) {

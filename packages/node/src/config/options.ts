@@ -58,7 +58,8 @@ export function resolveOptions(given: NodeOptions, env: Environment) {
   const seedText = options.seeds?.join(",") ?? readVariable(env, "MESH_SEED_NODES") ?? "";
   const seeds = parseSeedList(seedText);
   if (seeds.length > MAX_SEEDS) throw new MeshError("MESH_E_BAD_SEED", `${seeds.length} seeds, at most ${MAX_SEEDS}`);
-  // An empty variable means none, a missing one those of the last start.
+  // If the variable is empty, the node observes no mesh. If it is unset, the node observes the same meshes as in its
+  // last run.
   const variable = readVariable(env, "MESH_OBSERVE") ?? env.MESH_OBSERVE;
   const watched = options.observe ?? (variable === undefined ? named.observed : listItems(variable));
   const observe = [...new Set([...watched, ...named.observe])].filter((name) => name !== mesh);
@@ -87,10 +88,10 @@ export function resolveOptions(given: NodeOptions, env: Environment) {
       oneOf("MESH_COMPRESS (or its option)", options.compress ?? readVariable(env, "MESH_COMPRESS"), COMPRESSION) ??
       "auto",
     dataDir: directory,
-    /** Undefined: the key is in the data directory. */
+    /** If undefined, the key is in the data directory. */
     secretKeyFile: options.secretKeyFile ?? readVariable(env, "MESH_SECRET_KEY_FILE"),
     bind: bind === undefined ? bindOfTicket(tickets, directory) : withLoopback(bind),
-    /** Empty: the addresses on which the node listens. */
+    /** If the list is empty, the node publishes the addresses on which it listens. */
     advertise: advertise(options.advertise ?? listItems(readVariable(env, "MESH_ADVERTISE"))),
     seeds,
     observe,
@@ -113,12 +114,12 @@ export function resolveOptions(given: NodeOptions, env: Environment) {
     /** Topics whose events this node keeps. */
     keep,
     archive,
-    // The hub itself says what is wrong with the name.
+    // The name is not validated here, because the MQTT hub does that.
     mqttTopic:
       String(options.mqttTopic ?? env.MESH_MQTT_TOPIC ?? "")
         .trim()
         .toLowerCase() || undefined,
-    /** The types of nodes that may keep topics. Empty: all nodes. */
+    /** The types of nodes that may keep topics. An empty list allows all types. */
     keeperTypes: keeperTypes(options.keeperTypes ?? listItems(readVariable(env, "MESH_KEEPER_TYPES"))),
     logger: checkedLogger(options.logger),
     sinks: isDisabled ? [] : [...consoleSink(options, env), ...(collector === undefined ? [] : [collector])],
@@ -140,7 +141,7 @@ export function resolveOptions(given: NodeOptions, env: Environment) {
   };
 }
 
-/** Its errors would otherwise come only when the node runs. */
+/** Validates the backbone's ticket at startup. Its errors would otherwise appear only after the node is running. */
 function checkedBackbone(text: string | undefined, ownMesh: string): string | undefined {
   if (text === undefined || text === "") return undefined;
   const { mesh, type = ownMesh, role } = parseTicket(text);
@@ -150,12 +151,15 @@ function checkedBackbone(text: string | undefined, ownMesh: string): string | un
   return text;
 }
 
-/** A key may be written in upper case. Nothing else can be checked before the files are opened. */
+/** Converts public keys to lower case. Paths stay unchanged, and are checked when the files are opened. */
 function authorities(given: readonly string[]): readonly string[] {
   return given.map((text) => (/^[0-9a-f]{64}$/i.test(text) ? text.toLowerCase() : text));
 }
 
-/** The label has a variable of its own, because a comma in MESH_TAGS begins the next tag. */
+/**
+ * Returns the node's tags, including its label. The label has its own variable, because a value in MESH_TAGS cannot
+ * contain a comma.
+ */
 function tagsOf(options: NodeOptions, env: Environment): Readonly<Record<string, string>> {
   const tags = checkedTags(options.tags ?? pairs(env, "MESH_TAGS"));
   const label = readVariable(env, "MESH_LABEL");
@@ -169,7 +173,7 @@ function tagsOf(options: NodeOptions, env: Environment): Readonly<Record<string,
   throw new MeshError("MESH_E_BAD_OPTION", `the label (--label or MESH_LABEL) ${why}`);
 }
 
-/** `key=value,…` */
+/** Parses a variable of the form `key=value,…`. */
 function pairs(env: Environment, name: NodeVariable): Record<string, string> {
   const text = readVariable(env, name);
   if (text !== undefined && /=[^,]*;[^,;]*=/.test(text))

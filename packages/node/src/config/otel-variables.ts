@@ -40,7 +40,7 @@ export function otelOptions(env: Environment) {
   };
 }
 
-/** Names the variables of exporters that have no effect on a node. An application with its own OpenTelemetry SDK sets them for that. */
+/** Warns of exporter variables that a node ignores. An application may have set them for its own OpenTelemetry SDK. */
 export function warnOfUnsupported(env: Environment): void {
   for (const [name, value] of Object.entries(env)) {
     if (!/^OTEL_EXPORTER_OTLP_(?!LOGS_)/.test(name) || name in NODE_VARIABLES) continue;
@@ -75,7 +75,7 @@ function collectorOf(env: Environment): TelemetrySink | undefined {
     url: base,
     headers: pairsOf(env, "OTEL_EXPORTER_OTLP_HEADERS", isHeader) ?? {},
     ...(tracesUrl !== undefined && { tracesUrl }),
-    // The endpoint for traces says nothing about metrics.
+    // If only the endpoint for traces is set, no metrics are exported.
     ...(url === undefined && { metrics: false }),
     ...(timeoutMs !== undefined && { timeoutMs }),
   };
@@ -118,7 +118,7 @@ function pairsOf(
   return pairs;
 }
 
-/** A text with a plain `%` is taken as it is. */
+/** Decodes percent escapes. A string with an invalid escape is returned unchanged. */
 function decoded(text: string): string {
   try {
     return decodeURIComponent(text);
@@ -127,7 +127,7 @@ function decoded(text: string): string {
   }
 }
 
-/** What HTTP allows (RFC 9110). */
+/** Whether the name and the value are valid for an HTTP header (RFC 9110). */
 function isHeader(key: string, value: string): boolean {
   return /^[\w!#$%&'*+.^`|~-]+$/.test(key) && /^[\t -~\x80-\xff]*$/.test(value);
 }

@@ -6,7 +6,7 @@ import { availableResources, findControlGroup, readGroupLimits } from "./resourc
 
 const MIB = 2 ** 20;
 const NONE = { cpuCores: undefined, memoryBytes: undefined };
-/** What version 1 reports without a memory limit. */
+/** The value that cgroup v1 reports if memory is not limited. */
 const V1_UNLIMITED = "9223372036854771712";
 
 const roots: string[] = [];

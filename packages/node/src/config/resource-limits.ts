@@ -1,8 +1,9 @@
 /**
  * The CPU and memory that this process may use. In a container, that is less than the machine has.
  *
- * Linux limits control groups, in version 1 or 2. A group's limit also applies to all groups inside it. The smallest limit therefore counts,
- * from the process's own group up to the root of the mount. In a container, that root usually is the container's own group.
+ * Linux sets these limits through control groups (cgroup v1 or v2). A group's limit also applies to all groups inside
+ * it. The smallest limit therefore counts, from the process's own group up to the root of the mount. In a container,
+ * that root usually is the container's own group.
  *
  * `root` is the directory that contains `proc` and `sys`, so that tests can use files of their own.
  */
@@ -19,7 +20,7 @@ export interface GroupLimits {
   readonly memoryBytes: number | undefined;
 }
 
-/** Version 1 reports this or a slightly smaller number if the memory is not limited. */
+/** A memory limit above this value means no limit. Cgroup v1 then reports a number close to 2 ** 63. */
 const UNLIMITED_BYTES = 2 ** 62;
 
 /** What the process may use: the limits of its groups, or less if the machine has less. */
@@ -55,12 +56,13 @@ export function findControlGroup(
   const line = lines.find(({ controllers }) =>
     isVersion2 ? controllers === "" : controllers.split(",").includes(controller),
   );
-  // Version 1 mounts each controller, or several together (`cpu,cpuacct`).
+  // Cgroup v1 mounts each controller separately, or several together (`cpu,cpuacct`).
   const mounts = isVersion2 ? [groups] : [controller, line?.controllers ?? ""].map((name) => join(groups, name));
   const mount = mounts.find((path) => isReadable(join(path, "cgroup.procs")));
   if (mount === undefined) return undefined;
   const directory = join(mount, join("/", line?.path ?? ""));
-  // A container may see the path of its group on the host, but only the group itself is mounted.
+  // Fall back to the mount, because a container may see its group's path on the host although only the group itself is
+  // mounted.
   return { directory: isReadable(directory) ? directory : mount, mount };
 }
 
@@ -87,7 +89,10 @@ function memoryLimit(group: string): number | undefined {
   return bytes === undefined || bytes > UNLIMITED_BYTES ? undefined : bytes;
 }
 
-/** The number of CPUs on which the process may run. Newer versions of Node already reduce `availableParallelism` by quotas, in whole cores. */
+/**
+ * Returns the number of CPUs on which the process may run. `availableParallelism` is only a fallback, because newer
+ * versions of Node reduce it to the quota, rounded to whole cores.
+ */
 function allowedCpus(root: string): number {
   const list = /^Cpus_allowed_list:\s*([\d,-]+)$/m.exec(read(join(root, "proc/self/status")) ?? "")?.[1];
   if (list === undefined) return availableParallelism();

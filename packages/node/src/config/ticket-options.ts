@@ -1,4 +1,4 @@
-/** What tickets, or a former start with one, say about the options of a node. */
+/** Derives a node's options from its tickets, or from the membership that an earlier run stored. */
 import { MeshError, parseTicket, type Ticket } from "@meshwork/protocol";
 import { readMembership } from "../identity/stored-membership.js";
 
@@ -14,11 +14,11 @@ export interface TicketOptions {
   readonly tickets: readonly Ticket[];
   /** Meshes that the tickets let the node observe. */
   readonly observe: readonly string[];
-  /** Those that it followed at its last start. */
+  /** The meshes that the node observed in its last run. */
   readonly observed: readonly string[];
 }
 
-/** A given mesh or type wins, but must not contradict the ticket. Throws MESH_E_TICKET. */
+/** An explicit mesh or type takes precedence. Throws MESH_E_TICKET if it contradicts the ticket. */
 export function ticketOptions(texts: readonly string[], given: GivenNames): TicketOptions {
   const tickets = texts.map(parseTicket);
   const last = given.dataDir === undefined ? undefined : readMembership(given.dataDir);

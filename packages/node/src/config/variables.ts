@@ -5,7 +5,7 @@ import { toName } from "@meshwork/protocol";
 import { userPath } from "../values/user-paths.js";
 import { type NodeVariable, OPTIONS, OTHER_VARIABLES, type VariableEntry, variablesOf } from "./option-table.js";
 
-/** The documentation lists them in this order. */
+/** All variables of a node, in the order in which the documentation lists them. */
 export const NODE_VARIABLES = { ...variablesOf(OPTIONS), ...OTHER_VARIABLES } as Readonly<
   Record<NodeVariable, VariableEntry>
 >;
@@ -13,7 +13,7 @@ export const NODE_VARIABLES = { ...variablesOf(OPTIONS), ...OTHER_VARIABLES } as
 export type { NodeVariable };
 export type Environment = Readonly<Record<string, string | undefined>>;
 
-/** Undefined if the variable is unset or empty. Names are in lower case, and a path contains no `~`. */
+/** Returns undefined if the variable is unset or empty. Converts names to lower case, and expands `~` in paths. */
 export function readVariable(env: Environment, name: NodeVariable): string | undefined {
   const value = env[name]?.trim();
   if (value === undefined || value === "") return undefined;
@@ -22,7 +22,7 @@ export function readVariable(env: Environment, name: NodeVariable): string | und
   return unit === "path" ? userPath(value) : value;
 }
 
-/** The environment with the values of `readVariable`, for commands. */
+/** Returns the environment with each node variable normalised by `readVariable`. Commands use this. */
 export function readEnvironment(env: Environment): Environment {
   const names = Object.keys(NODE_VARIABLES) as NodeVariable[];
   const read = names.map((name) => [name, readVariable(env, name)]).filter(([, value]) => value !== undefined);

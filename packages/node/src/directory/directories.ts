@@ -30,7 +30,7 @@ const MAX_LISTENERS = 256;
 export class Directories implements NodeDirectory {
   readonly #node: string;
   readonly #self: string;
-  /** The node's own. */
+  /** The node's own mesh. */
   readonly #mesh: string;
   readonly #byMesh: ReadonlyMap<string, Directory>;
   #names = new NameIndex<Named>();
@@ -39,7 +39,7 @@ export class Directories implements NodeDirectory {
   readonly #inOwnContext = AsyncLocalStorage.snapshot();
   #stopped = false;
 
-  /** `node`: its name, for warnings. `byMesh`: the node's own mesh first. */
+  /** `node` is the node's name, for warnings. `byMesh` must start with the node's own mesh. */
   constructor(node: string, self: string, byMesh: ReadonlyMap<string, Directory>) {
     this.#node = node;
     this.#self = self;
@@ -61,7 +61,8 @@ export class Directories implements NodeDirectory {
   /** Updates the index of names and notifies the listeners. To be called after each change of a directory. */
   changed(change: DirectoryChange): void {
     this.#index(change);
-    // A call such as `setTags` changes the directory at once. The listeners do not belong to it.
+    // Run listeners outside the caller's async context, because a call such as `setTags` changes the directory
+    // synchronously.
     if (this.#listeners.size > 0)
       this.#inOwnContext(() => {
         for (const listener of this.#listeners) void inOwnScope(() => notify(this.#node, listener, change));
@@ -69,7 +70,7 @@ export class Directories implements NodeDirectory {
     for (const channel of this.#channels) channel.push(change);
   }
 
-  /** Every message resolves a name. An index avoids a search through all members each time. */
+  /** Updates the index of names, which spares each message a search through all members. */
   #index(change: DirectoryChange): void {
     if (change.kind === "joined" || change.kind === "updated") this.#names.add(change.entry);
     else if (change.kind === "left" || change.kind === "dead" || change.kind === "expired")
@@ -140,7 +141,10 @@ export class Directories implements NodeDirectory {
     throw new MeshError("MESH_E_NO_CANDIDATE", describe({ mesh, type, ...(tags && { tags }) }));
   }
 
-  /** A node of a selection, if there is one: this node itself only with `includeSelf`, and never one of `except`. */
+  /**
+   * Picks a node that matches the selection and is not in `except`. This node itself is a candidate only with
+   * `includeSelf`.
+   */
   pick(selection: Selection, except?: ReadonlySet<string>): DirectoryEntry | undefined {
     const { mesh = this.#mesh, includeSelf, pick } = selection;
     const includesSelf = includeSelf === true && pick !== "others";
@@ -198,7 +202,10 @@ function matches({ type, record }: DirectoryEntry, filter: DirectoryFilter | und
   return hasTags(record.tags, filter?.tags);
 }
 
-/** The other listeners and the node itself must not suffer from an error in one listener, whether it throws or returns a rejected promise. */
+/**
+ * Calls a listener, and turns an exception or a rejection into a warning, so that the node and other listeners are
+ * unaffected.
+ */
 async function notify(
   node: string,
   listener: (change: DirectoryChange) => void,
@@ -207,7 +214,7 @@ async function notify(
   try {
     await listener(change);
   } catch (error) {
-    // Any member causes a change.
+    // Use the rate-limited warnings, because any member can trigger the listener.
     const failure = new MeshError("MESH_E_LISTENER_FAILED", `${node}: directory.onChange: ${textOf(error)}`);
     peerWarnings.warn("directory listener", failure, error);
   }

@@ -13,7 +13,7 @@ export function joined(
   directory: Pick<NodeDirectory, "entries" | "onChange">,
   own: { readonly id: string; readonly mesh: string },
   options: JoinedOptions,
-  /** Has the function called when the node closes. Returns how to take that back. */
+  /** Registers `end` to be called when the node closes. Returns a function that unregisters it. */
   onClosing: (end: () => void) => () => void,
 ): Promise<readonly DirectoryEntry[]> {
   warnOfUnknown("joined", Object.keys(options), ["mesh", "type", "tags", "count", "timeoutMs", "signal"]);

@@ -1,6 +1,6 @@
 /**
- * What a peer may learn of this node. Another node may be in several meshes, and so may this one: an answer names only meshes that the asking
- * peer may use, and only nodes of these meshes. Everything that answers peers asks here first.
+ * Decides what a peer may learn from this node, which can be in several meshes. An answer names only the meshes that
+ * the asking peer may use, and only nodes of these meshes. All code that answers peers filters its answers here.
  */
 
 import { parseTopicKey } from "@meshwork/protocol";
@@ -14,14 +14,14 @@ export class PeerViews {
   readonly #transport: Transport;
   readonly #directories: Directories;
 
-  /** `topics`: all meshes of this node. */
+  /** `topics` are all meshes of this node. */
   constructor(topics: readonly Swarm[], transport: Transport, directories: Directories) {
     this.#topics = topics;
     this.#transport = transport;
     this.#directories = directories;
   }
 
-  /** Current at the moment of the call. A later change of a mesh's rules changes the answers. */
+  /** Returns what the peer may see now. Do not cache the result, because a mesh's rules can change. */
   of(peerId: string) {
     const [topics, transport, directories] = [this.#topics, this.#transport, this.#directories];
     const visible = topics.filter(({ topic }) => transport.mayUse(peerId, topic));
@@ -29,10 +29,10 @@ export class PeerViews {
       /** The peer may use all meshes of this node, so nothing is hidden from it. */
       isWhole: visible.length === topics.length,
       hasMesh: (name: string) => visible.some(({ mesh }) => mesh === name),
-      /** Whether this node knows the other one from a mesh that the peer may use. */
+      /** Whether this node knows the node `id` from a mesh that the peer may use. */
       hasNode: (id: string) => {
         if (id === peerId) return true;
-        // Observers are in no directory. Their hello says what they observe.
+        // Directories do not list observers, so check the meshes in the node's hello too.
         const connectedIn = transport.peer(id)?.hello?.topics ?? [];
         return visible.some(
           ({ mesh, topic }) => directories.of(mesh)?.get(id) !== undefined || connectedIn.includes(topic),

@@ -18,25 +18,28 @@ import {
 } from "@meshwork/protocol";
 import type { RemoteAccuser, RemoteDirectoryEntry } from "../api/types.js";
 
-/** A record holds 8 addresses. Later versions may allow more. */
+/** The most addresses that are accepted per entry. A record holds 8, but later versions may allow more. */
 const MAX_ADDRESSES = 64;
-/** An obituary carries two signatures. Later versions may allow more. */
+/** The most accusers that are accepted per entry. An obituary has two, but later versions may allow more. */
 const MAX_ACCUSERS = 8;
-/** A record holds 16 tags. Later versions may allow more. */
+/** The most tags that are accepted per entry. A record holds 16, but later versions may allow more. */
 const MAX_TAGS = 64;
 const MAX_TEXT_CHARS = 512;
 const ID = /^[0-9a-f]{64}$/;
 
-/** Nodes in one answer. Earlier versions send their whole directory. */
+/** The most nodes in the reply to a filter. Earlier versions ignore the filter and send their whole directory. */
 export const MAX_FOUND = 8;
 
 export interface MemberFilter {
   readonly type?: string | undefined;
   /** Members that have all these tags. */
   readonly tags?: Readonly<Record<string, string>> | undefined;
-  /** Start of the id. */
+  /** A prefix of the member's id. */
   readonly id?: string | undefined;
-  /** Only members that keep this topic of the caller's mesh. `@lima/toys`: a topic of lima itself, which they offer to the caller. */
+  /**
+   * Selects members that keep this topic for the caller's mesh. A name such as `@lima/toys` means a topic that lima
+   * owns and offers to the caller.
+   */
   readonly keeps?: string | undefined;
 }
 
@@ -58,7 +61,10 @@ export function hasTags(tags: Labelled["tags"], wanted: Labelled["tags"]): boole
   return Object.entries(wanted ?? {}).every(([key, value]) => tags?.[key] === value);
 }
 
-/** Undefined without a filter. Ignores fields that this version does not know. Throws MESH_E_BAD_ARGUMENT. */
+/**
+ * Returns undefined if the request has no filter. Ignores fields that this version does not know. Throws
+ * MESH_E_BAD_ARGUMENT.
+ */
 export function readFilter(body: unknown): MemberFilter | undefined {
   if (body === undefined || body === null) return undefined;
   const { type, tags, id, keeps } = body as Record<string, unknown>;
@@ -79,7 +85,7 @@ export function encodeRemoteDirectory(
   departed: readonly Departure[] = [],
 ): string {
   const lines = entries.map((entry) => JSON.stringify(liveLine(entry, nowMs)));
-  // Two brackets, and one comma for each line.
+  // The size includes two brackets, and one comma per line.
   let sizeBytes = 2 + lines.reduce((sum, line) => sum + Buffer.byteLength(line) + 1, 0);
   if (departed.length > 0) {
     const nameOf = namesOf(entries, departed);
@@ -93,7 +99,7 @@ export function encodeRemoteDirectory(
   return `[${lines.join(",")}]`;
 }
 
-/** The reply to a filter. `relayNodeOf` finds the member that serves the relay of another one. */
+/** Encodes the reply to a filter. `relayNodeOf` returns the member that runs an entry's relay. */
 export function encodeFound(
   entries: readonly DirectoryEntry[],
   nowMs: number,

@@ -1,4 +1,7 @@
-/** The tags of a speaker in a backbone, which say where the node beside it can be asked. A tag has at most 64 bytes, so the seed needs several. */
+/**
+ * The tags in which a backbone's speaker publishes the seed of its home node. A tag has at most 64 bytes, so the seed
+ * is split across several tags.
+ */
 import { isNodeId, isTagValue, parseSeed, type Seed } from "@meshwork/protocol";
 
 const [ID, ADDRESS, RELAY] = ["home-id", "home", "home-relay"] as const;
@@ -8,7 +11,7 @@ export function homeTags(seed: string): Readonly<Record<string, string>> {
   return { [ID]: id, [ADDRESS]: address, ...(relay !== undefined && isTagValue(relay) && { [RELAY]: relay }) };
 }
 
-/** Undefined if the node is no speaker. */
+/** Returns undefined if the node is not a speaker. */
 export function homeOf({
   tags = {},
 }: {

@@ -1,9 +1,12 @@
-/** Node ids in the two alphabets that iroh uses: base32 (RFC 4648) in mDNS, and z-base-32 in pkarr. Both in lower case and without padding. */
+/**
+ * Node ids in the two alphabets that iroh uses: base32 (RFC 4648) in mDNS, and z-base-32 in pkarr. Both are written in
+ * lower case and without padding.
+ */
 import { bytesToHex, nodeIdToBytes } from "@meshwork/protocol";
 
 const BASE32 = "abcdefghijklmnopqrstuvwxyz234567";
 const Z_BASE32 = "ybndrfg8ejkmcpqxot1uwisza345h769";
-/** 256 bits in groups of 5. */
+/** The length of an encoded id, which has 256 bits at 5 bits per digit. */
 const ID_DIGITS = 52;
 
 export const base32Id = (id: string): string => encode(id, BASE32);

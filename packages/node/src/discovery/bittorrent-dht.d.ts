@@ -3,7 +3,7 @@ declare module "bittorrent-dht" {
   import type { EventEmitter } from "node:events";
 
   export interface DhtOptions {
-    /** `host:port`. `false`: none. Default: the public nodes. */
+    /** The bootstrap nodes as `host:port`, or `false` for none. Default: the public nodes. */
     readonly bootstrap?: readonly string[] | false;
     readonly maxTables?: number;
     readonly maxValues?: number;

@@ -10,14 +10,14 @@ import { Client, type DhtValue } from "bittorrent-dht";
 import type { Discovery, Reach } from "./discovery.js";
 import { type NodeKey, readPacket, signPacket } from "./signed-packet.js";
 
-/** Nodes of the DHT drop a value after two hours. */
+/** How often the addresses are published again. Nodes of the DHT drop a value after two hours. */
 const REPUBLISH_MS = 3_600_000;
 const LIMITS = { maxTables: 100, maxValues: 500, maxPeers: 500 };
 
 export interface DhtDiscoveryOptions extends NodeKey {
-  /** Nodes of the DHT to start from (`host:port`). Undefined: the public ones. */
+  /** The DHT's bootstrap nodes (`host:port`). If undefined, the public nodes are used. */
   readonly bootstrap: readonly string[] | undefined;
-  /** The address to listen on. Undefined: all. */
+  /** The address to listen on, or undefined for all addresses. */
   readonly bind: string | undefined;
   readonly onWarning: (error: Error) => void;
 }

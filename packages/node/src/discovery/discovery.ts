@@ -19,7 +19,7 @@ export interface Member {
 }
 
 export interface Discovery {
-  /** How often `publish` has to be repeated so that others keep finding the node. Undefined: never. */
+  /** How often `publish` must be repeated so that the node stays discoverable. Undefined if it need not be repeated. */
   readonly republishMs: number | undefined;
   /** Replaces what this node has published before. Rejects if that fails. */
   publish(reach: Reach): Promise<void>;

@@ -1,6 +1,7 @@
 /**
- * Discovery by DNS: reads the TXT records that a pkarr server also serves as `_iroh.<id>.<domain>`. Nodes publish over HTTP, so this one only
- * looks up. The answers carry no signature. A wrong one leads to a peer that cannot prove the id.
+ * Discovery by DNS: reads the TXT records that a pkarr server also serves as `_iroh.<id>.<domain>`. This class only
+ * looks up, because nodes publish over HTTP. DNS answers are unsigned, but a forged answer only leads to a peer that
+ * cannot prove the id.
  *
  * Owner: NodeDiscovery. `close` cancels all queries.
  */
@@ -19,7 +20,7 @@ export class DnsDiscovery implements Discovery {
   #queries = 0;
   #closed = false;
 
-  /** `server`: `ip:port`. Undefined: those of the system. */
+  /** `server` is a DNS server as `ip:port`. By default, the system's servers are used. */
   constructor(domain: string, server?: string) {
     this.#domain = domain;
     if (server !== undefined) this.#resolver.setServers([server]);
@@ -36,7 +37,7 @@ export class DnsDiscovery implements Discovery {
     const query = this.#query(id).finally(() => {
       this.#queries--;
     });
-    // Nobody waits for a query that outlives its caller.
+    // Avoid an unhandled rejection if the query fails after the caller has aborted.
     query.catch(() => {});
     return Promise.race([query, aborted]);
   }

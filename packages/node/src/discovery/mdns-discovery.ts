@@ -33,10 +33,10 @@ const MAX_LOOK_UPS = 64;
 
 export interface MdnsOptions extends MdnsSocketOptions {
   readonly id: string;
-  /** Tells members of the mesh that this node is one. */
+  /** The token by which other members recognise this node as a member of their mesh. */
   readonly userData: string | undefined;
   readonly isMember: (id: string, userData: string) => boolean;
-  /** A member has announced itself. The same member does so again and again. */
+  /** Called whenever a member announces itself, which each member does repeatedly. */
   readonly onMember: (member: Member) => void;
 }
 
@@ -140,7 +140,7 @@ export class MdnsDiscovery implements Discovery {
     this.#askMs = Math.min(2 * this.#askMs, MAX_ASK_MS);
   }
 
-  /** Questions that arrive while an answer is due are answered by it. */
+  /** Schedules an announcement. If one is already scheduled, it also answers the new question. */
   #answer(delayMs: number): void {
     if (this.#isClosed || this.#own === undefined || this.#answerTimer !== undefined) return;
     const pauseMs = this.#answeredAtMs + ANSWER_MS - performance.now();

@@ -10,7 +10,10 @@ import { knownInterfaces } from "../values/last-known.js";
 export const LOOPBACK = "127.0.0.1";
 const MAX_INTERFACES = 16;
 
-/** `bind` is the option of the node. Undefined: all interfaces, including later ones. */
+/**
+ * `bind` is the node's option of that name. Returns undefined to select all interfaces, including those that appear
+ * later.
+ */
 export function mdnsInterfaces(bind: string | undefined): readonly string[] | undefined {
   if (bind === undefined || isLocalNode(bind)) return [LOOPBACK];
   const bound = bind.split(",").map((socket) => splitAddress(socket).host);

@@ -17,16 +17,16 @@ import type { Reach } from "./discovery.js";
 import { textOfTxt } from "./signed-packet.js";
 
 export const SERVICE = "_irohv1._udp.local";
-/** As other programs announce themselves. iroh ignores it. */
+/** The TTL of an announcement, which is the usual value in mDNS. iroh ignores it. */
 export const TTL_S = 120;
-/** More nodes in one packet are not read. Each node sends its own. */
+/** The most nodes that are read from one packet. Normally each node sends its own packet. */
 const MAX_NODES = 16;
 
 /** What a node says about itself. */
 export interface Announcement {
   readonly id: string;
   readonly reach: Reach;
-  /** Free text of the program. */
+  /** An arbitrary string that the announcing program chooses. */
   readonly userData: string | undefined;
 }
 

@@ -3,7 +3,7 @@ import { MdnsSocket } from "./mdns-socket.js";
 
 test("an interface that cannot send or receive is reported once, and each failure counts", async () => {
   const failures = [];
-  // Reserved for documentation (RFC 5737), so no interface has it.
+  // This address is reserved for documentation (RFC 5737), so no interface has it.
   const interfaces = ["192.0.2.77"];
   const onFailed = (message) => failures.push(message);
   const ignore = () => {};

@@ -18,18 +18,19 @@ const GROUP = "224.0.0.251";
 const MDNS_PORT = 5353;
 const MAX_WAITING = 8;
 /**
- * Bound to the group, the socket takes no unicast packets away from the machine's own mDNS service. Only Linux can also send from there. The
- * port has to stay 5353, because others ignore answers from any other (RFC 6762 §6).
+ * On Linux, the socket binds to the multicast group, so that it takes no unicast packets away from the machine's own
+ * mDNS service. Other systems cannot send from such a socket. The port must be 5353, because receivers ignore answers
+ * from other ports (RFC 6762 §6).
  */
 const BIND = process.platform === "linux" ? GROUP : "0.0.0.0";
 
 export interface MdnsSocketOptions {
-  /** IPv4 addresses of the interfaces to use. Undefined: all. */
+  /** The IPv4 addresses of the interfaces to use, or undefined for all interfaces. */
   readonly interfaces: readonly string[] | undefined;
   readonly port?: number;
   /** Address to bind to. Default: the one that fits the system. */
   readonly bind?: string;
-  /** Called once for each interface that cannot send, until it can again, and once if an interface cannot receive. */
+  /** Called when an interface starts to fail at sending, and the first time that an interface cannot receive. */
   readonly onFailed: (message: string) => void;
 }
 
@@ -62,7 +63,7 @@ export class MdnsSocket {
       port,
       ip: GROUP,
       bind,
-      // It takes a list, too, although its types do not say so.
+      // The option `interface` also accepts a list, although the library's types do not say so.
       ...(interfaces === undefined ? {} : { interface: interfaces as unknown as string }),
     });
     const isLocal = interfaces?.every((address) => address === LOOPBACK) === true;
@@ -72,14 +73,18 @@ export class MdnsSocket {
     this.#mdns.on("networkInterface", onInterface);
     let isDeaf = false;
     this.#mdns.on("warning", (error: NodeJS.ErrnoException) => {
-      // The other warnings are about packets that are no DNS messages. The library tries to join again every five seconds.
+      // Report only the first failure to join the group, which the library retries every five seconds. Its other
+      // warnings are about packets that are not DNS messages.
       if (error.syscall !== "addMembership" || isDeaf) return;
       isDeaf = true;
       onFailed(`an interface cannot receive: ${textOf(error)}`);
     });
   }
 
-  /** Rejects if another program keeps the port for itself. `onInterface`: the machine has joined another network. */
+  /**
+   * Rejects if another program holds the port exclusively. `onInterface` is called when the machine joins another
+   * network.
+   */
   static async open(
     options: MdnsSocketOptions,
     onPacket: (packet: Packet) => void,
@@ -125,7 +130,7 @@ export class MdnsSocket {
       const done = (error?: Error | null) => resolve(error ?? undefined);
       try {
         this.#socket.setMulticastInterface(address);
-        // `multicast-dns` writes into its argument. Sent once more, the same answer would count as a question.
+        // Pass a copy, because `multicast-dns` modifies its argument, after which an answer would look like a question.
         if ("questions" in message) this.#mdns.query({ ...message }, done);
         else this.#mdns.respond({ ...message }, done);
       } catch (error) {

@@ -1,9 +1,10 @@
 /**
- * The discoveries of a node: starts those that its settings name, publishes the node's addresses with each, and looks up the addresses of
- * peers. Their code is loaded only if it is needed.
+ * Starts the discovery methods that a node's settings name, publishes the node's addresses with each, and looks up the
+ * addresses of peers. A method's code is loaded only if it is needed.
  *
- * What leaves the machine needs a closed mesh, as with relays (own-relay.ts), and contains no loopback addresses.
- * Owner: NodeNetwork. Bounds: `MAX_LOOK_UPS` at a time, `MAX_MISSES`, and one timer besides those of the discoveries. Ends with `stop`.
+ * Publishing beyond this machine requires a closed mesh, as relays do (own-relay.ts), and leaves out loopback
+ * addresses. Owner: NodeNetwork. Bounds: `MAX_LOOK_UPS` at a time, `MAX_MISSES`, and one timer besides those of the
+ * methods. Ends with `stop`.
  */
 import { setTimeout as sleep } from "node:timers/promises";
 import { textOf } from "@meshwork/events/values";
@@ -19,7 +20,7 @@ import { Publisher } from "./publisher.js";
 import type { NodeKey } from "./signed-packet.js";
 
 const LOOK_MS = 2_000;
-/** A lookup in the DHT takes several round trips, and some of its nodes do not answer. */
+/** The timeout of a lookup. In the DHT, a lookup takes several round trips, and some nodes do not answer. */
 const LOOK_UP_MS = 8_000;
 const MAX_LOOK_UPS = 32;
 /** An id that was not found is not looked up again for this time. */
@@ -27,7 +28,7 @@ const MISS_MS = 30_000;
 const MAX_MISSES = 256;
 
 export interface NodeDiscoveryOptions extends NodeKey {
-  /** PEM texts of authorities to trust besides the public ones. */
+  /** CA certificates (PEM) to trust in addition to the public CAs. */
   readonly certificates: readonly string[];
   /** Name of the node, for its log. */
   readonly node: string;
@@ -53,7 +54,7 @@ export class NodeDiscovery {
   readonly #options: NodeDiscoveryOptions;
   readonly #running: Running[] = [];
   readonly #lookUps = new Map<string, Promise<readonly string[]>>();
-  /** When ids were not found. */
+  /** The time of each id's last failed lookup. */
   readonly #misses = new Map<string, number>();
   readonly #stopping = new AbortController();
   #timer: NodeJS.Timeout | undefined;
@@ -165,7 +166,7 @@ export class NodeDiscovery {
     }
   }
 
-  /** The first discovery that knows something new decides. */
+  /** Returns the first result that contains an address or relay that is not in `known`. */
   async #lookUp(id: string, known: readonly string[]): Promise<readonly string[]> {
     const signal = AbortSignal.any([this.#stopping.signal, AbortSignal.timeout(LOOK_UP_MS)]);
     const news = this.#running.map(async (running) => {

@@ -16,15 +16,15 @@ import {
 } from "./signed-packet.js";
 
 const REQUEST_MS = 10_000;
-/** As iroh does. Servers drop packets that are old. */
+/** How often the packet is published again, because servers drop old packets. iroh uses the same interval. */
 const REPUBLISH_MS = 300_000;
 const TIME_BYTES = 8;
 const MAX_ANSWER_BYTES = SIGNATURE_BYTES + TIME_BYTES + MAX_MESSAGE_BYTES;
 
 export interface PkarrOptions extends NodeKey {
-  /** Without a slash at the end. */
+  /** The server's URL, without a trailing slash. */
   readonly url: string;
-  /** PEM texts of authorities to trust besides the public ones. */
+  /** CA certificates (PEM) to trust in addition to the public CAs. */
   readonly certificates: readonly string[];
 }
 

@@ -34,10 +34,10 @@ test("the longest addresses and relay fit into a packet", () => {
 
 test("ids in base32 and z-base-32", () => {
   const id = "112233445566778899aabbccddeeff00".repeat(2);
-  // From Python's `base64.b32encode`.
+  // The expected value comes from Python's `base64.b32encode`.
   expect(base32Id(id)).toBe("cerdgrcvmz3yrgnkxpgn33x7aaisem2ekvthpcezvk54zxpo74aa");
   expect(idOfBase32(base32Id(id))).toBe(id);
-  // The same with the letters of z-base-32.
+  // This is the same value in the z-base-32 alphabet.
   expect(zBase32Id(id)).toBe("nrtdgtnic35atgpkzxgp55z9yye1rc4rkiu8xnr3ik7h3zxq9hyy");
   expect(idOfBase32("not an id")).toBeUndefined();
 });

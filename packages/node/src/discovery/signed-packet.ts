@@ -50,7 +50,7 @@ export function readPacket(id: string, packet: SignedPacket, verify: Verify): Re
   }
 }
 
-/** The strings of one TXT record form one text. */
+/** Joins the strings of one TXT record. */
 export function textOfTxt(data: dns.TxtData): string {
   return (Array.isArray(data) ? data : [data]).map(String).join("");
 }
@@ -59,7 +59,10 @@ function signable(time: number, message: Uint8Array): Uint8Array {
   return Buffer.concat([Buffer.from(`3:seqi${time}e1:v${message.length}:`), message]);
 }
 
-/** All records have one name. `dns-packet` would repeat its 60 bytes in each, so the further ones point to the first. */
+/**
+ * Encodes TXT records that share one name. `dns-packet` would repeat the name's 60 bytes in each record, so later
+ * records get a pointer to the first name instead.
+ */
 function encodeMessage(name: string, texts: readonly string[]): Uint8Array {
   const encode = (text: string, recordName: string) =>
     dns.encode({ type: "response", answers: [{ type: "TXT", class: "IN", ttl: TTL_S, name: recordName, data: text }] });
@@ -67,7 +70,7 @@ function encodeMessage(name: string, texts: readonly string[]): Uint8Array {
   const message = encode(first, name);
   message.writeUInt16BE(texts.length, ANSWER_COUNT_AT);
   const pointer = Buffer.from([0xc0, HEADER_BYTES]);
-  // The root's name takes one byte.
+  // Later records are encoded with the one-byte root name, which is then replaced by the pointer.
   return Buffer.concat([
     message,
     ...further.flatMap((text) => [pointer, encode(text, ".").subarray(HEADER_BYTES + 1)]),

@@ -45,8 +45,8 @@ function untilDrained(stream: Duplex): Promise<void> {
 }
 
 /**
- * Passes a short chunk on as it arrives. Otherwise it passes on everything that has arrived at once, so that one
- * signature check covers many batches.
+ * Passes the stream's data to `take`. A short chunk is passed on as it arrives. Otherwise all buffered data is passed
+ * as one chunk, so that one signature check covers many batches.
  */
 function read(stream: Duplex, take: (chunk: Buffer) => Promise<void> | undefined): Promise<void> {
   return new Promise((resolve, reject) => {
@@ -80,7 +80,7 @@ function read(stream: Duplex, take: (chunk: Buffer) => Promise<void> | undefined
     };
     stream.on("readable", takeAll);
     if (stream instanceof ByteStream) stream.takeShort = takeOne;
-    // The stream ends although `take` may still be working on the last chunk.
+    // Wait for `take`, which may still be working on the last chunk when the stream ends.
     stream.once("end", () => resolve(taken));
     stream.once("close", () => reject(stream.errored ?? lost()));
     // The stream may have ended or closed already.

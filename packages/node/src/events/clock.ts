@@ -1,4 +1,4 @@
-/** The machine's clock, as events need it. */
+/** The real clock, in the form that the events package needs. */
 import type { HostClock } from "@meshwork/events";
 import { REAL_CLOCK } from "@meshwork/log";
 

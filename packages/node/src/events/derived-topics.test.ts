@@ -1,4 +1,4 @@
-/** Derived topics on real nodes. The package events tests their rules on virtual time. */
+/** Derived topics on real nodes. Their detailed rules are tested in packages/events, on virtual time. */
 import { afterEach, beforeEach, expect, onTestFinished, test, vi } from "vitest";
 import { MemoryNodes } from "../testing/memory-nodes.js";
 

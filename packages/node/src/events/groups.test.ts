@@ -1,4 +1,4 @@
-/** Groups and named readers on real nodes. The package events tests their rules on virtual time. */
+/** Groups and named readers on real nodes. Their detailed rules are tested in packages/events, on virtual time. */
 import { setTimeout as sleep } from "node:timers/promises";
 import { afterEach, beforeEach, expect, test } from "vitest";
 import type { MeshNode } from "../api/types.js";

@@ -1,22 +1,26 @@
 /**
- * Ends a reader whose browser has left: `pipeline(Readable.from(node.read(…)), response)`.
+ * Ends the reader in `pipeline(Readable.from(node.read(…)), response)` when the browser disconnects.
  *
- * Node's `pipeline` notices a closed response only with the next chunk. On a quiet topic, each browser would leave a reader behind, until nobody is served any
- * more. So the wait for the next event fails if a stream pulls it, and the response that the program was writing at the time of the call has closed.
+ * Node's `pipeline` notices a closed response only with the next chunk. On a quiet topic, each browser would therefore
+ * leak a reader, until the limit of readers is reached. This module remembers the HTTP response during which a stream
+ * began to read. When that response closes early, the wait for the next event fails.
  */
 import { AsyncLocalStorage } from "node:async_hooks";
 import { subscribe } from "node:diagnostics_channel";
 import type { ServerResponse } from "node:http";
 
-/** Timers and promises inherit the store, and must not keep a response with all that its connection has queued. */
+/**
+ * The response of the current HTTP request. The reference is weak, because timers and promises inherit the store and
+ * must not keep the response's buffers alive.
+ */
 const responses = new AsyncLocalStorage<WeakRef<ServerResponse>>();
-/** By response, so that each gets one listener, however many topics it streams. */
+/** The callbacks of each response, so that it needs only one `close` listener however many topics it streams. */
 const waiting = new WeakMap<ServerResponse, Set<() => void>>();
-/** The routes of these servers end their reads by themselves. Watching them would take time from each request. */
+/** The HTTP servers that are not watched, because their routes end their own reads and watching slows each request. */
 export const ownServers = new WeakSet<object>();
 let isWatching = false;
 
-/** To be called once a node is there. Node.js tells of each request that any server of this process gets. */
+/** Starts tracking the requests of all HTTP servers in this process. Call this when a node starts. */
 export function watchHttpRequests(): void {
   if (isWatching) return;
   isWatching = true;
@@ -26,7 +30,10 @@ export function watchHttpRequests(): void {
   });
 }
 
-/** To be called when somebody begins to read. Calls back if that is a stream for a response whose client leaves before it is complete. */
+/**
+ * Call this when a read begins. If a stream reads for an HTTP response, `callback` runs when the client disconnects
+ * before the response is complete.
+ */
 export function onBrowserGone(callback: () => void): void {
   const response = responses.getStore()?.deref();
   if (response === undefined || !isBegunByStream()) return;

@@ -1,4 +1,4 @@
-/** Turns the notices of events into warnings and lines of the log. */
+/** Turns the notices of the events package into warnings and log lines. */
 import type { Notice } from "@meshwork/events";
 import { textOf } from "@meshwork/events/values";
 import { MeshError, parseTopicKey } from "@meshwork/protocol";
@@ -10,7 +10,7 @@ import { stackOf } from "../logging/stack-of.js";
 import { warn, warnOnceFor } from "../logging/warn.js";
 import { warnOfUnknown } from "../values/unknown-names.js";
 
-/** The node whose events have reported the notice. */
+/** The node on which the notice arose. */
 export interface Reporter {
   readonly name: string;
   readonly mesh: string;
@@ -20,7 +20,8 @@ export interface Reporter {
 
 export function showNotice(node: Reporter, notice: Notice): void {
   const { name, dataDir } = node;
-  // Clients choose the names of topics and groups, so they can cause any number of notices of some kinds.
+  // Limit the warnings per kind, because clients choose the names of topics and groups and could cause any number of
+  // notices.
   const warnOnce = warnOnceFor(notice.kind);
   switch (notice.kind) {
     case "unknown-options":

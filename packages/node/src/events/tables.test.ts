@@ -1,4 +1,4 @@
-/** Tables on real nodes. The package events tests their rules on virtual time. */
+/** Tables on real nodes. Their detailed rules are tested in packages/events, on virtual time. */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
 import { afterEach, beforeEach, expect, onTestFinished, test } from "vitest";

@@ -123,6 +123,6 @@ test("a node uses a part of its real disk for events that wait for a keeper", as
   const { maxBytes } = reply.json<TopicFigures[]>()[0]!;
   expect(maxBytes).toBeGreaterThan(2 ** 20);
   expect(maxBytes).toBeLessThanOrEqual(2 ** 30);
-  // A folder of unknown size does not throw. Events then use their upper limit.
+  // `space` returns undefined instead of throwing. The events package then uses its upper limit.
   expect(await new NodeFolder("/nowhere/at/all").space()).toBeUndefined();
 });

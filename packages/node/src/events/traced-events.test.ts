@@ -1,4 +1,7 @@
-/** The trace in which an event was appended goes on where it is read. The calls that carry events stay outside it. */
+/**
+ * The trace in which an event was appended continues at its reader. The calls that replicate events are not part of the
+ * trace.
+ */
 import { context, ROOT_CONTEXT, type Span, type SpanOptions, trace } from "@opentelemetry/api";
 import { expect, test } from "vitest";
 import { MemoryNodes, untilDirectory } from "../testing/memory-nodes.js";

@@ -1,11 +1,13 @@
 /**
- * Allows only one process at a time to use a node's data directory. The file `lock` names that process by pid and start time, so that the lock of a
- * killed process is stale even if another one has its pid: after a reboot, or in a restarted container.
+ * Allows only one process at a time to use a node's data directory. The file `lock` names that process by pid and start
+ * time. A killed process's lock is therefore recognised as stale even if its pid is reused, e.g. after a reboot or in a
+ * restarted container.
  *
- * A start needs no free byte and no free inode for the lock. The file of a released or stale lock stays as `lock.spare`, and on a full disk the next
- * process renames that file and overwrites it.
+ * Taking the lock also works on a full disk. A released or stale lock stays as `lock.spare`, which the next process
+ * renames and overwrites if it cannot create a file.
  *
- * Processes in two containers do not see each other. If they share a directory, the mesh notices the duplicate, and the later node stops.
+ * Processes in two containers do not see each other. If they share a directory, the mesh notices the duplicate, and the
+ * later node stops.
  */
 import { randomBytes } from "node:crypto";
 import { existsSync, readdirSync, readFileSync, renameSync, rmSync, writeFileSync } from "node:fs";
@@ -23,11 +25,11 @@ const pathOf = (dataDir: string): string => join(dataDir, "lock");
 /** Throws MESH_E_DUPLICATE_IDENTITY if a running process has the lock. */
 export function takeLock(dataDir: string) {
   const path = pathOf(dataDir);
-  // The nonce tells this lock from a later one of the same process.
+  // The nonce distinguishes this lock from a later lock of the same process.
   const text = `${JSON.stringify({ ...ownMark(), nonce: randomBytes(8).toString("hex") })}\n`;
   /** Whether the file is still there. Somebody may have removed or replaced the directory. */
   const isHeld = () => readIfThere(path) === text;
-  /** Gives up the file, unless it is another one. */
+  /** Releases the lock, unless another lock has replaced it. */
   const release = () => (isHeld() ? retire(dataDir) : undefined);
   for (let attempt = 0; ; attempt++) {
     try {
@@ -50,7 +52,7 @@ function create(dataDir: string, text: string): void {
     writeFileSync(path, text, { flag: "wx", mode: 0o600 });
   } catch (error) {
     if (!isNoSpace(error)) throw error;
-    // Earlier versions leave no spare file. A node can do without its last sockets.
+    // Earlier versions leave no spare file. The last resort is then the sockets file, which a node does not need.
     const spare = [SPARE_FILE, ...strandedIn(dataDir), SOCKETS_FILE]
       .map((name) => join(dataDir, name))
       .find((file) => existsSync(file));
@@ -67,7 +69,7 @@ function create(dataDir: string, text: string): void {
       tryRename(own, join(dataDir, SPARE_FILE));
       throw failure;
     }
-    // Another process may have taken the other spare file at the same time.
+    // Check that the lock is ours, because another process may have claimed a different spare file at the same time.
     if (readIfThere(path) !== text) throw error;
   }
 }
@@ -89,13 +91,13 @@ function tryRename(from: string, to: string): boolean {
   }
 }
 
-/** An empty lock, which a full disk can leave, owns no block of the disk and is useless as a spare file. */
+/** Turns the lock into the spare file. An empty lock is deleted instead, because it has no disk block to reuse. */
 function retire(dataDir: string): void {
   const path = pathOf(dataDir);
   try {
     if (readIfThere(path)) return void renameSync(path, join(dataDir, SPARE_FILE));
   } catch {
-    // The lock has to go, even if no spare file stays.
+    // The lock must be removed even if it cannot become the spare file.
   }
   rmSync(path, { force: true });
 }

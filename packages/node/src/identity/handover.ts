@@ -12,7 +12,7 @@ import { inUse, lockOwner } from "./directory-lock.js";
 const POLL_MS = 100;
 
 export interface HandoverOptions {
-  /** Also wait until the old process has ended, because it has more than the directory, such as a port for HTTP. */
+  /** Whether to also wait until the old process has exited, because it holds other resources such as an HTTP port. */
   readonly untilExit?: boolean;
   readonly limitMs?: number;
 }

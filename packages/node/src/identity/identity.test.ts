@@ -140,7 +140,7 @@ test.each([
   expect(vi.getTimerCount()).toBe(0);
 });
 
-/** Lets the identity look for its files, and waits for what it finds. */
+/** Triggers the identity's periodic check of its files, and waits for the result. */
 const untilLooked = async (what: () => void) => {
   await vi.advanceTimersByTimeAsync(60_000);
   vi.useRealTimers();

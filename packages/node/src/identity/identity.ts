@@ -26,10 +26,10 @@ import { overwrite, writePrivateFile } from "./write-private-file.js";
 
 export type Identity = ReturnType<typeof loadIdentity>;
 
-/** How often the node looks whether its files are still there. */
+/** How often the node checks that its files still exist. */
 const LOOK_MS = 30_000;
 
-/** `keyFile`: a file with the secret key, which replaces the one in the data directory. */
+/** `keyFile` names a file with the secret key, which is used instead of the key in the data directory. */
 export function loadIdentity(dataDir: string, keyFile?: string) {
   withDataDir(dataDir, () => makeDirectory(dataDir, 0o700));
   let lock = withDataDir(dataDir, () => takeLock(dataDir));
@@ -59,7 +59,7 @@ export function loadIdentity(dataDir: string, keyFile?: string) {
       }
     }
     const looking = setInterval(async () => {
-      // Asynchronous, because a network file system may hang.
+      // The check is asynchronous, because a network file system may hang.
       const found = await allSettled([access(path), access(lock.path)]);
       const isMissing = found.some((look) => look.status === "rejected" && look.reason.code === "ENOENT");
       if (isMissing && !isReleased && !later.isPending && later.run())
@@ -83,7 +83,10 @@ export function loadIdentity(dataDir: string, keyFile?: string) {
         later.run();
         return generation;
       },
-      /** Takes the data directory again if it was removed and is back. Throws if it is gone, or if another node uses it. */
+      /**
+       * Locks the data directory again if it was removed and recreated. Throws if it is gone, or if another node uses
+       * it.
+       */
       holdDirectory: () => {
         if (!withDataDir(dataDir, () => lock.isHeld())) write();
       },

@@ -1,6 +1,7 @@
 /**
- * `sockets.json` in a node's data directory: where the node listened in its last run. It listens there again if it can, so that others find it with the
- * address that they know, even if they are all that is left of the mesh. Without the file, or a disk that takes it, a node takes free ports.
+ * `sockets.json` in a node's data directory records where the node listened in its last run. The node reuses these
+ * ports if it can, so that peers that know only its old address still find it. If the file is missing or cannot be
+ * written, the node picks free ports.
  */
 import { readFileSync, writeFileSync } from "node:fs";
 import { join } from "node:path";
@@ -17,11 +18,11 @@ export function lastSockets(dataDir: string): string[] {
 }
 
 export function rememberSockets(dataDir: string, sockets: readonly string[]): void {
-  // A write empties the file first, and a full disk may not take the content again.
+  // Skip needless writes, because a write empties the file first, and a full disk may then refuse the content.
   if (lastSockets(dataDir).join() === sockets.join()) return;
   try {
     writeFileSync(join(dataDir, SOCKETS_FILE), `${JSON.stringify({ version: 1, sockets })}\n`, { mode: 0o600 });
   } catch {
-    // Others then need a seed, discovery or the new address.
+    // The file is optional. Without it, peers find the restarted node through a seed, discovery or its new address.
   }
 }

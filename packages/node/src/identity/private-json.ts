@@ -1,4 +1,4 @@
-/** Reads the JSON files of this directory. Their formats are described where they are written. */
+/** Reads the JSON files of identities and authorities. Each format is described where it is written. */
 import { MeshError, type MeshErrorCode } from "@meshwork/protocol";
 import { readTextFile } from "../values/text-file.js";
 
@@ -29,7 +29,7 @@ export function readPrivateJson<T>(
   }
 }
 
-/** For the fields of such files. */
+/** Returns a field that must be a hex string of the given length. */
 export function hexField(json: Record<string, unknown>, name: string, digits: number): string {
   const value = json[name];
   if (typeof value === "string" && value.length === digits && /^[0-9a-f]+$/.test(value)) return value;

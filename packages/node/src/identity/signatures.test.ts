@@ -1,4 +1,7 @@
-/** The native library and Node's own functions must agree on each signature. Otherwise some keepers would refuse what others have. Without the library, both are the same. */
+/**
+ * The native library and Node's own functions must agree on each signature, or some keepers would refuse events that
+ * others have accepted. If the library is missing, both sides of the comparison use Node's functions.
+ */
 import { generateKeyPairSync } from "node:crypto";
 import { afterEach, expect, test, vi } from "vitest";
 import { publicIdOf } from "./secret-key.js";
@@ -25,7 +28,8 @@ test("both sign alike, and accept the same signatures", () => {
     const [signature, other] = both(() => signerOf(secret)).map((sign) => sign(message));
     expect(Buffer.from(signature).equals(other)).toBe(true);
     const changed = (at) => Buffer.from(signature.map((byte, index) => (index === at ? byte ^ 1 : byte)));
-    // The second half plus the order is the same number for a careless check.
+    // Add the order to the signature's second half. A verifier that only reduces modulo the order would accept the
+    // result.
     const twice = Buffer.from(signature);
     for (let at = 0, carry = 0; at < 32; at++) {
       const sum = signature[32 + at] + ORDER[at] + carry;
@@ -50,7 +54,8 @@ test("both sign alike, and accept the same signatures", () => {
 
 test("both refuse keys for which anybody can sign, and values that are no key", () => {
   const zeros = "00".repeat(31);
-  // Points of small order, also with the other sign or a number above the field's prime, and values that are no point.
+  // The keys are points of small order, their encodings with the other sign or above the field's prime, and values that
+  // are not points.
   const keys = [
     `00${zeros}`,
     `01${zeros}`,

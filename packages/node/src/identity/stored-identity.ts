@@ -24,7 +24,7 @@ interface IdentityFile {
 export interface StoredIdentity {
   readonly path: string;
   readonly secretKey: Uint8Array;
-  /** The generation of this start. */
+  /** The generation of this run of the node. */
   readonly generation: number;
   readonly minted: boolean;
   /** Throws if the file at `path` now has another key, which a write would destroy. */
@@ -86,7 +86,10 @@ function mountedKey(dataDir: string, keyFile: string): StoredIdentity {
   };
 }
 
-/** Empty if the file is missing or damaged. Nothing is lost then, because the time replaces it. */
+/**
+ * Returns an empty object if the file is missing or damaged. That is harmless, because the generation then comes from
+ * the clock.
+ */
 function readMounted(dataDir: string): { readonly id?: unknown; readonly generation?: unknown } {
   try {
     return JSON.parse(readTextFile(join(dataDir, "generation.json"))) ?? {};

@@ -13,7 +13,7 @@ export interface StoredMesh {
   /** The authority's key. */
   readonly root: string;
   readonly pass?: Uint8Array | undefined;
-  /** The invitation that the pass came from, as `hashOfSecret`. */
+  /** The `hashOfSecret` of the invitation from which the pass came. */
   readonly invitation?: string | undefined;
   readonly charter?: Uint8Array | undefined;
   /** The mesh's links and the charters of linked meshes (`MeshLinks.documents`). */

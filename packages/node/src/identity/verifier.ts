@@ -1,6 +1,6 @@
 /**
- * Verifies signatures. Importing a key takes as long as a tenth of that, so imported keys are cached, with half a kilobyte each.
- * `forget` removes the key of a departed node. Above the limit, the least recently used key is removed.
+ * Verifies signatures. Importing a key takes a tenth as long as a verification, so imported keys are cached, at half a
+ * kilobyte each. `forget` removes the key of a departed node. Above the limit, the least recently used key is removed.
  */
 import { setNewest, type Verify } from "@meshwork/protocol";
 import { type VerifyingKey, verifyingKeyOf } from "./signatures.js";

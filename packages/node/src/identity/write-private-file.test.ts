@@ -32,7 +32,7 @@ test("a symbolic link stays, and its target changes", () => {
   expect(readFileSync(target, "utf8")).toBe('{"is":"new"}\n');
 });
 
-// As with a file that is a mount of its own. The test plays a user who owns the file, but not its directory.
+// The test runs as a user who owns the file but not its directory. The effect is the same as with a bind-mounted file.
 test.skipIf(process.getuid?.() !== 0)("a file that cannot be replaced is overwritten", () => {
   const directory = temporaryDirectory();
   const path = join(directory, "mounted");

@@ -1,8 +1,10 @@
 /**
- * Replaces a file that only its owner may read. It is written under a temporary name, synced and renamed, so that a crash leaves either
- * the old file or the new one. A replaced file keeps its owner, and a symbolic link its target.
+ * Replaces a file that only its owner may read. It is written under a temporary name, synced and renamed, so that a
+ * crash leaves either the old file or the new one. A replaced file keeps its owner, and a symbolic link keeps its
+ * target.
  *
- * A file that is a mount of its own, as in a container, cannot be replaced. It is then overwritten, and a crash at this moment can damage it.
+ * A bind-mounted file, as in a container, cannot be replaced. It is overwritten instead, and a crash during the write
+ * can damage it.
  */
 import {
   closeSync,
@@ -18,7 +20,10 @@ import {
   writeSync,
 } from "node:fs";
 
-/** The directory takes no other file, or the name belongs to a mount. */
+/**
+ * The errors that mean that a file cannot be replaced, because its directory is not writable or the file is a mount
+ * point.
+ */
 const IRREPLACEABLE: readonly (string | undefined)[] = ["EBUSY", "EXDEV", "EROFS", "EACCES", "EPERM"];
 
 export function writePrivateFile(path: string, content: object): void {
@@ -56,7 +61,7 @@ function replace(path: string, bytes: Uint8Array): void {
   }
 }
 
-/** Does not empty the file first, so that a full disk leaves the old content. */
+/** Overwrites a file without emptying it first, so that a full disk leaves the old content. */
 export function overwrite(path: string, bytes: Uint8Array): void {
   write(path, constants.O_WRONLY, bytes);
 }
@@ -73,7 +78,10 @@ function write(path: string, flags: number, bytes: Uint8Array, prepare: (handle:
   }
 }
 
-/** Node's permission model allows no fsync, whatever rights it grants, and some network file systems have none. */
+/**
+ * The errors that mean that fsync is unavailable. Node's permission model always forbids it, and some network file
+ * systems lack it.
+ */
 const IMPOSSIBLE: readonly (string | undefined)[] = ["ERR_ACCESS_DENIED", "EINVAL", "ENOSYS", "ENOTSUP"];
 
 /** Waits until the file is on the disk. Where that is impossible, a power failure can cost the last write. */
@@ -86,8 +94,8 @@ export function syncFile(handle: number): void {
 }
 
 /**
- * With `sudo`, a command writes files for a node that runs as another user. Calls `chown` with the owner, if this process may give files away.
- * A container or Node's permission model may forbid it; the file then is root's.
+ * Calls `chown` with the given owner if this process runs as root, because a command under `sudo` writes files for a
+ * node that runs as another user. If a container or Node's permission model forbids `chown`, root remains the owner.
  */
 export function giveTo(
   { uid, gid }: { readonly uid: number; readonly gid: number },

@@ -1,4 +1,7 @@
-/** An earlier version does not know visits. As a last resort, a leaf builds the answer from that node's directory. */
+/**
+ * Keepers of earlier versions cannot answer a leaf's visit. As a last resort, the leaf builds the answer from such a
+ * keeper's directory.
+ */
 import { LEAF_LIMITS, type LeafWelcome, type NodeRecord, stableRecord } from "@meshwork/protocol";
 import { decodeRemoteDirectory } from "../directory/remote-directory.js";
 import { DIRECTORY_OPERATION } from "../targets/directory-answers.js";

@@ -1,6 +1,6 @@
 /**
- * Answers the visits of leaves. Every member names keepers, and a keeper also becomes the leaf's home. A visit lasts as
- * long as its connection.
+ * Answers visits, which are the requests with which leaves ask for keepers and a home. Every member replies with a list
+ * of keepers, and a keeper also becomes the leaf's home. A visit lasts as long as its connection.
  *
  * Owner: MemberLeaves, which ends it with `stop`. Bounds: `maxLeafConnections`, and the pool `overhead`.
  */
@@ -25,7 +25,7 @@ import type { Departure, KnownLeaves } from "./known-leaves.js";
 import { ask, type LeafParts } from "./leaf-parts.js";
 import { provenLeaf } from "./proofs.js";
 
-/** While a home has leaves, it checks at this interval whether they have to hear of a change. */
+/** How often a home checks whether its leaves must be notified of a change. */
 const CHECK_MS = 1_000;
 /** Each check looks at this many leaves, so that their next visits do not all arrive at once. */
 const LEAVES_PER_CHECK = 200;
@@ -34,7 +34,7 @@ const VISIT_BYTES = 32 * 1024;
 
 interface Visit extends LeafVisit {
   readonly share: Share;
-  /** Stands for the answer that the leaf has got, or was told to fetch. */
+  /** The version of the answer that the leaf has received, or was told to request. */
   version: string;
   readonly release: () => void;
   readonly depart: (departure: Departure) => void;
@@ -131,7 +131,7 @@ export class Home {
   }
 
   onTransportEvent(event: TransportEvent): void {
-    // A leaf that has restarted connects before its old connection has timed out.
+    // A new connection ends the old visit, because a restarted leaf connects before its old connection has timed out.
     if (event.kind === "peer-connected") this.#end(event.peer.id, false);
     else if (event.kind === "peer-lost") this.#end(event.peerId, event.reason === "shutdown");
   }
@@ -162,7 +162,8 @@ export class Home {
       const { version } = this.#welcomeFor(id, visit);
       if (version === visit.version) continue;
       visit.version = version;
-      // A busy leaf can refuse the request, and a gap in its uplink can outlast it. The next check then repeats it.
+      // The notification can fail if the leaf is busy or its uplink is down. Clearing the version makes the next check
+      // repeat it.
       ask(this.#parts, id, LEAF_OPERATIONS.news).catch(() => {
         visit.version = "";
       });

@@ -1,8 +1,8 @@
 /**
- * The leaves that a member knows: its own, and on a keeper of the roster also those that other homes report. If two
- * homes list a leaf, the later contact counts.
+ * The leaves that a member knows. A home knows its own leaves, and a keeper of the roster also knows the leaves that
+ * other homes report. If two homes list a leaf, the later contact counts.
  *
- * Owner: MemberLeaves. An entry leaves with its visit, or with the stream of its home's reports.
+ * Owner: MemberLeaves. An entry is removed when its visit ends, or when its home's stream of reports ends.
  */
 import { type DirectoryChange, type DirectoryEntry, type LeafReport, NameIndex } from "@meshwork/protocol";
 
@@ -15,7 +15,7 @@ export type Departure = Pick<LeafReport, "hasStopped" | "silentMs">;
 
 export class KnownLeaves {
   readonly names = new NameIndex<DirectoryEntry>();
-  /** Holds the stays of each leaf, the latest one last. */
+  /** The homes that list each leaf, by the leaf's id. The most recent home comes last. */
   readonly #stays = new Map<string, readonly Stay[]>();
   readonly #listeners = new Set<(change: DirectoryChange) => void>();
 
@@ -32,7 +32,10 @@ export class KnownLeaves {
     return () => this.#listeners.delete(listener);
   }
 
-  /** Replaces what this home has said of the leaf. Returns a function that ends the stay, unless a newer one has replaced it. */
+  /**
+   * Records that the leaf is at this home, replacing the home's earlier entry. Returns a function that removes the
+   * entry, unless it has been replaced.
+   */
   add(entry: DirectoryEntry, home: string): (departure: Departure) => void {
     const stay = { entry, home };
     const previous = this.get(entry.id)?.entry;

@@ -85,7 +85,10 @@ export class LeafCalls {
     return entries.map(({ id, type }) => ({ id, type, home: this.#known.get(id)!.home }));
   }
 
-  /** Connects to the leaf with this name or id. Resolves with undefined if there is none, and returns undefined if that is clear at once. */
+  /**
+   * Connects to the leaf with this name or id. Returns undefined if no such leaf can exist, and resolves with undefined
+   * if the search finds none.
+   */
   reach(name: string): Promise<Callee | undefined> | undefined {
     const mayBeElsewhere = () =>
       parseNameQuery(name) !== undefined && !this.#parts.directories.hasDeparted(name) && this.#otherHomes().length > 0;
@@ -113,7 +116,10 @@ export class LeafCalls {
     return leaf;
   }
 
-  /** A leaf's connection looks open for over a minute after the leaf has lost its power or its address. */
+  /**
+   * Probes the leaf's connection, because it still looks open for over a minute after the leaf has lost power or
+   * changed its address.
+   */
   async #isConnected(id: string): Promise<boolean> {
     const { transport, liveness } = this.#parts;
     if (transport.isConnected(id) && (await liveness.isAlive(id))) return true;
@@ -121,7 +127,10 @@ export class LeafCalls {
     return false;
   }
 
-  /** A leaf that has moved is listed at its former home for a while, so all of these homes are asked. */
+  /**
+   * Asks every home that lists the leaf to make it dial this node. A leaf that has moved stays listed at its former
+   * home for a while.
+   */
   async #letDial({ id, name }: Callee, homes: readonly string[]): Promise<void> {
     const { directories, identity } = this.#parts;
     const { addresses, relayUrl } = directories.resolve(identity.id).record;

@@ -12,7 +12,10 @@ import { pingRelay } from "../network/web-request.js";
 import type { LeafParts } from "./leaf-parts.js";
 
 const RELAY_ANSWERS_MS = 5_000;
-/** iroh remembers a relay for a minute after the last attempt, and would add it to a direct connection. */
+/**
+ * The minimum pause that lets iroh forget a relay. iroh remembers a relay for a minute after the last attempt, and
+ * would add it to a direct connection.
+ */
 const RELAY_REMEMBERED_MS = 130_000;
 const MAX_SEEDS = 64;
 const FOR_CALLS = { forCalls: true };
@@ -92,7 +95,10 @@ export class LeafDialer {
   }
 }
 
-/** A leaf also redeems its ticket without a relay if it can, because the issuer often becomes its home. */
+/**
+ * Wraps `ask` so that it tries direct addresses before relays. The issuer often becomes the leaf's home, and a relay
+ * would add traffic to that connection.
+ */
 export const directFirst =
   (ask: AskIssuer): AskIssuer =>
   (id, addresses, request, timeoutMs) =>

@@ -1,6 +1,6 @@
 /**
- * Finds the member that a leaf calls, and connects to it. A connection costs about 16 kB, so the leaf prefers members to
- * which it has one. It asks its home for all others.
+ * Finds the member that a leaf calls, and connects to it. A new connection costs about 16 kB of traffic, so the leaf
+ * prefers members that are already connected. It looks up other members at its home.
  *
  * Owner: NodeRuntime. Bound: the home's last `MAX_ANSWERS` answers.
  */

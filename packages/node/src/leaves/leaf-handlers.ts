@@ -18,7 +18,7 @@ export function leafHandlers(
     [LEAF_OPERATIONS.news]: () => leaf.visitAgain(),
     [LEAF_OPERATIONS.dial]: async ({ body }) => {
       const { id, addresses, relayUrl } = LEAF_DIAL.decode(body);
-      // The caller has no connection, so the one that this leaf has may be to an earlier process.
+      // The caller asks because it has no connection, so an existing connection may lead to its previous process.
       if (transport.isConnected(id) && !(await liveness.isAlive(id))) transport.disconnect(id, CloseCode.probeTimeout);
       await leaf.dialer.connect({ id, addresses: addresses.filter(isSocketAddress), relayUrl });
     },

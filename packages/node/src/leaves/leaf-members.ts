@@ -1,5 +1,5 @@
 /**
- * The members that a leaf's topics see: the leaf itself, and the keepers that it may use now.
+ * The members that the events package sees on a leaf: the leaf itself, and the keepers that it may use now.
  *
  * Owner: Leaf. Bound: `LEAF_LIMITS.keepers`. Each listener is removed by whoever has added it.
  */
@@ -56,7 +56,10 @@ export class LeafMembers implements Members {
     );
   }
 
-  /** `joined` waits for the keepers. It cannot wait for other members, because the leaf would never hear of them. */
+  /**
+   * Returns the directory that `joined` uses on a leaf. It lists only keepers, because a leaf is not told about other
+   * members.
+   */
   asDirectory(): Pick<NodeDirectory, "entries" | "onChange"> {
     return {
       entries: ({ type, tags } = {}) =>

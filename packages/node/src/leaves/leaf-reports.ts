@@ -26,7 +26,7 @@ import type { Departure, KnownLeaves } from "./known-leaves.js";
 import { ANSWER_MS, type LeafParts } from "./leaf-parts.js";
 import { provenLeaf } from "./proofs.js";
 
-/** A stream whose reader is this far behind begins anew. The reports of 4,096 leaves take about 1.5 MB. */
+/** A stream is restarted if this many bytes wait for its reader. The reports of 4,096 leaves take about 1.5 MB. */
 const MAX_UNSENT_BYTES = 8 * 2 ** 20;
 /** A home reports to at most this many keepers of the roster. */
 const MAX_WITNESSES = 16;
@@ -97,7 +97,9 @@ function send(stream: Duplex, reports: readonly LeafReport[]): void {
     stream.write(Buffer.concat(reports.map((report) => encodeFrame(LEAF_REPORT.encode(report)))));
 }
 
-/** Takes the reports of one home. Its leaves count in its share of the pool `overhead`. */
+/**
+ * Receives the reports of one home. The memory for its leaves is charged to that home's share of the pool `overhead`.
+ */
 export const reportHandler =
   (parts: LeafParts, known: KnownLeaves): StreamHandler =>
   async (stream, { from, signal }) => {
@@ -131,7 +133,10 @@ export const reportHandler =
     }
   };
 
-/** This node can know of a revocation a moment before the home does, and that must not end the other leaves' stays. */
+/**
+ * Returns undefined for a refused leaf instead of throwing. This node can learn of a revocation before the home does,
+ * and an error would drop all of that home's leaves.
+ */
 function leafOrNothing(prove: () => DirectoryEntry): DirectoryEntry | undefined {
   try {
     return prove();

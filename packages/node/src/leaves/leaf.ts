@@ -32,7 +32,10 @@ import { presenceAt } from "./proofs.js";
 import { Uplink } from "./uplink.js";
 
 const HOUR_MS = 3_600_000;
-/** A single connection can also be replaced because a pass has changed. */
+/**
+ * The leaf warns after its connection has been replaced this often. A single replacement can be harmless, e.g. after a
+ * pass has changed.
+ */
 const SUSPICIOUS_REPLACEMENTS = 3;
 
 export class Leaf {
@@ -198,7 +201,7 @@ export class Leaf {
   #visitFailed(id: string, error: unknown): void {
     this.#lastFailure = textOf(error);
     this.#choice.failed(id, performance.now());
-    // The node may count itself as the home, although its answer has not arrived.
+    // Disconnect, because the node may consider itself the home although its answer never arrived.
     this.#parts.transport.disconnect(id, CloseCode.probeTimeout);
     this.#lost(id, false);
   }
@@ -251,7 +254,10 @@ export class Leaf {
     warnOnce(`uplink ${kind}`, new MeshError("MESH_E_COSTLY_UPLINK", `${this.#parts.name}: ${why}`));
   }
 
-  /** A leaf has to run on a full or damaged card too. The next visit writes the file again. */
+  /**
+   * Turns errors of the homes file into a warning, because a leaf must also run on a full or damaged disk. The next
+   * visit writes the file again.
+   */
   #withFile(work: () => void): void {
     try {
       work();

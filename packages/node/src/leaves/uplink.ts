@@ -8,9 +8,12 @@ import type { LeafStats } from "../api/stats-types.js";
 import type { LeafParts } from "./leaf-parts.js";
 
 const MONTH_MS = 30 * 86_400_000;
-/** The first connection takes as many bytes as an idle hour, so the rate leaves out this time after the start. */
+/**
+ * The traffic rate leaves out this time after startup, because the first connection takes as many bytes as an idle
+ * hour.
+ */
 const START_MS = 30_000;
-/** A rate needs at least this time. */
+/** The shortest time over which the traffic rate is computed. */
 const LEAST_RATE_MS = 90_000;
 
 export class Uplink {

@@ -1,6 +1,6 @@
 /**
- * Short-lived objects in the order in which they were added. They are linked, because a `Set` would take more time than the rest of a request
- * (short-lived.ts). An object is in one list at most.
+ * A linked list of short-lived objects, in insertion order. A `Set` would cost more time than the rest of a request
+ * (short-lived.ts). An object can be in only one list.
  */
 export interface Linked<T> {
   older: T | undefined;
@@ -20,14 +20,14 @@ export class LinkedList<T extends Linked<T>> {
     this.size += 1;
   }
 
-  /** To be called once for each entry. */
+  /** Call this exactly once for each entry. */
   remove(entry: T): void {
     const { older, newer } = entry;
     if (older === undefined) this.oldest = newer;
     else older.newer = newer;
     if (newer === undefined) this.#newest = older;
     else newer.older = older;
-    // A link to a later entry would keep that one, too, for as long as anything refers to this one.
+    // Clear the links, so that a reference to this entry does not keep other entries alive.
     entry.older = undefined;
     entry.newer = undefined;
     this.size -= 1;

@@ -1,33 +1,45 @@
 /**
- * Shrinks the pools of a node while its process comes close to the memory that the system allows it. The pools
- * together are larger than a small machine, and much memory counts in no pool: garbage, the program's own data, and
- * the buffers of QUIC.
+ * Shrinks a node's memory pools while its process is close to the system's memory limit. The pools' own limits are not
+ * enough: together they exceed a small machine's memory, and they do not count garbage, the program's own data or
+ * QUIC's buffers.
  *
- * It has no timer. Memory grows while the node works for its users, so that work calls `check`.
+ * The watch has no timer. Memory grows while the node does work, so the node calls `check` after doing work.
  *
  * Owner: the node's shares.
  */
 
 const MIB = 2 ** 20;
 const CHECK_MS = 20;
-/** A check reads a file, so checks are rarer while much memory is free. A process grows by less than this. */
+/**
+ * The fastest rate at which the process is assumed to grow. It decides how long the next check can wait, because each
+ * check reads a file.
+ */
 const GROWTH_BYTES_PER_MS = 8 * MIB;
 const MAX_CHECK_MS = 500;
-/** Giving memory back to the system takes a few milliseconds. */
+/** The minimum time between two trims, because returning memory to the system takes a few milliseconds. */
 const TRIM_MS = 250;
-/** The pools have an eighth of their size when only this part of the memory is free, or `MAX_MARGIN_BYTES`. */
+/**
+ * The safety margin as a share of the memory limit, capped at `MAX_MARGIN_BYTES`. When only the margin is free, the
+ * pools have an eighth of their size.
+ */
 const MARGIN = 1 / 4;
 const MAX_MARGIN_BYTES = 512 * MIB;
-/** Sizes change in steps, so that a connection's window does not change with each check. */
+/** The pools shrink in this many steps, so that a connection's window does not change with each check. */
 const STEPS = 8;
 /** Within the margin, garbage is collected whenever the process has grown by this part of the margin. */
 const COLLECT_AFTER = 1 / 8;
-/** A collection is followed by a rest of up to this many times its length. The rest shrinks with the free memory. */
+/**
+ * The pause after a garbage collection lasts up to this multiple of the collection's duration. It gets shorter as free
+ * memory shrinks.
+ */
 const REST = 4;
 
 const marginOf = (limitBytes: number): number => Math.min(MARGIN * limitBytes, MAX_MARGIN_BYTES);
 
-/** Returns the part of their totals that the pools may use. It falls from 1 while less than twice the margin is free. */
+/**
+ * Returns the share of their full size that the pools may use. It is 1 until less than twice the margin is free, and
+ * then falls.
+ */
 export function scaleFor(usedBytes: number, limitBytes: number): number {
   const margins = (limitBytes - usedBytes) / marginOf(limitBytes);
   if (margins < 2 / 3) return 1 / (2 * STEPS);
@@ -40,7 +52,10 @@ export interface MemoryWatchOptions {
   readonly usedBytes: () => number;
   /** Gives freed memory back to the system. */
   readonly trim: () => void;
-  /** Frees all garbage. V8 waits with that until its own limit, which leaves no room for the rest of the process. */
+  /**
+   * Forces a full garbage collection. V8 would wait until its own heap limit, which leaves no room for the rest of the
+   * process.
+   */
   readonly collect: () => void;
   readonly nowMs: () => number;
   readonly onScale: (scale: number) => void;

@@ -14,7 +14,7 @@ export function createShares(budgetBytes: number, limitBytes: number): Shares {
     limitBytes,
     usedBytes: residentBytes,
     trim: trimNativeMemory,
-    // With options, Node 20 collects only young objects.
+    // Pass no options, because Node 20 would then collect only young objects.
     collect: () => void findCollector()(),
     nowMs: () => performance.now(),
     onScale: (scale) => {
@@ -25,7 +25,7 @@ export function createShares(budgetBytes: number, limitBytes: number): Shares {
   const clock: ShareClock = {
     nowMs: () => performance.now(),
     nextTurn: (run) => void setImmediate(run),
-    // Node runs the ticks that a promise has queued only when no promise is left to run.
+    // A tick that is queued from a promise callback runs only after all pending promise callbacks.
     afterWork: (run) => void RESOLVED.then(() => nextTick(run)),
     onWorkDone: (nowMs) => watch.check(nowMs),
   };
@@ -33,7 +33,10 @@ export function createShares(budgetBytes: number, limitBytes: number): Shares {
   return shares;
 }
 
-/** On Linux, this reads a file. That fails if the process has no descriptor left. */
+/**
+ * Returns the resident size, or 0 if it is unavailable. On Linux it is read from a file, which fails if the process has
+ * no descriptor left.
+ */
 function residentBytes(): number {
   try {
     return memoryUsage.rss();

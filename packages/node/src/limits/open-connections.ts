@@ -1,22 +1,22 @@
 /**
- * The open connections of a server that strangers can reach. A client that has not shown yet that it may use the server gives up its place for
- * a new one: the address with the most such connections loses its oldest. Strangers can therefore lock out only each other, and a burst of
- * honest clients loses none while there is room.
+ * Limits the open connections of a server that strangers can reach. At the limit, a new connection evicts an
+ * unauthenticated one: the address with the most such connections loses its oldest. Strangers can therefore lock out
+ * only each other, and a burst of honest clients loses no connection while there is room.
  *
- * Owner: the server. A connection leaves when its socket closes.
+ * Owner: the server. A connection is removed when its socket closes.
  */
 import type { Socket } from "node:net";
 
 export interface ConnectionLimits {
   readonly total: number;
-  /** Connections that have shown nothing yet. Default: all. */
+  /** The limit for connections that have not authenticated yet. Default: `total`. */
   readonly strangers?: number;
 }
 
 export class OpenConnections {
   readonly #limits: Required<ConnectionLimits>;
   readonly #all = new Set<Socket>();
-  /** Those that have shown nothing yet, with their client, in the order of arrival. */
+  /** The unauthenticated connections with their clients, in order of arrival. */
   readonly #strangers = new Map<Socket, string>();
   readonly #onDrop: (socket: Socket) => void;
 
@@ -26,7 +26,7 @@ export class OpenConnections {
     this.#limits = { total, strangers };
   }
 
-  /** Returns false if the new connection was closed, because all places belong to trusted ones. */
+  /** Returns false if the new connection was closed because authenticated connections fill all slots. */
   add(socket: Socket): boolean {
     const { total, strangers } = this.#limits;
     if ((this.#all.size >= total || this.#strangers.size >= strangers) && !this.#dropStranger()) {
@@ -39,7 +39,7 @@ export class OpenConnections {
     return true;
   }
 
-  /** The client has proven that it may use the server. */
+  /** Marks a connection as authenticated, so that it is never evicted. */
   trust(socket: Socket): void {
     this.#strangers.delete(socket);
   }
