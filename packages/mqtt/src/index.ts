@@ -1,8 +1,10 @@
 /**
- * Devices that speak MQTT, on topics that keep their events (docs/how-to/mqtt.md). Loaded only if a node has `mqtt`.
+ * An MQTT broker that stores its messages in kept topics (docs/how-to/mqtt.md). This package is loaded only if a node
+ * has the option `mqtt`.
  *
- * `listeners/` accepts connections, `packets/` decodes them, and `connection/` handles the packets of one client.
- * `broker/` connects all clients with the topic, `sessions/` holds what each client gets, and `retained/` the state.
+ * `listeners/` accepts connections, `packets/` decodes their packets, and `connection/` handles the packets of one
+ * client. `broker/` connects all clients with the topic, `sessions/` holds what each client gets, and `retained/` holds
+ * the retained messages.
  *
  * @module @meshwork/mqtt
  */

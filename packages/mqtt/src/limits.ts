@@ -18,10 +18,10 @@ export interface HubLimits {
   readonly queuedBytes: number;
   readonly retainedMessages: number;
   readonly retainedBytes: number;
-  /** The number of lasting sessions of one user. */
+  /** The number of persistent sessions of one user. */
   readonly sessions: number;
   readonly sessionDays: number;
-  /** A busy hub writes its messages with QoS 0 once in this time. */
+  /** The interval at which a busy hub writes its messages with QoS 0. */
   readonly batchMs: number;
 }
 
@@ -32,9 +32,9 @@ type Row = readonly [kind: Quantity, usual: number, min: number, max: number];
 const TABLE: Readonly<Record<LimitName, Row>> = {
   connections: ["whole", 2_000, 2, 1_000_000],
   subscriptions: ["whole", 10_000, 1, 1_000_000],
-  // A node takes part in at most 1,000 groups.
+  // The maximum is 1,000, because a node takes part in at most 1,000 groups.
   sharedSubscriptions: ["whole", 200, 1, 1_000],
-  // A log lets 64 MiB wait for its disk.
+  // The maximum stays well below the 64 MiB that a log lets wait for its disk.
   packetBytes: ["bytes", 4 * MIB, 1_024, 32 * MIB],
   unconfirmedMessages: ["whole", 1_000, 1, 10_000],
   topicAliases: ["whole", 10, 0, 1_000],
@@ -83,7 +83,7 @@ export class LimitError extends PacketError {
   }
 }
 
-/** A client's user has its share of a pool that the operator cannot change, or that depends on the node's memory. */
+/** Returns the error for a user who has used up its share of a pool. No `--mqtt-limit` can raise such a limit. */
 export const noRoom = (share: Share, pool: PoolName, amount?: number): PacketError =>
   new PacketError(Reason.quotaExceeded, share.refusal(pool, amount).detail!);
 

@@ -19,34 +19,34 @@ export interface MqttOptions {
 
 export interface MqttSettings {
   readonly ip: string;
-  /** 0: any free one. */
+  /** The port to listen on, or 0 for any free port. */
   readonly port: number;
   readonly tls: TlsFiles | undefined;
   /** Whether programs on the hub's own machine have to log in too. */
   readonly needsLogin: boolean;
   readonly limits: HubLimits;
-  /** In which the mesh keeps the messages. `valueTopicsOf` names two others. */
+  /** The topic in which the mesh stores the messages. `valueTopicsOf` names its two companion topics. */
   readonly topic: string;
   /** How many keepers besides this node must have a message before it is confirmed. */
   readonly copies: number;
-  /** Messages to these topics expire after so long. */
+  /** Messages whose MQTT topic matches `filter` expire after `ms`. */
   readonly expire: readonly { readonly filter: string; readonly ms: number }[];
 }
 
-/** As for `append`. */
+/** The upper limit of `--mqtt-copies`, the same as for `append`. */
 const MAX_COPIES = 3;
-/** MQTT counts seconds in 32 bits. */
+/** The longest lifetime of a message. MQTT expresses it as a 32-bit number of seconds. */
 const MAX_EXPIRY_MS = 2 ** 32 * 1_000;
 
 export const retainedTopicOf = (topic: string): string => `${topic}.retained`;
 export const sessionsTopicOf = (topic: string): string => `${topic}.sessions`;
 
-/** Topics of which only the newest value of each key counts. */
+/** Returns the hub's two compacted topics, which hold retained messages and sessions. */
 export const valueTopicsOf = (topic: string): readonly string[] => [retainedTopicOf(topic), sessionsTopicOf(topic)];
 
 const bad = (detail: string): MeshError => new MeshError("MESH_E_BAD_OPTION", detail);
 
-/** Undefined without `mqtt`. Throws MESH_E_BAD_OPTION. */
+/** Validates the MQTT options. Returns undefined if `mqtt` is not set. Throws MESH_E_BAD_OPTION. */
 export function mqttSettings(options: MqttOptions): MqttSettings | undefined {
   const { mqtt, mqttCertificate, mqttKey, mqttPlain, mqttTopic = DEFAULT_MQTT_TOPIC, mqttCopies = 0 } = options;
   if (mqtt === undefined) return undefined;
@@ -87,7 +87,7 @@ function switchOf(name: string, given: boolean | string = false): boolean {
 function expiries({ mqttExpire = {} }: MqttOptions): MqttSettings["expire"] {
   const pairs = typeof mqttExpire === "string" ? listItems(mqttExpire).map(pairOf) : Object.entries(mqttExpire);
   return pairs.map(([filter, time]) => {
-    // `10` in a text would be ten milliseconds, which nobody means.
+    // A string needs a unit, because a bare `10` would mean ten milliseconds, which nobody intends.
     const hasUnit = typeof time === "number" || /[a-z]$/i.test(time.trim());
     const ms = hasUnit ? readQuantity("ms", String(time), 1, MAX_EXPIRY_MS) : undefined;
     if (typeof ms === "number" && isTopicFilter(filter) && parseShared(filter) === undefined) return { filter, ms };
@@ -97,7 +97,7 @@ function expiries({ mqttExpire = {} }: MqttOptions): MqttSettings["expire"] {
   });
 }
 
-/** A filter may contain `=`, a time does not. */
+/** Splits `filter=time` at the last `=`, because the filter may contain that character too. */
 function pairOf(text: string): [filter: string, time: string] {
   const at = text.lastIndexOf("=");
   return [text.slice(0, Math.max(0, at)).trim(), text.slice(at + 1).trim()];

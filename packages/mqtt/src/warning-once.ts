@@ -3,7 +3,10 @@ import { setNewest } from "@meshwork/protocol";
 const AGAIN_MS = 60_000;
 const MAX_REMEMBERED = 100;
 
-/** Returns a function that passes the same error on once a minute. A full disk refuses each write again. */
+/**
+ * Returns a function that reports the same error at most once a minute. A full disk would otherwise cause a warning for
+ * each write.
+ */
 export function warningOnce(warn: (error: Error) => void): (error: unknown) => void {
   const warnedAtMs = new Map<string, number>();
   return (error) => {

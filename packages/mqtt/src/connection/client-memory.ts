@@ -1,8 +1,8 @@
 /**
- * Counts what the hub holds for one connection against the connection's user. If the user's memory is used up, its
- * connection that holds most is ended.
+ * Charges the memory of one connection to its user. If the user's memory is used up, the hub ends the user's connection
+ * that holds the most.
  *
- * A message to many clients lies in memory only once, and a small message can keep a large part of the log there. So
+ * A message to many clients exists in memory only once, but a small message can keep a large chunk of the log alive. So
  * each large buffer counts once for a user, however many of its connections refer to it. Finding these buffers takes a
  * walk through all waiting messages. Between two walks, the sizes of new messages are simply added.
  *
@@ -10,9 +10,9 @@
  */
 import type { Hold, Share } from "@meshwork/protocol";
 
-/** Smaller buffers come from Node's pool, or belong to one message. */
+/** Buffers from this size on count as shared. Smaller buffers come from Node's pool, or belong to one message. */
 const SHARED_FROM_BYTES = 16 * 1024;
-/** The slot of a connection includes this much. */
+/** This much memory is not counted, because the connection's fixed memory charge covers it. */
 const FREE_BYTES = 2 * 1024;
 /** A walk is due when the messages have grown by this much, and by `WALK_BYTES_EACH` for each message that it visits. */
 const WALK_BYTES = 64 * 1024;
@@ -59,7 +59,7 @@ export class ClientMemory {
     process.nextTick(this.#count);
   }
 
-  /** Call this every second. It corrects what the sums have missed since the last walk. */
+  /** Recounts the memory exactly, to correct the estimates since the last walk. Call this every second. */
   check(): void {
     if (this.#hasChanged && this.#source.messages() > 0) this.#walk();
     if (this.#hasChanged || this.isTight) this.#count();

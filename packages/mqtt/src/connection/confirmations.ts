@@ -1,5 +1,5 @@
 /**
- * Confirms what a client publishes, in the order in which it came, as the standard asks.
+ * Acknowledges a client's messages in the order of their arrival, as the MQTT standard requires.
  *
  * Owner: a connection. Bound: the Receive Maximum that the client was told.
  */
@@ -25,7 +25,7 @@ export class Confirmations {
     return this.#open.length;
   }
 
-  /** Returns what to call with the reason code, once. */
+  /** Queues an acknowledgement. Call the returned function once, with the reason code. */
   begin(type: Kind, packetId: number): (reason: number) => void {
     const confirmation: Confirmation = { type, packetId, reason: undefined };
     this.#open.push(confirmation);

@@ -42,12 +42,15 @@ const DEFAULT_RECEIVE_MAXIMUM = 65_535;
 const MAX_CLIENT_ID_BYTES = 1_024;
 /** The objects of a connection take about this much memory. */
 const CONNECTION_BYTES = POOLS.mqttConnections.within!.bytes;
-/** A payload of this size is written as it is, so that all its receivers share one copy. */
+/** Payloads from this size on are written without being copied, so that all receivers share one buffer. */
 const UNCOPIED_BYTES = 16 * 1024;
-/** The last packets of a connection cannot wait for their user's time. Their work is measured in deliveries. */
+/**
+ * The budget for a closing connection's last packets, which cannot wait for CPU time. Its unit is the work of one
+ * delivery.
+ */
 const REST_WORK = 10_000;
 const PACKET_WORK = 10;
-/** A packet counts this much if too many events of its user already wait for the disk. */
+/** The cost of one packet against `REST_WORK` if its user's disk queue is already full. */
 const CROWDED_PACKET_WORK = 2_500;
 
 export interface ConnectionOptions {
@@ -62,9 +65,9 @@ export interface ConnectionOptions {
   readonly waitForEarlier?: (connect: Connect) => Promise<unknown> | undefined;
   /** Throws a PacketError if the client may not connect. `clientId` is the client's own id, or a new one. */
   readonly login: (connect: Connect, clientId: string) => Access;
-  /** The client has said who it is. An earlier connection of the same client has to end now. */
+  /** Called when the client has logged in. An earlier connection of the same client has to end now. */
   readonly onConnected: (clientId: string) => void;
-  /** The connection ends because of this fault, or the hub has refused what `about` names. */
+  /** Called when a fault ends the connection, or when the hub has refused what `about` names. */
   readonly onFault: (fault: Fault, about?: string) => void;
   readonly onEnd: () => void;
   readonly newClientId: () => string;
@@ -130,12 +133,12 @@ export class Connection implements SessionClient {
       onEnd: () => this.#close(),
     });
     stream.once("close", () => this.#lingers());
-    // The user has a slot only from the login on.
+    // Count the connection's memory explicitly, because it gets a slot that covers this memory only at its login.
     if (this.#share.tryHold("overhead", CONNECTION_BYTES) === undefined)
       queueMicrotask(() => this.fail(noRoom(this.#share, "overhead", CONNECTION_BYTES)));
   }
 
-  /** Undefined until the client has logged in. */
+  /** The client's session. Undefined until the client has logged in. */
   get session(): Session | undefined {
     return this.#parts?.session;
   }
@@ -156,7 +159,7 @@ export class Connection implements SessionClient {
     return this.#splitter.version ?? 4;
   }
 
-  // What the connection costs
+  // The following methods account for the connection's CPU time and memory.
 
   step(): Promise<void> | undefined {
     return this.#share.step();
@@ -201,12 +204,13 @@ export class Connection implements SessionClient {
       this.fail(
         new PacketError(Reason.quotaExceeded, `it holds the most memory of its user's connections; ${message}`),
       );
-      // Unread answers and an unfinished frame would stay for another second.
+      // Destroy the stream at once, or its unsent responses and an unfinished frame would hold memory for another
+      // second.
       if (stream.writableLength + (framing?.bufferedBytes() ?? 0) > stream.writableHighWaterMark) stream.destroy();
     });
   }
 
-  // What the client sends
+  // The following methods handle the packets from the client.
 
   #waitFor(packet: ClientPacket): Promise<unknown> | undefined {
     const late = packet.type === "pingreq" ? undefined : this.#lateConnect;
@@ -232,7 +236,8 @@ export class Connection implements SessionClient {
     const parts = this.#parts;
     this.#options.broker.traffic.packetsIn++;
     if (packet.type === "connect") {
-      // To resume a session and to end it again would take much time, and change nothing.
+      // If the client has already left, defer its CONNECT. Resuming the session only to end it would be costly and
+      // change nothing.
       if (this.#options.stream.destroyed && !packet.cleanStart && packet.will === undefined) this.#lateConnect = packet;
       else this.#connect(packet);
       return;
@@ -250,7 +255,8 @@ export class Connection implements SessionClient {
         return void takeAcknowledgement(parts, packet);
       case "subscribe":
       case "unsubscribe":
-        // Without a client and a lasting session, these packets would take much time and change nothing.
+        // Skip these costly packets if the client has left and its session is not persistent, because they would change
+        // nothing.
         if (this.#options.stream.destroyed && !parts.session.isLasting) return;
         return void (packet.type === "subscribe"
           ? parts.subscribing.subscribe(packet)
@@ -275,11 +281,11 @@ export class Connection implements SessionClient {
     const access = login(connect, given);
     if (will !== undefined && (isReserved(will.topic) || !access.mayPublish(will.topic)))
       throw new PacketError(Reason.notAuthorized, `the client may not publish its will to ${shown(will.topic)}`);
-    // A will that no event can hold is refused now, because nobody could be told later.
+    // Refuse now a will that does not fit into an event, because the client cannot be told when the will is due.
     if (will !== undefined) eventOf(given, { ...will, packetId: undefined });
     if (Buffer.byteLength(given) > MAX_CLIENT_ID_BYTES)
       throw new PacketError(Reason.clientIdNotValid, "a client id has at most 1,024 bytes");
-    // The same id of another user is another client.
+    // Prefix the user name, so that different users can have the same client id.
     const clientId = `${access.user}/${given}`;
     const wantedSeconds =
       version === 5 ? (properties.sessionExpiryInterval ?? 0) : cleanStart ? 0 : this.#longestSeconds;
@@ -328,7 +334,7 @@ export class Connection implements SessionClient {
     return this.#options.broker.limits.sessionDays * 86_400;
   }
 
-  // What the client gets
+  // The following methods send packets to the client.
 
   publish(delivery: Delivery, packetId: number | undefined, dup: boolean): boolean {
     try {
@@ -341,7 +347,8 @@ export class Connection implements SessionClient {
       this.#options.broker.traffic.messagesOut++;
       return true;
     } catch (error) {
-      // Programs can append any event, and one event must not stop all others.
+      // Skip the message. Programs can append events that cannot be sent, and such an event must not block later
+      // messages.
       this.#options.onFault(error as Error, `a message to ${shown(delivery.message.topic)} is not sent`);
       return false;
     }
@@ -360,15 +367,18 @@ export class Connection implements SessionClient {
     this.#output.send(bytes, payload);
   }
 
-  // The end
+  // The following methods end the connection.
 
-  /** The socket has closed. Packets that have arrived may still wait, although the connection has no slot any more. */
+  /**
+   * Called when the socket has closed, which frees its slot. Received packets may still wait, so this method goes on
+   * counting the connection's memory.
+   */
   #lingers(): void {
     const { session } = this;
     if (this.#isClosed || session === undefined) return;
     this.#share.count("overhead", CONNECTION_BYTES);
     this.#parts!.publications.socketClosed();
-    // These subscriptions would only make each of the waiting messages dearer.
+    // Drop a non-persistent session's subscriptions now, because they would only slow down the remaining messages.
     for (const { filter } of session.isLasting ? [] : [...session.subscriptions.values()])
       this.#options.broker.sessions.unsubscribe(session, filter);
   }
@@ -384,7 +394,7 @@ export class Connection implements SessionClient {
     this.#close();
   }
 
-  /** The hub has not listened for this long. That time does not count as silence of the client. */
+  /** Extends the keep-alive deadline by a time during which the hub itself was stalled. */
   excuse(ms: number): void {
     this.#excusedUntilMs = Math.min(performance.now(), this.#silentSinceMs + ms);
   }
@@ -409,8 +419,8 @@ export class Connection implements SessionClient {
   }
 
   /**
-   * Ends the connection, although the client has done nothing wrong. The packets that have arrived still count, up to
-   * `REST_WORK`. The client has no answer to the others, so it sends those with QoS 1 and 2 again.
+   * Ends the connection, although the client has done nothing wrong. Received packets are still handled, up to
+   * `REST_WORK`. The remaining packets get no acknowledgement, so the client resends those with QoS 1 and 2.
    */
   end(reason: number, why?: string): void {
     const publications = this.#parts?.publications;
@@ -421,7 +431,7 @@ export class Connection implements SessionClient {
         workLeft -= this.#share.hasRoom("diskQueue") ? PACKET_WORK : CROWDED_PACKET_WORK;
         if (reason !== Reason.serverShuttingDown && publications!.exceedsCopyWaits(packet)) continue;
         if (packet.type === "publish") workLeft -= publications!.deliveriesFor(packet);
-        // The client repeats a message with QoS 2 that it has no answer to.
+        // Skip QoS 2 packets that would need a search of the log. The client resends them, because it gets no answer.
         if (!publications!.needsRecall(packet)) this.#handle(packet);
       }
     } catch (error) {
@@ -432,7 +442,7 @@ export class Connection implements SessionClient {
     this.#closeWith(reason);
   }
 
-  /** Says why, as far as the version of the client allows it. */
+  /** Closes the connection, and first sends the reason if the client's MQTT version allows that. */
   #closeWith(reason: number): void {
     const type = this.#parts === undefined ? "connack" : "disconnect";
     if (reason !== unanswered) this.#write({ type, sessionPresent: false, reason: reasonFor(type, reason) });
@@ -458,7 +468,7 @@ export class Connection implements SessionClient {
       // An error in one session must not end the hub.
       this.#options.onFault(error as Error, "its session is not stored");
     }
-    // The socket can stay open for a moment, and refers to this object. No share counts its parts any more.
+    // Drop the parts, which no share counts any more. The socket can keep this object alive for a moment.
     this.#parts = undefined;
   }
 }

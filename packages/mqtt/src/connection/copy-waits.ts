@@ -1,6 +1,7 @@
 /**
- * Counts a client's messages that wait for another hub (`--mqtt-copies`). That wait has no time limit, and a device that
- * gets no answer connects again and repeats its messages. So the user's account holds them, not the connection's share.
+ * Counts a client's messages that wait to be copied to another hub (`--mqtt-copies`). That wait has no time limit, and
+ * a device that gets no answer reconnects and resends its messages. So the messages are charged to the user's account,
+ * which outlives the connection.
  *
  * Owner: a connection's publications. Bound: the pool `mqttCopyWaits`.
  */
@@ -12,7 +13,7 @@ const WAIT_BYTES = 2 * 1024;
 export class CopyWaits {
   readonly #share: Share;
   readonly #messages: Hold;
-  /** The room that the next message has got. */
+  /** The room that is reserved for the next message. */
   #room: Hold | undefined;
   #closedConnection: Hold | undefined;
 
@@ -45,7 +46,9 @@ export class CopyWaits {
     if (this.#messages.amount === 0) this.#closedConnection?.release();
   }
 
-  /** The callbacks keep the objects of the closed connection in memory, which take this many bytes. */
+  /**
+   * Goes on charging the `bytes` of a closed connection, because the callbacks of waiting messages keep it in memory.
+   */
   close(bytes: number): void {
     if (this.#messages.amount > 0) this.#closedConnection = this.#share.account.count("mqttCopyWaits", bytes);
   }

@@ -16,22 +16,28 @@ import { FILTER_BYTES } from "./subscribing.js";
 
 const MAX_AHEAD_BYTES = 256 * 1024;
 const LARGE_BYTES = 128 * 1024;
-/** Node reads a paused socket until it holds 16 KiB or more, and tells nobody. Each read can bring 64 KiB. */
+/**
+ * The most that Node buffers unnoticed for a paused socket. It reads until it has 16 KiB, and the last read can add 64
+ * KiB.
+ */
 const READ_BYTES = 80 * 1024;
 /** A chunk takes about this much memory besides its bytes. */
 const CHUNK_OBJECT_BYTES = 200;
 /** A socket that is read again delivers its waiting bytes within this time. */
 const SETTLE_MS = 100;
-/** For this time after a pause, bytes may be old ones from the buffers of both ends. It is a guess for a busy hub. */
+/**
+ * For this long after a pause, arriving bytes may be an old backlog from socket buffers. The value is an estimate for a
+ * busy hub.
+ */
 const BACKLOG_MS = 5_000;
 
 export interface InputOptions {
   readonly stream: Duplex;
   readonly splitter: PacketSplitter;
-  /** Returns a promise if the client's user has to wait for its time. */
+  /** Returns a promise if the client's user has to wait for CPU time. */
   readonly step: () => Promise<void> | undefined;
   readonly roomFor: (packetBytes: number) => Promise<Hold>;
-  /** While the user is short of memory, nothing is read behind a packet that waits. */
+  /** Whether the user is short of memory. In that case, nothing is read ahead while a packet waits. */
   readonly isTight: () => boolean;
   /** Called when `bytes` may have changed. */
   readonly onChange: () => void;
@@ -45,7 +51,10 @@ export interface InputOptions {
 }
 
 export class Input {
-  /** The time at which bytes have last arrived that no pause has held back, by the monotonic clock. It dates the will. */
+  /**
+   * When fresh bytes last arrived, by the monotonic clock. A backlog after a pause does not count. A will gets this
+   * time.
+   */
   heardMs: number = performance.now();
   /** The keep-alive counts from this time, at which the hub has last read any bytes or has ended a pause. */
   silentSinceMs: number = this.heardMs;
@@ -100,7 +109,7 @@ export class Input {
     );
   }
 
-  /** Whether the hub has stopped reading. The client's silence then says nothing. */
+  /** Whether the hub has stopped reading. The keep-alive is not enforced meanwhile. */
   get isPaused(): boolean {
     return this.#socketPauses > 0 || this.#options.stream.isPaused();
   }

@@ -64,8 +64,8 @@ export class Logins {
   /** Returns undefined for a program of this machine that needs no user. */
   #userOf({ isLocal, isOpenTo }: Incoming, { username, password }: Connect): Client | undefined {
     const found = password && this.#withPassword(username, password);
-    // Until there are users, devices may send the user name of another broker. It gives them nothing that they would
-    // not get without one.
+    // While no MQTT user exists, a local client may send any user name, such as one from its previous broker. It gets
+    // the same rights as without a name.
     const needsNoUser = isLocal && !this.#isRequired && (username === undefined || !this.#clients.hasMqttUsers);
     if (found === undefined && needsNoUser) return undefined;
     if (found === undefined && username === undefined && password === undefined)
@@ -76,7 +76,7 @@ export class Logins {
     return found;
   }
 
-  /** The names of clients are in lower case. Devices bring user names such as `DVES_USER`. */
+  /** Finds a user regardless of case. Stored names are in lower case, but devices send names such as `DVES_USER`. */
   #named(username: string | undefined): Client | undefined {
     return username === undefined ? undefined : this.#clients.named(username.toLowerCase());
   }

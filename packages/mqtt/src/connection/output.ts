@@ -1,19 +1,19 @@
 /**
- * The bytes on their way to a client.
+ * Buffers the bytes that are sent to a client.
  *
- * Owner: the client's connection. Bounds: messages are sent only while `hasRoom` is true. A client that reads no
- * answers is not heard any more (`untilTaken`).
+ * Owner: the client's connection. Bounds: messages are sent only while `hasRoom` is true. If a client does not read its
+ * responses, the hub stops handling its packets (`untilTaken`).
  */
 import type { Duplex } from "node:stream";
 
 const MAX_UNSENT_BYTES = 1024 * 1024;
-/** A client that takes nothing holds an ended connection no longer than this. */
+/** An ended connection is destroyed after this time, even if its client has not read the last bytes. */
 const ENDING_MS = 1_000;
 /** A write that waits takes about this much memory besides its bytes. */
 const WRITE_OBJECT_BYTES = 300;
 
 export interface OutputOptions {
-  /** While the client's user is short of memory, only little may wait here. */
+  /** Whether the client's user is short of memory. The output buffer is much smaller then. */
   readonly isTight: () => boolean;
   /** Called when the waiting bytes have changed. */
   readonly onChange: () => void;
@@ -27,7 +27,7 @@ export class Output {
   uncopiedBytes = 0;
   readonly #stream: Duplex;
   readonly #options: OutputOptions;
-  /** Holds what this turn has for the client. */
+  /** The packets collected for the client in this tick. */
   #unsent: Buffer[] = [];
   #unsentBytes = 0;
   /** Counts the answers that were sent although there was no room. */
@@ -46,7 +46,9 @@ export class Output {
     return this.#isOpen && this.#stream.writableLength + this.#unsentBytes < this.#maxBytes;
   }
 
-  /** Below the stream's own mark, it would emit no `drain`. */
+  /**
+   * The size limit of the buffer. It is never below the stream's high-water mark, or the stream would emit no `drain`.
+   */
   get #maxBytes(): number {
     return this.#options.isTight() ? this.#stream.writableHighWaterMark : MAX_UNSENT_BYTES;
   }
@@ -61,7 +63,7 @@ export class Output {
     return !this.#stream.destroyed && !this.#stream.writableEnded;
   }
 
-  /** The bytes of one turn travel together, because one write takes less time than many small ones. */
+  /** Queues bytes. All bytes of one tick are sent in one write, which is faster than many small writes. */
   send(bytes: Buffer, payload?: Uint8Array): void {
     if (!this.#isOpen) return;
     if (!this.hasRoom) this.#answerBytes += bytes.length;

@@ -1,7 +1,10 @@
 /** Makes a large packet wait before it is read, so that a burst of them slows their senders down and ends no connection. */
 import type { Hold, Share } from "@meshwork/protocol";
 
-/** If the hub receives little for this long, the packets before this one come over slow connections, and it stops waiting. */
+/**
+ * A large packet stops waiting if the hub has received little for this long, which means that the packets ahead of it
+ * are on slow connections.
+ */
 const WAIT_MS = 3_000;
 const MAX_WAITS = 10;
 

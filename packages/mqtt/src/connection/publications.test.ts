@@ -48,7 +48,7 @@ test("after a crash, a message with QoS 2 is stored once, although the client do
     await client.answer(5);
   };
   await send(await first.connect({ clientId: "sensor" }), "1");
-  // Nobody notes that the client is gone.
+  // The hub ends without recording that the client has disconnected.
   await first.close({ keepsFiles: true });
   const hub = await start(first.dataDir);
   const back = await hub.connect({ clientId: "sensor" });

@@ -1,5 +1,5 @@
 /**
- * Takes what a client publishes to the broker's intake, and confirms it in its order.
+ * Passes a client's messages to the broker's intake, and acknowledges them in order.
  *
  * Owner: a connection. Bounds: `MAX_UNSTORED_BYTES`, the hub's limits of unconfirmed messages and topic aliases, and
  * the 65,535 packet ids of messages with QoS 2 that the client has not released.
@@ -20,7 +20,10 @@ import { PublishPace } from "./publish-pace.js";
 const MAX_UNSTORED_BYTES = 4 * 2 ** 20;
 /** A message that waits for the disk takes about this much memory besides its payload. */
 const MESSAGE_BYTES = 500;
-/** Before MQTT 5, a client does not know how many unconfirmed messages it may have. */
+/**
+ * Every client may have at least this many unacknowledged messages, because clients before MQTT 5 cannot learn the
+ * hub's limit.
+ */
 const LEAST_UNCONFIRMED = 2_000;
 /** A message that is not confirmed or released takes about this much memory. */
 const OPEN_BYTES = 200;
@@ -35,7 +38,7 @@ export class Publications {
   /** These messages with QoS 2 have arrived on this connection. */
   readonly #own = new WeakSet<ReceivedMessage>();
   readonly #pace: PublishPace;
-  /** Undefined if the hub needs no copies. */
+  /** Counts the messages that wait for copies. Undefined if the hub needs no copies. */
   readonly #copyWaits: CopyWaits | undefined;
   #aliasBytes = 0;
   /** The intake's count after the client's last message. */
@@ -56,7 +59,10 @@ export class Publications {
     return this.#pace.memoryBytes + OPEN_BYTES * open + this.#aliasBytes;
   }
 
-  /** The client can get no confirmation any more, so its last packets and its will do not wait for earlier copies. */
+  /**
+   * Lifts the limit of unacknowledged messages, so that a closed connection's last packets and its will do not wait for
+   * earlier copies.
+   */
   socketClosed(): void {
     if (this.#copyWaits === undefined) return;
     this.#maxUnconfirmed = Number.POSITIVE_INFINITY;
@@ -78,7 +84,8 @@ export class Publications {
   waitFor(packet: ClientPacket): Promise<unknown> | undefined {
     const { broker, session } = this.#peer;
     if (this.needsRecall(packet)) return broker.received.recall(session);
-    // A new subscription gets the retained messages that the client has just published, and no earlier other ones.
+    // Wait until the client's earlier messages are dispatched. A new subscription then gets the retained ones among
+    // them, and none of the rest.
     if ((packet.type === "subscribe" || packet.type === "unsubscribe") && !broker.intake.isOffered(this.#lastCount))
       return new Promise<void>((resolve) => broker.intake.afterAll(resolve));
     if (packet.type !== "publish") return undefined;
@@ -100,14 +107,17 @@ export class Publications {
     return topic || (this.#aliases.get(properties.topicAlias!) ?? "");
   }
 
-  /** After a crash, the hub first looks up which messages with QoS 2 it has stored. Some clients do not mark a repeat. */
+  /**
+   * Whether the packet has to wait until the hub has looked up the QoS 2 messages that it stored before a crash. Some
+   * clients do not set DUP when they resend.
+   */
   needsRecall(packet: ClientPacket): boolean {
     return (
       this.#peer.session.mustRecall && (packet.type === "pubrel" || (packet.type === "publish" && packet.qos === 2))
     );
   }
 
-  /** Whether the client has used this share of what it may have on its way to the disk. */
+  /** Whether the client has used more than this fraction of its limit of unstored bytes or unacknowledged messages. */
   #isBusy(share: number): boolean {
     return (
       this.#pace.unstoredBytes > share * MAX_UNSTORED_BYTES || this.#confirmations.size > share * this.#maxUnconfirmed
@@ -142,12 +152,13 @@ export class Publications {
     } catch (error) {
       if (!(error instanceof PacketError)) throw error;
       this.#peer.onFault(error, `a message to ${shown(topic)} is left out`);
-      // Before MQTT 5, there is no way to say so. Without an answer, the client would send the message for ever.
+      // Before MQTT 5, an acknowledgement cannot carry an error. Report success, or the client would resend the message
+      // for ever.
       confirm?.(this.#peer.version === 5 ? error.reason : Reason.success);
     }
   }
 
-  /** The ids of messages that the client does not release are stored with its session. */
+  /** Throws if the user has no room for further unreleased packet ids, which are stored with the session. */
   #checkUnreleased(): void {
     const { session, share } = this.#peer;
     if (
@@ -158,7 +169,7 @@ export class Publications {
       throw noRoom(share, "mqttSessionBytes");
   }
 
-  /** Returns false if the hub does not know this message with QoS 2 yet. */
+  /** Answers a resent message with QoS 2. Returns false if the message is new. */
   #answerRepeat(packetId: number): boolean {
     const known = this.#peer.session.received.get(packetId);
     const confirm = known?.n === undefined ? undefined : this.#confirmations.begin("pubrec", packetId);
@@ -169,7 +180,7 @@ export class Publications {
         confirm!(error === undefined ? Reason.success : Reason.quotaExceeded);
       });
     else if (confirm !== undefined) confirm(Reason.success);
-    // On this connection, the answer to the first message follows anyway.
+    // If the original arrived on this connection, its PUBREC is already queued.
     else if (known !== undefined && !this.#own.has(known)) {
       this.#own.add(known);
       known.onEnd = this.#confirmations.begin("pubrec", packetId);
@@ -223,7 +234,10 @@ export class Publications {
     return known;
   }
 
-  /** Before MQTT 5, only the end of the connection can say that a message is not stored. The client then repeats it. */
+  /**
+   * Sends an acknowledgement. Before MQTT 5 it cannot carry an error, so a failure closes the connection, and the
+   * client resends.
+   */
   #confirm(ack: Ack): void {
     const { version, write, fail } = this.#peer;
     if (ack.reason >= 0x80 && version < 5) fail(new PacketError(ack.reason, "a message cannot be stored"));
@@ -231,14 +245,14 @@ export class Publications {
     this.#wakeIfFree();
   }
 
-  /** Takes a PUBREL. */
+  /** Handles a PUBREL. */
   release({ packetId }: Ack): void {
     const { broker, session, write, fail } = this.#peer;
     const known = session.received.get(packetId);
     session.received.delete(packetId);
     session.releasedN = Math.max(session.releasedN, known?.n ?? 0);
-    // An unknown id is answered with success too. The client has missed the first answer, and some clients take another
-    // reason for an error of the message.
+    // An unknown id is answered with success too. The client has missed the first PUBCOMP, and some clients would treat
+    // any other reason code as a failed message.
     const complete = () => write({ type: "pubcomp", packetId, reason: Reason.success });
     // Clients expect their own copy of a message before its PUBCOMP.
     const afterOffer = () => (known?.n ? broker.dispatcher.feed.afterOwn(known.n, complete) : complete());
@@ -250,7 +264,10 @@ export class Publications {
 export const tooLarge = (bytes: number): LimitError =>
   new LimitError(Reason.packetTooLarge, `the packet has more than ${bytes} bytes`, "packetBytes");
 
-/** A rule can forbid the hub to append, or delete its topic. Every other failure is a lack of room. */
+/**
+ * Returns the reason code for a failed append. A rule can forbid the append or delete the topic; any other failure
+ * counts as a lack of room.
+ */
 const reasonFor = (error: unknown): number =>
   ["MESH_E_NOT_ADMITTED", "MESH_E_REFUSED"].includes((error as MeshError).code)
     ? Reason.notAuthorized

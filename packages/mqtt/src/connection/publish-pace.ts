@@ -1,8 +1,9 @@
 /**
- * Makes a client wait while its user has too much on the way: bytes that wait for the disk, or deliveries that the hub
- * has still to make. All clients get their messages in one order, so this limits how long one user delays the others.
+ * Makes a publisher wait while its user has too much pending work: bytes that wait for the disk, or deliveries that the
+ * hub has yet to make. All clients get their messages in one order, so this limits how long one user delays other
+ * users.
  *
- * Owner: a connection's publications. Messages outlive their connection, so the user's account holds them.
+ * Owner: a connection's publications. Messages outlive their connection, so they are charged to the user's account.
  */
 import { type Hold, isThenable, type Share } from "@meshwork/protocol";
 import type { Broker } from "../broker/broker.js";
@@ -11,7 +12,7 @@ import type { Broker } from "../broker/broker.js";
 const STEP_BYTES = 8 * 1024;
 /** A message with up to this many subscriptions counts only by its bytes. */
 const FEW_DELIVERIES = 8;
-/** Each client gets its own copy of a message of up to 16 KiB. Copying this many bytes takes as long as a delivery. */
+/** Copying this many bytes takes as long as one delivery. A message of up to 16 KiB is copied for each subscriber. */
 const DELIVERY_BYTES = 1024;
 const MAX_WEIGHT = 16;
 
@@ -20,7 +21,7 @@ export class PublishPace {
   readonly #share: Share;
   readonly #broker: Broker;
   readonly #unstored: Hold;
-  /** The room that the next message has got. The connection's share holds it until the message is taken. */
+  /** The room that is reserved for the next message. The connection's share holds it until the message is handled. */
   #forBytes: Hold | undefined;
   #forDeliveries: Hold | undefined;
   /** Counts the memory of the unstored messages after the connection has ended. */
@@ -50,7 +51,7 @@ export class PublishPace {
     return undefined;
   }
 
-  /** A message has begun to wait for the disk. With negative bytes, it has been stored. */
+  /** Adds the bytes of a message that waits for the disk. Pass negative bytes when the message is stored. */
   count(bytes: number): void {
     this.unstoredBytes += bytes;
     this.#unstored.set(this.unstoredBytes - (this.unstoredBytes % STEP_BYTES));
@@ -62,7 +63,7 @@ export class PublishPace {
     return 2 * this.unstoredBytes;
   }
 
-  /** The connection has ended, so its share no longer counts `memoryBytes`. */
+  /** Charges the unstored messages to the user's account, because the connection's share has closed. */
   close(): void {
     this.#leftBehind = this.#share.account.count("memory", this.memoryBytes);
   }

@@ -1,7 +1,7 @@
 /**
  * All MQTT connections of a node. The server ends those that are silent for too long, or have lost their rights.
  *
- * Owner: `serveMqtt`, which ends it with `close`. Bound: the places of the listeners.
+ * Owner: `serveMqtt`, which ends it with `close`. Bound: the listeners' limit of connections.
  */
 
 import { randomBytes } from "node:crypto";
@@ -19,11 +19,11 @@ import { shown } from "./peer.js";
 import type { RefusalLog } from "./refusal-log.js";
 
 const CHECK_MS = 1_000;
-/** If a check comes this much too late, the hub has stood still, and has not listened. */
+/** If the periodic check runs this much too late, the hub was stalled and could not read from its clients. */
 const PAUSE_MS = 500;
 /** A CONNECT waits at most this long for its client's earlier connection. That is half of the time for a login. */
 const TAKEOVER_MS = 5_000;
-/** The console hears of this many clients that have left. */
+/** The server remembers this many disconnected clients for the console. */
 const MAX_LEFT = 100;
 
 export interface ServerOptions {
@@ -39,7 +39,7 @@ interface Known {
   rights?: object | undefined;
 }
 
-/** The list is empty until the client has said who it is. */
+/** Returns a list with the connection's client, or an empty list before the login. */
 function clientOf({ connection: { session, sinceMs }, address }: Known): ConnectedClient[] {
   return session === undefined ? [] : [{ session, sinceMs, address }];
 }
@@ -87,7 +87,7 @@ export class Server {
       },
       waitForEarlier: (connect) => {
         if (connect.clientId === "" || performance.now() - connection.sinceMs > TAKEOVER_MS) return undefined;
-        // Enhanced authentication is refused with its own reason, before the password counts.
+        // Skip the password check for enhanced authentication, which is refused with its own reason code.
         if (connect.properties.authenticationMethod !== undefined) return undefined;
         const { user } = logins.accessOf(incoming, connect, connect.clientId);
         return this.#byClient.get(`${user}/${connect.clientId}`)?.whileBehind();
@@ -117,10 +117,12 @@ export class Server {
     if (this.#timer === undefined) this.#beginChecks();
   }
 
-  /** A timer that `accept` created would keep the first connection in memory, with its unfinished frame. */
+  /**
+   * Starts the periodic check. If `accept` created the timer, its closure would keep the first connection in memory.
+   */
   #beginChecks(): void {
     this.#checkedAtMs = performance.now();
-    // Bytes that wait in the sockets are read before the check.
+    // `setImmediate` lets Node read the bytes that wait in the sockets before the check.
     this.#timer = setInterval(() => setImmediate(() => this.#check()), CHECK_MS).unref();
   }
 
@@ -128,7 +130,7 @@ export class Server {
     this.#connections.delete(known);
     if (clientId !== undefined && this.#byClient.get(clientId) === known.connection) {
       this.#byClient.delete(clientId);
-      // A client without an id of its own comes back under another one.
+      // Do not remember a client whose id the hub has assigned, because it returns under a different id.
       for (const client of isNamed ? clientOf(known) : [])
         setNewest(this.#left, clientId, clientThatLeft(client), MAX_LEFT);
     }
@@ -140,7 +142,8 @@ export class Server {
   #check(): void {
     const nowMs = performance.now();
     const lateMs = nowMs - this.#checkedAtMs - CHECK_MS;
-    // The time in which the hub has stood still does not count as silence. A short pause cannot be told from load.
+    // A stall of the hub does not count against the clients' keep-alive. Short delays are ignored, because normal load
+    // causes them.
     if (lateMs > PAUSE_MS) for (const { connection } of this.#connections) connection.excuse(lateMs);
     this.#checkedAtMs = nowMs;
     for (const known of this.#connections) {

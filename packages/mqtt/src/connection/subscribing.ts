@@ -28,9 +28,9 @@ export class Subscribing {
   /** Resolves when all packets so far are answered. */
   #answered: Promise<void> = Promise.resolve();
 
-  /** Resolves when a packet with many filters has taken effect. Undefined while no packet waits for its time. */
+  /** Resolves when a packet with many filters has taken effect. Undefined while no packet waits for CPU time. */
   #working: Promise<void> | undefined;
-  /** The memory of that packet. */
+  /** The memory of the packet that waits for CPU time. */
   bytes = 0;
 
   constructor(peer: Peer) {
@@ -43,7 +43,7 @@ export class Subscribing {
     return this.#working ?? (this.#unanswered >= most ? this.#answered : undefined);
   }
 
-  /** Handles the filters of a packet in their order, as the user's time allows, and then calls `done`. */
+  /** Handles the filters of a packet in order, as the user's CPU time allows, and then calls `done`. */
   #forEach<T>(items: readonly T[], handle: (item: T, at: number) => void, done: () => void, from = 0): void {
     const { share, session, fail } = this.#peer;
     for (let at = from; at < items.length; at++) {
@@ -70,7 +70,8 @@ export class Subscribing {
     const reasons: number[] = [];
     const joining: Promise<unknown>[] = [];
     if (subscriptions.some(({ filter }) => filter.startsWith("$SYS"))) broker.system.update();
-    // Retained messages follow the SUBACK. The SUBACK of a shared subscription can take seconds, and has none.
+    // Hold messages back, so that retained messages follow the SUBACK. Shared subscriptions are exempt: they get no
+    // retained messages, and their SUBACK can take seconds.
     const release = subscriptions.every(({ filter }) => parseShared(filter)) ? undefined : session.holdBack();
     const subscribeTo = (subscription: Subscription, at: number) => {
       const { filter, qos, retainHandling } = subscription;
@@ -130,7 +131,7 @@ export class Subscribing {
   #answer(mustStore: boolean, joining: readonly Promise<unknown>[], send: () => void): void {
     const { broker, session, fail } = this.#peer;
     if (!mustStore && joining.length === 0 && this.#unanswered === 0) return void send();
-    // With a full disk, the client goes on. The hub stores its session when it can.
+    // Acknowledge the packet even if the disk is full. The hub stores the session when it can.
     const store = () => (mustStore ? broker.sessions.saved(session).catch(broker.store.warn) : undefined);
     const stored = Promise.all(joining).then(store);
     this.#unanswered++;

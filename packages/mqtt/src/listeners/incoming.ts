@@ -1,4 +1,4 @@
-/** What the broker gets of each new connection, whatever it came over. */
+/** Describes a new connection to the broker, whether it uses TCP, TLS or WebSocket. */
 import type { Duplex } from "node:stream";
 import type { Client } from "@meshwork/clients";
 
@@ -10,20 +10,26 @@ export interface Framing {
 }
 
 export interface Incoming {
-  /** Listen to it at once, because it flows. It needs no listener for errors, and always ends with `close`. */
+  /**
+   * The connection's bytes. Attach listeners at once, because the stream is flowing. It needs no error listener, and
+   * always emits `close`.
+   */
   readonly stream: Duplex;
   readonly address: string;
-  /** Set if bytes can wait below the stream, as in the frames of a WebSocket. */
+  /** Set if a layer below the stream buffers bytes, as a WebSocket does with its frames. */
   readonly framing?: Framing;
-  /** A program of this machine, which needs no user name. Never at the HTTP port: there, a web page or the guest of a proxy looks the same. */
+  /**
+   * Whether the client runs on this machine, and so needs no user name. This is always false at the HTTP port, where
+   * web pages and proxied clients also appear local.
+   */
   readonly isLocal: boolean;
-  /** Set if the HTTP server has checked a token already. */
+  /** The authenticated client, if the HTTP server has already checked a token. */
   readonly client?: Client;
-  /** Whether a client may log in from here. Web pages need its `origins`. */
+  /** Whether this user may log in on this connection. A web page's origin must be among the user's `origins`. */
   readonly isOpenTo: (client: Client) => boolean;
   /**
-   * To be called when it has logged in, before anything else is awaited. Until then it has 10 seconds and may send 128 KiB, and it gives up its place
-   * if too many others wait. Returns false if the user has too many connections.
+   * Call this right after the login, before any `await`. Until then the connection has 10 seconds, may send 128 KiB,
+   * and is closed if too many connections wait to log in. Returns false if the user has too many connections.
    */
   readonly trust: (user: string, isReplacing?: boolean) => boolean;
 }

@@ -1,4 +1,4 @@
-/** All ways to a broker, which here returns what it gets. */
+/** Tests TCP, TLS and WebSocket listeners, with a broker that echoes what it gets. */
 import { execFileSync } from "node:child_process";
 import { once } from "node:events";
 import { mkdtempSync, rmSync } from "node:fs";
@@ -53,7 +53,7 @@ function webSocket(headers: Record<string, string> = {}, protocols = ["mqtt"], p
   return socket;
 }
 
-/** The status with which the server refuses it. */
+/** Resolves with the HTTP status with which the server refuses the WebSocket. */
 async function refusalOf(socket: WebSocket): Promise<number | undefined> {
   socket.on("error", () => {});
   const [, response] = await once(socket, "unexpected-response");
@@ -140,7 +140,7 @@ test("a stranger may send little before it has logged in", async () => {
   socket.resume().write(Buffer.alloc(200_000));
   // The hub may close with a reset, at which `once` would reject.
   await new Promise((resolve) => socket.once("close", resolve));
-  // Of a frame that never ends, the broker sees nothing.
+  // The limit must also apply to an endless frame, whose bytes never reach the broker.
   const webPage = webSocket();
   webPage.on("error", () => {});
   await once(webPage, "open");

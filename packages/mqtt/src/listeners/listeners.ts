@@ -1,4 +1,4 @@
-/** All ways to a node's broker. Owner: `serveMqtt`, which ends them with `close`. */
+/** Opens the TCP, TLS and WebSocket listeners of a node's broker. Owner: `serveMqtt`, which ends them with `close`. */
 
 import type { MeshNode } from "@meshwork/node";
 import { eventsOf } from "@meshwork/node/parts";
@@ -9,7 +9,7 @@ import { TcpListener } from "./tcp.js";
 import { acceptWebSockets } from "./web-socket.js";
 
 export interface Listeners {
-  /** Of MQTT over TCP or TLS. */
+  /** The port for MQTT over TCP or TLS. */
   readonly port: number;
   sizes(): Readonly<Record<string, number>>;
   /** Ends all connections that are still open. */
@@ -18,9 +18,9 @@ export interface Listeners {
 
 export interface ListenersOptions {
   readonly onIncoming: (incoming: Incoming) => void;
-  /** A connection has ended before its login. */
+  /** Called when a connection is closed before its login. */
   readonly onRefused: OnRefused;
-  /** For example a renewed certificate that cannot be read. The listeners go on. */
+  /** Called with errors that do not stop the listeners, such as a renewed certificate that cannot be read. */
   readonly onError: (error: unknown) => void;
 }
 

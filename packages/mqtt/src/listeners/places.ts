@@ -1,7 +1,8 @@
 /**
- * The places for connections. One that has not logged in gets little time and memory, so that an open port is no way to fill either.
+ * Limits the number of connections. Before its login, a connection gets little time and memory, so that strangers
+ * cannot exhaust the hub.
  *
- * Owner: the listeners. A connection leaves when its socket closes.
+ * Owner: the listeners. A connection frees its slot when its socket closes.
  */
 
 import type { Socket } from "node:net";
@@ -11,10 +12,13 @@ import { clientUser, type Shares } from "@meshwork/protocol";
 import { type Fault, LimitError } from "../limits.js";
 import { Reason } from "../packets/packet.js";
 
-/** Half of the connections may wait for their login, so that all devices of a user can return at once, up to this many. */
+/**
+ * At most this many connections may wait for their login, and at most half of the connection limit. That lets all
+ * devices of a user reconnect at once.
+ */
 const MAX_STRANGERS = 2_048;
 const LOGIN_MS = 10_000;
-/** A CONNECT can have a last will with 64 KiB. */
+/** A connection may send this much before its login. That allows for a CONNECT with a will of 64 KiB. */
 const LOGIN_BYTES = 128 * 1024;
 
 export type OnRefused = (address: string, fault: Fault) => void;
@@ -22,7 +26,7 @@ export type OnRefused = (address: string, fault: Fault) => void;
 export interface Place {
   /** Ends the connection if this stream brings too much before the login. */
   limit(stream: Duplex): void;
-  /** Returns false if this user has no further place. */
+  /** Marks the connection as logged in. Returns false if its user has too many connections. */
   trust(user: string, isReplacing?: boolean): boolean;
 }
 
@@ -49,7 +53,7 @@ export class Places {
     return this.#sockets.size;
   }
 
-  /** Undefined if all are taken. The connection is then closed. */
+  /** Gives the connection a slot. If no slot is free, this closes the connection and returns undefined. */
   add(socket: Socket): Place | undefined {
     const { remoteAddress = "" } = socket;
     const refuse = (fault: Fault) => {
@@ -77,7 +81,7 @@ export class Places {
         stream.on("data", count);
       },
       trust: (user, isReplacing = false) => {
-        // A sensor may be gone by the time that its password is checked. Its packets still count.
+        // A sensor may have disconnected by the time that its password is checked. Its packets are still handled.
         if (socket.destroyed) return true;
         const share = this.#shares.open(clientUser(user));
         const slot = isReplacing ? share.count("mqttConnections", 1) : share.tryHold("mqttConnections");

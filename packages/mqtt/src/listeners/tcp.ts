@@ -6,7 +6,7 @@ import type { MqttSettings } from "../options.js";
 import type { Incoming } from "./incoming.js";
 import type { Place, Places } from "./places.js";
 
-/** Devices without a keep-alive of their own may lose their network without a word. */
+/** TCP keep-alive is on, to detect vanished devices that use no MQTT keep-alive. */
 const SOCKET_OPTIONS = { noDelay: true, keepAlive: true, keepAliveInitialDelay: 60_000 } as const;
 
 export class TcpListener {
@@ -38,7 +38,8 @@ export class TcpListener {
       });
       return;
     }
-    // A connection takes its place before the handshake, which gives it another socket. Both have the same other end.
+    // A connection gets its slot before the TLS handshake, which creates a second socket. The remote address and port
+    // link the two.
     const byEnd = new Map<string, Place>();
     this.#server = createTlsServer({ ...SOCKET_OPTIONS, ...this.#certificate.read() }, (socket) => {
       const place = byEnd.get(endOf(socket));
@@ -65,7 +66,7 @@ export class TcpListener {
   /** Resolves when its connections have ended, too. */
   async close(): Promise<void> {
     this.#certificate?.stop();
-    // Also if it has never listened.
+    // The callback runs even if the server has never listened.
     await new Promise<void>((resolve) => {
       this.#server.close(() => resolve());
     });

@@ -11,7 +11,10 @@ import type { OnRefused, Places } from "./places.js";
 
 const WEB_SOCKET_PATH = "/mqtt";
 const SUBPROTOCOLS = ["mqtt", "mqttv3.1"];
-/** Some clients put several packets into a frame. A packet that is too large should reach the check that says so. */
+/**
+ * A frame may be this many times as large as the packet limit. Some clients put several packets into a frame, and an
+ * oversized packet should get an MQTT error.
+ */
 const PACKETS_OF_FRAME = 2;
 const FRAME_HEAD_BYTES = 6;
 /** The answer to a ping takes about this much memory while the client does not read it. */
@@ -20,10 +23,10 @@ const PONG_BYTES = 600;
 const PIECE_BYTES = 250;
 /** Libraries cut a message into fragments of at least this size. */
 const USUAL_FRAGMENT_BYTES = 4 * 1024;
-/** The library takes about this long for a frame. */
+/** The approximate CPU time that the WebSocket library needs for one frame. */
 const FRAME_MS = 0.001;
 
-/** These sockets are not read, although their streams want more. */
+/** The WebSockets that are paused until their user gets CPU time, although their streams want more data. */
 const waitingForTime = new WeakSet<WebSocket>();
 
 /** Returns false if the node has no HTTP port. */
@@ -68,7 +71,7 @@ export function acceptWebSockets(
           return place.trust(user, isReplacing);
         },
       });
-      // Not the stream, which knows nothing of frames that have not arrived completely.
+      // Limit the socket rather than the stream, because the stream does not see incomplete frames.
       place.limit(socket);
     });
   };
@@ -82,7 +85,7 @@ function framingOf(webSocket: WebSocket, socket: Socket, stream: Duplex, maxFrag
   let framesOfRead = 0;
   webSocket.on("message", () => {
     framesOfRead++;
-    // One read can bring ten thousand messages.
+    // Update this only once per read, because one read can bring ten thousand messages.
     if (reads > 0) completeBytes = socket.bytesRead;
     reads = 0;
   });
@@ -111,7 +114,8 @@ function framingOf(webSocket: WebSocket, socket: Socket, stream: Duplex, maxFrag
         webSocket.pause();
         void turn.then(() => {
           waitingForTime.delete(webSocket);
-          // A read cannot be interrupted. Without paying for it now, all of a user's sockets would be read in one turn.
+          // Charge the next read in advance, because it cannot be interrupted. Otherwise all of a user's sockets would
+          // be read in one turn.
           spend(FRAME_MS * framesOfRead);
           if (stream.readableLength < stream.readableHighWaterMark) webSocket.resume();
         });
@@ -119,10 +123,10 @@ function framingOf(webSocket: WebSocket, socket: Socket, stream: Duplex, maxFrag
   };
 }
 
-/** Packets may begin and end anywhere in a frame. */
+/** Turns a WebSocket into a byte stream, because MQTT packets may begin and end anywhere in a frame. */
 function streamOf(webSocket: WebSocket): Duplex {
   const stream = new Duplex({
-    // As with a socket, whoever hears the end need not say it, too.
+    // As with a TCP socket, the writable side ends automatically when the peer has ended.
     allowHalfOpen: false,
     read: () => waitingForTime.has(webSocket) || webSocket.resume(),
     write: (chunk: Buffer, _, done) => webSocket.send(chunk, done),
@@ -149,7 +153,7 @@ function streamOf(webSocket: WebSocket): Duplex {
     end();
   };
   webSocket.on("message", (data: Buffer, isBinary) => {
-    // The standard wants the connection to end with a frame of text.
+    // The MQTT standard requires closing the connection when a text frame arrives.
     if (!isBinary) afterFrames(() => stream.destroy());
     else if (data.length > 0 && frames.push(data) === 1) process.nextTick(flush);
   });

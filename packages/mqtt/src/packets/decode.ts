@@ -1,4 +1,4 @@
-/** From the body of a packet to an object. Only for packets that a client may send. */
+/** Decodes the body of a packet into an object. Only the packets that a client may send are supported. */
 
 import { FieldReader } from "./fields.js";
 import { isPlainText, isTopicFilter, isTopicName, parseShared } from "./filters.js";
@@ -21,22 +21,22 @@ import { flagsOf, PacketType } from "./packet-types.js";
 import { noProperties, readProperties } from "./properties.js";
 
 /**
- * The reason of an error that the client does not learn. Its connection just ends: it may not speak MQTT at all, or it tries out
- * credentials.
+ * With this reason code, the connection is closed without a response. It is for clients that may not speak MQTT at all,
+ * or that are guessing credentials.
  */
 export const unanswered: number = Reason.unspecified;
 
-/** A packet of 4 MiB could name a million filters, which no client may have. */
+/** The default limit of filters in one packet. Without it, a packet of 4 MiB could name a million filters. */
 export const MAX_FILTERS = 10_000;
 
 const answersToPublish: readonly number[] = [0x00, 0x10, 0x80, 0x83, 0x87, 0x90, 0x91, 0x97, 0x99];
 const answersToAnswers: readonly number[] = [Reason.success, Reason.packetIdNotFound];
-/** AUTH from a client: "continue authentication" and "re-authenticate". */
+/** The reason codes that a client's AUTH may have: "continue authentication" and "re-authenticate". */
 const authReasons: readonly number[] = [0x18, 0x19];
 
 /**
- * The version in which to answer a CONNECT, also one of an unsupported version. Mosquitto's bridges set the highest bit, and try
- * again without it if they get an answer that they understand.
+ * Returns the MQTT version in which to answer a CONNECT, even if its version is unsupported. The highest bit is
+ * ignored: Mosquitto's bridges set it, and retry without it if they understand the answer.
  */
 export function versionOf(connect: Buffer): Version {
   const reader = new FieldReader(connect, unanswered);
@@ -58,7 +58,10 @@ export function decodePacket(first: number, body: Buffer, version: Version, maxF
   return packet;
 }
 
-/** The standard calls them malformed. Mosquitto, which clients are tested with, makes these exceptions. */
+/**
+ * Returns the reason code for invalid flags. The standard says "malformed packet", but these exceptions follow
+ * Mosquitto, against which clients are tested.
+ */
 function wrongFlags(type: number): number {
   if (type === PacketType.connect) return unanswered;
   const isProtocolError = type === PacketType.connack || type === PacketType.pubrel || type >= PacketType.disconnect;
@@ -95,7 +98,7 @@ function decodeConnect(reader: FieldReader, version: Version): Connect {
   reader.failure = unanswered;
   const protocol = reader.text();
   const level = reader.byte();
-  // Mosquitto marks its bridges so.
+  // Mosquitto's bridges set the highest bit of the protocol level.
   const isBridge = version < 5 && level > 127;
   if ((isBridge ? level - 128 : level) !== version || protocol !== (version === 3 ? "MQIsdp" : "MQTT")) {
     throw new PacketError(Reason.unsupportedVersion, "the version is not supported");
@@ -200,7 +203,7 @@ function decodeUnsubscribe(reader: FieldReader, version: Version, maxFilters: nu
   return { type: "unsubscribe", packetId, filters, properties };
 }
 
-/** Any reason will do: the client is gone. */
+/** Decodes a DISCONNECT. Its reason code is not validated, because the client is leaving anyway. */
 function decodeDisconnect(reader: FieldReader, version: Version): Disconnect {
   if (version < 5 || reader.left === 0) return { type: "disconnect", reason: Reason.success };
   const reason = reader.byte();

@@ -28,10 +28,11 @@ const returnCodes: ReadonlyMap<number, number> = new Map([
 const nothing: Buffer = Buffer.alloc(0);
 
 /**
- * The result is empty if the version has no such packet. The end of the connection says it then: before MQTT 5, this holds for
- * AUTH, a DISCONNECT with a reason, and a CONNACK whose reason has no return code.
+ * Encodes a packet. The result is empty if the MQTT version has no such packet, so that the client sees only the
+ * connection close. Before MQTT 5, that applies to AUTH, a DISCONNECT with a reason, and a CONNACK whose reason has no
+ * return code.
  *
- * Throws a RangeError if a text has more than 65,535 bytes, or the packet more than 256 MB.
+ * Throws a RangeError if a string has more than 65,535 bytes, or the packet more than 256 MB.
  */
 export function encodePacket(packet: Packet, version: Version): Buffer {
   switch (packet.type) {
@@ -93,7 +94,7 @@ export function encodePacket(packet: Packet, version: Version): Buffer {
   }
 }
 
-/** Each message with QoS 1 and 2 has such answers. */
+/** The fast path for a successful acknowledgement, which every message with QoS 1 or 2 needs. */
 function encodeSuccess({ type, packetId }: Ack): Buffer {
   const buffer = Buffer.allocUnsafe(4);
   buffer[0] = (PacketType[type] << 4) | flagsOf(PacketType[type]);
@@ -106,7 +107,7 @@ function encodeSuccess({ type, packetId }: Ack): Buffer {
 /** Returns a PUBLISH without its payload, which has to follow. */
 export const encodeHead = (packet: Publish, version: Version): Buffer => encodePublish(packet, version, false);
 
-/** One allocation, because a message to many clients is encoded for each of them. */
+/** Encodes a PUBLISH with a single allocation, because a message is encoded again for each subscriber. */
 function encodePublish(packet: Publish, version: Version, hasPayload = true): Buffer {
   const { topic, payload, qos, packetId, properties } = packet;
   const propertyBytes = version === 5 ? propertiesSize(properties) : 0;
@@ -140,7 +141,7 @@ function optionsOf(subscription: Subscription, version: Version): number {
   return version < 5 ? qos : qos | (noLocal ? 4 : 0) | (retainAsPublished ? 8 : 0) | (retainHandling << 4);
 }
 
-/** A packet without properties leaves them out, and with them the reason if it is 0. */
+/** Encodes a reason code and properties. Empty properties are omitted, and then a reason code of 0 is omitted too. */
 function reasonAndProperties(reason: number, properties: Properties = noProperties, version: Version): Buffer {
   if (version < 5) return nothing;
   if (propertiesSize(properties) > 0) return Buffer.concat([Buffer.of(reason), propertyBytes(properties, version)]);

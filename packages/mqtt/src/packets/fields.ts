@@ -4,12 +4,12 @@ import { PacketError, Reason } from "./packet.js";
 
 const MAX_TEXT_BYTES = 65_535;
 const MAX_VARIABLE = 268_435_455;
-/** A payload may keep this much more memory than its own size. Node's pool for small buffers has the same size. */
+/** A payload is copied if its buffer exceeds it by more than this. Node's pool for small buffers has the same size. */
 const MAX_EXCESS_BYTES = 8_192;
 
 /** Reads the fields of one packet. Whatever is missing or malformed throws a PacketError. */
 export class FieldReader {
-  /** The reason for all that is missing or malformed from here on. */
+  /** The reason code to throw if a following field is missing or malformed. */
   failure: number;
   readonly #bytes: Buffer;
   #at = 0;
@@ -35,7 +35,7 @@ export class FieldReader {
     return this.#bytes.readUInt32BE(this.#skip(4));
   }
 
-  /** A variable byte integer has at most four bytes, and no more than it needs. */
+  /** Reads a variable byte integer, which must have at most four bytes and the shortest possible form. */
   variable(): number {
     let value = 0;
     for (let shift = 0; shift < 28; shift += 7) {
@@ -49,30 +49,30 @@ export class FieldReader {
     throw new PacketError(this.failure, "a variable byte integer is too long");
   }
 
-  /** Valid UTF-8 without U+0000. `failure` is the reason if it is not. */
+  /** Reads a string, which must be valid UTF-8 without U+0000. Otherwise it throws with the reason code `failure`. */
   text(failure: number = this.failure): string {
     const length = this.uint16();
     const start = this.#skip(length);
     const text = this.#bytes.toString("utf8", start, start + length);
-    // Node replaces what is not valid by U+FFFD, which can also stand there by right.
+    // Node decodes invalid bytes as U+FFFD. A valid string can contain that character too, so compare the bytes.
     const isChanged = text.includes("\ufffd") && !Buffer.from(text).equals(this.#bytes.subarray(start, start + length));
     if (isChanged || text.includes("\0")) throw new PacketError(failure, "a text is not valid UTF-8");
     return text;
   }
 
-  /** Binary data after its length. */
+  /** Reads binary data with a two-byte length prefix. */
   data(): Buffer {
     return this.take(this.uint16());
   }
 
-  /** Refers to the received chunk, unless it would keep a much larger chunk in memory. It is a copy then. */
+  /** Returns the next bytes as a view, or as a copy if a view would keep a much larger chunk in memory. */
   take(length: number): Buffer {
     const start = this.#skip(length);
     const view = this.#bytes.subarray(start, start + length);
     return view.buffer.byteLength - length <= MAX_EXCESS_BYTES ? view : Buffer.from(view);
   }
 
-  /** A reader for the next bytes alone. */
+  /** Returns a reader that is limited to the next `length` bytes. */
   section(length: number): FieldReader {
     const start = this.#skip(length);
     return new FieldReader(this.#bytes.subarray(start, start + length), this.failure);
@@ -95,7 +95,7 @@ export function variableSize(value: number): number {
   return value < 128 ? 1 : value < 16_384 ? 2 : value < 2_097_152 ? 3 : 4;
 }
 
-/** Each of the functions that write returns the position after the field. */
+/** Like all `write` functions here, this returns the offset after the field. */
 export function writeVariable(buffer: Buffer, at: number, value: number): number {
   while (value > 127) {
     buffer[at++] = (value & 127) | 128;
@@ -105,7 +105,7 @@ export function writeVariable(buffer: Buffer, at: number, value: number): number
   return at;
 }
 
-/** With the two bytes of the length. */
+/** Returns the encoded size of a string or binary field, including its two-byte length prefix. */
 export function textSize(value: string | Uint8Array): number {
   const length = typeof value === "string" ? Buffer.byteLength(value) : value.length;
   if (length > MAX_TEXT_BYTES)

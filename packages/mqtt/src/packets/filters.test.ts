@@ -33,7 +33,7 @@ test("shared subscriptions have a group and a filter", () => {
   expect(parseShared("a")).toBeUndefined();
 });
 
-// Each line: a topic, and the filters that match it.
+// Each case has a topic, and the filters that match it.
 const filters = ["#", "+", "+/+", "/+", "a", "a/#", "a/+", "a/b", "a/+/c", "+/b/#", "$SYS/#", "$SYS/+", "+/x"];
 test.each([
   ["a", "# + a a/#"],

@@ -4,7 +4,7 @@ import { keyMatcher } from "@meshwork/protocol";
 /** The standard lets a server refuse control characters and non-characters in names. */
 const UNWANTED = /[\p{Cc}\p{Cs}\p{Noncharacter_Code_Point}]/u;
 const UNWANTED_IN_TOPICS = /[+#\p{Cc}\p{Cs}\p{Noncharacter_Code_Point}]/u;
-/** A wildcard fills its level, and `#` is the last one. */
+/** Matches a misplaced wildcard. A wildcard must fill a whole level, and `#` must be the last level. */
 const MISPLACED_WILDCARD = /[^/][+#]|\+[^/]|#./s;
 const SHARED = /^\$share\/([^/+#]+)\/(.+)$/s;
 
@@ -16,7 +16,7 @@ export function isTopicName(topic: string): boolean {
   return topic !== "" && !UNWANTED_IN_TOPICS.test(topic);
 }
 
-/** Also of a shared subscription. */
+/** Whether the string is a valid topic filter or shared subscription. */
 export function isTopicFilter(filter: string): boolean {
   if (filter === "" || !isPlainText(filter) || MISPLACED_WILDCARD.test(filter)) return false;
   return !filter.startsWith("$share/") || SHARED.test(filter);
@@ -28,19 +28,19 @@ export function parseShared(filter: string): { group: string; filter: string } |
   return parts ? { group: parts[1]!, filter: parts[2]! } : undefined;
 }
 
-/** Unlike a filter for keys, a wildcard at the first level does not match `$SYS` and the like. */
+/** Returns a test for the filter. Unlike in `keyMatcher`, a leading wildcard does not match topics such as `$SYS/…`. */
 export function topicMatcher(filter: string): (topic: string | undefined) => boolean {
   const matches = keyMatcher(filter);
   return /^[+#]/.test(filter) ? (topic) => topic?.[0] !== "$" && matches(topic) : matches;
 }
 
-/** The search for an ordinary topic visits fewer nodes than this. */
+/** A search that visits up to this many tree nodes adds nothing to `cost`. Ordinary topics need fewer. */
 const FREE_NODES = 64;
 /** Visiting this many nodes is taken to cost as much as handling one match. */
 const NODES_PER_MATCH = 4;
 
 interface Node<T> {
-  /** By level. Wildcards are levels, too, because no topic name contains them. */
+  /** The children by the name of their level. Wildcards are ordinary keys here, because no topic name contains them. */
   children?: Map<string, Node<T>> | undefined;
   values?: Set<T> | undefined;
 }
@@ -108,7 +108,9 @@ export class FilterTree<T> {
     return count;
   }
 
-  /** Like `count`, but a long search counts as further matches. Filters that fail at their last level cause one. */
+  /**
+   * Like `count`, plus an amount for a long search. Many filters that fail only at their last level make a search long.
+   */
   cost(topic: string): number {
     let count = 0;
     const visited = this.#visit(topic, ({ size }) => {
@@ -128,7 +130,7 @@ export class FilterTree<T> {
   #visit(topic: string, take: (values: ReadonlySet<T>) => void): number {
     const found = (node: Node<T> | undefined) => node?.values && take(node.values);
     found(this.#exact.children?.get(topic));
-    // Level by level instead of recursively: a topic can have 65,535 levels.
+    // Use a loop instead of recursion, because a topic can have 65,535 levels.
     let nodes = [this.#root];
     let visited = 0;
     let hasWildcards = !topic.startsWith("$");

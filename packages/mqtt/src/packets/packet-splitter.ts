@@ -8,16 +8,16 @@ const PUBLISH_HEAD_BYTES = 65_539;
 const nothing: Buffer = Buffer.alloc(0);
 
 /**
- * Takes what arrives on a connection. Owner: a connection. Bound: one packet.
+ * Splits the bytes of a connection into packets. Owner: a connection. Bound: one packet.
  *
- * A packet within one chunk is decoded where it is. The body of any other is collected in a buffer that doubles as data arrive, so
- * that an announced length alone takes no memory.
+ * A packet within one chunk is decoded in place. A packet that spans chunks is collected in a buffer that doubles as
+ * data arrives, so that an announced length alone takes no memory.
  *
- * Before MQTT 5, a client cannot know the limit, and would send a larger PUBLISH again after each reconnect. So the
- * splitter skips the payload of such a packet, and marks the packet as too large.
+ * Before MQTT 5, a client cannot know the size limit, and would resend an oversized PUBLISH after each reconnect. So
+ * the splitter skips the payload of such a packet, and marks the packet as too large.
  */
 export class PacketSplitter {
-  /** Known from CONNECT on. Until then, only a CONNECT is accepted. */
+  /** The MQTT version from the client's CONNECT. While it is undefined, only a CONNECT is accepted. */
   version: Version | undefined;
   readonly #maxBytes: number;
   readonly #maxFilters: number;
@@ -27,14 +27,17 @@ export class PacketSplitter {
   #length = 0;
   #lengthBytes = 0;
   #hasLength = false;
-  /** The part of its body from earlier chunks. */
+  /** The part of the packet's body that came in earlier chunks. */
   #body = nothing;
   #bodyBytes = 0;
   #isTooLarge = false;
   /** The rest of a packet that is too large. */
   #bytesToSkip = 0;
 
-  /** `maxBytes` includes the header of a packet. A packet may name `maxFilters` filters, and at least 10,000. */
+  /**
+   * `maxBytes` includes the header of a packet. A packet may name up to `maxFilters` or 10,000 filters, whichever is
+   * more.
+   */
   constructor(maxBytes: number, maxFilters = 0) {
     this.#maxFilters = Math.max(MAX_FILTERS, maxFilters);
     this.#maxBytes = maxBytes;

@@ -17,7 +17,9 @@ export const PacketType = {
   auth: 15,
 } as const;
 
-/** The lower half of the first byte. PUBLISH has its own. */
+/**
+ * Returns the fixed flags in the lower half of a packet's first byte. This does not apply to PUBLISH, whose flags vary.
+ */
 export function flagsOf(type: number): number {
   return type === PacketType.pubrel || type === PacketType.subscribe || type === PacketType.unsubscribe ? 2 : 0;
 }

@@ -4,14 +4,14 @@
 export type Version = 3 | 4 | 5;
 export type Qos = 0 | 1 | 2;
 
-/** Of all packets. Which ones a packet may have stands in `properties.ts`. */
+/** The properties of all packet types. `properties.ts` lists which of them each type may have. */
 export interface Properties {
   readonly payloadFormatIndicator?: number;
   readonly messageExpiryInterval?: number;
   readonly contentType?: string;
   readonly responseTopic?: string;
   readonly correlationData?: Uint8Array;
-  /** A PUBLISH to a client can have several. */
+  /** The identifiers of subscriptions. A PUBLISH to a client can have several. */
   readonly subscriptionIdentifiers?: readonly number[];
   readonly sessionExpiryInterval?: number;
   readonly assignedClientIdentifier?: string;
@@ -29,7 +29,7 @@ export interface Properties {
   readonly topicAlias?: number;
   readonly maximumQos?: number;
   readonly retainAvailable?: number;
-  /** In their order. A name can occur several times. */
+  /** The user properties in their original order. A name can occur several times. */
   readonly userProperties?: readonly (readonly [name: string, value: string])[];
   readonly maximumPacketSize?: number;
   readonly wildcardSubscriptionAvailable?: number;
@@ -48,11 +48,14 @@ export interface Will {
 export interface Connect {
   readonly type: "connect";
   readonly version: Version;
-  /** Empty: the server chooses one. */
+  /** If the id is empty, the server assigns one. */
   readonly clientId: string;
-  /** Another broker, which must not get back what it sends. Before MQTT 5, it cannot ask for that in its subscriptions. */
+  /**
+   * Whether the client is another broker, which must not get its own messages back. Before MQTT 5, subscriptions have
+   * no option for that.
+   */
   readonly isBridge?: boolean;
-  /** Clean Session before MQTT 5. */
+  /** Before MQTT 5, this flag is called Clean Session. */
   readonly cleanStart: boolean;
   readonly keepAliveSeconds: number;
   readonly username: string | undefined;
@@ -64,20 +67,20 @@ export interface Connect {
 export interface Connack {
   readonly type: "connack";
   readonly sessionPresent: boolean;
-  /** Of MQTT 5. `encodePacket` translates it for earlier versions. */
+  /** The reason code of MQTT 5. `encodePacket` translates it for earlier versions. */
   readonly reason: number;
   readonly properties?: Properties;
 }
 
 export interface Publish {
   readonly type: "publish";
-  /** Empty with a topic alias. */
+  /** The topic name. It can be empty if the packet has a topic alias. */
   readonly topic: string;
   readonly payload: Uint8Array;
   readonly qos: Qos;
   readonly retain: boolean;
   readonly dup: boolean;
-  /** Undefined with QoS 0. */
+  /** A message with QoS 0 has no packet id. */
   readonly packetId: number | undefined;
   readonly properties: Properties;
   /** The packet was larger than the limit, so its payload is cut off. */
@@ -97,7 +100,7 @@ export interface Subscription {
   readonly qos: Qos;
   readonly noLocal: boolean;
   readonly retainAsPublished: boolean;
-  /** 0: send retained messages, 1: only if the subscription is new, 2: never. */
+  /** When to send retained messages: 0 means always, 1 only for a new subscription, and 2 never. */
   readonly retainHandling: 0 | 1 | 2;
 }
 
@@ -118,7 +121,7 @@ export interface Unsubscribe {
 export interface Suback {
   readonly type: "suback" | "unsuback";
   readonly packetId: number;
-  /** One for each filter. UNSUBACK has none before MQTT 5. */
+  /** One reason code for each filter. Before MQTT 5, an UNSUBACK has no reason codes. */
   readonly reasons: readonly number[];
   readonly properties?: Properties;
 }
@@ -173,7 +176,10 @@ export const Reason = {
   sharedSubscriptionsNotSupported: 0x9e,
 } as const;
 
-/** The reasons that the hub has for ending a connection, and that the standard allows in only one of two packets. */
+/**
+ * The hub's reason codes that the standard does not allow in a CONNACK, and those that it does not allow in a
+ * DISCONNECT.
+ */
 const NOT_IN = {
   connack: [0x8b, 0x8d, 0x8e, 0x8f, 0x91, 0x92, 0x93, 0x94, 0x96, 0x98, 0x9e],
   disconnect: [0x84, 0x85, 0x86, 0x88, 0x8c, 0x91, 0x92],

@@ -118,7 +118,7 @@ test("a chunk must not arrive before the packets of the last one are taken", () 
 });
 
 const unanswered = Reason.unspecified;
-// After a CONNECT of this version, unless the bytes begin with one.
+// Each case sends its bytes after a CONNECT of the given version, or as the first packet if it has no version.
 test.each([
   ["a packet before CONNECT", undefined, "c000", Reason.protocolError],
   ["another protocol", undefined, "100d 0004 4d515455 04 02 000a 0001 70", unanswered],

@@ -16,7 +16,7 @@ type Kind =
   | "topic"
   | "data"
   | "pair";
-/** The properties of a will stand apart from those of its CONNECT. */
+/** Where a property can occur. A will has its own properties, separate from those of its CONNECT. */
 type Place = Packet["type"] | "will";
 type Value = number | string | Uint8Array | readonly [string, string];
 
@@ -48,7 +48,7 @@ const PROPERTIES: readonly Property[] = [
   { id: 0x03, name: "contentType", kind: "text", places: message },
   { id: 0x08, name: "responseTopic", kind: "topic", places: message },
   { id: 0x09, name: "correlationData", kind: "data", places: message },
-  // A server also sends it with PUBLISH. A client must not.
+  // A server also sends this property with PUBLISH, but a client must not.
   { id: 0x0b, name: "subscriptionIdentifiers", kind: "positive variable", places: ["subscribe"] },
   { id: 0x11, name: "sessionExpiryInterval", kind: "uint32", places: ["connect", "connack", "disconnect"] },
   { id: 0x12, name: "assignedClientIdentifier", kind: "text", places: ["connack"] },
@@ -72,7 +72,9 @@ const PROPERTIES: readonly Property[] = [
   { id: 0x29, name: "subscriptionIdentifierAvailable", kind: "flag", places: ["connack"] },
   { id: 0x2a, name: "sharedSubscriptionAvailable", kind: "flag", places: ["connack"] },
 ];
-/** An event has no room for this many user properties, and a packet of 4 MiB could have 800,000. */
+/**
+ * The most user properties that are decoded. No event has room for this many, and a packet of 4 MiB could have 800,000.
+ */
 const MAX_PAIRS = 2_000;
 
 const byId = new Map(PROPERTIES.map((property) => [property.id, property]));
@@ -105,7 +107,10 @@ export function readProperties(reader: FieldReader, place: Place): Properties {
   return found as Properties;
 }
 
-/** The standard calls this malformed. Mosquitto, which clients are tested with, does so for these two packets alone. */
+/**
+ * Returns the reason code for a property in the wrong packet. The standard says "malformed packet", but this follows
+ * Mosquitto, against which clients are tested.
+ */
 function misplaced(place: Place): number {
   return place === "subscribe" || place === "unsubscribe" ? Reason.malformedPacket : Reason.protocolError;
 }

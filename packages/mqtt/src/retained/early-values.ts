@@ -1,12 +1,13 @@
 /**
- * A retained change of another hub arrives twice: as an event, and as a value of `<topic>.retained`. The event has its
- * place in the order of all messages, so a value that arrives first waits for it.
+ * Delays retained values that arrive before their events. A retained message from another hub arrives twice: as an
+ * event, and as a value of `<topic>.retained`. Only the event is ordered among the other messages, so a value that
+ * arrives first waits for it.
  *
- * The event may never come, for example because limits have deleted it during a long cut. The value is then due, and
- * subscribers learn of the change from it.
+ * The event may never come, for example because retention has deleted it during a long outage. The value then becomes
+ * due, and is sent to subscribers instead.
  *
  * Owner: RetainedMessages, which ends it with `close`. Bounds: `MAX_VALUES` and `MAX_BYTES`; beyond them the oldest
- * value is due.
+ * values become due.
  */
 import { writerOfId } from "@meshwork/protocol";
 import type { Value } from "../topics/stored-values.js";
@@ -36,7 +37,7 @@ export class EarlyValues {
     return this.#values.get(topic)?.value;
   }
 
-  /** A later value of a topic keeps the time at which the first one began to wait. */
+  /** Adds a value. If it replaces a waiting value of the same topic, the wait does not restart. */
   set(topic: string, value: Value): void {
     const known = this.#values.get(topic);
     this.#bytes += (value.body?.length ?? 0) - (known?.value.body?.length ?? 0);

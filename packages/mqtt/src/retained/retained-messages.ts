@@ -39,7 +39,7 @@ export interface RetainedOptions extends Pick<StoredValuesOptions, "topic" | "cl
   readonly limits: Pick<HubLimits, "retainedMessages" | "retainedBytes">;
   /** Whether clients get no events from this time, because the hub did not exist yet. */
   readonly isHistory: (timeMs: number) => boolean;
-  /** Subscribers have to learn of a change that no event has brought. */
+  /** Sends subscribers a retained change that has arrived without its event. */
   readonly announce: (message: Message) => void;
 }
 
@@ -90,7 +90,7 @@ export class RetainedMessages {
     return this.#values.start();
   }
 
-  /** A rule has deleted the topic. */
+  /** Forgets all retained messages. Call this when a rule has deleted the hub's topic. */
   clear(): void {
     this.#values.clear();
     this.writes.clear();
@@ -105,7 +105,7 @@ export class RetainedMessages {
     return { mqttRetained: this.#values.size, mqttRetainedBytes: this.#values.bytes, mqttRetainedWaiting };
   }
 
-  // Changes of this hub's clients
+  // The following methods handle changes by this hub's clients.
 
   /** Takes the room for a new message of a client, until `ended`. Throws a PacketError if its user has no room. */
   reserve(topic: string, value: Value): void {
@@ -148,7 +148,7 @@ export class RetainedMessages {
     return changedAtMs;
   }
 
-  /** The change was taken, or has failed. */
+  /** Frees what `begin` and `reserve` hold. Call this when the change has been applied or has failed. */
   ended(topic: string, changedAtMs: number): void {
     if (this.#begun.get(topic) !== changedAtMs) return;
     this.#begun.delete(topic);
@@ -156,7 +156,7 @@ export class RetainedMessages {
     this.#coming.delete(topic);
   }
 
-  /** Takes a change of this hub that a crash has kept from being written. */
+  /** Applies and stores a change of this hub whose value was not written before a crash. */
   restore(topic: string, value: Value): void {
     this.#values.take(topic, value);
     this.writes.add(topic, value, true);
@@ -167,7 +167,7 @@ export class RetainedMessages {
     return this.#values.lastOf(topic)?.changedAtMs ?? 0;
   }
 
-  // Changes of all hubs
+  // The following methods handle changes from all hubs.
 
   /** Returns the message for subscribers. Returns undefined if a client of another site has changed the topic since. */
   take(message: Message, value: Value): Message | undefined {
@@ -214,7 +214,7 @@ export class RetainedMessages {
     return message && this.#options.lifetimes.limit(message, value.changedAtMs);
   }
 
-  // New subscriptions
+  // The following methods find the retained messages for new subscriptions.
 
   /**
    * Yields the messages that match now, as slowly as the caller likes. It leaves out topics that change after the call.
@@ -243,7 +243,10 @@ export class RetainedMessages {
 
 type Stamp = Pick<Value, "changedAtMs" | "id">;
 
-/** The event and the value of one change have different ids, but the same hub and the same time. */
+/**
+ * Whether a change is newer than the known one. The event and the value of one change count as the same: their ids
+ * differ, but their hub and time are equal.
+ */
 function isNews(change: Stamp, known: Stamp | undefined): boolean {
   if (known === undefined) return true;
   const isSame = change.changedAtMs === known.changedAtMs && writerOfId(change.id) === writerOfId(known.id);

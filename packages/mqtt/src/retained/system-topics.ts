@@ -11,14 +11,17 @@ import { readRecord } from "../sessions/session-record.js";
 import type { Message } from "../topics/message.js";
 import { StoredValues, type StoredValuesOptions, type Value } from "../topics/stored-values.js";
 
-/** Mosquitto updates its topics equally often. */
+/** The interval at which the `$SYS` topics are updated, the same as in Mosquitto. */
 const UPDATE_MS = 10_000;
 const DAY_MS = 86_400_000;
 /** Other hubs forget a hub that has not run for this long. */
 const KNOWN_MS = 90 * DAY_MS;
 const MAX_HUBS = 10_000;
 
-/** Clients may not publish to the hub's own topics. A bridge of another broker reports its state there. */
+/**
+ * Whether clients are forbidden to publish to this topic. The one exception below `$SYS` is where another broker's
+ * bridge reports its state.
+ */
 export const isReserved = (topic: string): boolean =>
   topic[0] === "$" && /^\$(SYS|share)(\/|$)/.test(topic) && !/^\$SYS\/broker\/connection\/[^/]+\/state$/.test(topic);
 
@@ -31,7 +34,7 @@ export interface SystemTopicsOptions extends Pick<StoredValuesOptions, "self" | 
   /** Returns the topics below `$SYS/broker`. */
   readonly figures: () => Readonly<Record<string, string | number>>;
   readonly announce: (message: Message) => void;
-  /** A hub has stored its name, which it does at its first start. */
+  /** Called when a hub has stored its name, which it does at its first start. */
   readonly onHub: () => void;
 }
 
@@ -102,7 +105,7 @@ export class SystemTopics {
     for (const [key, { body, id }] of this.#hubs.entries()) {
       const node = key.slice(0, key.indexOf("/"));
       const name = nameIn(body);
-      // Any node can append events with any key.
+      // Accept a name only from the node that its key names, because any node can append events with any key.
       if (name !== undefined && id.startsWith(`${node}/`))
         yield [topicOf(name), alive.has(node) ? "online" : "offline"];
     }

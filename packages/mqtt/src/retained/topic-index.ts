@@ -1,15 +1,15 @@
 /**
- * Finds the topic names that match a filter, without looking at the topics below other levels.
+ * A tree of topic names, which finds the names that match a filter without scanning all names.
  *
  * Owner: RetainedMessages, which adds and removes the names. A level without names is removed.
  */
 interface Node {
-  /** Set if a name ends at this level. */
+  /** The topic name that ends at this level, if any. */
   topic?: string | undefined;
   children?: Map<string, Node> | undefined;
 }
 
-/** Deeper levels share one node, so that a name with a thousand slashes takes little memory. */
+/** The depth of the tree. Deeper levels share one node, so that a name with a thousand slashes takes little memory. */
 const MAX_DEPTH = 8;
 
 function levelsOf(topic: string): string[] {
@@ -17,7 +17,7 @@ function levelsOf(topic: string): string[] {
   return levels.length <= MAX_DEPTH ? levels : [...levels.slice(0, MAX_DEPTH), levels.slice(MAX_DEPTH).join("/")];
 }
 
-/** A level takes about this much memory. The slot of a retained message includes two of them. */
+/** The approximate memory of one level. The fixed charge for a retained message covers two levels. */
 const LEVEL_BYTES = 240;
 
 export const memoryOfLevels = (topic: string): number => LEVEL_BYTES * Math.max(0, levelsOf(topic).length - 2);

@@ -1,2 +1,5 @@
-/** A hub knows a client as `<user>/<client id>`, because the same id of another user is another client. Without a user name, the first part is empty. */
+/**
+ * Returns the user name from `<user>/<client id>`, or "" for a client without a user. Hubs use this form so that
+ * different users can have the same client id.
+ */
 export const userOf = (clientId: string): string => clientId.slice(0, clientId.indexOf("/"));

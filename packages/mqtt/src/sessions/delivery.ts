@@ -13,7 +13,7 @@ export interface Delivery {
   readonly identifiers: readonly number[] | undefined;
   /** The id of the message's event, if the client gets the message again from the log when it does not confirm it. */
   readonly eventId: string | undefined;
-  /** Set if an earlier connection has sent the message with this id. */
+  /** The packet id with which an earlier connection has already sent the message, if any. */
   readonly packetId?: number;
   /** Set if a shared subscription has chosen this client. */
   readonly share?: Share;
@@ -27,7 +27,7 @@ export interface Share {
 /** A delivery takes about this much memory besides its payload and its topic. */
 const FIXED_BYTES = 200;
 
-/** An expiry in MQTT has 32 bits. */
+/** The largest expiry interval, which MQTT encodes in 32 bits. */
 const MAX_SECONDS = 2 ** 32 - 1;
 
 export const bytesOf = ({ message }: Delivery): number =>

@@ -1,9 +1,10 @@
 /**
- * Tells which messages were sent before this hub first ran with its disk. Its clients do not get them.
+ * Tells which messages are history, which means that they were sent before this hub first ran with its disk. The hub's
+ * clients do not get them.
  *
- * At first, only the clocks can tell. Another hub's clock may be far behind, and its new messages must not count as
- * old. So when this hub has first pulled everything from a node, it notes which events of that node it has then. No
- * event of that node that arrives later counts as history.
+ * At first, timestamps decide. But another hub's clock may be far behind, and its new messages must not count as old.
+ * So after its first complete pull from a node, this hub records which events of that node it has. Events of that node
+ * that arrive later never count as history.
  *
  * Owner: the broker, which ends it with `close`. Bounds: one position, and `MAX_MET` nodes.
  */
@@ -24,7 +25,7 @@ interface Note {
   readonly version: 1;
   readonly begunMs: number;
   readonly history?: string | undefined;
-  /** The ids of the nodes for which `history` counts. */
+  /** The ids of the nodes whose old events are listed in `history`. */
   readonly met?: readonly string[];
 }
 
@@ -54,7 +55,8 @@ export class History {
   start(stored: Position): void {
     const { store, self, directory } = this.#options;
     const note = store.readNote<Note>(BEGUN);
-    // Without a note, the hub is of an earlier version, or was killed during its first start.
+    // A hub can have run without storing this record, if it had an earlier version or was killed during its first
+    // start.
     const hasServed = note !== undefined || store.count > 0 || stored.endsOf(writerOf(self)).length > 0;
     const isKnown = hasServed && (stored.count > 0 || (note !== undefined && store.isOfThisDisk));
     this.#events = new Position(new Incarnations(stored.incarnations));
@@ -98,7 +100,10 @@ export class History {
     return { others, hasKeeper: others.some(({ record }) => keepsTopic(record.keeps, topic.name)) };
   }
 
-  /** A program that joins later needs no pull. While no new keeper brings old events, its events are new ones. */
+  /**
+   * Marks a new node that is not a keeper as known, without a pull. Its events are new, unless a new keeper is bringing
+   * old events.
+   */
   #meetIfProgram(id: string): void {
     if (this.#met.size === 0 || this.#met.size >= MAX_MET) return;
     const { others, hasKeeper } = this.#unmet();
@@ -119,7 +124,8 @@ export class History {
   /** Whether this time is before the hub's first start. */
   isBefore(timeMs: number): boolean {
     if (timeMs >= this.#begunMs) return false;
-    // The clock may have been ahead then. The hub has certainly begun before this process did.
+    // Correct the time of the first start if the clock was ahead then. It cannot be later than the start of this
+    // process.
     const latestMs = Date.now() - (performance.now() - this.#startedAtMs) - CLOCKS_MS;
     if (latestMs < this.#begunMs - CLOCKS_MS) this.#begin(latestMs);
     return timeMs < this.#begunMs;

@@ -10,20 +10,20 @@ import { SendQueue } from "./send-queue.js";
 
 export const MAX_IN_FLIGHT = 1_000;
 const PACKET_IDS = 65_535;
-/** A waiting message takes about this much more memory than its limits count. */
+/** The approximate memory overhead of a waiting message, which the queue's limits do not count. */
 const OBJECT_BYTES = 250;
 /** While its user is short of memory, a client gets further messages only below this many unconfirmed bytes. */
 const TIGHT_BYTES = 64 * 1024;
 
 /** Sends packets to the client. */
 export interface Sender {
-  /** False while the client takes nothing. The sender calls `pump` when that has changed. */
+  /** False while the connection's send buffer is full. The sender calls `pump` when it has room again. */
   readonly hasRoom: boolean;
   /** Whether the client's user is short of memory. */
   readonly isTight: boolean;
-  /** Resolves when the client's user has time. */
+  /** Resolves when the client's user gets CPU time. */
   turn(): Promise<void>;
-  /** The messages that wait for the client have changed. */
+  /** Called when the messages that wait for the client have changed. */
   onQueued(): void;
   /** Returns false if the client does not accept such a message, and never will. */
   publish(delivery: Delivery, packetId: number | undefined, dup: boolean): boolean;
@@ -31,7 +31,7 @@ export interface Sender {
 
 interface Sent {
   readonly delivery: Delivery;
-  /** The client has the message, but does not know yet that its packet id is free again (QoS 2). */
+  /** Whether the client has sent the PUBREC for this QoS 2 message. Its PUBCOMP is still missing then. */
   isReceived: boolean;
 }
 
@@ -42,7 +42,10 @@ export interface OutboxOptions {
   readonly earlier: Map<string, number>;
   /** The packet ids of QoS 2 that the client has received on an earlier connection, but not released. */
   readonly unreleased: Set<number>;
-  /** New ids follow this one. A client may still hold ids that the hub has forgotten, and would ignore their reuse. */
+  /**
+   * The last packet id in use. New ids continue after it, because a client would ignore a message with an id that it
+   * still holds.
+   */
   readonly lastId: number;
 }
 
@@ -80,7 +83,7 @@ export class Outbox {
     return this.#sentBytes + this.queue.bytes;
   }
 
-  /** Like `bytes`, with all that does not count towards the limits. */
+  /** Like `bytes`, plus the overhead that does not count towards the limits. */
   get memoryBytes(): number {
     return this.bytes + this.queue.otherBytes + OBJECT_BYTES * this.size;
   }
@@ -113,7 +116,7 @@ export class Outbox {
     return [...this.#options.unreleased, ...own];
   }
 
-  /** Call this when the client has its CONNACK. */
+  /** Starts sending. Call this after the CONNACK. */
   start(): void {
     this.#isStarted = true;
     this.pump();
@@ -137,7 +140,7 @@ export class Outbox {
     }
   }
 
-  /** A long search for retained messages goes on when the client's user has time. */
+  /** Pauses a long search for retained messages until the client's user gets CPU time. */
   #pumpLater(): void {
     this.#isPaused = true;
     void this.#sender.turn().then(() => {
@@ -174,7 +177,9 @@ export class Outbox {
     return this.#lastId;
   }
 
-  /** Call this when the session has read the log. An earlier event that has not come again has expired. */
+  /**
+   * Frees the packet ids of earlier events that have expired. Call this when the session has caught up with the log.
+   */
   forgetEarlier(): void {
     const { earlier } = this.#options;
     if (earlier.size === 0) return;
@@ -182,7 +187,7 @@ export class Outbox {
     for (const eventId of earlier.keys()) if (!waiting.has(eventId)) earlier.delete(eventId);
   }
 
-  /** Takes a PUBACK, or a PUBREC with an error. */
+  /** Handles a PUBACK, or a PUBREC with an error. */
   confirmed(packetId: number): void {
     const sent = this.#sent.get(packetId);
     if (sent === undefined || sent.isReceived) return;
@@ -190,7 +195,7 @@ export class Outbox {
     this.#arrived(sent.delivery);
   }
 
-  /** Takes a PUBREC. Returns false if no message has this id. */
+  /** Handles a PUBREC. Returns false if no message has this id. */
   received(packetId: number): boolean {
     const sent = this.#sent.get(packetId);
     if (sent === undefined) return this.#options.unreleased.has(packetId);
@@ -199,7 +204,7 @@ export class Outbox {
     return true;
   }
 
-  /** Takes a PUBCOMP. */
+  /** Handles a PUBCOMP. */
   released(packetId: number): void {
     this.#options.unreleased.delete(packetId);
     this.#sent.delete(packetId);

@@ -16,12 +16,15 @@ import type { Position } from "@meshwork/log";
 import type { HubLimits } from "../limits.js";
 import { bytesOf, type Delivery, hasEvent } from "./delivery.js";
 
-/** Events beyond this number wait in the log. Each of them becomes a gap in the stored position of the session. */
+/**
+ * The most events in the queue; further events wait in the log. Each queued event is a gap in the session's stored
+ * position.
+ */
 const MAX_EVENTS = 1_000;
 const MAX_LATEST = 50_000;
 const MAX_CANCELLED = 1_000;
 const MAX_UNROLLED = 1_000;
-/** When a session ends, its searches for retained messages go on for this many of their pauses. */
+/** Limits the work of `unroll`: it stops after its searches for retained messages have asked for this many pauses. */
 const MAX_UNROLL_PAUSES = 40;
 const TIGHT_BYTES = 64 * 1024;
 /** A search that waits, and a retained change that shares its payload, take about this much memory. */
@@ -43,7 +46,7 @@ interface Entry {
   isBarrier?: boolean;
   /** The size that counts towards the limits, or 0. */
   readonly bytes: number;
-  /** For a held entry: the events that came before it. */
+  /** If the entry is held back, these are the events that must be sent before it. */
   readonly after: Position | undefined;
 }
 
@@ -148,7 +151,10 @@ export class SendQueue {
     this.#runs.set(run.filter, this.#push({ delivery: undefined, run, bytes: 0, after }));
   }
 
-  /** Looks up the rest of these runs now, but no more than `MAX_UNROLLED` messages. Call it only when the session ends. */
+  /**
+   * Finishes the searches for retained messages now, up to `MAX_UNROLLED` messages. Call this only when the session
+   * ends.
+   */
   unroll(isWanted: (filter: string) => boolean): void {
     const unrolled = this.#lookUp(isWanted);
     if (unrolled.size > 0) for (const lane of [this.#ready, this.#held]) lane.replace(unrolled);
@@ -183,7 +189,7 @@ export class SendQueue {
     return entry;
   }
 
-  /** Call this when a later retained change of the topic is on its way to the client. */
+  /** Drops the topic's change that `addLatest` has queued. Call this when a newer retained change is being sent. */
   cancelLatest(topic: string): void {
     this.#cancel(this.#latest, topic);
   }

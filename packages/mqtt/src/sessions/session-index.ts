@@ -1,5 +1,5 @@
 /**
- * Knows of each stored session whether it lasts, and which shared subscriptions it has. So neither a CONNECT nor a
+ * Indexes which stored sessions are persistent, and which shared subscriptions they have. So neither a CONNECT nor a
  * SUBSCRIBE has to read the records of all other sessions.
  *
  * Owner: the session store. Bound: one entry for each record.
@@ -10,7 +10,7 @@ import { userOf } from "./client-id.js";
 import type { SessionRecord } from "./session-record.js";
 
 interface Entry {
-  /** Counts 1 for a lasting session. A session that does not last has a record too, if it has a will. */
+  /** Counts 1 for a persistent session, and otherwise 0. A non-persistent session has a record too if it has a will. */
   readonly lasting: Hold;
   shared: readonly string[];
 }

@@ -1,4 +1,4 @@
-/** How far a client is after its hub has crashed. */
+/** Tests where a client resumes after its hub has crashed. */
 import { Position, positionFromText, positionToText } from "@meshwork/log";
 import { expect, test } from "vitest";
 import { reachedIn, recordName, type SessionRecord, writeRecord } from "./session-record.js";

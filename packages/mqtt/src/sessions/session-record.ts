@@ -1,6 +1,6 @@
 /**
- * What a node remembers of a client that may come back: the value of the client's key in the topic `<topic>.sessions`, as JSON. The events that the client has
- * missed are in the log, so a record says only how far the client is.
+ * The stored form of a session: JSON under the client's key in the topic `<topic>.sessions`. A record holds the
+ * client's position rather than its missed messages, because those are in the log.
  */
 import { createHash } from "node:crypto";
 import { type Position, positionFromText } from "@meshwork/log";
@@ -10,21 +10,23 @@ import { addEvent } from "./delivery.js";
 
 export interface StoredSubscription extends Subscription {
   readonly identifier?: number | undefined;
-  /** For a client that has not read everything yet: events up to here came before the subscription. */
+  /** The events that came before the subscription. It is set if the client subscribed while it was catching up. */
   readonly after?: string | undefined;
   /** The client has changed the QoS before it had read everything. The events up to `until` keep this QoS. */
   readonly earlier?: { readonly qos: Subscription["qos"]; readonly until: string } | undefined;
-  /** For a shared subscription: the Unix time at which the client has subscribed. */
+  /** The Unix time at which the client subscribed. Only shared subscriptions have it. */
   readonly sinceMs?: number | undefined;
 }
 
 export interface SessionRecord {
   readonly version: 1;
-  /** `<user>/<client id>`, without a user name `/<client id>`: a client must not get the messages of another user. */
+  /**
+   * `<user>/<client id>`, where the user can be empty. The prefix keeps a client from getting another user's messages.
+   */
   readonly clientId: string;
-  /** After the end of the connection. */
+  /** How long the session lasts after its connection has ended. */
   readonly expirySeconds: number;
-  /** Undefined while the client is connected. */
+  /** The Unix time at which the connection ended. Undefined while the client is connected. */
   readonly endedAtMs?: number | undefined;
   readonly subscriptions: readonly StoredSubscription[];
   /** The number of further pages of subscriptions (`session-parts.ts`). */
@@ -33,23 +35,28 @@ export interface SessionRecord {
   readonly subscriptionCount?: number | undefined;
   /** The packet ids of the messages that are pinned to this client (`session-parts.ts`). */
   readonly shares?: readonly number[] | undefined;
-  /** Everything up to here has reached the client, or is not for it. */
+  /** The events that have reached the client, or that it has not subscribed to. */
   readonly position: string;
   /** Events that the client may have got, and with which packet ids. */
   readonly packetIds: readonly (readonly [event: string, packetId: number])[];
   /** Packet ids of QoS 2 that the client has received and not released. */
   readonly unreleased: readonly number[];
-  /** The last one that a message has got. */
+  /** The packet id that was last assigned to an outgoing message. */
   readonly lastPacketId?: number | undefined;
-  /** Topics of retained messages that the client has not confirmed, and filters of which it lacks some. */
+  /** The topics of unacknowledged retained messages, and the filters whose retained messages were not all sent. */
   readonly retained: readonly string[];
-  /** Messages with QoS 2 from the client: up to this event of this node, all are released, but for these packet ids. */
+  /**
+   * The client has released its QoS 2 messages up to this event number of this node, except for those in `received`.
+   */
   readonly released: number;
   readonly received: readonly (readonly [packetId: number, n: number])[];
-  /** The node has crashed while the client was connected, so it may have received more. */
+  /**
+   * Whether the node crashed while the client was connected. The log may then have QoS 2 messages that `received`
+   * lacks.
+   */
   readonly hasCrashed?: boolean | undefined;
   readonly will?: Stored<Will> | undefined;
-  /** The Unix time of the client's last sign of life, as far as it was stored. It dates the will. */
+  /** The Unix time at which the client was last heard before this record was written. Its will gets this time. */
   readonly heardAtMs?: number | undefined;
 }
 
@@ -71,7 +78,10 @@ export function fromStored<Whole extends Content>(stored: Stored<Whole>): Whole 
   return { ...stored, ...content } as Whole;
 }
 
-/** How far the sessions of connected clients are, but for the busy ones, whose records say it themselves. */
+/**
+ * The position that all connected sessions have reached. The sessions in `busy` are exempt, and store their own
+ * positions.
+ */
 export interface Checkpoint {
   readonly version: 1;
   readonly position: string;
@@ -83,8 +93,8 @@ export const CHECKPOINT = "checkpoint";
 type Written = Pick<Value, "body" | "changedAtMs">;
 
 /**
- * How far the client of a stored record is. The checkpoint counts only for clients that were connected when it was written. A client that has come later may
- * still lack what it has missed.
+ * Returns the position of a stored session. The checkpoint applies only to clients that were connected when it was
+ * written, because a client that connected later may still have been catching up.
  */
 export function reachedIn(record: SessionRecord, changedAtMs: number, checkpoint: Written | undefined): Position {
   const reached = positionFromText(record.position);
@@ -102,10 +112,10 @@ export function sentBefore({ position, packetIds, lastPacketId = 0 }: SessionRec
   return events;
 }
 
-/** A client id can be longer than a key, and can contain anything. */
+/** Hashes a client id for use in a key, because the id can be too long and can contain any character. */
 export const recordName = (clientId: string): string => createHash("sha256").update(clientId).digest("hex");
 
-/** Undefined if it is damaged, or from a later version. */
+/** Parses a record. Returns undefined if it is damaged, or comes from a later version. */
 export function readRecord<T extends { readonly version: 1 }>(body: Uint8Array | undefined): T | undefined {
   if (body === undefined) return undefined;
   try {
@@ -116,7 +126,9 @@ export function readRecord<T extends { readonly version: 1 }>(body: Uint8Array |
   }
 }
 
-/** Undefined also if a part is missing: a program with the right to append to the topic can write anything there. */
+/**
+ * Like `readRecord`, but also validates the session's fields, because any writer of the topic can store anything there.
+ */
 export function readSession(body: Uint8Array | undefined): SessionRecord | undefined {
   const record = readRecord<SessionRecord>(body);
   if (record === undefined) return undefined;

@@ -1,4 +1,4 @@
-/** Clients whose hub starts again, with a wrong clock, a full disk, or notes that others have written. */
+/** Tests sessions across a restart of their hub, with a wrong clock, a full disk, or records from other writers. */
 import { afterEach, expect, test, vi } from "vitest";
 import { Hubs } from "../testing/hubs.js";
 
@@ -105,7 +105,7 @@ test("a session does not end because the clock began in 1970", async () => {
   let hub = await start();
   const lamp = await hub.connect({ clientId: "lamp" });
   await lamp.subscribe("lamp");
-  // As after a power failure: nobody has noted the end of the connection.
+  // The full disk keeps the end of the connection from being recorded, as in a power failure.
   hub.isDiskFull = true;
   const correct = shiftClock(-Date.now());
   hub = await restart(hub);

@@ -1,5 +1,5 @@
 /**
- * What a node remembers of clients that may come back, as values of the topic `<topic>.sessions`.
+ * Stores the sessions of a hub's clients as values of the topic `<topic>.sessions`.
  *
  * Owner: the broker, which ends it with `close`. Bounds: the pools `mqttSessions` and `mqttSessionBytes`.
  */
@@ -38,17 +38,22 @@ function ownerOf(key: string): User | undefined {
   return levels.length >= RECORD_LEVELS ? clientUser(levels[1]!) : undefined;
 }
 
-/** A record or a part, until it is stored. */
+/** A session's record, or one of its parts, that is not on the disk yet. */
 interface Saving {
   /** Undefined if the key is deleted. */
   readonly body: Uint8Array | undefined;
   readonly expiresAtMs: number | undefined;
-  /** The disk was full, for example. What it has is older, so it must not count. */
+  /**
+   * Whether the write has failed, for example on a full disk. This entry then still overrides the older value on the
+   * disk.
+   */
   hasFailed: boolean;
 }
 
 export class SessionStore {
-  /** False on a new disk, and if other nodes have given the records back after a lost disk. */
+  /**
+   * Whether the records come from this disk. It is false on a new disk, and if other nodes have restored the records.
+   */
   isOfThisDisk = false;
   readonly #options: StoredValuesOptions;
   readonly #values: StoredValues;
@@ -83,7 +88,7 @@ export class SessionStore {
   async start(): Promise<void> {
     await this.#values.start();
     this.isOfThisDisk = this.#values.wasOnDisk;
-    // The listener is called at once if that has happened, and is not needed afterwards.
+    // If events have already been restored, the listener is called at once. It is not needed afterwards.
     const stopListening = this.#options.topic.onOwnEventsRestored(() => {
       this.isOfThisDisk = false;
     });
@@ -99,7 +104,10 @@ export class SessionStore {
     this.#store(this.#keyOf(name), Buffer.from(JSON.stringify(note)), undefined);
   }
 
-  /** Never earlier than what was noted before: without a battery, a clock can begin in 1970, and sessions must not end when it is set. */
+  /**
+   * The current time, but never earlier than the newest record. A clock without a battery can start in 1970, and
+   * sessions must not expire when it is corrected.
+   */
   get nowMs(): number {
     return Math.max(Date.now(), this.#values.latestMs);
   }
@@ -133,12 +141,12 @@ export class SessionStore {
     return [...this.#index.keysSharing(filter)].some((key) => this.#bodyOf(key) !== undefined);
   }
 
-  /** A record can outlast its session, because its will has not been sent yet. */
+  /** Whether the session has not expired. Its record can outlast it while its will has not been sent. */
   isResumable({ expirySeconds, endedAtMs = this.nowMs }: SessionRecord): boolean {
     return expirySeconds > 0 && endedAtMs + expirySeconds * 1_000 > Date.now();
   }
 
-  /** Those of clients that were connected when the node has crashed, or whose will waits. */
+  /** Returns the records of clients that were connected when the node crashed, or whose will is still delayed. */
   unfinished(): readonly SessionRecord[] {
     const checkpoint = this.#values.get(this.#keyOf(CHECKPOINT));
     return this.#ofClients().flatMap(([, { body, changedAtMs }]) => {
@@ -149,7 +157,7 @@ export class SessionStore {
     });
   }
 
-  /** Records of all clients but these. The last one to leave comes first. */
+  /** Returns the records of the clients that are not connected, the most recently disconnected first. */
   away(connected: readonly string[]): readonly Uint8Array[] {
     const others = new Set(connected.map((clientId) => this.#keyOfClient(clientId)));
     const away = this.#ofClients().filter(([key]) => !others.has(key));
@@ -225,10 +233,13 @@ export class SessionStore {
     this.#write(key, saving, done);
   }
 
-  /** What is on its way to the disk counts against its user too, so that many sessions at once do not exceed a share. */
+  /**
+   * Tracks a pending write and charges it to its user, so that many simultaneous sessions cannot exceed the user's
+   * share.
+   */
   #setSaving(key: string, saving: Saving | undefined): void {
     const owner = ownerOf(key);
-    // The event holds a copy of the body.
+    // Count the body twice, because its event holds a copy.
     const bytes = 2 * ((saving?.body?.length ?? 0) - (this.#saving.get(key)?.body?.length ?? 0));
     if (owner !== undefined) this.#shares.pool("mqttSessionBytes").add(owner, bytes);
     if (saving === undefined) this.#saving.delete(key);
@@ -250,7 +261,10 @@ export class SessionStore {
     for (const [key, saving] of this.#saving) if (saving.hasFailed) this.#write(key, saving, () => {});
   }
 
-  /** Positions of clients that follow the feed are equal, so one note is enough for all of them. The busy ones are saved by themselves. */
+  /**
+   * Stores one checkpoint for all sessions that follow the feed, because their positions are equal. The `busy` sessions
+   * are stored individually.
+   */
   note(position: Position, busy: readonly Session[]): void {
     const note: Checkpoint = {
       version: 1,

@@ -8,7 +8,7 @@ function connect(record?: SessionRecord) {
   return { session: testSession({ record }, (_, packetId) => packetIds.push(packetId) > 0), packetIds };
 }
 
-/** A share of a group's work, of which the session keeps nothing. */
+/** A message from a shared subscription, which the session does not store. */
 const share: Delivery = {
   message: {
     topic: "a",

@@ -1,8 +1,8 @@
 /**
- * A client as the broker knows it while it is connected: what it wants, what it was sent, and how far it is in the log.
+ * The state of a connected client: its subscriptions, the messages that it was sent, and its position in the log.
  *
- * A session either follows the feed, like all others, or is behind. It then reads the log on its own until it has
- * caught up. So no message with QoS 1 or 2 is dropped while a client sleeps or is slow.
+ * A session either follows the live feed or is behind. A session that is behind reads the log until it has caught up.
+ * So no message with QoS 1 or 2 is dropped while a client sleeps or is slow.
  *
  * Owner: the registry, until the connection ends. Bounds: those of its subscriptions and its outbox.
  */
@@ -19,10 +19,16 @@ import type { RetainedRun } from "./send-queue.js";
 import { type SessionRecord, toStored } from "./session-record.js";
 import { SubscriptionSet } from "./subscription-set.js";
 
-/** If the client lacks more retained topics than this, its record says that it lacks all of them. */
+/**
+ * If the names of the retained topics that a client lacks exceed this length, its record says that it lacks all of
+ * them.
+ */
 const MAX_RETAINED_CHARS = 64 * 1024;
 
-/** A session stores copies of retained messages up to this size. Of further ones, it stores only the topics. */
+/**
+ * A session stores copies of unacknowledged retained messages up to this total size. Beyond it, only their topics are
+ * stored.
+ */
 const MAX_PINNED_BYTES = 32 * 1024;
 
 /** What a session needs from its connection. */
@@ -40,7 +46,7 @@ export interface ReceivedMessage {
   n: number | undefined;
   /** Set if the hub has found the message in its log, and does not know whether it has its copies. */
   readonly isRecalled?: boolean;
-  /** Set if the client has sent the message again meanwhile, and waits for its answer. */
+  /** Answers the client when the write ends. It is set if the client has resent the message meanwhile. */
   onEnd?: (reason: number) => void;
 }
 
@@ -112,7 +118,10 @@ export class Session {
     return this.expirySeconds > 0;
   }
 
-  /** Whether the disk has the subscriptions. A shared subscription stays while any session has it. */
+  /**
+   * Whether the session's subscriptions are stored. Shared subscriptions always are, so that other hubs see that they
+   * are in use.
+   */
   get isStored(): boolean {
     return this.isLasting || this.subscriptions.hasShared;
   }
@@ -122,7 +131,7 @@ export class Session {
     return this.behind === undefined && this.outbox.size === 0 && this.outbox.packetIds.length === 0;
   }
 
-  /** Takes a message that comes now. `event` is set if the feed hands the message out. */
+  /** Offers a live message to the client. `event` is set if the message comes from the feed. */
   offer(delivery: Delivery, event?: ReadEvent): void {
     const { queue } = this.outbox;
     const { message, eventId, share } = delivery;
@@ -137,13 +146,16 @@ export class Session {
     this.outbox.pump();
   }
 
-  /** Takes a message that the session would not find in the log. A shared subscription limits its messages itself. */
+  /**
+   * Queues a message that the session could not read from the log later. Shared subscriptions bypass the limit, because
+   * their group has its own.
+   */
   #queue(delivery: Delivery): void {
     const { queue } = this.outbox;
     const after = this.#heldUntil;
     if (queue.hasRoom || delivery.share !== undefined) return void queue.add(delivery, after);
     if (delivery.message.retain && queue.addLatest(delivery, after)) return;
-    // A client that connects again gets the current state with its subscriptions.
+    // Disconnect rather than drop a retained change. The client gets the current state when it subscribes again.
     if (delivery.message.retain) return void this.client.fail(tooSlow("for the changes of retained messages"));
     if (this.dropped++ % 1_000 === 0) this.client.onFault(tooSlow("and loses messages with QoS 0"));
   }
@@ -199,8 +211,8 @@ export class Session {
   }
 
   /**
-   * Returns the messages with QoS 2 that were sent, and that the session would not find in the log, by their packet
-   * ids. They have to come again with the same id, and no other client may get a shared one (MQTT-4.8.2-4 and -5).
+   * Returns the sent QoS 2 messages that the session could not read from the log again, by packet id. They must be
+   * resent with the same id, and those of a shared subscription must not go to another client (MQTT-4.8.2-4 and -5).
    */
   get pinned(): ReadonlyMap<number, Delivery> {
     const waiting = this.outbox.queue
@@ -213,7 +225,7 @@ export class Session {
         room -= bytesOf(delivery);
         return room >= 0;
       }
-      // Beyond its user's share, the message goes back to its group, and another client may get it too.
+      // If the user has no room to store the message, it goes back to its group, and another client may get it too.
       sharedBytes += 2 * bytesOf(delivery);
       return this.share.hasRoom("mqttSessionBytes", sharedBytes);
     };
@@ -260,11 +272,12 @@ export class Session {
       retained: [...retained].join().length <= MAX_RETAINED_CHARS ? [...retained] : ["#"],
       ...(shares.length > 0 && { shares: shares.map(([packetId]) => packetId) }),
       released: this.releasedN,
-      // The client sends again what was not confirmed.
+      // Unacknowledged messages are left out, because the client resends them.
       received: [...this.received].flatMap(([packetId, { n, isRecalled }]) =>
         n === undefined || isRecalled ? [] : [[packetId, n] as const],
       ),
-      // If the hub ends before it can note a message that is on its way to the disk, the log has to tell.
+      // Also set the flag while a message is still being stored. If the hub ends before it updates this record, it must
+      // search the log.
       ...((this.hasCrashed || (endedAtMs !== undefined && isStoring)) && { hasCrashed: true }),
       ...(this.will !== undefined && { will: toStored(this.will), heardAtMs: this.client.heardAtMs }),
     };
@@ -273,7 +286,7 @@ export class Session {
   close(): void {
     this.isClosed = true;
     this.outbox.close();
-    // Work that waits for its time can still refer to the session. No share counts that memory any more.
+    // Free this memory now: no share counts it any more, but pending work can keep the session alive.
     this.outbox.queue.clear();
     this.subscriptions.clear();
     this.pump();

@@ -24,12 +24,15 @@ const AVERAGE_BYTES = 10 * LEVEL_BYTES + 200;
 const LEAST_BYTES = MAX_FILTER_BYTES * (LEVEL_BYTES + 2);
 
 export interface Subscribed extends Omit<StoredSubscription, "after" | "earlier"> {
-  /** The session was behind when the client subscribed. These events came before the subscription. */
+  /** The events that came before the subscription, if the session was behind when the client subscribed. */
   readonly since: Position | undefined;
   readonly earlier?: { readonly qos: Subscribed["qos"]; readonly until: Position } | undefined;
 }
 
-/** It names each field, because a spread would take a tenth of the time in which a session is resumed. */
+/**
+ * Converts a stored subscription. It lists each field, because a spread would take a tenth of the time of resuming a
+ * session.
+ */
 export function subscribedOf(stored: StoredSubscription): Subscribed {
   const { filter, qos, noLocal, retainAsPublished, retainHandling, identifier, sinceMs, after } = stored;
   const since = after === undefined ? undefined : positionFromText(after);
@@ -61,7 +64,7 @@ export class SubscriptionSet {
   readonly #pages: Set<string>[] = [new Set()];
   /** These pages have changed since `takeChanged`. */
   readonly #changed = new Set<number>();
-  /** All earlier pages are full. */
+  /** The index of the first page that may have room. All earlier pages are full. */
   #firstFree = 0;
   #weight = 0;
   #sharedCount = 0;

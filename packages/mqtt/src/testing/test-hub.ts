@@ -37,7 +37,7 @@ export class TestHub {
     this.dataDir = dataDir;
   }
 
-  /** Removes its files with `close`, unless they were there before. */
+  /** Starts a hub in `dataDir`, or in a new temporary directory. */
   static async start({ seeds, dataDir, archive, ...options }: HubOptions = {}): Promise<TestHub> {
     const directory = dataDir ?? mkdtempSync(join(tmpdir(), "meshwork-mqtt-"));
     const values = Object.fromEntries(valueTopicsOf(TOPIC).map((name) => [name, { compact: true }]));
@@ -98,7 +98,7 @@ export class TestHub {
     return { clock: events.clock, groups: events.groups, removals: events.removals, shares: events.shares, topic };
   }
 
-  /** An event as a hub writes it, with labels that programs cannot choose. */
+  /** Appends an event as a hub would, with labels that programs cannot set. */
   add(topic: string, event: LabelledEvent): Promise<unknown> {
     return appendTo(eventsOf(this.node).topic(topic), encodeEvent(event));
   }
@@ -107,7 +107,7 @@ export class TestHub {
     return TestClient.connect(this, options);
   }
 
-  /** `keepsFiles`: for a hub that starts again. */
+  /** Closes the hub and removes its files. Pass `keepsFiles` if the hub will start again. */
   async close({ keepsFiles = false } = {}): Promise<void> {
     await this.broker.end();
     await this.node.close();
@@ -118,17 +118,17 @@ export class TestHub {
 export interface ClientOptions extends Partial<Omit<Connect, "type">> {
   readonly clientId: string;
   readonly access?: Partial<Access>;
-  /** Whether it confirms what it gets. */
+  /** Whether the client acknowledges the messages that it gets. */
   readonly confirms?: boolean;
 }
 
 export interface Answer {
   readonly type: number;
-  /** Without the first byte and the length. */
+  /** The packet without its first byte and its length. */
   readonly body: Buffer;
 }
 
-/** Speaks MQTT 5, unless it is told otherwise. */
+/** An MQTT client for tests. It speaks MQTT 5 by default. */
 export class TestClient {
   readonly #stream: ReturnType<typeof duplexPair>[0];
   readonly #version: 4 | 5;
@@ -136,7 +136,7 @@ export class TestClient {
   confirms: boolean;
   #data: Buffer = Buffer.alloc(0);
   readonly answers: Answer[] = [];
-  /** "<topic> <payload>" */
+  /** The received messages, each as "<topic> <payload>". */
   readonly got: string[] = [];
   readonly packetIds: number[] = [];
   isEnded = false;
@@ -188,7 +188,7 @@ export class TestClient {
     this.#stream.write(encodePacket(packet, this.#version));
   }
 
-  /** The next packet of this type, which counts as read. */
+  /** Waits for the next packet of this type, and removes it from `answers`. */
   async answer(type: number): Promise<Answer> {
     for (;;) {
       const at = this.answers.findIndex((answer) => answer.type === type);
@@ -198,7 +198,7 @@ export class TestClient {
     }
   }
 
-  /** Resolves with the reasons. */
+  /** Resolves with the reason codes of the SUBACK. */
   async subscribe(filters: string | readonly string[], more: Partial<Subscription> = {}): Promise<number[]> {
     const options = { qos: 1, noLocal: false, retainAsPublished: false, retainHandling: 0, ...more } as const;
     const subscriptions = [filters].flat().map((filter) => ({ filter, ...options }));
@@ -212,7 +212,7 @@ export class TestClient {
     this.send({ type: "publish", topic, payload: Buffer.from(payload), ...message });
   }
 
-  /** `expirySeconds`: how long the session lasts from now on. */
+  /** Sends a DISCONNECT. `expirySeconds` sets how long the session lasts from now on. */
   async disconnect(expirySeconds?: number): Promise<void> {
     const properties = expirySeconds === undefined ? undefined : { sessionExpiryInterval: expirySeconds };
     this.send({ type: "disconnect", reason: Reason.success, ...(properties && { properties }) });
@@ -231,7 +231,7 @@ export class TestClient {
     await this.answer(4);
   }
 
-  /** Without a word. */
+  /** Ends the connection without a DISCONNECT. */
   break(): void {
     this.#stream.end();
   }

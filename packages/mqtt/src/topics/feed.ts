@@ -14,9 +14,9 @@ export interface FeedOptions {
   /** The id of this node. */
   readonly self: string;
   readonly signal: AbortSignal;
-  /** The feed waits for the result before it hands out any event of the batch. */
+  /** Called with each batch. The feed waits for the returned promise before it hands out the batch's events. */
   readonly prepare: (events: readonly ReadEvent[]) => Promise<void> | undefined;
-  /** Gets expired events too. */
+  /** Called with each event, including expired events. */
   readonly onEvent: (event: ReadEvent) => void;
   /** Whether a rule has deleted the topic. */
   readonly isDeleted: () => boolean;

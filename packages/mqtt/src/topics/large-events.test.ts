@@ -1,4 +1,4 @@
-/** Messages that are larger than an event, on each way to a client. */
+/** Tests messages that are larger than an event, on every path by which they can reach a client. */
 import { createHash, randomBytes } from "node:crypto";
 import { afterEach, expect, test } from "vitest";
 import { Hubs } from "../testing/hubs.js";

@@ -10,7 +10,9 @@ import { encodeEvent, headersForHub, type LabelledEvent, MeshError } from "@mesh
 import { HEAD_HEADER, isRetained, type KeyedEvent, PART_HEADER } from "./message.js";
 
 export const PART_BYTES = 512 * 1024;
-/** Any member can write a head, so its count is not believed beyond the largest packet. */
+/**
+ * The number of parts of the largest packet. A head that claims more is ignored, because any member can write a head.
+ */
 const MAX_PARTS = 65;
 /** In the topic of messages, all parts and heads have this key. */
 export const LARGE_KEY = "+large";
@@ -109,7 +111,10 @@ export class EventContents {
     }
   }
 
-  /** Returns the whole message, once. A reader that waits can keep its last events in memory for long. */
+  /**
+   * Returns the whole message, and drops it from the cache, because an idle reader can keep its last events alive for
+   * long.
+   */
   take(event: ReadEvent): KeyedEvent {
     const { key, body, labels } = event;
     const large = key === LARGE_KEY ? this.#loaded.get(event) : undefined;

@@ -1,4 +1,7 @@
-/** How long messages are worth something, by the operator's rules (`--mqtt-expire`). A hub applies its own rules to all that its clients send and get. */
+/**
+ * Applies the message lifetimes that the operator has set with `--mqtt-expire`. A hub applies its own rules to all
+ * messages that its clients send and receive.
+ */
 import { keyMatcher } from "@meshwork/protocol";
 import type { Message } from "./message.js";
 
@@ -9,14 +12,17 @@ export class Lifetimes {
     this.#rules = rules.map(({ filter, ms }) => ({ matches: keyMatcher(filter), ms }));
   }
 
-  /** Of messages to this topic. */
+  /** Returns the lifetime of messages to this MQTT topic, or infinity if no rule matches. */
   msOf(topic: string): number {
     let ms = Number.POSITIVE_INFINITY;
     for (const rule of this.#rules) if (rule.ms < ms && rule.matches(topic)) ms = rule.ms;
     return ms;
   }
 
-  /** The message with the time at which it ends, or undefined if it has ended. `timeMs`: when it was sent, by a clock that may be ahead. */
+  /**
+   * Returns the message with its expiry time, or undefined if it has expired. `timeMs` is when it was sent, by a clock
+   * that may be ahead.
+   */
   limit(message: Message, timeMs: number): Message | undefined {
     const lifeMs = this.msOf(message.topic);
     if (lifeMs === Number.POSITIVE_INFINITY) return message;

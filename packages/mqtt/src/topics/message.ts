@@ -1,6 +1,7 @@
 /**
- * MQTT messages as events of a kept topic, and back. The topic name is the event's key, the payload its body. What MQTT alone needs stands in the header `mqtt`
- * as JSON; user properties and the content type are headers that programs can read.
+ * Converts between MQTT messages and the events of a kept topic. The topic name is the event's key, and the payload is
+ * its body. Fields that only MQTT needs are stored as JSON in the header `mqtt`. User properties and the content type
+ * become headers that programs can read.
  */
 import { EVENT_LIMITS, isKey, PRODUCT_HEADER } from "@meshwork/protocol";
 import { isTopicName } from "../packets/filters.js";
@@ -8,12 +9,15 @@ import { PacketError, type Properties, type Publish, type Qos, Reason } from "..
 
 const MQTT_HEADER = PRODUCT_HEADER.mqtt;
 const CONTENT_TYPE = "content-type";
-/** The parts of a large message have this header, and its head has the other one (`large-events.ts`). */
+/** The parts of a large message have `PART_HEADER`, and its head has `HEAD_HEADER` (`large-events.ts`). */
 export const PART_HEADER = PRODUCT_HEADER.mqttPart;
 export const HEAD_HEADER = PRODUCT_HEADER.mqttHead;
 /** MQTT clients do not get these headers as user properties. */
 const OWN_HEADERS = new Set([MQTT_HEADER, CONTENT_TYPE, PART_HEADER, HEAD_HEADER, "traceparent", "tracestate"]);
-/** A number would lose its place among the headers, and `__proto__` its value. */
+/**
+ * Matches the property names that can be headers. As an object's key, a number would be reordered, and `__proto__`
+ * would lose its value.
+ */
 const IS_NAME = /^(?!\d+$|__proto__$)[\x21-\x7e]{1,256}$/;
 
 export interface Message {
@@ -22,14 +26,20 @@ export interface Message {
   readonly qos: Qos;
   readonly retain: boolean;
   readonly expiresAtMs: number | undefined;
-  /** The client that has sent it, as its node knows it. */
+  /** The client that has sent the message, as `<user>/<client id>`. */
   readonly sender: string | undefined;
   readonly properties: Properties;
-  /** Set for a retained will: the time from which it counts. Jobs of a group do not have that label of the event. */
+  /**
+   * The change time of a retained will. The message repeats it, because a group's jobs lack the event's `changedAtMs`.
+   */
   readonly datedMs?: number | undefined;
 }
 
-/** In JSON: sender, expiry for shared subscriptions, QoS, retain, packet id of QoS 2, payload format, user properties, correlation data, response topic, date of a will. */
+/**
+ * The JSON in the header `mqtt`. Its fields are the sender (`s`), the expiry for shared subscriptions (`e`), the QoS
+ * (`q`), the retain flag (`r`), the packet id of QoS 2 (`n`), the payload format (`f`), user properties (`p`),
+ * correlation data (`c`), the response topic (`t`), and a will's time (`d`).
+ */
 interface Marks {
   readonly s?: string;
   readonly e?: number;
@@ -62,7 +72,9 @@ const plainMarks = (
   ...(qos === 2 && packetId !== undefined && { n: packetId }),
 });
 
-/** The same as text, without an object for each message. */
+/**
+ * Builds the header `mqtt` for a message without properties directly as a string, to avoid an object for each message.
+ */
 function plainText(
   sender: string,
   { qos, retain, packetId }: Pick<Publish, "qos" | "retain" | "packetId">,
@@ -73,7 +85,10 @@ function plainText(
   return `{"s":${JSON.stringify(sender)}${expiry},"q":${qos}${retain ? ',"r":1' : ""}${id}}`;
 }
 
-/** Throws a PacketError if an event cannot hold the message. `lifeMs`: how long it lives at most, by the operator's rules. */
+/**
+ * Converts a message into an event, or throws a PacketError if it does not fit. `lifeMs` is its longest lifetime under
+ * `--mqtt-expire`.
+ */
 export function eventOf(
   sender: string,
   publish: Pick<Publish, "topic" | "payload" | "qos" | "retain" | "packetId" | "properties">,
@@ -131,7 +146,10 @@ export interface KeyedEvent {
   readonly expiresAtMs: number | undefined;
 }
 
-/** Undefined if MQTT has no such topic name. Programs can append any event, which is a message with QoS 1. */
+/**
+ * Converts an event into a message, or returns undefined if its key is not a valid MQTT topic name. An event from a
+ * program gets QoS 1.
+ */
 export function messageOf({ key, body, headers, expiresAtMs }: KeyedEvent): Message | undefined {
   if (key === undefined || !isTopicName(key)) return undefined;
   const marks = marksIn(headers[MQTT_HEADER]);
@@ -147,12 +165,15 @@ export function messageOf({ key, body, headers, expiresAtMs }: KeyedEvent): Mess
   };
 }
 
-/** A client that gets U+0000 in a text ends its connection, and would do so again each time it comes back. */
+/**
+ * Whether a string may be sent to a client. A client that gets U+0000 disconnects, and would do so again after each
+ * reconnect.
+ */
 const isText = (text: string | undefined): boolean => text?.includes("\0") === false;
 
 const NO_PROPERTIES: Properties = Object.freeze({});
 
-/** Most messages have none, and this asks for each. */
+/** Whether there is a header besides `mqtt`. This runs for every message, so it builds no list of keys. */
 function hasOthers(headers: Readonly<Record<string, string>>): boolean {
   for (const name in headers) if (name !== MQTT_HEADER) return true;
   return false;
@@ -193,12 +214,14 @@ function marksIn(text: string | undefined): Marks {
   return last.marks;
 }
 
-/** Programs on nodes of earlier versions can write this header, so what is not as expected is left out. */
+/**
+ * Parses the header `mqtt`, and drops invalid fields. Programs on nodes of earlier versions can write anything into it.
+ */
 function parseMarks(text: string | undefined): Marks {
   if (text === undefined) return {};
   try {
     const { s, e, q, r, n, f, p, c, t, d } = JSON.parse(text) as Record<string, unknown>;
-    // Each message comes here, and to spread parts of an object takes longer than to read the text.
+    // Assign the fields one by one. This runs for every message, and spreads would take longer than parsing the JSON.
     const marks: { -readonly [Name in keyof Marks]: Marks[Name] } = {};
     if (typeof s === "string") marks.s = s;
     if (typeof e === "number") marks.e = e;

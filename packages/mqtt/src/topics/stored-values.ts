@@ -25,7 +25,7 @@ const MAX_BYTES = 256 * 2 ** 20;
 /** An entry takes this many bytes besides its key, body and headers. */
 const ENTRY_BYTES = 200;
 const RETURN_MS = 5_000;
-/** With more than `FEW_VALUES`, a sweep rests this many times as long as it has taken. */
+/** With more than `FEW_VALUES`, sweeps are spaced by this multiple of the last sweep's duration. */
 const SWEEP_REST = 50;
 const FEW_VALUES = 1_000;
 
@@ -39,7 +39,7 @@ export interface Value {
   readonly id: string;
 }
 
-/** `order` counts the changes that the store had taken with this one. */
+/** `order` is the value of the counter `changes` when this change was applied. */
 type TakenValue = Value & { readonly order: number };
 
 export interface Owners {
@@ -56,9 +56,12 @@ export interface StoredValuesOptions {
   readonly clock: HostClock;
   /** The id of this node. */
   readonly self: string;
-  /** Only keys that match this filter count. */
+  /** The store reads only the keys that match this filter. */
   readonly filter?: string;
-  /** If true, only the changes that this node has made with `set` count. Other nodes can append events with any key. */
+  /**
+   * If true, the store accepts only changes that this node has made with `set`. Other nodes can append events with any
+   * key.
+   */
   readonly isPrivate?: boolean;
   /** Counts each value against the user who has set it. */
   readonly owners?: Owners;
@@ -68,7 +71,9 @@ export interface StoredValuesOptions {
   readonly waitMs?: number;
   /** Called when a key gets a value, and when it has none any more. */
   readonly onKey?: (key: string, isPresent: boolean) => void;
-  /** Gets the changes that arrive after `start`. They then count only when the caller passes them to `take`. */
+  /**
+   * Called with each change that arrives after `start`. The change is applied only when the caller passes it to `take`.
+   */
   readonly onChange?: (key: string, value: Value) => void;
   readonly onError: (error: unknown) => void;
 }
@@ -78,7 +83,7 @@ type Change = Partial<Omit<Value, "id">>;
 export class StoredValues {
   /** Whether this disk had values at the start. */
   wasOnDisk = false;
-  /** Counts the changes that were taken. */
+  /** Counts the calls of `take`. */
   changes = 0;
   readonly #options: StoredValuesOptions;
   readonly #latest: LatestValues<TakenValue>;
@@ -173,7 +178,7 @@ export class StoredValues {
     return this.#latest.lastOf(key);
   }
 
-  /** Also returns the keys whose values have expired. */
+  /** Returns all keys that have a value, including expired values. */
   keys(): IterableIterator<string> {
     return this.#latest.values.keys();
   }
@@ -183,10 +188,14 @@ export class StoredValues {
     return this.#latestMs;
   }
 
-  /** Returns a time with which a change of this key wins. Other keys do not count, because a clock may be years ahead. */
+  /**
+   * Returns a time with which a change of this key wins. Other nodes' times for other keys are ignored, because a clock
+   * may be years ahead.
+   */
   nextMs(key: string): number {
     const { clock, isPrivate } = this.#options;
-    // The records of a private store are compared by their times, also after the clock was set back.
+    // In a private store, times must increase even after the clock was set back, because its records are compared by
+    // time.
     this.#ownMs = Math.max(clock.wallMs(), this.#ownMs + 1, isPrivate ? this.#latestMs + 1 : 0);
     return this.#latest.nextTime(key, this.#ownMs) ?? MAX_TIME_MS;
   }
@@ -210,10 +219,13 @@ export class StoredValues {
     appendParts(this.#options.topic, events, WITHOUT_COPIES, done);
   }
 
-  /** Returns the key's newest value, which can be another one than this. Returns undefined if there is no room. */
+  /**
+   * Applies a change, and returns the key's newest value, which may be a different one. Returns undefined if there is
+   * no room.
+   */
   take(key: string, value: Value): Value | undefined {
     if (value.changedAtMs <= MAX_TIME_MS) this.#latestMs = Math.max(this.#latestMs, value.changedAtMs);
-    // With a spread, V8 gives each entry a hidden class of its own.
+    // List the fields, because with a spread V8 gives each entry its own hidden class.
     const { body, headers, expiresAtMs, changedAtMs, id } = value;
     const taken = { body: body && unshared(body), headers, expiresAtMs, changedAtMs, id, order: ++this.changes };
     const outcome = this.#latest.apply(key, taken, () => this.#hasRoom(key, value));
@@ -238,7 +250,7 @@ export class StoredValues {
 
   /**
    * Makes room by forgetting deletions and expired values, because an older change rarely arrives that late. A sweep
-   * visits all values, so it rests in between. Returns false while it rests.
+   * visits all values, so sweeps are rate-limited. Returns false if it is too early for another sweep.
    */
   sweep(except?: string): boolean {
     const startMs = performance.now();
@@ -263,7 +275,7 @@ export class StoredValues {
   }
 }
 
-/** A view would keep the whole chunk in memory in which it has arrived. */
+/** Copies the body if it is a view, which would keep its whole chunk in memory. */
 const unshared = (body: Uint8Array): Uint8Array =>
   body.byteLength === body.buffer.byteLength ? body : Buffer.from(new Uint8Array(body).buffer);
 
