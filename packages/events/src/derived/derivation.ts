@@ -1,11 +1,11 @@
 /**
  * Derives one topic from another one, for as long as this node holds the lease for the two topics.
  *
- * 1. A result names the source events that it settles. Events that no stored result settles are read again, so no event
- *    is left out or gets two results.
- * 2. Results have the order in which their events were read, also if the function is slow or fails.
- * 3. A node that gets the lease first fences off the former owner (`result-writer.ts`), and then asks the keepers how
- *    far the derived topic is.
+ * 1. Each result names the source events that it marks as processed. Events that no stored result names are read again,
+ *    so no event is left out or gets two results.
+ * 2. Results have the order in which their events were read, even if the function is slow or fails.
+ * 3. A node that gets the lease first fences off the former owner (`result-writer.ts`), and then asks the keepers which
+ *    source events are processed.
  *
  * Owner: DerivedTopics, which ends it with `close`. Bounds: one event in the function, and an Outbox.
  */

@@ -1,7 +1,7 @@
 /**
  * Stores the results of a derivation so that the next owner of the lease finds every result that will ever be read.
  *
- * 1. Before a node asks how far the derived topic is, it claims the derivation at every keeper. From then on, these
+ * 1. Before a node loads the derivation's progress, it claims the derivation at every keeper. From then on, these
  *    keepers take no new results from a former owner (`topics/storage/claims.ts`).
  * 2. Results go to the other keepers first, and only then to this node's disk. A node that returns after a crash or a
  *    split therefore brings no results that the keepers have not accepted.

@@ -1,5 +1,5 @@
 /**
- * Copies a topic into a target such as a database, each event once. The sink stores nothing itself.
+ * Copies a topic into a target such as a database, each event exactly once. The sink stores nothing itself.
  *
  * 1. The target stores events together with their position, and only if its position is the one that the sink expects.
  * 2. The sink asks for the target's position after each failure or refused batch, and regularly while it is idle.

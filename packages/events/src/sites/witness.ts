@@ -1,8 +1,9 @@
 /**
  * Records in the roster which members this keeper sees.
  *
- * 1. Only changes are stored: the first contact, a departure, a return, and another version or label.
- * 2. A first contact, and the return of a keeper or of a retired site, are stored at once. Other changes of one site are stored at most every 15 minutes.
+ * 1. Only changes are stored: the first contact, a departure, a return, and a new version or label.
+ * 2. A first contact, and the return of a keeper or of a retired site, are stored at once. Other changes of one site
+ *    are stored at most every 15 minutes.
  * 3. A heartbeat says that all sites that are stored as present were still there. So its time is never later than a
  *    departure that has not been stored yet.
  *

@@ -2,8 +2,8 @@
  * Everything that waits to be sent to one client, in one order: messages of every QoS, and the retained messages for
  * new subscriptions.
  *
- * 1. While the client's session reads the log, other items are held. Each is released when the reading has passed all
- *    events that came before the item.
+ * 1. While the client's session reads the log, other items are held back. Each item is released when the read has
+ *    passed all events that came before the item.
  * 2. If the queue is full, it still takes the last retained change of each topic, because the client must not keep an
  *    old state. Such a change shares its payload with the retained message.
  * 3. The first retained messages of a subscription are looked up at once, and further ones only when it is their turn.

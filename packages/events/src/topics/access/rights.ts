@@ -2,7 +2,8 @@
  * Says which members may write, read and keep a topic. Rights name types, and a member's pass proves its type. They
  * come from two places, and a member needs the permission of both:
  *
- * 1. The signed rule of the topic, which every node knows and enforces. An open mesh proves no types, so it has none.
+ * 1. The signed rule of the topic, which every node knows and enforces. An open mesh proves no types, so no rule
+ *    applies there.
  * 2. The options `keep` and `keeperTypes`, which only this node knows. The keeper's own type may always write and read,
  *    because other keepers copy the topic from it. In an open mesh, such a list lets in no other node at all.
  */

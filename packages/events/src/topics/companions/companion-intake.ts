@@ -1,10 +1,11 @@
 /**
- * Decides what a keeper takes into the companions of a topic from nodes that are not its keepers.
+ * Decides what a keeper accepts from non-keepers into a topic's companions, such as `mesh.groups.sales` for `sales`.
  *
- * 1. Under a rule, the records of groups come only from keepers. A reader writes `reader/…`, and a writer the
- *    checkpoints of `derive`. The topic of a group's failed events is closed as soon as the group exists.
- * 2. In a compacted companion, each writer has a share of the bytes that stay.
- * 3. The other companions together hold at most the owner's `bytes`.
+ * 1. If the topic has a rule, the records of groups come only from keepers. A reader writes `reader/…`, and a writer
+ *    writes the checkpoints of `derive`. The topic of a group's failed events is closed to programs as soon as the
+ *    group exists.
+ * 2. In a compacted companion, each writer has a quota for the bytes that survive compaction.
+ * 3. The other companions together hold at most the `bytes` of the topic that owns them.
  *
  * Owner: Topics. Bound: one count for each compacted companion that is open.
  */

@@ -4,9 +4,12 @@
  *
  * 1. A keeper runs a round when it starts or first uses the records. If the records have changed since, it runs another
  *    round each hour, and when it closes.
- * 2. A round stores the records of all copies that it does not know. Records add up, so their order does not matter.
- * 3. It then uploads the newest record of each key under the next number, unless the last copy has exactly these.
- * 4. It deletes the earlier copies only after it has read the new copy back. Racing keepers therefore lose nothing.
+ * 2. A round downloads and stores the records of all copies that the keeper does not know. Records are merged, so their
+ *    order does not matter.
+ * 3. The round then uploads the newest record of each key under the next number, unless the last copy has exactly these
+ *    records.
+ * 4. The round deletes the earlier copies only after it has read the new copy back. Racing keepers therefore lose
+ *    nothing.
  * 5. Reads of the records wait for the first round. They fail with that round if the keeper has no records at all,
  *    because each group would otherwise begin anew.
  *

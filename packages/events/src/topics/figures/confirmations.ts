@@ -1,8 +1,8 @@
 /**
- * Remembers which events of this node the keepers have confirmed, also while the keepers are away. The record stands
+ * Remembers which events of this node the keepers have confirmed, even while the keepers are away. The record is stored
  * beside the log in the file `confirmed`, so that it survives a restart of this node.
  *
- * 1. A keeper that leaves or restarts changes nothing.
+ * 1. A keeper that leaves or restarts does not change the record.
  * 2. Each answer of a keeper replaces the record with what the running keepers have reported. So events count as
  *    unconfirmed again if their keeper returns with an empty disk, under its old id or a new one.
  *

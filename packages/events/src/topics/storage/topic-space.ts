@@ -1,8 +1,9 @@
 /**
  * Decides whether one topic may grow, by the free space of the disk on which its folder lies.
  *
- * 1. Below the reserve, the topic takes no events from other nodes.
- * 2. Below the floor, it takes no events at all. The floor stays for the node's small files and for compactions.
+ * 1. If the free space is below the reserve (`disk-space.ts`), the topic takes no events from other nodes.
+ * 2. Below the floor, the topic takes no events at all. The floor is left free for the node's small files and for
+ *    compactions.
  * 3. A topic may fill again what it has freed itself, down to `LAST_BYTES`. So a limit that the operator has lowered
  *    helps even if other programs have taken the rest of the disk.
  *
