@@ -7,7 +7,8 @@ import { existsSync } from "node:fs";
 import { constants } from "node:os";
 import { fileURLToPath } from "node:url";
 
-// In a container this is process 1, for which the system ignores a signal that nobody handles. It ends like any other process, also while it starts.
+// In a container this may be process 1, for which the kernel ignores signals that have no handler. These handlers make
+// it exit on a signal like any other process, even during startup.
 if (process.pid === 1) {
   for (const signal of ["SIGINT", "SIGTERM", "SIGHUP"]) {
     process.on(signal, () => process.listenerCount(signal) === 1 && process.exit(128 + constants.signals[signal]));

@@ -37,7 +37,8 @@ export function findArchive(io: Io, topic: string, flags: Values): FoundArchive 
   const mesh = checkedMesh(id);
   const key = `${mesh}/${topic}`;
   const signedName = name.tenant === undefined ? key : `@${authorityOf(mesh, dataDir)}/${name.topic}`;
-  // A copy in a directory can be checked beside a node whose settings have the key of a bucket.
+  // Use the key file only for a bucket, so that a copy in a directory can be checked although the node's settings name
+  // a bucket key.
   return { url, key, signedName, ...(keyFile !== undefined && isUrl(url) && { keyFile }) };
 }
 
@@ -57,14 +58,17 @@ function settingsOfKeeper(sources: Sources): Values {
   return candidates.find(({ MESH_ARCHIVE_KEY_FILE }) => MESH_ARCHIVE_KEY_FILE) ?? candidates[0] ?? given;
 }
 
-/** A damaged directory is skipped, because that is when people need the archive. */
+/**
+ * Returns the settings that a data directory remembers. Damaged files are ignored, because the archive is needed most
+ * when a directory is damaged.
+ */
 function rememberedIn(dataDir: string): Values {
   const last = attempt(() => readLastStart(dataDir));
   const mesh = attempt(() => readMembership(dataDir))?.mesh;
   return { ...last?.served, ...last?.flags, ...(mesh && { MESH_ID: mesh }), MESH_DATA_DIR: dataDir };
 }
 
-/** The writers of a linked mesh sign their events for the authority of the keepers. */
+/** Returns the public key of the mesh's authority. Writers of a linked mesh include this key in their signatures. */
 function authorityOf(mesh: string, dataDir: string | undefined): string {
   const root = dataDir === undefined ? undefined : readMembership(dataDir)?.meshes.get(mesh)?.root;
   if (root !== undefined) return root;

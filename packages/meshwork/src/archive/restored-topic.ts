@@ -15,7 +15,7 @@ import { MeshError } from "@meshwork/protocol";
 import { entriesOf, isInUse } from "../control/node-directories.js";
 import { undecided } from "../terminal/failure.js";
 
-/** A node loads no more lines of its file `.passes`. */
+/** The maximum number of lines that a node loads from its file `.passes`. */
 const MAX_PASSES = 32_768;
 
 export class RestoredTopic {
@@ -25,7 +25,10 @@ export class RestoredTopic {
   readonly #unfinished: string;
   readonly #passes = new Set<string>();
   #fileNumber = 0;
-  /** Undefined until the first object, so that a wrong name or an unreachable bucket creates no directory. */
+  /**
+   * The data directory's lock. It is taken only when the first object arrives, so that a wrong name or an unreachable
+   * bucket creates no directory.
+   */
   #lock: { release(): void } | undefined;
 
   /** Throws MESH_E_USAGE if a node runs in the directory, or if the directory has the topic. */
@@ -48,7 +51,8 @@ export class RestoredTopic {
         this.#lock = takeLock(this.#dataDir);
         await rm(this.#unfinished, { recursive: true, force: true });
       }
-      // A node takes a gap in the numbers for a lost file, and asks other nodes for its events.
+      // Skip a file number after a gap in the archive. A node treats the missing number as a lost file, and asks other
+      // nodes for its events.
       this.#fileNumber += followsGap ? 2 : 1;
       await (
         await new NodeDisk(this.#unfinished).create(`${String(this.#fileNumber).padStart(10, "0")}.log`, file)
@@ -58,13 +62,14 @@ export class RestoredTopic {
     });
   }
 
-  /** Resolves with false if no object was added. */
+  /** Moves the restored files into place. Resolves with false if no object was added. */
   async finish(): Promise<boolean> {
     if (this.#lock === undefined) return false;
     await this.#onDisk(async () => {
       // The passes come first, because a closed mesh accepts no events without them.
       await this.#storePasses();
-      // Windows does not rename onto an empty folder. If the folder has files, `rename` reports that.
+      // Remove the target first, because Windows cannot rename onto an empty folder. If the folder has files, `rename`
+      // reports that.
       await rmdir(this.path).catch(() => {});
       await rename(this.#unfinished, this.path);
     });
@@ -78,7 +83,10 @@ export class RestoredTopic {
     this.#lock.release();
   }
 
-  /** The file may hold the passes for other topics, and a crash may have cut off its last line. */
+  /**
+   * Appends the passes to `.passes`, which may also hold passes for other topics. It starts with a newline, because a
+   * crash may have cut off the file's last line.
+   */
   async #storePasses(): Promise<void> {
     if (this.#passes.size === 0) return;
     await appendFile(join(dirname(this.path), ".passes"), `\n${[...this.#passes].join("\n")}\n`, {

@@ -29,7 +29,7 @@ export interface ArchiveOrder {
 interface Result extends ArchiveReport {
   readonly topic: string;
   readonly url: string;
-  /** The archive has objects, and no faults other than accepted losses. */
+  /** True if the archive has objects, and no faults other than accepted losses. */
   readonly isIntact: boolean;
   readonly restoredTo: string | undefined;
 }

@@ -17,7 +17,10 @@ import { entriesOf } from "../control/node-directories.js";
 import { undecided } from "../terminal/failure.js";
 import type { Place } from "../terminal/io.js";
 
-/** Without a mesh, there must be only one file. Throws MESH_E_AUTHORITY or MESH_E_USAGE. */
+/**
+ * Opens the file of a mesh's authority. If no mesh is given, exactly one file must exist. Throws MESH_E_AUTHORITY or
+ * MESH_E_USAGE.
+ */
 export function openAuthority(
   place: Place,
   choice: { readonly mesh?: string | undefined; readonly authority?: string | undefined },
@@ -40,7 +43,7 @@ export function openAuthority(
   );
 }
 
-/** Undefined if the mesh has no file in any of the places. */
+/** Returns the mesh's authority, or undefined if none of the searched locations has its file. */
 export function findAuthority(place: Place, mesh: string): Authority | undefined {
   const named = namedAuthorities(place).find((file) => file.mesh === mesh);
   if (named !== undefined) return named;
@@ -48,13 +51,13 @@ export function findAuthority(place: Place, mesh: string): Authority | undefined
   return path === undefined ? undefined : Authority.open(path);
 }
 
-/** The meshes of the first place that has any file. */
+/** Returns the meshes whose authority files are in the first searched location that has any. */
 export function meshesWithAuthority(place: Place): string[] {
   const places = [namedAuthorities(place).map(({ mesh }) => mesh), ...directoriesOf(place).map(meshesWithFile)];
   return [...new Set(places.find((meshes) => meshes.length > 0))];
 }
 
-/** Where the data of a cluster or of nodes may be. */
+/** Returns the directories that may hold the data of a cluster or of nodes. */
 export function dataDirectories({ cwd, env }: Place): string[] {
   const named = env.MESH_DATA_DIR?.trim() || DEFAULT_DATA_DIR;
   return [...new Set([resolve(cwd, named), join(cwd, DEFAULT_DATA_DIR)])];
@@ -68,14 +71,14 @@ export function authorityHere(cwd: string, mesh: string): string | undefined {
   return existsSync(path) ? path : undefined;
 }
 
-/** Accepts any letter case. Throws MESH_E_BAD_MESH. */
+/** Validates a mesh name in any letter case, and returns it normalised. Throws MESH_E_BAD_MESH. */
 export function checkedMesh(text: string): string {
   const mesh = toName(text);
   if (!isMeshName(mesh)) throw new MeshError("MESH_E_BAD_MESH", JSON.stringify(text));
   return mesh;
 }
 
-/** The variable can also contain public keys, which sign nothing. */
+/** Opens the files that MESH_AUTHORITY names. Public keys in the variable are skipped, because they cannot sign. */
 function namedAuthorities({ cwd, env }: Place): Authority[] {
   return authorityList(env.MESH_AUTHORITY, cwd)
     .filter((part) => !isNodeId(toName(part)))

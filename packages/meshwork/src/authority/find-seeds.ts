@@ -10,14 +10,15 @@ const MAX_SEEDS = 16;
 const FROM_CONSOLE = 4;
 
 /**
- * Returns the given seeds. Without any, returns those of running members on this machine together with those of the console, because
- * these may not have found each other yet. Empty if there is none.
+ * Returns the given seeds. If none are given, it returns the seeds of the running members on this machine and the seeds
+ * that the console knows. It uses both sources, because those nodes may not have found each other yet. The result may
+ * be empty.
  */
 export async function findSeeds(io: Io, mesh: string, given: readonly string[] | undefined): Promise<string[]> {
   if (given !== undefined) return parseSeedList(given.join(",")).map(formatSeed);
-  // A damaged directory is not the one that was looked for. Its own node reports it.
+  // Damaged directories are skipped silently. Their own nodes report the damage.
   const nodes = dataDirectories(io).flatMap((directory) => nodesNear(directory, io));
-  // Another mesh of this user can have the same name.
+  // Compare the authority too, because another mesh of this user can have the same name.
   const root = findAuthority(io, mesh)?.root;
   const members = nodes.filter(({ membership }) => root === undefined || membership.meshes.get(mesh)?.root === root);
   return [...new Set([...(await seedsOfConsole(io, mesh).catch(() => [])), ...localSeeds(members, mesh)])].slice(

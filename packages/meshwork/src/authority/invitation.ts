@@ -12,9 +12,9 @@ import { findAuthority, meshesWithAuthority } from "./find-authority.js";
 import { isConsole, isMeant, type LocalNode, nodesNear, readLocalNode, seedsOf } from "./local-nodes.js";
 
 export interface InvitationRequest {
-  /** Undefined: the only mesh to which a node here may invite others. */
+  /** The mesh to invite to. If undefined, it is the only mesh to which a node on this machine may invite. */
   readonly mesh: string | undefined;
-  /** The issuer's data directory. Undefined: search below `./.mesh`. */
+  /** The issuer's data directory. If undefined, the issuer is searched for below `./.mesh`. */
   readonly dataDir: string | undefined;
   readonly type: string | undefined;
   readonly role: PassRole;
@@ -68,7 +68,7 @@ function onlyMesh(io: Io, nodes: readonly LocalNode[]): string {
 }
 
 function runningIssuer(io: Io, nodes: readonly LocalNode[], mesh: string): LocalNode {
-  // A console may end at any time, and often listens only on this machine.
+  // Consoles come last, because a console may stop at any time, and often listens only on loopback.
   const issuers = nodes
     .filter((node) => meshesOfIssuer(node).includes(mesh))
     .sort((a, b) => Number(isConsole(a)) - Number(isConsole(b)));
@@ -76,7 +76,7 @@ function runningIssuer(io: Io, nodes: readonly LocalNode[], mesh: string): Local
   if (running !== undefined) return running;
   const [stopped] = issuers;
   if (stopped === undefined) throw noIssuer(io, nodes, mesh);
-  // Its next start may use other ports, and the ticket contains the address.
+  // The issuer must be running, because the ticket contains its address, and its ports may change when it restarts.
   throw new ReportedError(
     "MESH_E_AUTHORITY",
     `${stopped.name} can invite nodes to ${mesh}, but it is not running`,

@@ -1,11 +1,14 @@
-/** Chooses the members that a mesh names in its line for `mesh link`. Nodes of the other mesh ask them for further members. */
+/**
+ * Chooses the members that a mesh names in its link code for `mesh link`. Nodes of the other mesh ask them for further
+ * members.
+ */
 import type { MeshNode } from "@meshwork/node";
 import { type DirectoryEntry, MAX_LINK_SEEDS, type Seed } from "@meshwork/protocol";
 import { isLocalAddress } from "./local-nodes.js";
 
 /**
- * Two members that answer guests and that other machines can reach, if there are any. A member with a relay has a public address, and one that has been
- * in the mesh for long will probably stay.
+ * Returns two members, preferring those that answer guests and that other machines can reach. A member with a relay is
+ * preferred because it has a public address, and a long-running member because it will probably stay.
  */
 export function linkSeeds(node: MeshNode, mesh: string): Seed[] {
   return node.directory

@@ -32,8 +32,8 @@ export function intactNodes(directories: readonly string[], onDamaged: (error: u
 }
 
 /**
- * The nodes below `root`, or else the user's running nodes in other places. Nobody names `./.mesh`, so nodes of other users do not count there: they
- * could lead a command into a mesh of theirs.
+ * Returns the nodes below `root`, or else the user's running nodes in other directories. In the default directory
+ * `./.mesh`, nodes of other users are ignored, because they could lead a command into their own mesh.
  */
 export function nodesNear(root: string, { env, cwd }: Place, onDamaged = (_error: unknown): void => {}): LocalNode[] {
   const isNamed = root !== join(cwd, DEFAULT_DATA_DIR);
@@ -41,7 +41,7 @@ export function nodesNear(root: string, { env, cwd }: Place, onDamaged = (_error
   const nodes = intactNodes(below, onDamaged);
   if (nodes.length > 0) return nodes;
   const listed = listedDirectories(env).filter((dataDir) => !isOfOtherUser(dataDir, dataDir));
-  // A named directory can be that of a node, such as a service of another user.
+  // A directory that the user has named can itself be a node's data directory, for example of another user's service.
   return intactNodes([...new Set([...(isNamed ? [root] : []), ...listed])], onDamaged);
 }
 
@@ -62,7 +62,10 @@ export function readLocalNode(dataDir: string): LocalNode | undefined {
   return { dataDir, id, name, membership, isRunning: isInUse(dataDir) };
 }
 
-/** How others can reach the node. Loopback addresses only help if it has no others. */
+/**
+ * Returns the seeds through which the node can be reached. Loopback addresses are used only if the node has no other
+ * address.
+ */
 export function seedsOf({ id, membership }: LocalNode): Seed[] {
   const elsewhere = membership.addresses.filter((address) => !isLocalAddress(address));
   const addresses = elsewhere.length > 0 ? elsewhere : membership.addresses;
@@ -84,7 +87,10 @@ export function isLocalAddress(address: string): boolean {
   return !("why" in parsed) && /^(127\.|::1$|localhost$)/i.test(parsed.host);
 }
 
-/** A node that listens only on loopback cannot reach other machines. */
+/**
+ * Returns a `bind` option for all interfaces if a seed is remote, because a node that listens only on loopback cannot
+ * reach other machines.
+ */
 export function bindFor(seeds: readonly Seed[]): { readonly bind?: string } {
   const remote = seeds.map(({ address }) => address).filter((address) => !isLocalAddress(address));
   if (remote.length === 0) return {};

@@ -13,11 +13,11 @@ export function membersOf(node: MeshNode, authority: Authority) {
     .map(({ id, name, type, record }) => {
       const standing = admission.standingOf({ id, role: "member", type, credential: record.credential });
       const shown = standing.admitted && !authority.isRevoked(id) ? standing.pass : undefined;
-      /** Undefined if the member shows none, or one that does not count. */
+      /** The member's pass. Undefined if the member shows no valid pass. */
       const pass = shown && {
-        /** The only types that it admits. Empty: any type. */
+        /** The node types that the pass admits. An empty list admits any type. */
         types: shown.types,
-        /** The id of the node that issued it. Undefined: the authority itself did. */
+        /** The id of the node that issued the pass. Undefined if the authority itself issued it. */
         issuer: charter.issuers.find((issuer) => issuer.id.startsWith(shown.issuer))?.id,
         issuedAtMs: shown.issuedAtS * 1_000,
       };

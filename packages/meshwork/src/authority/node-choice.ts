@@ -23,7 +23,7 @@ import { directoryForTicket, freeDirectory } from "./node-directory.js";
 
 interface Wish {
   readonly tickets?: readonly string[];
-  /** For `--check`: nothing is written, and a node that runs counts as stopped. */
+  /** True for `--check`, which writes nothing and treats a running node as stopped. */
   readonly isCheck?: boolean;
 }
 
@@ -31,7 +31,10 @@ export interface Choice extends Pick<NodeOptions, "mesh" | "type" | "seeds" | "a
   readonly ticket?: readonly string[];
 }
 
-/** Reads the settings from the variables of `io`. Tells `note` what it decided by itself. */
+/**
+ * Chooses the node from the settings in the variables of `io`. It calls `note` with each decision that it makes on the
+ * user's behalf.
+ */
 export async function chooseNode(io: Io, wish: Wish, note: (text: string) => void): Promise<Choice> {
   const { tickets = [], isCheck = false } = wish;
   const root = resolve(io.cwd, DEFAULT_DATA_DIR);
@@ -72,8 +75,8 @@ export async function chooseNode(io: Io, wish: Wish, note: (text: string) => voi
 }
 
 /**
- * Without given seeds, the members that are known here are the way into the mesh. Their ports change with each start, so the addresses that
- * the node has stored may be out of date.
+ * Returns the members that are known on this machine as seeds, unless the user has given seeds. The addresses that the
+ * node has stored may be out of date, because ports change with each restart.
  */
 async function seedsFor(io: Io, mesh: string): Promise<Choice> {
   if (variable(io, "MESH_SEED_NODES") !== undefined) return {};
@@ -86,7 +89,10 @@ interface EarlierNode extends Pick<LocalNode, "name" | "dataDir" | "isRunning"> 
   readonly closedMesh?: string;
 }
 
-/** Undefined if no node ran here. Throws MESH_E_USAGE if it is not clear which one is meant. */
+/**
+ * Returns the only stopped node below `root`, or undefined if no node has run there. Throws MESH_E_USAGE if the choice
+ * is ambiguous.
+ */
 function onlyStoppedNode(io: Io, root: string, isCheck: boolean): EarlierNode | undefined {
   const admitted = intactNodes(subdirectories(root), (error) => io.err(`warning: ${(error as Error).message}\n`))
     .filter((node) => !isConsole(node))
@@ -108,7 +114,10 @@ function onlyStoppedNode(io: Io, root: string, isCheck: boolean): EarlierNode | 
   throw undecided(`${stopped.length} ${what} are here`, `choose one of them:${commands.join("")}`);
 }
 
-/** A node of an open mesh has its mesh and its type only in its remembered flags. */
+/**
+ * Returns the node of an open mesh in this directory, if there is one. Its mesh and type are stored only in its
+ * remembered flags.
+ */
 function openNodeIn(dataDir: string): EarlierNode[] {
   const { MESH_ID: mesh, MESH_NODE_TYPE: type } = attempt(() => readLastStart(dataDir))?.flags ?? {};
   if (mesh === undefined || type === undefined) return [];

@@ -21,7 +21,7 @@ const invitation = (secret: number): Ticket => ({
   seeds: [],
   grant: { kind: "invitation", secret: new Uint8Array(16).fill(secret) },
 });
-/** What a start leaves behind: a pass, and the lock while the node runs. */
+/** Simulates a started node by writing its pass and its lock file. */
 function start(dataDir: string): () => void {
   const meshes = { mesh1: { root: "ab".repeat(32), pass: "AA==", seeds: [] } };
   const membership = { version: 1, mesh: "mesh1", type: "broker", addresses: [], meshes };

@@ -18,11 +18,11 @@ import { attempt } from "../terminal/optional.js";
 const MAX_DIRECTORIES = 64;
 
 export interface NodeKind {
-  /** Such as `./.mesh`. */
+  /** The parent of the data directories, such as `./.mesh`. */
   readonly root: string;
   readonly mesh: string;
   readonly type: string;
-  /** For `mesh node --check`: nothing is written, and the directory of a running node counts as free. */
+  /** True for `mesh node --check`, which writes nothing and treats the directory of a running node as free. */
   readonly isCheck?: boolean;
 }
 
@@ -84,7 +84,10 @@ function wrongNode(): never {
   );
 }
 
-/** The invitation's secret is not stored, because the directory may be copied or backed up. */
+/**
+ * Returns a hash that identifies the ticket. The secret itself is not stored, because the directory may be copied or
+ * backed up.
+ */
 function markOf({ grant }: Ticket): string {
   const content = grant.kind === "pass" ? grant.pass : grant.secret;
   return createHash("sha256").update("meshwork/used-ticket").update(content).digest("hex");
@@ -94,7 +97,7 @@ const readMark = (dataDir: string): string | undefined =>
   attempt(() => readFileSync(join(dataDir, "ticket"), "utf8").trim());
 
 function writeMark(dataDir: string, mark: string): void {
-  // A restart must not need room on the disk.
+  // Skip the write if nothing has changed, so that a restart works on a full disk.
   if (readMark(dataDir) === mark) return;
   try {
     makeDirectory(dataDir, 0o700);

@@ -1,4 +1,7 @@
-/** For `mesh revoke`: finds the node to remove and those that used its ticket, watches how the members drop it, and tells the linked meshes. */
+/**
+ * Helpers of `mesh revoke`. They find the node to remove and the nodes that used its ticket, watch the members drop it,
+ * and notify the linked meshes.
+ */
 import {
   type Authority,
   askAdmittedWith,
@@ -29,8 +32,9 @@ const DROP_MS = 15_000;
 const TELL_MS = 10_000;
 
 /**
- * Also finds nodes that left or died, because members remember them for a day. The roster has the labels, and the sites that are off for longer.
- * A node that neither knows has no name. Throws MESH_E_UNKNOWN_NAME or MESH_E_AMBIGUOUS_NAME.
+ * Finds a node by name, label or id. It also finds nodes that left or died, because members remember them for a day.
+ * Labels, and sites that have been offline for longer, come from the roster. The name is undefined if neither the
+ * members nor the roster know the id. Throws MESH_E_UNKNOWN_NAME or MESH_E_AMBIGUOUS_NAME.
  */
 export async function findNode(
   node: MeshNode,
@@ -67,8 +71,9 @@ export async function findNode(
 }
 
 /**
- * A replaced till often has the label of the lost one, so revoked sites count only if no other site matches. A site that is only retired counts,
- * because the label would otherwise remove its replacement.
+ * Returns the sites of the roster that match `text`. A replacement often has the label of the lost machine, so revoked
+ * sites count only if no other site matches. A site that is only retired does count, because its label would otherwise
+ * select the replacement for removal.
  */
 async function matchingSites(node: MeshNode, authority: Authority, text: string) {
   const { mesh } = authority;
@@ -81,13 +86,13 @@ async function matchingSites(node: MeshNode, authority: Authority, text: string)
   return admitted.length > 0 ? admitted : matching;
 }
 
-/** A Mac's file names and some keyboards write "ü" as two characters. */
+/** Normalises a label for comparison. macOS file names and some keyboards write "ü" as two characters. */
 const fold = (text: string): string => text.normalize("NFC").toLowerCase();
 
 export interface Drop {
-  /** The members that were asked. */
+  /** The number of members that answered. */
   readonly members: number;
-  /** Names of those that still list the node. */
+  /** The names of the members that still list the node. */
   readonly keptBy: readonly string[];
 }
 
@@ -105,7 +110,10 @@ export async function watchDrop(node: MeshNode, mesh: string, id: string, follow
   return { members, keptBy: kept };
 }
 
-/** Members that do not answer are left out. `ids` limits the choice. */
+/**
+ * Asks members for their directories, and leaves out those that do not answer. If `ids` is given, only those members
+ * are asked.
+ */
 async function directoriesOf(node: MeshNode, mesh: string, ids?: readonly string[]) {
   const members = node.directory.entries({ mesh }).filter(({ id }) => ids?.includes(id) ?? true);
   const answers = members.slice(0, ASKED).map(async (member) => {
@@ -114,7 +122,10 @@ async function directoriesOf(node: MeshNode, mesh: string, ids?: readonly string
   return (await Promise.allSettled(answers)).flatMap((answer) => (answer.status === "fulfilled" ? answer.value : []));
 }
 
-/** A name with any number of digits, or at least as many digits of an id as names have. Shorter texts are too easily mistyped. */
+/**
+ * Returns whether `text` is the node's name, with any number of digits, or a prefix of its id. A bare prefix needs at
+ * least as many digits as a name has, because a shorter one is too easily mistyped.
+ */
 function isMatch({ id, mesh, type }: Pick<DirectoryEntry, "id" | "mesh" | "type">, text: string): boolean {
   const name = parseName(text);
   if (name !== undefined) return name.mesh === mesh && name.type === type && id.startsWith(name.idPrefix);
@@ -133,16 +144,16 @@ export async function sameTicket(node: MeshNode, authority: Authority, id: strin
   const others = new Map(users.filter((user) => !authority.isRevoked(user.id)).map(({ id, name }) => [id, name]));
   return {
     nodes: [...others].map(([id, name]) => ({ id, name })),
-    /** Issuers that did not say. They may know more. */
+    /** The number of issuers that did not answer. They may know of further nodes. */
     silentIssuers: answers.filter((answer) => answer === undefined).length,
   };
 }
 
 /**
- * Shows the newest charter to the linked meshes, so that a removed node loses its way into them, too. A member there reads the charter before it
- * decides about the caller, and passes it on. It then refuses this command, which is no node of the mesh.
- * A revocation that is not in the charter needs a call, which the command makes as a guest.
- * Returns the names of the links whose members could not be told of the removal of `id`.
+ * Shows the newest charter to the linked meshes, so that a removed node loses access to them too. A member of a linked
+ * mesh applies the charter and passes it on, even though it then refuses this command's temporary node. A revocation
+ * that is not in the charter has to be sent in a request, which the command makes as a guest. Returns the names of the
+ * links whose members could not be told of the removal of `id`.
  */
 export async function tellLinkedMeshes(authority: Authority, id: string): Promise<string[]> {
   const file = new LinksFile(authority);
@@ -159,7 +170,7 @@ export async function tellLinkedMeshes(authority: Authority, id: string): Promis
   });
 }
 
-/** One member is enough, because it passes the documents on. */
+/** Returns whether `tell` succeeds for at least one seed. One member is enough, because it passes the documents on. */
 const isAnyTold = (seeds: readonly Seed[], tell: (member: string) => Promise<void>): Promise<boolean> =>
   Promise.any(seeds.map(({ id }) => tell(id))).then(
     () => true,

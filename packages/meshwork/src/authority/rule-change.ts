@@ -1,4 +1,6 @@
-/** For `mesh rules`: works out the next rules from what the operator asks for, and who loses a right by them. */
+/**
+ * Computes the next rules from the change that `mesh rules` requests, and finds the members that would lose a right.
+ */
 import { type Rule, rightsRuleFor, ruleFor } from "@meshwork/protocol";
 import type { Member } from "./members.js";
 import type { TopicUse } from "./topic-use.js";
@@ -8,7 +10,10 @@ export interface RuleChange extends Omit<Rule, "topic" | "formerWriters" | "form
   readonly isCleared?: boolean | undefined;
 }
 
-/** Returns the rule that applies to a topic or pattern. A companion has the rights of its owner, and nothing else of it. */
+/**
+ * Returns the rule that applies to a topic or pattern. A companion topic inherits only the access rights from the topic
+ * that owns it.
+ */
 export function ruleBefore(rules: readonly Rule[], topic: string): Rule | undefined {
   const rule = topic.endsWith("*") ? ruleFor(rules, topic) : rightsRuleFor(rules, topic);
   if (rule === undefined || rule.topic === topic) return rule;
@@ -54,7 +59,7 @@ function withHistory(rule: Rule, before: Rule | undefined, use: TopicUse): Rule 
   };
 }
 
-/** Undefined for an empty list. */
+/** Returns the types sorted and without duplicates, or undefined for an empty list. */
 const sorted = (types: readonly string[]) => (types.length === 0 ? undefined : [...new Set(types)].sort());
 
 export interface LockedOut {

@@ -1,4 +1,6 @@
-/** Brings the rules and revocations of the operator's files to a mesh, and newer ones back to the files. */
+/**
+ * Sends the rules and revocations in the operator's files to a mesh, and stores newer ones from the mesh in the files.
+ */
 import { type AskRules, type Authority, type MeshNode, pushRules, RulesFile } from "@meshwork/node";
 import {
   areRules,
@@ -16,7 +18,10 @@ import {
 } from "@meshwork/protocol";
 
 const ANSWER_MS = 5_000;
-/** One member is enough, but earlier versions know no rules, and in an open mesh a member may not follow the authority. */
+/**
+ * The maximum number of members to try. One answer is enough, but earlier versions know no rules, and in an open mesh a
+ * member may not follow the authority.
+ */
 const ASKED = 8;
 const PARALLEL = 16;
 
@@ -42,7 +47,10 @@ export async function bringRules(node: MeshNode, authority: Authority): Promise<
   return false;
 }
 
-/** Returns the member's documents that are not among `own`. The files check their signatures. */
+/**
+ * Returns the member's documents that are not among `own`. Their signatures are checked later, when `RulesFile` adopts
+ * them.
+ */
 async function pull(ask: AskRules, own: readonly SignedBytes[]): Promise<Uint8Array[]> {
   const has = own.map(fingerprintOf);
   const theirs: Uint8Array[] = [];

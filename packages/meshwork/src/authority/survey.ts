@@ -1,7 +1,7 @@
 /**
- * What a command needs to know before it changes a mesh, and how the change gets there: look at the mesh, sign the next charter, and bring it to the
- * members. The mesh may be unreachable at both ends. The signed charter then stays in the authority's file, and the next command or node
- * that uses the file brings it along.
+ * Helps a command to change a mesh in three steps: query the mesh, sign the next charter, and deliver it to the
+ * members. The mesh may be unreachable during the query or the delivery. The signed charter then stays in the
+ * authority's file, and the next command or node that uses the file delivers it.
  */
 import { type Authority, exchangeLinks, LinksFile, type MeshNode, type RemoteDirectoryEntry } from "@meshwork/node";
 import { MeshError } from "@meshwork/protocol";
@@ -11,12 +11,15 @@ import { asTemporaryNode } from "./temporary-node.js";
 import { until } from "./until.js";
 
 const MAX_SEEDS = 16;
-/** For the directory of the temporary node to become complete. */
+/** How long to wait for the temporary node's directory to become complete. */
 const COMPLETE_MS = 5_000;
-/** Members that are asked for links. One is enough, but earlier versions know no links. */
+/** The maximum number of members that are asked for links. One answer is enough, but earlier versions know no links. */
 const ASKED = 8;
 
-/** Undefined if no member can be reached. Throws if the mesh refuses the authority. */
+/**
+ * Joins the mesh, and returns its members and the result of `look`. Returns undefined if no member can be reached.
+ * Throws if the mesh refuses the authority.
+ */
 export async function survey<T>(
   authority: Authority,
   seeds: readonly string[],
@@ -37,7 +40,8 @@ export async function deliver(
   { members }: { readonly members: readonly Member[] },
   check: (node: MeshNode) => unknown = () => {},
 ): Promise<boolean> {
-  // A member without a pass may not follow the authority. It ignores the charter, and only passes it on.
+  // Prefer members with a pass. A member without a pass may not follow the authority, and then only forwards the
+  // charter without applying it.
   const byPass = [...members].sort((a, b) => Number(b.pass !== undefined) - Number(a.pass !== undefined));
   const seeds = byPass.flatMap((member) => member.seeds).slice(0, MAX_SEEDS);
   if (seeds.length === 0) return false;
@@ -79,7 +83,10 @@ function visit<T>(
   });
 }
 
-/** Brings the links of the operator's file to the mesh, and newer ones back to the file. Returns whether a member now has those of the file. */
+/**
+ * Sends the links in the operator's file to the mesh, and stores newer links from the mesh in the file. Returns whether
+ * a member now has the file's links.
+ */
 export async function bringLinks(node: MeshNode, authority: Authority): Promise<boolean> {
   const file = new LinksFile(authority);
   for (const { id } of node.directory.entries({ mesh: authority.mesh }).slice(0, ASKED)) {
@@ -91,16 +98,19 @@ export async function bringLinks(node: MeshNode, authority: Authority): Promise<
   return false;
 }
 
-/** Members arrive one after the other. A member's own directory shows which ones are still missing. */
+/**
+ * Waits until this node lists all live members. Their records arrive one by one, so it asks a member for its directory
+ * to learn which are still missing.
+ */
 async function completeDirectory(node: MeshNode, mesh: string): Promise<void> {
   const known = () => node.directory.entries({ mesh });
   let listed: readonly RemoteDirectoryEntry[] = [];
   for (const member of known().slice(0, 3)) {
-    // If it does not answer, another member may.
+    // If this member does not answer, try the next member.
     listed = await node.directoryOf(member, { timeoutMs: 2_000 }).catch(() => []);
     if (listed.length > 0) break;
   }
-  // The member may not know a revocation yet. This node never lists the revoked node.
+  // Do not wait for revoked nodes. The asked member may still list them, but this node never will.
   const isRevoked = (id: string) => node.admission.isRevoked(id, mesh);
   const live = listed.filter((entry) => entry.mesh === mesh && isLive(entry.state) && !isRevoked(entry.id));
   await until(() => {

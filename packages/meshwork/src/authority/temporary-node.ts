@@ -22,7 +22,7 @@ export interface Entry {
   readonly seeds: readonly string[];
   readonly ticket?: string | undefined;
   readonly authority?: Authority | undefined;
-  /** In an open mesh, the node can be a member of this type, whose topics others see. */
+  /** If set, the node joins an open mesh as a member of this type, so that other members see its subscriptions. */
   readonly memberType?: string | undefined;
   /** With an authority, the node is a member of this type instead of an observer. Only a member can call linked meshes. */
   readonly guest?: { readonly type: string; readonly links: readonly Uint8Array[] };
@@ -45,7 +45,7 @@ export async function asTemporaryNode<T>(entry: Entry, work: (node: MeshNode) =>
   return withTemporaryNode(entry, reach, onRefused);
 }
 
-/** Does not wait for the mesh. */
+/** Like `asTemporaryNode`, but runs `work` without waiting until a member answers. */
 export async function withTemporaryNode<T>(
   entry: Entry,
   work: (node: MeshNode) => T | Promise<T>,
@@ -61,9 +61,9 @@ export async function withTemporaryNode<T>(
   const { path: dataDir, remove } = temporaryDirectory();
   const follow = (id: string) => followedBy(entry, own, id);
   try {
-    // Most commands run without the code of nodes, and it takes 0.1 s to load.
+    // Import the node's code on demand, because it takes 0.1 s to load and most commands do not need it.
     const { bootNode } = await import("@meshwork/node");
-    // The variables may belong to a node that runs beside this command.
+    // Do not configure this node from the environment, whose variables may be meant for another node on this machine.
     const node = await bootNode(
       {
         ...role,
@@ -89,7 +89,10 @@ export async function withTemporaryNode<T>(
   }
 }
 
-/** The node's own mesh has no other members. It follows an authority, and so admits nobody. */
+/**
+ * Returns the memberships that the temporary node starts with. An observer's own mesh has no other members, and follows
+ * an authority so that nobody can join it.
+ */
 function followedBy({ mesh, authority, guest }: Entry, own: string, id: string): Map<string, StoredMesh> {
   if (authority === undefined) return new Map([[own, { root: randomBytes(32).toString("hex"), seeds: [] }]]);
   const { root, charter } = authority;
@@ -105,7 +108,10 @@ function followedBy({ mesh, authority, guest }: Entry, own: string, id: string):
   ]);
 }
 
-/** Contains a key and perhaps a pass, so it is also deleted if a signal ends the command. */
+/**
+ * Creates the node's data directory. It holds a key and perhaps a pass, so it is deleted even if a signal ends the
+ * command.
+ */
 function temporaryDirectory(): { readonly path: string; remove(): void } {
   const path = mkdtempSync(join(tmpdir(), "meshwork-operator-"));
   const signals = stopSignals();

@@ -7,7 +7,7 @@ import { readTextFile } from "@meshwork/node";
 import { orUsageError } from "../terminal/failure.js";
 import type { Io } from "../terminal/io.js";
 
-/** `-` stands for standard input. */
+/** Returns the given ticket, or reads the ticket from standard input if `given` is `-`. */
 export function ticketOf(io: Io, given: string, option = "--ticket"): string {
   if (given !== "-") return given;
   if (io.confirm !== undefined) io.err("paste the ticket, then press Enter and Ctrl+D\n");

@@ -1,4 +1,4 @@
-/** For `mesh rules`: finds out who keeps and has written the topics of a rule, and whether MQTT hubs use them. */
+/** Finds out for `mesh rules` who keeps and who has written the topics of a rule, and whether MQTT hubs use them. */
 import type { MeshNode } from "@meshwork/node";
 import {
   type DirectoryEntry,
@@ -13,12 +13,12 @@ import {
 } from "@meshwork/protocol";
 
 const ANSWER_MS = 5_000;
-/** A keeper may have to open a thousand logs before it knows their writers. */
+/** The timeout for asking a keeper about writers. It may have to open a thousand logs first. */
 const WRITERS_MS = 20_000;
 const PARALLEL = 16;
 
 export interface TopicUse {
-  /** The live members that keep one of the topics, and that the present rules allow to. */
+  /** The live members that keep one of the topics, and that the current rules allow to keep it. */
   readonly keepers: readonly { readonly id: string; readonly type: string }[];
   /** The types whose events these keepers have. */
   readonly writerTypes: readonly string[];
@@ -40,7 +40,8 @@ export async function topicUseOf(
   const withPattern = [{ topic: pattern }, ...rules];
   const isCovered = (topic: string) => ruleFor(withPattern, topic)?.topic === pattern;
   const present = ruleFor(rules, pattern);
-  // A member that keeps a topic against its rule must not get its type, or the writers that it names, into the next rule.
+  // Ignore members that keep a topic against its rule. Neither their type nor the writers that they name may get into
+  // the next rule.
   const allowed = node.directory
     .entries({ mesh })
     .filter(({ type, record }) => record.keeps !== undefined && (present?.keepers?.includes(type) ?? true));

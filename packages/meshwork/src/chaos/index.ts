@@ -1,6 +1,6 @@
 /** @module meshwork/chaos: faults on running nodes, judged by the others, and the network lab that they run in (docs/chaos.md). */
 export * from "@meshwork/chaos";
-/** Names of version 0.1, for programs that use them. */
+/** Aliases with the names of version 0.1, so that programs that use them keep working. */
 export {
   ChaosController as ChaosDesk,
   type ChaosEnvironment as Grounds,

@@ -1,4 +1,4 @@
-/** What the commands share that change a mesh with its authority's file. */
+/** Shared code of the commands that change a mesh with its authority's file. */
 
 import type { AdmissionMode } from "@meshwork/protocol";
 import type { Command } from "commander";
@@ -38,7 +38,10 @@ export function undelivered(mesh: string, whom = "member"): string {
 When the mesh runs, bring it there with: mesh authority status ${mesh} --seed ID@HOST:PORT\n`);
 }
 
-/** Shows the consequence and asks. If nobody can answer, throws MESH_E_USAGE with the hint. After a no, the exit code is 1. */
+/**
+ * Prints the consequence, and asks the user to confirm. If there is no terminal to ask on, it throws MESH_E_USAGE with
+ * the hint. If the user declines, it sets the exit code to 1.
+ */
 export async function agreed(
   { io, setExitCode }: CommandContext,
   consequence: string,

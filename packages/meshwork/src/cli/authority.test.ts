@@ -164,7 +164,7 @@ test("invite prints only the ticket on standard output, and writes the invitatio
   const authority = Authority.create(join(cwd, "mesh1.authority"), "mesh1", "closed");
   const dataDir = storedNode(cwd, "mesh1.gateway", authority, true);
   run(dataDir);
-  // A file that gets the ticket becomes private before it does.
+  // If the output goes to a file, the file is made private before the ticket is written.
   const keepPrivate = vi.fn();
   const { exitCode, out, err } = await mesh(["invite", "--type", "broker", "--for", "7d"], { cwd, keepPrivate });
   expect(keepPrivate).toHaveBeenCalledOnce();

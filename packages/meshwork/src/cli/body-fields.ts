@@ -1,7 +1,10 @@
 /** The fields of a `--json` line that hold the body of an event or a message. */
 import { isUtf8 } from "node:buffer";
 
-/** `text` lacks the bytes that are not UTF-8, and a byte order mark. Such a body also has `base64`. */
+/**
+ * Returns the body as `text`. Decoding loses invalid UTF-8 and a byte order mark, so such a body is also returned as
+ * `base64`.
+ */
 export function bodyFields(event: { readonly body: Uint8Array; text(): string }) {
   const { body } = event;
   const text = event.text();

@@ -1,4 +1,7 @@
-/** What a command sends or stores: `--data` has it as text, and `--file` names a file or, with `-`, standard input. */
+/**
+ * The flags for the body that a command sends or stores. `--data` is the body itself, and `--file` names a file, or
+ * standard input with `-`.
+ */
 import { createReadStream, readFileSync } from "node:fs";
 import { resolve } from "node:path";
 import { usage } from "../terminal/failure.js";
@@ -14,7 +17,7 @@ export function checkBodyFlags({ data, file }: BodyFlags): void {
   if (data !== undefined && file !== undefined) throw usage("give --data or --file, not both");
 }
 
-/** Undefined if neither is given. Throws MESH_E_USAGE. */
+/** Returns the body, or undefined if neither `--data` nor `--file` is given. Throws MESH_E_USAGE. */
 export async function bodyOf(io: Io, { data, file }: BodyFlags): Promise<string | Uint8Array | undefined> {
   if (file === undefined) return data;
   checkBodyFlags({ data, file });

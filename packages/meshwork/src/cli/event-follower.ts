@@ -11,9 +11,9 @@ import { MeshError } from "@meshwork/protocol";
 import type { ConsoleClient } from "../console-client/console-client.js";
 import { ReportedError } from "../terminal/failure.js";
 
-/** Every version of the console answers with this many events. */
+/** The largest `limit` that every version of the console accepts. */
 const MAX_EVENTS = 1_000;
-/** The console sends a ping every 2 s. */
+/** A stream that is silent for this long counts as broken. The console sends a ping every 2 s. */
 const SILENT_MS = 10_000;
 
 export interface FollowerOptions {
@@ -72,7 +72,10 @@ export class EventFollower {
     for (const event of unseen) this.#passOn(event);
   }
 
-  /** Also counts the events that `past` leaves out as seen, so that they are not passed on later. */
+  /**
+   * Passes on the past events. The events that the query `past` leaves out are marked as seen, so that they are not
+   * passed on later.
+   */
   async #passOnPast(client: ConsoleClient, newestId: number): Promise<void> {
     for (const event of await fetchEvents(client, this.#options.past)) this.#passOn(event);
     this.#lastId = Math.max(this.#lastId, newestId);

@@ -12,7 +12,7 @@
 import type { TopicEvent } from "@meshwork/node";
 import { bodyFields } from "./body-fields.js";
 
-/** A position of ten writers is at most about this long. */
+/** Positions up to this length are printed on every line. That is enough for about ten writers. */
 const SHORT_POSITION_CHARS = 520;
 const CHARS_PER_POSITION_CHAR = 10;
 

@@ -1,4 +1,4 @@
-/** What members write cannot forge a line or control the terminal, whichever command prints it. */
+/** Data that members write cannot forge a line or control the terminal, whichever command prints it. */
 import { mkdtempSync, rmSync } from "node:fs";
 import { tmpdir } from "node:os";
 import { join } from "node:path";

@@ -1,4 +1,4 @@
-/** Texts that other nodes choose cannot change the terminal. */
+/** Strings that come from other nodes cannot control the terminal. */
 import { afterEach, expect, test } from "vitest";
 import { type FakeConsole, fakeConsole, mesh } from "../testing/command.js";
 

@@ -13,14 +13,17 @@ export class InputLines implements AsyncIterable<string> {
   readonly #interrupted: AbortSignal;
   readonly #lines: TextLines;
 
-  /** The parts have to end, and to close their source, when the signal aborts. */
+  /** When `interrupted` aborts, `parts` must end and close its source. */
   constructor(parts: AsyncIterable<Uint8Array>, interrupted: AbortSignal, charset?: string) {
     this.#lines = new TextLines("name its encoding, such as --charset windows-1252", charset);
     this.#parts = parts;
     this.#interrupted = interrupted;
   }
 
-  /** An async generator would need several promises for each line, which doubles the time that a large file takes. */
+  /**
+   * This iterator is not an async generator, which would need several promises per line and double the time for a large
+   * file.
+   */
   [Symbol.asyncIterator](): AsyncIterator<string> {
     const batches = this.#batches();
     let lines: Iterator<string> = [].values();

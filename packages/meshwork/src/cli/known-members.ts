@@ -6,7 +6,9 @@ import { ReportedError } from "../terminal/failure.js";
 /** A leaf that has just started finds its home within this time. */
 const HOME_MS = 5_000;
 
-/** Includes the node itself. It neither waits for a home nor sends anything. */
+/**
+ * Returns the members that the node knows, including the node itself. It neither waits for a home nor sends anything.
+ */
 export async function knownMembers(node: MeshNode, mesh?: string): Promise<readonly DirectoryEntry[]> {
   const listed = node.directory.entries(mesh === undefined ? {} : { mesh });
   return isLeaf(node) ? [...(await node.joined({ timeoutMs: 1 }).catch(() => [])), ...listed] : listed;

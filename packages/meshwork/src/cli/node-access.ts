@@ -36,7 +36,10 @@ export function withNode(command: Command): Command {
 const meshOfConsole = async (io: Io): Promise<string> =>
   (await connectConsole(io, {}).call("GET /api/cluster")).console.mesh;
 
-/** `memberType`: without a node here, the command becomes a member of this type if the mesh is open. */
+/**
+ * Runs `work` with a node of the mesh. If the command has to start a temporary node in an open mesh, `memberType` makes
+ * that node a member of this type.
+ */
 export async function useNode<T>(
   { io, node: beside }: CommandContext,
   flags: NodeFlags,

@@ -27,7 +27,7 @@ function time(text: string): string {
   return text;
 }
 
-/** `mesh init` has these flags too. */
+/** Adds the flags for leaves and compression, which `mesh node` and `mesh init` share. */
 export function withUplinkFlags(command: Command): Command {
   return command
     .option("--leaf", "for metered uplinks: hold one quiet connection to a keeper, and take no part in gossip")
@@ -38,7 +38,7 @@ export function withUplinkFlags(command: Command): Command {
     .option("--compress <when>", "whether events travel compressed: auto, on or off (default: auto)");
 }
 
-/** `mesh archive` has these flags too. */
+/** Adds the archive's flags, which `mesh node` and `mesh archive` share. */
 export function withArchiveFlags(command: Command): Command {
   return command
     .option("--archive <url>", "S3-compatible bucket or directory for the history of topics (default: MESH_ARCHIVE)")

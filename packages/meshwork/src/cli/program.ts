@@ -127,8 +127,8 @@ Exit codes: 0 success, 1 failure, 2 wrong usage, 3 no console reachable, 4 timeo
 }
 
 /**
- * `args` excludes the interpreter and the script. `beside`: the command runs in the process of this node. Resolves with the exit code and never
- * rejects.
+ * Runs one command line. It resolves with the exit code and never rejects. `args` excludes the interpreter and the
+ * script. If `beside` is set, the command runs in the process of that node.
  */
 export async function runCommand(
   args: readonly string[],
@@ -177,7 +177,10 @@ export async function runCommand(
 const withHelp = (args: readonly string[]): string[] =>
   args[0] === "help" && args.length > 2 ? [...args.slice(1), "--help"] : [...args];
 
-/** The code of a command may need what an earlier version of the node does not have. */
+/**
+ * Reports an internal error as MESH_E_REPLACED. After an upgrade, the new command code may need something that the old,
+ * still running node lacks.
+ */
 function asReplaced(error: unknown): unknown {
   const { code, message } = describeFailure(error);
   return code === "MESH_E_INTERNAL" ? new MeshError("MESH_E_REPLACED", message, { cause: error }) : error;

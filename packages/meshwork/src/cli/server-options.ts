@@ -8,7 +8,7 @@ import { usage } from "../terminal/failure.js";
 import type { Io } from "../terminal/io.js";
 import { type CommandVariable, readCommandVariable } from "../terminal/variables.js";
 
-/** The options for which a variable can stand. */
+/** The options that can also be set by an environment variable. */
 const VARIABLES: readonly (readonly [option: string, variable: CommandVariable])[] = [
   ["port", "MESH_CONSOLE_PORT"],
   ["host", "MESH_CONSOLE_HOST"],

@@ -16,7 +16,7 @@ import { isLeaf } from "../control/leaf-commands.js";
 import { ReportedError } from "../terminal/failure.js";
 import { knownMembers, untilHome } from "./known-members.js";
 
-/** The directory of a command is young. A keeper that is there appears within this time. */
+/** How long to wait for a keeper to appear in the directory, which is still filling if the node has just started. */
 const LISTED_MS = 5_000;
 
 /** Waits until the directory lists a node that keeps the topic. */
@@ -37,12 +37,12 @@ export function notKept(node: MeshNode, mesh: string, topic: string): ReportedEr
   return new ReportedError("MESH_E_NO_CANDIDATE", `no node of ${mesh} keeps the topic ${topic}`, hint);
 }
 
-/** Whether the directory lists such a node in time. */
+/** Returns whether a keeper of the topic appears in the directory in time. */
 export async function keeperAppears(node: MeshNode, mesh: string, topic: string): Promise<boolean> {
   if (parseKeptName(topic) === undefined) throw new MeshError("MESH_E_BAD_OPERATION", `the topic ${inspect(topic)}`);
   if (await hasKeeper(node, mesh, topic)) return true;
   if (!isLeaf(node)) return until(() => keeps(node.directory.entries({ mesh }), topic), LISTED_MS);
-  // A leaf knows only some keepers of a large mesh. A read of no events makes it ask its home for those of the topic.
+  // A leaf knows only some keepers of a large mesh. An empty read makes it ask its home for the keepers of this topic.
   const empty = node.read(topic, { live: false, looks: true, last: 0, signal: AbortSignal.timeout(LISTED_MS) });
   await empty[Symbol.asyncIterator]()
     .next()
@@ -53,13 +53,16 @@ export async function keeperAppears(node: MeshNode, mesh: string, topic: string)
 const keeps = (members: readonly DirectoryEntry[], topic: string): boolean =>
   members.some(({ record }) => keepsTopic(record.keeps, topic));
 
-/** What `mesh append` says of an event besides its body. */
+/** The flags of `mesh append` that set an event's key and expiry. */
 export interface EventFlags {
   readonly key?: string;
   readonly expires?: number;
 }
 
-/** A keeper appends the event as one of its own. Keepers of linked meshes and of earlier versions get it as one of this node. */
+/**
+ * Asks a keeper to append the event, with the keeper as its writer. For keepers of linked meshes and of earlier
+ * versions, this node appends the event itself and waits for a copy.
+ */
 export async function appendAtKeeper(
   node: MeshNode,
   mesh: string,
@@ -77,12 +80,13 @@ export async function appendAtKeeper(
       await node.request(id, TOPIC_OPERATIONS.append, body);
       return;
     } catch (error) {
-      // After a lost answer, nobody knows whether the event is stored.
+      // Do not try another keeper after a lost answer, because the event may already be stored.
       if (!(error instanceof MeshError) || error.mayHaveRun === true) throw error;
       refusal = error;
     }
   }
-  // The largest events do not fit into a request, and a rule can forbid a keeper to append.
+  // Fall back to appending on this node. The largest events do not fit into a request, and a rule can forbid a keeper
+  // to append.
   const isOther =
     refusal === undefined ||
     ["MESH_E_NO_SUCH_OPERATION", "MESH_E_BODY_TOO_LARGE", "MESH_E_REFUSED"].includes((refusal as MeshError).code);
@@ -90,13 +94,19 @@ export async function appendAtKeeper(
   await node.append(topic, event, { mesh, copies: 1, key, expiresMs });
 }
 
-/** What the directory says now. There is none of a linked mesh, whose keepers count as present. */
+/**
+ * Returns whether the directory lists a keeper of the topic now. A node has no directory of a linked mesh, so such a
+ * mesh is assumed to have a keeper.
+ */
 export async function hasKeeper(node: MeshNode, mesh: string, topic: string): Promise<boolean> {
   const isLinked = mesh !== node.mesh && !node.observes.includes(mesh);
   return isLinked || keeps(await knownMembers(node, mesh), topic);
 }
 
-/** Tells a cut connection from a topic that the reachable keepers do not keep, which may be misspelt. */
+/**
+ * Explains why a topic has no keeper. Either no keeper is reachable, or the reachable keepers do not keep this topic,
+ * whose name may be misspelt.
+ */
 export async function whyNoKeeper(node: MeshNode, mesh: string, topic: string): Promise<string> {
   const others = (await knownMembers(node, mesh))
     .flatMap(({ record }) => record.keeps ?? [])
@@ -107,7 +117,10 @@ export async function whyNoKeeper(node: MeshNode, mesh: string, topic: string): 
   return `keepers can be reached, but none of them keeps ${topic}${hint}; the next keeper of the topic gets it`;
 }
 
-/** Returns the members that may know something of a topic. Each connection costs a leaf about 16 kB, so it asks fewer. */
+/**
+ * Returns the members to ask about a topic. A leaf asks only itself and the topic's keepers, because each connection
+ * costs it about 16 kB.
+ */
 export async function membersToAsk(node: MeshNode, mesh: string, topic: string): Promise<readonly DirectoryEntry[]> {
   const members = await knownMembers(node, mesh);
   return isLeaf(node) ? members.filter(({ id, record }) => id === node.id || keepsTopic(record.keeps, topic)) : members;

@@ -10,7 +10,7 @@ import { visibleLength } from "../terminal/table.js";
 export interface WaterfallRow {
   readonly label: string;
   readonly node: string;
-  /** 0 for the root span. */
+  /** The nesting depth, which is 0 for the root span. */
   readonly depth: number;
   readonly offsetMs: number;
   readonly durationMs: number;

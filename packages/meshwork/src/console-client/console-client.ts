@@ -38,10 +38,15 @@ export interface ClientOptions {
 }
 
 export const DEFAULT_DATA_DIR = ".mesh";
-/** Longer than the console's own deadlines, so that its error arrives before this timeout. */
+/**
+ * The timeout of an API call. It is longer than the console's own deadlines, so that the console's error arrives first.
+ */
 const CALL_TIMEOUT_MS = 10_000;
 
-/** `wanted`: which token to take from the file. Throws MESH_E_NO_CONSOLE if no option, variable or file names a console. */
+/**
+ * Returns the console's address. `wanted` selects which token is taken from the file. Throws MESH_E_NO_CONSOLE if no
+ * option, variable or file names a console.
+ */
 export function findConsole(
   io: Io,
   options: ClientOptions,
@@ -91,7 +96,10 @@ export class ConsoleClient {
   readonly #api: ConsoleApi;
   readonly #isExact: boolean;
 
-  /** Answers contain texts of other nodes. They are safe to print on a terminal, unless the command wants them exactly as they are. */
+  /**
+   * Answers contain strings from other nodes. The client makes them safe to print on a terminal, unless `isExact` is
+   * set.
+   */
   constructor(address: ConsoleAddress, isExact: boolean, onSynthetic?: (nodes: string) => void) {
     this.#isExact = isExact;
     this.#api = new ConsoleApi({ ...address, timeoutMs: CALL_TIMEOUT_MS, ...defined({ onSynthetic }) });
@@ -136,7 +144,10 @@ export function withConsole(command: Command): Command {
   return withNodeOptions(withConsoleFlags(command));
 }
 
-/** For a command whose option `--node` has another meaning. Its `--data-dir` also names nodes. */
+/**
+ * Like `withConsole`, but without `--node`, for a command in which that option has another meaning. `--data-dir` can
+ * still select a node.
+ */
 export function withConsoleFlags(command: Command): Command {
   return answeredBy(command, "console")
     .option("--url <url>", "URL of the console (default: MESH_CONSOLE_URL, then <data-dir>/console.json)")

@@ -10,15 +10,15 @@ import { attempt } from "../terminal/optional.js";
 
 /** `pid` and `start` name the launcher. */
 export interface ConsoleFile extends ProcessMark {
-  /** `http://127.0.0.1:<port>` */
+  /** The console's URL, such as `http://127.0.0.1:<port>`. */
   readonly url: string;
   readonly token: string;
-  /** Missing in files of earlier versions. */
+  /** Files of earlier versions lack this token. */
   readonly readToken?: string;
   readonly telemetryToken?: string;
 }
 
-/** Also writes the access file of a console (saved-access.ts). */
+/** Writes `console.json`, or the access file of a console (saved-access.ts). */
 export function writeConsoleFile(path: string, file: ConsoleFile | Pick<ConsoleFile, "token">): void {
   try {
     writePrivateFile(path, file);
@@ -46,7 +46,7 @@ export function removeConsoleFile(path: string, token: string): void {
   try {
     if (readConsoleFile(path)?.token === token) rmSync(path, { force: true });
   } catch {
-    // This launcher did not write an unreadable file.
+    // Leave an unreadable file alone, because this launcher cannot have written it.
   }
 }
 

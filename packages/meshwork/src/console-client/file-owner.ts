@@ -1,7 +1,8 @@
 /**
- * Whose files are below `./.mesh`? In a directory that others may write, such as /tmp, another user can put a socket or a console.json there, and would
- * get what a command sends: arguments, tickets, tokens and standard input. Nobody has to name these places, so only the user's own files count there.
- * Those of root count as well, such as mounted ones.
+ * Checks who owns the files below `./.mesh`. In a shared directory such as /tmp, another user could plant a socket or a
+ * console.json there. That user would get what a command sends: arguments, tickets, tokens and standard input. Commands
+ * search these locations by default, so they trust only the user's own files there. Files of root, such as mounted
+ * ones, are trusted as well.
  */
 import { lstatSync, type Stats } from "node:fs";
 import { dirname } from "node:path";
@@ -10,8 +11,8 @@ const WRITABLE_BY_ALL = 0o002;
 const STICKY = 0o1000;
 
 /**
- * Whether another user decides what is at `path`. All directories from there up to `root` count, which contains it. False for what does not exist, and
- * on Windows.
+ * Returns whether another user controls `path`, or any directory between `path` and its ancestor `root`. Entries that
+ * do not exist are ignored, and on Windows the result is always false.
  */
 export function isOfOtherUser(path: string, root: string): boolean {
   const own = process.getuid?.();
@@ -24,7 +25,10 @@ export function isOfOtherUser(path: string, root: string): boolean {
   }
 }
 
-/** Undefined also if a directory above it is closed to this user. Its owner is looked at next. */
+/**
+ * Returns undefined if the path does not exist, or if this user may not enter a parent directory. The caller checks the
+ * parent's owner next.
+ */
 function statusOf(path: string): Stats | undefined {
   try {
     return lstatSync(path, { throwIfNoEntry: false });

@@ -129,7 +129,10 @@ export class ConsoleService {
     if (this.#node !== undefined) await this.#synthetic?.start(this.#node);
   }
 
-  /** For nodes that the launcher starts. Throws if the console's node has not started or may not invite others. */
+  /**
+   * Returns a ticket for a node that the launcher starts. Throws if the console's node has not started or may not
+   * invite others.
+   */
   ticketFor(order: TicketOrder): string {
     if (this.#tickets === undefined) throw new MeshError("MESH_E_CLOSED", "the console is starting");
     return this.#tickets.ticketFor(order);
@@ -141,7 +144,7 @@ export class ConsoleService {
     else this.#running.accept(socket);
   }
 
-  /** Also ends a console that has not started completely. */
+  /** Stops the console, even if it has not started completely. */
   async close(reason: string): Promise<void> {
     await Promise.all([this.#chaos?.close(), this.#tests?.close()]);
     // The console closes last, because until then it receives its own spans.
@@ -158,7 +161,10 @@ async function chaosOf(launcher: Link<SupervisorOperations & ChaosOperations>, t
   return openChaosController(launcher, telemetry);
 }
 
-/** Tests are available if chaos is. They run on temporary clusters in other processes. */
+/**
+ * Creates the test controller, which exists only if chaos is enabled. The tests run on temporary clusters in other
+ * processes.
+ */
 async function testsOf(bundleUrl: string) {
   const [{ TestController }, { startTestsIn }] = await Promise.all([
     import("@meshwork/chaos"),

@@ -1,7 +1,7 @@
 /** An operator needs the console most when a disk is full, so the console starts without its files and writes them later. */
 import { isNoSpace } from "@meshwork/log";
 
-/** Commands find the console this soon after space has been freed. */
+/** The interval between attempts to write. Commands find the console this soon after space has been freed. */
 const RETRY_MS = 2_000;
 
 /** Calls `write`. If the disk is full, it warns once, and tries again until the write succeeds or `signal` aborts. */

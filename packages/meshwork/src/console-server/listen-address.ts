@@ -75,8 +75,8 @@ export function inUrl(host: string): string {
 }
 
 /**
- * The address of the page, with its token. Others may be able to read a file to which the output goes. So that names only `consoleFile`, which has the token
- * for which the page asks.
+ * Returns the address of the page, including its token. If the output goes to a file, other users may be able to read
+ * it. The result then leaves out the token, and names `consoleFile`, which contains it.
  */
 export function pageAddress({ goesToFile }: Io, url: string, token: string, consoleFile: string): string {
   return goesToFile === true ? `${url}/ (token in ${consoleFile})` : `${url}/#token=${encodeURIComponent(token)}`;

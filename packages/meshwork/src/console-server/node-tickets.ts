@@ -1,13 +1,14 @@
 /**
- * Tickets for the nodes that the launcher of `mesh up --closed` starts. Nodes of the same type share one, because an issuer keeps a file for
- * each invitation.
+ * Tickets for the nodes that the launcher of `mesh up --closed` starts. Nodes of the same type share a ticket, because
+ * an issuer keeps a file for each invitation.
  *
- * Owner: the console's process. There is one ticket for each mesh, type and role. A new one replaces it when it is half as old as it may get,
- * or when the mesh's charter changes: the ticket of a removed node admits nobody any more.
+ * Owner: the console's process. There is one ticket for each mesh, type and role. A ticket is replaced after half of
+ * its lifetime. It is also replaced when the mesh's charter changes, because the ticket of a removed node no longer
+ * admits anybody.
  */
 import { type AdmissionControl, MAX_USES } from "@meshwork/node";
 
-/** Every node process has its ticket in its environment, so a ticket must not stay valid for long. */
+/** The lifetime of a ticket. It is short, because every node process has its ticket in its environment. */
 const TICKET_FOR_MS = 3_600_000;
 
 export interface TicketOrder {

@@ -1,6 +1,7 @@
 /**
- * `mesh console`: page and API about the meshes of a node that runs here, or of one that the console starts for itself. It starts no other
- * processes. The data directory keeps port and tokens for the next start.
+ * `mesh console` serves the page and the API for the meshes of one node. That node either already runs on this machine,
+ * or the console starts it. The console starts no other processes. Its data directory keeps the port and the tokens for
+ * the next start.
  */
 
 import { join } from "node:path";
@@ -21,7 +22,7 @@ interface Surroundings {
   readonly bundleUrl: string;
   /** A running node, which the console only uses. Without it, the console starts one of its own. */
   readonly node?: MeshNode | undefined;
-  /** Called when there is something to close, before the console serves requests. */
+  /** Receives the function that closes the console, before the console serves requests. */
   readonly onOpening?: (close: (reason: string) => Promise<void>) => void;
 }
 
@@ -61,12 +62,12 @@ export async function openConsole(options: OpenOptions, { env, bundleUrl, node: 
   }
 }
 
-/** The previous console of this directory may still be closing. */
+/** Waits until the directory is free, because its previous console may still be closing. */
 async function untilFree(nodeDir: string, { dataDir }: OpenOptions, consoleFile: string): Promise<void> {
   try {
     await awaitHandover(nodeDir, { untilExit: true });
   } catch (error) {
-    // Names the console that still runs.
+    // If another console still runs, this throws a better error that names it.
     claimDataDir(dataDir, consoleFile);
     throw error;
   }

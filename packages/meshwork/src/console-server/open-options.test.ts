@@ -80,7 +80,7 @@ test("port and token are kept in a file that only the owner can read; a damaged 
   saveAccess(path, access);
   expect(readAccess(path)).toEqual(access);
   expect(tokensFor({}, access)).toMatchObject({ token: TOKEN, readToken: access.readToken });
-  // A new token replaces those that came with the old one.
+  // A new main token also replaces the read token and the telemetry token.
   const { readToken, telemetryToken } = tokensFor({ token: `${TOKEN}1` }, access);
   expect([access.readToken, access.telemetryToken]).not.toContain(readToken);
   expect([access.readToken, access.telemetryToken]).not.toContain(telemetryToken);

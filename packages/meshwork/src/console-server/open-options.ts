@@ -19,7 +19,7 @@ export interface ConsoleFlags extends ServerFlags {
 
 export type OpenOptions = ReturnType<typeof resolveOpenOptions>;
 
-/** `node`: the running node that the console uses. It is in its meshes already. */
+/** If `node` is given, the console uses that running node, which has already joined its meshes. */
 export function resolveOpenOptions(flags: ConsoleFlags, { env, cwd }: Place, node?: MeshNode) {
   const server = serverOptions(flags, { env, cwd });
   if (node !== undefined) {
@@ -37,7 +37,7 @@ export function resolveOpenOptions(flags: ConsoleFlags, { env, cwd }: Place, nod
     ...server,
     /** The console becomes a member of the first mesh and observes the others. */
     meshes,
-    /** Comma-separated. */
+    /** The seeds, separated by commas. */
     seeds,
     /** Files and keys of authorities, comma-separated. With a file, the console admits itself to a closed mesh. */
     authorities: env.MESH_AUTHORITY ?? meshes.flatMap((mesh) => authorityHere(cwd, mesh) ?? []).join(","),
@@ -52,7 +52,7 @@ function serverOptions(flags: ConsoleFlags, { env, cwd }: Place) {
     address: consoleAddress(flags.host, flags.allowRemote),
     maxRate: flags.maxRate,
     dataDir: resolve(cwd, flags.dataDir),
-    /** Without given tokens, those of the last time stay, or new ones are made. */
+    /** A token that is not given is taken from the last start, or else generated. */
     token: tokenOf(flags, env, cwd),
     readToken: checked("MESH_CONSOLE_READ_TOKEN", readCommandVariable(env, "MESH_CONSOLE_READ_TOKEN")),
     telemetryToken: checked("MESH_CONSOLE_TELEMETRY_TOKEN", readCommandVariable(env, "MESH_CONSOLE_TELEMETRY_TOKEN")),
@@ -60,13 +60,16 @@ function serverOptions(flags: ConsoleFlags, { env, cwd }: Place) {
   };
 }
 
-/** Nodes of closed meshes that run on this machine. */
+/** Returns the seeds of the nodes of these closed meshes that run on this machine. */
 function localMembers(meshes: readonly string[], place: Place): string {
   const nodes = dataDirectories(place).flatMap((root) => nodesNear(root, place));
   return meshes.flatMap((mesh) => localSeeds(nodes, mesh)).join(",");
 }
 
-/** Without `--bind` the console's node listens on loopback, from where it cannot reach other hosts. */
+/**
+ * Throws if a seed is on another host. Without `--bind`, the console's node listens on loopback and cannot reach other
+ * hosts.
+ */
 function checkReach(seeds: string): void {
   const own = Object.values(networkInterfaces()).flatMap((addresses = []) => addresses.map(({ address }) => address));
   for (const { address } of parseSeedList(seeds)) {

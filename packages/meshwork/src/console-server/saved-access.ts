@@ -1,6 +1,7 @@
 /**
- * Port and tokens of a console: in the directory of its identity for `mesh console`, in the data directory for `mesh up`. The next start uses them again, so
- * that bookmarks, scripts and the nodes' settings stay valid. Only the owner can read the file.
+ * Saves the port and tokens of a console. `mesh console` keeps them in its node's directory, and `mesh up` in its data
+ * directory. The next start uses them again, so that bookmarks, scripts and the nodes' settings stay valid. Only the
+ * owner can read the file.
  */
 import { randomBytes } from "node:crypto";
 import { readFileSync } from "node:fs";
@@ -25,8 +26,8 @@ export interface Access extends Tokens {
 const FILE = "access.json";
 
 /**
- * Returns undefined if the file is missing or damaged, or if another user chose the tokens in it. Files of earlier versions contain only the first
- * token.
+ * Returns undefined if the file is missing or damaged, or if another user controls it. Files of earlier versions
+ * contain only the main token.
  */
 export function readAccess(directory: string): (Partial<Access> & Pick<Access, "port" | "token">) | undefined {
   const path = join(directory, FILE);
@@ -42,7 +43,10 @@ export function readAccess(directory: string): (Partial<Access> & Pick<Access, "
   };
 }
 
-/** The given tokens, then those of the last start, then new ones. Whoever replaces the first token replaces the others, too. */
+/**
+ * Returns each token as given, or else from the last start, or else newly generated. Giving a new main token discards
+ * the other saved tokens too.
+ */
 export function tokensFor(given: Given, saved: Given | undefined): Tokens {
   const last = given.token === undefined || given.token === saved?.token ? saved : undefined;
   const random = () => randomBytes(32).toString("hex");

@@ -3,7 +3,7 @@ import { fork } from "node:child_process";
 import type { StartTests, TestMessage } from "@meshwork/chaos";
 import { programPath } from "../process/program-path.js";
 
-/** Longer than the 15 s that a test may take to stop its cluster. */
+/** How long the test process gets to stop. A test may take 15 s to stop its cluster. */
 const STOP_MS = 20_000;
 
 export function startTestsIn(bundleUrl: string): StartTests {

@@ -1,4 +1,4 @@
-/** Runs a command in the node that answers it, and prints what it prints. */
+/** Sends a command to a running node, which executes it, and relays the command's output. */
 
 import { MeshError } from "@meshwork/protocol";
 import { relayed } from "../terminal/clean-output.js";
@@ -6,23 +6,29 @@ import type { Io } from "../terminal/io.js";
 import { type FromCommand, type FromNode, write } from "./messages.js";
 import type { Conversation } from "./running-nodes.js";
 
-/** The variables that commands read. Others stay here. */
+/** Matches the environment variables that commands read. Only these variables are sent to the node. */
 const VARIABLE = /^(MESH_|TZ$)/;
 
-/** The node has ended before it printed anything. Another one can run the command, if it changes nothing. */
+/**
+ * Thrown if the node ended before the command printed anything. Another node can then run the command, if the command
+ * is read-only.
+ */
 export class NodeEnded extends MeshError {
   constructor(name: string) {
     super("MESH_E_UNREACHABLE", `${name} has ended`);
   }
 }
 
-/** What a command prints in a node that closes, as text and as JSON. */
+/** Matches the error, as text or JSON, that a command prints if its node is closing. */
 const CLOSING = /^(error |\{"code":")MESH_E_CLOSED\b/;
 
-/** A node that says nothing for so long is stopped or very busy. */
+/** The command warns if its node sends nothing for this long. The node is then suspended or very busy. */
 const SILENT_MS = 10_000;
 
-/** Resolves with the exit code. Waits for a silent node as long as it runs, and says so. With `mayRepeat`, throws `NodeEnded`. */
+/**
+ * Runs the command in the node, and resolves with the exit code. If the node falls silent, it warns and keeps waiting.
+ * With `mayRepeat`, it throws `NodeEnded` if the node ends before any output.
+ */
 export async function askNode(
   conversation: Conversation,
   args: readonly string[],
@@ -59,7 +65,7 @@ async function converse(
   let watch = startWatch();
   let hasPrinted = false;
   for await (const message of messages as AsyncGenerator<FromNode>) {
-    // This terminal, or its user, may take its time.
+    // Pause the silence timer while handling the message, because the terminal or its user may be slow.
     clearTimeout(watch);
     switch (message.kind) {
       case "out":

@@ -1,6 +1,7 @@
 /**
- * Runs the commands of the node's own user inside the node's process, so that they need no seed, no ticket and no console, and always fit the node's
- * version. The socket is all that this costs while nobody asks: the code of the commands is loaded with the first one.
+ * Runs the commands of the node's own user inside the node's process, so that they need no seed, ticket or console, and
+ * always match the node's version. Until the first command arrives, the only cost is a socket, because the commands'
+ * code is loaded on demand.
  */
 import type { Socket } from "node:net";
 import { type MeshNode, VERSION } from "@meshwork/node";
@@ -11,9 +12,9 @@ import { LocalConsole } from "./local-console.js";
 import { type FromCommand, type Order, read, write } from "./messages.js";
 import { remoteIo } from "./remote-io.js";
 
-/** Commands that run at the same time. Further ones are refused. */
+/** The maximum number of commands that run at the same time. Further commands are refused. */
 const MAX_COMMANDS = 64;
-/** How often a command hears that its node lives. */
+/** The interval of the heartbeats that the node sends to a waiting command. */
 const BEAT_MS = 2_000;
 
 /** `load` returns the commands. Throws if the directory cannot hold a socket. */
@@ -51,7 +52,7 @@ async function answer(
 ): Promise<void> {
   const messages = read<Order | FromCommand>(socket);
   const first = await messages.next().catch(() => undefined);
-  // Somebody has only looked which node this is, or does not speak this protocol.
+  // The client only wanted the greeting, or does not speak this protocol.
   if (first === undefined || first.done) return;
   const order = first.value as Order;
   const io = remoteIo(socket, order, messages as AsyncGenerator<FromCommand>);

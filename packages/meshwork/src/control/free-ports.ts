@@ -1,4 +1,4 @@
-/** Ports that a node is about to open. */
+/** Checks that the ports that a node is about to open are free. */
 import { createSocket } from "node:dgram";
 import { once } from "node:events";
 import { createServer } from "node:net";
@@ -6,7 +6,10 @@ import { type NodeOptions, readEnvironment } from "@meshwork/node";
 import { MeshError, parseServiceAddress } from "@meshwork/protocol";
 import type { Place } from "../terminal/io.js";
 
-/** Throws MESH_E_PORT_TAKEN if another program has one of them. Whatever else is wrong with an address turns up when it is used. */
+/**
+ * Throws MESH_E_PORT_TAKEN if another program uses one of the node's ports. Other problems with an address are reported
+ * when the node opens it.
+ */
 export async function checkPorts(options: NodeOptions, variables: Place["env"] = process.env): Promise<void> {
   const env = readEnvironment(variables);
   const { bind = env.MESH_BIND_ADDR, relay = env.MESH_RELAY_LISTEN } = options;

@@ -1,6 +1,6 @@
 /**
- * Listens for commands as long as the node runs. Cleaners of old files and `rsync --delete` remove sockets, and the node's entry in the list of running
- * nodes. Both then come back.
+ * Listens for commands as long as the node runs. Cleanup jobs and `rsync --delete` can remove the socket, and the
+ * node's entry in the list of running nodes. The node then recreates them.
  */
 import { once } from "node:events";
 import { chmodSync, existsSync, symlinkSync } from "node:fs";
@@ -9,7 +9,7 @@ import { isNoSpace } from "@meshwork/log";
 import { listNode, unlistNode } from "./running-list.js";
 import { isTooLong, removeSocket, shortPathFor, socketOf } from "./socket.js";
 
-/** How often the node looks for its socket, which takes 10 µs. */
+/** How often the node checks that its socket still exists. A check takes 10 µs. */
 const CHECK_MS = 5_000;
 
 /** Throws if the directory cannot hold a socket. On a disk that is only full, the socket appears when there is room. */
@@ -32,7 +32,8 @@ export async function listenForCommands(
     if (isBusy || existsSync(path)) return;
     isBusy = true;
     try {
-      // Closing a server removes the file of its name, so the old one goes first. Its connections stay.
+      // Close the old server first, because closing removes the socket file at its path. Its open connections are not
+      // affected.
       server?.close();
       server = await listen(path, onConnection);
       if (isClosed) close();
@@ -54,13 +55,14 @@ export async function listenForCommands(
 }
 
 async function listen(path: string, onConnection: (socket: Socket) => void): Promise<Server> {
-  // A killed process has left it. The node holds the lock of its directory, so nobody else uses it.
+  // Remove any socket that a killed process has left. This node holds the directory's lock, so no other process uses
+  // the socket.
   if (process.platform !== "win32") removeSocket(path);
   const address = isTooLong(path) ? shortPathFor(path) : path;
   const server = createServer(onConnection);
   await once(server.listen(address), "listening");
   server.on("error", () => {});
-  // A program that has nothing else to do may end.
+  // The socket must not keep the process alive.
   server.unref();
   if (process.platform !== "win32") chmodSync(address, 0o600);
   if (address !== path) symlinkSync(address, path);

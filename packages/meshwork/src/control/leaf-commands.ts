@@ -15,10 +15,10 @@ const REASONS: Readonly<Record<string, string>> = {
   trace: "needs telemetry, which a leaf neither sends nor collects",
   meshes: "lists other meshes, and a leaf reaches only its own",
 };
-/** On a full member, these commands use a console. On a leaf, they do without it. */
+/** The commands that need a console on a full member, but work without a console on a leaf. */
 const WITHOUT_CONSOLE = ["status", "send", "ping"];
 
-/** Throws MESH_E_LEAF. */
+/** Throws MESH_E_LEAF if a leaf cannot run this command. */
 export function checkLeafCommand(node: MeshNode, command: Command): void {
   const name = command.name();
   const needsConsole = answererOf(command) === "console" && !WITHOUT_CONSOLE.includes(name);

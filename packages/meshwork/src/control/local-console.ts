@@ -8,9 +8,9 @@ import type { DirectoryChange, MeshNode } from "@meshwork/node";
 import type { ConsoleAddress, StartConsole } from "../terminal/command.js";
 
 const IDLE_MS = 60_000;
-/** Of the memory that a console uses for traces and history. */
+/** The fraction of a normal console's memory for traces and history that this console may use. */
 const KEEP = 0.1;
-/** Changes of the directory that are kept for `mesh events`. */
+/** The maximum number of directory changes that are kept for `mesh events`. */
 const MAX_CHANGES = 256;
 
 export class LocalConsole {

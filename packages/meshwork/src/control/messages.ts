@@ -1,7 +1,8 @@
 /**
- * What a command and the node that runs it tell each other: one JSON value a line.
+ * The messages between a command and the node that runs it. Each line holds one JSON value.
  *
- * The node begins with a `Greeting`. The command answers with an `Order`. Then the node sends what the command prints, and at last its exit code.
+ * The node begins with a `Greeting`. The command answers with an `Order`. Then the node sends the command's output, and
+ * finally its exit code.
  */
 import type { Socket } from "node:net";
 import { createInterface } from "node:readline";
@@ -12,7 +13,7 @@ export interface Greeting extends Pick<MeshNode, "name" | "mesh" | "observes" | 
   readonly version: string;
   /** Whether the node sends `alive` while a command runs. Earlier versions do not. */
   readonly beats?: boolean;
-  /** Linked meshes. */
+  /** The names of the meshes that are linked with the node's mesh. */
   readonly links?: readonly string[];
 }
 
@@ -48,11 +49,14 @@ export function write(socket: Socket, message: Greeting | Order | FromNode | Fro
   if (socket.writable) socket.write(`${JSON.stringify(message)}\n`);
 }
 
-/** Ends with the connection. Only the node's own user can connect, so lines are not limited. */
+/**
+ * Yields the messages until the connection ends. The length of a line is not limited, because only the node's own user
+ * can connect.
+ */
 export async function* read<T>(socket: Socket): AsyncGenerator<T, undefined> {
   if (socket.destroyed) return;
   const lines = createInterface({ input: socket });
-  // A socket that is destroyed never says `end`, for which readline would wait for ever.
+  // A destroyed socket never emits `end`, so readline would otherwise wait forever.
   socket.once("close", () => lines.close());
   for await (const line of lines) yield JSON.parse(line) as T;
 }

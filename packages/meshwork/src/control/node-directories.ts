@@ -4,26 +4,29 @@ import { join } from "node:path";
 import { lockOwner } from "@meshwork/node";
 import { attempt } from "../terminal/optional.js";
 
-/** Below a directory such as `./.mesh`: those of `mesh node`, and in `nodes` those of `mesh up`. */
+/**
+ * Returns the data directories below a root such as `./.mesh`. `mesh node` puts them directly in the root, and `mesh
+ * up` in its folder `nodes`.
+ */
 export const directoriesOfNodes = (root: string): string[] => [
   ...subdirectories(root),
   ...subdirectories(join(root, "nodes")),
 ];
 
-/** Their paths, in the order of their names. Empty if `root` cannot be read. */
+/** Returns the paths of the subdirectories, sorted by name. The list is empty if `root` cannot be read. */
 export const subdirectories = (root: string): string[] =>
   entriesOf(root)
     .filter((entry) => entry.isDirectory())
     .map(({ name }) => join(root, name))
     .sort();
 
-/** Empty if the directory cannot be read. */
+/** Returns the directory's entries, or an empty list if it cannot be read. */
 export const entriesOf = (directory: string): Dirent[] =>
   attempt(() => readdirSync(directory, { withFileTypes: true })) ?? [];
 
 /** Whether a node runs in this directory. */
 export const isInUse = (dataDir: string): boolean => attempt(() => lockOwner(dataDir)) !== undefined;
 
-/** Whether a node has run in this directory. With a key in a file of its own, it has only the second file. */
+/** Whether a node has run in this directory. A node whose key is stored elsewhere has only `generation.json`. */
 export const hasIdentity = (dataDir: string): boolean =>
   ["identity.json", "generation.json"].some((name) => existsSync(join(dataDir, name)));

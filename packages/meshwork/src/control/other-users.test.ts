@@ -1,4 +1,7 @@
-/** What another user puts where commands look by themselves. The tests play that user, so they need root. */
+/**
+ * Commands must ignore files that another user puts in their default search locations. The tests act as that user, so
+ * they need root.
+ */
 import { once } from "node:events";
 import { chmodSync, chownSync, mkdirSync, mkdtempSync, rmSync, writeFileSync } from "node:fs";
 import { createServer } from "node:net";
@@ -35,7 +38,7 @@ test.skipIf(process.getuid?.() !== 0)("a socket that another user has put below 
   for (const path of [join(cwd, ".mesh"), directory, socketOf(directory)]) chownSync(path, NOBODY, NOBODY);
   await mesh(["members"], { cwd });
   expect(calls).toBe(0);
-  // Who names the node wants it.
+  // A node that the user names explicitly is trusted.
   await mesh(["members", "--node", directory], { cwd });
   expect(calls).toBe(1);
 });
@@ -51,7 +54,7 @@ test.skipIf(process.getuid?.() !== 0)(
     await vi.waitFor(() => expect(nodes()).toEqual([node.name]));
     chownSync(node.dataDir, NOBODY, NOBODY);
     expect(nodes()).toEqual([]);
-    // Who names the directory wants them.
+    // The nodes in a directory that the user names explicitly are trusted.
     expect(nodesNear(join(cwd, ".mesh"), { env: {}, cwd: "/" })).toHaveLength(1);
   },
 );

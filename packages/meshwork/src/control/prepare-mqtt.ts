@@ -1,12 +1,15 @@
-/** MQTT for a node that is about to start. Without `mqtt`, none of it is loaded. */
+/** Prepares MQTT for a node that is about to start. Without the option `mqtt`, no MQTT code is loaded. */
 import { type MeshNode, type NodeOptions, readEnvironment } from "@meshwork/node";
 import { keptTopics } from "@meshwork/node/parts";
 import type { Place } from "../terminal/io.js";
 
 interface PreparedMqtt {
-  /** What the node keeps: also the topics for messages, unless the program names them itself. */
+  /** The node's `keep` option, extended by the MQTT topics that the program has not configured itself. */
   readonly keep: NonNullable<NodeOptions["keep"]>;
-  /** To be called after the HTTP port is open, which WebSockets share. Closes the node if it fails. */
+  /**
+   * Starts serving MQTT, and closes the node if that fails. Call it after the HTTP port is open, because WebSockets
+   * share that port.
+   */
   readonly serve: (node: MeshNode) => Promise<void>;
 }
 
@@ -17,7 +20,7 @@ export async function prepareMqtt(
   options: NodeOptions,
   variables: Place["env"] = process.env,
 ): Promise<PreparedMqtt | undefined> {
-  // `startNode` of @meshwork/node says what is wrong with them.
+  // Leave invalid options to `startNode` of @meshwork/node, which reports them.
   if (typeof options !== "object" || options === null) return undefined;
   const env = readEnvironment(variables);
   const { mqtt = env.MESH_MQTT, keep = env.MESH_KEEP ?? [] } = options;
@@ -35,7 +38,8 @@ export async function prepareMqtt(
     mqttExpire: options.mqttExpire ?? env.MESH_MQTT_EXPIRE,
   };
   const { topic, limits } = mqttSettings(given)!;
-  // Sleeping clients get every message, so only the newest values of the other two may replace earlier ones.
+  // The topic of messages is not compacted, because offline clients must get every message. The topics of retained
+  // messages and sessions need only their newest values.
   const own = {
     [topic]: { days: Math.max(MESSAGE_DAYS, limits.sessionDays), whenFull: "delete" as const },
     ...Object.fromEntries(valueTopicsOf(topic).map((name) => [name, { compact: true }])),

@@ -20,7 +20,10 @@ export function remoteIo(socket: Socket, order: Order, messages: AsyncGenerator<
       gone.abort();
     });
   const { args: _, answers: hasAnswers, sendsInputParts, ...place } = order;
-  /** Rejects when the signal aborts. By default, it aborts if the command is interrupted or the terminal is gone. */
+  /**
+   * Sends a question to the terminal, and resolves with its answer. It rejects when `signal` aborts, by default if the
+   * command is interrupted or the terminal is gone.
+   */
   const ask = <K extends FromCommand["kind"]>(kind: K, question: Parameters<typeof write>[1], signal = ended.signal) =>
     new Promise<Extract<FromCommand, { kind: K }>>((resolve, reject) => {
       signal.throwIfAborted();

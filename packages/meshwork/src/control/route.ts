@@ -1,6 +1,7 @@
 /**
- * Decides where a command runs. A console answers if the options or variables name one, or if one runs here, because it knows the past. Otherwise
- * a node of this user answers. Commands that use topics or streams always run in a node.
+ * Decides where a command runs. A console answers if the options or variables name one, or if one runs here, because a
+ * console has the mesh's history. Otherwise a node of this user answers. Commands that use topics or streams always run
+ * in a node.
  */
 import { randomBytes } from "node:crypto";
 import { once } from "node:events";
@@ -20,18 +21,21 @@ import { checkLeafCommand, isLeaf } from "./leaf-commands.js";
 import { findNode, type NodeChoice } from "./running-nodes.js";
 import { socketOf } from "./socket.js";
 
-/** A console listens on this machine. */
+/** The timeout for checking whether a console listens. It is short, because that console is on this machine. */
 const CONNECT_MS = 2_000;
 
-/** Commands that another node can run from the beginning if the first one is stopped, as during an upgrade. */
+/** Read-only commands, which another node can run again if the first node stops, as during an upgrade. */
 const ONLY_READS = ["members", "meshes", "events", "describe", "status", "seed", "trace", "topics", "read"];
 const CHANGING = ["append", "publish"];
-/** Of `mesh table` and `mesh topics`. */
+/** Flags with which `mesh table` and `mesh topics` change data. */
 const CHANGING_FLAGS = ["set", "delete", "retry", "forget"];
-/** These also use topics of a linked mesh. */
+/** The commands that can also use the topics of a linked mesh. */
 const OF_TOPICS = ["read", "append", "table", "sink"];
 
-/** What a command changes. `mesh cp` and `mesh send` name whom they reach, so any node that knows the receiver will do. */
+/**
+ * Returns what a command changes. `mesh cp` and `mesh send` count as changing nothing, because they name their
+ * receiver, so any node that knows the receiver can run them.
+ */
 function changesOf(command: Command): NodeChoice["changes"] {
   if (command.parent?.name() === "client") return command.name() === "list" ? undefined : "node";
   if (command.parent?.name() === "sites") return command.name() === "list" ? undefined : "mesh";
@@ -40,7 +44,7 @@ function changesOf(command: Command): NodeChoice["changes"] {
   return changes ? "mesh" : undefined;
 }
 
-/** Ends a command that has run in a node. */
+/** Thrown to end a command after a node has run it. */
 export class AnsweredByNode extends Error {
   readonly exitCode: number;
   constructor(exitCode: number) {
@@ -64,17 +68,18 @@ export async function leaveToNode({ io }: CommandContext, command: Command, args
   const node = chosenNode(command) ?? directoryOfNode(io, flags.dataDir);
   if (node === undefined) {
     const console = answerer === "console" ? findConsoleIfAny(io, flags) : undefined;
-    // One that nobody has named may be starting again. Its own error then follows if no node answers either.
+    // A console that the user has not named may be restarting, so use it only if it listens. If no node answers either,
+    // the command reports the console's error.
     const isNamed = [flags.url, flags.dataDir, readCommandVariable(io.env, "MESH_CONSOLE_URL")].some(
       (name) => name !== undefined,
     );
     if (console !== undefined && (isNamed || (await isListening(console.url)))) return;
-    // These flags let the command join the mesh by itself, and `mesh console` a list of meshes.
+    // With these flags, the command joins the mesh by itself. So does `mesh console` if it is given a mesh.
     if (flags.seed !== undefined || flags.ticket !== undefined || flags.authority !== undefined) return;
     if (command.name() === "console" && (flags.mesh !== undefined || io.env.MESH_ID?.trim())) return;
   }
   const mesh = typeof flags.mesh === "string" ? flags.mesh : undefined;
-  // As in `mesh cp notes.txt home.drop.239dc9:`.
+  // Extract the target's mesh from the last argument, as in `mesh cp notes.txt home.drop.239dc9:`.
   const [, targetMesh] = /^([^.:]+)\..*:/.exec(command.args.at(-1) ?? "") ?? [];
   const choice = {
     node,
@@ -114,7 +119,10 @@ async function isListening(url: string): Promise<boolean> {
   }
 }
 
-/** `--data-dir` can name the directory of `mesh up` or that of a node. Some commands have a default for it. */
+/**
+ * Returns `dataDir` if it is a node's directory, and not that of `mesh up`. Some commands give `--data-dir` a default,
+ * which is not trusted if another user controls it.
+ */
 function directoryOfNode({ cwd }: Io, dataDir: string | undefined): string | undefined {
   if (dataDir === undefined) return undefined;
   const directory = resolve(cwd, dataDir);
@@ -122,7 +130,7 @@ function directoryOfNode({ cwd }: Io, dataDir: string | undefined): string | und
   return dataDir === DEFAULT_DATA_DIR && isOfOtherUser(socketOf(directory), directory) ? undefined : dataDir;
 }
 
-/** Returns what to call when the command has ended. */
+/** Prepares a command to run inside a node. Returns a cleanup function to call when the command has ended. */
 export async function prepareBeside(context: CommandContext, command: Command, beside: Beside): Promise<() => void> {
   const answerer = answererOf(command);
   if (answerer === undefined) throw usage("this command does not run in a node");
@@ -140,7 +148,10 @@ export async function prepareBeside(context: CommandContext, command: Command, b
   return release;
 }
 
-/** Nodes of earlier versions look for the console's code in their own package, which an upgrade may have replaced. */
+/**
+ * Starts a console on behalf of a node of an earlier version. Such a node would load the console's code from its own
+ * package, which an upgrade may have replaced.
+ */
 async function consoleOfOldNode(node: MeshNode, load: () => Promise<StartConsole>) {
   const token = randomBytes(32).toString("hex");
   const start = await load();

@@ -21,13 +21,16 @@ function listOf(env: Env): string | undefined {
 const entryOf = (list: string, dataDir: string) =>
   join(list, createHash("sha256").update(resolve(dataDir)).digest("hex").slice(0, 32));
 
-/** Adds the node, unless it is in the list. Without a home directory there is none, and commands still find the node by its directory. */
+/**
+ * Adds the node to the list, unless it is already there. Without a home directory there is no list, and commands can
+ * still find the node by its directory.
+ */
 export function listNode(dataDir: string, env: Env): void {
   const list = listOf(env);
   if (list === undefined || existsSync(entryOf(list, dataDir))) return;
   try {
     mkdirSync(list, { recursive: true, mode: 0o700 });
-    // Removes what killed nodes have left. Commands do so, too, but there may be none.
+    // Remove the entries that killed nodes have left. Commands do that too, but the user may never run one.
     if (readdirSync(list).length >= MAX_LISTED) listedDirectories(env);
     writeFileSync(entryOf(list, dataDir), resolve(dataDir), { mode: 0o600 });
   } catch {
@@ -40,11 +43,14 @@ export function unlistNode(dataDir: string, env: Env): void {
   try {
     if (list !== undefined) rmSync(entryOf(list, dataDir), { force: true });
   } catch {
-    // Node's permission model can forbid it.
+    // Node's permission model can forbid the removal.
   }
 }
 
-/** Data directories of the user's nodes. A killed node has left its file, which is removed here if its directory has gone. */
+/**
+ * Returns the data directories of the user's nodes. A killed node leaves its entry behind, which is removed here once
+ * its directory no longer exists.
+ */
 export function listedDirectories(env: Env): string[] {
   const list = listOf(env);
   if (list === undefined) return [];

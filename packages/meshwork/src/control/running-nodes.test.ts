@@ -214,7 +214,7 @@ test("while the console here is down, a node answers", async () => {
   const file = { url: closed.url, token: closed.token, ...ownMark() };
   writeFileSync(join(cwd, ".mesh/console.json"), JSON.stringify(file));
   expect((await mesh(["status"], { cwd })).out).toBe("ran by shop.a.aaaaaa");
-  // Who names the console wants it.
+  // A console that the user names explicitly is used, with no fallback to a node.
   expect((await mesh(["status", "--url", closed.url, "--token", closed.token], { cwd })).exitCode).toBe(3);
 });
 

@@ -1,19 +1,20 @@
 /**
- * Finds the node that answers a command. The first of these that applies:
+ * Finds the node that answers a command. It searches these locations in order:
  *
  * 1. the node in the directory of `--node`
  * 2. the node in MESH_DATA_DIR
  * 3. the nodes below `./.mesh`
  * 4. the user's other nodes on this machine
  *
- * Nobody has named the last two places, so nodes of other users do not answer there (console-client/file-owner.ts). If `mesh.env` names a mesh
- * and the command names none, only the members of that mesh, or of the target's mesh, answer there.
+ * The user has not named locations 3 and 4, so nodes of other users are ignored there (console-client/file-owner.ts).
+ * If `mesh.env` names a mesh and the command names none, only the members of that mesh, or of the target's mesh, are
+ * considered there.
  *
- * Of several, a member of the wanted mesh answers, or else one that observes it. Without a wanted mesh, a member of the target's mesh does. Stopped nodes
- * are named and skipped.
+ * Among several nodes, a member of the wanted mesh answers, or else an observer of that mesh. If no mesh is wanted, a
+ * member of the target's mesh answers. Suspended nodes are reported and skipped.
  *
- * A command that changes something never reaches a node by chance: it passes no place that has a node, even a stopped one, and does not choose between
- * meshes in the last place. It asks the user instead, who can name a node or the mesh.
+ * A command that changes something never guesses its node. It does not skip a location that has a node, even a stopped
+ * one, and it does not choose between meshes in location 4. Instead, it asks the user to name a node or the mesh.
  */
 import { setMaxListeners } from "node:events";
 import { connect, type Socket } from "node:net";
@@ -32,11 +33,14 @@ import { listedDirectories } from "./running-list.js";
 import { addressOf, socketOf } from "./socket.js";
 
 const GREETING_MS = 5_000;
-/** After the first answer, the others have this long. A node that somebody has stopped delays each command by it. */
+/**
+ * How long to wait for the other nodes after the first suitable node has answered. A suspended node delays each command
+ * by this time.
+ */
 const FURTHER_MS = 1_000;
-/** Silent nodes that a message names. */
+/** The maximum number of nodes that a message names. */
 const MAX_NAMED = 3;
-/** Of several hundred nodes in one directory, these are asked. */
+/** The maximum number of nodes that are asked, because one directory can hold several hundred. */
 const MAX_ASKED = 64;
 
 export interface Conversation {
@@ -49,9 +53,9 @@ export interface NodeChoice {
   /** Data directory of the node. */
   readonly node?: string | undefined;
   readonly mesh?: string | undefined;
-  /** The mesh of the node that the command calls. Another mesh's node answers if none of this one runs here. */
+  /** The mesh of the node that the command calls. If no node of that mesh runs here, a node of another mesh answers. */
   readonly targetMesh?: string | undefined;
-  /** A node that has a link with `mesh` answers. */
+  /** If true, the command is answered by a node whose mesh is linked with `mesh`. */
   readonly isLinked?: boolean;
   /** Names of nodes that have ended meanwhile. */
   readonly except?: ReadonlySet<string>;
@@ -60,8 +64,8 @@ export interface NodeChoice {
 }
 
 /**
- * Connects to the node that should answer. Undefined if none runs. Throws if the named one does not, if it belongs to another user, or if all that run are
- * silent.
+ * Connects to the node that should answer. Returns undefined if no node runs. Throws if the named node does not run or
+ * belongs to another user, or if all running nodes are silent.
  */
 export async function findNode(
   io: Io,
@@ -101,7 +105,7 @@ export async function findNode(
     const { name, mesh: itsMesh, dataDir } = chosen.greeting;
     if (silent.length > 0) io.err(`${describeSilent(silent)}; ${name} answers instead\n`);
     const meshes = new Set(fitting.map(({ greeting }) => greeting.mesh));
-    // The user may expect a node that has crashed, and not know this one.
+    // Say which node answers, because the user may expect a different node that has crashed.
     if (kind === "elsewhere" && !isMember(chosen))
       io.err(`no node runs below ${DEFAULT_DATA_DIR}; asking ${name} of mesh ${itsMesh} in ${dataDir}\n`);
     else if (meshes.size > 1 && mesh === undefined && io.interactive)
@@ -109,13 +113,17 @@ export async function findNode(
     return chosen;
   }
   if (silent.length === 0) return undefined;
-  // A silent node may be of another mesh, which the command can still join by itself.
+  // Fail only if no mesh was named. The silent nodes may belong to other meshes, and the command can still join a named
+  // mesh by itself.
   if (wanted === undefined) throw new MeshError("MESH_E_UNREACHABLE", describeSilent(silent));
   io.err(`${describeSilent(silent)}\n`);
   return undefined;
 }
 
-/** Why the user may mean another node than the first of these. `passed`: a node in an earlier place that does not answer. */
+/**
+ * Returns a reason why the user may not mean the first node in `found`, or undefined if there is none. `passed` is the
+ * directory of a node that was found earlier in the search but does not answer.
+ */
 function doubtAbout(
   found: readonly Conversation[],
   changes: NodeChoice["changes"],
@@ -179,7 +187,7 @@ function describeSilent(directories: readonly string[]): string {
     : `the nodes in ${named} do not answer; they may be stopped (Ctrl+Z) or busy`;
 }
 
-/** A full member answers all commands, and its bytes are not metered. */
+/** Sorts leaves after full members, because a full member can answer all commands and its traffic is not metered. */
 const leavesLast = (a: Conversation, b: Conversation) =>
   Number(wasLeaf(a.greeting.dataDir)) - Number(wasLeaf(b.greeting.dataDir));
 
@@ -191,15 +199,18 @@ function* placesOf({ env, cwd }: Io) {
   const root = resolve(cwd, DEFAULT_DATA_DIR);
   const below = directoriesOfNodes(root);
   yield { directories: below.filter((directory) => !isOfOtherUser(socketOf(directory), root)), kind: "here" } as const;
-  // A console in the variables means its cluster, and not another one on this machine.
+  // If MESH_CONSOLE_URL is set, the user means that console's cluster, so other nodes on this machine are not searched.
   if (readCommandVariable(env, "MESH_CONSOLE_URL") !== undefined) return;
   const listed = listedDirectories(env).filter((directory) => !below.includes(directory));
   yield { directories: listed.filter((one) => !isOfOtherUser(socketOf(one), one)), kind: "elsewhere" } as const;
 }
 
-/** Waits for all, but not much longer than for the first one that fits. */
+/** Connects to the nodes in all directories. Once a suitable node has answered, it waits only briefly for the rest. */
 async function greetAll(directories: readonly string[], isFitting: (one: Conversation) => boolean) {
-  /** `silent`: a process holds the socket, but says nothing. `closed`: this user may not open it. */
+  /**
+   * A node is `silent` if a process holds its socket but sends nothing, and `closed` if this user may not open the
+   * socket.
+   */
   const greeted = { answered: [] as Conversation[], silent: [] as string[], closed: [] as string[] };
   const ended = new AbortController();
   setMaxListeners(0, ended.signal);
@@ -241,7 +252,7 @@ async function greet(directory: string, signal: AbortSignal): Promise<Conversati
     socket.destroy();
     const { code } = (error ?? {}) as NodeJS.ErrnoException;
     if (code === "EACCES" || code === "EPERM") return "closed";
-    // So many commands wait for a stopped node that the system accepts no more.
+    // The socket's backlog is full, because many commands are waiting for a suspended node.
     if (code === "EAGAIN") return "silent";
   } finally {
     signal.removeEventListener("abort", giveUp);

@@ -80,7 +80,7 @@ ${examples([
     });
 }
 
-/** Prints the line with which the other mesh links this one as its backbone. */
+/** Prints the link code with which the other mesh links to this mesh as its backbone. */
 async function admitMesh(context: CommandContext, text: string, flags: AdmitFlags): Promise<void> {
   const { io } = context;
   const other = parseLinkLine(text);

@@ -37,7 +37,7 @@ export function addAppend(program: Command, context: CommandContext): void {
       checkBodyFlags(flags);
       if (flags.charset !== undefined && !flags.lines) throw usage("--charset goes with --lines");
       const body = flags.lines ? undefined : await bodyOf(context.io, flags);
-      // An event stays for ever, so a forgotten one is not an empty one.
+      // A missing body is an error and not an empty event, because a stored event cannot be taken back.
       if (body === undefined && !flags.lines) throw usage("give the event with --data, or with --file");
       await useNode(context, flags, async (node, mesh) => {
         const target = { node, mesh, topic, flags, isTemporary: context.node === undefined };
@@ -53,7 +53,7 @@ interface Target {
   readonly mesh: string;
   readonly topic: string;
   readonly flags: AppendFlags;
-  /** The disk of a temporary node is gone after this command. */
+  /** Whether the node exists only for this command. Its disk is then deleted afterwards. */
   readonly isTemporary: boolean;
 }
 
@@ -66,7 +66,8 @@ interface Outcome {
 /** Stores each line as it arrives. After Ctrl+C or SIGTERM, it reads no further, and stores the lines that it has read. */
 async function storeLines(io: Io, target: Target): Promise<Outcome> {
   const { data, file = "-" } = target.flags;
-  // A terminal or node of an earlier version reads its whole input at once. Only the end of its process stops that.
+  // Reading can be interrupted only if the input arrives in parts. A terminal or node of an earlier version reads its
+  // whole input at once, and stops only when its process ends.
   const canStop = data === undefined && (file !== "-" || io.readInputParts !== undefined);
   const stop = new AbortController();
   if (canStop) io.untilInterrupted().addEventListener("abort", () => stop.abort());
@@ -102,7 +103,7 @@ async function store(
 
 async function report(context: CommandContext, { node, mesh, topic, flags }: Target, outcome: Outcome): Promise<void> {
   const { count, wasInterrupted, hasCutLine } = outcome;
-  // A script must not believe that the whole input is stored.
+  // Fail after an interruption, so that a script does not assume that the whole input is stored.
   if (wasInterrupted) context.setExitCode(EXIT.failed);
   if (flags.json) {
     const details = { ...(flags.lines && { events: count }), ...(wasInterrupted && { interrupted: true }) };
@@ -115,7 +116,10 @@ async function report(context: CommandContext, { node, mesh, topic, flags }: Tar
   context.io.err(`${what} in ${topic} of ${mesh}${waits}\n`);
 }
 
-/** Only if there are any: events without them are stored many times as fast. */
+/**
+ * Returns the `labels` option only if a key or an expiry is given, because events without labels are stored many times
+ * faster.
+ */
 function labelsOf({ key, expires: expiresMs }: EventFlags): Pick<AppendAllOptions, "labels"> {
   return key === undefined && expiresMs === undefined ? {} : { labels: () => ({ key, expiresMs }) };
 }

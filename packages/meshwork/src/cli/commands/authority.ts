@@ -127,7 +127,10 @@ async function changeMode(
   }
 }
 
-/** Asks if nodes would have to leave. Throws MESH_E_USAGE if nobody can answer. */
+/**
+ * Asks for confirmation if closing the mesh could force nodes to leave. Throws MESH_E_USAGE if there is no terminal to
+ * ask on.
+ */
 async function mayClose(context: CommandContext, mesh: string, members?: readonly Member[]): Promise<boolean> {
   const without = members?.filter(({ pass }) => pass === undefined);
   if (without?.length === 0) return true;

@@ -20,16 +20,20 @@ export interface AttachFlags {
 }
 
 const POLL_MS = 400;
-/** A console that died is back within 5 s. By then its faults are undone, but its run is lost. */
+/**
+ * How long to wait for a console that does not answer. A crashed console restarts within 5 s. By then its faults are
+ * undone, but its run is lost.
+ */
 const CONSOLE_BACK_MS = 8_000;
-/** Stopping a run includes restarting its killed nodes. */
+/** The timeout for stopping a run, which includes restarting its killed nodes. */
 const STOP_TIMEOUT_MS = 60_000;
 
 /** `--attach` is a URL or a data directory. A URL without a token gets it from the default data directory, if that names the same console. */
 export function attachedClient({ io }: CommandContext, { attach = "", token }: AttachFlags): ConsoleClient {
   const given = token === undefined ? {} : { token };
   if (!/^https?:/.test(attach)) {
-    // The variables of the environment may name another console, which must not get the faults.
+    // Read the address from the file and ignore the environment, which may name another console that must not get the
+    // faults.
     const path = join(resolve(io.cwd, attach), "console.json");
     const file = readConsoleFile(path);
     if (file === undefined) throw new MeshError("MESH_E_NO_CONSOLE", `${path} does not exist`);
@@ -125,7 +129,10 @@ function progressText({ fault, phase, targets, known, witnesses }: NonNullable<C
   return `${fault}${at}: ${phase}${witnesses > 0 ? `, detected by ${known.length} of ${witnesses} nodes` : ""}`;
 }
 
-/** The API sends null for an unknown value, while a report leaves it out. Only `healedMs` is null there, too: the recovery took too long. */
+/**
+ * Converts a verdict of the API for a report. The API sends null for an unknown value, while a report leaves the field
+ * out. Only `healedMs` stays null, which means that the recovery took too long.
+ */
 function verdictOf(verdict: ChaosVerdict): Verdict {
   const known = Object.entries(verdict).filter(([name, value]) => value !== null || name === "healedMs");
   return Object.fromEntries(known) as unknown as Verdict;

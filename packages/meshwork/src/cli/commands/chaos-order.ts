@@ -63,7 +63,7 @@ export function orderFromReport(path: string, { attach }: OrderFlags, cwd: strin
   });
 }
 
-/** The URL of a console may contain its token. */
+/** Reduces a console's URL to its origin, because the URL may contain the token. */
 function withoutToken(attach: string | undefined): string | undefined {
   return attach !== undefined && /^https?:/.test(attach) ? new URL(attach).origin : attach;
 }

@@ -162,7 +162,7 @@ async function permissionsIn(flags: RightFlags): Promise<Permissions> {
   return { append, read, work, call, mqtt, mqttPublish, mqttSubscribe, mqttIds, origins: origin.map(originOf) };
 }
 
-/** Editors add a line end, and on Windows a byte order mark. Neither belongs to the password. */
+/** Reads a password from a file. It strips the trailing newline and the byte order mark that editors may add. */
 async function passwordIn({ io }: CommandContext, path: string): Promise<string> {
   const reading = path === "-" ? io.readInput() : readFile(resolve(io.cwd, path));
   const bytes = await reading.catch((error: Error) => {

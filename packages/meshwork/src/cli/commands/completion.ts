@@ -10,9 +10,9 @@ type Shell = (typeof SHELLS)[number];
 interface CommandWords {
   readonly name: string;
   readonly description: string;
-  /** Names of its own commands, such as `create` of `mesh authority`. */
+  /** The names of the subcommands, such as `create` of `mesh authority`. */
   readonly subcommands: readonly string[];
-  /** Its options and those of its own commands. */
+  /** The options of the command and of its subcommands. */
   readonly options: readonly { readonly flag: string; readonly description: string; readonly takesValue: boolean }[];
 }
 

@@ -17,7 +17,7 @@ import { pairs } from "../../terminal/table.js";
 import { jsonReporter } from "../../up/reporter.js";
 import { withServer } from "../server-options.js";
 
-/** Seeds usually answer within a second. */
+/** The console warns if it has found no other node after this time. Seeds usually answer within a second. */
 const LONELY_AFTER_MS = 10_000;
 
 export function addConsole(program: Command, context: CommandContext): void {
@@ -52,7 +52,8 @@ export function addConsole(program: Command, context: CommandContext): void {
     .action(async (flags: ConsoleFlags & { readonly json?: boolean }) => {
       const { io, colours } = context;
       const options = resolveOpenOptions(flags, io, context.node);
-      // With backtraces, every invalid signature would cost a stack walk. One worker thread is enough for the sockets of one node.
+      // Turn off Rust backtraces, because every invalid signature would cost a stack walk. One worker thread is enough
+      // for the sockets of one node.
       delete process.env.RUST_BACKTRACE;
       process.env.TOKIO_WORKER_THREADS ??= "1";
       // Imported here, because no other command needs the server.

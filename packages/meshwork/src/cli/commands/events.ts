@@ -46,7 +46,7 @@ ${examples(["mesh events", "mesh events --follow --since 10m", "mesh events --me
       const { since, mesh } = options;
       const node = await nameOf(context, options);
       const limit = since === undefined ? DEFAULT_COUNT : MAX_COUNT;
-      // The console lists events from before its last start only for a period.
+      // The console includes events from before its last restart only if the query has a maximum age.
       const maxAgeMs = since ?? (node === undefined ? undefined : DAY_MS);
       const past: EventQuery = { limit, maxAgeMs, mesh, node };
       const print = (event: EventView) => {

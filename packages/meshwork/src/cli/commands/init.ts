@@ -38,7 +38,7 @@ export function addInit(program: Command, context: CommandContext): void {
       quantity("whole", 0, 65_535),
     );
   withUplinkFlags(command)
-    // For tests: the files of the services go below this directory, and systemd is not called.
+    // Tests use this option to put the services' files below a directory, without calling systemd.
     .addOption(new Option("--root <dir>").implies({ service: true }).hideHelp())
     .addOption(jsonOption())
     .addHelpText(

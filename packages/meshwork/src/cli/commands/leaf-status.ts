@@ -36,7 +36,7 @@ export async function showLeaf(
   );
 }
 
-/** Data plans are sold in decimal units. */
+/** Formats bytes in decimal units, in which data plans are sold. */
 function metered(bytes: number): string {
   const [size, unit] = bytes < 1e6 ? [1e3, "kB"] : bytes < 1e9 ? [1e6, "MB"] : [1e9, "GB"];
   return `${(bytes / size).toFixed(1)} ${unit}`;

@@ -96,7 +96,10 @@ function withLink(
   return [...others, linked];
 }
 
-/** A mesh has one backbone, because a node shows only one pass. */
+/**
+ * Checks the backbone's pass, and that the mesh has no other backbone. A mesh can have only one, because a node shows
+ * only one pass.
+ */
 function checkBackbone({ mesh, root }: LinkLine, pass: Uint8Array, own: Authority, others: readonly Link[]): void {
   const { verify } = new Verifier();
   const vouched = new VouchedMeshes({ backbone: new Admission({ mesh, root, verify }), verify });
@@ -146,7 +149,7 @@ async function change(
       });
   }
   if (!isDelivered) context.setExitCode(EXIT.unreachable);
-  // Seeds that the user names are those that the other mesh can reach.
+  // Prefer the seeds that the user has named, because the user knows which addresses the other mesh can reach.
   const seeds = flags.seed === undefined ? (seen?.found ?? []) : parseSeedList(flags.seed.join(","));
   const line = formatLinkLine({ mesh, root, seeds });
   const { links } = file;

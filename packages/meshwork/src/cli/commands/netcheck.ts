@@ -21,7 +21,7 @@ import { knownMembers } from "../known-members.js";
 import { describeNetwork } from "../network-report.js";
 import type { NodeFlags } from "../node-access.js";
 
-/** Of the members that a node knows. */
+/** The maximum number of known members that the command asks. */
 const MAX_ASKED = 8;
 
 interface NetcheckOptions extends Pick<NodeFlags, "seed" | "ticket" | "json"> {

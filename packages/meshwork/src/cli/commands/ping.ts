@@ -57,7 +57,7 @@ export function addPing(program: Command, context: CommandContext): void {
     });
 }
 
-/** The node exists, but did not answer in time. */
+/** Returns whether the error means that the node exists but did not answer in time. */
 const isSilence = (error: Error & { readonly code?: unknown }) =>
   error.code === "MESH_E_TIMEOUT" || error.code === "MESH_E_UNREACHABLE";
 

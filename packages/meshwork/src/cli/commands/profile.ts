@@ -22,7 +22,7 @@ interface ProfileCommandOptions extends ClientOptions {
   readonly out?: string;
 }
 
-/** Makes this timeout longer than the console's timeout for the node. */
+/** The command waits this much longer than the sampling time, so that the console's own timeout comes first. */
 const MARGIN_MS = 15_000;
 
 export function addProfile(program: Command, context: CommandContext): void {
@@ -42,7 +42,7 @@ export function addProfile(program: Command, context: CommandContext): void {
     .action(async (name: string, options: ProfileCommandOptions) => {
       if (options.json && options.folded && options.out === undefined) throw usage("give --json or --folded, not both");
       const { out } = options;
-      // Before the profile is taken, which would otherwise be lost.
+      // Check that the output is writable first, so that a finished profile is not lost.
       if (out !== undefined)
         orUsageError(`--out ${out}`, () => accessSync(dirname(resolve(context.io.cwd, out)), constants.W_OK));
       const result = await takeProfile(context, name, options);

@@ -9,7 +9,9 @@ import { EventPrinter } from "../event-printer.js";
 import { type NodeFlags, useNode, withNode } from "../node-access.js";
 import { untilKept } from "../topic-keepers.js";
 
-/** Longer than a keeper needs for its first events. */
+/**
+ * The command prints a hint if no event has arrived after this time. A keeper normally sends its first events sooner.
+ */
 const QUIET_MS = 6_000;
 
 interface ReadFlags extends NodeFlags {
@@ -58,7 +60,8 @@ export function addRead(program: Command, context: CommandContext): void {
           ...(since !== undefined && { since: Date.now() - since }),
           ...(after !== undefined && { after: after.length === 1 ? after[0]! : after }),
         });
-        // A node reads nothing before a keeper has what the node itself appended. With full disks, that can take long.
+        // Explain a long wait. A node reads nothing until a keeper has stored the node's own events, which can take
+        // long if disks are full.
         const quiet = setTimeout(
           () =>
             io.err(
@@ -97,7 +100,7 @@ const nameOf = ({ from }: TopicEvent) => from.name ?? from.id.slice(0, 6);
 
 const keyOf = ({ key }: TopicEvent) => (key === undefined ? "" : `${plainColumn(key)}  `);
 
-/** Why a group has set the event aside. */
+/** Returns the error for which a group has dead-lettered the event, or an empty string. */
 function errorOf({ headers }: TopicEvent): string {
   const error = headers[FAILED_HEADER.error];
   return error === undefined ? "" : `  (${error})`;

@@ -37,7 +37,7 @@ ${examples(["mesh revoke mesh1.broker.239dc9", "mesh revoke Berlin", "mesh revok
 
 async function revoke(context: CommandContext, given: string, flags: RevokeFlags): Promise<void> {
   const { io } = context;
-  // A label can contain a colon, but is shorter than the line of a mesh.
+  // A label can contain a colon too, but it is shorter than a link code.
   const line = given.includes(":") && !isSiteLabel(given) ? parseLinkLine(given) : undefined;
   const text = line?.root ?? given;
   const authority = openAuthority(io, { mesh: flags.mesh ?? parseName(text)?.mesh, authority: flags.authority });
@@ -67,7 +67,8 @@ async function revoke(context: CommandContext, given: string, flags: RevokeFlags
   authority.refresh();
   const startedAtMs = performance.now();
   const { serial } = authority.revoke(id);
-  // Members without a pass may not follow the authority, and then keep the node.
+  // Watch only members with a pass. A member without a pass may not follow the authority, and then keeps listing the
+  // node.
   const followers = others.filter((member) => member.pass !== undefined && !admittedBy(id)(member));
   let drop: Drop = { members: 0, keptBy: [] };
   const isBeyondCharter = authority.revocations.has(id);
@@ -122,7 +123,10 @@ async function revoke(context: CommandContext, given: string, flags: RevokeFlags
 const admittedBy = (id: string) => (member: Member) => member.pass?.issuer === id;
 const countOf = (count: number, noun: string) => `${count} ${noun}${count === 1 ? "" : "s"}`;
 
-/** Asks on a terminal. Without one, only a removal that costs other nodes their passes needs --yes. */
+/**
+ * Asks for confirmation on a terminal. Without a terminal, --yes is needed only if the removal invalidates the passes
+ * of other nodes.
+ */
 async function mayRevoke(
   context: CommandContext,
   name: string,

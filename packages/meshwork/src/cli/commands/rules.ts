@@ -44,9 +44,9 @@ interface RulesFlags extends AuthorityFlags {
   readonly yes?: boolean;
 }
 
-/** A rule holds its days in whole seconds, so the least is about one second. */
+/** Parses `--days`. A rule stores its retention in whole seconds, so the minimum is about one second. */
 const readDays = quantity("number", 0.000_01, 36_500);
-/** A sentence names this many members. `--json` names all of them. */
+/** A message names at most this many members. `--json` names all of them. */
 const MAX_NAMED = 10;
 
 export function addRules(program: Command, context: CommandContext): void {
@@ -188,7 +188,10 @@ interface Order {
   readonly members: readonly Member[];
 }
 
-/** Says what the change will do, asks on a terminal, and signs. Returns who loses a right, or undefined after a no. */
+/**
+ * Prints what the change will do, asks for confirmation on a terminal, and signs. Returns the members that lose a
+ * right, or undefined if the user declines.
+ */
 async function sign(context: CommandContext, authority: Authority, order: Order, flags: RulesFlags) {
   const { io } = context;
   const { topic, change, use, members } = order;
@@ -223,7 +226,7 @@ async function sign(context: CommandContext, authority: Authority, order: Order,
     if (flags.yes || io.confirm === undefined) io.err(`${consequence}\n`);
     else if (!(await agreed(context, consequence, "Sign the rules?", "add --yes to sign them"))) return undefined;
   }
-  // Another command may have signed while this one waited for the answer.
+  // Another command may have signed rules while this command waited for the user's answer.
   const newest = new RulesFile(authority);
   if (newest.signed?.serial !== file.signed?.serial)
     throw undecided("another command has changed the rules in the meantime", "run this command again");
@@ -274,7 +277,7 @@ function consequencesOf(
 const hasLists = ({ writers, readers, keepers }: RuleChange) =>
   [writers, readers, keepers].some((list) => list !== undefined && list.length > 0);
 
-/** Equal rules result in the same string, whatever the order of their fields. */
+/** Serialises rules for comparison. Equal rules give the same string, whatever the order of their fields. */
 const textOf = (rules: readonly Rule[]) =>
   JSON.stringify(
     rules.map((rule) =>

@@ -19,7 +19,7 @@ const HOME: Column<Site> = {
   cell: ({ isLeaf, home, state }) => (isLeaf ? (state === "present" && home) || "no home" : text(undefined)),
 };
 
-/** Sites that are overdue come first, then the others that are off. */
+/** Returns a site's sort rank. Overdue sites come first, then the other offline sites. */
 const rankOf = ({ isOverdue, state }: Site): number =>
   isOverdue ? 0 : state === "retired" ? 3 : state === "present" ? 2 : 1;
 

@@ -100,7 +100,10 @@ export function addSites(program: Command, context: CommandContext): void {
 
 const titleOf = ({ name, label }: Site): string => (label === undefined ? name : `${label} (${name})`);
 
-/** The roster also retires an id that it does not list, because a writer can be older than the roster. Such an id has no type. */
+/**
+ * Returns the message for a retired site. The roster can also retire an id that it does not list, because a writer can
+ * be older than the roster. Such an id has no type.
+ */
 const retirementOf = (site: Site): string =>
   site.type === ""
     ? `${site.id} was not among the sites; if a writer has this id, no topic waits for it any more`
@@ -110,7 +113,7 @@ function withinIn(time: string | undefined): ExpectationChange["withinMs"] {
   const word = time?.trim().toLowerCase();
   if (word === undefined || word === "never") return word;
   if (word === "default") return null;
-  // A bare number would mean seconds, and nobody who writes 14 means that.
+  // Refuse a number without a unit. It would mean seconds, which a user who writes 14 does not intend.
   const ms = /^[\d.,]+$/.test(word) ? undefined : readQuantity("time", word, 1_000, MAX_EXPECT_MS);
   if (typeof ms === "number") return Math.round(ms);
   throw usage(`${JSON.stringify(time)} must be a time such as 90m, 14h or 3d, never, or default`);

@@ -8,7 +8,7 @@ const MIN_INTERVAL_MS = 1_000;
 const DAY_MS = 86_400_000;
 /** Defaults of `--accelerated`. */
 const VIRTUAL = { duration: 4 * DAY_MS, interval: 120_000, quiet: DAY_MS + 3_600_000 } as const;
-/** Options that need real processes, so that the simulator does not support them. */
+/** Options that need real processes, and that the simulator therefore does not support. */
 const REAL_ONLY = ["faults", "churn", "plantLeak", "lab", "continue"] as const;
 
 function spanOption(flags: string, description: string, defaultMs: number, defaultText: string): Option {

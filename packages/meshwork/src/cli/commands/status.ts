@@ -31,7 +31,7 @@ export function addStatus(program: Command, context: CommandContext): void {
     });
 }
 
-/** Older consoles do not say. */
+/** Formats the health summary. Older consoles do not send one. */
 function healthText(health: ClusterSummary["health"] | undefined): string {
   if (health === undefined) return UNKNOWN;
   const { text, names, labels = {}, forMs, advice, further, call } = health;
@@ -43,16 +43,19 @@ function healthText(health: ClusterSummary["health"] | undefined): string {
   return `${text}${about}${since}${advice === null ? "" : `. ${advice}`}${trace}${rest}`;
 }
 
-/** The line `health` leaves consoles out, so its number of nodes is lower. */
+/**
+ * Returns a note on the number of consoles. It explains why the line `health`, which leaves consoles out, counts fewer
+ * nodes.
+ */
 function consolesNote({ meshes }: ClusterSummary): string {
   const count = meshes.reduce((sum, { byType }) => sum + (byType.console ?? 0), 0);
   return count === 0 ? "" : ` (${count === 1 ? "1 node is a console" : `${count} nodes are consoles`})`;
 }
 
-/** `url`: of the console. Undefined if a node answers. */
+/** `url` is the console's URL. It is undefined if a node answers the command. */
 function describeCluster(cluster: ClusterSummary, url: string | undefined): string {
   const { launcher, supervised, demo, stats, store } = cluster;
-  // Older consoles do not say.
+  // Older consoles do not send `bindings`.
   const bindings = Object.entries(cluster.bindings ?? {}).sort(([a], [b]) => a.localeCompare(b));
   const processes =
     supervised !== null

@@ -33,7 +33,8 @@ export function addSubscribe(program: Command, context: CommandContext): void {
             io.err("this command only observes the mesh, so it hears nothing until a member subscribes, too\n");
         });
       };
-      // Publishers find only members. A command that observes hears what the members among the subscribers pass on.
+      // Join as a member if possible, because publishers find only members. An observer receives only what subscribed
+      // members pass on.
       await useNode(context, flags, listen, "subscriber");
     });
 }

@@ -8,7 +8,7 @@ import { type Column, table } from "../../terminal/table.js";
 import { type NodeFlags, useNode, withNode } from "../node-access.js";
 import { hasKeeper, untilKept } from "../topic-keepers.js";
 
-/** The text is JSON. */
+/** A key, and its value as JSON. */
 type Row = readonly [key: string, text: string];
 
 interface TableFlags extends NodeFlags {
@@ -47,12 +47,13 @@ export function addTable(program: Command, context: CommandContext): void {
 
 type Values = Awaited<ReturnType<MeshNode["table"]>>;
 
-/** Without a keeper, the node knows what it had before. */
+/** Opens the table. If no keeper can be reached, it falls back to the values on the node's own disk. */
 async function openTable(node: MeshNode, mesh: string, topic: string): Promise<Values> {
   if (await hasKeeper(node, mesh, topic)) return node.table(topic, { mesh });
   const stored = await node.table(topic, { mesh, from: "disk" });
   try {
-    // A second handle does not fail without a keeper. It only waits briefly if the node is still joining its mesh.
+    // The table is already open, so this call does not fail without a keeper. It only waits briefly if the node is
+    // still joining its mesh.
     if (stored.size > 0) return await node.table(topic, { mesh });
   } finally {
     await stored.close();

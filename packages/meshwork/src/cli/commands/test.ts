@@ -95,7 +95,7 @@ function printResult(context: CommandContext, result: TestResult, json: boolean)
   else context.io.out(`FAILED ${name} after ${duration(tookMs)}: ${reasons.join("; ")}\n`);
 }
 
-/** Runs before the tests, whose results would otherwise be lost. */
+/** Checks that the report can be written. It runs before the tests, so that their results are not lost. */
 function checkWritable({ io }: CommandContext, out: string): void {
   const path = resolve(io.cwd, out);
   orUsageError(`--out ${out}`, () => {

@@ -6,7 +6,7 @@ import type { Io } from "../../terminal/io.js";
 import { Moments, roughly } from "../../terminal/moments.js";
 import { untilKept } from "../topic-keepers.js";
 
-/** The first line names this many writers. With more, each writer gets a line of its own. */
+/** The first line names up to this many writers. If there are more, each writer gets its own line. */
 const IN_ONE_LINE = 3;
 
 export interface CompleteFlags {
@@ -32,7 +32,7 @@ export function completeCommandIn(
     throw usage("--wait and --accept-stopped go with --until: mesh topics sales --until 18:00 --wait");
   if (until === undefined) return undefined;
   if (topic === undefined) throw usage("name the topic: mesh topics sales --until 18:00");
-  // Only a millisecond that is over can be complete.
+  // Subtract a millisecond, because a topic can be complete only up to a time that has passed.
   const untilMs = new Moments(io.env, Date.now() - 1).read(until);
   const forms = '18:00, yesterday, "yesterday 18:00", 2026-12-22, "2026-12-22 18:00", 2h or now';
   if (untilMs === undefined) throw usage(`--until is ${JSON.stringify(until)}; it must be a time such as ${forms}`);
@@ -47,7 +47,8 @@ export async function showComplete(context: CommandContext, node: MeshNode, mesh
   let shown = "";
   const onProgress = (progress: Completeness) => {
     const [line = ""] = inWords(progress, new Moments(io.env, progress.atMs));
-    // The numbers of events and seconds change with each answer, and would fill the terminal.
+    // Print progress only when this summary changes. The counts of events and seconds change with each answer, and
+    // would flood the terminal.
     const gist = `${progress.complete} ${progress.writers} ${progress.missing.slice(0, IN_ONE_LINE).map(({ reason }) => reason)}`;
     if (gist !== shown && !json) io.err(`${line}\n`);
     shown = gist;

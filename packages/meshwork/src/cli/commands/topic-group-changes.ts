@@ -1,4 +1,4 @@
-/** What an operator does with a group or named reader: `mesh topics sales --retry fraud` and its relatives. */
+/** The operator's commands for a group or named reader, such as `mesh topics sales --retry fraud`. */
 import { askForStatus, forEachFailed } from "@meshwork/events";
 import type { MeshNode } from "@meshwork/node";
 import { FAILED_HEADER, type GroupFigures, MeshError, readQuantity } from "@meshwork/protocol";
@@ -50,7 +50,9 @@ function timeIn(text: string): number {
   return Math.max(0, Math.floor(timeMs));
 }
 
-/** `Date.parse` takes 31 February for 3 March. */
+/**
+ * Returns true if the string begins with a date that does not exist. `Date.parse` would read 31 February as 3 March.
+ */
 function isNoDay(text: string): boolean {
   const [day] = /^\d{4}-\d\d-\d\d/.exec(text) ?? [];
   return day !== undefined && new Date(day).toJSON()?.startsWith(day) !== true;
@@ -80,7 +82,7 @@ async function listFailed({ io }: CommandContext, node: MeshNode, change: GroupR
   return `${events(count)} of ${change.topic} ${count === 1 ? "has" : "have"} failed in the group ${change.group}`;
 }
 
-/** Returns what it has done, in words. */
+/** Applies the change to the group, and returns a message that describes the result. */
 async function runChange(node: MeshNode, change: GroupRef, group: GroupFigures, command: GroupCommand) {
   const { action, topic, event, sinceMs } = command;
   const { name, kind } = group;

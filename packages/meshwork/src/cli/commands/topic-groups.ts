@@ -1,4 +1,4 @@
-/** Groups and named readers of a topic: how far they are. */
+/** Shows the progress of a topic's groups and named readers. */
 
 import type { MeshNode } from "@meshwork/node";
 import { eventsOf } from "@meshwork/node/parts";
@@ -38,7 +38,10 @@ export function showGroups({ io }: CommandContext, groups: readonly ShownGroup[]
   }
 }
 
-/** Groups of MQTT clients have the shared subscription as `filter`, if a session of a hub still has it. */
+/**
+ * Adds the shared subscription as `filter` to each group of MQTT clients, if a session at a hub still has that
+ * subscription.
+ */
 export async function withFilters(
   node: MeshNode,
   mesh: string,
@@ -52,6 +55,6 @@ export async function withFilters(
   return groups.map((group) => ({ ...group, ...defined({ filter: filters.get(group.name) }) }));
 }
 
-/** `told`: by several keepers. */
+/** Merges the reports of several keepers into the newest figures of each group, sorted by name. */
 export const newestOf = (told: readonly (readonly GroupFigures[])[]): GroupFigures[] =>
   newestGroups(told).sort((one, other) => (one.name < other.name ? -1 : 1));

@@ -1,4 +1,7 @@
-/** `mesh topics NAME`: how far each keeper of a topic is and why, which writers have events that no keeper has, and forks. */
+/**
+ * `mesh topics NAME` shows which events each keeper of a topic lacks and why, which writers have events that no keeper
+ * has, and any forks.
+ */
 
 import { askForStatus } from "@meshwork/events";
 import { Position, writerOf } from "@meshwork/log";
@@ -24,19 +27,19 @@ export async function showTopic(
   const members = await membersToAsk(node, mesh, topic);
   const { answers, silent } = await askForStatus(node, members, topic);
   const kept = answers.filter(({ status }) => status.keeps);
-  // Without a keeper, writers still have what they wrote.
+  // Fail only if no node has events. Even without a keeper, writers still have their own events.
   if (!isKept && answers.every(({ position }) => position.writerCount === 0)) {
     await untilHome(node);
     throw notKept(node, mesh, topic);
   }
-  // Nobody else knows what the keepers have.
+  // If no keeper answers, the topic's state is unknown, because only keepers know what they have.
   const isUnknown = isKept && kept.length === 0 && silent.length > 0;
   const all = new Position();
   for (const { position } of kept.length > 0 ? kept : answers) all.merge(position);
   const keepers = kept.map(({ name, status, position }) => ({
     name,
     bytes: status.bytes,
-    // Events that another keeper has and this one has not.
+    // The number of events that another keeper has and this keeper lacks.
     lacks: position.countLacking(all),
     archive: status.archive,
   }));
@@ -79,7 +82,7 @@ export async function showTopic(
   if (silent.length > 0) io.err(`no answer from ${silent.join(", ")}\n`);
 }
 
-/** Returns undefined if no keeper has sent or received compressed events since its start. */
+/** Returns the compression ratio, or undefined if no keeper has sent or received compressed events since it started. */
 function factorOf(keepers: readonly TopicStatus[]): number | undefined {
   const sumOf = (field: "plainBytes" | "framedBytes") =>
     keepers.reduce((sum, { compression }) => sum + (compression?.[field] ?? 0), 0);

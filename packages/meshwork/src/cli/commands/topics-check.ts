@@ -20,7 +20,7 @@ export function addTopicsCheck(topics: Command, context: CommandContext): void {
     .addOption(jsonOption())
     .addHelpText("after", examples(["mesh topics check .mesh/shop.office"]))
     .action(async (directory: string, _: unknown, command: Command) => {
-      // `mesh topics` has the same flag and takes it first.
+      // Include the parent's options, because `mesh topics` also has `--json` and consumes the flag first.
       const { json } = command.optsWithGlobals<{ json?: boolean }>();
       const { io } = context;
       const root = join(resolve(io.cwd, directory), "topics");
@@ -45,7 +45,7 @@ export function addTopicsCheck(topics: Command, context: CommandContext): void {
     });
 }
 
-/** Linked meshes have directories of their own, such as `@acme`. */
+/** Lists the topics of a realm, including those in the subdirectories of linked meshes, such as `@acme`. */
 function topicsIn(root: string, realm: string): string[] {
   return namesIn(join(root, realm)).flatMap((name) => {
     const path = `${realm}/${name}`;

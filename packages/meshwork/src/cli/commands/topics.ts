@@ -71,7 +71,7 @@ export function addTopics(program: Command, context: CommandContext): void {
           { title: "kept by", cell: ({ keepers }) => keepers.join(", ") || "nobody" },
           { title: "subscribers", cell: ({ subscribers }) => `${subscribers.length}`, align: "right" },
         ];
-        // Only gossip tells who subscribes.
+        // A leaf omits the column of subscribers, because they are known only through gossip.
         if (context.node !== undefined && isLeaf(context.node)) columns.pop();
         context.io.out(table(columns, rows, context.io.columns));
       }
@@ -80,7 +80,7 @@ export function addTopics(program: Command, context: CommandContext): void {
 
 async function rowsOf(node: MeshNode, mesh: string): Promise<TopicRow[]> {
   const members = await knownMembers(node, mesh);
-  // The directory has only the pattern of such a keeper, so the keeper has to name its topics.
+  // Ask the keepers that keep `*` for their topics, because the directory has only their pattern.
   const byPattern = members.filter(({ record }) => record.keeps?.includes("*"));
   const { names } = await topicsAt(node, byPattern);
   const rows = new Map<string, TopicRow>();

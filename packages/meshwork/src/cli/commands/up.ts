@@ -57,7 +57,7 @@ export function addUp(program: Command, context: CommandContext): void {
       ]),
     )
     .action(async (flags: UpFlags & LogFlags & { readonly json?: boolean }) => {
-      // The nodes inherit these variables, but nobody reads what they print.
+      // Warn about unknown variables here. The nodes inherit them, but the user does not see the nodes' output.
       warnOfUnknownVariables(context.io.env);
       const options = resolveUpOptions(flags, context.io.cwd);
       const dataDirFlag = flags.dataDir === DEFAULT_DATA_DIR ? "" : ` --data-dir ${quote(flags.dataDir)}`;
